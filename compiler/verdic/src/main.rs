@@ -18,6 +18,11 @@ use std::process::ExitCode;
 use verdi_driver::internal;
 use verdi_driver::report::Exit;
 
+/// Searches and proofs allocate many small values on several threads, and read large tables at random. This allocator is faster at the
+/// first, and uses huge pages for the second.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> ExitCode {
     let args = Args::try_parse().unwrap_or_else(|error| args::with_tip(error).exit());
     internal::install_panic_hook(env!("CARGO_PKG_VERSION"));
