@@ -79,7 +79,10 @@ impl Evaluator<'_> {
         let mut example = self.circuit.any(found);
         let possible = self.circuit.any(elsewhere);
         if self.is_goal {
-            if !positive && possible != Bit::FALSE && self.can_fault(body) {
+            if !positive
+                && possible != Bit::FALSE
+                && repeated_parts(clauses, body).any(|part| self.can_fault(part))
+            {
                 let unknown = self.free_if(possible);
                 escaped.push(self.circuit.and(path, unknown));
             }
@@ -129,6 +132,24 @@ impl Evaluator<'_> {
             self.outermost.push(other);
         } else {
             self.others.push(other);
+        }
+    }
+
+    /// A property that has to hold may fault at an element that is not considered, if there are `others` and one of the `parts` that are
+    /// evaluated for each can fault. It then also faults where this element is considered.
+    pub(crate) fn fault_elsewhere<'e>(
+        &mut self,
+        others: Bit,
+        needs: &Needs,
+        parts: impl IntoIterator<Item = &'e Expr>,
+    ) {
+        if self.is_goal
+            && others != Bit::FALSE
+            && let Some(part) = parts.into_iter().find(|part| self.can_fault(part))
+        {
+            let bit = self.free_if(others);
+            self.fault_if(bit);
+            self.note_other(Other { bit, claim: Bit::TRUE, needs: needs.clone() }, false, part);
         }
     }
 
@@ -354,6 +375,12 @@ impl Evaluator<'_> {
             _ => return self.refuse(span, "a quantifier over this"),
         })
     }
+}
+
+/// What is evaluated for each element of the first collection.
+fn repeated_parts<'e>(clauses: &'e Clauses, body: &'e Expr) -> impl Iterator<Item = &'e Expr> {
+    let domains = clauses.binders.iter().skip(1).map(|(_, domain)| domain);
+    domains.chain(clauses.filter.as_deref()).chain([body])
 }
 
 /// The number of ints in a value.

@@ -187,6 +187,7 @@ impl Evaluator<'_> {
         }
         self.refuse_merged(domain)?;
         let drawn = self.draw(domain)?;
+        self.fault_elsewhere(drawn.others, &drawn.needs, filter);
         let mut summands = Vec::new();
         for (drawn, there) in drawn.elements {
             let matches = self.matches(pattern, &drawn)?;

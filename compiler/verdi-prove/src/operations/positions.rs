@@ -91,7 +91,7 @@ impl Evaluator<'_> {
         let places = OneOf::only(Linear::constant(list.first.len() as i64));
         let is_later = !self.compare(position, &places, Self::less);
         let is_later = self.circuit.and(is_later, list.more);
-        let (at, elsewhere) = self.locate(value, &list.elements);
+        let (at, _) = self.locate(value, &list.elements);
         for (later, at) in result.later.iter_mut().zip(at) {
             // The same value may stand elsewhere in the list, so those that were there may still be.
             let here = self.circuit.and(is_later, at);
@@ -100,8 +100,8 @@ impl Evaluator<'_> {
             let kept = self.circuit.and(*later, kept);
             *later = self.circuit.or(kept, here);
         }
-        let changed = self.circuit.and(is_later, elsewhere);
-        result.rest = self.changed_rest(&list.rest, changed);
+        // The value that is replaced may be one that is not considered, too.
+        result.rest = self.changed_rest(&list.rest, is_later);
         result.tail = self.changed_tail(&list.tail, is_later);
         if let Some(positions) = &mut result.positions {
             for (at, element) in self.positions().into_iter().zip(&mut positions.at) {

@@ -1,6 +1,6 @@
 //! Sets and numbers that are computed from the elements of a collection.
 
-use super::Drawn;
+use super::{Drawn, repeated_parts};
 use crate::arithmetic::Linear;
 use crate::circuit::Bit;
 use crate::evaluator::{Evaluator, Needs, Result};
@@ -23,6 +23,7 @@ impl Evaluator<'_> {
         self.refuse_effects(clauses, None)?;
         let elements = self.members_of(&member, expr.span)?;
         let drawn = self.draw(domain)?;
+        self.fault_elsewhere(drawn.others, &drawn.needs, clauses.filter.as_deref());
         let mut has = vec![Bit::FALSE; elements.len()];
         for (value, there) in drawn.elements {
             self.bind(variable, value.clone());
@@ -51,7 +52,9 @@ impl Evaluator<'_> {
             Ok(())
         })?;
         let others = self.circuit.any(elsewhere);
-        Ok(Drawn { elements, others, repeated: Bit::FALSE, needs: self.needs_of_binders(clauses) })
+        let needs = self.needs_of_binders(clauses);
+        self.fault_elsewhere(others, &needs, repeated_parts(clauses, element));
+        Ok(Drawn { elements, others, repeated: Bit::FALSE, needs })
     }
 
     /// Refuses to count or add up the elements of a set if different choices of its variables may give the same one.
@@ -108,6 +111,8 @@ impl Evaluator<'_> {
             some.push(this.circuit.and(here, same));
             Ok(())
         })?;
+        let (others, needs) = (self.circuit.any(elsewhere.iter().copied()), self.needs_of_binders(clauses));
+        self.fault_elsewhere(others, &needs, repeated_parts(clauses, element));
         // It is an element itself.
         if let Some((variable, domain)) = selects(element, clauses)
             && let ExprKind::Op(op @ (Op::Range | Op::RangeInclusive), ends) = &domain.kind

@@ -30,6 +30,7 @@ impl Evaluator<'_> {
     ) -> Result<OneOf<Linear>> {
         self.refuse_merged(domain)?;
         let mut drawn = self.draw(domain)?;
+        self.fault_elsewhere(drawn.others, &drawn.needs, condition.and_then(|(_, filter)| filter));
         drawn.others = self.circuit.or(drawn.others, drawn.repeated);
         if let (ExprKind::Packets, Some((pattern, Some(filter)))) = (&domain.kind, condition)
             && self.pins_counted(pattern, filter)?
