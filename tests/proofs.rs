@@ -1,9 +1,7 @@
-//! Proofs for any number of nodes: the translation agrees with the engine, what has a bug is never proved, and the protocols of
-//! `tests/proofs` are.
+//! Proofs for any number of nodes: what has a bug is never proved, and the protocols of `tests/proofs` are.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "what fails here fails the test")]
 
-use std::cell::Cell;
 use std::path::{Path, PathBuf};
 use verdi_core::Expect;
 use verdi_driver::options::CheckOptions;
@@ -15,9 +13,7 @@ use verdi_driver::{
     generic,
     report::Exit,
 };
-use verdi_hir::hir::{Check, Claim, ClaimKind, NetworkId, PropertyRef, Subject as Applied};
-use verdi_prove::agreement::{Compared, compare, compare_with_any_number};
-use verdi_prove::{Refusal, Subject};
+use verdi_hir::hir::{Claim, ClaimKind, PropertyRef};
 use verdi_tests::{on_all_cores, programs, shown};
 
 /// Protocols of which every invariant is proved within a few seconds, with nothing written by hand.
@@ -107,67 +103,6 @@ fn all_are_proved(names: &[&str]) {
             assert!(matches!(verdict, ProofVerdict::Proved), "{name}: {invariant}: {verdict:?}");
         }
     }
-}
-
-/// Compares the system of a check with its translation: in an instance with so many nodes of each kind, and in so many worlds.
-type Compare = fn(Subject<'_>, &Check, NetworkId, u32, usize) -> Result<Result<Compared, String>, Refusal>;
-
-/// Compares every step of small instances with the translated one. Returns how many were compared.
-fn compare_steps(compare: Compare, counts: &[u32], worlds: usize) -> usize {
-    let folders = ["examples", "tests/proofs", "tests/suite"];
-    let paths: Vec<PathBuf> = folders.into_iter().flat_map(programs).collect();
-    let steps = on_all_cores(&paths, |path| {
-        let session = Session::load(&Disk, std::slice::from_ref(path));
-        let mut steps = 0;
-        if session.has_errors() {
-            return steps;
-        }
-        for check in session.checks() {
-            if matches!(&check.subject, Applied::System(_, types, _) if !types.is_empty()) {
-                continue;
-            }
-            let system = session.program.system_of(&check.subject);
-            let (Some(system), Some(network)) = (system, check.network) else { continue };
-            let system = &session.program.systems[system];
-            let work = Cell::new(0);
-            let subject = Subject {
-                program: &session.program,
-                system,
-                network: &session.program.networks[network],
-                work: &work,
-                certifies: false,
-            };
-            for count in counts {
-                // What cannot be translated is refused.
-                let Ok(compared) = compare(subject, check, network, *count, worlds) else { continue };
-                let compared = compared.unwrap_or_else(|difference| {
-                    panic!("{}: \"{}\" with {count} nodes: {difference}", shown(path), check.title)
-                });
-                steps += compared.steps;
-            }
-        }
-        steps
-    });
-    steps.into_iter().sum()
-}
-
-#[test]
-fn translated_steps_are_those_of_the_engine() {
-    let steps = compare_steps(compare, &[2], 40);
-    assert!(steps > 2_000, "only {steps} steps were compared");
-}
-
-#[test]
-fn proofs_for_any_number_of_nodes_allow_the_steps_of_the_engine() {
-    let steps = compare_steps(compare_with_any_number, &[3], 20);
-    assert!(steps > 1_000, "only {steps} steps were compared");
-}
-
-#[test]
-#[ignore = "takes minutes: tests/long runs it"]
-fn many_more_translated_steps_are() {
-    let steps = compare_steps(compare, &[1, 2, 3], 2000);
-    assert!(steps > 1_000_000, "only {steps} steps were compared");
 }
 
 #[test]
@@ -310,6 +245,33 @@ check \"faulting\" Faulting { under async }";
     let reports = prove_text(text);
     let verdicts = reports.iter().flat_map(|report| &report.properties).map(|row| row.verdict.name());
     assert_eq!(verdicts.collect::<Vec<_>>(), ["inconclusive"; 6]);
+}
+
+#[test]
+fn an_invariant_that_faults_at_a_node_which_takes_no_step_is_not_proved() {
+    for (table, verdict) in [("map[true: 1]", "inconclusive"), ("map[true: 1, false: 1]", "proved")] {
+        for invariant in [
+            "count(p in P if p.table[H.key] == 1) >= 0",
+            "set[p for p in P if p.table[H.key] == 1].len() >= 0",
+            "sum(1 for p in P if p.table[H.key] == 1) * 0 == 0",
+        ] {
+            let reports = prove_text(&format!(
+                "
+system Faulting(peers: int = 2) {{
+  node H {{
+    input Turn
+    state key: bool = true
+    on input Turn {{ key := false }}
+  }}
+  node P[peers] {{ state table: Map<bool, int> = {table} }}
+  inductive invariant defined: {invariant}
+  inductive invariant constant: forall p in P: p.table == {table}
+}}
+check \"faulting\" Faulting {{ under async }}"
+            ));
+            assert_eq!(reports[0].properties[0].verdict.name(), verdict, "{invariant} with {table}");
+        }
+    }
 }
 
 #[test]

@@ -18,6 +18,7 @@ pub mod models;
 pub mod mutate;
 pub mod operations;
 pub mod oracle;
+pub mod provable;
 pub mod run;
 pub mod systems;
 pub mod words;

@@ -2,6 +2,7 @@
 
 mod cache;
 mod certificates;
+mod solvers;
 mod subject;
 mod text;
 mod transformed;
@@ -14,6 +15,7 @@ use crate::session::Session;
 use cache::Cache;
 use certificates::with_certificates;
 use smol_str::SmolStr;
+use solvers::with_solvers;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -21,11 +23,12 @@ use subject::{Target, target_of, targets};
 use text::SystemText;
 use transformed::prove_transformed;
 use verdi_core::{PacketStore, Span};
-use verdi_hir::hir::{Check, Claim, ClaimKind, NetworkId, PropertyKind, PropertyRef};
+use verdi_hir::hir::{Check, Claim, ClaimKind, Members, NetworkId, PropertyKind, PropertyRef};
 use verdi_hir::lower;
-use verdi_prove::{Outcome, Search, SearchEnd, Subject, Violation, small_check};
+use verdi_prove::{ExternalSolvers, Outcome, Search, SearchEnd, Subject, Violation, small_check};
 
 pub use certificates::Certified;
+pub use solvers::SolverChoice;
 pub use transformed::prove_generic;
 
 /// What is proved.
@@ -39,6 +42,8 @@ pub struct ProveOptions {
     pub only: Option<String>,
     /// Tries a proof at once, without a search for a run that violates an invariant.
     pub skips_search: bool,
+    /// Who gets the conditions that the built-in solver leaves undecided.
+    pub solver: SolverChoice,
     /// The folder for certificates.
     pub certificates: Option<PathBuf>,
     /// The SMT solver that has to agree with them.
@@ -70,6 +75,10 @@ pub struct ProofReport {
     pub certified: Option<Certified>,
     /// Whether a step of that instance can fault. Proofs are about runs without faults.
     pub faults: bool,
+    /// What the system requires of its parameters, as it is written. Proofs take it for granted.
+    pub assumptions: Vec<String>,
+    /// The solvers that the proofs rest on besides the built-in one.
+    pub solvers: Vec<&'static str>,
     /// What else is to be known about the results.
     pub notes: Vec<String>,
 }
@@ -88,8 +97,20 @@ impl ProofReport {
             counterexample: None,
             certified: None,
             faults: false,
+            assumptions: Vec::new(),
+            solvers: Vec::new(),
             notes: Vec::new(),
         }
+    }
+
+    /// What its proofs cover and rest on, as the rest of a sentence about them. `None` if nothing is proved.
+    pub fn basis(&self) -> Option<String> {
+        self.properties.iter().find(|row| matches!(row.verdict, ProofVerdict::Proved))?;
+        let assumed: String = self.assumptions.iter().map(|it| format!(", assume `{it}`")).collect();
+        let solvers: String = self.solvers.iter().map(|it| format!(" and `{it}`")).collect();
+        Some(format!(
+            "cover runs without a fault{assumed}, and trust the translation and solver of `verdic`{solvers}"
+        ))
     }
 }
 
@@ -160,7 +181,12 @@ pub fn prove_all(
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<Vec<ProofReport>> {
     let targets = targets(session, options)?;
-    targets.iter().map(|target| prove(session, target, options, reporter)).collect()
+    targets
+        .iter()
+        .map(|target| {
+            with_solvers(options.solver, |external| prove(session, target, options, external, reporter))
+        })
+        .collect()
 }
 
 /// The exit code for some reports.
@@ -227,19 +253,34 @@ pub(crate) fn prove_claims(
     // The check has searched already.
     let options = ProveOptions { skips_search: true, ..ProveOptions::default() };
     let target = target_of(&session.program, check, network, wanted);
-    target.map(|target| prove(session, &target, &options, reporter)).transpose()
+    target
+        .map(|target| {
+            with_solvers(options.solver, |external| prove(session, &target, &options, external, reporter))
+        })
+        .transpose()
 }
 
 fn prove(
     session: &Session,
     target: &Target<'_>,
     options: &ProveOptions,
+    external: &ExternalSolvers,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<ProofReport> {
-    match prove_transformed(session, target, options, reporter)? {
-        Ok(report) => Ok(report),
-        Err(why) => prove_directly(session, target, options, why.into_iter().collect(), reporter),
-    }
+    let report = match prove_transformed(session, target, options, external, reporter)? {
+        Ok(report) => report,
+        Err(why) => prove_directly(session, target, options, external, why.into_iter().collect(), reporter)?,
+    };
+    Ok(ProofReport {
+        assumptions: assumptions(session, &session.program.systems[target.system].members),
+        ..report
+    })
+}
+
+/// What a system or transformer requires of its parameters, each on one line.
+fn assumptions(session: &Session, members: &Members) -> Vec<String> {
+    let texts = members.requires.iter().map(|required| session.files.slice(required.body.span));
+    texts.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
 }
 
 /// Proves invariants of a system, whether or not it is transformed. There are some notes already.
@@ -247,6 +288,7 @@ fn prove_directly(
     session: &Session,
     target: &Target<'_>,
     options: &ProveOptions,
+    external: &ExternalSolvers,
     notes: Vec<String>,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<ProofReport> {
@@ -260,7 +302,8 @@ fn prove_directly(
         find_violations(session, target, &QUICK, &mut report)
     };
     let work = Cell::new(0);
-    let subject = Subject { program: &session.program, system, network, work: &work, certifies: false };
+    let subject =
+        Subject { program: &session.program, system, network, work: &work, certifies: false, external };
     let text = SystemText::of(session, system.span);
     let extend = |added: &[String]| text.as_ref()?.reload(session, added);
     let cache = options.cache.as_ref().map(|folder| Cache::new(folder, &system.name, &network.name));

@@ -1,21 +1,24 @@
 //! Whether the translation agrees with the engine: every step of a small instance has to be one of the steps that a proof
 //! considers, with the same result. Tests compare them.
 
+mod abstraction;
 mod any_number;
 
 pub use any_number::compare_with_any_number;
 
-use crate::circuit::{Answer, Bit};
+use crate::circuit::{Answer, Bit, with_share};
 use crate::evaluator::{Evaluator, Refusal, Size};
 use crate::induction::Subject;
 use crate::instance::{Instance, Reader};
+use crate::proof::{Outcome, prove};
 use crate::step::Step;
+use crate::structure::occurrences;
 use crate::value::Value;
 use crate::world::{Route, World, routes};
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_core::{FaultKind, PacketStore};
-use verdi_hir::hir::{self, PropertyKind, Ty};
+use verdi_hir::hir::{self, ExprKind, PropertyKind, Ty};
 use verdi_machine::{Fired, Model};
 
 /// What was compared.
@@ -27,11 +30,18 @@ pub struct Compared {
     pub steps: usize,
     /// Worlds and steps with a value that small instances do not consider.
     pub skipped: usize,
+    /// Invariants that were proved.
+    pub proofs: usize,
 }
 
 /// Steps from any world take long to compare, so only those of systems with so few packets are, in so many worlds.
 const GENERAL_PACKETS_MAX: usize = 200;
 const GENERAL_WORLDS_MAX: usize = 10;
+
+/// Compares with a part of the work that a proof may do. What is not compared by then is left out.
+pub fn with_part_of_work<T>(subject: Subject<'_>, part: f64, compare: impl FnOnce(Subject<'_>) -> T) -> T {
+    with_share(subject.work, part, |work| compare(Subject { work, ..subject }))
+}
 
 /// Compares the steps of an instance of a check's system with `count` nodes of each kind. The error says what differs.
 ///
@@ -55,7 +65,8 @@ pub fn compare(
     let mut general = is_small.then(|| General::new(subject, &instance.size(), &routes)).transpose()?;
     let mut compared = Compared::default();
     let Ok(first) = instance.machine.initial() else { return Ok(Ok(compared)) };
-    if let Some(first) = reader.world(&mut evaluator, &blank, &first)
+    if evaluator.exceeded == Bit::FALSE
+        && let Some(first) = reader.world(&mut evaluator, &blank, &first)
         && !is_same(&mut evaluator, &blank, &first)
     {
         return Ok(Err("the initial world differs".to_owned()));
@@ -92,6 +103,39 @@ pub fn compare(
     Ok(Ok(compared))
 }
 
+/// Proves the invariants of a system without others, and looks for a violation of each in instances with up to `count` nodes of each kind.
+/// The error names one that is proved and violated.
+///
+/// # Errors
+/// The outer error: the system cannot be translated.
+pub fn compare_verdicts(
+    subject: Subject<'_>,
+    check: &hir::Check,
+    network: hir::NetworkId,
+    count: u32,
+    worlds_max: usize,
+) -> Result<Result<Compared, String>, Refusal> {
+    let mut proved = prove(subject, &|_| true, None, None)?.properties;
+    proved.retain(|property| matches!(property.outcome, Outcome::Proved));
+    let mut compared = Compared { proofs: proved.len(), ..Compared::default() };
+    for count in 1..=count {
+        let instance = Instance::new(subject.program, subject.system, check, network, count, 0);
+        let Some(instance) = instance.filter(|_| !proved.is_empty()) else { continue };
+        for world in instance.worlds(worlds_max) {
+            compared.worlds += 1;
+            for (id, property) in &instance.machine.program().properties {
+                let is_proved = proved.iter().any(|it| it.name == property.name);
+                let holds =
+                    || instance.machine.holds(id, &world).unwrap_or_else(|it| it.kind == FaultKind::Overflow);
+                if is_proved && !holds() {
+                    return Ok(Err(format!("`{}` is proved, and does not hold in {world:?}", property.name)));
+                }
+            }
+        }
+    }
+    Ok(Ok(compared))
+}
+
 /// A small instance, and the same system as proofs see it.
 struct Here<'r, 'a> {
     evaluator: &'r mut Evaluator<'a>,
@@ -103,6 +147,12 @@ struct Here<'r, 'a> {
 }
 
 impl Here<'_, '_> {
+    /// Whether a proof may go on where the engine faults, because it does not know at which element a quantifier stops.
+    fn overlooks_faults(&self) -> bool {
+        let can_fault = |kind: &ExprKind| matches!(kind, ExprKind::Quantifier(_, _, body) if self.evaluator.can_fault(body));
+        occurrences(self.subject.program, self.subject.system, can_fault) > 0
+    }
+
     /// How the steps of the engine from a world differ from those that a proof considers.
     fn differing_step(
         &mut self,
@@ -134,7 +184,7 @@ impl Here<'_, '_> {
                 Fired::World(after) => self.reader.world(self.evaluator, self.blank, &after),
                 // In a proof, ints never overflow.
                 Fired::Fault(fault) if fault.kind != FaultKind::Overflow => {
-                    if step.is_none_or(|step| step.faults != Bit::TRUE) {
+                    if step.is_none_or(|step| step.faults != Bit::TRUE) && !self.overlooks_faults() {
                         return Ok(Some(format!("`{rule} {args:?}` does not fault")));
                     }
                     continue;
@@ -176,8 +226,9 @@ struct General<'a> {
     evaluator: Evaluator<'a>,
     before: World,
     steps: Vec<Step>,
-    /// Whether each invariant holds before the step, as far as they can be translated.
-    invariants: Vec<(SmolStr, Bit)>,
+    /// Whether each invariant holds before the step, as far as they can be translated, and whether it needs values that small instances
+    /// do not have.
+    invariants: Vec<(SmolStr, Bit, Bit)>,
 }
 
 impl<'a> General<'a> {
@@ -187,10 +238,11 @@ impl<'a> General<'a> {
         let steps = evaluator.steps(&before, false)?;
         let mut invariants = Vec::new();
         for property in &subject.system.members.properties {
+            evaluator.exceeded = Bit::FALSE;
             if let PropertyKind::Invariant { code, .. } = &property.kind
                 && let Ok(truth) = evaluator.property(&before, code, false)
             {
-                invariants.push((property.name.clone(), truth.holds));
+                invariants.push((property.name.clone(), truth.holds, evaluator.exceeded));
             }
         }
         Ok(Self { evaluator, before, steps, invariants })
@@ -206,12 +258,12 @@ impl<'a> General<'a> {
         let same = equality(&mut self.evaluator, &self.before, before);
         let properties = instance.machine.program().properties.iter();
         let differing = properties.into_iter().find(|(id, property)| {
-            let known = self.invariants.iter().find(|(name, _)| *name == property.name);
-            let (Some((_, value)), Ok(holds)) = (known, instance.machine.holds(*id, world)) else {
+            let known = self.invariants.iter().find(|(name, ..)| *name == property.name);
+            let (Some((_, value, exceeded)), Ok(holds)) = (known, instance.machine.holds(*id, world)) else {
                 return false;
             };
             let other = if holds { !*value } else { *value };
-            !matches!(self.evaluator.circuit.solve(&[same, other]), Answer::Unsatisfiable(_))
+            matches!(self.evaluator.circuit.solve(&[same, other, !*exceeded]), Answer::Satisfiable(_))
         });
         differing.map(|(_, property)| property.name.to_string())
     }
@@ -241,11 +293,14 @@ fn differing_property(
         let declared = subject.system.members.properties.iter().find(|it| it.name == property.name);
         let Some(PropertyKind::Invariant { code, .. }) = declared.map(|it| &it.kind) else { continue };
         evaluator.world.clone_from(before);
-        evaluator.fault = Bit::FALSE;
+        (evaluator.path, evaluator.fault, evaluator.exceeded) = (Bit::TRUE, Bit::FALSE, Bit::FALSE);
         let Ok(value) = evaluator.code(code, Vec::new()) else { continue };
         let Ok(holds) = instance.machine.holds(id, world) else { continue };
         let other = if holds { !value.as_bool() } else { value.as_bool() };
-        if is_possible(evaluator, other) {
+        if evaluator.exceeded == Bit::FALSE
+            && is_possible(evaluator, other)
+            && !evaluator.circuit.is_exhausted()
+        {
             return Ok(Some(property.name.to_string()));
         }
     }

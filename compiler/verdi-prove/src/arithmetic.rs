@@ -108,6 +108,13 @@ impl Arithmetic {
         self.atoms.get(row)?.get(&bound).copied()
     }
 
+    /// All inequalities: the truth value that stands for each, its row and its bound.
+    pub(crate) fn atoms(&self) -> impl Iterator<Item = (Bit, &Row, i64)> {
+        self.atoms
+            .iter()
+            .flat_map(|(row, bounds)| bounds.iter().map(move |(bound, atom)| (*atom, row, *bound)))
+    }
+
     /// Adds one. Returns those with the next lower and the next higher bound.
     pub(crate) fn add_atom(&mut self, row: Row, bound: i64, atom: Bit) -> [Option<Bit>; 2] {
         let bounds = self.atoms.entry(row).or_default();

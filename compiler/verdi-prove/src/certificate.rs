@@ -31,7 +31,27 @@ pub(crate) enum Requirement {
 
 /// A formula that has a solution if one of some combinations can hold.
 pub(crate) fn formula(requirements: &[Requirement], combinations: &[Vec<Bit>]) -> String {
-    let (mut bits, mut ints) = (BTreeSet::new(), BTreeSet::new());
+    let mut text = assertions(requirements, &combinations.concat()) + "(assert (or false";
+    for combination in combinations {
+        let _ = write!(text, "\n  (and true {})", words(combination));
+    }
+    text + "))\n(check-sat)\n"
+}
+
+/// Asks which assumptions contradict the requirements. They are called `a0`, `a1` and so on.
+pub(crate) fn query(requirements: &[Requirement], assumptions: &[Bit]) -> String {
+    let mut text =
+        "(set-option :produce-unsat-cores true)\n".to_owned() + &assertions(requirements, assumptions);
+    for (position, assumption) in assumptions.iter().enumerate() {
+        let _ = writeln!(text, "(assert (! {} :named a{position}))", bit(*assumption));
+    }
+    text + "(check-sat)\n(get-unsat-core)\n"
+}
+
+/// The requirements, after the declarations of their variables and of some others.
+fn assertions(requirements: &[Requirement], others: &[Bit]) -> String {
+    let mut bits: BTreeSet<u32> = others.iter().map(|bit| bit.variable()).collect();
+    let mut ints = BTreeSet::new();
     let mut text = String::new();
     for requirement in requirements {
         let _ = match requirement {
@@ -54,12 +74,6 @@ pub(crate) fn formula(requirements: &[Requirement], combinations: &[Vec<Bit>]) -
             }
         };
     }
-    text += "(assert (or false";
-    for combination in combinations {
-        bits.extend(combination.iter().map(|bit| bit.variable()));
-        let _ = write!(text, "\n  (and true {})", words(combination));
-    }
-    text += "))\n(check-sat)\n";
     let mut head = "(set-logic QF_LIA)\n".to_owned();
     bits.remove(&Bit::TRUE.variable());
     bits.iter().for_each(|bit| head += &format!("(declare-const b{bit} Bool)\n"));

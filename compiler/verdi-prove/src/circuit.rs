@@ -5,6 +5,7 @@
 
 use crate::arithmetic::{Arithmetic, Linear, Values};
 use crate::certificate::{Requirement, formula};
+use crate::external::ExternalSolvers;
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::cell::Cell;
@@ -91,6 +92,8 @@ impl Solution {
 
 /// What a proof may do: propagations of the solver, and expressions that are evaluated. That is two to three minutes.
 const WORK_MAX: u64 = 180_000_000;
+/// What a question to an external solver counts as.
+const WORK_OF_QUESTION: u64 = 1_000_000;
 /// The conflicts that one query may take.
 const CONFLICTS_MAX: u64 = 200_000;
 /// How often the arithmetic of a solution may be refuted in one query.
@@ -115,6 +118,8 @@ pub(crate) struct Circuit<'w> {
     /// What the whole proof has done so far: a measure of time that does not depend on the machine.
     pub(crate) work: &'w Cell<u64>,
     solver: Option<Solver<Budget>>,
+    /// Who is asked about what `solver` leaves undecided.
+    pub(crate) external: Option<&'w ExternalSolvers>,
     meanings: Vec<Meaning>,
     gates: FxHashMap<(Bit, Bit), Bit>,
     arithmetic: Arithmetic,
@@ -133,6 +138,7 @@ impl<'w> Circuit<'w> {
         Self {
             work,
             solver: None,
+            external: None,
             // Variable 0 is the constant.
             meanings: vec![Meaning::Any],
             gates: FxHashMap::default(),
@@ -336,7 +342,28 @@ impl<'w> Circuit<'w> {
         });
         let answer = self.solve_with(&mut solver, assumptions);
         self.solver = Some(solver);
-        answer
+        match (answer, self.external) {
+            (Answer::Unknown, Some(external)) if !self.is_exhausted() => {
+                let asked = || self.work.set(self.work.get() + WORK_OF_QUESTION);
+                let core = external.refute(&self.requirements(assumptions), assumptions, asked);
+                core.map_or(Answer::Unknown, Answer::Unsatisfiable)
+            }
+            (answer, _) => answer,
+        }
+    }
+
+    /// Everything that is required, with the definitions of what it and some assumptions speak of.
+    fn requirements(&self, assumptions: &[Bit]) -> Vec<Requirement> {
+        let atoms =
+            self.arithmetic.atoms().map(|(atom, row, bound)| Requirement::AtMost(atom, row.clone(), bound));
+        let gates = (0..).zip(&self.meanings).filter_map(|(gate, meaning)| match *meaning {
+            Meaning::And(a, b) => Some(Requirement::And(Bit(gate << 1), a, b)),
+            Meaning::Any | Meaning::AtMost => None,
+        });
+        let all: Vec<_> =
+            atoms.chain(gates).chain(self.required.iter().cloned().map(Requirement::Any)).collect();
+        let used = all.iter().map(|it| matches!(it, Requirement::Any(_))).collect();
+        with_definitions(&all, &[assumptions.to_vec()], used)
     }
 
     /// Leaves out assumptions that a contradiction does not need, from the last to the first. Together with those that are `fixed`

@@ -255,7 +255,7 @@ pub(crate) struct Evaluator<'a> {
 
 impl<'a> Evaluator<'a> {
     pub(crate) fn new(subject: Subject<'a>, size: &Size) -> Result<Self> {
-        let Subject { program, system, network, work, certifies } = subject;
+        let Subject { program, system, network, work, certifies, external } = subject;
         let mut evaluator = Self {
             circuit: Circuit::new(work),
             program,
@@ -320,6 +320,8 @@ impl<'a> Evaluator<'a> {
             element_types: Vec::new(),
             noted: FxHashSet::default(),
         };
+        // No proof rests on a small instance.
+        evaluator.circuit.external = (!evaluator.exact).then_some(external);
         if certifies {
             evaluator.circuit.start_record();
         }

@@ -4,6 +4,7 @@ use crate::arithmetic::Linear;
 use crate::certificate::Certificate;
 use crate::circuit::{Answer, Bit};
 use crate::evaluator::{Considered, Evaluator, Needs, Other, Result, Size};
+use crate::external::ExternalSolvers;
 use crate::step::{Step, Used, reads_caller};
 use crate::structure::{compares_positions, names_positions, occurrences};
 use crate::value::{Node, Value};
@@ -29,6 +30,8 @@ pub struct Subject<'a> {
     pub work: &'a Cell<u64>,
     /// Whether formulas are recorded for certificates.
     pub certifies: bool,
+    /// Who is asked about what the built-in solver leaves undecided.
+    pub external: &'a ExternalSolvers,
 }
 
 /// A step from any world. Each step has a solver of its own, which then stays small.

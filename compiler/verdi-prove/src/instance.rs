@@ -247,7 +247,7 @@ fn numbers(count: u32, mut order: usize) -> Vec<u32> {
 }
 
 /// A number below `below`, the same in every run.
-fn next(state: &mut u64, below: usize) -> usize {
+pub(crate) fn next(state: &mut u64, below: usize) -> usize {
     *state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
     (*state >> 33) as usize % below.max(1)
 }

@@ -8,6 +8,7 @@ mod circuit;
 mod evaluator;
 mod event;
 mod expression;
+mod external;
 mod houdini;
 mod induction;
 mod instance;
@@ -31,6 +32,7 @@ mod world;
 
 pub use certificate::Certificate;
 pub use evaluator::Refusal;
+pub use external::{ExternalSolvers, SmtSolver};
 pub use induction::Subject;
 pub use instance::small_check;
 pub use proof::{Certify, Outcome, Proof, PropertyProof, Search, SearchEnd, prove};

@@ -20,6 +20,7 @@ mod unsupported;
 use crate::certificate::Certificate;
 use crate::circuit::is_exhausted;
 use crate::evaluator::{Refusal, Result};
+use crate::external::ExternalSolvers;
 use crate::houdini::{Goal, inductive};
 use crate::induction::Subject;
 use crate::proof::{Certify, Declared, Outcome, invariants, keep_inductive};
@@ -68,6 +69,7 @@ const REFINES: &str = "refines";
 pub fn prove_transformer(
     program: &Program,
     transformer: TransformerId,
+    external: &ExternalSolvers,
     certify: Option<Certify<'_>>,
 ) -> Result<TransformerProof> {
     let declared = &program.transformers[transformer];
@@ -77,7 +79,7 @@ pub fn prove_transformer(
     };
     match declared.machine {
         true => Ok(around_machine(program, declared, [from, to])),
-        false => around_system(program, transformer, [from, to], certify),
+        false => around_system(program, transformer, [from, to], external, certify),
     }
 }
 
@@ -106,6 +108,7 @@ fn around_system(
     program: &Program,
     transformer: TransformerId,
     [from, to]: [NetworkId; 2],
+    external: &ExternalSolvers,
     certify: Option<Certify<'_>>,
 ) -> Result<TransformerProof> {
     let allowed = Allowed::between(&program.networks[from], &program.networks[to])?;
@@ -117,6 +120,7 @@ fn around_system(
         network: &any.program.networks[any.network],
         work: &work,
         certifies: false,
+        external,
     };
     // Without `on timeout inner`, a timer of the subject would expire without its handler.
     let has_timeouts =

@@ -58,6 +58,7 @@ pub(super) fn prove_claims(
             report.file
         ));
     }
+    report.notes.extend(proof.basis().map(|basis| format!("proofs {basis}")));
     Ok(())
 }
 

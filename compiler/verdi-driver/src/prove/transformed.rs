@@ -1,6 +1,7 @@
 //! Transformed systems: what is proved of the subject holds for them, too, if the transformer is proved for any subject.
 
 use super::certificates::{Certified, with_certificates};
+use super::solvers::with_solvers;
 use super::subject::Target;
 use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
 use crate::check::refinement::claim_name;
@@ -11,7 +12,9 @@ use smol_str::SmolStr;
 use verdi_hir::hir::{
     Check, Program, Property, PropertyKind, Subject, System, SystemId, Transformer, TransformerId,
 };
-use verdi_prove::{Outcome, Refusal, SearchEnd, TransformerProof, is_within, prove_transformer, small_check};
+use verdi_prove::{
+    ExternalSolvers, Outcome, Refusal, SearchEnd, TransformerProof, is_within, prove_transformer, small_check,
+};
 
 /// The proof of a transformed system, from those of its transformer and its subject. The inner error says why there is none, if the
 /// system is transformed.
@@ -19,6 +22,7 @@ pub(super) fn prove_transformed(
     session: &Session,
     target: &Target<'_>,
     options: &ProveOptions,
+    external: &ExternalSolvers,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<Result<ProofReport, Option<String>>> {
     let program = &session.program;
@@ -32,7 +36,7 @@ pub(super) fn prove_transformed(
         });
         return Ok(Err(for_others));
     }
-    let (proof, certified) = prove_for_any(program, transformer, options, reporter)?;
+    let (proof, certified) = prove_for_any(program, transformer, options, external, reporter)?;
     let proof = match carries(proof, &declared.name, inner) {
         Ok(proof) => proof,
         Err(why) => return Ok(Err(Some(why))),
@@ -44,7 +48,7 @@ pub(super) fn prove_transformed(
         lifted.iter().zip(&inner.members.properties).filter(|(outer, _)| target.wants(&outer.name)).collect();
     let of_transformer = match (declared.machine, own.is_empty()) {
         (true, _) if lifted.is_empty() => return Ok(Err(None)),
-        (true, false) => Some(prove_own(session, target, &own, options, reporter)?),
+        (true, false) => Some(prove_own(session, target, &own, options, external, reporter)?),
         _ => None,
     };
     let check = Check { subject: inner_subject(&target.check.subject, subject), ..target.check.clone() };
@@ -52,9 +56,13 @@ pub(super) fn prove_transformed(
     let names = lifted.iter().map(|(_, property)| &property.name);
     let of_subject = match lifted.is_empty() {
         true => None,
-        false => {
-            Some(super::prove(session, &Target::of(subject, proof.from, &check, names), options, reporter)?)
-        }
+        false => Some(super::prove(
+            session,
+            &Target::of(subject, proof.from, &check, names),
+            options,
+            external,
+            reporter,
+        )?),
     };
     let lifted = lifted.iter().map(|(outer, inner)| ProofRow {
         name: outer.name.clone(),
@@ -101,11 +109,12 @@ fn prove_own(
     target: &Target<'_>,
     own: &[&Property],
     options: &ProveOptions,
+    external: &ExternalSolvers,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<ProofReport> {
     let names = own.iter().map(|property| &property.name);
     let target = Target::of(target.system, target.network, target.check, names);
-    super::prove_directly(session, &target, options, Vec::new(), reporter)
+    super::prove_directly(session, &target, options, external, Vec::new(), reporter)
 }
 
 /// The verdict on an invariant of a transformer: the one for this system, if there is one.
@@ -183,6 +192,16 @@ pub fn prove_generic(
     options: &ProveOptions,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<ProofReport> {
+    with_solvers(options.solver, |external| generic_report(session, name, options, external, reporter))
+}
+
+fn generic_report(
+    session: &Session,
+    name: &str,
+    options: &ProveOptions,
+    external: &ExternalSolvers,
+    reporter: &mut dyn Reporter,
+) -> anyhow::Result<ProofReport> {
     let program = &session.program;
     let found = program.transformers.iter().rfind(|(_, transformer)| transformer.name == name);
     let Some((id, transformer)) = found else { bail!("there is no transformer `{name}`") };
@@ -190,7 +209,8 @@ pub fn prove_generic(
     let network = transformer.to.map(|to| program.networks[to].name.clone()).unwrap_or_default();
     let mut report = ProofReport::new(&system, transformer.span, &network);
     report.search = SearchEnd::NotTried;
-    let (proof, certified) = prove_for_any(program, id, options, reporter)?;
+    report.assumptions = super::assumptions(session, &transformer.members);
+    let (proof, certified) = prove_for_any(program, id, options, external, reporter)?;
     report.certified = certified;
     let proof = match proof {
         Ok(proof) => proof,
@@ -225,13 +245,14 @@ fn prove_for_any(
     program: &Program,
     id: TransformerId,
     options: &ProveOptions,
+    external: &ExternalSolvers,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<(Result<TransformerProof, Refusal>, Option<Certified>)> {
     let transformer = &program.transformers[id];
     let network = transformer.to.map(|to| program.networks[to].name.as_str()).unwrap_or_default();
     reporter.working(&format!("proving {} for any system", transformer.name));
     with_certificates(options, &transformer.name, network, |certify| {
-        let proof = prove_transformer(program, id, certify);
+        let proof = prove_transformer(program, id, external, certify);
         reporter.done();
         let is_incomplete = proof.as_ref().is_ok_and(|proof| !proof.certified);
         (proof, !is_incomplete)

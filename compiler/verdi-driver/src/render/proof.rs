@@ -58,6 +58,9 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
             out.push_str(&format!("    and {} more\n", count - FOUND_MAX));
         }
     }
+    if let Some(basis) = report.basis() {
+        lines(&mut out, &format!("Proofs {basis}."), "  ", style);
+    }
     if let Some(certified) = &report.certified {
         let note = match &certified.solver {
             Some(solver) => {
@@ -140,6 +143,8 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
                 SearchEnd::NotTried => "not tried",
             },
             "faults": report.faults,
+            "assumptions": report.assumptions,
+            "solvers": report.solvers,
             "notes": report.notes,
             "refused": report.refused.as_ref().map(|(span, what)| place(span, what)),
         });

@@ -5,7 +5,7 @@ use crate::console::{Console, write_file};
 use crate::reporter::ConsoleReporter;
 use std::path::PathBuf;
 use verdi_driver::fs::Disk;
-use verdi_driver::prove::{ProveOptions, proofs_exit, prove_all, prove_generic, with_found};
+use verdi_driver::prove::{ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic, with_found};
 use verdi_driver::render::{proof_text, proofs_json};
 use verdi_driver::report::Exit;
 use verdi_driver::{Session, generic};
@@ -33,6 +33,9 @@ pub(crate) struct ProveArgs {
     /// Keep the invariants that were found in this folder, and begin with them next time
     #[arg(long, value_name = "FOLDER", conflicts_with = "generic")]
     cache: Option<PathBuf>,
+    /// Solver for the conditions that the built-in one leaves undecided
+    #[arg(long, value_enum, default_value_t, value_name = "SOLVER")]
+    solver: SolverChoice,
     /// Write each condition of the proofs in SMT-LIB to this folder
     #[arg(long, value_name = "FOLDER")]
     certificates: Option<PathBuf>,
@@ -58,6 +61,7 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
         system: None,
         only: args.only.clone(),
         skips_search: false,
+        solver: args.solver,
         certificates: args.certificates.clone(),
         check_with: args.check_with.clone(),
         cache: args.cache.clone(),

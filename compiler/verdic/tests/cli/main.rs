@@ -24,6 +24,8 @@ mod prove;
 mod readme;
 mod requirements;
 mod run;
+#[cfg(unix)]
+mod solvers;
 mod swarm;
 mod trace_check;
 mod traces;
@@ -59,9 +61,15 @@ fn verdic(args: &[&str]) -> Ended {
 
 /// The same, with standard input.
 fn verdic_with(args: &[&str], input: &[u8]) -> Ended {
+    verdic_in(&[], args, input)
+}
+
+/// The same, with variables of the environment.
+fn verdic_in(environment: &[(&str, &str)], args: &[&str], input: &[u8]) -> Ended {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let mut child = Command::new(env!("CARGO_BIN_EXE_verdic"))
         .args(args)
+        .envs(environment.iter().copied())
         .current_dir(root)
         .env_remove("RUST_BACKTRACE")
         .stdin(Stdio::piped())

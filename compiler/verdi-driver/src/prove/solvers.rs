@@ -1,0 +1,56 @@
+//! Which solvers a proof may use, and what a report says of them.
+
+use super::{ProofReport, ProofVerdict};
+use anyhow::ensure;
+use verdi_prove::{ExternalSolvers, SmtSolver};
+
+/// Who gets the conditions that the built-in solver leaves undecided.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+pub enum SolverChoice {
+    /// `z3` and then `cvc5`, as far as they are installed
+    #[default]
+    Auto,
+    /// No other solver
+    Builtin,
+    /// `z3`
+    Z3,
+    /// `cvc5`
+    Cvc5,
+}
+
+/// Proves something with the solvers that were chosen, and adds to its report what they did.
+///
+/// # Errors
+/// A solver that was asked for is not installed, or `prove` fails.
+pub(super) fn with_solvers(
+    choice: SolverChoice,
+    prove: impl FnOnce(&ExternalSolvers) -> anyhow::Result<ProofReport>,
+) -> anyhow::Result<ProofReport> {
+    let solvers: &[SmtSolver] = match choice {
+        SolverChoice::Auto => &[SmtSolver::Z3, SmtSolver::Cvc5],
+        SolverChoice::Builtin => &[],
+        SolverChoice::Z3 => &[SmtSolver::Z3],
+        SolverChoice::Cvc5 => &[SmtSolver::Cvc5],
+    };
+    if let [only] = solvers {
+        ensure!(
+            only.is_installed(),
+            "`{}` is not on `PATH`: install it, or leave out `--solver`",
+            only.name()
+        );
+    }
+    let external = ExternalSolvers::new(solvers);
+    let mut report = prove(&external)?;
+    report.solvers = external.trusted().into_iter().map(SmtSolver::name).collect();
+    let is_open = report.properties.iter().any(|row| matches!(row.verdict, ProofVerdict::Inconclusive(_)));
+    if is_open && external.has_undecided() {
+        let note = match solvers.iter().any(|solver| solver.is_installed()) {
+            true => "There is a condition that no solver decided within its limit.",
+            false => {
+                "The built-in solver left a condition undecided. With `z3` or `cvc5` on `PATH`, there may be a proof."
+            }
+        };
+        report.notes.push(note.to_owned());
+    }
+    Ok(report)
+}

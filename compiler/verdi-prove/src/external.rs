@@ -1,0 +1,167 @@
+//! SMT solvers that are installed. They get the conditions that the built-in solver leaves undecided.
+
+use crate::certificate::{Requirement, query};
+use crate::circuit::Bit;
+use std::cell::{Cell, RefCell};
+use std::io::{self, BufRead, BufReader, Write};
+use std::process::{Child, Command, Stdio};
+
+/// What a solver prints after each answer.
+const END: &str = "end of the answer";
+
+/// An SMT solver.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SmtSolver {
+    /// The program `z3`.
+    Z3,
+    /// The program `cvc5`.
+    Cvc5,
+}
+
+impl SmtSolver {
+    /// The name of its program.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Z3 => "z3",
+            Self::Cvc5 => "cvc5",
+        }
+    }
+
+    /// Whether its program is on `PATH`.
+    pub fn is_installed(self) -> bool {
+        self.start().is_ok()
+    }
+
+    /// Its limits count its own work and no time, so its answers do not depend on the machine.
+    fn start(self) -> io::Result<Process> {
+        let args: &[&str] = match self {
+            Self::Z3 => &["-in", "-smt2", "rlimit=10000000"],
+            Self::Cvc5 => &["--lang=smt2", "--incremental", "--rlimit-per=500000"],
+        };
+        let mut command = Command::new(self.name());
+        command.args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
+        command.spawn().map(Process)
+    }
+}
+
+/// A solver that runs.
+#[derive(Debug)]
+struct Process(Child);
+
+impl Process {
+    /// What it prints for a script.
+    fn answer(&mut self, script: &str) -> io::Result<String> {
+        let (Some(input), Some(output)) = (&mut self.0.stdin, &mut self.0.stdout) else {
+            return Err(io::ErrorKind::BrokenPipe.into());
+        };
+        std::thread::scope(|scope| {
+            // It may print more than a pipe holds before it has read everything.
+            scope.spawn(|| input.write_all(format!("(reset)\n{script}(echo \"{END}\")\n").as_bytes()));
+            let mut answer = String::new();
+            for line in BufReader::new(output).lines() {
+                match line? {
+                    line if line.trim().trim_matches('"') == END => return Ok(answer),
+                    line => answer.extend([line.as_str(), "\n"]),
+                }
+            }
+            Err(io::ErrorKind::UnexpectedEof.into())
+        })
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        // It may have ended by itself.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// The solvers that a proof may ask. Each is one process, which starts with the first question.
+#[derive(Debug, Default)]
+pub struct ExternalSolvers {
+    solvers: RefCell<Vec<Connection>>,
+    has_undecided: Cell<bool>,
+}
+
+#[derive(Debug)]
+struct Connection {
+    solver: SmtSolver,
+    process: Option<Process>,
+    has_refuted: bool,
+}
+
+impl ExternalSolvers {
+    /// These are asked in order, as far as they are installed.
+    pub fn new(solvers: &[SmtSolver]) -> Self {
+        let connection =
+            |solver: &SmtSolver| Connection { solver: *solver, process: None, has_refuted: false };
+        Self { solvers: RefCell::new(solvers.iter().map(connection).collect()), ..Self::default() }
+    }
+
+    /// Those whose answers the proof may rest on.
+    pub fn trusted(&self) -> Vec<SmtSolver> {
+        self.solvers.borrow().iter().filter(|it| it.has_refuted).map(|it| it.solver).collect()
+    }
+
+    /// Whether there was a condition that no solver decided.
+    pub fn has_undecided(&self) -> bool {
+        self.has_undecided.get()
+    }
+
+    /// Some assumptions that contradict the requirements, if a solver finds any. `asked` is called for each solver that works on it.
+    pub(crate) fn refute(
+        &self,
+        requirements: &[Requirement],
+        assumptions: &[Bit],
+        asked: impl Fn(),
+    ) -> Option<Vec<Bit>> {
+        for connection in self.solvers.borrow_mut().iter_mut() {
+            let Some(mut process) = connection.process.take().or_else(|| connection.solver.start().ok())
+            else {
+                continue;
+            };
+            asked();
+            let Ok(answer) = process.answer(&query(requirements, assumptions)) else { continue };
+            connection.process = Some(process);
+            if answer.lines().next() == Some("sat") {
+                return None;
+            }
+            if let Some(core) = core_of(&answer, assumptions) {
+                connection.has_refuted = true;
+                return Some(core);
+            }
+        }
+        self.has_undecided.set(true);
+        None
+    }
+}
+
+/// The assumptions that an answer to a [`query`] names. `None` for everything but `unsat` with a list of them.
+fn core_of(answer: &str, assumptions: &[Bit]) -> Option<Vec<Bit>> {
+    let names = answer.strip_prefix("unsat")?.trim().strip_prefix('(')?.strip_suffix(')')?;
+    let assumption = |name: &str| assumptions.get(name.strip_prefix('a')?.parse::<usize>().ok()?).copied();
+    names.split_whitespace().map(assumption).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_complete_answer_refutes() {
+        let core = |answer| core_of(answer, &[Bit::TRUE, Bit::FALSE]);
+        assert_eq!(core("unsat\n(a1\n a0)\n"), Some(vec![Bit::FALSE, Bit::TRUE]));
+        assert_eq!(core("unsat\n()\n"), Some(Vec::new()));
+        for answer in [
+            "",
+            "unknown\n()",
+            "unsat\n",
+            "unsat\n(a2)",
+            "unsat\n(error \"no\")",
+            "(error \"no\")\nunsat\n()",
+        ] {
+            assert_eq!(core(answer), None, "{answer}");
+        }
+    }
+}

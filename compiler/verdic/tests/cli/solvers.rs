@@ -1,0 +1,71 @@
+//! `verdic prove` with SMT solvers on `PATH`.
+
+use crate::{Ended, Folder, verdic, verdic_in};
+use serde_json::json;
+use std::os::unix::fs::PermissionsExt;
+
+/// The built-in solver does not decide this program.
+const NARROW: &str = "tests/proofs/narrow_strip.verdi";
+
+/// Proves it where there are only these solvers: for each its name, and what it does when it is asked. Also returns which were started.
+fn prove_with(solvers: &[(&str, &str)], args: &[&str]) -> (Ended, String) {
+    let folder = Folder::new();
+    let started = folder.file("started", "");
+    for (name, answer) in solvers {
+        let script = format!(
+            r#"#!/bin/sh
+echo {name} >> '{started}'
+while read -r line; do
+  case $line in
+    '(reset)') names= ;;
+    *:named*) name=${{line##* }}; names="$names ${{name%??}}" ;;
+    '(check-sat)') {answer} ;;
+    '(echo '*) text=${{line#* }}; echo "${{text%?}}" ;;
+  esac
+done
+"#
+        );
+        let permissions = std::fs::Permissions::from_mode(0o755);
+        std::fs::set_permissions(folder.file(name, script), permissions).expect("a file of this test");
+    }
+    let ended = verdic_in(&[("PATH", &folder.path(""))], &[&["prove", NARROW], args].concat(), b"");
+    (ended, folder.read("started"))
+}
+
+const REFUTES: &str = r#"echo unsat; echo "($names)""#;
+
+#[test]
+fn without_a_solver_the_report_says_that_one_may_help() {
+    for (ended, started) in [prove_with(&[], &[]), prove_with(&[("z3", REFUTES)], &["--solver", "builtin"])] {
+        assert!(ended.out.contains("The built-in solver left a condition undecided"), "{}", ended.out);
+        assert_eq!((ended.code, started.as_str()), (3, ""));
+    }
+}
+
+#[test]
+fn each_solver_is_one_process_and_the_report_names_those_that_are_trusted() {
+    let (ended, started) = prove_with(&[("z3", "echo unknown"), ("cvc5", REFUTES)], &["--json"]);
+    assert_eq!(ended.json()["proofs"][0]["solvers"], json!(["cvc5"]));
+    assert_eq!(ended.json()["proofs"][0]["assumptions"], json!(["top <= 45"]));
+    assert_eq!((ended.code, started.as_str()), (0, "z3\ncvc5\n"));
+}
+
+#[test]
+fn a_solver_that_fails_or_finds_a_solution_proves_nothing() {
+    for answer in ["exit 1", "echo sat", "echo unsat", "echo '(error \"memory\")'"] {
+        assert_eq!(prove_with(&[("z3", answer)], &[]).0.code, 3, "{answer}");
+    }
+}
+
+#[test]
+fn a_solver_that_is_asked_for_has_to_be_installed() {
+    let (ended, _) = prove_with(&[], &["--solver", "cvc5"]);
+    assert!(ended.err.contains("`cvc5` is not on `PATH`"), "{}", ended.err);
+    assert_eq!(ended.code, 2);
+}
+
+#[test]
+fn a_proof_that_needs_no_other_solver_trusts_none() {
+    let report = verdic(&["prove", "tests/proofs/credits.verdi", "--json"]).json();
+    assert_eq!(report["proofs"][0]["solvers"], json!([]));
+}

@@ -1,0 +1,152 @@
+//! The formulas of proofs agree with the engine, on the programs of the repository and on generated ones.
+
+use std::cell::Cell;
+use std::ops::Range;
+use verdi_driver::Session;
+use verdi_driver::fs::{Disk, Memory};
+use verdi_hir::hir::{Check, NetworkId, Subject as Applied};
+use verdi_prove::agreement::{
+    Compared, compare, compare_verdicts, compare_with_any_number, with_part_of_work,
+};
+use verdi_prove::{ExternalSolvers, Refusal, Subject};
+use verdi_tests::{on_all_cores, programs, provable, shown, systems};
+
+/// Compares the system of a check with its translation: in an instance with so many nodes of each kind, and in so many worlds.
+type Compare = fn(Subject<'_>, &Check, NetworkId, u32, usize) -> Result<Result<Compared, String>, Refusal>;
+
+/// A few generated systems would take as long as all others together.
+const PART_OF_WORK: f64 = 0.01;
+
+/// A way to compare, with the numbers of nodes and of worlds.
+struct Guard(Compare, &'static [u32], usize);
+
+impl Guard {
+    /// Compares the systems of all checks. Returns how many steps or proofs were compared, or what differs.
+    fn on_session(&self, session: &Session, part_of_work: f64) -> Result<usize, String> {
+        let Self(compare, counts, worlds) = self;
+        let mut sum = 0;
+        for check in session.checks() {
+            if matches!(&check.subject, Applied::System(_, types, _) if !types.is_empty()) {
+                continue;
+            }
+            let system = session.program.system_of(&check.subject);
+            let (Some(system), Some(network)) = (system, check.network) else { continue };
+            let subject = Subject {
+                program: &session.program,
+                system: &session.program.systems[system],
+                network: &session.program.networks[network],
+                work: &Cell::new(0),
+                certifies: false,
+                external: &ExternalSolvers::default(),
+            };
+            for count in *counts {
+                // What cannot be translated is refused.
+                let Ok(compared) = with_part_of_work(subject, part_of_work, |subject| {
+                    compare(subject, check, network, *count, *worlds)
+                }) else {
+                    continue;
+                };
+                let compared =
+                    compared.map_err(|what| format!("\"{}\" with {count} nodes: {what}", check.title))?;
+                sum += compared.steps + compared.proofs;
+            }
+        }
+        Ok(sum)
+    }
+
+    fn on_programs(&self, least: usize) {
+        let paths: Vec<_> =
+            ["examples", "tests/proofs", "tests/suite"].into_iter().flat_map(programs).collect();
+        let results = on_all_cores(&paths, |path| {
+            let session = Session::load(&Disk, std::slice::from_ref(path));
+            if session.has_errors() {
+                return Ok(0);
+            }
+            self.on_session(&session, 1.0).map_err(|what| format!("{}: {what}", shown(path)))
+        });
+        assert_agreement(&results, least);
+    }
+
+    fn on_generated(&self, write: fn(u64) -> String, seeds: Range<u64>, least: usize) {
+        let results = on_all_cores(&seeds.collect::<Vec<_>>(), |seed| {
+            let text = write(*seed);
+            let session =
+                Session::load(&Memory::new().with("program.verdi", text.as_str()), &["program.verdi".into()]);
+            assert!(!session.has_errors(), "seed {seed}: {:?}\n{text}", session.diagnostics);
+            self.on_session(&session, PART_OF_WORK).map_err(|what| format!("seed {seed}: {what}\n{text}"))
+        });
+        assert_agreement(&results, least);
+    }
+}
+
+/// Nothing differs, and enough was compared.
+fn assert_agreement(results: &[Result<usize, String>], least: usize) {
+    let differences: Vec<&str> = results.iter().filter_map(|it| Some(it.as_ref().err()?.as_str())).collect();
+    assert!(differences.is_empty(), "{} programs differ:\n{}", differences.len(), differences.join("\n"));
+    let compared: usize = results.iter().flatten().sum();
+    eprintln!(
+        "{compared} steps or proofs of {} programs were compared",
+        results.iter().flatten().filter(|it| **it > 0).count()
+    );
+    assert!(compared >= least, "only {compared} steps or proofs were compared");
+}
+
+fn any_system(seed: u64) -> String {
+    systems::write(seed).text
+}
+
+#[test]
+fn translated_steps_are_those_of_the_engine() {
+    Guard(compare, &[2], 40).on_programs(2_000);
+}
+
+#[test]
+fn proofs_for_any_number_of_nodes_allow_the_steps_of_the_engine() {
+    Guard(compare_with_any_number, &[3], 10).on_programs(1_000);
+}
+
+#[test]
+fn proofs_allow_steps_that_depend_on_what_they_do_not_consider() {
+    let session = Session::load(&Disk, &[verdi_tests::root().join("tests/proofs/unconsidered.verdi")]);
+    assert_agreement(&[Guard(compare_with_any_number, &[2, 4], 40).on_session(&session, 1.0)], 500);
+    assert_agreement(&[Guard(compare_verdicts, &[4], 40).on_session(&session, 1.0)], 1);
+}
+
+#[test]
+fn small_instances_of_generated_systems_agree() {
+    Guard(compare, &[2], 10).on_generated(provable::write, 0..100, 1_000);
+}
+
+#[test]
+fn proofs_allow_the_steps_of_generated_systems() {
+    Guard(compare_with_any_number, &[4], 10).on_generated(provable::write, 0..200, 1_000);
+}
+
+#[test]
+fn what_is_proved_of_generated_systems_holds() {
+    Guard(compare_verdicts, &[4], 20).on_generated(provable::write, 0..100, 100);
+}
+
+#[test]
+fn systems_that_use_the_whole_language_agree_or_are_refused() {
+    for compare in [compare, compare_with_any_number, compare_verdicts] {
+        Guard(compare, &[1], 10).on_generated(any_system, 0..100, 3);
+    }
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn many_more_translated_steps_are_those_of_the_engine() {
+    Guard(compare, &[1, 2, 3], 2000).on_programs(1_000_000);
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn many_more_generated_systems_agree() {
+    Guard(compare_with_any_number, &[4], 10).on_generated(provable::write, 200..2_000, 10_000);
+    Guard(compare_verdicts, &[4], 20).on_generated(provable::write, 100..1_000, 500);
+    Guard(compare, &[2], 10).on_generated(provable::write, 100..1_000, 10_000);
+    for compare in [compare, compare_with_any_number, compare_verdicts] {
+        Guard(compare, &[1], 10).on_generated(any_system, 100..1_000, 20);
+    }
+}
