@@ -218,8 +218,7 @@ fn protocols_are_proved_with_the_invariants_that_they_declare() {
 #[ignore = "takes minutes: tests/long runs it"]
 fn the_election_on_a_ring_is_proved() {
     let path = verdi_tests::root().join("examples/ring_election.verdi");
-    let options = ProveOptions { under: Some("busy".into()), ..ProveOptions::default() };
-    for (invariant, verdict) in prove(&path, &options) {
+    for (invariant, verdict) in prove(&path, &ProveOptions::default()) {
         assert!(matches!(verdict, ProofVerdict::Proved), "{invariant}: {verdict:?}");
     }
 }

@@ -58,6 +58,7 @@ fn compare(seed: u64, text: &str) -> Tally {
     }
     agree::assert_fast_search(&place, &program, &reference, true);
     agree::assert_liveness_search(&place, &program, &reference);
+    tally.insert("symbolic".into(), agree::assert_symbolic_search(&place, &program, &reference).into());
     answers(&program, &reference, &mut tally);
     tally.insert("worlds".into(), reference.stats.distinct as usize);
     let until_decided = agree::reference_search(&program, WORLDS_MAX, false)
@@ -67,7 +68,8 @@ fn compare(seed: u64, text: &str) -> Tally {
 }
 
 /// The results that at least one in a hundred systems must have.
-const ANSWERS: [&str; 8] = [
+const ANSWERS: [&str; 9] = [
+    "symbolic",
     "Invariant found",
     "Invariant not found",
     "Reach found",

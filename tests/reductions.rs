@@ -22,6 +22,8 @@ const WORLDS_MAX: u64 = 1_500;
 type Gains = BTreeMap<&'static str, usize>;
 
 const DEAD: &str = "without dead packets";
+const FUTILE: &str = "without futile steps";
+const SYMBOLIC: &str = "symbolic";
 const SYMMETRY: &str = "with symmetry";
 const PARTIAL_ORDER: &str = "with partial order";
 
@@ -31,6 +33,7 @@ fn reductions(program: &Program) -> Vec<(&'static str, Options)> {
     let mut found = Vec::new();
     if what_sees_dead_packets(program).is_empty() {
         found.push((DEAD, Options { dead_packets: DeadPacketUse::TakeOut, ..options.clone() }));
+        found.push((FUTILE, Options { skips_futile: true, ..options.clone() }));
     }
     let groups = reduce::symmetry(program).groups.into_iter();
     let groups = groups.filter(|group| group.provisos.is_empty() && group.nodes.len() < 5);
@@ -56,6 +59,7 @@ fn combinations(reductions: &[(&'static str, Options)]) -> Vec<(Vec<&'static str
             if with.dead_packets != DeadPacketUse::Keep {
                 options.dead_packets = with.dead_packets;
             }
+            options.skips_futile |= with.skips_futile;
             options.symmetric.extend(with.symmetric.iter().cloned());
             options.influences = options.influences.or_else(|| with.influences.clone());
         }
@@ -85,9 +89,15 @@ fn limits(outcome: &Outcome) -> Limits {
     }
 }
 
-/// Searches a program with all combinations of its reductions. `has_copies`: whether copies of packets are left out, which are steps of
+/// Searches a program with all combinations of its reductions. `collapsed`: the rules that it lacks. Copies of packets are steps of
 /// the runs that the reference search finds.
-fn compare_with(place: &str, program: &Program, full: &Outcome, has_copies: bool, gains: &mut Gains) {
+fn compare_with(
+    place: &str,
+    program: &Program,
+    full: &Outcome,
+    collapsed: Option<Collapse>,
+    gains: &mut Gains,
+) {
     let machine = Machine::new(Interp::new(program.clone()));
     for (names, options) in combinations(&reductions(program)) {
         let place = format!("{place} {}", names.join(" "));
@@ -101,11 +111,14 @@ fn compare_with(place: &str, program: &Program, full: &Outcome, has_copies: bool
             let options = Options { workers, dead_packets, ..options.clone() };
             let reduced = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
             assert_eq!(results(&reduced), results(full), "{place}");
-            if !names.contains(&PARTIAL_ORDER) && !has_copies {
+            if !names.contains(&PARTIAL_ORDER) && collapsed != Some(Collapse::Duplicates) {
                 assert_eq!(lengths(&reduced), lengths(full), "{place}: shortest runs");
             }
             let (of_reduced, of_full) = (limits(&reduced), limits(full));
             assert!(of_reduced.held_back.iter().all(|bound| of_full.held_back.contains(bound)), "{place}");
+            if names == [FUTILE] && collapsed.is_none() && program.depth_max.is_none() {
+                assert_eq!(of_reduced, of_full, "{place}");
+            }
             assert!(!of_reduced.depth || of_full.depth, "{place}");
             agree::assert_runs_replay(&place, &machine, &reduced);
             counts.push((reduced.stats.distinct, reduced.stats.transitions, reduced.stats.dead_packets));
@@ -132,12 +145,12 @@ fn compare(place: &str, mut program: Program) -> Option<Gains> {
         program.depth_max = Some(full.stats.levels.saturating_sub(3));
         full = search(&program);
     }
-    compare_with(place, &program, &full, false, &mut gains);
+    gains.insert(SYMBOLIC, agree::assert_symbolic_search(place, &program, &full).into());
+    compare_with(place, &program, &full, None, &mut gains);
     for which in [Collapse::Drops, Collapse::Duplicates] {
         if let Ok(collapsed) = collapse(&program, which) {
             let place = format!("{place} without {which:?}");
-            let has_copies = which == Collapse::Duplicates;
-            compare_with(&place, &collapsed.program, &full, has_copies, &mut gains);
+            compare_with(&place, &collapsed.program, &full, Some(which), &mut gains);
         }
     }
     Some(gains)
@@ -168,7 +181,7 @@ fn programs_have_the_same_answers() {
         });
         sum(gains)
     }));
-    assert!(gains.len() == 3 && gains.values().all(|searches| *searches > 50), "{gains:?}");
+    assert!(gains.len() == 5 && gains.values().all(|searches| *searches > 50), "{gains:?}");
 }
 
 fn compare_systems(seeds: Range<u64>) {
@@ -182,7 +195,7 @@ fn compare_systems(seeds: Range<u64>) {
         assert!(gains.is_ok(), "seed {seed}:\n{text}");
         gains.ok().flatten().unwrap_or_default()
     }));
-    assert!(gains[DEAD] * 10 > seeds.len(), "{gains:?}");
+    assert!([DEAD, FUTILE, SYMBOLIC].iter().all(|name| gains[name] * 10 > seeds.len()), "{gains:?}");
 }
 
 #[test]

@@ -2,21 +2,22 @@
 
 use verdi_core::{Fairness, Program, PropertyKind};
 use verdi_explore::{
-    Answer, Coverage, FaultSite, Go, Options, Outcome, Stats, StopReason, explore, explore_indexed,
-    explore_liveness, replay,
+    Answer, Coverage, FaultSite, Go, Options, Outcome, Stats, StopReason, SymbolicUse, explore,
+    explore_indexed, explore_liveness, replay,
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
-use verdi_machine::{IndexedMachine, Machine};
+use verdi_machine::{Choice, Fired, IndexedMachine, Machine, Model, World};
 
 use crate::oracle::Counts;
 
-/// The results that all searches must have in common: coverage, counts, and the length and fault of the run to each answer.
+/// The results that all searches must have in common: coverage, counts, the length of the run to each answer, and whether it ends in a fault.
+/// Searches visit the worlds of a level in different orders, so they may show different faults that are equally near.
 #[derive(Debug, PartialEq)]
 struct Result {
     coverage: Coverage,
     counts: Option<(u64, u64, u64)>,
-    answers: Vec<Option<(usize, Option<FaultSite>)>>,
+    answers: Vec<Option<(usize, bool)>>,
     undecided: usize,
     untraced: usize,
     faults: bool,
@@ -26,7 +27,7 @@ fn result(outcome: &Outcome, counts: bool) -> Result {
     let stats = &outcome.stats;
     let answer = |answer: &Answer| match answer {
         Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
-        Answer::Found(run) => Some((run.choices.len(), run.fault.as_ref().map(|(_, what)| *what))),
+        Answer::Found(run) => Some((run.choices.len(), run.fault.is_some())),
     };
     Result {
         coverage: outcome.coverage.clone(),
@@ -67,6 +68,37 @@ pub fn assert_fast_search(place: &str, program: &Program, reference: &Outcome, c
     }
 }
 
+/// Compares the symbolic search with the reference search, and its counts with those of the fast one if it ends early. Returns whether it
+/// supports the program.
+///
+/// # Panics
+/// If they differ.
+pub fn assert_symbolic_search(place: &str, program: &Program, reference: &Outcome) -> bool {
+    let machine = Machine::new(Interp::new(program.clone()));
+    let search = |symbolic, count_all| {
+        let options = Options { count_all, symbolic, ..Options::default() };
+        explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On)
+    };
+    let outcome = search(SymbolicUse::Always, true);
+    assert_same(&format!("{place}: symbolic"), &outcome, reference);
+    if outcome.stats.sets == 0 {
+        return false;
+    }
+    for ((id, property), answer) in program.properties.iter().zip(&outcome.answers) {
+        let Answer::Found(run) = answer else { continue };
+        let last = last_world(place, &machine, &run.choices);
+        assert_eq!(
+            machine.holds(id, &last),
+            Ok(property.kind == PropertyKind::Reach),
+            "{place}: {}",
+            property.name
+        );
+    }
+    let [symbolic, fast] = [SymbolicUse::Always, SymbolicUse::Never].map(|how| search(how, false));
+    assert_same(&format!("{place}: symbolic, until all is decided"), &symbolic, &fast);
+    true
+}
+
 /// Compares the worlds and steps that the search for liveness finds with those of the reference search.
 ///
 /// # Panics
@@ -88,21 +120,35 @@ pub fn assert_same(place: &str, outcome: &Outcome, reference: &Outcome) {
     assert_eq!(result(outcome, true), result(reference, true), "{place}");
 }
 
-/// Replays the run to each answer in the reference machine, except for a last step that faults.
+/// Replays the run to each answer in the reference machine. A last step or a property that is said to fault must do so.
 ///
 /// # Panics
-/// If a step is impossible.
+/// If a step is impossible, or the fault is another one.
 pub fn assert_runs_replay(place: &str, machine: &Machine, outcome: &Outcome) {
     let found = outcome.answers.iter().filter_map(|answer| match answer {
         Answer::Found(run) => Some(run),
         Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
     });
     for run in found {
-        let steps_fault = matches!(run.fault, Some((_, FaultSite::Step)));
-        let steps = run.choices.len() - usize::from(steps_fault && !run.choices.is_empty());
-        let begun = !(steps_fault && run.choices.is_empty());
-        assert!(!begun || replay(machine, &run.choices[..steps]).is_ok(), "{place}: {:?}", run.choices);
+        let (steps, faulting) = match (&run.fault, run.choices.split_last()) {
+            (Some((_, FaultSite::Step)), None) => continue,
+            (Some((_, FaultSite::Step)), Some((last, before))) => (before, Some(last)),
+            _ => (&run.choices[..], None),
+        };
+        let last = last_world(place, machine, steps);
+        let faults = match (&run.fault, faulting) {
+            (_, Some(step)) => matches!(machine.fire(&last, step), Fired::Fault(_)),
+            (Some((_, FaultSite::Property(id))), None) => machine.holds(*id, &last).is_err(),
+            _ => continue,
+        };
+        assert!(faults, "{place}: nothing faults in {run:?}");
     }
+}
+
+/// The world after some steps, all of which must be possible.
+fn last_world(place: &str, machine: &Machine, steps: &[Choice]) -> World {
+    let last = replay(machine, steps).ok().and_then(|mut worlds| worlds.pop());
+    last.unwrap_or_else(|| panic!("{place}: {steps:?}"))
 }
 
 /// The lengths of the shortest runs, as the oracle finds them.

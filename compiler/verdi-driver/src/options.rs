@@ -71,6 +71,18 @@ pub enum CollapseUse {
     Auto,
 }
 
+/// Whether worlds that differ only in their packets are explored together.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+pub enum SymbolicChoice {
+    /// Visit worlds one by one.
+    Off,
+    /// In all checks that allow it.
+    On,
+    /// Where that turns out to be faster.
+    #[default]
+    Auto,
+}
+
 /// Whether partial-order reduction is used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum PorUse {
@@ -202,6 +214,9 @@ pub struct CheckOptions {
     /// Partial-order reduction: take only the steps of a few nodes if the others can be postponed
     #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
     pub por: PorUse,
+    /// Explore worlds that differ only in their packets together
+    #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
+    pub symbolic: SymbolicChoice,
 
     /// Maximum number of steps in a run
     #[arg(long, value_name = "N", help_heading = LIMITS)]

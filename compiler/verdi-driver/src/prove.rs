@@ -25,7 +25,7 @@ use transformed::prove_transformed;
 use verdi_core::{PacketStore, Span};
 use verdi_hir::hir::{Check, Claim, ClaimKind, Members, NetworkId, PropertyKind, PropertyRef};
 use verdi_hir::lower;
-use verdi_prove::{ExternalSolvers, Outcome, Search, SearchEnd, Subject, Violation, small_check};
+use verdi_prove::{ExternalSolvers, Outcome, Search, SearchEnd, Subject, Violation, is_within, small_check};
 
 pub use certificates::Certified;
 pub use solvers::SolverChoice;
@@ -180,13 +180,20 @@ pub fn prove_all(
     options: &ProveOptions,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<Vec<ProofReport>> {
-    let targets = targets(session, options)?;
-    targets
-        .iter()
-        .map(|target| {
-            with_solvers(options.solver, |external| prove(session, target, options, external, reporter))
-        })
-        .collect()
+    let networks = &session.program.networks;
+    let mut done: Vec<(Target<'_>, ProofReport)> = Vec::new();
+    for mut target in targets(session, options)? {
+        let wider = done.iter().find(|(other, report)| {
+            other.system == target.system
+                && !report.found.is_empty()
+                && is_within(&networks[target.network], &networks[other.network])
+        });
+        target.hints = wider.map(|(_, report)| report.found.clone()).unwrap_or_default();
+        let report =
+            with_solvers(options.solver, |external| prove(session, &target, options, external, reporter))?;
+        done.push((target, report));
+    }
+    Ok(done.into_iter().map(|(_, report)| report).collect())
 }
 
 /// The exit code for some reports.
@@ -307,7 +314,12 @@ fn prove_directly(
     let text = SystemText::of(session, system.span);
     let extend = |added: &[String]| text.as_ref()?.reload(session, added);
     let cache = options.cache.as_ref().map(|folder| Cache::new(folder, &system.name, &network.name));
-    let remembered = cache.as_ref().map(Cache::read).transpose()?.unwrap_or_default();
+    let remembered = cache
+        .as_ref()
+        .map(Cache::read)
+        .transpose()?
+        .filter(|known| !known.is_empty())
+        .unwrap_or_else(|| target.hints.clone());
     let search =
         Search { check: target.check, network: target.network, extend: &extend, remembered: &remembered };
     let wanted = |name: &str| target.wants(name) && !violated.contains(name);

@@ -12,6 +12,7 @@
 //! | `packed` | worlds as words of 64 or 128 bits; the visited set is exact |
 //! | `flat` | worlds as records of ids; the visited set stores fingerprints |
 //! | `slow` | steps that are no precomputed delta, for both representations |
+//! | `futile` | steps that need not be taken, for both representations |
 //! | `memo`, `queues` | what workers share of the model |
 //! | `predicates`, `observers`, `deadlock_check` | properties, remembered by the ids they read |
 //! | `visited`, `word`, `prefetch`, `recent_keys` | the lock-free hash table behind the visited set, and its keys |
@@ -31,6 +32,7 @@ mod counterexamples;
 mod deadlock_check;
 mod disk;
 mod flat;
+mod futile;
 mod guide;
 mod levels;
 mod link;
@@ -56,6 +58,7 @@ mod worker;
 pub(crate) use prefetch::prefetch;
 
 use crate::progress::{Go, Progress};
+use crate::symbolic::Race;
 use crate::{Coverage, Options, Outcome, Stats};
 use attempts::search;
 use checkpoint::SavedSearch;
@@ -66,6 +69,7 @@ pub use flat::expected_collisions;
 use retrace::retrace;
 use run::{SearchPlan, SearchResult};
 pub use shared::{explore_if_small, explore_with_peers};
+use std::cell::RefCell;
 use tally::Tally;
 use verdi_core::PropertyId;
 use verdi_machine::{BadSave, IndexedModel};
@@ -98,7 +102,9 @@ pub fn explore_with_checkpoints<'m, M: IndexedModel + 'm>(
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Result<Outcome, CheckpointError> {
     // Loading counts as a part of the search.
-    let progress = Progress::new(options.until, progress);
+    let callback = RefCell::new(progress);
+    let mut callbacks = [|stats: &Stats| callback.borrow_mut()(stats); 2];
+    let progress = callbacks.each_mut().map(|callback| Progress::new(options.until, callback));
     let (model, saved): (Box<dyn IndexedModel + 'm>, _) = match checkpoints.take_saved()? {
         None => (Box::new(make()), None),
         Some((saved, ids)) => (Box::new(load(&ids).map_err(|_| CheckpointError::Damaged)?), Some(saved)),
@@ -106,18 +112,35 @@ pub fn explore_with_checkpoints<'m, M: IndexedModel + 'm>(
     explore_from(&*model, saved, &|| Box::new(make()), options, checkpoints, progress)
 }
 
-/// Begins with a saved search, if there is one. `make` returns the same model without ids.
+/// Begins with a saved search, if there is one. `make` returns the same model without ids. The symbolic search has a clock of its own.
 fn explore_from<'m>(
     model: &(dyn IndexedModel + 'm),
     saved: Option<SavedSearch>,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     options: &Options,
     checkpoints: &mut Checkpoints,
-    mut progress: Progress<'_>,
+    [mut progress, of_race]: [Progress<'_>; 2],
 ) -> Result<Outcome, CheckpointError> {
-    let done = |tally: &Tally| options.is_done(model.shape(), tally);
+    let is_saved = checkpoints.has_file() || saved.is_some();
+    // A checkpoint does not say which steps were left out.
+    let options = &Options { skips_futile: options.skips_futile && !is_saved, ..options.clone() };
+    let is_raced = !is_saved && options.disk.is_none();
+    let race = RefCell::new((Race::new(model.shape(), make, options), of_race));
+    let done = |tally: &Tally| {
+        let (race, progress) = &mut *race.borrow_mut();
+        is_raced && race.is_won(tally.transitions, progress) || options.is_done(model.shape(), tally)
+    };
     let result = search(model, &plan_of(model, options, &done), &mut progress, checkpoints, saved)?;
-    finish(model, result, make, options, progress)
+    let (race, _) = race.into_inner();
+    if !is_raced {
+        return finish(model, result, make, options, progress);
+    }
+    match race.into_outcome(&result.coverage, &result.tally) {
+        Some(outcome) => {
+            Ok(Outcome { stats: Stats { elapsed: progress.elapsed(), ..outcome.stats }, ..outcome })
+        }
+        None => with_runs(model, result, make, options, progress),
+    }
 }
 
 /// How to search with some options.
@@ -134,8 +157,28 @@ fn plan_of<'a>(
     SearchPlan { shape: model.shape(), options, workers, parents_max: options.parents_max, guide: None, done }
 }
 
-/// The outcome of a search. If it recorded no parents, another one rebuilds the runs to its findings.
+/// The outcome of a search that the symbolic one could not take over from. It has the runs of that one if that would have won, so that they do
+/// not depend on where worlds are stored.
 fn finish<'m>(
+    model: &(dyn IndexedModel + 'm),
+    result: SearchResult,
+    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    options: &Options,
+    mut progress: Progress<'_>,
+) -> Result<Outcome, CheckpointError> {
+    let mut race = Race::new(model.shape(), make, options);
+    if result.tally.has_findings()
+        && !matches!(result.coverage, Coverage::Stopped(_))
+        && race.is_won(result.tally.transitions, &mut progress)
+        && let Some(outcome) = race.into_outcome(&result.coverage, &result.tally)
+    {
+        return Ok(Outcome { stats: result.stats, ..outcome });
+    }
+    with_runs(model, result, make, options, progress)
+}
+
+/// The outcome of a search. If it recorded no parents, another one rebuilds the runs to its findings.
+fn with_runs<'m>(
     model: &(dyn IndexedModel + 'm),
     mut result: SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,

@@ -4,6 +4,7 @@
 //! | --- | --- |
 //! | `reference` | every world of a [`verdi_machine::Model`], one by one: the definition that all others are tested against |
 //! | `fast` | every world of a [`verdi_machine::IndexedModel`], breadth-first on all cores, in memory or on disk |
+//! | `symbolic` | the same worlds, in sets that differ only in their packets; it takes over from `fast` where it is faster |
 //! | `random` | seeded random runs, and the walk behind `verdic run` |
 //! | `bitstate` | several incomplete searches that store three bits for each world |
 //! | `liveness` | fair cycles, for properties of infinite runs |
@@ -25,10 +26,12 @@ mod packets;
 mod peers;
 mod progress;
 mod random;
+mod recent_results;
 mod reference;
 mod refinement;
 mod replay;
 mod shrink;
+mod symbolic;
 mod vec_map;
 
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
@@ -38,7 +41,7 @@ pub use fast::{
 };
 pub use linearize::{Call, DeadEnd, Effect, GivenUp, LinearizeBudget, Linearized, Specification, linearize};
 pub use liveness::{LivenessOutcome, explore_liveness};
-pub use options::{DeadPacketUse, Options, Search};
+pub use options::{DeadPacketUse, Options, Search, SymbolicUse};
 pub use outcome::*;
 pub use peers::{PeerLost, Peers, Received};
 pub use progress::Go;

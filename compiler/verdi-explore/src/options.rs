@@ -26,6 +26,17 @@ pub enum DeadPacketUse {
     TakeOutIfWorthwhile,
 }
 
+/// When the symbolic search takes over from the fast one, in the models that it supports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SymbolicUse {
+    /// Worlds are visited one by one.
+    Never,
+    /// Where it turns out to be faster.
+    IfFaster,
+    /// From the beginning.
+    Always,
+}
+
 /// How to search, and when to stop.
 #[derive(Clone, Debug)]
 pub struct Options {
@@ -53,6 +64,11 @@ pub struct Options {
     pub parents_max: u64,
     /// What the fast search does with packets that have no effect any more.
     pub dead_packets: DeadPacketUse,
+    /// Whether the fast search leaves out steps that only use up a packet or a firing of a bounded rule. As with dead packets, the caller has to
+    /// know that nothing sees the difference.
+    pub skips_futile: bool,
+    /// When worlds that differ only in their packets are explored together.
+    pub symbolic: SymbolicUse,
     /// If given, the fast search uses partial-order reduction.
     pub influences: Option<Arc<Influences>>,
     /// Whether to continue after every property that can be decided early has been, to count all worlds.
@@ -78,6 +94,8 @@ impl Default for Options {
             large_from: 20_000,
             parents_max: 1 << 16,
             dead_packets: DeadPacketUse::Keep,
+            skips_futile: false,
+            symbolic: SymbolicUse::Never,
             influences: None,
             count_all: false,
             background: Vec::new(),

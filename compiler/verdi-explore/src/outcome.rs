@@ -157,6 +157,10 @@ pub struct Stats {
     /// How many of the distinct worlds were not visited, because they differ from others only by swapping interchangeable nodes. 0 if the
     /// caller asked for this with [`Options::symmetric`](crate::Options::symmetric): then they do not count.
     pub omitted: u64,
+    /// Whether steps were left out that only use up a packet or a firing of a bounded rule.
+    pub skipped_futile: bool,
+    /// In how many sets a symbolic search has explored the worlds; 0 for other searches.
+    pub sets: u64,
     /// The time since the start.
     pub elapsed: Duration,
     /// What the search is doing.

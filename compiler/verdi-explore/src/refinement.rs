@@ -40,6 +40,7 @@ impl<'p, S: StepRelation> RefinementModel<'p, S> {
             nodes: (0..shape.kinds.len() as u32).collect(),
             vars: true,
             packets: true,
+            packet_contents: true,
             trace: true,
             faults: true,
         });

@@ -1,7 +1,7 @@
 //! The heap of interned objects.
 #![expect(unsafe_code, reason = "objects lie in memory that this module hands out")]
 
-use crate::object::{HEADER, INTERNED, Object};
+use crate::object::{HEADER, Object};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -21,8 +21,9 @@ pub(crate) struct Heap {
 
 #[derive(Default)]
 struct Shard {
-    /// A hash table of objects with open addressing; 0 is an empty slot. Its length is a power of two.
-    table: Vec<u64>,
+    /// A hash table of objects with open addressing; 0 is an empty slot. Its length is a power of two. Each object has its hash beside it,
+    /// so that no other one is read.
+    table: Vec<(u64, u64)>,
     count: usize,
     chunks: Vec<Box<[u64]>>,
     /// The words of the last chunk that are in use.
@@ -48,7 +49,7 @@ impl Heap {
         let shard = &self.shards[(hash >> 58) as usize % SHARDS];
         // A shard is never left half changed.
         let mut shard = shard.lock().unwrap_or_else(PoisonError::into_inner);
-        shard.intern(len as u32, words, hash & !0xff, &self.bytes)
+        shard.intern(len as u32, words, hash, &self.bytes)
     }
 
     /// The interned object with the same contents.
@@ -70,33 +71,33 @@ impl Shard {
         let mask = self.table.len() - 1;
         let mut at = slot(hash) & mask;
         loop {
-            let word = self.table[at];
+            let (word, known_hash) = self.table[at];
             if word == 0 {
                 break;
             }
             let known = Object::of(word);
-            if known.mark() == hash | INTERNED && known.len() == len as usize && known.words() == words {
+            if known_hash == hash && known.len() == len as usize && known.words() == words {
                 return known;
             }
             at = (at + 1) & mask;
         }
         let place = self.place(HEADER + words.len(), bytes);
-        let object = Object::write_interned(place, len, words, hash);
-        self.table[at] = object.word();
+        let object = Object::write_interned(place, len, words);
+        self.table[at] = (object.word(), hash);
         self.count += 1;
         object
     }
 
     fn grow(&mut self, bytes: &AtomicU64) {
         let size = (self.table.len() * 2).max(16);
-        bytes.fetch_add(8 * (size - self.table.len()) as u64, Ordering::Relaxed);
-        let old = std::mem::replace(&mut self.table, vec![0; size]);
-        for word in old.into_iter().filter(|word| *word != 0) {
-            let mut at = slot(Object::of(word).mark()) & (size - 1);
-            while self.table[at] != 0 {
+        bytes.fetch_add(16 * (size - self.table.len()) as u64, Ordering::Relaxed);
+        let old = std::mem::replace(&mut self.table, vec![(0, 0); size]);
+        for (word, hash) in old.into_iter().filter(|(word, _)| *word != 0) {
+            let mut at = slot(hash) & (size - 1);
+            while self.table[at].0 != 0 {
                 at = (at + 1) & (size - 1);
             }
-            self.table[at] = word;
+            self.table[at] = (word, hash);
         }
     }
 
@@ -137,8 +138,8 @@ fn mix(a: u64, b: u64) -> u64 {
 }
 
 /// The slot at which the search for an object begins.
-fn slot(mark: u64) -> usize {
-    (mark >> 16) as usize
+fn slot(hash: u64) -> usize {
+    (hash >> 16) as usize
 }
 
 #[cfg(test)]

@@ -33,7 +33,7 @@ use verdi_machine::{
 /// for it, and its results define the semantics.
 pub struct CompiledMachine<'m> {
     indexed: IndexedMachine<'m>,
-    jit: Jit,
+    jit: Arc<Jit>,
     /// The states of nodes, by kind: the words of the fields, then a bit for each timer.
     states: Arc<WordStates>,
     packets: IdTable,
@@ -53,8 +53,9 @@ pub struct CompiledMachine<'m> {
 }
 
 impl<'m> CompiledMachine<'m> {
-    /// The indexed model of a machine. `jit` must belong to the same program.
-    pub fn new(machine: &'m Machine, jit: Jit) -> Self {
+    /// The indexed model of a machine. `jit` must belong to the same program; models that share it compile a function once.
+    pub fn new(machine: &'m Machine, jit: impl Into<Arc<Jit>>) -> Self {
+        let jit = jit.into();
         let states = Arc::new(WordStates::new(&jit.shared));
         Self::of(jit, Arc::clone(&states), IndexedMachine::with_states(machine, states))
     }
@@ -66,10 +67,10 @@ impl<'m> CompiledMachine<'m> {
     pub fn load(machine: &'m Machine, jit: Jit, bytes: &[u8]) -> Result<Self, BadSave> {
         let states = Arc::new(WordStates::new(&jit.shared));
         let indexed = IndexedMachine::with_states(machine, Arc::clone(&states) as Arc<dyn States>);
-        Ok(Self::of(jit, states, indexed.with_saved(bytes)?))
+        Ok(Self::of(Arc::new(jit), states, indexed.with_saved(bytes)?))
     }
 
-    fn of(jit: Jit, states: Arc<WordStates>, indexed: IndexedMachine<'m>) -> Self {
+    fn of(jit: Arc<Jit>, states: Arc<WordStates>, indexed: IndexedMachine<'m>) -> Self {
         let predicates = 0..indexed.shape().predicates.len() as u32;
         let predicates =
             predicates.map(|predicate| CompiledPredicate::new(&jit, &indexed, predicate)).collect();

@@ -17,7 +17,7 @@ pub(crate) const DATA: i32 = 16;
 /// The words of a header.
 pub(crate) const HEADER: usize = 2;
 
-/// The bit of a mark that is set for interned objects. The other bits are then the object's hash.
+/// The bit of a mark that is set for interned objects.
 pub(crate) const INTERNED: u64 = 1;
 /// The bit of a scratch object's mark that is set while only one local owns it, so that it may be changed in place.
 pub(crate) const UNIQUE: u64 = 2;
@@ -101,9 +101,9 @@ impl Object {
     }
 
     /// Writes an interned object. Its header and words must fit at `place`.
-    pub(crate) fn write_interned(place: *mut u64, len: u32, words: &[u64], hash: u64) -> Self {
+    pub(crate) fn write_interned(place: *mut u64, len: u32, words: &[u64]) -> Self {
         let object = Self(place as u64);
-        object.write_header(len, words.len(), hash | INTERNED);
+        object.write_header(len, words.len(), INTERNED);
         // SAFETY: `place` is unused memory of a heap and large enough.
         unsafe { object.at(DATA).copy_from_nonoverlapping(words.as_ptr(), words.len()) };
         object

@@ -86,6 +86,8 @@ pub struct Predicate {
     pub vars: bool,
     /// Whether it may read the packets.
     pub packets: bool,
+    /// Whether it may read more of them than their number.
+    pub packet_contents: bool,
     /// Whether it may read the history or the state of an observer.
     pub trace: bool,
     /// Whether it may fault, apart from limits on work and size.

@@ -41,11 +41,17 @@ fn compiled<'m>(machine: &'m Machine, program: &Arc<Program>) -> CompiledMachine
     CompiledMachine::new(machine, jit(program))
 }
 
+/// Makes models without ids, which share their compiled code.
+fn models<'m>(machine: &'m Machine, program: &Arc<Program>) -> impl Fn() -> CompiledMachine<'m> {
+    let jit = Arc::new(jit(program));
+    move || CompiledMachine::new(machine, Arc::clone(&jit))
+}
+
 /// The fast search.
 #[must_use]
 pub fn fast(program: &Arc<Program>, options: &Options, progress: Progress<'_>) -> Outcome {
     let machine = Machine::new(Interp::new(Arc::clone(program)));
-    explore_indexed(|| compiled(&machine, program), options, progress)
+    explore_indexed(models(&machine, program), options, progress)
 }
 
 /// The same, with checkpoints.
@@ -60,7 +66,7 @@ pub fn fast_with_checkpoints(
 ) -> Result<Outcome, CheckpointError> {
     let machine = Machine::new(Interp::new(Arc::clone(program)));
     let load = |ids: &[u8]| CompiledMachine::load(&machine, jit(program), ids);
-    explore_with_checkpoints(|| compiled(&machine, program), load, options, checkpoints, progress)
+    explore_with_checkpoints(models(&machine, program), load, options, checkpoints, progress)
 }
 
 /// The fast search, if it is small; see [`explore_if_small`].
@@ -73,7 +79,7 @@ pub fn fast_if_small(
     progress: Progress<'_>,
 ) -> Result<Outcome, Vec<u32>> {
     let machine = Machine::new(Interp::new(Arc::clone(program)));
-    explore_if_small(|| compiled(&machine, program), options, progress)
+    explore_if_small(models(&machine, program), options, progress)
 }
 
 /// The part of the fast search that this process has; see [`explore_with_peers`].
@@ -88,7 +94,7 @@ pub fn fast_with_peers(
 ) -> Outcome {
     let machine = Machine::new(Interp::new(Arc::clone(program)));
     let load = |ids: &[u8]| CompiledMachine::load(&machine, jit(program), ids);
-    explore_with_peers(|| compiled(&machine, program), load, options, anchors, peers, files, progress)
+    explore_with_peers(models(&machine, program), load, options, anchors, peers, files, progress)
 }
 
 /// The reference search.

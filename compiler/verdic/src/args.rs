@@ -200,19 +200,19 @@ mod tests {
         (
             "ladder",
             "check bound no-tests engine workers search reduce seed runs steps count-all symmetry collapse \
-             por depth max-worlds memory time checkpoint-every faults as history-format history-fail \
+             por symbolic depth max-worlds memory time checkpoint-every faults as history-format history-fail \
              chart layer out format json junit sarif color ascii width help",
         ),
         (
             "replay",
             "check under bound no-tests engine workers search simulate swarm seed runs steps \
-             count-all symmetry depth max-worlds memory time checkpoint-every faults generic as \
+             count-all symmetry symbolic depth max-worlds memory time checkpoint-every faults generic as \
              history-format history-fail chart layer out format json junit sarif print color ascii \
              width help",
         ),
         (
             "history",
-            "no-tests engine workers search reduce seed runs steps count-all symmetry collapse por memory \
+            "no-tests engine workers search reduce seed runs steps count-all symmetry collapse por symbolic memory \
              time checkpoint-every faults as history-format history-fail layer format json color \
              ascii width help",
         ),

@@ -50,8 +50,18 @@ pub(super) fn verdic(model: &Model, threads: usize, setup: &Setup) -> Result<Opt
         return Ok(None);
     }
     let mut command = Command::new(&setup.verdic);
-    // The other tools visit every world.
-    command.args(["check", "--json", "--count-all", "--symmetry", "off", "--check", &model.name()]);
+    // The other tools visit every world, one by one.
+    command.args([
+        "check",
+        "--json",
+        "--count-all",
+        "--symmetry",
+        "off",
+        "--symbolic",
+        "off",
+        "--check",
+        &model.name(),
+    ]);
     if takes_workers {
         command.args(["--workers", &threads.to_string()]);
     }

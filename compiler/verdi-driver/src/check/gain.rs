@@ -48,7 +48,7 @@ impl<'a> GainTrial<'a> {
     /// What the user of a search that has come so far should know.
     pub(super) fn advice(&mut self, stats: &Stats) -> Option<String> {
         let time_left = self.explore_with.until.map(|until| until.saturating_duration_since(Instant::now()));
-        let is_due = stats.phase == Phase::Search && stats.elapsed >= ADVISE_FROM;
+        let is_due = stats.phase == Phase::Search && stats.sets == 0 && stats.elapsed >= ADVISE_FROM;
         if !self.is_open || !is_due || time_left.is_some_and(|left| left < 10 * TRIAL) {
             return None;
         }
@@ -63,6 +63,7 @@ impl<'a> GainTrial<'a> {
                     DeadPacketUse::Keep => DeadPacketUse::Keep,
                     DeadPacketUse::TakeOut | DeadPacketUse::TakeOutIfWorthwhile => DeadPacketUse::TakeOut,
                 },
+                skips_futile: reductions.skips_futile(),
                 worlds_max: Some(WORLDS_MAX[1]),
                 ..Options::default()
             };

@@ -84,6 +84,11 @@ impl Reductions {
         self.collapse.dead_packets()
     }
 
+    /// Whether the search leaves out steps that only use up a packet or a firing of a bounded rule.
+    pub(crate) fn skips_futile(&self) -> bool {
+        self.dead_packets() == DeadPacketUse::TakeOutIfWorthwhile
+    }
+
     /// The groups of interchangeable nodes, for symmetry reduction.
     pub(crate) fn symmetric(&self) -> Vec<Vec<u32>> {
         self.symmetry.groups()

@@ -10,11 +10,14 @@ use super::gain::GainTrial;
 use super::reductions::Reductions;
 use super::unbounded::rules_to_bound;
 use crate::memory;
-use crate::options::{CheckOptions, EngineKind, SearchOrder};
+use crate::numbers::grouped;
+use crate::options::{CheckOptions, EngineKind, SearchOrder, SymbolicChoice};
 use crate::reporter::Reporter;
 use std::sync::Arc;
 use verdi_core::{Expect, Program, PropertyId, PropertyKind};
-use verdi_explore::{Checkpoints, Coverage, Go, Options, Outcome, Phase, SamplingOptions, Search, Stats};
+use verdi_explore::{
+    Checkpoints, Coverage, Go, Options, Outcome, Phase, SamplingOptions, Search, Stats, SymbolicUse,
+};
 use verdi_hir::hir;
 use verdi_interp::Interp;
 use verdi_machine::Machine;
@@ -63,6 +66,12 @@ pub(crate) fn run(
         interchangeable: reductions.interchangeable(),
         influences: reductions.influences(),
         dead_packets: reductions.dead_packets(),
+        skips_futile: reductions.skips_futile(),
+        symbolic: match options.symbolic {
+            SymbolicChoice::Off => SymbolicUse::Never,
+            SymbolicChoice::On => SymbolicUse::Always,
+            SymbolicChoice::Auto => SymbolicUse::IfFaster,
+        },
         disk: disk::open(options)?,
         worlds_max: general.worlds_max.or(target.worlds_max),
         ..general
@@ -86,6 +95,7 @@ pub(crate) fn run(
     let shrinks = reductions.restore_runs(&mut outcome) || !finds_shortest;
     let is_stopped = matches!(outcome.coverage, Coverage::Stopped(_));
     let mut notes = reductions.notes(&program, &outcome.stats);
+    notes.extend(symbolic_note(options.symbolic, &outcome.stats));
     notes.extend(swarm_notes);
     notes.extend(liveness_notes);
     notes.extend(if is_stopped { bounds_note(reductions.searched(&program)) } else { None });
@@ -175,6 +185,17 @@ fn sampling(options: &CheckOptions) -> Option<SamplingOptions> {
 
 fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, std::num::NonZero::get)
+}
+
+/// A note on a search that was symbolic, or was asked to be.
+fn symbolic_note(choice: SymbolicChoice, stats: &Stats) -> Option<String> {
+    match (stats.sets, choice) {
+        (0, SymbolicChoice::On) => Some(
+            "`--symbolic on` was not applied: something faults or depends on several packets, or another option needs single worlds".to_owned(),
+        ),
+        (0, _) => None,
+        (sets, _) => Some(format!("worlds that differ only in their packets were explored together, in {} sets", grouped(sets))),
+    }
 }
 
 /// A note that suggests bounds after a search that was stopped early.

@@ -26,6 +26,7 @@ impl CheckOptions {
             symmetry,
             collapse,
             por,
+            symbolic,
             depth,
             worlds_max,
             memory,
@@ -58,6 +59,7 @@ impl CheckOptions {
         line.changed("symmetry", *symmetry);
         line.changed("collapse", *collapse);
         line.changed("por", *por);
+        line.changed("symbolic", *symbolic);
         line.changed("engine", *engine);
         match *search {
             SearchOrder::Bfs | SearchOrder::Dfs | SearchOrder::RANDOM => line.changed("search", *search),

@@ -15,6 +15,8 @@ pub(super) struct Target<'a> {
     pub(super) network: NetworkId,
     /// A check of the system, which says how to make instances of it.
     pub(super) check: &'a Check,
+    /// Invariants that were found under networks which allow all steps of this one.
+    pub(super) hints: Vec<String>,
     /// The properties to prove.
     properties: BTreeMap<SmolStr, Provable>,
 }
@@ -37,7 +39,7 @@ impl<'a> Target<'a> {
         invariants: impl Iterator<Item = &'n SmolStr>,
     ) -> Self {
         let properties = invariants.map(|name| (name.clone(), Provable::Yes)).collect();
-        Self { system, network, check, properties }
+        Self { system, network, check, properties, hints: Vec::new() }
     }
 
     pub(super) fn wants(&self, invariant: &str) -> bool {
@@ -65,10 +67,27 @@ pub(super) fn target_of<'a>(
     (!target.properties.is_empty()).then_some(target)
 }
 
-/// The systems that the checks of a session name.
+/// The systems that the checks of a session name. Checks that expect a violation count only if there is nothing else to prove.
 pub(super) fn targets<'a>(session: &'a Session, options: &ProveOptions) -> anyhow::Result<Vec<Target<'a>>> {
     let under = options.under.as_deref().map(|name| find_network(session, name)).transpose();
     let under = under.map_err(anyhow::Error::msg)?;
+    let mut attempts = [false, true].into_iter().map(|all| of_checks(session, options, under, all));
+    match (attempts.find(|targets| !targets.is_empty()), &options.only) {
+        (Some(targets), _) => Ok(targets),
+        (None, Some(only)) => bail!("no system that is checked has a property `{only}`"),
+        (None, None) => {
+            bail!("there is nothing to prove: `prove` takes the invariants of systems that a check names")
+        }
+    }
+}
+
+/// The systems of `all` checks, or of those that expect no violation.
+fn of_checks<'a>(
+    session: &'a Session,
+    options: &ProveOptions,
+    under: Option<NetworkId>,
+    all: bool,
+) -> Vec<Target<'a>> {
     let mut targets: Vec<Target<'a>> = Vec::new();
     for check in session.checks() {
         let Some(system) = session.program.system_of(&check.subject) else { continue };
@@ -79,13 +98,13 @@ pub(super) fn targets<'a>(session: &'a Session, options: &ProveOptions) -> anyho
         let expects_violation = check.claims.iter().any(|claim| matches!(claim.kind, ClaimKind::Violates(_)));
         let network = match (under, check.network) {
             (Some(network), _) => network_for(session, check, network),
-            (None, Some(network)) if !expects_violation => network,
+            (None, Some(network)) if all || !expects_violation => network,
             (None, _) => continue,
         };
         let claims = |wanted: PropertyRef| {
             let named = || {
                 check.claims.iter().filter_map(|claim| match &claim.kind {
-                    ClaimKind::Holds(property) => Some(property),
+                    ClaimKind::Holds(property) | ClaimKind::Violates(property) => Some(property),
                     _ => None,
                 })
             };
@@ -104,19 +123,10 @@ pub(super) fn targets<'a>(session: &'a Session, options: &ProveOptions) -> anyho
         }
         match targets.iter_mut().find(|target| (target.system, target.network) == (system, network)) {
             Some(target) => target.properties.extend(properties),
-            None => targets.push(Target { system, network, check, properties }),
+            None => targets.push(Target { system, network, check, properties, hints: Vec::new() }),
         }
     }
-    if let (true, Some(only)) = (targets.is_empty(), &options.only) {
-        bail!("no system that is checked has a property `{only}`");
-    }
-    if targets.is_empty() {
-        bail!(
-            "there is nothing to prove: `prove` takes the invariants of systems that a check names, under the networks for \
-             which it expects no violation; `--under NETWORK` chooses another"
-        );
-    }
-    Ok(targets)
+    targets
 }
 
 /// The properties and monitors that a system declares.

@@ -63,7 +63,7 @@ fn search_without_dead_packets(
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> Result<Option<SearchResult>, CheckpointError> {
-    let (memo, options, memory) = (Memo::new(model), plan.options, memory_of(plan.options));
+    let (memo, options, memory) = (Memo::new(model, plan.options), plan.options, memory_of(plan.options));
     let is_asked = !options.symmetric.is_empty();
     let may_choose = options.influences.is_none() && options.worlds_max.is_none() && options.disk.is_none();
     let groups: &[Vec<u32>] = match is_asked {
@@ -128,7 +128,7 @@ fn search_interchangeable(
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> Result<SearchResult, CheckpointError> {
-    let memo = Memo::new(model);
+    let memo = Memo::new(model, plan.options);
     if let Some(result) = search_columns(&memo, plan, progress, checkpoints)? {
         return Ok(result);
     }
@@ -169,8 +169,8 @@ fn search_as_requested(
 ) -> Result<SearchResult, CheckpointError> {
     let shape = model.shape();
     let memo = match may_be_led(shape, plan.options) {
-        true => Memo::with_local_steps(model),
-        false => Memo::new(model),
+        true => Memo::with_local_steps(model, plan.options),
+        false => Memo::new(model, plan.options),
     };
     let mut census = Census::new(shape);
     let memory = memory_of(plan.options);

@@ -148,6 +148,7 @@ impl<'a> Flat<'a> {
             shared,
             influences: self.influences,
             dead: self.dead,
+            is_unreduced: self.symmetry.is_trivial() && self.dead.is_none(),
             share: self.share.as_ref(),
         }
     }

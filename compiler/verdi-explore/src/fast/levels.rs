@@ -3,6 +3,7 @@
 
 use super::checkpoint::{Checkpoints, RestoredSearch, SearchState};
 use super::disk::Disk;
+use super::futile::FutileSteps;
 use super::guide::{Compass, Guide};
 use super::link::{Interruption, Link};
 use super::packed::Overflow;
@@ -224,7 +225,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         *self.workers[0].new_worlds() = next;
         self.begin_level();
         for worker in &mut self.workers {
-            worker.local().predicates.sync_with(&self.tally);
+            worker.local().sync_with(&self.tally);
         }
         self.measure(&level);
         level
@@ -267,7 +268,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         self.measure(&level);
         self.merge(tally, interruption)?;
         for worker in &mut self.workers {
-            worker.local().predicates.sync_with(&self.tally);
+            worker.local().sync_with(&self.tally);
         }
         Ok(level)
     }
@@ -417,7 +418,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             let others = self.bytes() - self.space.table().bytes();
             let remaining = self.memory_max().saturating_sub(others);
             let homes = self.space.table().homes_within(remaining).ok_or(StopReason::Memory)?;
-            self.space.table_mut().grow(homes);
+            self.space.table_mut().grow(homes, self.workers.len());
         }
         self.set_pause((self.space.table().capacity() - slack).min(visited + VISITED_PER_CHECK));
         Ok(())
@@ -489,6 +490,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             reduced: self.tally.reduced,
             dead_packets: self.tally.dead_packets,
             omitted: self.tally.omitted,
+            skipped_futile: self.space.memo().futile.as_ref().is_some_and(FutileSteps::has_met_any),
             // The level that is about to be expanded counts as visited.
             levels: self.levels + u64::from(queue > 0),
             queue,

@@ -1,6 +1,8 @@
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
+use super::futile::FutileSteps;
 use super::guide::LocalSteps;
 use super::queues::Queues;
+use crate::Options;
 use rustc_hash::FxHashMap;
 use std::io;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -20,33 +22,52 @@ pub(super) struct Memo<'p> {
     pub(super) is_crowded: bool,
     /// The steps of single nodes, if they are noted for a [`Guide`](super::guide::Guide).
     pub(super) local_steps: Option<LocalSteps>,
+    /// Given if the search leaves out futile steps.
+    pub(super) futile: Option<FutileSteps>,
     driven: RwLock<FxHashMap<(u32, u32, bool), Arc<Firings>>>,
 }
 
 impl<'p> Memo<'p> {
-    pub(super) fn new(model: &'p dyn IndexedModel) -> Self {
+    pub(super) fn new(model: &'p dyn IndexedModel, options: &Options) -> Self {
         let shape = model.shape();
         let is_crowded = shape
             .packets_max
             .is_some_and(|max| model.initial().is_ok_and(|initial| initial.packets.len() as u64 > max));
         let nodes = if shape.packets == PacketStore::Fifo { shape.kinds.len() } else { 0 };
-        Self { model, queues: Queues::new(nodes), is_crowded, local_steps: None, driven: RwLock::default() }
+        // Partial-order reduction relies on steps that use something up.
+        let futile = (options.skips_futile && options.influences.is_none()).then(FutileSteps::default);
+        Self {
+            model,
+            futile,
+            queues: Queues::new(nodes),
+            is_crowded,
+            local_steps: None,
+            driven: RwLock::default(),
+        }
     }
 
     /// The same, but the steps of single nodes are noted.
-    pub(super) fn with_local_steps(model: &'p dyn IndexedModel) -> Self {
-        Self { local_steps: Some(LocalSteps::new(model.shape())), ..Self::new(model) }
+    pub(super) fn with_local_steps(model: &'p dyn IndexedModel, options: &Options) -> Self {
+        Self { local_steps: Some(LocalSteps::new(model.shape())), ..Self::new(model, options) }
     }
 
     /// See [`IndexedModel::update`].
     pub(super) fn update(&self, firing: &Firing, state: u32) -> Result<Update, Fault> {
-        let update = self.model.update(firing.id, state);
+        let mut update = self.model.update(firing.id, state);
+        if let (Some(futile), Ok(update)) = (&self.futile, &mut update) {
+            futile.keep_packets(firing, update);
+        }
         if let Some(steps) = &self.local_steps
             && let (Some(node), Ok(Update { state: Some(after), .. })) = (firing.target, &update)
         {
             steps.add(self.model.shape().kinds[node as usize], state, *after);
         }
         update
+    }
+
+    /// See [`FutileSteps::wasted_bound`].
+    pub(super) fn wasted_bound(&self, firing: &Firing, update: &Update) -> Option<u32> {
+        self.futile.as_ref()?.wasted_bound(self.model.shape(), firing, update)
     }
 
     /// See [`IndexedModel::driven`].

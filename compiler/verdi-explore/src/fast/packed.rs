@@ -10,7 +10,7 @@
 //! | --- | --- |
 //! | `layout` | the bits of a word that each part of a world occupies |
 //! | `rows` | what can happen at a node in a state, as precomputed deltas |
-//! | `expand`, `native` | takes the steps of the worlds of a chunk |
+//! | `expand`, `queued`, `native` | takes the steps of the worlds of a chunk |
 //! | `slow` | steps that are no addition |
 //! | `sink`, `chunk` | looks successors up |
 
@@ -18,6 +18,7 @@ mod chunk;
 mod expand;
 mod layout;
 mod native;
+mod queued;
 mod rows;
 mod sink;
 mod slow;
@@ -96,6 +97,10 @@ impl<'a, W: Word> Packed<'a, W> {
             reads_any: self.reads.iter().fold(W::ZERO, |all, reads| all | *reads),
             is_set: self.shape.packets == PacketStore::Set,
             has_observers: self.shape.observer_reads.is_some(),
+            observed: self
+                .shape
+                .observer_reads
+                .map_or(W::ZERO, |at| self.reads[at as usize] | self.layout.trace.mask()),
             shared,
         }
     }

@@ -22,6 +22,8 @@ pub(crate) trait WorldView {
     fn vars(&self) -> u32;
     /// The history, and the states of the observers.
     fn trace(&self) -> u32;
+    /// The number of packets in flight, copies included.
+    fn packet_count(&self) -> u32;
     /// The whole world.
     fn indexed(&self) -> IndexedWorld;
 
@@ -161,7 +163,7 @@ impl PredicateCache {
         self.deadlock_check.as_mut().is_some_and(|deadlock_check| deadlock_check.is_dead(model, view))
     }
 
-    /// Evaluates the properties in a new world, and records the results in the tally.
+    /// Evaluates the properties in a new world, and records the results in the tally. Returns whether there are any.
     ///
     /// `same` says of a predicate whether everything it reads is as in the predecessor. There, no unanswered property was
     /// violated or reached.
@@ -175,7 +177,8 @@ impl PredicateCache {
         kinds: &[PropertyKind],
         same: impl Fn(usize) -> bool,
         tally: &mut Tally,
-    ) {
+    ) -> bool {
+        let mut has_found = false;
         for checked in &mut self.properties {
             if !checked.faulted && checked.predicates.clone().all(&same) && !checked.predicates.is_empty() {
                 continue;
@@ -190,6 +193,7 @@ impl PredicateCache {
                 }
             }
             let violates = checked.kind == PropertyKind::Invariant;
+            has_found |= !matches!(holds, Ok(holds) if holds == violates);
             match holds {
                 Ok(holds) if holds == violates => {}
                 Ok(_) => {
@@ -210,5 +214,6 @@ impl PredicateCache {
                 }
             }
         }
+        has_found
     }
 }

@@ -142,10 +142,15 @@ fn search(
     saved: Option<(u8, SavedSearch)>,
     progress: &mut Progress<'_>,
 ) -> Result<SearchResult, CheckpointError> {
-    let options =
-        &Options { dead_packets: DeadPacketUse::Keep, influences: None, disk: None, ..options.clone() };
+    let options = &Options {
+        dead_packets: DeadPacketUse::Keep,
+        skips_futile: false,
+        influences: None,
+        disk: None,
+        ..options.clone()
+    };
     let done = |tally: &_| options.is_done(model.shape(), tally);
-    let (memo, plan) = (Memo::new(model), plan_of(model, options, &done));
+    let (memo, plan) = (Memo::new(model, options), plan_of(model, options, &done));
     let place = (peers.index(), peers.count());
     let mut ways = flat::ways(!options.symmetric.is_empty(), !groups_of(options).is_empty());
     let mut from = None;

@@ -61,6 +61,7 @@ impl Tally {
         }
     }
 
+    #[inline]
     pub(crate) fn note_held_back(&mut self, bound: u32) {
         let bound = bound as usize;
         if bound >= self.held_back.len() {

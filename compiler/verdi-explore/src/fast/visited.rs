@@ -6,11 +6,20 @@ use super::word::Key;
 use memmap2::{Advice, MmapMut, MmapOptions};
 use std::io;
 use std::marker::PhantomData;
+use std::ops::Range;
+use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 /// The number of slots after the last home, so that probing never wraps around.
 const TAIL: usize = 1 << 12;
+
+/// A table of fewer bytes is not worth clearing a huge page.
+#[cfg(target_os = "linux")]
+const HUGE_FROM: u64 = 1 << 18;
+
+/// Fewer slots are not worth a thread when the table grows.
+const MOVED_MIN: usize = 1 << 15;
 
 /// The result of an insertion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -65,7 +74,9 @@ impl<K: Key> VisitedSet<K> {
     fn advise(&self) {
         // The system may ignore this advice; nothing depends on it.
         #[cfg(target_os = "linux")]
-        let _ = self.memory.advise(Advice::HugePage);
+        if self.bytes() >= HUGE_FROM {
+            let _ = self.memory.advise(Advice::HugePage);
+        }
     }
 
     /// The number of homes.
@@ -204,34 +215,28 @@ impl<K: Key> VisitedSet<K> {
         cluster.into_iter().try_for_each(take)
     }
 
-    /// Grows the table in place: moves its keys, from the last slot to the first. The home of a key never moves
-    /// down. If it is before the slot of a key, which happens near the start, there may be keys that are still to be
-    /// moved. Then the key waits until they are.
-    pub(crate) fn grow(&mut self, homes: usize) {
+    /// Grows the table in place: moves its keys, in portions from the last slot to the first. The keys of a portion have their new homes after
+    /// it, so several threads can move them. The few that do not wait until all others are moved.
+    pub(crate) fn grow(&mut self, homes: usize, threads: usize) {
         assert!(homes >= self.homes && homes + TAIL <= self.slots_max, "there is room to grow");
-        let slots = self.homes + TAIL;
-        self.homes = homes;
+        let before = std::mem::replace(&mut self.homes, homes);
         self.advise();
-        let mut waiting = Vec::new();
-        for (at, slot) in self.words().chunks_exact(K::WORDS).enumerate().take(slots).rev() {
-            let first_word = slot[0].load(Ordering::Relaxed);
-            if first_word == 0 {
-                continue;
-            }
-            let key = read::<K>(slot);
-            slot.iter().for_each(|word| word.store(0, Ordering::Relaxed));
-            if home(first_word, homes) < at {
-                waiting.push(key);
-            } else {
-                self.insert_again(key);
-            }
+        let (slots, mut end, mut waiting) = (self.slots(), before + TAIL, Vec::new());
+        while end > 0 {
+            let start = ((end as u128 * before as u128 / homes as u128) as usize).min(end - 1);
+            let parts = ((end - start) / MOVED_MIN).clamp(1, threads);
+            let border = |part: usize| start + (end - start) * part / parts;
+            let move_part = |part: usize| slots.move_beyond(border(part)..border(part + 1), end);
+            std::thread::scope(|scope| {
+                let others: Vec<_> = (1..parts).map(|part| scope.spawn(move || move_part(part))).collect();
+                waiting.extend(move_part(0));
+                waiting.extend(
+                    others.into_iter().flat_map(|it| it.join().unwrap_or_else(|panic| resume_unwind(panic))),
+                );
+            });
+            end = start;
         }
-        waiting.into_iter().for_each(|key| self.insert_again(key));
-    }
-
-    #[inline]
-    fn insert_again(&self, key: K) {
-        assert_eq!(self.insert(key), Inserted::New, "keys are distinct and there is room");
+        waiting.into_iter().for_each(|key| slots.insert_again(key));
     }
 }
 
@@ -244,10 +249,39 @@ pub(crate) struct Slots<'a, K> {
 }
 
 impl<K: Key> Slots<'_, K> {
-    /// Prefetches the home of a key.
+    /// Empties some slots. Inserts the keys again whose homes are from `end` on, and returns the others.
+    fn move_beyond(&self, slots: Range<usize>, end: usize) -> Vec<K> {
+        let (mut waiting, mut keys) = (Vec::new(), [K::from_words([0, 0]); 256]);
+        for words in self.words[slots.start * K::WORDS..slots.end * K::WORDS].chunks(keys.len() * K::WORDS) {
+            // A branch on whether a slot is empty could not be predicted.
+            let mut taken = 0;
+            for slot in words.chunks_exact(K::WORDS) {
+                keys[taken] = read(slot);
+                taken += usize::from(keys[taken].words()[0] != 0);
+                slot.iter().for_each(|word| word.store(0, Ordering::Relaxed));
+            }
+            for key in &keys[..taken] {
+                if home(key.words()[0], self.homes) < end {
+                    waiting.push(*key)
+                } else {
+                    self.insert_again(*key)
+                }
+            }
+        }
+        waiting
+    }
+
+    #[inline]
+    fn insert_again(&self, key: K) {
+        assert_eq!(self.insert(key), Inserted::New, "keys are distinct and there is room");
+    }
+
+    /// Prefetches the home of a key, and the next slots.
     #[inline]
     pub(crate) fn prefetch(&self, key: K) {
-        prefetch(&self.words[home(key.words()[0], self.homes) * K::WORDS]);
+        let home = &self.words[home(key.words()[0], self.homes) * K::WORDS..][..5];
+        prefetch(&home[0]);
+        prefetch(&home[4]);
     }
 
     /// Adds a key.
@@ -332,7 +366,7 @@ mod tests {
             assert_eq!(fill::<W>(&mut table, 0..more), 0, "round {round}");
             known = more as usize;
             let homes = table.next_homes().unwrap();
-            table.grow(homes);
+            table.grow(homes, 3);
             assert_eq!(table.keys().count(), known);
         }
         let mut found: Vec<u32> = table.keys().map(|key| W::unmix(key).low_u32()).collect();

@@ -7,15 +7,20 @@ use super::predicates::{PredicateCache, WorldView};
 use super::tally::{Finding, Tally};
 use crate::FaultSite;
 use crate::firings::OpenOperations;
+use crate::recent_results::RecentResults;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use verdi_core::{PropertyKind, RuleId};
 use verdi_machine::{Fault, IndexedModel, Shape};
 
 /// What every worker has, whatever its worlds look like.
+// Workers lie side by side, and must not share a cache line.
+#[repr(align(128))]
 #[derive(Debug)]
 pub(super) struct WorkerState {
     pub(super) predicates: PredicateCache,
     pub(super) observers: Option<ObserverCache>,
+    /// The trace after a trace and an event. The model would take a lock.
+    histories: RecentResults<(u32, u32), u32>,
     pub(super) tally: Tally,
     /// New worlds that are not in the shared count yet.
     pub(super) uncounted: u64,
@@ -36,6 +41,10 @@ pub(super) struct WorkerState {
     faulted: bool,
     /// Whether the check's constraint keeps the current world from being expanded.
     pub(super) constrained: bool,
+    /// Whether the constraint has forbidden a step in an earlier level.
+    is_constraint_felt: bool,
+    /// The bounds that [`Self::note_all_held_back`] has recorded.
+    held_back: u64,
     pub(super) operations: OpenOperations,
     /// Given if the search is led to what another one has found.
     pub(super) compass: Option<Compass>,
@@ -46,6 +55,7 @@ impl WorkerState {
         Self {
             predicates: PredicateCache::new(shape),
             observers: ObserverCache::new(shape),
+            histories: RecentResults::default(),
             tally: Tally::new(shape),
             uncounted: 0,
             parents: records_parents.then(Vec::new),
@@ -56,6 +66,8 @@ impl WorkerState {
             enabled: false,
             faulted: false,
             constrained: false,
+            is_constraint_felt: false,
+            held_back: 0,
             operations: OpenOperations::default(),
             compass: None,
         }
@@ -76,7 +88,9 @@ impl WorkerState {
     ) -> u32 {
         match &mut self.observers {
             Some(observers) => observers.after(model, view, events),
-            None => events.iter().fold(view.trace(), |trace, event| model.history(trace, *event)),
+            None => events.iter().fold(view.trace(), |trace, &event| {
+                self.histories.get_or((trace, event), || model.history(trace, event))
+            }),
         }
     }
 
@@ -123,14 +137,39 @@ impl WorkerState {
         view: &impl WorldView,
         world: u32,
         same: impl Fn(usize) -> bool,
-    ) {
-        self.predicates.check_world(model, view, world, &shared.properties, same, &mut self.tally);
+    ) -> bool {
+        self.predicates.check_world(model, view, world, &shared.properties, same, &mut self.tally)
     }
 
+    #[inline]
     pub(super) fn note_held_back(&mut self, bound: u32) {
         if !self.constrained {
             self.tally.note_held_back(bound);
         }
+    }
+
+    /// Records that some bounds, a bit for each, hold back enabled firings.
+    #[inline(always)]
+    pub(super) fn note_all_held_back(&mut self, bounds: u64) {
+        self.enabled |= bounds != 0;
+        if bounds & !self.held_back != 0 && !self.constrained {
+            self.held_back |= bounds;
+            (0..u64::BITS)
+                .filter(|bound| bounds >> bound & 1 == 1)
+                .for_each(|bound| self.tally.note_held_back(bound));
+        }
+    }
+
+    /// Whether the steps of the current world make no difference: the constraint excludes it, and is known to forbid some step.
+    #[inline(always)]
+    pub(super) fn is_settled(&self) -> bool {
+        self.constrained && self.is_constraint_felt
+    }
+
+    /// Takes over what all workers have found.
+    pub(super) fn sync_with(&mut self, tally: &Tally) {
+        self.predicates.sync_with(tally);
+        self.is_constraint_felt = tally.constraint;
     }
 
     /// Records that a guard or a domain faults in the current world.

@@ -27,15 +27,17 @@ impl FairComponents {
         let (mut owner, mut found) = (0, 0);
         while let Some(among) = remaining.pop() {
             owner += 1;
-            for component in search.components(&among, owner) {
-                match search.judge_component(&component) {
+            let (worlds, ends) = search.components(&among, owner);
+            for component in ends.windows(2).map(|ends| &worlds[ends[0] as usize..ends[1] as usize]) {
+                match search.judge_component(component) {
                     ComponentFairness::Fair => {
                         component.iter().for_each(|world| search.components[*world as usize] = found);
                         found += 1;
                     }
                     ComponentFairness::Unfair => {}
                     ComponentFairness::FairWithout(bad) => {
-                        remaining.push(component.into_iter().filter(|world| !bad.contains(world)).collect());
+                        remaining
+                            .push(component.iter().copied().filter(|world| !bad.contains(world)).collect());
                     }
                 }
             }
@@ -74,19 +76,21 @@ const DONE: u32 = u32::MAX;
 
 impl Search<'_> {
     /// The strongly connected components among some worlds: the algorithm of Tarjan ("Depth-first search and
-    /// linear graph algorithms", 1972), without recursion.
-    fn components(&mut self, among: &[u32], owner: u32) -> Vec<Vec<u32>> {
+    /// linear graph algorithms", 1972), without recursion. Returns their worlds, and the borders between them.
+    /// Single worlds that a fair run has to leave are left out: most components are such.
+    fn components(&mut self, among: &[u32], owner: u32) -> (Vec<u32>, Vec<u32>) {
         for &world in among {
             self.owner[world as usize] = owner;
             self.index[world as usize] = 0;
         }
         let (mut found, mut stack, mut visits) = (Vec::new(), Vec::new(), 0);
+        let mut borders = vec![0];
+        // A world, the position of its next edge, and the least index that it reaches.
+        let mut path: Vec<(u32, usize, u32)> = Vec::new();
         for &root in among {
             if self.index[root as usize] != 0 {
                 continue;
             }
-            // A world, the position of its next edge, and the least index that it reaches.
-            let mut path: Vec<(u32, usize, u32)> = Vec::new();
             let mut enter = Some(root);
             loop {
                 if let Some(world) = enter.take() {
@@ -115,13 +119,25 @@ impl Search<'_> {
                 }
                 if low == self.index[world as usize] {
                     let start = stack.iter().rposition(|on| *on == world).unwrap_or(0);
-                    let component = stack.split_off(start);
-                    component.iter().for_each(|world| self.index[*world as usize] = DONE);
-                    found.push(component);
+                    stack[start..].iter().for_each(|world| self.index[*world as usize] = DONE);
+                    if start + 1 < stack.len() || !self.has_to_leave(world) {
+                        found.extend_from_slice(&stack[start..]);
+                        borders.push(found.len() as u32);
+                    }
+                    stack.truncate(start);
                 }
             }
         }
-        found
+        (found, borders)
+    }
+
+    /// Whether a fair label is enabled in a world, and no step with it stays there.
+    fn has_to_leave(&self, world: u32) -> bool {
+        let edges = self.graph.edges(world);
+        let stays = |label: u32| edges.iter().any(|edge| edge.label == label && edge.to == world);
+        edges.iter().any(|edge| {
+            edge.to != world && self.graph.promises(edge.label) != Fairness::None && !stays(edge.label)
+        })
     }
 
     fn judge_component(&mut self, component: &[u32]) -> ComponentFairness {

@@ -7,6 +7,7 @@ use crate::progress::Progress;
 use crate::random::{Candidate, IndexedView};
 use crate::reference::visited::WORLDS_MAX;
 use crate::{Options, Sampler, Stats, StepOutcome, StopReason};
+use std::cell::OnceCell;
 use std::ops::ControlFlow;
 use verdi_core::{Fairness, PropertyId};
 use verdi_machine::{Fault, IndexedModel, IndexedWorld, Shape};
@@ -38,6 +39,7 @@ pub(super) struct Graph {
     edges: Vec<Edge>,
     /// For each world, where its edges end.
     ends: Vec<usize>,
+    depths: OnceCell<Vec<u32>>,
     /// By label.
     pub(super) fairness: Vec<Fairness>,
 }
@@ -74,6 +76,25 @@ impl Graph {
     pub(super) fn push(&mut self, edges: impl IntoIterator<Item = Edge>) {
         self.edges.extend(edges);
         self.end_world();
+    }
+
+    /// The least depth of each world. The graph must be complete.
+    pub(super) fn depths(&self) -> &[u32] {
+        self.depths.get_or_init(|| {
+            let mut depths = vec![u32::MAX; self.len()];
+            if let Some(first) = depths.first_mut() {
+                *first = 0;
+            }
+            for world in 0..self.len() {
+                let next = depths[world].saturating_add(1);
+                for edge in self.edges(world as u32) {
+                    if let Some(depth) = depths.get_mut(edge.to as usize) {
+                        *depth = next.min(*depth);
+                    }
+                }
+            }
+            depths
+        })
     }
 
     /// The labels of a shortest path to a world.
@@ -227,7 +248,7 @@ impl Builder<'_> {
                 if self.numbers.len() as u64 > options.worlds_max.unwrap_or(WORLDS_MAX) {
                     return ControlFlow::Break(StopReason::Worlds);
                 }
-                if self.bytes() > options.memory_max.unwrap_or(u64::MAX) {
+                if self.pending.is_empty() && self.bytes() > options.memory_max.unwrap_or(u64::MAX) {
                     return ControlFlow::Break(StopReason::Memory);
                 }
                 decode(self.shape, &self.level[at..], &mut world);
@@ -265,7 +286,7 @@ impl Builder<'_> {
         let fingerprint = Fingerprint::of(self.shape, world);
         sampler.set_world(world);
         sampler.find_enabled();
-        let constraint = self.shape.constraint.map_or(Ok(true), |at| self.model.evaluate(at, world));
+        let constraint = self.predicates.expandable(self.model, &IndexedView(world));
         let closed = deep || constraint == Ok(false);
         if constraint.is_err() || !sampler.faults().is_empty() {
             self.evaluated.graph.edges.push(Edge { label: UNKNOWN, to: NOWHERE });

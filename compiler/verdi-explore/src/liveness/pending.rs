@@ -46,7 +46,7 @@ enum Parent {
 impl<'g> Pending<'g> {
     pub(super) fn of(graph: &'g Graph, promise: Promise<'_>) -> Self {
         let mut pending = Self { graph, order: Vec::new(), leaves: false, parents: vec![None; graph.len()] };
-        let depths = depths(graph);
+        let depths = graph.depths();
         let worlds = 0..graph.len() as u32;
         let triggered: Vec<u32> = worlds.filter(|world| promise.is_triggered(*world)).collect();
         // Both lists are ordered by depth, so the world that is taken first is the nearest.
@@ -95,21 +95,4 @@ impl<'g> Pending<'g> {
         path.append(&mut labels);
         path
     }
-}
-
-/// The least depth of each world.
-fn depths(graph: &Graph) -> Vec<u32> {
-    let mut depths = vec![u32::MAX; graph.len()];
-    if let Some(first) = depths.first_mut() {
-        *first = 0;
-    }
-    for world in 0..graph.len() {
-        let next = depths[world].saturating_add(1);
-        for edge in graph.edges(world as u32) {
-            if let Some(depth) = depths.get_mut(edge.to as usize) {
-                *depth = next.min(*depth);
-            }
-        }
-    }
-    depths
 }

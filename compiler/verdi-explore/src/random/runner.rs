@@ -63,6 +63,10 @@ impl WorldView for IndexedView<'_> {
         self.0.trace
     }
 
+    fn packet_count(&self) -> u32 {
+        self.0.packets.len() as u32
+    }
+
     fn indexed(&self) -> IndexedWorld {
         self.0.clone()
     }

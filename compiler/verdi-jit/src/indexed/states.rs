@@ -151,7 +151,7 @@ impl Store {
         self.bytes.fetch_add(8 * (size - shard.table.len()) as u64, Ordering::Relaxed);
         for entry in std::mem::replace(&mut shard.table, vec![0; size]) {
             if entry != 0 {
-                let mut at = home(hash(0, self.words((entry & !TAG) as u32 - 1))) & (size - 1);
+                let mut at = home(entry) & (size - 1);
                 while shard.table[at] != 0 {
                     at = (at + 1) & (size - 1);
                 }
@@ -178,9 +178,9 @@ unsafe impl Sync for Rows {}
 /// The bits of a hash that an entry contains.
 const TAG: u64 = !0 << 32;
 
-/// The start of the search in a shard. It uses other bits than the choice of the shard.
+/// The start of the search in a shard. It uses bits that an entry contains, and others than the choice of the shard.
 fn home(hash: u64) -> usize {
-    hash as usize
+    (hash >> 32) as usize
 }
 
 #[cfg(test)]

@@ -26,6 +26,8 @@ pub struct Footprint {
     pub writes_vars: bool,
     /// Whether it may read the packets in flight.
     pub reads_packets: bool,
+    /// Whether it may read more of them than their number.
+    pub reads_packet_contents: bool,
     /// Whether it may read the history, or something that depends on it.
     pub reads_trace: bool,
     /// The parts of nodes' states that it may read.
@@ -66,6 +68,7 @@ impl Footprint {
         self.reads_vars |= other.reads_vars;
         self.writes_vars |= other.writes_vars;
         self.reads_packets |= other.reads_packets;
+        self.reads_packet_contents |= other.reads_packet_contents;
         self.reads_trace |= other.reads_trace;
         self.states.extend(other.states);
         self.fires.extend(other.fires);
@@ -140,6 +143,7 @@ impl Walk<'_> {
             return Nodes::Any;
         }
         let function = &self.program.functions[func];
+        self.found.reads_packet_contents |= reads_packet_contents(function);
         let mut locals = args.clone();
         locals.resize(function.locals.len(), Nodes::none());
         let mut function_pass = FunctionPass { walk: self, function, locals, result: Nodes::none(), depth };
@@ -152,7 +156,7 @@ impl Walk<'_> {
     fn assume_anything(&mut self) {
         let found = &mut self.found;
         (found.reads_vars, found.writes_vars) = (true, true);
-        (found.reads_packets, found.reads_trace) = (true, true);
+        (found.reads_packets, found.reads_packet_contents, found.reads_trace) = (true, true, true);
         found.fires.insert(None);
         for (kind, info) in &self.program.kinds {
             for field in info.fields.keys() {
@@ -303,6 +307,21 @@ impl FunctionPass<'_, '_> {
         };
         items.get(usize::try_from(*at).ok()?)
     }
+}
+
+/// Whether a function itself does more with the packets in flight than to count them.
+fn reads_packet_contents(function: &Function) -> bool {
+    let is_read = |packets: LocalId| {
+        function.body.walk().any(|stmt| {
+            !matches!(stmt.kind, StmtKind::Assign(_, Rvalue::Op(Op::ListLen | Op::ListIsEmpty, _)))
+                && stmt.operands().contains(&Operand::Local(packets))
+        })
+    };
+    function.body.walk().any(|stmt| match stmt.kind {
+        StmtKind::Assign(packets, Rvalue::Packets) => is_read(packets),
+        StmtKind::Assign(_, Rvalue::DistinctPackets | Rvalue::Heads) => true,
+        _ => false,
+    })
 }
 
 fn nodes_in(value: &Value) -> Nodes {

@@ -96,6 +96,7 @@ fn predicate(
         nodes: nodes.into_iter().collect(),
         vars: footprint.reads_vars,
         packets: footprint.reads_packets,
+        packet_contents: footprint.reads_packet_contents,
         trace: footprint.reads_trace,
         faults: matches!(evaluator, Evaluator::Function(func) if may_fault(program, func)),
     };

@@ -27,6 +27,7 @@ mod run;
 #[cfg(unix)]
 mod solvers;
 mod swarm;
+mod symbolic;
 mod trace_check;
 mod traces;
 mod upgrades;

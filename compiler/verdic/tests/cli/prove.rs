@@ -217,3 +217,10 @@ fn an_inductive_invariant_gets_no_help() {
         prove(server, &format!("inductive invariant good: !Server.bad\n  inductive {positive}")).json();
     assert_eq!(verdicts(&report), ["good proved", "positive proved"]);
 }
+
+#[test]
+fn a_file_whose_checks_all_expect_a_violation_shows_it() {
+    let ended = verdic(&["prove", "examples/lock_server_bug.verdi", "--json"]);
+    assert!(verdicts(&ended.json()).contains(&"mutual_exclusion violated".to_owned()), "{}", ended.out);
+    assert_eq!(ended.code, 1);
+}

@@ -96,7 +96,10 @@ impl CollapseReduction {
                 grouped(stats.dead_packets)
             )
         });
-        self.note_of_rules(program, stats).into_iter().chain(dead).collect()
+        let futile = stats
+            .skipped_futile
+            .then(|| "steps that only use up a packet or a bound were not explored".to_owned());
+        self.note_of_rules(program, stats).into_iter().chain(futile).chain(dead).collect()
     }
 
     fn note_of_rules(&self, program: &Program, stats: &Stats) -> Option<String> {

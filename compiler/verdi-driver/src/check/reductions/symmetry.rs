@@ -98,7 +98,7 @@ impl SymmetryReduction {
                 "{visited} of these worlds were visited: the others differ only by swapping {of} nodes"
             ));
         }
-        if !self.is_supported || stats.omitted > 0 || stats.distinct < SUGGEST_FROM {
+        if !self.is_supported || stats.omitted > 0 || stats.sets > 0 || stats.distinct < SUGGEST_FROM {
             return notes;
         }
         let mut others = reduce::symmetry(program).suggestion(program);

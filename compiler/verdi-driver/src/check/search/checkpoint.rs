@@ -61,6 +61,7 @@ pub(super) fn open(
         symmetry: _,
         collapse: _,
         por: _,
+        symbolic: _,
         depth,
         worlds_max: _,
         memory: _,

@@ -154,7 +154,7 @@ impl<S: StateSpace> Levels<'_, '_, S> {
         let cramped = self.space.table().capacity() < 4 * slack;
         let max = if cramped { u64::MAX } else { self.memory_share() / parts };
         if let Some(homes) = self.space.table().homes_within(max) {
-            self.space.table_mut().grow(homes);
+            self.space.table_mut().grow(homes, self.workers.len());
             return Ok(());
         }
         if cramped { Err(StopReason::Memory) } else { self.spill_table() }

@@ -12,7 +12,8 @@
 //!
 //! Which states a node still comes to is known only at the end of the search. So the answer for a level depends on the
 //! *local steps* that were taken before it. If a later one shows that a packet was not dead after all, worlds are missing:
-//! the search begins again, and keeps what it has learned. It is complete once this does not happen.
+//! the search begins again, and keeps what it has learned. It is complete once this does not happen. Before it begins
+//! again for the first time, it goes on with a few of the worlds to learn more local steps.
 //!
 //! With symmetry reduction, a local step stands for its images under all renamings of interchangeable nodes. So a packet is
 //! dead in a world exactly if its image is dead in the image of the world.
@@ -112,7 +113,7 @@ impl<'a> DeadPackets<'a> {
             counts: vec![Some(0); group_of.len()],
             vars: Vec::new(),
             is_incomplete: false,
-            begins_again_from: options.large_from / 2,
+            begins_again_from: 2 * options.large_from,
             ends: 0,
             is_on_trial: options.dead_packets == DeadPacketUse::TakeOutIfWorthwhile,
             worlds: Vec::new(),
@@ -202,7 +203,7 @@ impl<'a> DeadPackets<'a> {
         }
         if known.steps.take_revived() {
             known.is_incomplete = true;
-            workers.iter_mut().for_each(|worker| worker.dead.answers.clear());
+            workers.iter_mut().for_each(|worker| worker.dead.forget_dead());
         }
         known.worlds.push(visited);
         if known.is_on_trial && !is_over && visited > self.large_from {
@@ -213,11 +214,15 @@ impl<'a> DeadPackets<'a> {
         }
         let begins_again = known.is_incomplete && (is_over || visited >= known.begins_again_from);
         if !begins_again && !known.is_useless && known.vars.len() <= VARS_MAX {
+            if known.is_incomplete && known.found.is_none() {
+                workers[0].dead.met.get_or_insert_default();
+            }
             return false;
         }
-        if known.found.is_none() {
+        workers[0].dead.met = None;
+        if known.found.is_none() && !is_over && !known.is_useless {
             self.scout(known, visited);
-            workers.iter_mut().for_each(|worker| worker.dead.answers.clear());
+            workers.iter_mut().for_each(|worker| worker.dead.forget_dead());
         }
         known.worlds.clear();
         known.is_incomplete = false;

@@ -56,21 +56,22 @@ impl ExpansionContext<'_> {
     }
 
     /// Takes the steps of a packet that is the first of its queue, or in none. `driver` is the variables and the packet.
-    #[inline]
+    #[inline(always)]
     fn take_driven(&self, worker: &mut Worker, current: CurrentWorld<'_>, driver: (u32, u32)) {
         let (vars, packet) = driver;
-        let Some(driven) = worker.steps.driven(vars, packet) else {
-            self.step_builder().driven(&mut worker.steps, vars, packet);
-            return self.take_driven(worker, current, driver);
+        let driven = match worker.steps.driven(vars, packet) {
+            Some(driven) => driven,
+            None => self.step_builder().driven(&mut worker.steps, vars, packet),
         };
         let ((from, to), faults) = (driven.range, driven.faults);
+        worker.local.note_all_held_back(driven.held_back);
         for at in from..to {
             let DrivenFiring { firing, target } = worker.steps.driven_firings[at as usize];
             let Some(step) = worker.steps.cache.get(firing, self.target_state(current, target)) else {
                 return self.take_uncached(worker, current, driver, at - from);
             };
-            let step = *step;
-            if step.simple && !current.skips_successors && !self.is_symmetric() && self.dead.is_none() {
+            let (step, is_self_loop) = (*step, step.fingerprint == 0);
+            if step.simple && !current.skips_successors && (self.is_unreduced || is_self_loop) {
                 worker.local.enabled = true;
                 worker.local.transitions += 1;
                 let fingerprint = current.fingerprint.wrapping_add(step.fingerprint);

@@ -10,11 +10,12 @@ use super::por::{ALL_NODES, StepSummaries};
 use super::record::RecordLayout;
 use super::share::{Outgoing, Share};
 use super::sink::{BuiltWorld, Successor};
-use super::steps::{Delta, NONE, Row, StepBuilder, StepKind, StepTable};
+use super::steps::{Batch, Delta, NONE, Row, StepBuilder, StepKind, StepTable};
 use super::symmetry::{ClassFingerprinter, Symmetry, SymmetrySums};
 use crate::fast::memo::Memo;
 use crate::fast::predicates::WorldView;
 use crate::fast::queues::Queues;
+use crate::fast::recent_keys::RecentKeys;
 use crate::fast::slow::SlowPath;
 use crate::fast::space::{LOOKUP_BATCH, LevelWorker};
 use crate::fast::visited::Slots;
@@ -32,6 +33,7 @@ pub(crate) struct Worker {
     pub(super) symmetry: SymmetrySums,
     pub(super) dead: DeadCache,
     pub(super) pending: Vec<Successor>,
+    pub(super) recent: RecentKeys<u64>,
     /// Successors that found the table full.
     pub(super) unplaced: Vec<BuiltWorld>,
     pub(super) new_worlds: Vec<Chunk>,
@@ -49,6 +51,7 @@ impl Worker {
             symmetry: SymmetrySums::default(),
             dead: DeadCache::default(),
             pending: Vec::new(),
+            recent: RecentKeys::default(),
             unplaced: Vec::new(),
             new_worlds: Vec::new(),
             outgoing: Outgoing::default(),
@@ -86,6 +89,8 @@ pub(super) struct ExpansionContext<'a> {
     pub(super) influences: Option<&'a Influences>,
     /// Given if the search takes dead packets out of flight.
     pub(super) dead: Option<&'a DeadPackets<'a>>,
+    /// Whether it uses neither symmetry nor dead packets, so that a step always changes a fingerprint by the same amount.
+    pub(super) is_unreduced: bool,
     /// Given if other processes have a part of the worlds.
     pub(super) share: Option<&'a Share>,
 }
@@ -113,6 +118,10 @@ impl WorldView for RecordView<'_> {
 
     fn trace(&self) -> u32 {
         self.record[self.context.layout.trace()]
+    }
+
+    fn packet_count(&self) -> u32 {
+        self.context.layout.packet_count(self.record, self.context.queues) as u32
     }
 
     fn indexed(&self) -> IndexedWorld {
@@ -200,8 +209,15 @@ impl ExpansionContext<'_> {
     /// Takes the steps of the world whose record begins at `offset`.
     fn expand_world(&self, worker: &mut Worker, words: &[u32], offset: usize) {
         let record = &words[offset..offset + self.layout.len(&words[offset..])];
+        // Which worlds these are depends on their order, so only a sequential search leaves them out.
+        if worker.local.parents.is_some() && worker.dead.has_nothing_to_teach(self.layout, record) {
+            return;
+        }
         let view = RecordView { context: self, record };
         let constrained = worker.local.begin_world(self.shared, self.memo.model, &view);
+        if worker.local.is_settled() && !self.symmetry.is_unasked && self.influences.is_none() {
+            return worker.local.end_world(self.shared, self.memo.model, &view);
+        }
         let skips_successors = self.shared.skips_successors || constrained;
         let counts_all = self.symmetry.is_unasked;
         let fingerprint = match skips_successors && !counts_all {
@@ -229,11 +245,8 @@ impl ExpansionContext<'_> {
                 continue;
             }
             let state = if node < self.layout.nodes { record[self.layout.node(node)] } else { 0 };
-            let (from, to) = self.row(worker, vars, node, state);
-            for at in from..to {
-                let delta = worker.steps.undriven[at as usize];
-                self.take_step(worker, current, delta);
-            }
+            let row = self.row(worker, vars, node, state);
+            self.take_row(worker, current, row);
         }
         match self.layout.store {
             PacketStore::Bag | PacketStore::Set => self.take_packet_steps(worker, current, vars),
@@ -245,8 +258,27 @@ impl ExpansionContext<'_> {
         worker.local.end_world(self.shared, self.memo.model, &view);
     }
 
+    #[inline(always)]
+    fn take_row(&self, worker: &mut Worker, current: CurrentWorld<'_>, row: Row) {
+        worker.local.enabled |= row.self_loops > 0;
+        worker.local.transitions += u64::from(row.self_loops);
+        worker.local.note_all_held_back(row.held_back);
+        for at in row.batches.0..row.batches.1 {
+            let Batch { counter, bound, steps } = worker.steps.batches[at as usize];
+            if counter != NONE && current.record[self.layout.counter(counter as usize)] == 0 {
+                worker.local.enabled = true;
+                worker.local.note_held_back(bound);
+                continue;
+            }
+            for at in steps.0..steps.1 {
+                let delta = worker.steps.undriven[at as usize];
+                self.take_step(worker, current, delta);
+            }
+        }
+    }
+
     /// The steps of a node in a state that no packet drives.
-    #[inline]
+    #[inline(always)]
     pub(super) fn row(&self, worker: &mut Worker, vars: u32, node: usize, state: u32) -> Row {
         match worker.steps.row(vars, node, state) {
             Some(row) => row,
@@ -260,7 +292,7 @@ impl ExpansionContext<'_> {
         current.ample != ALL_NODES && current.postpones(self.memo.model.ends(packet).1)
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn take_step(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) {
         let delta = &worker.steps.deltas[at as usize];
         match delta.kind {
@@ -269,6 +301,10 @@ impl ExpansionContext<'_> {
                 worker.local.enabled = true;
                 worker.local.transitions += 1;
                 return;
+            }
+            StepKind::HeldBack => {
+                worker.local.enabled = true;
+                return worker.local.note_held_back(delta.bound);
             }
             StepKind::Plain => {}
         }
@@ -279,9 +315,14 @@ impl ExpansionContext<'_> {
             return;
         }
         worker.local.transitions += 1;
-        if current.skips_successors {
-            return;
+        if !current.skips_successors {
+            self.take_plain(worker, current, at);
         }
+    }
+
+    /// Takes a plain step that no bound holds back.
+    fn take_plain(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) {
+        let delta = &worker.steps.deltas[at as usize];
         if let Some(dead) = self.dead {
             let added = self.added(&worker.steps, current, delta);
             worker.dead.take_step(dead, self.layout, (at, delta), current.record, added);

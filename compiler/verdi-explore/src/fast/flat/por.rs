@@ -132,7 +132,7 @@ impl ExpansionContext<'_> {
         let vars = current.record[self.layout.vars()];
         for node in 0..=nodes {
             let state = if node < nodes { current.record[self.layout.node(node)] } else { 0 };
-            let (from, to) = self.row(worker, vars, node, state);
+            let (from, to) = self.row(worker, vars, node, state).all;
             for at in from..to {
                 let delta = worker.steps.undriven[at as usize];
                 self.summarize_step(worker, current, influences, delta, true)?;
@@ -224,6 +224,7 @@ impl ExpansionContext<'_> {
                 SlowStep::Firing(firing, _) => firing.counters.iter().any(|(_, counter)| is_zero(*counter)),
                 SlowStep::Fault(..) => false,
             },
+            StepKind::HeldBack => true,
             StepKind::Plain | StepKind::SelfLoop => delta.counter != NONE && is_zero(delta.counter),
         }
     }

@@ -1,11 +1,12 @@
 //! Looks up successors in the visited set, and builds those that are new.
 //!
-//! Successors are pending until their slots in the table are prefetched; then they are looked up together.
+//! Successors are pending until there are enough to prefetch the slots of some while others are looked up.
 
 use super::chunk::Chunk;
 use super::expand::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::fingerprints;
 use super::steps::NONE;
+use crate::fast::space::LOOKUP_AHEAD;
 use crate::fast::visited::Inserted;
 use std::sync::atomic::Ordering;
 use verdi_core::PacketStore;
@@ -58,7 +59,6 @@ impl ExpansionContext<'_> {
         fingerprint: u64,
     ) {
         if fingerprint != current.fingerprint {
-            self.slots.prefetch(fingerprint);
             let parent = worker.local.current;
             let makes_dead = self.dead.is_some() && !worker.dead.dying.is_empty();
             let offset = current.offset;
@@ -69,9 +69,15 @@ impl ExpansionContext<'_> {
     /// Looks up all pending successors. `words` are those of the chunk that their predecessors are in.
     pub(super) fn insert_pending(&self, worker: &mut Worker, words: &[u32]) {
         let mut pending = std::mem::take(&mut worker.pending);
-        for successor in pending.drain(..) {
-            self.insert_successor(worker, words, successor);
+        worker.recent.retain_new(&mut pending, |successor| successor.fingerprint);
+        pending.iter().take(LOOKUP_AHEAD).for_each(|successor| self.slots.prefetch(successor.fingerprint));
+        for (at, successor) in pending.iter().enumerate() {
+            if let Some(later) = pending.get(at + LOOKUP_AHEAD) {
+                self.slots.prefetch(later.fingerprint);
+            }
+            self.insert_successor(worker, words, *successor);
         }
+        pending.clear();
         worker.pending = pending;
     }
 

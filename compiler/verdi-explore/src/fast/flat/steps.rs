@@ -42,12 +42,32 @@ pub(super) enum StepKind {
     SelfLoop,
     /// By applying the delta.
     Plain,
+    /// Its bound holds it back in every world.
+    HeldBack,
     /// On the slow path: `choice` is the position in [`StepTable::slow`].
     Slow,
 }
 
-/// Where the steps of a node in a state are in [`StepTable::undriven`].
-pub(super) type Row = (u32, u32);
+/// The steps of a node in a state that no packet drives.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Row {
+    /// Where all of them are in [`StepTable::undriven`].
+    pub(super) all: (u32, u32),
+    /// Where those that may lead to another world are in [`StepTable::batches`].
+    pub(super) batches: (u32, u32),
+    pub(super) self_loops: u32,
+    /// The bounds that hold back the others in every world, a bit for each.
+    pub(super) held_back: u64,
+}
+
+/// Adjacent steps of a row with the same counter, or with none.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Batch {
+    pub(super) counter: u32,
+    pub(super) bound: u32,
+    /// Where they are in [`StepTable::undriven`].
+    pub(super) steps: (u32, u32),
+}
 
 /// What a packet drives.
 #[derive(Clone, Debug)]
@@ -55,6 +75,8 @@ pub(super) struct Driven {
     pub(super) firings: Arc<Firings>,
     /// Where its firings are in [`StepTable::driven_firings`].
     pub(super) range: (u32, u32),
+    /// The bounds of 0 that hold back further firings, a bit for each.
+    pub(super) held_back: u64,
     /// Whether a domain or a guard faults.
     pub(super) faults: bool,
 }
@@ -73,6 +95,7 @@ pub(super) struct StepTable {
     rows: Vec<Vec<Vec<Option<Row>>>>,
     /// The positions in `deltas` of all steps in `rows`.
     pub(super) undriven: Vec<u32>,
+    pub(super) batches: Vec<Batch>,
     /// By variables and packet, for packets that are the first of their queue or in none.
     driven: Vec<Vec<Option<Driven>>>,
     /// The firings of all packets in `driven`.
@@ -102,6 +125,12 @@ impl StepTable {
     pub(super) fn bytes(&self) -> u64 {
         let deltas = self.deltas.len() * size_of::<Delta>() + self.slow.len() * size_of::<SlowStep>();
         let driven = self.driven_firings.len() * size_of::<DrivenFiring>();
-        (deltas + self.cache.bytes() + self.added.len() * 4 + driven) as u64
+        let rows = self.rows.iter().flatten().map(Vec::capacity).sum::<usize>() * size_of::<Option<Row>>();
+        (deltas
+            + rows
+            + self.batches.len() * size_of::<Batch>()
+            + self.cache.bytes()
+            + self.added.len() * 4
+            + driven) as u64
     }
 }

@@ -5,10 +5,12 @@
 
 use super::chunk::Chunk;
 use super::layout::{Group, Layout, Overflow};
+use super::queued::UNDRIVEN_MAX;
 use super::rows::{Delta, Depth, Row, RowBuilder, Rows, SLOW};
 use super::sink::{Halted, Sink};
 use crate::fast::memo::Memo;
 use crate::fast::predicates::WorldView;
+use crate::fast::prefetch::prefetch;
 use crate::fast::queues::Queues;
 use crate::fast::slow::SlowPath;
 use crate::fast::space::LevelWorker;
@@ -101,6 +103,8 @@ pub(super) struct ExpansionContext<'a, W: Word> {
     pub(super) is_set: bool,
     /// Whether observers may read the world that a step leads to.
     pub(super) has_observers: bool,
+    /// The bits that they read, and those of their own states.
+    pub(super) observed: W,
     pub(super) shared: &'a SharedState,
 }
 
@@ -118,7 +122,7 @@ impl<W: Word> WorldView for PackedView<'_, W> {
 
     #[inline]
     fn joint(&self, group: usize) -> u32 {
-        self.context.layout.groups[group].joint.get(self.word)
+        self.context.layout.groups[group].reader.get(self.word)
     }
 
     fn vars(&self) -> u32 {
@@ -127,6 +131,10 @@ impl<W: Word> WorldView for PackedView<'_, W> {
 
     fn trace(&self) -> u32 {
         self.context.layout.trace.get(self.word)
+    }
+
+    fn packet_count(&self) -> u32 {
+        self.context.packet_count(&self.word) as u32
     }
 
     fn indexed(&self) -> IndexedWorld {
@@ -173,6 +181,7 @@ impl<W: Word> ExpansionContext<'_, W> {
                 result = Err(WorkerExit::Halt);
                 break;
             }
+            chunk.worlds.get(chunk.done + 48).into_iter().for_each(prefetch);
             if !self.layout.large.is_empty() {
                 self.prefetch_rows(&worker.rows, &chunk.worlds[chunk.done..]);
             }
@@ -184,21 +193,23 @@ impl<W: Word> ExpansionContext<'_, W> {
             }
             chunk.done += 1;
             if worker.sink.is_ready() {
+                self.take_queued(&worker.rows, &mut worker.sink);
                 self.insert_pending(&mut worker.sink).map_err(|Halted| WorkerExit::Halt)?;
             }
         }
+        self.take_queued(&worker.rows, &mut worker.sink);
         self.insert_pending(&mut worker.sink).map_err(|Halted| WorkerExit::Halt)?;
         result
     }
 
     /// Prefetches the rows of the worlds that come next: first the row, then its steps.
-    #[inline]
+    #[inline(always)]
     fn prefetch_rows(&self, rows: &Rows<W>, worlds: &[W]) {
-        for (ahead, depth) in [(8, Depth::Row), (4, Depth::Steps)] {
+        for (ahead, depth) in [(16, Depth::Row), (8, Depth::Steps)] {
             let Some(word) = worlds.get(ahead) else { continue };
             let vars = self.layout.vars.get(*word);
             for group in &self.layout.large {
-                rows.prefetch(vars, group.number, group.joint.get(*word), depth);
+                rows.prefetch(vars, group.number, group.reader.get(*word), depth);
             }
         }
     }
@@ -208,6 +219,10 @@ impl<W: Word> ExpansionContext<'_, W> {
     fn expand_world(&self, worker: &mut Worker<W>, word: W) -> Result<(), Halted> {
         let view = PackedView { context: self, word };
         let constrained = worker.sink.local.begin_world(self.shared, self.memo.model, &view);
+        if worker.sink.local.is_settled() {
+            worker.sink.local.end_world(self.shared, self.memo.model, &view);
+            return Ok(());
+        }
         let (present, full) = match self.shape.packets {
             PacketStore::Bag => (self.layout.present(word), self.layout.full(word)),
             PacketStore::Set => (self.layout.present(word), W::ZERO),
@@ -221,8 +236,9 @@ impl<W: Word> ExpansionContext<'_, W> {
         };
         let vars = self.layout.vars.get(word);
         let Worker { rows, sink, .. } = worker;
-        for group in &self.layout.groups {
-            let joint = group.joint.get(word);
+        let groups = self.layout.groups.len() - usize::from(rows.is_only_at_nodes(vars, present));
+        for group in &self.layout.groups[..groups] {
+            let joint = group.reader.get(word);
             let row = match rows.find_group(vars, group.number, joint) {
                 Some(row) if present & !row.known == W::ZERO => row,
                 _ => {
@@ -236,9 +252,11 @@ impl<W: Word> ExpansionContext<'_, W> {
             self.take_row(rows, sink, row, current)?;
         }
         if self.shape.packets == PacketStore::Fifo {
+            self.keep_order(&worker.rows, &mut worker.sink);
             self.take_queue_steps(worker, current, vars)?;
         }
         if self.shape.has_world_rules {
+            self.keep_order(&worker.rows, &mut worker.sink);
             self.take_world_rules(&mut worker.sink, current)?;
         }
         worker.sink.local.end_world(self.shared, self.memo.model, &view);
@@ -268,39 +286,41 @@ impl<W: Word> ExpansionContext<'_, W> {
         row: &Row<W>,
         current: CurrentWorld<W>,
     ) -> Result<(), Halted> {
-        let mut remaining = current.present & row.drives;
-        let self_loops = row.self_loops + (current.present & row.idles).ones();
-        sink.local.transitions += u64::from(self_loops);
-        sink.local.enabled |= self_loops > 0;
-        let (undriven, driven) = rows.steps_of(row);
-        if row.plain {
-            let steps = row.undriven + remaining.ones();
-            sink.local.transitions += u64::from(steps);
-            sink.local.enabled |= steps > 0;
-            if !current.skips_successors {
-                for delta in undriven {
-                    self.take_plain(rows, sink, current, delta)?;
-                }
-                while remaining != W::ZERO {
-                    let (at, rest) = row.step_of_lowest(remaining);
-                    remaining = rest;
-                    self.take_plain(rows, sink, current, &driven[at])?;
-                }
+        let packets = current.present & row.drives;
+        let mut steps = row.self_loops + (current.present & row.idles).ones();
+        let is_plain = row.plain & (row.undriven <= UNDRIVEN_MAX) & (current.full & row.guards == W::ZERO);
+        if is_plain && !current.skips_successors && !self.has_observers && sink.queued.has_room() {
+            steps += row.undriven + packets.ones();
+            if row.undriven > 0 || row.drives != W::ZERO {
+                sink.queue(row, packets);
             }
         } else {
+            self.keep_order(rows, sink);
+            let (undriven, driven) = rows.steps_of(row);
             for delta in undriven {
                 self.take_step(rows, sink, current, delta)?;
             }
+            let mut remaining = packets;
             while remaining != W::ZERO {
                 let (at, rest) = row.step_of_lowest(remaining);
                 remaining = rest;
                 self.take_step(rows, sink, current, &driven[at])?;
             }
         }
+        sink.local.transitions += u64::from(steps);
+        sink.local.enabled |= steps > 0;
         if row.extra > 0 {
             self.take_extra(rows, sink, row.extra, current)?;
         }
         Ok(())
+    }
+
+    /// Takes the queued steps before others, if counterexamples depend on their order.
+    #[inline(always)]
+    fn keep_order(&self, rows: &Rows<W>, sink: &mut Sink<W>) {
+        if sink.local.parents.is_some() && sink.queued.len() > 0 {
+            self.take_queued(rows, sink);
+        }
     }
 
     /// Takes the further steps of packets that drive several, and records what bounds of 0 hold back.
@@ -313,6 +333,7 @@ impl<W: Word> ExpansionContext<'_, W> {
         current: CurrentWorld<W>,
     ) -> Result<(), Halted> {
         let extra = rows.extra(at);
+        self.keep_order(rows, sink);
         for held in
             extra.held_back.iter().filter(|held| held.always || current.present & held.packets != W::ZERO)
         {
@@ -329,7 +350,7 @@ impl<W: Word> ExpansionContext<'_, W> {
     }
 
     /// Takes a step that may be slow or have a condition.
-    #[inline(never)]
+    #[inline(always)]
     fn take_step(
         &self,
         rows: &Rows<W>,
@@ -350,24 +371,10 @@ impl<W: Word> ExpansionContext<'_, W> {
         if current.skips_successors {
             return Ok(());
         }
-        self.take_plain(rows, sink, current, delta)
-    }
-
-    /// Takes a step whose condition holds, if it has one.
-    #[inline(always)]
-    fn take_plain(
-        &self,
-        rows: &Rows<W>,
-        sink: &mut Sink<W>,
-        current: CurrentWorld<W>,
-        delta: &Delta<W>,
-    ) -> Result<(), Halted> {
-        let effect = &rows.effects[delta.effect as usize];
         if current.full & effect.guard != W::ZERO {
             return Err(self.copies_overflow(sink, current.full & effect.guard));
         }
-        let after = current.word.plus(delta.add);
-        let after = if self.is_set { (after & !effect.guard) | effect.set } else { after };
+        let after = rows.after(current.word, delta, self.is_set);
         let after = if self.has_observers { self.observe(sink, after)? } else { after };
         if after != current.word {
             self.push_successor(sink, after, delta.choice);
@@ -378,7 +385,13 @@ impl<W: Word> ExpansionContext<'_, W> {
     /// A world after a step without events, with the new states of the observers.
     #[inline(never)]
     fn observe(&self, sink: &mut Sink<W>, after: W) -> Result<W, Halted> {
-        let trace = sink.local.trace_after(self.memo.model, &PackedView { context: self, word: after }, &[]);
+        let view = PackedView { context: self, word: after };
+        let trace = sink
+            .observed
+            .get_or(after & self.observed, || sink.local.trace_after(self.memo.model, &view, &[]));
+        if trace == view.trace() {
+            return Ok(after);
+        }
         self.layout.put_trace(after, trace).map_err(|overflow| sink.halt_for(overflow))
     }
 

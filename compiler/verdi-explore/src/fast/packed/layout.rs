@@ -5,7 +5,7 @@ mod field;
 mod saved;
 
 pub(crate) use census::{Census, Overflow};
-pub(crate) use field::Field;
+pub(crate) use field::{Field, FieldReader};
 
 use super::super::word::Word;
 use std::collections::BTreeMap;
@@ -36,6 +36,7 @@ pub(crate) struct Group {
     pub(crate) nodes: usize,
     /// The bits of all its nodes.
     pub(crate) joint: Field,
+    pub(crate) reader: FieldReader,
 }
 
 /// The maximum number of bits of a group with more than one node.
@@ -179,7 +180,10 @@ impl<W: Word> Layout<W> {
 
     /// The number of packets in flight, copies included. Not for queues.
     pub(crate) fn packet_count(&self, word: W) -> u64 {
-        self.packets.iter().map(|field| u64::from(field.get(word))).sum()
+        (0..)
+            .zip(&self.bit_planes)
+            .map(|(level, lows)| u64::from(((word >> level) & *lows).ones()) << level)
+            .sum()
     }
 
     /// Packs a world. `queues` are the ids of the contents of queues; other packets are counted.
@@ -284,16 +288,18 @@ impl<W: Word> Layout<W> {
 /// Groups adjacent nodes.
 fn groups(nodes: &[Field]) -> Vec<Group> {
     let mut groups: Vec<Group> = Vec::new();
+    let new =
+        |number, first, nodes, joint| Group { number, first, nodes, joint, reader: FieldReader::new(joint) };
     for (node, field) in nodes.iter().enumerate() {
         match groups.last_mut() {
             Some(group) if are_adjacent(group.joint, *field) => {
-                group.nodes += 1;
-                group.joint = Field::new(group.joint.at, group.joint.bits + field.bits);
+                let joint = Field::new(group.joint.at, group.joint.bits + field.bits);
+                *group = new(group.number, group.first, group.nodes + 1, joint);
             }
-            _ => groups.push(Group { number: groups.len(), first: node, nodes: 1, joint: *field }),
+            _ => groups.push(new(groups.len(), node, 1, *field)),
         }
     }
-    groups.push(Group { number: groups.len(), first: nodes.len(), nodes: 1, joint: Field::default() });
+    groups.push(new(groups.len(), nodes.len(), 1, Field::default()));
     groups
 }
 

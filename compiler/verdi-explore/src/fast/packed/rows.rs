@@ -41,6 +41,7 @@ pub(super) struct Effect<W> {
 
 /// What can happen at a node in a state, or at no node. Packets are represented by their lowest bits.
 #[derive(Clone, Copy, Debug)]
+#[repr(align(64))]
 pub(super) struct Row<W> {
     /// The packets that the row covers.
     pub(super) known: W,
@@ -48,6 +49,8 @@ pub(super) struct Row<W> {
     pub(super) drives: W,
     /// The covered packets that drive a self-loop here.
     pub(super) idles: W,
+    /// The guards of all steps together, extra steps aside.
+    pub(super) guards: W,
     /// The position of the first step: those that no packet drives, then the first step of each packet in `drives`, in the
     /// order of their bits.
     pub(super) first: u32,
@@ -70,6 +73,7 @@ impl<W: Word> Default for Row<W> {
             known: W::ZERO,
             drives: W::ZERO,
             idles: W::ZERO,
+            guards: W::ZERO,
             first: 0,
             undriven: UNKNOWN,
             self_loops: 0,
@@ -115,7 +119,7 @@ pub(super) struct Rows<W> {
     /// The rows of groups, by variables, group and the joint state of its nodes.
     groups: Vec<Vec<Vec<Row<W>>>>,
     rows: Vec<Row<W>>,
-    steps: Vec<Delta<W>>,
+    pub(super) steps: Vec<Delta<W>>,
     /// The first element stands for no extra steps.
     extra: Vec<ExtraSteps<W>>,
     pub(super) slow: Vec<SlowStep>,
@@ -125,6 +129,8 @@ pub(super) struct Rows<W> {
     drivers: Vec<Vec<Option<Arc<Firings>>>>,
     /// The packets that are known to drive nothing at a node in any state, by variables and node.
     not_driving: Vec<Vec<W>>,
+    /// Variables and packets with which nothing can happen at no node. Many networks have no such steps at all.
+    only_at_nodes: Option<(u32, W)>,
     pub(super) id_counts: IdCounts,
 }
 
@@ -154,6 +160,7 @@ impl<W: Word> Rows<W> {
             effect_ids: FxHashMap::default(),
             drivers: Vec::new(),
             not_driving: Vec::new(),
+            only_at_nodes: None,
             id_counts,
         }
     }
@@ -166,6 +173,13 @@ impl<W: Word> Rows<W> {
     fn find(&self, vars: u32, node: usize, state: u32) -> Option<u32> {
         let row = *self.index.get(vars as usize)?.get(node)?.get(state as usize)?;
         row.checked_sub(1)
+    }
+
+    /// Whether it is known that the row for steps at no node is empty.
+    #[inline(always)]
+    pub(super) fn is_only_at_nodes(&self, vars: u32, present: W) -> bool {
+        self.only_at_nodes
+            .is_some_and(|(known_vars, known)| known_vars == vars && present & !known == W::ZERO)
     }
 
     /// The row of a group of nodes, if it is known.
@@ -181,6 +195,17 @@ impl<W: Word> Rows<W> {
         self.steps[row.first as usize..].split_at(row.undriven as usize)
     }
 
+    /// The world after a step that is not slow.
+    #[inline(always)]
+    pub(super) fn after(&self, world: W, delta: &Delta<W>, is_set: bool) -> W {
+        let sum = world.plus(delta.add);
+        if !is_set {
+            return sum;
+        }
+        let effect = &self.effects[delta.effect as usize];
+        (sum & !effect.guard) | effect.set
+    }
+
     /// Prefetches what [`Self::find_group`] will read, one indirection at a time: each needs the one before.
     #[inline]
     pub(super) fn prefetch(&self, vars: u32, group: usize, joint: u32, depth: Depth) {
@@ -189,8 +214,8 @@ impl<W: Word> Rows<W> {
         if depth == Depth::Row {
             return prefetch(row);
         }
-        if let Some(step) = self.steps.get(row.first as usize) {
-            prefetch(step);
+        for ahead in [0, 64 / size_of::<Delta<W>>()] {
+            self.steps.get(row.first as usize + ahead).into_iter().for_each(prefetch);
         }
     }
 
@@ -215,8 +240,12 @@ impl<W: Word> Rows<W> {
         }
     }
 
-    fn is_plain(&self, delta: &Delta<W>) -> bool {
-        delta.effect != SLOW && self.effects[delta.effect as usize].cond == W::ZERO
+    /// Notes in a row what one of its steps needs.
+    fn note_step(&self, row: &mut Row<W>, delta: &Delta<W>) {
+        match self.effects.get(delta.effect as usize) {
+            Some(effect) if effect.cond == W::ZERO => row.guards = row.guards | effect.guard,
+            _ => row.plain = false,
+        }
     }
 
     fn effect(&mut self, effect: Effect<W>) -> u32 {

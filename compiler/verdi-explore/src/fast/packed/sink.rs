@@ -1,15 +1,18 @@
 //! Looks up successors in the visited set.
 //!
-//! Successors are pending until their slots in the table are prefetched; then they are looked up together.
+//! Successors are pending until there are enough to prefetch the slots of some while others are looked up.
 
 use super::chunk::Chunk;
 use super::expand::{ExpansionContext, PackedView};
 use super::layout::Overflow;
+use super::queued::QueuedSteps;
+use super::rows::{Row, Rows};
 use crate::fast::recent_keys::RecentKeys;
-use crate::fast::space::LOOKUP_BATCH;
+use crate::fast::space::{LOOKUP_AHEAD, LOOKUP_BATCH};
 use crate::fast::visited::Inserted;
 use crate::fast::word::{Word, mix};
 use crate::fast::worker::WorkerState;
+use crate::recent_results::RecentResults;
 use rustc_hash::FxHashMap;
 use std::sync::atomic::Ordering;
 use verdi_machine::{PacketOp, Shape};
@@ -41,9 +44,14 @@ struct Origin<W> {
 #[derive(Debug)]
 pub(crate) struct Sink<W: Word> {
     pub(in crate::fast) local: WorkerState,
+    pub(super) queued: QueuedSteps,
     pending: Vec<Successor<W::Key>>,
     origins: Vec<Origin<W>>,
     recent: RecentKeys<W::Key>,
+    /// The trace after a step without events, by the bits that observers read.
+    pub(super) observed: RecentResults<W, u32>,
+    /// What properties read of worlds in which nothing was found.
+    harmless: RecentResults<W, ()>,
     /// The new worlds, for the next level.
     pub(in crate::fast) new_worlds: Vec<Chunk<W>>,
     /// By lane: the position in `new_worlds` of the chunk that new worlds go to.
@@ -58,9 +66,12 @@ impl<W: Word> Sink<W> {
     pub(super) fn new(shape: &Shape, records_parents: bool) -> Self {
         Self {
             local: WorkerState::new(shape, records_parents),
+            queued: QueuedSteps::default(),
             pending: Vec::new(),
             origins: Vec::new(),
             recent: RecentKeys::default(),
+            observed: RecentResults::default(),
+            harmless: RecentResults::default(),
             new_worlds: Vec::new(),
             open: Vec::new(),
             queue_moves: FxHashMap::default(),
@@ -70,7 +81,8 @@ impl<W: Word> Sink<W> {
 
     /// Moves the pending successors into another layout.
     pub(super) fn repack(&mut self, repack: impl Fn(W) -> W) {
-        self.recent = RecentKeys::default();
+        self.recent.clear();
+        (self.observed, self.harmless) = Default::default();
         for origin in &mut self.origins {
             origin.word = repack(origin.word);
         }
@@ -82,7 +94,13 @@ impl<W: Word> Sink<W> {
     /// Whether enough successors are pending to be looked up.
     #[inline]
     pub(super) fn is_ready(&self) -> bool {
-        self.pending.len() >= LOOKUP_BATCH
+        self.queued.len() + self.pending.len() >= LOOKUP_BATCH
+    }
+
+    /// Queues steps of the current world; see [`QueuedSteps::push`].
+    #[inline(always)]
+    pub(super) fn queue(&mut self, row: &Row<W>, packets: W) {
+        self.queued.push(self.origins.len() - 1, row, packets);
     }
 
     /// Sets the predecessor of the successors to come.
@@ -129,25 +147,38 @@ impl<W: Word> ExpansionContext<'_, W> {
     }
 
     /// Adds a successor of the current world to the pending ones.
-    #[inline]
+    #[inline(always)]
     pub(super) fn push_successor(&self, sink: &mut Sink<W>, word: W, choice: u32) {
-        let key = word.mix();
-        if sink.recent.insert(key) {
-            self.slots.prefetch(key);
-            sink.pending.push(Successor { key, origin: sink.origins.len() as u32 - 1, choice });
-        }
+        sink.pending.push(Successor { key: word.mix(), origin: sink.origins.len() as u32 - 1, choice });
+    }
+
+    /// Adds the successors by all queued steps to the pending ones.
+    #[inline(never)]
+    pub(super) fn take_queued(&self, rows: &Rows<W>, sink: &mut Sink<W>) {
+        let (origins, is_set) = (sink.origins.as_slice(), self.is_set);
+        sink.pending.extend(sink.queued.drain().map(|(origin, step)| {
+            let delta = &rows.steps[step as usize];
+            let key = rows.after(origins[origin as usize].word, delta, is_set).mix();
+            Successor { key, origin, choice: delta.choice }
+        }));
     }
 
     /// Looks up all pending successors. If the table is full, the others stay pending.
     pub(super) fn insert_pending(&self, sink: &mut Sink<W>) -> Result<(), Halted> {
         let (slots, mut pending) = (self.slots, std::mem::take(&mut sink.pending));
+        sink.recent.retain_new(&mut pending, |successor| successor.key);
+        pending.iter().take(LOOKUP_AHEAD).for_each(|successor| slots.prefetch(successor.key));
         for (at, successor) in pending.iter().enumerate() {
+            if let Some(later) = pending.get(at + LOOKUP_AHEAD) {
+                slots.prefetch(later.key);
+            }
             match slots.insert(successor.key) {
                 Inserted::Known => {}
                 Inserted::New => self.add_successor(sink, *successor),
                 Inserted::Full => {
                     pending.drain(..at);
                     sink.pending = pending;
+                    sink.recent.clear();
                     self.shared.halt.store(true, Ordering::Relaxed);
                     return Err(Halted);
                 }
@@ -165,7 +196,7 @@ impl<W: Word> ExpansionContext<'_, W> {
     fn lane(&self, word: W) -> usize {
         match self.layout.large.first() {
             Some(group) if self.shared.workers > 1 => {
-                let spread = mix(u64::from(group.joint.get(word))) >> 32;
+                let spread = mix(u64::from(group.reader.get(word))) >> 32;
                 (spread as usize * self.shared.workers) >> 32
             }
             _ => 0,
@@ -184,11 +215,13 @@ impl<W: Word> ExpansionContext<'_, W> {
         let number = sink.local.add_world(origin.number, choice);
         let lane = if sink.local.parents.is_none() { self.lane(word) } else { 0 };
         sink.push_world(number, word, lane);
-        let changed = word ^ origin.word;
-        if changed & self.reads_any == W::ZERO {
+        let (read, changed) = (word & self.reads_any, word ^ origin.word);
+        if (changed & self.reads_any == W::ZERO) | sink.harmless.contains(read) {
             return;
         }
         let same = |predicate: usize| changed & self.reads[predicate] == W::ZERO;
-        sink.local.check_world(self.shared, self.memo.model, &view, number, same);
+        if !sink.local.check_world(self.shared, self.memo.model, &view, number, same) {
+            sink.harmless.insert(read, ());
+        }
     }
 }

@@ -65,8 +65,10 @@ impl<W: Word> SlowPath for ExpansionContext<'_, W> {
         }
     }
 
-    fn push(&self, sink: &mut Sink<W>, _: CurrentWorld<W>, word: W, choice: u32) {
-        self.push_successor(sink, word, choice);
+    fn push(&self, sink: &mut Sink<W>, current: CurrentWorld<W>, word: W, choice: u32) {
+        if word != current.word {
+            self.push_successor(sink, word, choice);
+        }
     }
 }
 

@@ -6,7 +6,8 @@ use verdi_machine::{Fault, IndexedModel, Predicate};
 /// The remembered answers of a predicate.
 ///
 /// The key of an answer is a word: the class of each node's state, as far as the predicate distinguishes states
-/// ([`IndexedModel::projection`]), and the variables. Predicates that read packets or traces have no keys.
+/// ([`IndexedModel::projection`]), the variables, and the number of packets. Predicates that read traces, or more of the packets,
+/// have no keys.
 #[derive(Debug)]
 pub(in crate::fast) struct AnswerCache {
     predicate: Predicate,
@@ -14,7 +15,7 @@ pub(in crate::fast) struct AnswerCache {
     groups: Vec<(usize, Range<usize>)>,
     /// For each of these groups, by joint state, what it contributes to a key; or [`UNKNOWN`].
     key_parts: Vec<Vec<u64>>,
-    /// The number of bits for each class, and for the variables.
+    /// The number of bits for each class, and for each of the other numbers.
     bits: u32,
     /// The answers to small keys: 0 for unknown, 1 for false, 2 for true.
     small: Vec<u8>,
@@ -59,7 +60,7 @@ impl AnswerCache {
     }
 
     fn slots(&self) -> u32 {
-        self.predicate.nodes.len() as u32 + u32::from(self.predicate.vars)
+        self.predicate.nodes.len() as u32 + u32::from(self.predicate.vars) + u32::from(self.predicate.packets)
     }
 
     /// The key of a world; `None` if there is none, or if it does not fit into a word. `id` is the number of the predicate.
@@ -70,7 +71,7 @@ impl AnswerCache {
         model: &dyn IndexedModel,
         view: &impl WorldView,
     ) -> Option<u64> {
-        if self.predicate.packets || self.predicate.trace || self.bits * self.slots() >= u64::BITS {
+        if self.predicate.packet_contents || self.predicate.trace || self.bits * self.slots() >= u64::BITS {
             return None;
         }
         let mut key = 0;
@@ -86,6 +87,13 @@ impl AnswerCache {
             }
             key |= u64::from(view.vars()) << (self.bits * self.predicate.nodes.len() as u32);
         }
+        if self.predicate.packets {
+            let count = view.packet_count();
+            if count >> self.bits > 0 {
+                return self.learn_classes(id, model, view);
+            }
+            key |= u64::from(count) << (self.bits * (self.slots() - 1));
+        }
         Some(key)
     }
 
@@ -96,6 +104,7 @@ impl AnswerCache {
             self.predicate.nodes.iter().map(|node| model.projection(id, *node, view.state(*node))).collect();
         let all = classes.iter().fold(0, |all, class| all | class);
         let all = all | if self.predicate.vars { view.vars() } else { 0 };
+        let all = all | if self.predicate.packets { view.packet_count() } else { 0 };
         if all >> self.bits > 0 {
             self.bits = u32::BITS - all.leading_zeros();
             self.small.clear();
@@ -118,6 +127,7 @@ impl AnswerCache {
         self.key(id, model, view)
     }
 
+    #[inline]
     fn get(&self, key: u64) -> Option<bool> {
         if self.bits * self.slots() > SMALL_KEY_BITS {
             return self.large.get(&key).copied();

@@ -4,23 +4,40 @@ use super::DeadPackets;
 use crate::fast::flat::record::RecordLayout;
 use crate::fast::flat::steps::{Delta, NONE};
 use crate::vec_map::entry;
-use rustc_hash::{FxHashMap, FxHashSet};
-use std::mem::take;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use std::hash::BuildHasher;
+
+/// The bit that all packets to a node share which come after the first ones.
+const OTHERS: u64 = 1 << 63;
+
+/// The packets to a node that are known to be live or dead in a state, a bit for each.
+#[derive(Clone, Copy, Debug, Default)]
+struct Answers {
+    live: u64,
+    dead: u64,
+}
 
 /// What a worker remembers of dead packets, and the steps that it took in this level.
 #[derive(Debug, Default)]
 pub(in crate::fast::flat) struct DeadCache {
-    /// By state of the destination and packet.
-    pub(super) answers: FxHashMap<(u32, u32), bool>,
-    /// The destination of each packet.
-    destinations: Vec<Option<u32>>,
-    /// The destinations of the packets in flight in the current world, in order.
-    current: Vec<u32>,
+    /// By node and state.
+    answers: Vec<Vec<Answers>>,
+    /// For packets that have no bit of their own: by state of the destination and packet.
+    more_answers: FxHashMap<(u32, u32), bool>,
+    /// The destination of each packet, and its bit among those to this node.
+    destinations: Vec<Option<(u32, u64)>>,
+    /// By node: how many packets to it are known.
+    packets_to: Vec<u32>,
+    /// By node: the packets to it that are in flight in the current world, and those of which there are several copies.
+    current: Vec<(u64, u64)>,
     /// By the position of a delta: whether it is among `steps`.
     is_noted: Vec<bool>,
     /// New local steps: the node and its states before and after.
     pub(super) steps: FxHashSet<(u32, u32, u32)>,
     pub(super) vars: FxHashSet<u32>,
+    /// Given while a search only goes on to learn local steps: by a hash of the nodes and variables, the packets that were in flight with them.
+    /// Packets may share a bit.
+    pub(super) met: Option<FxHashMap<u64, u128>>,
     /// The packets that the present step makes dead.
     pub(in crate::fast::flat) dying: Vec<u32>,
 }
@@ -28,31 +45,100 @@ pub(in crate::fast::flat) struct DeadCache {
 impl DeadCache {
     /// The approximate size in bytes.
     pub(in crate::fast::flat) fn bytes(&self) -> u64 {
-        (self.answers.capacity() * 16 + self.is_noted.len()) as u64
+        let answers = self.answers.iter().map(Vec::capacity).sum::<usize>() + self.more_answers.capacity();
+        (answers * 16 + self.is_noted.len()) as u64
     }
 
-    /// Whether a packet is dead.
-    fn is_dead(&mut self, dead: &DeadPackets<'_>, packet: u32, state_of: impl Fn(u32) -> u32) -> bool {
-        let node = self.destination(dead, packet);
-        self.is_dead_at(dead, node, state_of(node), packet)
+    /// Forgets which packets seemed to be dead.
+    pub(super) fn forget_dead(&mut self) {
+        self.answers.iter_mut().flatten().for_each(|answers| answers.dead = 0);
+        self.more_answers.retain(|_, is_dead| !*is_dead);
     }
 
     #[inline]
-    fn is_dead_at(&mut self, dead: &DeadPackets<'_>, node: u32, state: u32, packet: u32) -> bool {
-        *self.answers.entry((state, packet)).or_insert_with(|| dead.is_dead(node, state, packet))
+    fn answers(&self, node: u32, state: u32) -> Answers {
+        self.answers
+            .get(node as usize)
+            .and_then(|states| states.get(state as usize))
+            .copied()
+            .unwrap_or_default()
     }
 
-    fn destination(&mut self, dead: &DeadPackets<'_>, packet: u32) -> u32 {
-        let known = entry(&mut self.destinations, packet as usize);
-        *known.get_or_insert_with(|| dead.memo.model.ends(packet).1)
+    /// Whether a packet is dead.
+    #[inline(always)]
+    fn is_dead(&mut self, dead: &DeadPackets<'_>, packet: u32, state_of: impl Fn(u32) -> u32) -> bool {
+        let (node, bit) = self.destination(dead, packet);
+        let state = state_of(node);
+        let answers = self.answers(node, state);
+        match (answers.live | answers.dead) & bit {
+            0 => self.ask(dead, (node, state), (packet, bit)),
+            _ => answers.dead & bit != 0,
+        }
+    }
+
+    #[inline(never)]
+    fn ask(&mut self, dead: &DeadPackets<'_>, (node, state): (u32, u32), (packet, bit): (u32, u64)) -> bool {
+        if bit == OTHERS {
+            return *self
+                .more_answers
+                .entry((state, packet))
+                .or_insert_with(|| dead.is_dead(node, state, packet));
+        }
+        let is_dead = dead.is_dead(node, state, packet);
+        let answers = entry(entry(&mut self.answers, node as usize), state as usize);
+        *(if is_dead { &mut answers.dead } else { &mut answers.live }) |= bit;
+        is_dead
+    }
+
+    #[inline(always)]
+    fn destination(&mut self, dead: &DeadPackets<'_>, packet: u32) -> (u32, u64) {
+        match self.destinations.get(packet as usize) {
+            Some(Some(known)) => *known,
+            _ => self.add_packet(dead, packet),
+        }
+    }
+
+    #[cold]
+    fn add_packet(&mut self, dead: &DeadPackets<'_>, packet: u32) -> (u32, u64) {
+        let (_, node) = dead.memo.model.ends(packet);
+        let known = entry(&mut self.packets_to, node as usize);
+        let bit = 1_u64.checked_shl(*known).unwrap_or(OTHERS);
+        *known += 1;
+        *entry(&mut self.destinations, packet as usize).insert((node, bit))
+    }
+
+    /// Whether the search only goes on to learn, and has met each packet of a world together with these states.
+    #[inline]
+    pub(in crate::fast::flat) fn has_nothing_to_teach(
+        &mut self,
+        layout: RecordLayout,
+        record: &[u32],
+    ) -> bool {
+        let Some(met) = &mut self.met else { return false };
+        let packets = record[layout.header_len()..].iter().fold(1, |all, packet| all | 2 << (packet % 127));
+        let known = met.entry(FxBuildHasher.hash_one(&record[layout.node(0)..=layout.vars()])).or_default();
+        std::mem::replace(known, *known | packets) & packets == packets
     }
 
     /// Begins to expand a world.
     pub(in crate::fast::flat) fn begin_world(&mut self, dead: &DeadPackets<'_>, packets: &[u32]) {
-        let mut current = take(&mut self.current);
-        current.clear();
-        current.extend(packets.iter().map(|packet| self.destination(dead, *packet)));
-        self.current = current;
+        self.current.clear();
+        self.current.resize(dead.group_of.len(), (0, 0));
+        for packet in packets {
+            let (node, bit) = self.destination(dead, *packet);
+            let (any, several) = &mut self.current[node as usize];
+            *several |= *any & bit;
+            *any |= bit;
+        }
+    }
+
+    /// The packets to the node that a step changes which stay in flight, and are not known to be live afterwards.
+    #[inline]
+    fn endangered(&mut self, dead: &DeadPackets<'_>, delta: &Delta) -> u64 {
+        let Some(&(any, several)) = self.current.get(delta.node as usize) else { return 0 };
+        let removed = (delta.removed != NONE).then(|| self.destination(dead, delta.removed));
+        let removed = removed.filter(|(node, _)| *node == delta.node).map_or(0, |(_, bit)| bit);
+        (any & !removed | several) & !self.answers(delta.node, delta.state).live
     }
 
     /// Notes a plain step, and lists the packets that it makes dead. `added` are the packets that it adds.
@@ -74,13 +160,15 @@ impl DeadCache {
             true => delta.state,
             false => record[layout.node(node as usize)],
         };
-        if delta.node != NONE {
+        let endangered = self.endangered(dead, delta);
+        if endangered != 0 {
             let mut removed = delta.removed;
-            for (at, &packet) in record[layout.header_len()..].iter().enumerate() {
+            for &packet in &record[layout.header_len()..] {
+                let (node, bit) = self.destination(dead, packet);
                 if packet == removed {
                     removed = NONE;
-                } else if self.current[at] == delta.node
-                    && self.is_dead_at(dead, delta.node, delta.state, packet)
+                } else if (node == delta.node) & (bit & endangered != 0)
+                    && self.is_dead(dead, packet, state_of)
                 {
                     self.dying.push(packet);
                 }
@@ -128,10 +216,8 @@ impl DeadCache {
         let mut to = first;
         for from in first..words.len() {
             let packet = words[from];
-            if !self.is_dead(dead, packet, |node| words[start + layout.node(node as usize)]) {
-                words[to] = packet;
-                to += 1;
-            }
+            words[to] = packet;
+            to += usize::from(!self.is_dead(dead, packet, |node| words[start + layout.node(node as usize)]));
         }
         let stripped = words.len() - to;
         words.truncate(to);

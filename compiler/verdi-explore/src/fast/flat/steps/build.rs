@@ -2,7 +2,7 @@
 
 use super::super::fingerprints;
 use super::super::step_cache::CachedStep;
-use super::{Delta, Driven, DrivenFiring, NONE, Row, StepKind, StepTable};
+use super::{Batch, Delta, Driven, DrivenFiring, NONE, Row, StepKind, StepTable};
 use crate::fast::memo::Memo;
 use crate::fast::slow::SlowStep;
 use crate::firings::undriven;
@@ -37,22 +37,37 @@ impl StepBuilder<'_> {
             let delta = slow(steps, SlowStep::Fault(rule, fault));
             steps.undriven.push(delta);
         }
-        let row = (from, steps.undriven.len() as u32);
+        let row = row_from(steps, from);
         *entry(entry(entry(&mut steps.rows, vars as usize), node), state as usize) = Some(row);
         row
     }
 
     /// Adds the firings that a packet drives. It is the first of its queue, or in none.
     #[cold]
-    pub(in crate::fast::flat) fn driven(&self, steps: &mut StepTable, vars: u32, packet: u32) {
-        let firings = self.memo.driven(vars, packet, true);
+    pub(in crate::fast::flat) fn driven<'s>(
+        &self,
+        steps: &'s mut StepTable,
+        vars: u32,
+        packet: u32,
+    ) -> &'s Driven {
+        let (mut firings, mut held_back) = (Firings::clone(&self.memo.driven(vars, packet, true)), 0);
+        firings.firings.retain(|firing| match firing.counters[..] {
+            [(bound @ ..u64::BITS, counter)]
+                if self.shape.counters[counter as usize] == 0 && firing.waits_for == 0 =>
+            {
+                held_back |= 1 << bound;
+                false
+            }
+            _ => true,
+        });
+        let firings = Arc::new(firings);
         let from = steps.driven_firings.len() as u32;
         let driven =
             |firing: &Firing| DrivenFiring { firing: firing.id, target: firing.target.unwrap_or(NONE) };
         steps.driven_firings.extend(firings.firings.iter().map(driven));
         let faults = !firings.faults.is_empty();
-        let driven = Driven { firings, range: (from, steps.driven_firings.len() as u32), faults };
-        *entry(entry(&mut steps.driven, vars as usize), packet as usize) = Some(driven);
+        let driven = Driven { firings, range: (from, steps.driven_firings.len() as u32), held_back, faults };
+        entry(entry(&mut steps.driven, vars as usize), packet as usize).insert(driven)
     }
 
     /// The firings that a packet drives which is not the first of its queue.
@@ -78,7 +93,9 @@ impl StepBuilder<'_> {
         let delta = &steps.deltas[at as usize];
         // The fingerprint of a successor then depends on which packets are in flight.
         let adds_to_set = self.shape.packets == PacketStore::Set && delta.added.0 != delta.added.1;
-        let simple = delta.kind != StepKind::Slow && delta.counter == NONE && !adds_to_set;
+        let simple = matches!(delta.kind, StepKind::Plain | StepKind::SelfLoop)
+            && delta.counter == NONE
+            && !adds_to_set;
         steps.cache.insert(
             firing.id,
             state,
@@ -96,6 +113,9 @@ impl StepBuilder<'_> {
             false => self.memo.update(&firing, target_state),
         };
         let delta = reaction.as_ref().ok().and_then(|update| {
+            if !is_never_enabled && let Some(bound) = self.memo.wasted_bound(&firing, update) {
+                return Some(Delta { kind: StepKind::HeldBack, bound, ..NO_CHANGE });
+            }
             let added = steps.added.len();
             let delta = self.delta(&mut steps.added, vars, state, &firing, update, driver);
             if delta.is_none() {
@@ -203,6 +223,22 @@ impl StepBuilder<'_> {
         delta.added.1 = added.len() as u32;
         Some(())
     }
+}
+
+/// The row of the last steps in [`StepTable::undriven`].
+fn row_from(steps: &mut StepTable, from: u32) -> Row {
+    let (to, first) = (steps.undriven.len() as u32, steps.batches.len());
+    let (mut self_loops, mut held_back) = (0, 0);
+    for at in from..to {
+        let Delta { kind, counter, bound, .. } = steps.deltas[steps.undriven[at as usize] as usize];
+        match (kind, steps.batches[first..].last_mut()) {
+            (StepKind::SelfLoop, _) => self_loops += 1,
+            (StepKind::HeldBack, _) if bound < u64::BITS => held_back |= 1 << bound,
+            (_, Some(last)) if last.counter == counter && last.steps.1 == at => last.steps.1 += 1,
+            _ => steps.batches.push(Batch { counter, bound, steps: (at, at + 1) }),
+        }
+    }
+    Row { all: (from, to), batches: (first as u32, steps.batches.len() as u32), self_loops, held_back }
 }
 
 /// A delta that changes nothing.

@@ -86,3 +86,24 @@ impl Field {
         Some(self)
     }
 }
+
+/// Reads a field without a branch: for each run, how far it moves down, and its bits in the number.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct FieldReader([(u32, u32); 3]);
+
+impl FieldReader {
+    pub(super) fn new(field: Field) -> Self {
+        let (mut reader, mut below) = (Self::default(), 0);
+        // A run lies above those before it.
+        for (part, (at, bits)) in reader.0.iter_mut().zip(field.runs()) {
+            *part = (at - below, u64::mask(bits).low_u32() << below);
+            below += bits;
+        }
+        reader
+    }
+
+    #[inline(always)]
+    pub(crate) fn get<W: Word>(&self, word: W) -> u32 {
+        self.0.iter().fold(0, |value, (by, bits)| value | (word >> *by).low_u32() & bits)
+    }
+}

@@ -9,7 +9,7 @@ use crate::fast::word::Word;
 use crate::firings::undriven;
 use crate::vec_map::entry;
 use std::sync::Arc;
-use verdi_machine::Shape;
+use verdi_machine::{Firings, Shape};
 
 /// Adds rows to a table.
 pub(in crate::fast::packed) struct RowBuilder<'a, W> {
@@ -28,7 +28,7 @@ impl<W: Word> RowBuilder<'_, W> {
         word: W,
         present: W,
     ) -> Result<(), Overflow> {
-        let joint = group.joint.get(word);
+        let joint = group.reader.get(word);
         let known = rows.find_group(vars, group.number, joint).map_or(W::ZERO, |row| row.known);
         let mut members = Vec::with_capacity(group.nodes);
         for node in group.first..group.first + group.nodes {
@@ -47,6 +47,10 @@ impl<W: Word> RowBuilder<'_, W> {
             [at] => rows.rows[at as usize],
             _ => join(rows, &members, present | known),
         };
+        let is_empty = row.drives | row.idles == W::ZERO && row.undriven | row.self_loops | row.extra == 0;
+        if is_empty && group.first == self.layout.nodes.len() {
+            rows.only_at_nodes = Some((vars, row.known));
+        }
         *entry(entry(entry(&mut rows.groups, vars as usize), group.number), joint as usize) = row;
         Ok(())
     }
@@ -68,14 +72,12 @@ impl<W: Word> RowBuilder<'_, W> {
         let known = *entry(entry(&mut rows.not_driving, vars as usize), node);
         let mut row = Row {
             known,
-            drives: W::ZERO,
-            idles: W::ZERO,
             first: rows.steps.len() as u32,
             undriven: steps.len() as u32,
             self_loops,
-            extra: 0,
-            plain: steps.iter().all(|delta| rows.is_plain(delta)),
+            ..Row::default()
         };
+        steps.iter().for_each(|delta| rows.note_step(&mut row, delta));
         rows.steps.extend(steps);
         if !held_back.is_empty() {
             rows.note_held_back(&mut row, &held_back, W::ZERO);
@@ -115,7 +117,7 @@ impl<W: Word> RowBuilder<'_, W> {
                     CompiledFiring::SelfLoop if is_first => row.idles = row.idles | bit,
                     CompiledFiring::SelfLoop => rows.extra_of(&mut row).idles.push(bit),
                     CompiledFiring::Step(delta) if is_first => {
-                        row.plain &= rows.is_plain(&delta);
+                        rows.note_step(&mut row, &delta);
                         steps.push((bit, delta));
                         row.drives = row.drives | bit;
                     }
@@ -145,7 +147,9 @@ impl<W: Word> RowBuilder<'_, W> {
         let packet = u32::from(self.layout.packet_at[bit.lowest() as usize]);
         rows.id_counts.packets = rows.id_counts.packets.max(packet + 1);
         let known = entry(entry(&mut rows.drivers, vars as usize), bit.lowest() as usize);
-        let firings = known.get_or_insert_with(|| self.memo.driven(vars, packet, true));
+        // Workers would contend for the count of references to a shared one.
+        let firings =
+            known.get_or_insert_with(|| Arc::new(Firings::clone(&self.memo.driven(vars, packet, true))));
         let firings = Arc::clone(firings);
         let target = (node < self.shape.kinds.len()).then_some(node as u32);
         let mut steps = Vec::new();
@@ -178,21 +182,12 @@ fn bits<W: Word>(mut word: W) -> impl Iterator<Item = W> {
 /// The row of a group: everything that can happen at any of its nodes. The rows of all nodes cover the packets `known`.
 fn join<W: Word>(rows: &mut Rows<W>, members: &[u32], known: W) -> Row<W> {
     let members: Vec<Row<W>> = members.iter().map(|at| rows.rows[*at as usize]).collect();
-    let nothing = W::ZERO;
-    let mut joined = Row {
-        known,
-        drives: nothing,
-        idles: nothing,
-        first: 0,
-        undriven: 0,
-        self_loops: 0,
-        extra: 0,
-        plain: true,
-    };
+    let mut joined = Row { known, undriven: 0, ..Row::default() };
     let mut driven = Vec::new();
     let mut extra = ExtraSteps::default();
     for row in &members {
         joined.plain &= row.plain;
+        joined.guards = joined.guards | row.guards;
         joined.drives = joined.drives | row.drives;
         let twice = joined.idles & row.idles;
         extra.idles.extend(bits(twice));

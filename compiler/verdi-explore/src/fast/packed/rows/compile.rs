@@ -14,7 +14,7 @@ pub(super) enum CompiledFiring<W> {
     /// It changes nothing in any world.
     SelfLoop,
     Step(Delta<W>),
-    /// These bounds are 0, so it never happens.
+    /// These bounds hold it back in every world.
     HeldBack(Vec<u32>),
 }
 
@@ -37,6 +37,9 @@ impl<W: Word> RowBuilder<'_, W> {
         let state = if firing.target.is_some() { state } else { 0 };
         let reaction = self.memo.update(firing, state);
         if let Ok(update) = &reaction {
+            if let Some(bound) = self.memo.wasted_bound(firing, update) {
+                return Ok(CompiledFiring::HeldBack(vec![bound]));
+            }
             count_ids(self.layout, rows, firing, update);
             if let Some(compiled) = self.delta(rows, (vars, state), firing, update, driver)? {
                 return Ok(compiled);
