@@ -17,8 +17,9 @@ use verdi_hir::hir::{Claim, ClaimKind, PropertyRef};
 use verdi_tests::{on_all_cores, programs, shown};
 
 /// Protocols of which every invariant is proved within a few seconds, with nothing written by hand.
-const QUICK: [&str; 43] = [
+const QUICK: [&str; 45] = [
     "bank",
+    "barrier",
     "broadcast",
     "chain",
     "client_server",
@@ -47,6 +48,7 @@ const QUICK: [&str; 43] = [
     "numbered_requests",
     "philosophers",
     "quorum_election",
+    "raft_election",
     "reader_writer_lock",
     "references",
     "replicated_log",
@@ -64,7 +66,7 @@ const QUICK: [&str; 43] = [
 ];
 
 /// Those that take longer.
-const SLOW: [&str; 11] = [
+const SLOW: [&str; 13] = [
     "consensus_forall",
     "consistent_broadcast",
     "distributed_lock",
@@ -74,8 +76,10 @@ const SLOW: [&str; 11] = [
     "paxos",
     "ricart_agrawala",
     "sharded_kv",
+    "timed_election",
     "total_order",
     "toy_consensus",
+    "view_change",
 ];
 
 fn load(path: &PathBuf) -> Session {
@@ -211,7 +215,7 @@ fn larger_protocols_are_too() {
 
 #[test]
 fn protocols_are_proved_with_the_invariants_that_they_declare() {
-    all_are_proved(&["flexible_paxos", "one_acceptor", "raft_election"]);
+    all_are_proved(&["flexible_paxos", "one_acceptor"]);
 }
 
 #[test]

@@ -321,7 +321,7 @@ fn is_same(evaluator: &mut Evaluator<'_>, a: &World, b: &World) -> bool {
 /// Whether two worlds are equal.
 fn equality(evaluator: &mut Evaluator<'_>, a: &World, b: &World) -> Bit {
     let mut same = Bit::TRUE;
-    let states = a.nodes.iter().flatten().zip(b.nodes.iter().flatten());
+    let states = a.nodes.iter().zip(&b.nodes).flat_map(|(a, b)| a.iter().zip(b.iter()));
     for (a, b) in states {
         for (a, b) in a.fields.iter().zip(&b.fields).map(|(a, b)| (a.clone(), b.clone())) {
             let Ok(equal) = evaluator.same(&a, &b) else { return Bit::FALSE };

@@ -48,16 +48,18 @@ impl Linear {
 
     /// `self + other * factor`. `None` if a number is so large that the simplex method may overflow.
     pub(crate) fn plus(&self, other: &Self, factor: i64) -> Option<Self> {
-        let mut terms: BTreeMap<u32, i64> = self.terms.iter().copied().collect();
+        let mut terms = self.terms.clone();
         for (variable, coefficient) in &other.terms {
-            let sum = terms.entry(*variable).or_insert(0);
-            *sum = sum.checked_add(coefficient.checked_mul(factor)?)?;
+            let added = coefficient.checked_mul(factor)?;
+            match terms.binary_search_by_key(variable, |(it, _)| *it) {
+                Ok(at) => terms[at].1 = terms[at].1.checked_add(added)?,
+                Err(at) => terms.insert(at, (*variable, added)),
+            }
         }
+        terms.retain(|(_, it)| *it != 0);
         let constant = self.constant.checked_add(other.constant.checked_mul(factor)?)?;
-        if terms.values().chain([&constant]).any(|it| it.unsigned_abs() > NUMBER_MAX as u64) {
-            return None;
-        }
-        Some(Self { terms: terms.into_iter().filter(|(_, it)| *it != 0).collect(), constant })
+        let mut numbers = terms.iter().map(|(_, it)| *it).chain([constant]);
+        numbers.all(|it| it.unsigned_abs() <= NUMBER_MAX as u64).then_some(Self { terms, constant })
     }
 
     pub(crate) fn times(&self, factor: i64) -> Option<Self> {

@@ -8,6 +8,7 @@ use crate::certificate::{Requirement, formula};
 use crate::external::ExternalSolvers;
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
 use rustc_hash::{FxHashMap, FxHashSet};
+use smallvec::{SmallVec, smallvec};
 use std::cell::Cell;
 use std::ops::Not;
 
@@ -128,7 +129,7 @@ pub(crate) struct Circuit<'w> {
     /// How many of them the solver knows.
     known: usize,
     /// What follows from the meanings of the variables, and the solver does not know yet.
-    clauses: Vec<Vec<Bit>>,
+    clauses: Vec<SmallVec<[Bit; 4]>>,
     /// Everything that is required, if it is recorded for certificates.
     record: Option<Vec<Requirement>>,
 }
@@ -264,7 +265,7 @@ impl<'w> Circuit<'w> {
 
     /// Says that a gate holds if both others do, and only then.
     fn define(&mut self, gate: Bit, a: Bit, b: Bit) {
-        self.clauses.extend([vec![!gate, a], vec![!gate, b], vec![gate, !a, !b]]);
+        self.clauses.extend([smallvec![!gate, a], smallvec![!gate, b], smallvec![gate, !a, !b]]);
     }
 
     pub(crate) fn or(&mut self, a: Bit, b: Bit) -> Bit {
@@ -321,10 +322,10 @@ impl<'w> Circuit<'w> {
         let [lower, upper] = neighbours;
         // `x <= 1` implies `x <= 2`.
         if let Some(lower) = lower {
-            self.clauses.push(vec![!lower, atom]);
+            self.clauses.push(smallvec![!lower, atom]);
         }
         if let Some(upper) = upper {
-            self.clauses.push(vec![!atom, upper]);
+            self.clauses.push(smallvec![!atom, upper]);
         }
         if positive { atom } else { !atom }
     }
@@ -395,9 +396,12 @@ impl<'w> Circuit<'w> {
         // Inequalities that every solution has to decide.
         let mut splits = Vec::new();
         for _ in 0..REFUTATIONS_MAX {
-            for clause in self.required[self.known..].iter().chain(&self.clauses) {
-                let mut clause = clause.iter().map(|bit| literal(solver, *bit)).collect();
-                solver.add_clause_reuse(&mut clause);
+            let required = self.required[self.known..].iter().map(Vec::as_slice);
+            let mut literals = Vec::new();
+            for clause in required.chain(self.clauses.iter().map(SmallVec::as_slice)) {
+                literals.clear();
+                literals.extend(clause.iter().map(|bit| literal(solver, *bit)));
+                solver.add_clause_reuse(&mut literals);
             }
             self.known = self.required.len();
             self.clauses.clear();

@@ -16,7 +16,8 @@ use crate::circuit::{Bit, Circuit};
 use crate::induction::Subject;
 use crate::quantifier::Elsewhere;
 use crate::structure::{
-    OrderOfLists, can_be_empty, compares_sizes, declares_any_nodes, has_totals, is_ring, listed_kind,
+    OrderOfLists, adds_to_sizes, can_be_empty, compares_sizes, declares_any_nodes, has_totals, is_ring,
+    listed_kind,
 };
 use crate::totals::{Signs, Total};
 use crate::transformer::SubjectUse;
@@ -243,6 +244,8 @@ pub(crate) struct Evaluator<'a> {
     has_wide_collections: bool,
     /// Whether handlers look at the size of a set itself, for example to find out whether all nodes are in it.
     pub(crate) has_full_sets: bool,
+    /// Whether handlers count nodes besides those of a set.
+    pub(crate) adds_to_sizes: bool,
     /// What is known of lists besides their elements. In a small instance, all elements are considered.
     pub(crate) order_of_lists: OrderOfLists,
     /// How many times the tail of a list was changed.
@@ -312,6 +315,7 @@ impl<'a> Evaluator<'a> {
             universes: FxHashMap::default(),
             has_wide_collections: declares_any_nodes(program, system, network),
             has_full_sets: compares_sizes(program, system),
+            adds_to_sizes: adds_to_sizes(program, system),
             order_of_lists: match size {
                 Size::Exactly(..) => OrderOfLists::default(),
                 Size::Some(_) => OrderOfLists::of(program, system),

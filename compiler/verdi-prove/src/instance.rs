@@ -322,7 +322,7 @@ impl<'p> Reader<'p> {
                 let armed = timers.map(|timer| Bit::constant(state.armed().contains(&timer)));
                 states.push(NodeState { fields: fields.collect::<Option<_>>()?, armed: armed.collect() });
             }
-            result.nodes.push(states);
+            result.nodes.push(states.into());
         }
         let none = Copies { any: Bit::FALSE, several: Bit::FALSE };
         result.copies = vec![none; result.packets.len()];
@@ -433,7 +433,7 @@ impl<'p> Reader<'p> {
                     *place = (Bit::TRUE, Some(self.value(evaluator, item, element)?));
                 }
                 let later = vec![Bit::FALSE; elements.len()];
-                Value::List(List {
+                Value::list(List {
                     first,
                     more: Bit::FALSE,
                     elements,

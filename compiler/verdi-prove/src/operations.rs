@@ -80,7 +80,7 @@ impl Evaluator<'_> {
 
     /// `Kind[index]`.
     pub(crate) fn node_at(&mut self, kind: KindId, index: &OneOf<Linear>) -> Value {
-        let mut nodes = OneOf(Vec::new());
+        let mut nodes = OneOf::nothing();
         let space = self.space(kind).clone();
         for (index, when) in &index.0 {
             // The position of a node that is considered, as it is named.
@@ -139,7 +139,7 @@ impl Evaluator<'_> {
                 Value::select(&mut self.circuit, less, &args[1], &args[0])
             }
             (Op::NodeIndex, [Value::Node(nodes)]) => {
-                let mut result = OneOf(Vec::new());
+                let mut result = OneOf::nothing();
                 for (node, when) in &nodes.0 {
                     let index = match node.at {
                         Some(at) => self.space(node.kind).index[at as usize].clone(),
@@ -169,7 +169,7 @@ impl Evaluator<'_> {
         b: &OneOf<Linear>,
         f: impl Fn(&Linear, &Linear) -> Option<Linear>,
     ) -> OneOf<Linear> {
-        let mut result = OneOf(Vec::new());
+        let mut result = OneOf::nothing();
         for (a, when) in &a.0 {
             for (b, other) in &b.0 {
                 let both = self.circuit.and(*when, *other);

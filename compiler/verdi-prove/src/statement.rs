@@ -52,7 +52,7 @@ impl Evaluator<'_> {
                 }
                 let message = self.expr(message)?;
                 let drawn = self.draw(to)?;
-                let mut nodes: OneOf<Node> = OneOf(Vec::new());
+                let mut nodes: OneOf<Node> = OneOf::nothing();
                 for (node, there) in drawn.elements {
                     let Value::Node(choice) = node else { return self.refuse(span, "this destination") };
                     for (node, when) in choice.0.into_iter().filter(|(node, _)| Some(*node) != self.node) {
@@ -298,7 +298,7 @@ impl Evaluator<'_> {
                     self.apply(Op::ListIndex, &[value.clone(), index.clone()], step.span, &step.ty)?;
                 let part = self.change_part(&before, rest, reads, f)?;
                 let Value::Int(index) = index else { return self.refuse(step.span, "this position") };
-                Ok(Value::List(self.with_element_at(list, &index, &part)))
+                Ok(Value::list(self.with_element_at(list, &index, &part)))
             }
             _ => self.refuse(step.span, "this assignment"),
         }

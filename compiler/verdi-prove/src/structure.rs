@@ -117,6 +117,16 @@ pub(crate) fn compares_sizes(program: &hir::Program, system: &hir::System) -> bo
     occurrences(program, system, compares) > 0
 }
 
+/// Whether the handlers of a system add to the size of a set, as a node does that counts its own vote without storing it.
+pub(crate) fn adds_to_sizes(program: &hir::Program, system: &hir::System) -> bool {
+    let is_size = |side: &Expr| matches!(side.kind, ExprKind::Op(Op::SetLen | Op::MapLen, _));
+    occurrences(
+        program,
+        system,
+        |expr| matches!(expr, ExprKind::Op(Op::Add, sides) if sides.iter().any(is_size)),
+    ) > 0
+}
+
 /// What handlers and invariants ask of lists besides their elements.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct OrderOfLists {
@@ -127,10 +137,6 @@ pub(crate) struct OrderOfLists {
 
 impl OrderOfLists {
     pub(crate) fn of(program: &hir::Program, system: &hir::System) -> Self {
-        let properties = system.members.properties.iter().filter_map(|property| match &property.kind {
-            PropertyKind::Invariant { code, .. } => Some(&code.body),
-            PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => None,
-        });
         let is_value = |list: &Expr| {
             !matches!(
                 list.kind,
@@ -138,7 +144,7 @@ impl OrderOfLists {
             )
         };
         let mut found = Self::default();
-        preorder_with_calls(program, handler_parts(system).chain(properties), |it| match it {
+        preorder_with_calls(program, handler_parts(system).chain(invariant_parts(system)), |it| match it {
             TreeNode::Expr(Expr { kind: ExprKind::Op(op, args), .. }) => match (op, args.as_slice()) {
                 (Op::ListLen, [list]) => found.lengths |= is_value(list),
                 (Op::ListIndex | Op::ListGet, [list, index]) => {
@@ -178,6 +184,14 @@ pub(crate) fn handler_parts(system: &hir::System) -> impl Iterator<Item = &Expr>
     })
 }
 
+/// The bodies of all invariants.
+pub(crate) fn invariant_parts(system: &hir::System) -> impl Iterator<Item = &Expr> {
+    system.members.properties.iter().filter_map(|property| match &property.kind {
+        PropertyKind::Invariant { code, .. } => Some(&code.body),
+        PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => None,
+    })
+}
+
 /// Calls `f` for some expressions, for everything inside them, and once for each function that is called there.
 pub(crate) fn preorder_with_calls<'p>(
     program: &'p hir::Program,
@@ -210,9 +224,8 @@ pub(crate) fn has_totals(program: &hir::Program, system: &hir::System) -> bool {
         _ => false,
     };
     let mut found = false;
-    for property in &system.members.properties {
-        let PropertyKind::Invariant { code, .. } = &property.kind else { continue };
-        preorder(&code.body, |it| found |= matches!(it, TreeNode::Expr(expr) if is_total(expr)));
+    for body in invariant_parts(system) {
+        preorder(body, |it| found |= matches!(it, TreeNode::Expr(expr) if is_total(expr)));
     }
     // What a subject sends is not known.
     let has_subject =

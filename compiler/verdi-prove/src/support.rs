@@ -1,4 +1,4 @@
-//! Looks for the invariants that a proof needs besides those of the system: conservation laws first, then others.
+//! Looks for the invariants that a proof needs besides those of the system: those of votes and conservation laws first, then others.
 
 use crate::bounds::bounds;
 use crate::circuit::{is_exhausted, with_share};
@@ -9,12 +9,14 @@ use crate::laws::laws;
 use crate::proof::{Search, SearchEnd, confirm, extended, texts_of};
 use crate::search::{Found, Properties, Scope, find};
 use crate::structure::{has_quorums, shape};
-use crate::vocabulary::signs;
+use crate::vocabulary::{signs, votes};
 use std::cell::Cell;
 
 /// The part of the work that finds out which conservation law would help, and the part that then tries to prove it.
 const SHARE_OF_LAWS: f64 = 0.02;
 const SHARE_WITH_LAW: f64 = 0.04;
+/// The part that tries the invariants of votes.
+const SHARE_OF_VOTES: f64 = 0.2;
 /// The part that looks for invariants which support all properties together.
 const SHARE_OF_ALL: f64 = 0.6;
 /// The most conservation laws that are tried as support.
@@ -40,9 +42,9 @@ struct Support<'s> {
     proved: Vec<bool>,
     /// The invariants that their proofs need.
     found: Vec<Found>,
-    /// The conservation laws that are proved.
+    /// The conservation laws and the invariants of votes that are proved.
     laws: Vec<Found>,
-    /// Those that are not, and may hold.
+    /// The laws that are not, and may hold.
     guesses: Vec<Found>,
     /// Whether a law that might help was not looked for, or not proved, because its share of the work was used up.
     is_cut_short: bool,
@@ -66,6 +68,7 @@ pub(crate) fn support(
     let mut support =
         Support { subject, search, declared, proved, found, laws, guesses, is_cut_short: false };
     support.remember(result);
+    support.count_votes(open, result);
     let open: Vec<usize> = open.iter().copied().filter(|position| !support.proved[*position]).collect();
     if open.is_empty() {
         return (end, support.found);
@@ -113,6 +116,38 @@ impl Support<'_> {
         }
     }
 
+    /// Proves what it can of the goals that are `open` with the invariants of votes.
+    fn count_votes(&mut self, open: &[usize], result: &mut Inductive) {
+        let Subject { program, system, network, work, .. } = self.subject;
+        with_share(work, SHARE_OF_VOTES, |work| {
+            for group in votes(program, system, network) {
+                if is_exhausted(work) || !self.is_open(open) {
+                    break;
+                }
+                let group: Vec<Found> = group.into_iter().map(|text| Found { text, needs: None }).collect();
+                let together = [group.as_slice(), &self.found].concat();
+                let subject = Subject { work, ..self.subject };
+                let Some((better, needed)) = confirm(subject, &together, self.declared, self.search) else {
+                    continue;
+                };
+                let proved = &better.proved[self.declared..][..group.len()];
+                if proved.last() == Some(&true) {
+                    self.keep(group.into_iter().zip(proved).filter(|(_, proved)| **proved).map(|(it, _)| it));
+                }
+                self.take(better, needed, result);
+            }
+        });
+    }
+
+    /// Notes invariants that are proved, for the searches to come.
+    fn keep(&mut self, proved: impl Iterator<Item = Found>) {
+        for law in proved {
+            if self.laws.iter().all(|known| known.text != law.text) {
+                self.laws.push(law);
+            }
+        }
+    }
+
     /// Proves conservation laws, and what follows from them. Returns another one that would help.
     fn conserve(&mut self, open: &[usize], result: &mut Inductive) -> Option<Found> {
         let laws = laws(self.subject, self.search).unwrap_or_default();
@@ -124,7 +159,7 @@ impl Support<'_> {
         self.take(better, needed, result);
         let (proved, others): (Vec<_>, Vec<_>) =
             laws.into_iter().zip(proved).partition(|(_, proved)| *proved);
-        self.laws = proved.into_iter().map(|(law, _)| law).collect();
+        self.keep(proved.into_iter().map(|(law, _)| law));
         let open: Vec<usize> = open.iter().copied().filter(|position| !self.proved[*position]).collect();
         self.guesses = others.into_iter().map(|(law, _)| law).take(HELPFUL_MAX).collect();
         let others = self.guesses.clone().into_iter();
@@ -180,7 +215,7 @@ impl Support<'_> {
         let Some(proved) = proved.flatten() else { return false };
         let proved = bounds.into_iter().zip(&proved.proved[self.declared..]).filter(|(_, proved)| **proved);
         let before = self.laws.len();
-        self.laws.extend(proved.map(|(bound, _)| bound));
+        self.keep(proved.map(|(bound, _)| bound));
         self.laws.len() > before
     }
 

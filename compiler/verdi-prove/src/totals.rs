@@ -231,7 +231,7 @@ impl Evaluator<'_> {
     fn sum_in_instance(&mut self, summands: &[(Bit, OneOf<Linear>)]) -> OneOf<Linear> {
         let mut sum = OneOf::only(Linear::constant(0));
         for (here, value) in summands {
-            let mut next = OneOf(Vec::new());
+            let mut next = OneOf::nothing();
             for (before, when) in sum.0 {
                 let without = self.circuit.and(when, !*here);
                 next.add(&mut self.circuit, before.clone(), without);

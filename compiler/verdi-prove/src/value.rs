@@ -2,6 +2,7 @@
 
 use crate::arithmetic::Linear;
 use crate::circuit::{Bit, Circuit};
+use smallvec::{SmallVec, smallvec};
 use smol_str::SmolStr;
 use verdi_hir::hir::KindId;
 
@@ -24,9 +25,9 @@ pub(crate) enum Key {
     Data(u32, Vec<Self>),
 }
 
-/// One of several things: exactly one condition holds.
+/// One of several things: exactly one condition holds. In most values there is only one.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct OneOf<T>(pub(crate) Vec<(T, Bit)>);
+pub(crate) struct OneOf<T>(pub(crate) SmallVec<[(T, Bit); 1]>);
 
 /// A value.
 #[derive(Clone, Debug, PartialEq)]
@@ -39,7 +40,7 @@ pub(crate) enum Value {
     Data(OneOf<(u32, Vec<Self>)>),
     Set(Set),
     Map(Map),
-    List(List),
+    List(Box<List>),
 }
 
 /// The elements that are not considered one by one.
@@ -99,8 +100,13 @@ impl List {
 }
 
 impl<T: PartialEq + Clone> OneOf<T> {
+    /// No alternative yet.
+    pub(crate) fn nothing() -> Self {
+        Self(SmallVec::new())
+    }
+
     pub(crate) fn only(value: T) -> Self {
-        Self(vec![(value, Bit::TRUE)])
+        Self(SmallVec::from_buf([(value, Bit::TRUE)]))
     }
 
     /// The value, if there is only one.
@@ -128,7 +134,7 @@ impl<T: PartialEq + Clone> OneOf<T> {
     }
 
     pub(crate) fn select(circuit: &mut Circuit<'_>, condition: Bit, yes: &Self, no: &Self) -> Self {
-        let mut result = Self(Vec::new());
+        let mut result = Self::nothing();
         for (choice, condition) in [(yes, condition), (no, !condition)] {
             for (value, when) in &choice.0 {
                 let when = circuit.and(*when, condition);
@@ -153,6 +159,9 @@ impl Value {
 
     /// Whether equal values are always the same. Of nodes that are not considered, too little is known.
     pub(crate) fn is_precise(&self) -> bool {
+        let are_precise = |entries: &[(Bit, Option<Self>)]| {
+            entries.iter().filter_map(|(_, value)| value.as_ref()).all(Self::is_precise)
+        };
         match self {
             Self::Bool(_) | Self::Int(_) | Self::Set(_) => true,
             Self::Node(choice) => {
@@ -161,9 +170,8 @@ impl Value {
             Self::Data(OneOf(choice)) => {
                 choice.iter().all(|((_, fields), _)| fields.iter().all(Self::is_precise))
             }
-            Self::Map(Map { entries, .. }) | Self::List(List { first: entries, .. }) => {
-                entries.iter().filter_map(|(_, value)| value.as_ref()).all(Self::is_precise)
-            }
+            Self::Map(map) => are_precise(&map.entries),
+            Self::List(list) => are_precise(&list.first),
             Self::Text(_) => false,
         }
     }
@@ -180,6 +188,10 @@ impl Value {
         Self::Data(OneOf::only((tag, fields)))
     }
 
+    pub(crate) fn list(list: List) -> Self {
+        Self::List(Box::new(list))
+    }
+
     pub(crate) fn none() -> Self {
         Self::data(0, Vec::new())
     }
@@ -194,7 +206,7 @@ impl Value {
             (Bit::FALSE, _) | (_, None) => Self::none(),
             (Bit::TRUE, Some(value)) => Self::some(value),
             (condition, Some(value)) => {
-                Self::Data(OneOf(vec![((0, Vec::new()), !condition), ((1, vec![value]), condition)]))
+                Self::Data(OneOf(smallvec![((0, Vec::new()), !condition), ((1, vec![value]), condition)]))
             }
         }
     }
@@ -230,7 +242,7 @@ impl Value {
                 entries: select_entries(circuit, condition, &yes.entries, &no.entries),
                 rest: OneOf::select(circuit, condition, &yes.rest, &no.rest),
             }),
-            (Self::List(yes), Self::List(no)) => Self::List(List {
+            (Self::List(yes), Self::List(no)) => Self::list(List {
                 first: select_entries(circuit, condition, &yes.first, &no.first),
                 more: circuit.select(condition, yes.more, no.more),
                 elements: yes.elements.clone(),
@@ -278,7 +290,7 @@ impl Value {
                 entries: entries(&map.entries),
                 rest: map.rest.map(bit),
             }),
-            Self::List(list) => Self::List(List {
+            Self::List(list) => Self::list(List {
                 first: entries(&list.first),
                 more: bit(list.more),
                 elements: list.elements.clone(),
@@ -297,10 +309,10 @@ impl Value {
 impl<T: Clone> OneOf<T> {
     /// See [`Value::map`]. If no alternative holds, the value is nonsense, and any will do.
     fn map(&self, bit: &dyn Fn(Bit) -> Bit) -> Self {
-        let mut possible: Vec<(T, Bit)> = Vec::new();
+        let mut possible = SmallVec::new();
         for (value, when) in &self.0 {
             match bit(*when) {
-                Bit::TRUE => return Self(vec![(value.clone(), Bit::TRUE)]),
+                Bit::TRUE => return Self(smallvec![(value.clone(), Bit::TRUE)]),
                 Bit::FALSE => {}
                 when => possible.push((value.clone(), when)),
             }
@@ -391,7 +403,7 @@ fn select_data(
     yes: &Constructors,
     no: &Constructors,
 ) -> Constructors {
-    let mut result: Vec<((u32, Vec<Value>), Bit)> = Vec::new();
+    let OneOf(mut result) = Constructors::nothing();
     for ((tag, fields), when) in &yes.0 {
         let when = circuit.and(*when, condition);
         if when != Bit::FALSE {

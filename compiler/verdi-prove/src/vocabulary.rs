@@ -7,8 +7,11 @@ mod rings;
 mod somebody;
 mod template;
 mod values;
+mod votes;
 
-use crate::structure::{OrderOfLists, is_ring, occurrences};
+use crate::structure::{
+    OrderOfLists, handler_parts, invariant_parts, is_ring, occurrences, preorder_with_calls,
+};
 use crate::transformer::repeats_packets;
 use crate::world::{Route, routes};
 pub(crate) use quantities::quantities;
@@ -18,6 +21,8 @@ pub(crate) use template::{Element, Fact, FieldFact, Named, PacketVariable, Templ
 use template::{PACKETS, words};
 use verdi_core::{Durability, KindId, Op, PacketStore, Surface};
 use verdi_hir::hir::{self, CtorRef, Expr, ExprKind, NetworkId, Ty};
+use verdi_hir::visit::TreeNode;
+pub(crate) use votes::votes;
 
 const NODES: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 /// The most nodes of a template that has no packets.
@@ -350,7 +355,7 @@ impl Vocabulary<'_> {
         facts
     }
 
-    /// Whether handlers look for the number after another one, or send it.
+    /// Whether handlers or invariants look for the number after another one, or send it.
     fn has_successors(&self) -> bool {
         let is_successor = |expr: &Expr| match &expr.kind {
             ExprKind::Op(Op::Add, args) => args.iter().any(|arg| matches!(arg.kind, ExprKind::Int(1))),
@@ -363,7 +368,12 @@ impl Vocabulary<'_> {
             ExprKind::Make(CtorRef::Message(_), fields) => fields.iter().any(is_successor),
             _ => false,
         };
-        occurrences(self.program, self.system, uses_one) > 0
+        let mut found = false;
+        let parts = handler_parts(self.system).chain(invariant_parts(self.system));
+        preorder_with_calls(self.program, parts, |it| {
+            found |= matches!(it, TreeNode::Expr(expr) if uses_one(&expr.kind));
+        });
+        found
     }
 
     /// Which `bool`s are equal, if handlers compare some: so a bit in a message is compared with the state of a node.
@@ -478,9 +488,30 @@ fn compared(ints: &[String]) -> Vec<String> {
     pairs.flat_map(|(one, other)| [format!("{one} < {other}"), format!("{one} == {other}")]).collect()
 }
 
-/// An operation as it is written.
-fn written(op: Op, args: &[String]) -> Option<String> {
-    Some(match (op.info().surface, args) {
+/// How tightly an operation holds its operands.
+fn precedence(op: Op) -> u8 {
+    match op {
+        Op::Eq | Op::Ne | Op::Lt | Op::Le | Op::Gt | Op::Ge => 0,
+        Op::SetContains | Op::ListContains | Op::MapContains => 0,
+        Op::Mul | Op::Div | Op::Rem => 2,
+        _ if matches!(op.info().surface, Surface::Operator(_)) => 1,
+        _ => 3,
+    }
+}
+
+/// An operation as it is written, if `text` can write its operands.
+fn written(op: Op, args: &[Expr], mut text: impl FnMut(&Expr) -> Option<String>) -> Option<String> {
+    let operand = |(position, arg): (usize, &Expr)| {
+        let is_loose = match arg.kind {
+            ExprKind::Op(inner, _) if position == 0 => precedence(inner) < precedence(op).max(1),
+            ExprKind::Op(inner, _) => precedence(inner) <= precedence(op) && precedence(op) < 3,
+            ExprKind::And(..) => true,
+            _ => false,
+        };
+        text(arg).map(|text| if is_loose { format!("({text})") } else { text })
+    };
+    let args: Vec<String> = args.iter().enumerate().map(operand).collect::<Option<_>>()?;
+    Some(match (op.info().surface, args.as_slice()) {
         (Surface::Operator(name), [a, b]) if name != "[]" => format!("{a} {name} {b}"),
         (Surface::Method("contains"), [a, element]) => format!("{element} in {a}"),
         (Surface::Method(name), [a, rest @ ..]) => format!("{a}.{name}({})", rest.join(", ")),

@@ -49,8 +49,8 @@ impl Packet {
 /// A world.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct World {
-    /// By kind and position.
-    pub(crate) nodes: Vec<Vec<NodeState>>,
+    /// By kind and position. Worlds are copied much more often than changed.
+    pub(crate) nodes: Vec<Rc<[NodeState]>>,
     pub(crate) packets: Rc<Vec<Packet>>,
     /// For each packet.
     pub(crate) copies: Vec<Copies>,
@@ -70,7 +70,7 @@ impl World {
     }
 
     pub(crate) fn node_mut(&mut self, node: Node) -> Option<&mut NodeState> {
-        self.nodes[node.kind.as_u32() as usize].get_mut(node.at? as usize)
+        Rc::make_mut(&mut self.nodes[node.kind.as_u32() as usize]).get_mut(node.at? as usize)
     }
 
     /// The world in a solution.
@@ -164,7 +164,7 @@ impl Evaluator<'_> {
                 states.push(NodeState { fields, armed: armed.collect() });
                 self.path = Bit::TRUE;
             }
-            world.nodes.push(states);
+            world.nodes.push(states.into());
         }
         for packet in packets.iter() {
             let any = self.circuit.fresh();
@@ -199,7 +199,7 @@ impl Evaluator<'_> {
                 })?;
                 states.push(NodeState { fields, armed: self.periodic(id) });
             }
-            self.world.nodes.push(states);
+            self.world.nodes.push(states.into());
         }
         self.node = None;
         let vars = self.network.vars.iter().map(|var| self.code(&var.init, Vec::new()));

@@ -87,6 +87,7 @@ impl Evaluator<'_> {
     /// Notes the collections in a type; see [`Self::members_of`].
     pub(crate) fn note_collections(&mut self, ty: &Ty, span: Span) -> Result<()> {
         if !matches!(ty, Ty::Set(_) | Ty::List(_) | Ty::Map(..) | Ty::Tuple(_) | Ty::Data(..) | Ty::Param(_))
+            || self.noted.contains(ty)
         {
             return Ok(());
         }

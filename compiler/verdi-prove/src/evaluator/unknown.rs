@@ -79,7 +79,7 @@ impl Evaluator<'_> {
                     })?;
                     choice.push(((tag as u32, fields), when));
                 }
-                Value::Data(OneOf(choice))
+                Value::Data(OneOf(choice.into()))
             }
         })
     }
@@ -195,7 +195,7 @@ impl Evaluator<'_> {
         let tail = self.changed_tail(&OneOf::only(List::NO_TAIL), more);
         let mut list = List { first, more, elements, later, rest, tail, positions: None };
         list.positions = self.any_positions(&list, element, span, depth)?;
-        Ok(Value::List(list))
+        Ok(Value::list(list))
     }
 
     /// Any values that may follow in a list and are not considered.

@@ -9,7 +9,7 @@ use verdi_core::Span;
 impl Evaluator<'_> {
     /// `a / b`, where `b` is known.
     pub(super) fn quotient(&mut self, a: &OneOf<Linear>, b: &OneOf<Linear>, span: Span) -> Result<Value> {
-        let mut result = OneOf(Vec::new());
+        let mut result = OneOf::nothing();
         for (a, when) in &a.0 {
             for (b, other) in &b.0 {
                 let both = self.circuit.and(*when, *other);
@@ -56,7 +56,7 @@ impl Evaluator<'_> {
 
     /// `a % b`. If `b` is not known, `a` should be below `2 * b`; otherwise the result is anything.
     pub(super) fn remainder(&mut self, a: &OneOf<Linear>, b: &OneOf<Linear>) -> Value {
-        let mut result = OneOf(Vec::new());
+        let mut result = OneOf::nothing();
         for (a, when) in &a.0 {
             for (b, other) in &b.0 {
                 let both = self.circuit.and(*when, *other);

@@ -25,7 +25,7 @@ impl Evaluator<'_> {
             let part = self.expr(part)?;
             list = self.pushed(&list, &part);
         }
-        Ok(Value::List(list))
+        Ok(Value::list(list))
     }
 
     fn pushed(&mut self, list: &List, value: &Value) -> List {
@@ -88,10 +88,10 @@ impl Evaluator<'_> {
         let mut result = a.clone();
         for (has, value) in &b.first {
             let Some(value) = value.as_ref().filter(|_| *has != Bit::FALSE) else { continue };
-            let longer = Value::List(self.when(*has, |this| Ok(this.pushed(&result, value)))?);
-            let joined = Value::select(&mut self.circuit, *has, &longer, &Value::List(result.clone()));
+            let longer = Value::list(self.when(*has, |this| Ok(this.pushed(&result, value)))?);
+            let joined = Value::select(&mut self.circuit, *has, &longer, &Value::list(result.clone()));
             let Value::List(joined) = joined else { continue };
-            result = joined;
+            result = *joined;
         }
         // If more follow in `b`, its first elements take up all places.
         result.more = self.circuit.or(result.more, b.more);
@@ -127,11 +127,11 @@ impl Evaluator<'_> {
         // What is known of them is said at once.
         let list = &List { positions: None, ..list.clone() };
         let mut shorter = list.clone();
-        let mut result = Value::List(list.clone());
+        let mut result = Value::list(list.clone());
         for dropped in 1..=list.first.len() {
             shorter = self.without_first(&shorter, element, span)?;
             let enough = !self.compare(count, &OneOf::only(Linear::constant(dropped as i64)), Self::less);
-            result = Value::select(&mut self.circuit, enough, &Value::List(shorter.clone()), &result);
+            result = Value::select(&mut self.circuit, enough, &Value::list(shorter.clone()), &result);
         }
         if list.more == Bit::FALSE {
             return Ok(self.with_positions(result, positions));
@@ -147,7 +147,7 @@ impl Evaluator<'_> {
         }
         shorter.more = self.circuit.and(shorter.more, before);
         self.shorten(&mut shorter);
-        let result = Value::select(&mut self.circuit, beyond, &Value::List(shorter), &result);
+        let result = Value::select(&mut self.circuit, beyond, &Value::list(shorter), &result);
         Ok(self.with_positions(result, positions))
     }
 
@@ -184,9 +184,9 @@ impl Evaluator<'_> {
         Ok(match (op, rest) {
             (Op::ListIsEmpty, []) => Value::Bool(!first.0),
             (Op::ListFirst, []) => Value::option(first.0, first.1),
-            (Op::ListPush, [value]) => Value::List(self.pushed(list, value)),
-            (Op::ListPopFront, []) => Value::List(self.without_first(list, &element, span)?),
-            (Op::ListClear, []) => Value::List(List {
+            (Op::ListPush, [value]) => Value::list(self.pushed(list, value)),
+            (Op::ListPopFront, []) => Value::list(self.without_first(list, &element, span)?),
+            (Op::ListClear, []) => Value::list(List {
                 first: vec![(Bit::FALSE, None); list.first.len()],
                 more: Bit::FALSE,
                 elements: list.elements.clone(),
@@ -215,8 +215,8 @@ impl Evaluator<'_> {
                 Value::Bool(self.circuit.or(has, unknown))
             }
             (Op::ListLen, []) => Value::Int(self.length_of(list)),
-            (Op::ListConcat, [Value::List(other)]) => Value::List(self.joined(list, other, &element, span)?),
-            (Op::ListTake, [Value::Int(count)]) => Value::List(self.taken(list, count)),
+            (Op::ListConcat, [Value::List(other)]) => Value::list(self.joined(list, other, &element, span)?),
+            (Op::ListTake, [Value::Int(count)]) => Value::list(self.taken(list, count)),
             (Op::ListDrop, [Value::Int(count)]) => self.dropped(list, count, &element, span)?,
             (Op::ListLast | Op::ListPop, []) => {
                 let mut popped = list.clone();
@@ -240,7 +240,7 @@ impl Evaluator<'_> {
                     let later = self.last_of_more(list, &element, span)?;
                     last = last.map(|last| Value::select(&mut self.circuit, list.more, &later, &last));
                 }
-                if op == Op::ListPop { Value::List(popped) } else { Value::option(first.0, last) }
+                if op == Op::ListPop { Value::list(popped) } else { Value::option(first.0, last) }
             }
             (Op::ListIndex | Op::ListGet, [Value::Int(index)]) => {
                 let (mut found, mut result) = (Bit::FALSE, None);

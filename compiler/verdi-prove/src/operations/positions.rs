@@ -128,7 +128,7 @@ impl Evaluator<'_> {
             return tail.clone();
         }
         self.tails += 1;
-        let mut result = OneOf(Vec::new());
+        let mut result = OneOf::nothing();
         for (tail, condition) in &tail.0 {
             let kept = self.circuit.and(*condition, !when);
             result.add(&mut self.circuit, *tail, kept);

@@ -37,7 +37,7 @@ impl Evaluator<'_> {
             return rest.clone();
         }
         let new = self.unknown_part();
-        let mut result = OneOf(Vec::new());
+        let mut result = OneOf::nothing();
         for (rest, condition) in &rest.0 {
             let kept = self.circuit.and(*condition, !when);
             result.add(&mut self.circuit, *rest, kept);
@@ -250,7 +250,7 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Two sets of nodes that are together larger than the number of nodes have a node in common.
+    /// Two sets of nodes that are together larger than the number of nodes that can be in them have a node in common.
     pub(crate) fn overlap(&mut self, set: SizedSet, rest: &OneOf<Rest>) {
         let occupied = self.is_occupied(rest);
         for other in self.sized.clone() {
@@ -261,25 +261,44 @@ impl Evaluator<'_> {
                 self.exceed(&set, &other);
                 self.exceed(&other, &set);
             }
-            let both = self.sum(&set.size, &other.size);
+            let mut both = self.sum(&set.size, &other.size);
+            if self.adds_to_sizes {
+                let outside = self.in_neither(&set, &other);
+                both = self.sum(&both, &outside);
+            }
             let count = self.space(set.kind).count.clone();
             let overlap = self.less(&count, &both);
             if overlap == Bit::FALSE {
                 continue;
             }
-            let mut common = vec![!overlap, !set.path, !other.path];
+            let mut common = Vec::new();
             for (one, other) in set.has.iter().zip(&other.has) {
                 common.push(self.circuit.and(*one, *other));
             }
             let elsewhere = self.free_if(occupied);
+            common.push(elsewhere);
             if elsewhere != Bit::FALSE {
-                let claim = self.circuit.all([overlap, set.path, other.path]);
+                // How many are in neither set changes when more nodes are considered, so a claim cannot depend on it.
+                let meet =
+                    if self.adds_to_sizes { self.circuit.any(common.iter().copied()) } else { overlap };
+                let claim = self.circuit.all([meet, set.path, other.path]);
                 self.others.push(Other { bit: elsewhere, claim, needs: Needs::of_kind(set.kind) });
             }
-            common.push(elsewhere);
-            self.circuit.require_any(&common);
+            self.circuit.require_any(&[&[!overlap, !set.path, !other.path], common.as_slice()].concat());
         }
         self.sized.push(set);
+    }
+
+    /// How many of the nodes that are considered are in neither of two sets.
+    fn in_neither(&mut self, one: &SizedSet, other: &SizedSet) -> Linear {
+        let mut number = Linear::constant(0);
+        let exist = self.space(one.kind).exists.clone();
+        for ((exists, one), other) in exist.into_iter().zip(&one.has).zip(&other.has) {
+            let is_outside = self.circuit.all([exists, !*one, !*other]);
+            let counted = self.indicator(is_outside);
+            number = self.sum(&number, &counted);
+        }
+        number
     }
 
     /// A set of nodes that is larger than another one has a node that the other one has not.

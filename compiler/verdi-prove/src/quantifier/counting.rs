@@ -176,7 +176,7 @@ impl Evaluator<'_> {
     /// The nodes that are not considered and fulfil a condition on their own state, and on some fields of single nodes. No step changes
     /// them as long as these fields have the same values.
     fn defined_part(&mut self, expr: &Expr, read: &[SingleField]) -> OneOf<Rest> {
-        let mut rest = OneOf(Vec::new());
+        let mut rest = OneOf::nothing();
         for (read, when) in self.values_of_fields(read) {
             let part = self.part_with(expr, read);
             rest.add(&mut self.circuit, part, when);

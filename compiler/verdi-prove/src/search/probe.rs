@@ -1,5 +1,6 @@
 //! Evaluates the facts of a template.
 
+use super::seen::Row;
 use crate::circuit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::induction::Subject;
@@ -20,12 +21,34 @@ pub(super) struct Probe {
     pub(super) fields: Vec<Vec<Option<LocalId>>>,
     element: Option<LocalId>,
     pub(super) expressions: Vec<Expr>,
-    /// For each fact the variables that it names.
-    named: Vec<Named>,
-    /// For each expression whose states it reads.
-    reads: Vec<Scope>,
+    pub(super) groups: Vec<Group>,
     /// The whole property.
     pub(super) code: Code,
+}
+
+/// Facts that depend on the same things, and are therefore remembered together.
+pub(super) struct Group {
+    facts: Vec<usize>,
+    named: Named,
+    reads: Scope,
+}
+
+impl Group {
+    /// A number that stands for all states that the facts depend on, if `states` has one for each state. `None` if they depend on more.
+    pub(super) fn states(&self, binding: &Binding, states: &[Vec<u64>]) -> Option<u64> {
+        let mut hasher = FxHasher::default();
+        match self.reads {
+            Scope::Named => {
+                for node in &self.named.nodes {
+                    let Node { kind, at } = binding.nodes[*node];
+                    states[kind.as_u32() as usize].get(at? as usize)?.hash(&mut hasher);
+                }
+            }
+            Scope::All => states.hash(&mut hasher),
+            Scope::World => return None,
+        }
+        Some(hasher.finish())
+    }
 }
 
 /// The expressions of all templates, as the type checker read them.
@@ -54,11 +77,21 @@ pub(super) fn probes(
         let fields_of = |fields: &[String]| fields.iter().map(|field| local(field)).collect();
         let fields = template.packets.iter().map(|packet| fields_of(&packet.fields)).collect();
         let element = template.element.as_ref().and_then(|_| local(Element::NAME));
-        let named = (0..template.facts.len()).map(|fact| template.named(fact)).collect();
         let (expressions, code) = (expressions.clone(), code.clone());
         let nodes: Vec<Option<LocalId>> = nodes;
-        let reads = expressions.iter().map(|it| scope(program, it, &nodes)).collect();
-        Some(Probe { template, nodes, fields, element, expressions, named, reads, code })
+        let mut groups: Vec<Group> = Vec::new();
+        for (position, (fact, _)) in template.facts.iter().enumerate() {
+            let named = template.named(position);
+            let reads = match fact {
+                Fact::Holds(expression) => scope(program, &expressions[*expression], &nodes),
+                Fact::InFlight { .. } | Fact::Several(_) | Fact::Same(..) => Scope::World,
+            };
+            match groups.iter_mut().find(|group| group.named == named && group.reads == reads) {
+                Some(group) => group.facts.push(position),
+                None => groups.push(Group { facts: vec![position], named, reads }),
+            }
+        }
+        Some(Probe { template, nodes, fields, element, expressions, groups, code })
     };
     templates.into_iter().zip(added).map(probe).collect()
 }
@@ -95,8 +128,8 @@ fn scope(program: &hir::Program, expression: &Expr, nodes: &[Option<LocalId>]) -
     scope
 }
 
-/// More than the facts of a template, the nodes of a kind, and the packets in an instance need.
-const FACT_BITS: u32 = 7;
+/// More than the groups of a template, the nodes of a kind, and the packets in an instance need.
+const GROUP_BITS: u32 = 7;
 const NODE_BITS: u32 = 4;
 const PACKET_BITS: u32 = 30;
 const INT_BITS: u32 = 8;
@@ -208,32 +241,33 @@ impl Probe {
         Ok(there)
     }
 
-    /// What a fact depends on in a world: equal values mean that it is the same fact.
-    pub(super) fn instance(&self, binding: &Binding, fact: usize) -> u128 {
-        let Named { nodes, packets, element } = &self.named[fact];
+    /// What a group depends on in a world: equal values mean that they are the same facts.
+    pub(super) fn instance(&self, binding: &Binding, group: usize) -> u128 {
+        let Named { nodes, packets, element } = &self.groups[group].named;
         let element = binding.element.filter(|_| *element).map(|int| (INT_BITS, int));
         let nodes = nodes.iter().map(|node| (NODE_BITS, binding.nodes[*node].at.unwrap_or(0) as usize));
         let packets = packets.iter().map(|packet| (PACKET_BITS, binding.packets[*packet]));
         let values =
             nodes.chain(packets).chain(element).fold(0, |key, (bits, value)| key << bits | value as u128);
-        values << FACT_BITS | fact as u128
+        values << GROUP_BITS | group as u128
     }
 
-    /// A number that stands for all states that a fact depends on, if `states` has one for each state. `None` if it depends on more.
-    pub(super) fn states(&self, binding: &Binding, fact: usize, states: &[Vec<u64>]) -> Option<u64> {
-        let Fact::Holds(expression) = self.template.facts[fact].0 else { return None };
-        let mut hasher = FxHasher::default();
-        match self.reads[expression] {
-            Scope::Named => {
-                for node in &self.named[fact].nodes {
-                    let Node { kind, at } = binding.nodes[*node];
-                    states[kind.as_u32() as usize].get(at? as usize)?.hash(&mut hasher);
-                }
+    /// Which facts of a group hold in the current world, with bound variables.
+    pub(super) fn row(
+        &self,
+        evaluator: &mut Evaluator<'_>,
+        packets: &Packets,
+        binding: &Binding,
+        group: &Group,
+    ) -> Result<Row> {
+        let mut row = Row::default();
+        for fact in &group.facts {
+            if let Some(holds) = self.fact(evaluator, packets, binding, *fact)?.known() {
+                row.known |= 1 << fact;
+                row.holds |= u128::from(holds) << fact;
             }
-            Scope::All => states.hash(&mut hasher),
-            Scope::World => return None,
         }
-        Some(hasher.finish())
+        Ok(row)
     }
 
     /// Whether a fact holds in the current world, with bound variables.

@@ -9,6 +9,7 @@ use crate::evaluator::{Evaluator, Result, Size};
 use crate::induction::{Induction, Subject};
 use crate::world::World;
 use rustc_hash::FxHashMap;
+use std::collections::hash_map::Entry;
 
 /// What a step may break.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -173,8 +174,8 @@ impl<'a> StepSearch<'a> {
 pub(super) struct Memory<'m> {
     /// A number for the state of each node, by kind: equal ones mean equal states.
     pub(super) states: &'m [Vec<u64>],
-    /// For each fact and the states that it depends on whether it holds.
-    pub(super) facts: &'m mut FxHashMap<(u128, u64), Option<bool>>,
+    /// For each group of facts and the states that it depends on, which of them hold.
+    pub(super) facts: &'m mut FxHashMap<(u128, u64), Row>,
 }
 
 /// The facts of a template in a world, for each choice of its variables.
@@ -187,35 +188,30 @@ pub(super) fn rows(
 ) -> Result<Vec<Row>> {
     evaluator.world.clone_from(world);
     let mut rows = Vec::new();
-    let mut known: FxHashMap<u128, Option<bool>> = FxHashMap::default();
+    // For each group of facts and the values of its variables.
+    let mut known: FxHashMap<u128, Row> = FxHashMap::default();
     for binding in probe.bindings(evaluator, world) {
         if probe.bind(evaluator, &binding)? != Bit::TRUE {
             continue;
         }
         let mut row = Row::default();
-        for fact in 0..probe.template.facts.len() {
-            let instance = probe.instance(&binding, fact);
-            let holds = match known.get(&instance) {
-                Some(holds) => *holds,
-                None => {
-                    let key = memory.as_ref().and_then(|it| probe.states(&binding, fact, it.states));
-                    let key = key.map(|states| (instance, states));
-                    let remembered = memory.as_ref().zip(key).and_then(|(it, key)| it.facts.get(&key));
-                    let holds = match remembered {
-                        Some(holds) => *holds,
-                        None => probe.fact(evaluator, packets, &binding, fact)?.known(),
-                    };
-                    if let Some((memory, key)) = memory.as_mut().zip(key) {
-                        memory.facts.insert(key, holds);
-                    }
-                    known.insert(instance, holds);
-                    holds
+        for (position, group) in probe.groups.iter().enumerate() {
+            let instance = probe.instance(&binding, position);
+            let mut evaluate = || probe.row(evaluator, packets, &binding, group);
+            let states = |memory: &Memory<'_>| group.states(&binding, memory.states);
+            let part = *match known.entry(instance) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(new) => {
+                    new.insert(match memory.as_ref().and_then(states).zip(memory.as_mut()) {
+                        Some((states, memory)) => match memory.facts.entry((instance, states)) {
+                            Entry::Occupied(known) => *known.get(),
+                            Entry::Vacant(new) => *new.insert(evaluate()?),
+                        },
+                        None => evaluate()?,
+                    })
                 }
             };
-            if let Some(holds) = holds {
-                row.known |= 1 << fact;
-                row.holds |= u128::from(holds) << fact;
-            }
+            row = Row { holds: row.holds | part.holds, known: row.known | part.known };
         }
         rows.push(row);
     }

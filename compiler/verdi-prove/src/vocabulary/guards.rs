@@ -105,10 +105,7 @@ impl Vocabulary<'_> {
                 let args: Option<Vec<String>> = args.iter().map(|arg| self.text(kind, arg)).collect();
                 format!("{}({})", self.program.fns[*function].name, args?.join(", "))
             }
-            ExprKind::Op(op, args) => {
-                let args: Option<Vec<String>> = args.iter().map(|arg| self.text(kind, arg)).collect();
-                written(*op, args?.as_slice())?
-            }
+            ExprKind::Op(op, args) => written(*op, args, |arg| self.text(kind, arg))?,
             _ => return None,
         })
     }

@@ -121,11 +121,7 @@ impl Vocabulary<'_> {
             ExprKind::And(a, b) => {
                 format!("{} && {}", self.claim(a, bound, holes)?, self.claim(b, bound, holes)?)
             }
-            ExprKind::Op(op, args) => {
-                let args: Option<Vec<String>> =
-                    args.iter().map(|arg| self.claim(arg, bound, holes)).collect();
-                written(*op, args?.as_slice())?
-            }
+            ExprKind::Op(op, args) => written(*op, args, |arg| self.claim(arg, bound, holes))?,
             _ => return None,
         })
     }

@@ -81,7 +81,7 @@ pub(crate) struct Template {
 }
 
 /// The variables that a fact depends on: nodes and packets by position, and whether the element.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Named {
     pub(crate) nodes: Vec<usize>,
     pub(crate) packets: Vec<usize>,
