@@ -2,13 +2,14 @@
 
 use std::cell::Cell;
 use std::ops::Range;
+use std::path::PathBuf;
 use verdi_driver::Session;
 use verdi_driver::fs::{Disk, Memory};
-use verdi_hir::hir::{Check, NetworkId, Subject as Applied};
+use verdi_hir::hir::{Check, ClaimKind, NetworkId, PropertyRef, Subject as Applied};
 use verdi_prove::agreement::{
     Compared, compare, compare_verdicts, compare_with_any_number, with_part_of_work,
 };
-use verdi_prove::{ExternalSolvers, Refusal, Subject};
+use verdi_prove::{ExternalSolvers, Outcome, Refusal, Subject, prove};
 use verdi_tests::{on_all_cores, programs, provable, shown, systems};
 
 /// Compares the system of a check with its translation: in an instance with so many nodes of each kind, and in so many worlds.
@@ -54,41 +55,68 @@ impl Guard {
         Ok(sum)
     }
 
-    fn on_programs(&self, least: usize) {
-        let paths: Vec<_> =
-            ["examples", "tests/proofs", "tests/suite"].into_iter().flat_map(programs).collect();
-        let results = on_all_cores(&paths, |path| {
+    fn on_files(&self, paths: &[PathBuf], least: usize) {
+        let compared = on_all_cores(paths, |path| {
             let session = Session::load(&Disk, std::slice::from_ref(path));
             if session.has_errors() {
-                return Ok(0);
+                return 0;
             }
-            self.on_session(&session, 1.0).map_err(|what| format!("{}: {what}", shown(path)))
+            self.on_session(&session, 1.0).unwrap_or_else(|what| panic!("{}: {what}", shown(path)))
         });
-        assert_agreement(&results, least);
+        assert_enough(&compared, least);
+    }
+
+    fn on_programs(&self, least: usize) {
+        let folders = ["examples", "tests/proofs", "tests/suite"];
+        self.on_files(&folders.into_iter().flat_map(programs).collect::<Vec<_>>(), least);
     }
 
     fn on_generated(&self, write: fn(u64) -> String, seeds: Range<u64>, least: usize) {
-        let results = on_all_cores(&seeds.collect::<Vec<_>>(), |seed| {
+        let compared = on_all_cores(&seeds.collect::<Vec<_>>(), |seed| {
             let text = write(*seed);
             let session =
                 Session::load(&Memory::new().with("program.verdi", text.as_str()), &["program.verdi".into()]);
             assert!(!session.has_errors(), "seed {seed}: {:?}\n{text}", session.diagnostics);
-            self.on_session(&session, PART_OF_WORK).map_err(|what| format!("seed {seed}: {what}\n{text}"))
+            self.on_session(&session, PART_OF_WORK)
+                .unwrap_or_else(|what| panic!("seed {seed}: {what}\n{text}"))
         });
-        assert_agreement(&results, least);
+        assert_enough(&compared, least);
     }
 }
 
-/// Nothing differs, and enough was compared.
-fn assert_agreement(results: &[Result<usize, String>], least: usize) {
-    let differences: Vec<&str> = results.iter().filter_map(|it| Some(it.as_ref().err()?.as_str())).collect();
-    assert!(differences.is_empty(), "{} programs differ:\n{}", differences.len(), differences.join("\n"));
-    let compared: usize = results.iter().flatten().sum();
-    eprintln!(
-        "{compared} steps or proofs of {} programs were compared",
-        results.iter().flatten().filter(|it| **it > 0).count()
-    );
-    assert!(compared >= least, "only {compared} steps or proofs were compared");
+/// `compared` has the number of steps or proofs of each program.
+fn assert_enough(compared: &[usize], least: usize) {
+    let (all, programs) = (compared.iter().sum::<usize>(), compared.iter().filter(|it| **it > 0).count());
+    eprintln!("{all} steps or proofs of {programs} programs were compared");
+    assert!(all >= least, "only {all} steps or proofs were compared");
+}
+
+/// Some files of `tests/proofs`.
+fn named(names: &[&str]) -> Vec<PathBuf> {
+    names.iter().map(|name| verdi_tests::root().join(format!("tests/proofs/{name}.verdi"))).collect()
+}
+
+/// Tries to prove the invariants that a check violates, with nothing but the others of their system.
+fn prove_violated(
+    subject: Subject<'_>,
+    check: &Check,
+    _: NetworkId,
+    _: u32,
+    _: usize,
+) -> Result<Result<Compared, String>, Refusal> {
+    let is_violated = |name: &str| {
+        check.claims.iter().any(|claim| match claim.kind {
+            ClaimKind::Violates(PropertyRef::Property(at)) => {
+                subject.system.members.properties[at as usize].name == name
+            }
+            _ => false,
+        })
+    };
+    let tried = prove(subject, &is_violated, None, None)?.properties;
+    Ok(match tried.iter().find(|it| matches!(it.outcome, Outcome::Proved)) {
+        Some(wrong) => Err(format!("`{}` is violated, and proved", wrong.name)),
+        None => Ok(Compared { proofs: tried.len(), ..Compared::default() }),
+    })
 }
 
 fn any_system(seed: u64) -> String {
@@ -107,9 +135,29 @@ fn proofs_for_any_number_of_nodes_allow_the_steps_of_the_engine() {
 
 #[test]
 fn proofs_allow_steps_that_depend_on_what_they_do_not_consider() {
-    let session = Session::load(&Disk, &[verdi_tests::root().join("tests/proofs/unconsidered.verdi")]);
-    assert_agreement(&[Guard(compare_with_any_number, &[2, 4], 40).on_session(&session, 1.0)], 500);
-    assert_agreement(&[Guard(compare_verdicts, &[4], 40).on_session(&session, 1.0)], 1);
+    Guard(compare_with_any_number, &[2, 4], 40).on_files(&named(&["unconsidered"]), 500);
+    Guard(compare_verdicts, &[4], 40).on_files(&named(&["unconsidered"]), 1);
+}
+
+#[test]
+fn every_construct_is_translated_as_the_engine_runs_it() {
+    Guard(compare, &[2], 40).on_files(&named(&["constructs"]), 500);
+}
+
+#[test]
+fn false_invariants_are_not_proved() {
+    let kinds = [
+        "assumptions",
+        "consequences",
+        "corner_cases",
+        "counts",
+        "lists",
+        "many_nodes",
+        "not_reached",
+        "totals",
+    ];
+    let files = kinds.map(|kind| format!("{kind}_bug"));
+    Guard(prove_violated, &[0], 0).on_files(&named(&files.each_ref().map(String::as_str)), 50);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 #![expect(clippy::expect_used, reason = "a failed expectation fails the tests")]
 
 use std::iter;
-use std::panic::resume_unwind;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
@@ -54,13 +54,18 @@ pub fn right_programs() -> Vec<PathBuf> {
         .collect()
 }
 
-/// Calls a function for each item, on all cores. The results are in the order of the items.
+/// Calls a function for each item, on all cores. The results are in the order of the items. After a panic, no further item is begun.
 pub fn on_all_cores<T: Sync, R: Send>(items: &[T], f: impl Fn(&T) -> R + Sync) -> Vec<R> {
     let next = AtomicUsize::new(0);
     let work = || {
         let results = iter::from_fn(|| {
             let at = next.fetch_add(1, Ordering::Relaxed);
-            items.get(at).map(|item| (at, f(item)))
+            let item = items.get(at)?;
+            let result = catch_unwind(AssertUnwindSafe(|| f(item))).unwrap_or_else(|panic| {
+                next.store(items.len(), Ordering::Relaxed);
+                resume_unwind(panic)
+            });
+            Some((at, result))
         });
         results.collect::<Vec<_>>()
     };
