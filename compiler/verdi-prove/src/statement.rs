@@ -27,7 +27,15 @@ impl Evaluator<'_> {
             StmtKind::Assign(place, value) => {
                 self.refuse_late_keys(place, [value])?;
                 let value = self.expr(value)?;
-                self.change(place, false, span, |_, _| Ok(value))?;
+                match place.root {
+                    // The fields of a machine are variables that get their first value in this way.
+                    PlaceRoot::Local(local)
+                        if place.path.is_empty() && self.locals[local.as_u32() as usize].is_none() =>
+                    {
+                        self.bind(local, value)
+                    }
+                    _ => self.change(place, false, span, |_, _| Ok(value))?,
+                }
             }
             StmtKind::Update(place, op, args) => {
                 self.refuse_late_keys(place, args)?;
