@@ -301,6 +301,38 @@ check \"votes\" Votes { under async; bound input <= 1 }";
 }
 
 #[test]
+fn a_majority_may_be_written_in_several_ways() {
+    for (element, is_majority) in [
+        ("Node", "yes.len() * 2 > n"),
+        ("P", "yes.len() >= quorum()"),
+        ("P", "has_won()"),
+        ("P", "yes.len() >= (n + 2) / 2"),
+    ] {
+        let reports = prove_text(&format!(
+            "
+system Terms(n: int = 3) {{
+  message Ask(term: int) | Yes(term: int)
+  node P[n] {{
+    input Stand
+    state term: int = 0
+    state promised: int = 0
+    state yes: Set<{element}> = set[]
+    state leads: bool = false
+    on input Stand {{ term := term + 1; yes := set[]; leads := false; broadcast Ask(term) to P }}
+    on message Ask(t) from p when t > promised {{ promised := t; send Yes(t) to p }}
+    on message Yes(t) from p: P when t == term {{ yes.insert(p); if {is_majority} {{ leads := true }} }}
+    fn quorum(): int {{ n / 2 + 1 }}
+    fn has_won(): bool {{ yes.len() * 2 > n }}
+  }}
+  invariant one_leader: forall a in P, b in P: a.leads && b.leads && a.term == b.term ==> a == b
+}}
+check \"terms\" Terms {{ under busy; bound input <= 1 }}"
+        ));
+        assert_eq!(reports[0].properties[0].verdict.name(), "proved", "{is_majority} of {element}");
+    }
+}
+
+#[test]
 fn a_step_counts_for_a_nested_quantifier_if_it_changes_what_it_reads() {
     let program = |handlers: &str| {
         format!(

@@ -155,7 +155,12 @@ impl Evaluator<'_> {
             let one = self.indicator(*has);
             size = self.sum(&size, &one);
         }
-        let kind = if let Ty::Kind(_, kind) = element { Some(*kind) } else { None };
+        let kinds = &self.system.members.kinds;
+        let kind = match element {
+            Ty::Kind(_, kind) => Some(*kind),
+            Ty::Node if kinds.len() == 1 => kinds.keys().next(),
+            _ => None,
+        };
         let size = self.with_rest(size, &set.rest, kind);
         if let Some(kind) = kind {
             let is_one = |it: &Key| matches!(it, Key::Node(node) if node.kind == kind);

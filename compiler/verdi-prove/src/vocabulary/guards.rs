@@ -105,6 +105,13 @@ impl Vocabulary<'_> {
                 let args: Option<Vec<String>> = args.iter().map(|arg| self.text(kind, arg)).collect();
                 format!("{}({})", self.program.fns[*function].name, args?.join(", "))
             }
+            // A property cannot call a function of a node.
+            ExprKind::Call(function, _, args) if args.is_empty() => {
+                let ExprKind::Block(stmts, Some(result)) = &self.program.fns[*function].code.body.kind else {
+                    return None;
+                };
+                format!("({})", self.text(kind, result).filter(|_| stmts.is_empty())?)
+            }
             ExprKind::Op(op, args) => written(*op, args, |arg| self.text(kind, arg))?,
             _ => return None,
         })
