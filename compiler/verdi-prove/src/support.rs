@@ -16,7 +16,7 @@ use std::cell::Cell;
 const SHARE_OF_LAWS: f64 = 0.02;
 const SHARE_WITH_LAW: f64 = 0.04;
 /// The part that tries the invariants of votes.
-const SHARE_OF_VOTES: f64 = 0.2;
+const SHARE_OF_VOTES: f64 = 0.4;
 /// The part that looks for invariants which support all properties together.
 const SHARE_OF_ALL: f64 = 0.6;
 /// The most conservation laws that are tried as support.

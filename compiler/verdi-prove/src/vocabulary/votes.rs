@@ -112,7 +112,7 @@ impl<'a> Tally<'a> {
         })
     }
 
-    /// The patterns of messages that may be votes, with `round` for their round. A `bool` may say whether they are.
+    /// The patterns of messages that may be votes, with `round` for their round. If they have a `bool`, it says whether they are.
     fn patterns(&self, round: &str) -> Vec<String> {
         let fields = &self.message.fields;
         let with = |granted: Option<usize>| {
@@ -124,7 +124,8 @@ impl<'a> Tally<'a> {
             format!("{}({})", self.message.name, (0..fields.len()).map(part).collect::<Vec<_>>().join(", "))
         };
         let flags = (0..fields.len()).filter(|at| fields[*at].1 == Ty::Bool);
-        [None].into_iter().chain(flags.map(Some)).map(with).collect()
+        let granted: Vec<String> = flags.map(Some).map(with).collect();
+        if granted.is_empty() { vec![with(None)] } else { granted }
     }
 }
 
