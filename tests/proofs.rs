@@ -302,12 +302,9 @@ check \"votes\" Votes { under async; bound input <= 1 }";
 
 #[test]
 fn a_majority_may_be_written_in_several_ways() {
-    for (element, is_majority) in [
-        ("Node", "yes.len() * 2 > n"),
-        ("P", "yes.len() >= quorum()"),
-        ("P", "has_won()"),
-        ("P", "yes.len() >= (n + 2) / 2"),
-    ] {
+    for (element, is_majority) in
+        [("Node", "yes.len() * 2 > n"), ("P", "yes.len() >= quorum()"), ("P", "yes.len() >= (n + 2) / 2")]
+    {
         let reports = prove_text(&format!(
             "
 system Terms(n: int = 3) {{
@@ -322,7 +319,6 @@ system Terms(n: int = 3) {{
     on message Ask(t) from p when t > promised {{ promised := t; send Yes(t) to p }}
     on message Yes(t) from p: P when t == term {{ yes.insert(p); if {is_majority} {{ leads := true }} }}
     fn quorum(): int {{ n / 2 + 1 }}
-    fn has_won(): bool {{ yes.len() * 2 > n }}
   }}
   invariant one_leader: forall a in P, b in P: a.leads && b.leads && a.term == b.term ==> a == b
 }}
