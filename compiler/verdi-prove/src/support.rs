@@ -46,7 +46,7 @@ struct Support<'s> {
     laws: Vec<Found>,
     /// The laws that are not, and may hold.
     guesses: Vec<Found>,
-    /// Whether a law that might help was not looked for, or not proved, because its share of the work was used up.
+    /// Whether an invariant that might help was not looked for, or not proved, because its share of the work was used up.
     is_cut_short: bool,
 }
 
@@ -136,6 +136,7 @@ impl Support<'_> {
                 }
                 self.take(better, needed, result);
             }
+            self.is_cut_short |= is_exhausted(work);
         });
     }
 
@@ -168,7 +169,7 @@ impl Support<'_> {
             let law = others.into_iter().find(|law| !open.is_empty() && self.helps(subject, law, &open));
             (law, is_exhausted(work))
         });
-        self.is_cut_short = law.is_none() && is_cut_short;
+        self.is_cut_short |= law.is_none() && is_cut_short;
         law
     }
 
