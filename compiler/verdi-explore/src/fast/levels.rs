@@ -96,8 +96,11 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         }
     }
 
-    /// What another search can continue from. `None` if there is no room for it.
+    /// What another search can continue from. `None` if there is no room for it, or if not even the initial world was added.
     pub(super) fn pause(mut self) -> Option<PausedSearch<S>> {
+        if self.shared.visited.load(Ordering::Relaxed) == 0 {
+            return None;
+        }
         // This looks up all pending successors.
         self.make_room(1024 * self.workers.len() as u64).ok()?;
         if self.disk.is_some() {
