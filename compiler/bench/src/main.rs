@@ -40,6 +40,9 @@ struct Race {
     /// The numbers of threads
     #[arg(long, value_delimiter = ',', default_value = "1", value_name = "N,…")]
     workers: Vec<usize>,
+    /// The numbers of threads of all tools but `verdic`; those of --workers unless said
+    #[arg(long, value_delimiter = ',', value_name = "N,…")]
+    peer_workers: Option<Vec<usize>>,
     /// How often each tool runs on each model
     #[arg(long, default_value_t = 3)]
     rounds: usize,
@@ -131,6 +134,7 @@ fn run_race(options: Race) -> Result<ExitCode> {
         &race::Options {
             models: chosen_models(&options.models, options.quick)?,
             tools: chosen_tools(&options.tools)?,
+            peer_threads: options.peer_workers.unwrap_or_else(|| options.workers.clone()),
             threads: options.workers,
             rounds: options.rounds.max(1),
             slow: Duration::from_secs(options.slow),

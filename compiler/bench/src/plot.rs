@@ -4,6 +4,7 @@ use std::fmt::Write;
 
 use crate::race::{Entry, Heat, Results};
 use crate::table::{clock, grouped, ratio};
+use crate::tools::Tool;
 
 const WIDTH: f64 = 860.0;
 const LABELS: f64 = 150.0;
@@ -60,7 +61,10 @@ pub fn draw(results: &Results) -> String {
 
 /// What is drawn of a heat: `verdic` and what can be compared with it, on one thread.
 fn drawn(heat: &Heat) -> Vec<&Entry> {
-    heat.entries.iter().filter(|entry| entry.threads == 1 && entry.time_ratio.is_some()).collect()
+    heat.entries
+        .iter()
+        .filter(|entry| entry.threads == 1 && !entry.tool.reduces() && entry.time_ratio.is_some())
+        .collect()
 }
 
 /// Powers of ten from left to right.
@@ -94,8 +98,8 @@ fn grid(svg: &mut String, scale: &Scale, height: f64) {
 fn bar(svg: &mut String, scale: &Scale, entry: &Entry, y: f64) {
     let Some(time) = entry.time_ratio else { return };
     let class = match entry.tool {
-        "verdic" => "own",
-        "ceiling" => "line",
+        Tool::Verdic => "own",
+        Tool::Ceiling => "line",
         _ => "bar",
     };
     let (from, to) = (scale.x(10f64.powf(scale.low)), scale.x(time));
@@ -110,7 +114,7 @@ fn bar(svg: &mut String, scale: &Scale, entry: &Entry, y: f64) {
          <text class=\"small\" x=\"{:.1}\" y=\"{:.1}\">{figures}</text>",
         LABELS - 10.0,
         y + 14.0,
-        entry.tool,
+        entry.tool.name(),
         y + 3.0,
         (to - from).max(2.0),
         ROW - 6.0,
@@ -123,8 +127,9 @@ fn bar(svg: &mut String, scale: &Scale, entry: &Entry, y: f64) {
 mod tests {
     use super::draw;
     use crate::race::{Clock, Entry, Heat, Results};
+    use crate::tools::Tool;
 
-    fn entry(tool: &'static str, time_ratio: Option<f64>) -> Entry {
+    fn entry(tool: Tool, time_ratio: Option<f64>) -> Entry {
         let (seconds, failure) = (vec![1.0], None);
         let memory_ratio = time_ratio;
         Entry {
@@ -142,10 +147,10 @@ mod tests {
     #[test]
     fn longer_times_are_longer_bars() {
         let entries = vec![
-            entry("verdic", Some(1.0)),
-            entry("spin", Some(20.0)),
-            entry("tlc", Some(300.0)),
-            entry("rumur", None),
+            entry(Tool::Verdic, Some(1.0)),
+            entry(Tool::Spin, Some(20.0)),
+            entry(Tool::Tlc, Some(300.0)),
+            entry(Tool::Rumur, None),
         ];
         let heats =
             vec![Heat { model: "lock(4, 2)".to_owned(), distinct: 184_464, transitions: 539_136, entries }];

@@ -18,8 +18,10 @@ pub struct Options {
     pub models: Vec<&'static Model>,
     /// The tools.
     pub tools: Vec<Tool>,
-    /// The numbers of threads.
+    /// The numbers of threads of `verdic`.
     pub threads: Vec<usize>,
+    /// Those of the other tools.
+    pub peer_threads: Vec<usize>,
     /// How often each runs.
     pub rounds: usize,
     /// What takes longer does not run again.
@@ -71,8 +73,8 @@ pub struct Heat {
 /// What a tool did on a model.
 #[derive(Debug, Serialize)]
 pub struct Entry {
-    /// The tool's name.
-    pub tool: &'static str,
+    /// The tool.
+    pub tool: Tool,
     /// On how many threads.
     pub threads: usize,
     /// The times of its rounds, in seconds.
@@ -117,17 +119,16 @@ pub fn race(options: &Options, log: &mut impl Write) -> Result<Results> {
 }
 
 struct Contestant {
-    tool: Tool,
     command: Command,
     entry: Entry,
 }
 
 fn heat(model: &Model, tools: &[(Tool, String)], options: &Options, log: &mut impl Write) -> Result<Heat> {
     let mut contestants = Vec::new();
-    for &threads in &options.threads {
-        for &(tool, _) in tools {
+    for &(tool, _) in tools {
+        for &threads in if tool == Tool::Verdic { &options.threads } else { &options.peer_threads } {
             let Some(command) = tool.prepare(model, threads, &options.setup)? else { continue };
-            contestants.push(Contestant { tool, command, entry: Entry::new(tool, threads) });
+            contestants.push(Contestant { command, entry: Entry::new(tool, threads) });
         }
     }
     for round in 0..options.rounds {
@@ -137,10 +138,10 @@ fn heat(model: &Model, tools: &[(Tool, String)], options: &Options, log: &mut im
                 continue;
             }
             let run = measure::run(&mut contestant.command, options.limit)?;
-            contestant.entry.add(&run, contestant.tool.distinct(&run.output), model.distinct);
+            contestant.entry.add(&run, contestant.entry.tool.distinct(&run.output), model.distinct);
             let Entry { tool, threads, failure, .. } = &contestant.entry;
             let outcome = failure.clone().unwrap_or_else(|| format!("{:.2} s", run.seconds));
-            writeln!(log, "{}, round {}, {tool} on {threads}: {outcome}", model.name(), round + 1)?;
+            writeln!(log, "{}, round {}, {} on {threads}: {outcome}", model.name(), round + 1, tool.name())?;
         }
     }
     let mut entries: Vec<Entry> = contestants.into_iter().map(|contestant| contestant.entry).collect();
@@ -151,7 +152,7 @@ fn heat(model: &Model, tools: &[(Tool, String)], options: &Options, log: &mut im
 impl Entry {
     fn new(tool: Tool, threads: usize) -> Entry {
         Entry {
-            tool: tool.name(),
+            tool,
             threads,
             seconds: Vec::new(),
             processor_seconds: Vec::new(),
@@ -162,10 +163,24 @@ impl Entry {
         }
     }
 
+    /// The times of its rounds, in seconds.
+    pub fn times(&self, clock: Clock) -> &[f64] {
+        match clock {
+            Clock::Wall => &self.seconds,
+            Clock::Processor => &self.processor_seconds,
+        }
+    }
+
+    /// Its time over that of another entry in the same round: the median.
+    pub fn over(&self, other: &Entry, clock: Clock) -> Option<f64> {
+        let rounds = self.times(clock).iter().zip(other.times(clock));
+        median(&rounds.map(|(own, other)| own / other).collect::<Vec<_>>())
+    }
+
     fn add(&mut self, run: &Run, distinct: Option<u64>, expected: u64) {
         let failure = match distinct {
             _ if run.failure.is_some() => run.failure.clone(),
-            Some(distinct) if distinct == expected => None,
+            Some(distinct) if distinct == expected || self.tool.reduces() => None,
             Some(distinct) => Some(format!("{distinct} distinct worlds instead of {expected}")),
             None => Some("it did not finish, or found something wrong".to_owned()),
         };
@@ -181,21 +196,29 @@ impl Entry {
 
 /// Holds each entry against that of `verdic` on as many threads.
 fn compare(entries: &mut [Entry], clock: Clock) {
-    let times = |entry: &Entry| match clock {
-        Clock::Wall => entry.seconds.clone(),
-        Clock::Processor => entry.processor_seconds.clone(),
-    };
-    let bases: Vec<(usize, Vec<f64>, u64)> = entries
-        .iter()
-        .filter(|entry| entry.tool == Tool::Verdic.name() && entry.failure.is_none())
-        .map(|entry| (entry.threads, times(entry), entry.memory))
-        .collect();
-    for entry in entries.iter_mut().filter(|entry| entry.failure.is_none()) {
-        let base = bases.iter().find(|(threads, ..)| *threads == entry.threads);
-        let Some((_, seconds, memory)) = base else { continue };
-        let ratios: Vec<f64> = times(entry).iter().zip(seconds).map(|(own, base)| own / base).collect();
-        entry.time_ratio = median(&ratios);
-        entry.memory_ratio = (*memory > 0).then(|| entry.memory as f64 / *memory as f64);
+    for at in 0..entries.len() {
+        let entry = &entries[at];
+        let base = find(entries, Tool::Verdic, entry.threads).filter(|_| entry.failure.is_none());
+        let time = base.and_then(|base| entry.over(base, clock));
+        let memory = base.filter(|base| base.memory > 0).map(|base| entry.memory as f64 / base.memory as f64);
+        (entries[at].time_ratio, entries[at].memory_ratio) = (time, memory);
+    }
+}
+
+/// The entry of a tool, if it has a result.
+pub fn find(entries: &[Entry], tool: Tool, threads: usize) -> Option<&Entry> {
+    entries.iter().find(|entry| (entry.tool, entry.threads) == (tool, threads) && entry.failure.is_none())
+}
+
+impl Heat {
+    /// The fastest other model checker on one thread, and its time over that of one of our entries. It may use reductions if that one does.
+    pub fn fastest_peer(&self, own: &Entry, clock: Clock) -> Option<(Tool, f64)> {
+        let peers = self.entries.iter().filter(|entry| entry.tool.is_peer() && entry.threads == 1);
+        let peers =
+            peers.filter(|peer| peer.failure.is_none() && (own.tool.reduces() || !peer.tool.reduces()));
+        peers
+            .filter_map(|peer| Some((peer.tool, peer.over(own, clock)?)))
+            .min_by(|one, other| one.1.total_cmp(&other.1))
     }
 }
 
@@ -206,7 +229,7 @@ impl Results {
         entries
             .filter_map(|(heat, entry)| {
                 let failure = entry.failure.as_ref()?;
-                Some(format!("{}: {} on {}: {failure}", heat.model, entry.tool, entry.threads))
+                Some(format!("{}: {} on {}: {failure}", heat.model, entry.tool.name(), entry.threads))
             })
             .collect()
     }
@@ -221,7 +244,7 @@ fn machine() -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{Clock, Entry, compare, median};
+    use super::{Clock, Entry, Heat, compare, median};
     use crate::measure::Run;
     use crate::tools::Tool;
 
@@ -249,6 +272,27 @@ mod tests {
         assert_eq!((entries[0].time_ratio, entries[0].memory_ratio), (Some(1.0), Some(1.0)));
         assert_eq!((entries[1].time_ratio, entries[1].memory_ratio), (Some(5.0), Some(2.5)));
         assert_eq!(entries[2].time_ratio, None, "nothing ran on as many threads");
+    }
+
+    #[test]
+    fn only_a_reduced_search_is_compared_with_reduced_ones() {
+        let times = [
+            (Tool::Verdic, 2.0),
+            (Tool::VerdicReduced, 0.5),
+            (Tool::Ceiling, 0.1),
+            (Tool::Spin, 8.0),
+            (Tool::Tlc, 90.0),
+            (Tool::RumurSymmetric, 3.0),
+        ];
+        let entry = |(tool, seconds): (Tool, f64)| {
+            let mut entry = Entry::new(tool, 1);
+            entry.add(&run(seconds, 100, None), Some(if tool.reduces() { 3 } else { 7 }), 7);
+            entry
+        };
+        let heat =
+            Heat { model: String::new(), distinct: 7, transitions: 9, entries: times.map(entry).into() };
+        assert_eq!(heat.fastest_peer(&heat.entries[0], Clock::Wall), Some((Tool::Spin, 4.0)));
+        assert_eq!(heat.fastest_peer(&heat.entries[1], Clock::Wall), Some((Tool::RumurSymmetric, 6.0)));
     }
 
     #[test]

@@ -2,9 +2,10 @@
 
 use std::fmt::Write;
 
-use crate::race::{Clock, Entry, Heat, Results, median};
+use crate::race::{Clock, Entry, Heat, Results, find, median};
+use crate::tools::Tool;
 
-/// All results: a table for each model, and one of all ratios.
+/// All results: a table for each model, one of all ratios, and one of the fastest peers.
 pub fn show(results: &Results) -> String {
     let mut text = String::new();
     let tools: Vec<String> =
@@ -22,6 +23,9 @@ pub fn show(results: &Results) -> String {
     }
     let _ = writeln!(text, "\n{} over that of verdic on as many threads\n", clock(results));
     text.push_str(&aligned(&ratio_rows(results)));
+    let _ =
+        writeln!(text, "\n{} of the fastest peer over that of verdic, on one thread each\n", clock(results));
+    text.push_str(&aligned(&summary_rows(results)));
     text
 }
 
@@ -40,14 +44,14 @@ fn heat_rows(heat: &Heat) -> Vec<Vec<String>> {
     for entry in &heat.entries {
         let (seconds, processor) = (median(&entry.seconds), median(&entry.processor_seconds));
         let (Some(seconds), Some(processor), None) = (seconds, processor, &entry.failure) else {
-            let mut row = vec![entry.tool.to_owned(), entry.threads.to_string()];
+            let mut row = vec![entry.tool.name().to_owned(), entry.threads.to_string()];
             row.push(entry.failure.clone().unwrap_or_default());
             row.resize(head.len(), "–".to_owned());
             rows.push(row);
             continue;
         };
         rows.push(vec![
-            entry.tool.to_owned(),
+            entry.tool.name().to_owned(),
             entry.threads.to_string(),
             format!("{seconds:.3}"),
             format!("{processor:.3}"),
@@ -62,14 +66,14 @@ fn heat_rows(heat: &Heat) -> Vec<Vec<String>> {
 
 /// A row for each model, a column for each tool and number of threads.
 fn ratio_rows(results: &Results) -> Vec<Vec<String>> {
-    let mut columns: Vec<(&str, usize)> = Vec::new();
+    let mut columns: Vec<(Tool, usize)> = Vec::new();
     for entry in results.heats.iter().flat_map(|heat| &heat.entries) {
         if !columns.contains(&(entry.tool, entry.threads)) {
             columns.push((entry.tool, entry.threads));
         }
     }
-    let title = |(tool, threads): &(&str, usize)| {
-        if *threads == 1 { (*tool).to_owned() } else { format!("{tool} on {threads}") }
+    let title = |(tool, threads): &(Tool, usize)| {
+        if *threads == 1 { tool.name().to_owned() } else { format!("{} on {threads}", tool.name()) }
     };
     let mut rows =
         vec![std::iter::once("model".to_owned()).chain(columns.iter().map(title)).collect::<Vec<_>>()];
@@ -80,6 +84,27 @@ fn ratio_rows(results: &Results) -> Vec<Vec<String>> {
             row.push(entry.map_or_else(|| "–".to_owned(), |entry: &Entry| ratio(entry.time_ratio)));
         }
         rows.push(row);
+    }
+    rows
+}
+
+/// For each model: the fastest peer without and with reductions, and how many times sooner two workers end than one.
+fn summary_rows(results: &Results) -> Vec<Vec<String>> {
+    let head = ["model", "every world, s", "fastest peer", "reduced, s", "fastest peer", "two workers"];
+    let mut rows = vec![head.map(str::to_owned).to_vec()];
+    for heat in &results.heats {
+        let mut cells = Vec::new();
+        for own in [Tool::Verdic, Tool::VerdicReduced].map(|tool| find(&heat.entries, tool, 1)) {
+            cells.push(
+                own.and_then(|own| median(own.times(results.clock))).map(|seconds| format!("{seconds:.2}")),
+            );
+            let peer = own.and_then(|own| heat.fastest_peer(own, results.clock));
+            cells.push(peer.map(|(tool, times)| format!("{} {}", tool.name(), ratio(Some(times)))));
+        }
+        let workers = find(&heat.entries, Tool::Verdic, 1).zip(find(&heat.entries, Tool::Verdic, 2));
+        cells.push(workers.map(|(one, two)| ratio(one.over(two, Clock::Wall))));
+        let cells = cells.into_iter().map(|cell| cell.unwrap_or_else(|| "–".to_owned()));
+        rows.push(std::iter::once(heat.model.clone()).chain(cells).collect());
     }
     rows
 }

@@ -10,16 +10,21 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use anyhow::Result;
+use serde::{Serialize, Serializer};
 
 use crate::models::Model;
+
+use rumur::Symmetry;
 
 pub use ours::{Build, build_verdic};
 
 /// Everything that takes part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tool {
-    /// `verdic check`.
+    /// `verdic check`, which visits every world.
     Verdic,
+    /// `verdic check --reduce`.
+    VerdicReduced,
     /// A search written by hand for the model.
     Ceiling,
     /// Stateright, breadth first.
@@ -30,18 +35,28 @@ pub enum Tool {
     Spin,
     /// Rumur, for Murphi models.
     Rumur,
+    /// Rumur with symmetry reduction.
+    RumurSymmetric,
     /// TLC, for TLA+ models.
     Tlc,
 }
 
+impl Serialize for Tool {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.name())
+    }
+}
+
 /// All tools, in the order of the table.
-pub const TOOLS: [Tool; 7] = [
+pub const TOOLS: [Tool; 9] = [
     Tool::Verdic,
+    Tool::VerdicReduced,
     Tool::Ceiling,
     Tool::StaterightBfs,
     Tool::StaterightDfs,
     Tool::Spin,
     Tool::Rumur,
+    Tool::RumurSymmetric,
     Tool::Tlc,
 ];
 
@@ -59,23 +74,35 @@ impl Tool {
     pub fn name(self) -> &'static str {
         match self {
             Tool::Verdic => "verdic",
+            Tool::VerdicReduced => "verdic-reduced",
             Tool::Ceiling => "ceiling",
             Tool::StaterightBfs => "stateright-bfs",
             Tool::StaterightDfs => "stateright-dfs",
             Tool::Spin => "spin",
             Tool::Rumur => "rumur",
+            Tool::RumurSymmetric => "rumur-symmetric",
             Tool::Tlc => "tlc",
         }
+    }
+
+    /// Whether it leaves out worlds, so that only its verdict can be compared.
+    pub fn reduces(self) -> bool {
+        matches!(self, Tool::VerdicReduced | Tool::RumurSymmetric)
+    }
+
+    /// Whether it is another model checker.
+    pub fn is_peer(self) -> bool {
+        !matches!(self, Tool::Verdic | Tool::VerdicReduced | Tool::Ceiling)
     }
 
     /// Its version, or why it cannot take part.
     pub fn version(self, setup: &Setup) -> Result<String> {
         match self {
-            Tool::Verdic => ours::verdic_version(setup),
+            Tool::Verdic | Tool::VerdicReduced => ours::verdic_version(setup),
             Tool::Ceiling => ours::ceiling_version(),
             Tool::StaterightBfs | Tool::StaterightDfs => stateright::version(),
             Tool::Spin => spin::version(),
-            Tool::Rumur => rumur::version(),
+            Tool::Rumur | Tool::RumurSymmetric => rumur::version(),
             Tool::Tlc => tlc::version(setup),
         }
     }
@@ -84,12 +111,14 @@ impl Tool {
     /// not run on more than one.
     pub fn prepare(self, model: &Model, threads: usize, setup: &Setup) -> Result<Option<Command>> {
         match self {
-            Tool::Verdic => ours::verdic(model, threads, setup),
+            Tool::Verdic => ours::verdic(model, ours::EVERY_WORLD, threads, setup),
+            Tool::VerdicReduced => ours::verdic(model, &["--reduce"], threads, setup),
             Tool::Ceiling => Ok(ours::ceiling(model, threads)),
             Tool::StaterightBfs => Ok(Some(stateright::prepare(model, "bfs", threads))),
             Tool::StaterightDfs => Ok(Some(stateright::prepare(model, "dfs", threads))),
             Tool::Spin => spin::prepare(model, threads).map(Some),
-            Tool::Rumur => rumur::prepare(model, threads).map(Some),
+            Tool::Rumur => rumur::prepare(model, Symmetry::Off, threads),
+            Tool::RumurSymmetric => rumur::prepare(model, Symmetry::On, threads),
             Tool::Tlc => tlc::prepare(model, threads, setup).map(Some),
         }
     }
@@ -97,11 +126,11 @@ impl Tool {
     /// How many distinct worlds it says there are, if it finished and found nothing wrong.
     pub fn distinct(self, output: &str) -> Option<u64> {
         match self {
-            Tool::Verdic => ours::verdic_distinct(output),
+            Tool::Verdic | Tool::VerdicReduced => ours::verdic_distinct(output),
             Tool::Ceiling => ours::ceiling_distinct(output),
             Tool::StaterightBfs | Tool::StaterightDfs => stateright::distinct(output),
             Tool::Spin => spin::distinct(output),
-            Tool::Rumur => rumur::distinct(output),
+            Tool::Rumur | Tool::RumurSymmetric => rumur::distinct(output),
             Tool::Tlc => tlc::distinct(output),
         }
     }

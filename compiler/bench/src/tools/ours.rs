@@ -43,25 +43,22 @@ pub(super) fn verdic_version(setup: &Setup) -> Result<String> {
     Ok(version_in(&output).context("verdic does not say its version")?.to_owned())
 }
 
-/// `verdic check` of one model, for its counts.
-pub(super) fn verdic(model: &Model, threads: usize, setup: &Setup) -> Result<Option<Command>> {
+/// The flags with which `verdic` visits every world, one by one, as the other tools do.
+pub(super) const EVERY_WORLD: &[&str] = &["--symmetry", "off", "--symbolic", "off"];
+
+/// `verdic check` of one model with some flags, for its counts.
+pub(super) fn verdic(
+    model: &Model,
+    flags: &[&str],
+    threads: usize,
+    setup: &Setup,
+) -> Result<Option<Command>> {
     let takes_workers = must(Command::new(&setup.verdic).args(["check", "--help"]))?.contains("--workers");
     if threads > 1 && !takes_workers {
         return Ok(None);
     }
     let mut command = Command::new(&setup.verdic);
-    // The other tools visit every world, one by one.
-    command.args([
-        "check",
-        "--json",
-        "--count-all",
-        "--symmetry",
-        "off",
-        "--symbolic",
-        "off",
-        "--check",
-        &model.name(),
-    ]);
+    command.args(["check", "--json", "--count-all", "--check", &model.name()]).args(flags);
     if takes_workers {
         command.args(["--workers", &threads.to_string()]);
     }

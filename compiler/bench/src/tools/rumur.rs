@@ -30,19 +30,36 @@ fn constants(model: &Model) -> Vec<(&'static str, u64)> {
     }
 }
 
-pub(super) fn prepare(model: &Model, threads: usize) -> Result<Command> {
-    let folder = places::scratch().join("rumur").join(format!("{} on {threads}", model.name()));
+/// Whether Rumur may swap the nodes of a model.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Symmetry {
+    Off,
+    On,
+}
+
+/// `None` for Raft with symmetry: its bag of packets is sorted by the numbers of servers, which a `scalarset` does not have.
+pub(super) fn prepare(model: &Model, symmetry: Symmetry, threads: usize) -> Result<Option<Command>> {
+    let file = match (symmetry, model.family) {
+        (Symmetry::On, Family::Raft) => return Ok(None),
+        (Symmetry::On, Family::Lock) => "lock_symmetric",
+        (_, family) => family.file(),
+    };
+    let name = format!("{} on {threads}, symmetry {symmetry:?}", model.name());
+    let folder = places::scratch().join("rumur").join(name);
     fs::create_dir_all(&folder).with_context(|| folder.display().to_string())?;
-    let source = places::peers().join(format!("murphi/{}.m.in", model.family.file()));
+    let source = places::peers().join(format!("murphi/{file}.m.in"));
     let mut text = fs::read_to_string(&source).with_context(|| source.display().to_string())?;
     for (name, value) in constants(model) {
         text = text.replace(name, &value.to_string());
     }
-    fs::write(folder.join("model.m"), text)?;
+    let managers = if symmetry == Symmetry::On { "scalarset(N)" } else { "0..N-1" };
+    fs::write(folder.join("model.m"), text.replace("@MANAGERS@", managers))?;
     let mut rumur = Command::new("rumur");
     rumur.args([
         "--deadlock-detection",
         "off",
+        "--symmetry-reduction",
+        "heuristic",
         "--threads",
         &threads.to_string(),
         "--output",
@@ -53,7 +70,7 @@ pub(super) fn prepare(model: &Model, threads: usize) -> Result<Command> {
     let mut gcc = Command::new("gcc");
     gcc.args(["-O3", "-march=native", "-std=c11", "-w", "model.c", "-o", "model", "-lpthread", "-latomic"]);
     must(gcc.current_dir(&folder))?;
-    Ok(Command::new(folder.join("model")))
+    Ok(Some(Command::new(folder.join("model"))))
 }
 
 pub(super) fn distinct(output: &str) -> Option<u64> {
