@@ -2,6 +2,7 @@
 #![expect(unsafe_code, reason = "objects lie in memory that this module hands out")]
 
 use crate::object::{HEADER, Object};
+use crate::own_line::OwnLine;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -14,7 +15,7 @@ const CHUNK_MAX: usize = 1 << 17;
 /// Canonical collections: those with equal contents have equal words. The heap only grows, and objects are read without
 /// a lock.
 pub(crate) struct Heap {
-    shards: Box<[Mutex<Shard>]>,
+    shards: Box<[OwnLine<Mutex<Shard>>]>,
     bytes: AtomicU64,
     empty: Object,
 }
@@ -32,7 +33,7 @@ struct Shard {
 
 impl Heap {
     pub(crate) fn new() -> Self {
-        let shards = (0..SHARDS).map(|_| Mutex::default()).collect();
+        let shards = (0..SHARDS).map(|_| OwnLine::default()).collect();
         let mut heap = Self { shards, bytes: AtomicU64::new(0), empty: Object::of(8) };
         heap.empty = heap.intern(0, &[]);
         heap

@@ -21,6 +21,7 @@ mod measure;
 mod mentions;
 mod native;
 mod object;
+mod own_line;
 mod print;
 mod rename;
 mod scratch;

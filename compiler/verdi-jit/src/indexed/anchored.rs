@@ -1,9 +1,10 @@
 //! The firings at a node, computed once for all states that the rules cannot distinguish.
 
 use super::CompiledMachine;
+use super::column::Column;
 use crate::shared::Shared;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 use verdi_core::{KindId, Ty};
 use verdi_machine::{Firings, Footprint, IndexedModel as _, NodeRef, StatePart};
 
@@ -13,6 +14,8 @@ pub(super) struct Anchors {
     /// By kind of node: the words of a state that domains and guards may read, as pairs of offset and length.
     reads: Vec<Vec<(usize, usize)>>,
     firings: RwLock<BTreeMap<Key, Arc<Firings>>>,
+    /// By variables and node, where nothing of the state is read. These need no lock.
+    constant: Column<Box<[OnceLock<Firings>]>>,
 }
 
 /// The variables, the node, and the words that are read of its state.
@@ -42,19 +45,28 @@ impl Anchors {
                 StatePart::Field(of, field) => (*of == kind).then(|| shared.field(kind, *field)),
                 StatePart::Timers => Some((shared.fields_words(kind), program.timers.len().div_ceil(64))),
             };
-            parts.iter().filter_map(words).collect()
+            parts.iter().filter_map(words).filter(|(_, count)| *count > 0).collect()
         };
-        Self { reads: program.kinds.keys().map(of_kind).collect(), firings: RwLock::default() }
+        Self {
+            reads: program.kinds.keys().map(of_kind).collect(),
+            firings: RwLock::default(),
+            constant: Column::default(),
+        }
     }
 }
 
 impl CompiledMachine<'_> {
     pub(super) fn find_anchored(&self, vars: u32, node: u32, state: u32) -> Firings {
         let kind = self.shape().kinds[node as usize];
+        let reads = &self.anchors.reads[kind as usize];
+        if reads.is_empty() {
+            let nodes = || self.shape().kinds.iter().map(|_| OnceLock::new()).collect();
+            let firings = &self.anchors.constant.get_or(vars, nodes)[node as usize];
+            return firings.get_or_init(|| self.indexed.anchored(vars, node, state)).clone();
+        }
         let words = self.states.words(kind, state);
-        let reads = self.anchors.reads[kind as usize].iter();
         let key_words: Box<[u64]> =
-            reads.flat_map(|(from, count)| &words[*from..from + count]).copied().collect();
+            reads.iter().flat_map(|(from, count)| &words[*from..from + count]).copied().collect();
         let key = (vars, node, key_words);
         let firings = self.anchors.firings.read().unwrap_or_else(PoisonError::into_inner).get(&key).cloned();
         let found = firings.unwrap_or_else(|| {

@@ -19,6 +19,12 @@ impl<T> Default for Column<T> {
 }
 
 impl<T> Column<T> {
+    /// The element of an id, if it is initialized.
+    pub(super) fn get(&self, id: u32) -> Option<&T> {
+        let (chunk, at) = place(id);
+        self.chunks[chunk].get()?[at].get()
+    }
+
     /// The element of an id, initialized with `make` if necessary.
     pub(super) fn get_or(&self, id: u32, make: impl FnOnce() -> T) -> &T {
         let (chunk, at) = place(id);

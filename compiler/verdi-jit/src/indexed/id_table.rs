@@ -6,15 +6,18 @@ use crate::object::Object;
 use crate::shared::Shared;
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 const SHARDS: usize = 32;
+const RECENT: usize = 1 << 12;
 
 /// Maps words to the ids of [`IndexedMachine`](verdi_machine::IndexedMachine), and back. The words are
 /// interned in the heap, so equal words have equal addresses.
 #[derive(Default)]
 pub(super) struct IdTable {
+    /// By the hash of some words: probably their id plus one. Most ids are found here, without a lock.
+    recent: OnceLock<Box<[AtomicU32]>>,
     ids: [Mutex<HashMap<u64, u32, BuildHasherDefault<Mixed>>>; SHARDS],
     words: Column<Object>,
     count: AtomicU64,
@@ -23,6 +26,19 @@ pub(super) struct IdTable {
 impl IdTable {
     /// The id of some words. `find` computes it if the words are new.
     pub(super) fn id(&self, shared: &Shared, words: &[u64], find: impl FnOnce() -> u32) -> u32 {
+        let recent = self.recent.get_or_init(|| (0..RECENT).map(|_| AtomicU32::new(0)).collect());
+        let slot = &recent[hash(0, words) as usize % RECENT];
+        if let Some(id) = slot.load(Ordering::Acquire).checked_sub(1)
+            && self.words.get(id).is_some_and(|known| known.words() == words)
+        {
+            return id;
+        }
+        let id = self.look_up(shared, words, find);
+        slot.store(id + 1, Ordering::Release);
+        id
+    }
+
+    fn look_up(&self, shared: &Shared, words: &[u64], find: impl FnOnce() -> u32) -> u32 {
         let object = shared.heap.intern(0, words);
         let shard = &self.ids[object.word() as usize / 64 % SHARDS];
         let known = shard.lock().unwrap_or_else(PoisonError::into_inner).get(&object.word()).copied();

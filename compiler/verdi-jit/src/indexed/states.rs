@@ -5,6 +5,7 @@
 use super::column::{CHUNKS, FIRST, place};
 use super::node::KindLayout;
 use crate::heap::hash;
+use crate::own_line::OwnLine;
 use crate::shared::Shared;
 use std::fmt;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
@@ -59,7 +60,7 @@ impl verdi_machine::States for WordStates {
     }
 
     fn bytes(&self) -> u64 {
-        self.stores.iter().map(|store| store.bytes.load(Ordering::Relaxed)).sum()
+        self.stores.iter().map(Store::bytes).sum()
     }
 }
 
@@ -69,11 +70,12 @@ const SHARDS: usize = 64;
 /// Interns rows of `width` words: equal rows get equal ids.
 struct Store {
     width: usize,
-    shards: Box<[Mutex<Shard>]>,
+    shards: Box<[OwnLine<Mutex<Shard>>]>,
     /// The rows by id, in chunks like those of a [`super::column::Column`].
     chunks: [OnceLock<Rows>; CHUNKS],
-    count: AtomicU32,
-    bytes: AtomicU64,
+    count: OwnLine<AtomicU32>,
+    /// The size of the tables of all shards.
+    table_bytes: AtomicU64,
 }
 
 /// A chunk of rows, which never moves.
@@ -91,11 +93,16 @@ impl Store {
     fn new(width: usize) -> Self {
         Self {
             width,
-            shards: (0..SHARDS).map(|_| Mutex::default()).collect(),
+            shards: (0..SHARDS).map(|_| OwnLine::default()).collect(),
             chunks: [const { OnceLock::new() }; CHUNKS],
-            count: AtomicU32::new(0),
-            bytes: AtomicU64::new(0),
+            count: OwnLine::default(),
+            table_bytes: AtomicU64::new(0),
         }
+    }
+
+    fn bytes(&self) -> u64 {
+        let words = u64::from(self.count.load(Ordering::Relaxed)) * self.width as u64;
+        8 * words + self.table_bytes.load(Ordering::Relaxed)
     }
 
     /// The address of a row.
@@ -138,7 +145,6 @@ impl Store {
         }
         let id = self.count.fetch_add(1, Ordering::AcqRel);
         assert!(id < u32::MAX - 1, "ids have 32 bits");
-        self.bytes.fetch_add(8 * self.width as u64, Ordering::Relaxed);
         // SAFETY: the row lies within its chunk, and no other thread has its id yet.
         unsafe { self.row(id).copy_from_nonoverlapping(words.as_ptr(), self.width) };
         shard.table[at] = tag | u64::from(id + 1);
@@ -148,7 +154,7 @@ impl Store {
 
     fn grow(&self, shard: &mut Shard) {
         let size = (shard.table.len() * 2).max(16);
-        self.bytes.fetch_add(8 * (size - shard.table.len()) as u64, Ordering::Relaxed);
+        self.table_bytes.fetch_add(8 * (size - shard.table.len()) as u64, Ordering::Relaxed);
         for entry in std::mem::replace(&mut shard.table, vec![0; size]) {
             if entry != 0 {
                 let mut at = home(entry) & (size - 1);
@@ -197,7 +203,7 @@ mod tests {
             assert_eq!(store.id(&[n, n / 3]), n as u32);
             assert_eq!(store.words(n as u32), [n, n / 3]);
         }
-        assert!(store.bytes.load(Ordering::Relaxed) >= 3000 * 24);
+        assert!(store.bytes() >= 3000 * 24);
     }
 
     #[test]
