@@ -182,8 +182,8 @@ network soup {
   fair rule deliver(p in packets) { deliver p }
 }
 
-/// Its last world has so many packets that it does not fit into 64 bits.
-system Grid(most: int) {
+/// Its last world has so many packets that it does not fit into a word.
+system Grid(most: int, watchers: int) {
   message Last
   node Walker {
     input Right | Down | End
@@ -197,13 +197,18 @@ system Grid(most: int) {
       broadcast Last to Watcher
     }
   }
-  node Watcher[60] {
+  node Watcher[watchers] {
     on message Last { }
   }
   invariant walking: !Walker.over
 }
 
-check "late" Grid(most: 299) {
+check "late" Grid(most: 299, watchers: 60) {
+  under soup
+  violates walking
+}
+
+check "late and large" Grid(most: 299, watchers: 130) {
   under soup
   violates walking
 }
@@ -244,10 +249,10 @@ fn worlds_on_disk_are_repacked_when_the_layout_changes() {
 
 #[test]
 fn a_search_continues_when_worlds_outgrow_their_words() {
-    let program = growing("late", "late");
-    for workers in [1, 2] {
+    for (title, workers) in [("late", 1), ("late", 2), ("late and large", 1), ("late and large", 2)] {
         let options = Options { count_all: true, workers, ..Options::default() };
-        let in_memory = compare("late", program.clone(), &options, &[1 << 18]);
+        let in_memory = compare("late", growing("late", title), &options, &[1 << 18]);
+        assert_eq!(in_memory.stats.fingerprints, title == "late and large");
         assert_eq!(in_memory.stats.distinct, 300 * 300 + 1);
         assert!(matches!(&in_memory.answers[0], Answer::Found(run) if run.choices.len() == 599));
     }

@@ -1,7 +1,8 @@
 use crate::DiskFolder;
 use crate::fast::tally::Tally;
+use crate::progress::REPORT_INTERVAL;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use verdi_core::PropertyId;
 use verdi_machine::{Influences, Shape};
 
@@ -50,6 +51,8 @@ pub struct Options {
     pub memory_max: Option<u64>,
     /// When to stop. Searches that answer one question together share it.
     pub until: Option<Instant>,
+    /// The least time between two reports of the reference search's progress.
+    pub report_interval: Duration,
     /// The number of threads, if the search can be divided.
     pub workers: usize,
     /// Groups of interchangeable nodes: the fast search treats worlds that differ only by swapping them as one. The
@@ -88,6 +91,7 @@ impl Default for Options {
             worlds_max: None,
             memory_max: None,
             until: None,
+            report_interval: REPORT_INTERVAL,
             workers: 1,
             symmetric: Vec::new(),
             interchangeable: Vec::new(),

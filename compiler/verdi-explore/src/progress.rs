@@ -14,7 +14,7 @@ pub enum Go {
 }
 
 /// The time between two reports.
-const REPORT_INTERVAL: Duration = Duration::from_millis(250);
+pub(crate) const REPORT_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The maximum number of ticks between two readings of the clock. Reading it costs as much as a cheap step.
 const TICKS_MAX: u32 = 128;
@@ -29,6 +29,8 @@ pub(crate) struct Progress<'a> {
     /// The time that earlier parts of a resumed search took.
     earlier: Duration,
     last_report: Instant,
+    /// The least time between two reports.
+    pub(crate) interval: Duration,
     until: Option<Instant>,
     phase: Phase,
     /// The number of ticks until the next reading, and between two readings.
@@ -45,6 +47,7 @@ impl<'a> Progress<'a> {
             started: now,
             earlier: Duration::ZERO,
             last_report: now,
+            interval: REPORT_INTERVAL,
             until,
             phase: Phase::Search,
             ticks_left: 0,
@@ -93,7 +96,7 @@ impl<'a> Progress<'a> {
         if self.until.is_some_and(|until| now > until) {
             return Some(StopReason::Time);
         }
-        if now - self.last_report < REPORT_INTERVAL {
+        if now - self.last_report < self.interval {
             return None;
         }
         self.last_report = now;

@@ -11,6 +11,7 @@ use crate::reporter::Reporter;
 use crate::session::Session;
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 use verdi_core::Program;
 use verdi_explore::{Coverage, Go, Options, Stats, explore};
 use verdi_hir::hir;
@@ -45,9 +46,13 @@ pub fn record(
         StatementBudget::Limited(statements) => RecordingEngine::brief(program, **statements),
     });
     let machine = Machine::new(Arc::clone(&engine));
-    // The result is discarded if the budget is exceeded, so it does not matter when the search stops.
-    let outcome = explore(&machine, options, &mut |stats| match engine.statements_left() {
+    // The result is discarded if the budget is exceeded, so the search stops as soon as it notices.
+    let is_brief = matches!(budget, StatementBudget::Limited(_));
+    let report_interval = if is_brief { Duration::ZERO } else { options.report_interval };
+    let options = Options { report_interval, ..options.clone() };
+    let outcome = explore(&machine, &options, &mut |stats| match engine.statements_left() {
         None => Go::Stop,
+        Some(_) if is_brief => Go::On,
         Some(_) => progress(stats),
     });
     let left = engine.statements_left();

@@ -182,7 +182,7 @@ fn search_as_requested(
     let fits = |kind: u64, saved: &Option<SavedSearch>| {
         (kind == 0 || may_pack) && saved.as_ref().is_none_or(|saved| saved.kind == kind)
     };
-    let mut wider_census = Census::new(shape);
+    let (mut wider_census, mut in_wide_words) = (Census::new(shape), None);
     if fits(64, &saved)
         && let Ok(Some(space)) = Packed::<u64>::new(&memo, &mut census, memory)
     {
@@ -193,15 +193,23 @@ fn search_as_requested(
         };
         let wider =
             outgrown.and_then(|search| outgrown::widen(search, &memo, &mut wider_census, memory, progress));
-        if let Some(search) = wider
-            && let Ok(result) = run::continued(search, plan, progress, checkpoints)
-        {
-            return Ok(result);
-        }
+        in_wide_words = wider.map(|search| run::continued(search, plan, progress, checkpoints));
     }
-    if fits(128, &saved)
+    if in_wide_words.is_none()
+        && fits(128, &saved)
         && let Ok(Some(space)) = Packed::<u128>::new(&memo, &mut census, memory)
-        && let Ok(result) = run::to_end(space, plan, progress, checkpoints, saved.take().map(|it| it.body))?
+    {
+        let from = saved.take().map(|it| it.body);
+        in_wide_words = Some(run::until_outgrown(space, plan, progress, checkpoints, from)?);
+    }
+    let outgrown = match in_wide_words {
+        Some(Ok(result)) => return Ok(result),
+        Some(Err(outgrown)) => outgrown,
+        None => None,
+    };
+    if let Some(search) =
+        outgrown.and_then(|it| outgrown::into_records(it, &memo, plan.options, memory, progress))
+        && let Ok(result) = run::continued(search, plan, progress, checkpoints)
     {
         return Ok(result);
     }

@@ -12,8 +12,10 @@
 //! | `expand`, `driven` | takes the steps of the worlds of a chunk |
 //! | `dead` | takes packets out of flight that have no effect any more |
 //! | `share` | the part of the worlds that this process has, if several share the search |
+//! | `ahead` | prefetches what the next worlds need |
 //! | `sink`, `chunk` | looks successors up and builds the new ones |
 
+mod ahead;
 mod chunk;
 mod dead;
 mod driven;
@@ -37,19 +39,36 @@ use super::worker::{SharedState, WorkerExit};
 use crate::Options;
 use chunk::Chunk;
 pub(super) use dead::DeadPackets;
+use dead::Sequel;
 use expand::{ExpansionContext, Worker};
 use record::RecordLayout;
 use share::Share;
 use std::convert::Infallible;
 use std::io;
 use symmetry::{Classes, Columns, Renamings, Symmetry};
-use verdi_machine::{Fault, Influences, Shape};
+use verdi_machine::{Fault, IndexedWorld, Influences, Shape};
 
 /// The expected number of pairs among `worlds` distinct worlds that share a fingerprint. Each pair does with
 /// probability `2^-64`.
 pub fn expected_collisions(worlds: u64) -> f64 {
     let worlds = worlds as f64;
     worlds * (worlds - 1.0).max(0.0) / 2.0 / 2_f64.powi(64)
+}
+
+/// What the visited set stores of a world, in a search without reductions.
+pub(super) fn key_of(memo: &Memo<'_>, world: &IndexedWorld) -> u64 {
+    let layout = RecordLayout::new(memo.model.shape());
+    fingerprints::of_record(layout, &layout.encode(world, &memo.queues, memo.model))
+}
+
+/// A chunk of some worlds, of which the first has this number.
+pub(super) fn chunk_of(memo: &Memo<'_>, (first, worlds): (u32, impl Iterator<Item = IndexedWorld>)) -> Chunk {
+    let (layout, mut chunk) = (RecordLayout::new(memo.model.shape()), Chunk { first, ..Chunk::default() });
+    for world in worlds {
+        chunk.words.extend(layout.encode(&world, &memo.queues, memo.model));
+        chunk.worlds += 1;
+    }
+    chunk
 }
 
 /// A search over records.
@@ -182,10 +201,12 @@ impl StateSpace for Flat<'_> {
     }
 
     fn end_level(&mut self, workers: &mut [Worker], tally: &Tally, end: LevelEnd) -> Result<(), Misfit> {
-        match self.dead {
-            Some(dead) if dead.end_level(workers, tally, end) => Err(Misfit::DeadPackets),
-            _ => Ok(()),
+        match self.dead.map(|dead| dead.end_level(workers, tally, end)) {
+            Some(Sequel::BeginAgain) => return Err(Misfit::DeadPackets),
+            Some(Sequel::KeepAll) => self.dead = None,
+            Some(Sequel::GoOn) | None => {}
         }
+        Ok(())
     }
 
     fn cache_bytes(&self, workers: &[Worker]) -> u64 {

@@ -421,10 +421,23 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             let others = self.bytes() - self.space.table().bytes();
             let remaining = self.memory_max().saturating_sub(others);
             let homes = self.space.table().homes_within(remaining).ok_or(StopReason::Memory)?;
+            let homes = self.space.table().homes_for(self.expected_worlds()).min(homes);
             self.space.table_mut().grow(homes, self.workers.len());
         }
         self.set_pause((self.space.table().capacity() - slack).min(visited + VISITED_PER_CHECK));
         Ok(())
+    }
+
+    /// How many worlds there are if levels go on shrinking as the last one did. They usually shrink faster and faster. `u64::MAX` if it did not.
+    fn expected_worlds(&self) -> u64 {
+        let [.., first, second, third] = self.worlds[..] else { return u64::MAX };
+        let (before, last) = (second - first, third - second);
+        if last >= before {
+            return u64::MAX;
+        }
+        third.saturating_add(
+            (u128::from(last).pow(2) / u128::from(before - last)).try_into().unwrap_or(u64::MAX),
+        )
     }
 
     /// Sets the number of visited worlds at which the workers pause.

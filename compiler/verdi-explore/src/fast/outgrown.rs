@@ -1,13 +1,13 @@
-//! A search whose worlds outgrow their words continues in wider ones.
+//! A search whose worlds outgrow their words continues in wider ones, and then in records.
 
+use super::flat::{self, Flat};
 use super::memo::Memo;
 use super::packed::{Census, Packed, widen_chunk};
 use super::run::PausedSearch;
 use super::space::StateSpace;
-use super::visited::{Inserted, VisitedSet};
-use super::word::{Key, Word};
-use crate::Stats;
+use super::word::Word;
 use crate::progress::Progress;
+use crate::{Options, Stats};
 
 /// Moves a search from words of 64 bits into words of 128. `None` if there is no room for both at once, or if the disk fails.
 pub(super) fn widen<'a>(
@@ -17,13 +17,43 @@ pub(super) fn widen<'a>(
     memory_max: u64,
     progress: &mut Progress<'_>,
 ) -> Option<PausedSearch<Packed<'a, u128>>> {
+    census.clone_from(search.space.census());
+    let wider = Packed::<u128>::new(memo, census, memory_max).ok().flatten()?;
+    let moves = search.space.moves_to(&wider);
+    let key = |_: &_, key: u64| moves.apply(u128::from(u64::unmix(key))).mix();
+    convert(search, wider, key, |_, chunk| widen_chunk(&moves, chunk), memory_max, progress)
+}
+
+/// Moves a search from words into records. `None` as for [`widen`].
+pub(super) fn into_records<'a>(
+    search: PausedSearch<Packed<'_, u128>>,
+    memo: &'a Memo<'a>,
+    options: &'a Options,
+    memory_max: u64,
+    progress: &mut Progress<'_>,
+) -> Option<PausedSearch<Flat<'a>>> {
+    let records = Flat::new(memo, options, memory_max).ok()?;
+    let key = |packed: &Packed<'_, u128>, key| flat::key_of(memo, &packed.world_of(key));
+    let chunk = |packed: &Packed<'_, u128>, chunk| flat::chunk_of(memo, packed.worlds_of(chunk));
+    convert(search, records, key, chunk, memory_max, progress)
+}
+
+/// Moves a search into an empty space.
+fn convert<S: StateSpace, T: StateSpace>(
+    search: PausedSearch<S>,
+    mut to: T,
+    key: impl Fn(&S, S::Key) -> T::Key,
+    chunk: impl Fn(&S, S::Chunk) -> T::Chunk,
+    memory_max: u64,
+    progress: &mut Progress<'_>,
+) -> Option<PausedSearch<T>> {
     let PausedSearch { space, search, disk, worlds, parents } = search;
-    census.clone_from(space.census());
-    let mut wider = Packed::<u128>::new(memo, census, memory_max).ok().flatten()?;
-    let moves = space.moves_to(&wider);
-    let key = |key: u64| moves.apply(u128::from(u64::unmix(key))).mix();
-    let chunk = |chunk| widen_chunk(&moves, chunk);
-    copy_keys(space.table(), wider.table_mut(), memory_max, key)?;
+    let (key, chunk) = (|old| key(&space, old), |old| chunk(&space, old));
+    to.table_mut().reserve(space.table().keys().count() as u64)?;
+    let fits = space.table().bytes() + to.table().bytes() <= memory_max;
+    if !fits || !to.table().slots().insert_new(space.table().keys().map(key)) {
+        return None;
+    }
     let disk = match disk {
         None => None,
         Some(disk) => {
@@ -31,19 +61,5 @@ pub(super) fn widen<'a>(
             Some(disk.convert(memory_max / 16, chunk, key, &mut poll).ok()?)
         }
     };
-    Some(PausedSearch { search: search.map(chunk), space: wider, disk, worlds, parents })
-}
-
-/// Copies all keys into an empty table. `None` if both tables together are too large.
-fn copy_keys<K: Key, L: Key>(
-    from: &VisitedSet<K>,
-    to: &mut VisitedSet<L>,
-    bytes_max: u64,
-    convert: impl Fn(K) -> L,
-) -> Option<()> {
-    to.reserve(from.keys().count() as u64)?;
-    if from.bytes() + to.bytes() > bytes_max {
-        return None;
-    }
-    from.keys().all(|key| to.insert(convert(key)) == Inserted::New).then_some(())
+    Some(PausedSearch { search: search.map(chunk), space: to, disk, worlds, parents })
 }

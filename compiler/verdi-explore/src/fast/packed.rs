@@ -10,7 +10,8 @@
 //! | --- | --- |
 //! | `layout` | the bits of a word that each part of a world occupies |
 //! | `rows` | what can happen at a node in a state, as precomputed deltas |
-//! | `expand`, `queued`, `native` | takes the steps of the worlds of a chunk |
+//! | `expand`, `plain`, `queued`, `native` | takes the steps of the worlds of a chunk |
+//! | `sleep` | steps that need not be taken, because another order of the same steps is |
 //! | `slow` | steps that are no addition |
 //! | `sink`, `chunk` | looks successors up |
 
@@ -18,9 +19,11 @@ mod chunk;
 mod expand;
 mod layout;
 mod native;
+mod plain;
 mod queued;
 mod rows;
 mod sink;
+mod sleep;
 mod slow;
 
 pub(super) use layout::{BitMoves, Census, Overflow};
@@ -28,16 +31,16 @@ pub(super) use layout::{BitMoves, Census, Overflow};
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::memo::Memo;
 use super::space::{HOMES, Misfit, StateSpace};
-use super::visited::{Inserted, VisitedSet};
+use super::visited::VisitedSet;
 use super::word::Word;
 use super::worker::{SharedState, WorkerExit};
 use chunk::Chunk;
-use expand::{ExpansionContext, Worker};
+use expand::{ExpansionContext, Worker, unpack};
 use layout::Layout;
-use native::expand_natively;
+use sleep::{SleepId, SleepSets};
 use std::io;
 use verdi_core::PacketStore;
-use verdi_machine::{Fault, Shape};
+use verdi_machine::{Fault, IndexedWorld, Shape};
 
 /// The search moves to another representation once more than this many worlds were repacked, and each of them several
 /// times: the ids of such a model keep growing.
@@ -53,6 +56,7 @@ pub(super) struct Packed<'a, W: Word> {
     census: &'a mut Census,
     layout: Layout<W>,
     table: VisitedSet<W::Key>,
+    sleep_sets: SleepSets<W>,
     /// By predicate: the bits that it reads.
     reads: Vec<W>,
     /// How many worlds were repacked, each time they were.
@@ -73,7 +77,16 @@ impl<'a, W: Word> Packed<'a, W> {
         let Some(layout) = Layout::new(shape, census) else { return Ok(None) };
         let table = VisitedSet::new(HOMES, memory_max)?;
         let reads = reads(shape, &layout);
-        Ok(Some(Self { memo, shape, census, layout, table, reads, repacked: 0 }))
+        Ok(Some(Self {
+            memo,
+            shape,
+            census,
+            layout,
+            table,
+            sleep_sets: SleepSets::default(),
+            reads,
+            repacked: 0,
+        }))
     }
 
     /// What occurred so far.
@@ -86,6 +99,20 @@ impl<'a, W: Word> Packed<'a, W> {
         self.layout.moves_to(&wider.layout)
     }
 
+    /// The world that a key of the visited set stands for.
+    pub(super) fn world_of(&self, key: W::Key) -> IndexedWorld {
+        unpack(&self.layout, &self.memo.queues, W::unmix(key))
+    }
+
+    /// The worlds of a chunk that are not expanded yet, and the number of the first.
+    pub(super) fn worlds_of(&self, chunk: Chunk<W>) -> (u32, impl Iterator<Item = IndexedWorld>) {
+        let words = chunk.worlds.into_iter().skip(chunk.done);
+        (
+            chunk.first.wrapping_add(chunk.done as u32),
+            words.map(|word| unpack(&self.layout, &self.memo.queues, word)),
+        )
+    }
+
     fn context<'s>(&'s self, shared: &'s SharedState) -> ExpansionContext<'s, W> {
         ExpansionContext {
             memo: self.memo,
@@ -93,6 +120,7 @@ impl<'a, W: Word> Packed<'a, W> {
             shape: self.shape,
             layout: &self.layout,
             slots: self.table.slots(),
+            sleep_sets: &self.sleep_sets,
             reads: &self.reads,
             reads_any: self.reads.iter().fold(W::ZERO, |all, reads| all | *reads),
             is_set: self.shape.packets == PacketStore::Set,
@@ -127,8 +155,15 @@ impl<'a, W: Word> Packed<'a, W> {
 
 /// A chunk of worlds in wider words.
 pub(super) fn widen_chunk<W: Word + Into<V>, V: Word>(moves: &BitMoves<V>, chunk: Chunk<W>) -> Chunk<V> {
-    let Chunk { first, worlds, done, lane } = chunk;
-    Chunk { first, worlds: worlds.into_iter().map(|word| moves.apply(word.into())).collect(), done, lane }
+    let Chunk { first, worlds, done, lane, .. } = chunk;
+    let asleep = vec![SleepId::default(); worlds.len()];
+    Chunk {
+        first,
+        worlds: worlds.into_iter().map(|word| moves.apply(word.into())).collect(),
+        asleep,
+        done,
+        lane,
+    }
 }
 
 /// By predicate: the bits that it reads.
@@ -206,7 +241,7 @@ impl<W: Word> StateSpace for Packed<'_, W> {
         chunk: &mut Chunk<W>,
         poll: &mut dyn FnMut() -> bool,
     ) -> Result<(), WorkerExit> {
-        expand_natively(&self.context(shared), worker, chunk, poll)
+        self.context(shared).expand(worker, chunk, poll)
     }
 
     fn flush(&self, shared: &SharedState, worker: &mut Worker<W>) -> bool {
@@ -218,8 +253,10 @@ impl<W: Word> StateSpace for Packed<'_, W> {
     }
 
     fn retain(&self, chunk: &mut Chunk<W>, keep: &mut dyn FnMut() -> bool) {
-        chunk.worlds.retain(|_| keep());
+        let all = chunk.worlds.iter().copied().zip(chunk.asleep.iter().copied());
+        (chunk.worlds, chunk.asleep) = all.filter(|_| keep()).unzip();
         chunk.worlds.shrink_to_fit();
+        chunk.asleep.shrink_to_fit();
     }
 
     fn extend_in_place(&mut self, overflow: Overflow, evicted: u64, workers: &mut [Worker<W>]) -> bool {
@@ -230,6 +267,7 @@ impl<W: Word> StateSpace for Packed<'_, W> {
         let Some(layout) = self.layout.extended(overflow) else { return false };
         let sizes = |layout: &Layout<W>| layout.groups.iter().map(|group| group.nodes).collect::<Vec<_>>();
         if sizes(&layout) != sizes(&self.layout) {
+            self.sleep_sets.clear();
             for worker in workers {
                 worker.clear_steps();
                 worker.set_groups(&layout);
@@ -258,13 +296,9 @@ impl<W: Word> StateSpace for Packed<'_, W> {
         if 2 * self.table.bytes() > memory_max {
             return Err(Misfit::Memory);
         }
-        let table = self.table.new_like().map_err(|_| Misfit::Memory)?;
         let moves = self.layout.moves_to(&wider);
-        let slots = table.slots();
-        for key in self.table.keys() {
-            if slots.insert(Self::repack_key(&moves, key)) != Inserted::New {
-                return Err(Misfit::Memory);
-            }
+        if !self.table.replace_keys(|key| Self::repack_key(&moves, key)) {
+            return Err(Misfit::Memory);
         }
         let new_worlds = workers.iter_mut().flat_map(|worker| worker.sink.new_worlds.iter_mut());
         level.iter_mut().chain(new_worlds).for_each(|chunk| Self::repack_chunk(&moves, chunk));
@@ -273,8 +307,9 @@ impl<W: Word> StateSpace for Packed<'_, W> {
             worker.clear_steps();
             worker.set_groups(&wider);
         }
+        self.sleep_sets.clear();
         self.reads = reads(self.shape, &wider);
-        (self.table, self.layout) = (table, wider);
+        self.layout = wider;
         Ok(moves)
     }
 

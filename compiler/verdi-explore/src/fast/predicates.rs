@@ -138,6 +138,12 @@ impl PredicateCache {
         self.constraint.is_some()
     }
 
+    /// Whether anything is asked of a world when it is expanded: the constraint, or whether it is dead.
+    #[inline]
+    pub(crate) fn asks_when_expanded(&self) -> bool {
+        self.has_constraint() || self.deadlock_check.is_some()
+    }
+
     /// Whether the check's constraint allows a world to be expanded.
     pub(crate) fn expandable(
         &mut self,

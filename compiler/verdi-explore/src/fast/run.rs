@@ -111,7 +111,7 @@ pub(super) fn with_peers<S: StateSpace>(
     Ok(levels.search(restored).map(|coverage| levels.finish(coverage)))
 }
 
-/// The same as [`to_end`], but a search whose worlds outgrow their words is returned, unless there is no room to pause it.
+/// The same as [`to_end`], but a search whose worlds outgrow their words can be continued.
 ///
 /// # Errors
 /// The checkpoint does not fit.
@@ -121,25 +121,32 @@ pub(super) fn until_outgrown<S: StateSpace>(
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
     from: Option<WordReader>,
-) -> Result<Result<SearchResult, Option<PausedSearch<S>>>, CheckpointError> {
-    let (mut levels, restored) = begin(space, plan, progress, checkpoints, from, None)?;
-    Ok(match levels.search(restored) {
+) -> Result<UntilOutgrown<S>, CheckpointError> {
+    let (levels, restored) = begin(space, plan, progress, checkpoints, from, None)?;
+    Ok(search_until_outgrown(levels, restored))
+}
+
+/// The result of a search, or the search itself if its worlds have outgrown their words and there is room to pause it.
+pub(super) type UntilOutgrown<S> = Result<SearchResult, Option<PausedSearch<S>>>;
+
+fn search_until_outgrown<S: StateSpace>(
+    mut levels: Levels<'_, '_, S>,
+    restored: Option<RestoredSearch<S::Chunk>>,
+) -> UntilOutgrown<S> {
+    match levels.search(restored) {
         Ok(coverage) => Ok(levels.finish(coverage)),
         Err(Misfit::Width) => Err(levels.pause()),
         Err(_) => Err(None),
-    })
+    }
 }
 
 /// Continues a search.
-///
-/// # Errors
-/// Worlds do not fit into the space.
 pub(super) fn continued<S: StateSpace>(
     paused: PausedSearch<S>,
     plan: &SearchPlan<'_>,
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
-) -> Result<SearchResult, Misfit> {
+) -> UntilOutgrown<S> {
     let PausedSearch { space, search, disk, worlds, parents } = paused;
     let mut levels = Levels::new(space, plan, progress, checkpoints, parents.is_some());
     (levels.disk, levels.worlds) = (disk, worlds);
@@ -147,8 +154,7 @@ pub(super) fn continued<S: StateSpace>(
         let local = levels.workers[0].local();
         (local.parents, local.parents_offset) = (Some(parents), offset);
     }
-    let coverage = levels.search(Some(search))?;
-    Ok(levels.finish(coverage))
+    search_until_outgrown(levels, Some(search))
 }
 
 /// A search that has not begun, and the checkpoint that it continues from.

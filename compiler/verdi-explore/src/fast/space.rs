@@ -174,6 +174,3 @@ pub(super) const HOMES: usize = 1 << 13;
 /// How many successors are pending, at least, before they are looked up together. Meanwhile their slots are
 /// prefetched.
 pub(super) const LOOKUP_BATCH: usize = 512;
-
-/// How many lookups before its own the slot of a successor is prefetched.
-pub(super) const LOOKUP_AHEAD: usize = 16;

@@ -2,8 +2,10 @@
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::prefetch::prefetch;
+use super::space::LOOKUP_BATCH;
 use super::word::Key;
 use memmap2::{Advice, MmapMut, MmapOptions};
+use std::hint::select_unpredictable;
 use std::io;
 use std::marker::PhantomData;
 use std::ops::Range;
@@ -18,8 +20,12 @@ const TAIL: usize = 1 << 12;
 #[cfg(target_os = "linux")]
 const HUGE_FROM: u64 = 1 << 18;
 
-/// Fewer slots are not worth a thread when the table grows.
-const MOVED_MIN: usize = 1 << 15;
+/// Fewer lines are not worth a thread when the table grows.
+const MOVED_MIN: usize = 1 << 12;
+
+/// The slots that share a line of the processor's cache.
+type Line = [AtomicU64; LINE];
+const LINE: usize = 8;
 
 /// The result of an insertion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +38,8 @@ pub(crate) enum Inserted {
     Full,
 }
 
-/// A set of keys: open addressing with linear probing, lock-free for any number of threads.
+/// A set of keys: open addressing, lock-free for any number of threads. A key is in the cache line of its home, or if that was full, in the
+/// next one that was not. So most lookups wait for the memory once. A line fills from its first slot on.
 ///
 /// The home of a key is proportional to its first word. So the table grows in place, in one pass over the
 /// slots from the last to the first.
@@ -61,14 +68,6 @@ impl<K: Key> VisitedSet<K> {
             Self { memory, homes, slots_max: bytes / slot, zero_keys: Mutex::default(), key: PhantomData };
         table.advise();
         Ok(table)
-    }
-
-    /// An empty table of the same size that may grow as far.
-    ///
-    /// # Errors
-    /// There is not enough address space.
-    pub(crate) fn new_like(&self) -> io::Result<Self> {
-        Self::new(self.homes, (self.slots_max * 8 * K::WORDS) as u64)
     }
 
     fn advise(&self) {
@@ -104,6 +103,11 @@ impl<K: Key> VisitedSet<K> {
         let slots = usize::try_from(bytes / (8 * K::WORDS) as u64).unwrap_or(usize::MAX).min(self.slots_max);
         let next = self.next_homes().unwrap_or(usize::MAX).min(slots.saturating_sub(TAIL));
         (next >= self.homes + self.homes / 8).then_some(next)
+    }
+
+    /// The number of homes with room for some keys, but enough more than now to be worth moving all.
+    pub(crate) fn homes_for(&self, keys: u64) -> usize {
+        usize::try_from(keys.saturating_add(keys / 2)).unwrap_or(usize::MAX).max(self.homes + self.homes / 4)
     }
 
     /// The next larger number of homes. A small table grows in large steps, because each moves all keys, and a
@@ -160,7 +164,7 @@ impl<K: Key> VisitedSet<K> {
     /// The slots, for many operations in a row.
     #[inline]
     pub(crate) fn slots(&self) -> Slots<'_, K> {
-        Slots { table: self, words: self.words(), homes: self.homes }
+        Slots { table: self, lines: self.words().as_chunks().0, homes: self.homes }
     }
 
     /// Adds a key.
@@ -186,20 +190,16 @@ impl<K: Key> VisitedSet<K> {
         slots.filter(|key| key.words()[0] != 0).chain(zero_keys)
     }
 
-    /// Removes all keys and passes them on in ascending order. The keys of a cluster, a run of slots without
-    /// an empty one, have their homes in it, and homes are in the order of keys.
+    /// Removes all keys and passes them on in ascending order. The keys of a cluster, a run of lines of which only the last
+    /// has room, have their homes in it, and homes are in the order of keys.
     pub(crate) fn drain_in_order<E>(&mut self, mut take: impl FnMut(K) -> Result<(), E>) -> Result<(), E> {
         let mut zero_keys = std::mem::take(self.zero_keys.get_mut().unwrap_or_else(PoisonError::into_inner));
         zero_keys.sort_unstable_by(|one, other| other.cmp(one));
-        let mut cluster = Vec::new();
-        for slot in 0..self.homes + TAIL {
-            let words = &self.words()[slot * K::WORDS..][..K::WORDS];
-            if words[0].load(Ordering::Relaxed) != 0 {
-                cluster.push(read::<K>(words));
-                words.iter().for_each(|word| word.store(0, Ordering::Relaxed));
-                continue;
-            }
-            if cluster.is_empty() {
+        let (mut cluster, mut keys) = (Vec::new(), [K::from_words([0, 0]); LINE]);
+        for line in self.slots().lines {
+            let taken = take_keys(line, &mut keys);
+            cluster.extend_from_slice(taken);
+            if taken.len() * K::WORDS == LINE {
                 continue;
             }
             cluster.sort_unstable();
@@ -215,18 +215,34 @@ impl<K: Key> VisitedSet<K> {
         cluster.into_iter().try_for_each(take)
     }
 
-    /// Grows the table in place: moves its keys, in portions from the last slot to the first. The keys of a portion have their new homes after
-    /// it, so several threads can move them. The few that do not wait until all others are moved.
+    /// Replaces each key by another one. That takes up to as much memory again. `false` if there is no room, and keys are lost.
+    pub(crate) fn replace_keys(&mut self, replace: impl Fn(K) -> K) -> bool {
+        let mut keys = std::mem::take(self.zero_keys.get_mut().unwrap_or_else(PoisonError::into_inner));
+        let (slots, mut buffer) = (self.slots(), [K::from_words([0, 0]); 32 * LINE]);
+        keys.reserve(self.capacity() as usize);
+        for lines in slots.lines.chunks(buffer.len() / LINE) {
+            keys.extend_from_slice(take_keys(lines.as_flattened(), &mut buffer));
+        }
+        slots.insert_new(keys.into_iter().map(replace))
+    }
+
+    /// Grows the table in place: moves its keys, in portions from the last line to the first. The keys of a portion have their new homes after
+    /// it, so several threads can move them, each into lines of its own. The few that do not belong there wait until all others are moved.
     pub(crate) fn grow(&mut self, homes: usize, threads: usize) {
         assert!(homes >= self.homes && homes + TAIL <= self.slots_max, "there is room to grow");
+        let mut end = self.slots().lines.len();
         let before = std::mem::replace(&mut self.homes, homes);
         self.advise();
-        let (slots, mut end, mut waiting) = (self.slots(), before + TAIL, Vec::new());
+        let (slots, mut waiting) = (self.slots(), Vec::new());
+        let scaled =
+            |line: usize, by: usize, over: usize| (line as u128 * by as u128 / over as u128) as usize;
         while end > 0 {
-            let start = ((end as u128 * before as u128 / homes as u128) as usize).min(end - 1);
+            let start = scaled(end, before, homes).min(end - 1);
             let parts = ((end - start) / MOVED_MIN).clamp(1, threads);
             let border = |part: usize| start + (end - start) * part / parts;
-            let move_part = |part: usize| slots.move_beyond(border(part)..border(part + 1), end);
+            let target = |part: usize| scaled(border(part), homes, before).clamp(end, slots.lines.len());
+            let move_part =
+                |part: usize| slots.move_keys(border(part)..border(part + 1), target(part)..target(part + 1));
             std::thread::scope(|scope| {
                 let others: Vec<_> = (1..parts).map(|part| scope.spawn(move || move_part(part))).collect();
                 waiting.extend(move_part(0));
@@ -236,7 +252,7 @@ impl<K: Key> VisitedSet<K> {
             });
             end = start;
         }
-        waiting.into_iter().for_each(|key| slots.insert_again(key));
+        assert!(slots.insert_new(waiting.into_iter()), "keys are distinct and there is room");
     }
 }
 
@@ -244,44 +260,118 @@ impl<K: Key> VisitedSet<K> {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Slots<'a, K> {
     pub(crate) table: &'a VisitedSet<K>,
-    words: &'a [AtomicU64],
+    lines: &'a [Line],
     homes: usize,
 }
 
 impl<K: Key> Slots<'_, K> {
-    /// Empties some slots. Inserts the keys again whose homes are from `end` on, and returns the others.
-    fn move_beyond(&self, slots: Range<usize>, end: usize) -> Vec<K> {
-        let (mut waiting, mut keys) = (Vec::new(), [K::from_words([0, 0]); 256]);
-        for words in self.words[slots.start * K::WORDS..slots.end * K::WORDS].chunks(keys.len() * K::WORDS) {
-            // A branch on whether a slot is empty could not be predicted.
-            let mut taken = 0;
-            for slot in words.chunks_exact(K::WORDS) {
-                keys[taken] = read(slot);
-                taken += usize::from(keys[taken].words()[0] != 0);
-                slot.iter().for_each(|word| word.store(0, Ordering::Relaxed));
-            }
-            for key in &keys[..taken] {
-                if home(key.words()[0], self.homes) < end {
-                    waiting.push(*key)
-                } else {
-                    self.insert_again(*key)
+    /// Moves the keys of some lines into empty ones, which no other thread uses. Returns the keys that do not belong there.
+    fn move_keys(&self, from: Range<usize>, to: Range<usize>) -> Vec<K> {
+        let (mut waiting, mut keys) = (Vec::new(), [K::from_words([0, 0]); 32 * LINE]);
+        let (first, to) = (to.start, &self.lines[to]);
+        // The words in use of each line. To find them there would take much longer.
+        let mut used = vec![0_u8; to.len()];
+        for lines in self.lines[from].chunks(keys.len() / LINE) {
+            for key in take_keys(lines.as_flattened(), &mut keys) {
+                let home = self.home(*key).wrapping_sub(first);
+                match (home..to.len()).find(|line| usize::from(used[*line]) < LINE) {
+                    Some(line) => {
+                        write(&to[line][used[line].into()..][..K::WORDS], *key);
+                        used[line] += K::WORDS as u8;
+                    }
+                    None => waiting.push(*key),
                 }
             }
         }
         waiting
     }
 
-    #[inline]
-    fn insert_again(&self, key: K) {
-        assert_eq!(self.insert(key), Inserted::New, "keys are distinct and there is room");
+    /// The line at which the search for a key begins.
+    #[inline(always)]
+    fn home(&self, key: K) -> usize {
+        ((u128::from(key.words()[0]) * self.homes as u128) >> 64) as usize * K::WORDS / LINE
     }
 
-    /// Prefetches the home of a key, and the next slots.
-    #[inline]
-    pub(crate) fn prefetch(&self, key: K) {
-        let home = &self.words[home(key.words()[0], self.homes) * K::WORDS..][..5];
-        prefetch(&home[0]);
-        prefetch(&home[4]);
+    /// Prefetches the home of a key if it will be looked up, without a branch.
+    #[inline(always)]
+    pub(crate) fn prefetch_if(&self, is_needed: bool, key: K) {
+        prefetch(self.lines.as_ptr().wrapping_add(select_unpredictable(is_needed, self.home(key), 0)));
+    }
+
+    /// Adds the keys of some items, whose homes were prefetched, and removes the items whose keys were known. Returns the number of new
+    /// ones. They come first; if others follow, there was no room for them.
+    ///
+    /// The processor waits for one insertion after the other. So all slots are found first, without a branch that depends on a key.
+    #[inline(always)]
+    pub(crate) fn retain_new<T: Copy>(&self, items: &mut Vec<T>, key: impl Fn(&T) -> K) -> usize {
+        let (mut new, mut slots) = (0, [0; LOOKUP_BATCH]);
+        for start in (0..items.len()).step_by(LOOKUP_BATCH) {
+            let end = (start + LOOKUP_BATCH).min(items.len());
+            let (all, mut unknown) = (items.as_mut_slice(), 0);
+            for at in start..end {
+                let (item, (is_known, slot)) = (all[at], self.look_up(key(&all[at])));
+                (all[start + unknown], slots[unknown]) = (item, slot);
+                unknown += usize::from(!is_known);
+            }
+            for (at, slot) in (start..).zip(&slots[..unknown]) {
+                let item = all[at];
+                match if self.claim(*slot, key(&item)) { Inserted::New } else { self.insert(key(&item)) } {
+                    Inserted::Known => {}
+                    Inserted::New => (all[new], new) = (item, new + 1),
+                    Inserted::Full => {
+                        items.drain(start + unknown..end);
+                        items.drain(new..at);
+                        return new;
+                    }
+                }
+            }
+        }
+        items.truncate(new);
+        new
+    }
+
+    /// Whether a key is known to be in the line of its home, and the first word of the slot there that it would get. If the line is full,
+    /// the next one is prefetched.
+    #[inline(always)]
+    fn look_up(&self, key: K) -> (bool, usize) {
+        let home = self.home(key);
+        let line = &self.lines[home];
+        prefetch(self.lines.as_ptr().wrapping_add(home + usize::from(is_full::<K>(line))));
+        let empty = first_empty::<K>(line);
+        // The slots that are taken do not change any more, so they are compared afterwards.
+        let [first_word, rest] = key.words();
+        let matches = |slot: &[AtomicU64]| slot[0].load(Ordering::Acquire) == first_word;
+        let is_matched = line.chunks_exact(K::WORDS).fold(false, |found, slot| found | matches(slot));
+        let is_ordinary = first_word != 0 && (K::WORDS == 1 || rest != 0);
+        let slot = select_unpredictable(is_ordinary & !is_matched, home * LINE + empty, usize::MAX);
+        (K::WORDS == 1 && is_ordinary & is_matched, slot)
+    }
+
+    /// Writes a key into the slot that begins at a word, if there is such a slot and it is empty.
+    #[inline(always)]
+    fn claim(&self, at: usize, key: K) -> bool {
+        let (words, [first_word, rest]) = (self.lines.as_flattened(), key.words());
+        let is_claimed = words.get(at).is_some_and(|word| {
+            word.load(Ordering::Relaxed) == 0
+                && word.compare_exchange(0, first_word, Ordering::AcqRel, Ordering::Acquire).is_ok()
+        });
+        if is_claimed && K::WORDS == 2 {
+            words[at + 1].store(rest, Ordering::Release);
+        }
+        is_claimed
+    }
+
+    /// Adds many keys. `false` if one of them is not new, or if there is no room.
+    pub(crate) fn insert_new(&self, mut keys: impl Iterator<Item = K>) -> bool {
+        let mut batch = Vec::with_capacity(LOOKUP_BATCH);
+        loop {
+            batch.clear();
+            batch.extend(keys.by_ref().take(LOOKUP_BATCH).inspect(|key| self.prefetch_if(true, *key)));
+            let count = batch.len();
+            if count == 0 || self.retain_new(&mut batch, |key| *key) < count {
+                return count == 0;
+            }
+        }
     }
 
     /// Adds a key.
@@ -291,34 +381,51 @@ impl<K: Key> Slots<'_, K> {
         if first_word == 0 || (K::WORDS == 2 && rest == 0) {
             return self.table.insert_zero_key(key);
         }
-        let words = self.words;
-        let mut at = home(first_word, self.homes) * K::WORDS;
-        loop {
-            let Some(slot) = words.get(at) else { return Inserted::Full };
-            let mut found = slot.load(Ordering::Relaxed);
-            if found == 0 {
-                match slot.compare_exchange(0, first_word, Ordering::AcqRel, Ordering::Acquire) {
-                    Ok(_) => {
-                        if K::WORDS == 2 {
-                            words[at + 1].store(rest, Ordering::Release);
-                        }
-                        return Inserted::New;
-                    }
-                    Err(other) => found = other,
-                }
-            }
-            if found == first_word && (K::WORDS == 1 || settled(&words[at + 1]) == rest) {
+        let mut at = self.home(key);
+        while let Some(line) = self.lines.get(at) {
+            // The slots that are taken do not change any more, so they are compared afterwards.
+            let (is_full, empty) = (is_full::<K>(line), first_empty::<K>(line));
+            let has_key = |slot: &[AtomicU64]| {
+                slot[0].load(Ordering::Acquire) == first_word && (K::WORDS == 1 || settled(&slot[1]) == rest)
+            };
+            if line.chunks_exact(K::WORDS).any(has_key) {
                 return Inserted::Known;
             }
-            at += K::WORDS;
+            if is_full {
+                at += 1;
+            } else if self.claim(at * LINE + empty, key) {
+                return Inserted::New;
+            }
         }
+        Inserted::Full
     }
 }
 
-/// The slot at which the search for a key begins.
-#[inline]
-fn home(first_word: u64, homes: usize) -> usize {
-    ((u128::from(first_word) * homes as u128) >> 64) as usize
+#[inline(always)]
+fn is_full<K: Key>(line: &Line) -> bool {
+    line[LINE - K::WORDS].load(Ordering::Acquire) != 0
+}
+
+/// The first word of the first empty slot, or of the last slot if there is none. This binary search has no branch.
+#[inline(always)]
+fn first_empty<K: Key>(line: &Line) -> usize {
+    let halves = [4, 2, 1].into_iter().filter(|half| *half >= K::WORDS);
+    halves
+        .fold(0, |at, half| at + half * usize::from(line[at + half - K::WORDS].load(Ordering::Acquire) != 0))
+}
+
+/// Empties some slots, and returns their keys in a buffer that has room for a key of each.
+#[inline(always)]
+fn take_keys<'b, K: Key>(words: &[AtomicU64], buffer: &'b mut [K]) -> &'b [K] {
+    // A branch on whether a slot is empty could not be predicted.
+    let mut taken = 0;
+    for slot in words.chunks_exact(K::WORDS) {
+        let key = read::<K>(slot);
+        buffer[taken] = key;
+        taken += usize::from(key.words()[0] != 0);
+        write(slot, K::from_words([0, 0]));
+    }
+    &buffer[..taken]
 }
 
 /// Reserves as much address space as possible, between two sizes in bytes.
@@ -335,6 +442,11 @@ fn reserve(mut max: usize, bytes_min: usize) -> io::Result<(MmapMut, usize)> {
 fn read<K: Key>(slot: &[AtomicU64]) -> K {
     let word = |at: usize| slot.get(at).map_or(0, |word| word.load(Ordering::Relaxed));
     K::from_words([word(0), word(1)])
+}
+
+/// Writes into a slot that no other thread uses.
+fn write<K: Key>(slot: &[AtomicU64], key: K) {
+    slot.iter().zip(key.words()).for_each(|(place, word)| place.store(word, Ordering::Relaxed));
 }
 
 /// The second word of a slot whose first word is set. Another thread may be about to write it.
@@ -391,10 +503,33 @@ mod tests {
     }
 
     #[test]
+    fn a_batch_keeps_its_order_and_what_found_no_room() {
+        let table = VisitedSet::<u64>::new(64, 0).unwrap();
+        let mut keys = vec![7, 0, 3, 7, 0, 5];
+        assert_eq!((table.slots().retain_new(&mut keys, |key| *key), &keys[..]), (4, &[7, 0, 3, 5][..]));
+        // These have the last line of homes, so only this one and the tail have room for them.
+        let all: Vec<u64> = (0..2 * TAIL as u64).map(|n| !n).collect();
+        let mut keys = [&[3, 5], &all[..]].concat();
+        assert_eq!(table.slots().retain_new(&mut keys, |key| *key), LINE + TAIL);
+        assert_eq!(keys, all);
+    }
+
+    #[test]
+    fn replaced_keys_are_found() {
+        let mut table = VisitedSet::<u64>::new(1 << 12, 0).unwrap();
+        assert_eq!(fill::<u64>(&mut table, 0..3000), 3000);
+        assert!(table.replace_keys(|key| (u64::unmix(key) + 1000).mix()));
+        assert_eq!((fill::<u64>(&mut table, 1000..4000), table.keys().count()), (0, 3000));
+    }
+
+    #[test]
     fn threads_agree_on_who_was_first() {
         let table = VisitedSet::<[u64; 2]>::new(1 << 16, 16 << 20).unwrap();
-        let count =
-            || (0..30_000_u32).filter(|n| table.insert(u128::from(*n).mix()) == Inserted::New).count();
+        let batch = |from: u32| {
+            let mut keys = (from..from + 100).map(|n| u128::from(n).mix()).collect();
+            table.slots().retain_new(&mut keys, |key| *key)
+        };
+        let count = || (0..30_000).step_by(100).map(batch).sum::<usize>();
         let new: usize = std::thread::scope(|scope| {
             let threads: Vec<_> = (0..2).map(|_| scope.spawn(count)).collect();
             threads.into_iter().map(|thread| thread.join().unwrap()).sum()

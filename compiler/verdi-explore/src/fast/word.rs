@@ -52,6 +52,15 @@ pub(super) trait Word:
     fn bit(at: u32) -> Self {
         Self::from_u32(1) << at
     }
+
+    /// Each set bit as a word, the lowest first.
+    #[inline(always)]
+    fn bits(mut self) -> impl Iterator<Item = Self> {
+        std::iter::from_fn(move || {
+            let rest = (self != Self::ZERO).then(|| self & self.minus(Self::from_u32(1)))?;
+            Some(std::mem::replace(&mut self, rest) ^ rest)
+        })
+    }
 }
 
 /// What a visited set stores: one word or two.

@@ -303,6 +303,12 @@ impl SharedState {
         !self.halt.load(Ordering::Relaxed) && (done % POLL_BATCH != POLL_BATCH - 1 || poll())
     }
 
+    /// The position in a chunk at which [`Self::may_continue`] polls next, after `done`.
+    #[inline]
+    pub(super) fn next_poll(done: usize) -> usize {
+        done + POLL_BATCH - (done + 1) % POLL_BATCH
+    }
+
     /// Adds the new worlds of a worker to the shared count.
     pub(super) fn add_visited(&self, local: &mut WorkerState) {
         let visited = self.visited.fetch_add(local.uncounted, Ordering::Relaxed) + local.uncounted;

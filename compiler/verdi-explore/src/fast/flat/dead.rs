@@ -51,6 +51,10 @@ pub(in crate::fast) struct DeadPackets<'a> {
 #[derive(Debug)]
 struct Known {
     steps: LocalSteps,
+    /// As long as no packet was ignored, local steps make no difference. They wait here, because their images take long to find.
+    waiting: Option<Vec<(u32, u32, u32)>>,
+    /// How many steps of a group of nodes may be known if others follow from them by renaming.
+    images_max: u64,
     /// By node that stands for a group: how many steps are known of the group. None if these are too many: then packets to these nodes
     /// are never dead.
     counts: Vec<Option<u64>>,
@@ -72,6 +76,15 @@ struct Known {
     found: Option<Tally>,
     /// What their workers had learned.
     learned: Vec<(StepTable, DeadCache)>,
+}
+
+/// What a search does after a level.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Sequel {
+    GoOn,
+    /// It goes on, and takes no packets out of flight. It has taken out none so far.
+    KeepAll,
+    BeginAgain,
 }
 
 /// The trial is made when a search has visited this many times as many worlds as make it large.
@@ -110,6 +123,8 @@ impl<'a> DeadPackets<'a> {
         }
         let known = Known {
             steps: LocalSteps::default(),
+            waiting: Some(Vec::new()),
+            images_max: IMAGES_MIN,
             counts: vec![Some(0); group_of.len()],
             vars: Vec::new(),
             is_incomplete: false,
@@ -181,6 +196,12 @@ impl<'a> DeadPackets<'a> {
     /// Whether a packet is dead if its destination has this state, as far as is known.
     fn is_dead(&self, node: u32, state: u32, packet: u32) -> bool {
         let known = &mut *self.known();
+        if known.waiting.is_some() && !self.is_ignored(&known.vars, node, state, packet) {
+            return false;
+        }
+        for step in known.waiting.take().unwrap_or_default() {
+            self.add_images(known, step, known.images_max);
+        }
         if known.counts[self.group_of[node as usize] as usize].is_none() {
             return false;
         }
@@ -190,16 +211,19 @@ impl<'a> DeadPackets<'a> {
             .ask((node, state), packet, &mut |state, packet| self.is_ignored(vars, node, state, packet))
     }
 
-    /// Learns from the steps that workers took in a level. Returns whether the search has to begin again.
-    pub(super) fn end_level(&self, workers: &mut [Worker], tally: &Tally, end: LevelEnd) -> bool {
+    /// Learns from the steps that workers took in a level.
+    pub(super) fn end_level(&self, workers: &mut [Worker], tally: &Tally, end: LevelEnd) -> Sequel {
         let LevelEnd { visited, is_over } = end;
         let known = &mut *self.known();
         for worker in &mut *workers {
             worker.dead.vars.drain().for_each(|vars| self.meet(known, vars));
         }
-        let most = IMAGES_MIN + 2 * visited;
+        known.images_max = IMAGES_MIN + 2 * visited;
         for step in workers.iter_mut().flat_map(|worker| worker.dead.steps.drain()) {
-            self.add_images(known, step, most);
+            match &mut known.waiting {
+                Some(waiting) => waiting.push(step),
+                None => self.add_images(known, step, known.images_max),
+            }
         }
         if known.steps.take_revived() {
             known.is_incomplete = true;
@@ -212,12 +236,16 @@ impl<'a> DeadPackets<'a> {
             known.is_on_trial = !ends;
             known.is_useless = ends && (is_rare || !(self.is_worthwhile)(&known.worlds));
         }
+        // Without symmetry, another search could use packed worlds.
+        if known.is_useless && known.waiting.is_some() && !self.swaps.is_empty() {
+            return Sequel::KeepAll;
+        }
         let begins_again = known.is_incomplete && (is_over || visited >= known.begins_again_from);
         if !begins_again && !known.is_useless && known.vars.len() <= VARS_MAX {
             if known.is_incomplete && known.found.is_none() {
                 workers[0].dead.met.get_or_insert_default();
             }
-            return false;
+            return Sequel::GoOn;
         }
         workers[0].dead.met = None;
         if known.found.is_none() && !is_over && !known.is_useless {
@@ -234,7 +262,7 @@ impl<'a> DeadPackets<'a> {
         }
         let learned = workers.iter_mut().map(|worker| (take(&mut worker.steps), take(&mut worker.dead)));
         known.learned = learned.collect();
-        true
+        Sequel::BeginAgain
     }
 
     /// Adds a step and its images under all renamings.
@@ -287,7 +315,8 @@ impl<'a> DeadPackets<'a> {
 
     /// The approximate size in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        self.known().steps.bytes()
+        let known = self.known();
+        known.steps.bytes() + known.waiting.as_ref().map_or(0, |steps| size_of_val(steps.as_slice()) as u64)
     }
 }
 

@@ -1,16 +1,13 @@
 //! Takes the steps that packets drive.
 
 use super::expand::{CurrentWorld, ExpansionContext, Worker};
-use super::steps::{DrivenFiring, NONE, StepTable};
+use super::steps::{DrivenFiring, NONE};
 use std::sync::Arc;
 use verdi_machine::{Firing, Firings};
 
 impl ExpansionContext<'_> {
     /// Takes the steps of all packets of a bag or set, each distinct packet once.
     pub(super) fn take_packet_steps(&self, worker: &mut Worker, current: CurrentWorld<'_>, vars: u32) {
-        if worker.steps.cache.is_large() {
-            self.prefetch_steps(&worker.steps, current, vars);
-        }
         let mut previous = NONE;
         for &packet in &current.record[self.layout.header_len()..] {
             if packet != previous && !self.postpones_packet(current, packet) {
@@ -20,20 +17,10 @@ impl ExpansionContext<'_> {
         }
     }
 
-    /// Prefetches the cached steps of all packets.
-    fn prefetch_steps(&self, steps: &StepTable, current: CurrentWorld<'_>, vars: u32) {
-        for &packet in &current.record[self.layout.header_len()..] {
-            let Some(driven) = steps.driven(vars, packet) else { continue };
-            for driven in &steps.driven_firings[driven.range.0 as usize..driven.range.1 as usize] {
-                steps.cache.prefetch(driven.firing, self.target_state(current, driven.target));
-            }
-        }
-    }
-
     /// The state of the node where a firing's event happens.
     #[inline]
-    fn target_state(&self, current: CurrentWorld<'_>, target: u32) -> u32 {
-        if target == NONE { 0 } else { current.record[self.layout.node(target as usize)] }
+    pub(super) fn target_state(&self, record: &[u32], target: u32) -> u32 {
+        if target == NONE { 0 } else { record[self.layout.node(target as usize)] }
     }
 
     /// Takes the steps of all packets in queues.
@@ -67,7 +54,7 @@ impl ExpansionContext<'_> {
         worker.local.note_all_held_back(driven.held_back);
         for at in from..to {
             let DrivenFiring { firing, target } = worker.steps.driven_firings[at as usize];
-            let Some(step) = worker.steps.cache.get(firing, self.target_state(current, target)) else {
+            let Some(step) = worker.steps.cache.get(firing, self.target_state(current.record, target)) else {
                 return self.take_uncached(worker, current, driver, at - from);
             };
             let (step, is_self_loop) = (*step, step.fingerprint == 0);
@@ -129,7 +116,7 @@ impl ExpansionContext<'_> {
         (vars, packet): (u32, u32),
         firing: &Firing,
     ) -> u32 {
-        let state = self.target_state(current, firing.target.unwrap_or(NONE));
+        let state = self.target_state(current.record, firing.target.unwrap_or(NONE));
         match worker.steps.cache.get(firing.id, state) {
             Some(step) => step.delta,
             None => self.step_builder().learn(&mut worker.steps, (vars, state, packet), firing),

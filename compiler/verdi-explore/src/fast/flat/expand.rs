@@ -195,6 +195,7 @@ impl ExpansionContext<'_> {
                 break;
             }
             worker.local.current = chunk.first.wrapping_add(chunk.done);
+            self.prefetch_ahead(worker, &chunk.words[chunk.next..]);
             self.expand_world(worker, &chunk.words, chunk.next);
             chunk.next += self.layout.len(&chunk.words[chunk.next..]);
             chunk.done += 1;

@@ -64,7 +64,8 @@ impl RecordLayout {
     }
 
     pub(super) fn encode(self, world: &IndexedWorld, queues: &Queues, model: &dyn IndexedModel) -> Vec<u32> {
-        let mut record = vec![0];
+        let mut record = Vec::with_capacity(self.header_len() + world.packets.len());
+        record.push(0);
         record.extend(&world.nodes);
         record.extend([world.vars, world.trace]);
         record.extend(&world.remaining);

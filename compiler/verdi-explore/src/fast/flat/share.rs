@@ -267,7 +267,7 @@ impl ExpansionContext<'_> {
         fingerprint: u64,
         append: impl FnOnce(&mut Worker, &mut Vec<u32>),
     ) {
-        if worker.outgoing.sent.get_or_insert_default().insert(fingerprint) {
+        if worker.outgoing.sent.get_or_insert_default().slots(1).insert(fingerprint) {
             let mut records = std::mem::take(entry(&mut worker.outgoing.records, owner));
             append(worker, &mut records);
             if records.len() > WAITING_MAX {

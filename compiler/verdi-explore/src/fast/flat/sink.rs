@@ -1,12 +1,11 @@
 //! Looks up successors in the visited set, and builds those that are new.
 //!
-//! Successors are pending until there are enough to prefetch the slots of some while others are looked up.
+//! Successors are pending until there are enough to wait for their slots together.
 
 use super::chunk::Chunk;
 use super::expand::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::fingerprints;
 use super::steps::NONE;
-use crate::fast::space::LOOKUP_AHEAD;
 use crate::fast::visited::Inserted;
 use std::sync::atomic::Ordering;
 use verdi_core::PacketStore;
@@ -69,35 +68,33 @@ impl ExpansionContext<'_> {
     /// Looks up all pending successors. `words` are those of the chunk that their predecessors are in.
     pub(super) fn insert_pending(&self, worker: &mut Worker, words: &[u32]) {
         let mut pending = std::mem::take(&mut worker.pending);
-        worker.recent.retain_new(&mut pending, |successor| successor.fingerprint);
-        pending.iter().take(LOOKUP_AHEAD).for_each(|successor| self.slots.prefetch(successor.fingerprint));
-        for (at, successor) in pending.iter().enumerate() {
-            if let Some(later) = pending.get(at + LOOKUP_AHEAD) {
-                self.slots.prefetch(later.fingerprint);
-            }
-            self.insert_successor(worker, words, *successor);
+        let (mut recent, mut kept) = (worker.recent.slots(pending.len()), 0);
+        for at in 0..pending.len() {
+            pending[kept] = pending[at];
+            let is_new = recent.insert(pending[at].fingerprint);
+            self.slots.prefetch_if(is_new, pending[at].fingerprint);
+            kept += usize::from(is_new);
         }
+        pending.truncate(kept);
+        if self.share.is_some() {
+            pending.retain(|successor| !self.leave_successor(worker, words, *successor));
+        }
+        let new = self.slots.retain_new(&mut pending, |successor| successor.fingerprint);
+        pending[..new].iter().for_each(|successor| self.add_successor(worker, words, *successor));
+        pending[new..].iter().for_each(|successor| self.keep_unplaced(worker, words, *successor));
         pending.clear();
         worker.pending = pending;
     }
 
-    #[inline]
-    fn insert_successor(&self, worker: &mut Worker, words: &[u32], successor: Successor) {
+    /// Keeps a successor that found the table full.
+    #[cold]
+    fn keep_unplaced(&self, worker: &mut Worker, words: &[u32], successor: Successor) {
         let Successor { fingerprint, parent, .. } = successor;
-        if self.share.is_some() && self.leave_successor(worker, words, successor) {
-            return;
-        }
-        match self.slots.insert(fingerprint) {
-            Inserted::Known => {}
-            Inserted::New => self.add_successor(worker, words, successor),
-            Inserted::Full => {
-                let choice = worker.steps.deltas[successor.delta as usize].choice;
-                let mut record = Vec::new();
-                self.append_successor(worker, words, successor, &mut record);
-                worker.unplaced.push(BuiltWorld { fingerprint, record, parent, choice });
-                self.shared.halt.store(true, Ordering::Relaxed);
-            }
-        }
+        let choice = worker.steps.deltas[successor.delta as usize].choice;
+        let mut record = Vec::new();
+        self.append_successor(worker, words, successor, &mut record);
+        worker.unplaced.push(BuiltWorld { fingerprint, record, parent, choice });
+        self.shared.halt.store(true, Ordering::Relaxed);
     }
 
     /// Leaves a successor to another process if that one has it.

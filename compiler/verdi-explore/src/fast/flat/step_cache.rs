@@ -19,9 +19,6 @@ pub(super) struct StepCache {
     count: usize,
 }
 
-/// A table with this many slots no longer fits into the nearest caches of a processor.
-const LARGE: usize = 1 << 12;
-
 impl StepCache {
     #[inline]
     pub(super) fn get(&self, firing: u32, state: u32) -> Option<&CachedStep> {
@@ -43,9 +40,8 @@ impl StepCache {
         }
     }
 
-    /// Whether prefetching is worthwhile.
-    pub(super) fn is_large(&self) -> bool {
-        self.slots.len() >= LARGE
+    pub(super) fn len(&self) -> usize {
+        self.count
     }
 
     pub(super) fn insert(&mut self, firing: u32, state: u32, step: CachedStep) {

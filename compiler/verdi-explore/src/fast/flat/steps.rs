@@ -5,6 +5,7 @@ mod build;
 pub(super) use build::StepBuilder;
 
 use super::step_cache::StepCache;
+use crate::fast::prefetch::prefetch;
 use crate::fast::slow::SlowStep;
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
@@ -114,6 +115,13 @@ impl StepTable {
     #[inline]
     pub(super) fn row(&self, vars: u32, node: usize, state: u32) -> Option<Row> {
         *self.rows.get(vars as usize)?.get(node)?.get(state as usize)?
+    }
+
+    #[inline]
+    pub(super) fn prefetch_row(&self, vars: u32, node: usize, state: u32) {
+        if let Some(rows) = self.rows.get(vars as usize).and_then(|nodes| nodes.get(node)) {
+            prefetch(rows.as_ptr().wrapping_add(state as usize));
+        }
     }
 
     #[inline]

@@ -22,6 +22,7 @@ mod renamings;
 use super::fingerprints;
 use super::record::RecordLayout;
 use super::steps::{Delta, NONE};
+use crate::fast::prefetch::prefetch;
 use crate::fast::queues::Queues;
 use crate::fast::space::Misfit;
 use crate::fast::word::mix;
@@ -125,6 +126,34 @@ impl SymmetrySums {
     /// The approximate size in bytes.
     pub(super) fn bytes(&self) -> u64 {
         self.bytes
+    }
+
+    #[inline]
+    pub(super) fn prefetch_state(&self, node: usize, state: u32, depth: Depth) {
+        self.states.get(node).into_iter().for_each(|states| depth.prefetch(states, state));
+    }
+
+    #[inline]
+    pub(super) fn prefetch_delta(&self, at: u32, depth: Depth) {
+        depth.prefetch(&self.deltas, at);
+    }
+}
+
+/// What to prefetch of a contribution: its entry in a table, or the sums that this points to.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Depth {
+    Entry,
+    Sums,
+}
+
+impl Depth {
+    #[inline(always)]
+    fn prefetch(self, table: &[Option<Sums>], id: u32) {
+        match (self, table.get(id as usize)) {
+            (Self::Entry, Some(entry)) => prefetch(entry),
+            (Self::Sums, Some(Some(sums))) => prefetch(sums.as_ptr()),
+            _ => {}
+        }
     }
 }
 

@@ -1,3 +1,4 @@
+use super::sleep::SleepId;
 use crate::fast::checkpoint::{CheckpointError, WordReader, WordWriter};
 use crate::fast::space::LevelChunk;
 use crate::fast::word::{Key, Word};
@@ -9,6 +10,8 @@ pub(crate) struct Chunk<W> {
     /// The number of the first world.
     pub(super) first: u32,
     pub(super) worlds: Vec<W>,
+    /// By world: the steps that need not be taken.
+    pub(super) asleep: Vec<SleepId>,
     /// How many of the worlds are expanded.
     pub(super) done: usize,
     /// See [`LevelChunk::lane`].
@@ -21,7 +24,7 @@ impl<W: Word> LevelChunk for Chunk<W> {
     }
 
     fn bytes(&self) -> u64 {
-        (self.worlds.capacity() * size_of::<W>()) as u64
+        (self.worlds.capacity() * size_of::<W>() + self.asleep.capacity() * size_of::<SleepId>()) as u64
     }
 
     fn lane(&self) -> usize {
@@ -47,6 +50,6 @@ impl<W: Word> LevelChunk for Chunk<W> {
             let words = [from.word()?, if W::Key::WORDS == 2 { from.word()? } else { 0 }];
             worlds.push(W::unmix(W::Key::from_words(words)));
         }
-        Ok(Self { first: 0, worlds, done: 0, lane: 0 })
+        Ok(Self { first: 0, worlds, asleep: vec![SleepId::default(); count], done: 0, lane: 0 })
     }
 }

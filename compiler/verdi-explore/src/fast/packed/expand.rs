@@ -5,9 +5,11 @@
 
 use super::chunk::Chunk;
 use super::layout::{Group, Layout, Overflow};
-use super::queued::UNDRIVEN_MAX;
-use super::rows::{Delta, Depth, Row, RowBuilder, Rows, SLOW};
+use super::native::natively;
+use super::queued::EnabledSteps;
+use super::rows::{Delta, Row, RowBuilder, Rows, SLOW, rank_of_lowest};
 use super::sink::{Halted, Sink};
+use super::sleep::SleepSets;
 use crate::fast::memo::Memo;
 use crate::fast::predicates::WorldView;
 use crate::fast::prefetch::prefetch;
@@ -24,6 +26,9 @@ use verdi_machine::{Firings, IndexedWorld, Shape};
 
 /// The size in bytes that rows may reach however small the visited set is.
 const ROWS_MIN: u64 = 128 << 20;
+
+/// How many worlds before its own the rows of a world are prefetched.
+pub(super) const ROWS_AHEAD: usize = 12;
 
 /// What a worker keeps between levels.
 #[derive(Debug)]
@@ -95,6 +100,7 @@ pub(super) struct ExpansionContext<'a, W: Word> {
     pub(super) shape: &'a Shape,
     pub(super) layout: &'a Layout<W>,
     pub(super) slots: Slots<'a, W::Key>,
+    pub(super) sleep_sets: &'a SleepSets<W>,
     /// By predicate: the bits that it reads.
     pub(super) reads: &'a [W],
     /// The bits that any predicate reads.
@@ -142,13 +148,18 @@ impl<W: Word> WorldView for PackedView<'_, W> {
     }
 }
 
+/// The world that a word stands for.
+pub(super) fn unpack<W: Word>(layout: &Layout<W>, queues: &Queues, word: W) -> IndexedWorld {
+    let (mut world, contents) = layout.unpack(word);
+    if !contents.is_empty() {
+        world.packets = queues.join(&contents);
+    }
+    world
+}
+
 impl<W: Word> ExpansionContext<'_, W> {
     pub(super) fn unpack(&self, word: W) -> IndexedWorld {
-        let (mut world, queues) = self.layout.unpack(word);
-        if self.shape.packets == PacketStore::Fifo {
-            world.packets = self.queues.join(&queues);
-        }
-        world
+        unpack(self.layout, self.queues, word)
     }
 
     pub(super) fn pack(&self, world: &IndexedWorld) -> Result<W, Overflow> {
@@ -165,51 +176,77 @@ impl<W: Word> ExpansionContext<'_, W> {
     }
 
     /// Expands the worlds of a chunk. If it returns early, the chunk says how many worlds are done.
-    #[inline(always)]
     pub(super) fn expand(
         &self,
         worker: &mut Worker<W>,
         chunk: &mut Chunk<W>,
         poll: &mut dyn FnMut() -> bool,
     ) -> Result<(), WorkerExit> {
-        let mut result = Ok(());
         if worker.rows.bytes() > self.rows_max() {
             worker.clear_steps();
         }
-        while let Some(word) = chunk.worlds.get(chunk.done) {
-            if !self.shared.may_continue(&mut worker.sink.local, chunk.done, poll) {
-                result = Err(WorkerExit::Halt);
-                break;
-            }
-            chunk.worlds.get(chunk.done + 48).into_iter().for_each(prefetch);
-            if !self.layout.large.is_empty() {
-                self.prefetch_rows(&worker.rows, &chunk.worlds[chunk.done..]);
-            }
-            worker.sink.local.current = chunk.first.wrapping_add(chunk.done as u32);
-            worker.sink.set_origin(*word);
-            if self.expand_world(worker, *word).is_err() {
-                result = Err(worker.sink.overflow.take().map_or(WorkerExit::Halt, WorkerExit::Overflow));
-                break;
-            }
-            chunk.done += 1;
-            if worker.sink.is_ready() {
-                self.take_queued(&worker.rows, &mut worker.sink);
-                self.insert_pending(&mut worker.sink).map_err(|Halted| WorkerExit::Halt)?;
+        worker.rows.sleep_masks.update(self.sleep_sets, self.layout.groups.len());
+        let mut result = Ok(());
+        while result.is_ok() && chunk.done < chunk.worlds.len() {
+            result = natively(
+                #[inline(always)]
+                || self.expand_batch(worker, chunk, poll),
+            );
+            self.take_queued(&worker.rows, &mut worker.sink);
+            if self.insert_pending(&mut worker.sink).is_err() {
+                return Err(WorkerExit::Halt);
             }
         }
-        self.take_queued(&worker.rows, &mut worker.sink);
-        self.insert_pending(&mut worker.sink).map_err(|Halted| WorkerExit::Halt)?;
         result
     }
 
-    /// Prefetches the rows of the worlds that come next: first the row, then its steps.
+    /// Expands worlds until there are enough successors to look up.
     #[inline(always)]
-    fn prefetch_rows(&self, rows: &Rows<W>, worlds: &[W]) {
-        for (ahead, depth) in [(16, Depth::Row), (8, Depth::Steps)] {
-            let Some(word) = worlds.get(ahead) else { continue };
-            let vars = self.layout.vars.get(*word);
-            for group in &self.layout.large {
-                rows.prefetch(vars, group.number, group.reader.get(*word), depth);
+    fn expand_batch(
+        &self,
+        worker: &mut Worker<W>,
+        chunk: &mut Chunk<W>,
+        poll: &mut dyn FnMut() -> bool,
+    ) -> Result<(), WorkerExit> {
+        let has_plain_worlds = self.has_plain_worlds(worker);
+        while chunk.done < chunk.worlds.len() {
+            if !self.shared.may_continue(&mut worker.sink.local, chunk.done, poll) {
+                return Err(WorkerExit::Halt);
+            }
+            let until = chunk.worlds.len().min(SharedState::next_poll(chunk.done));
+            if has_plain_worlds {
+                chunk.done = natively(
+                    #[inline(always)]
+                    || self.expand_plain(worker, chunk, until),
+                );
+            }
+            if chunk.done < until && !worker.sink.is_ready() {
+                let word = chunk.worlds[chunk.done];
+                self.prefetch_rows(
+                    worker.rows.with_vars(self.layout.vars.get(word)),
+                    &chunk.worlds,
+                    chunk.done,
+                );
+                worker.sink.local.current = chunk.first.wrapping_add(chunk.done as u32);
+                if self.expand_world(worker, word).is_err() {
+                    return Err(worker.sink.overflow.take().map_or(WorkerExit::Halt, WorkerExit::Overflow));
+                }
+                chunk.done += 1;
+            }
+            if worker.sink.is_ready() {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Prefetches the rows of a world that comes soon after the one at a position, and probably has the same variables.
+    #[inline(always)]
+    fn prefetch_rows(&self, tables: &[Vec<Row>], worlds: &[W], at: usize) {
+        let Some(word) = worlds.get(at + ROWS_AHEAD) else { return };
+        for group in &self.layout.large {
+            if let Some(table) = tables.get(group.number) {
+                prefetch(table.as_ptr().wrapping_add(group.reader.get(*word) as usize));
             }
         }
     }
@@ -223,11 +260,7 @@ impl<W: Word> ExpansionContext<'_, W> {
             worker.sink.local.end_world(self.shared, self.memo.model, &view);
             return Ok(());
         }
-        let (present, full) = match self.shape.packets {
-            PacketStore::Bag => (self.layout.present(word), self.layout.full(word)),
-            PacketStore::Set => (self.layout.present(word), W::ZERO),
-            PacketStore::Fifo => (W::ZERO, W::ZERO),
-        };
+        let (present, full) = self.layout.present_and_full(word);
         let current = CurrentWorld {
             word,
             present,
@@ -236,18 +269,13 @@ impl<W: Word> ExpansionContext<'_, W> {
         };
         let vars = self.layout.vars.get(word);
         let Worker { rows, sink, .. } = worker;
-        let groups = self.layout.groups.len() - usize::from(rows.is_only_at_nodes(vars, present));
+        let is_only_at_nodes = rows.only_at_nodes(vars).is_some_and(|known| present & !known == W::ZERO);
+        let groups = self.layout.groups.len() - usize::from(is_only_at_nodes);
         for group in &self.layout.groups[..groups] {
             let joint = group.reader.get(word);
             let row = match rows.find_group(vars, group.number, joint) {
-                Some(row) if present & !row.known == W::ZERO => row,
-                _ => {
-                    self.learn_row(rows, sink, vars, group, current)?;
-                    match rows.find_group(vars, group.number, joint) {
-                        Some(row) => row,
-                        None => unreachable!("learn_row adds the row"),
-                    }
-                }
+                Some(row) if present & !rows.outline(row).known == W::ZERO => row,
+                _ => self.learn_row(rows, sink, vars, group, current)?,
             };
             self.take_row(rows, sink, row, current)?;
         }
@@ -272,9 +300,15 @@ impl<W: Word> ExpansionContext<'_, W> {
         vars: u32,
         group: &Group,
         current: CurrentWorld<W>,
-    ) -> Result<(), Halted> {
-        let builder = RowBuilder { memo: self.memo, shape: self.shape, layout: self.layout };
-        let learned = builder.group(rows, vars, group, current.word, current.present);
+    ) -> Result<Row, Halted> {
+        let builder = RowBuilder {
+            memo: self.memo,
+            shape: self.shape,
+            layout: self.layout,
+            sleep_sets: self.sleep_sets,
+            group,
+        };
+        let learned = builder.learn(rows, vars, current.word, current.present);
         learned.map_err(|overflow| sink.halt_for(overflow))
     }
 
@@ -283,34 +317,39 @@ impl<W: Word> ExpansionContext<'_, W> {
         &self,
         rows: &Rows<W>,
         sink: &mut Sink<W>,
-        row: &Row<W>,
+        row: Row,
         current: CurrentWorld<W>,
     ) -> Result<(), Halted> {
-        let packets = current.present & row.drives;
-        let mut steps = row.self_loops + (current.present & row.idles).ones();
-        let is_plain = row.plain & (row.undriven <= UNDRIVEN_MAX) & (current.full & row.guards == W::ZERO);
-        if is_plain && !current.skips_successors && !self.has_observers && sink.queued.has_room() {
-            steps += row.undriven + packets.ones();
-            if row.undriven > 0 || row.drives != W::ZERO {
-                sink.queue(row, packets);
-            }
+        let outline = rows.outline(row);
+        let mut steps = outline.self_loops + (current.present & outline.idles).ones();
+        let enabled = (current.present | self.layout.below_packets) & outline.steps;
+        let is_plain = outline.plain && !current.skips_successors && !self.has_observers;
+        if is_plain && !rows.overflows(row, outline, enabled, current.full) {
+            let (world, number) = (current.word, sink.local.current);
+            steps += sink.queued.push(EnabledSteps {
+                world,
+                enabled,
+                all: outline.steps,
+                first: row.first,
+                number,
+            });
         } else {
             self.keep_order(rows, sink);
             let (undriven, driven) = rows.steps_of(row);
             for delta in undriven {
                 self.take_step(rows, sink, current, delta)?;
             }
-            let mut remaining = packets;
+            let mut remaining = current.present & outline.drives;
             while remaining != W::ZERO {
-                let (at, rest) = row.step_of_lowest(remaining);
+                let (at, rest) = rank_of_lowest(remaining, outline.drives);
                 remaining = rest;
                 self.take_step(rows, sink, current, &driven[at])?;
             }
         }
         sink.local.transitions += u64::from(steps);
         sink.local.enabled |= steps > 0;
-        if row.extra > 0 {
-            self.take_extra(rows, sink, row.extra, current)?;
+        if outline.extra > 0 {
+            self.take_extra(rows, sink, outline.extra, current)?;
         }
         Ok(())
     }
@@ -362,7 +401,7 @@ impl<W: Word> ExpansionContext<'_, W> {
             return self.take_slow(&rows.slow[delta.choice as usize], sink, current);
         }
         sink.local.enabled = true;
-        let effect = &rows.effects[delta.effect as usize];
+        let (effect, asleep) = &rows.effects[delta.effect as usize];
         if effect.cond != W::ZERO && current.word & effect.cond == W::ZERO {
             sink.local.note_held_back(u32::from(effect.bound));
             return Ok(());
@@ -374,11 +413,9 @@ impl<W: Word> ExpansionContext<'_, W> {
         if current.full & effect.guard != W::ZERO {
             return Err(self.copies_overflow(sink, current.full & effect.guard));
         }
-        let after = rows.after(current.word, delta, self.is_set);
+        let after = delta.apply(effect, current.word);
         let after = if self.has_observers { self.observe(sink, after)? } else { after };
-        if after != current.word {
-            self.push_successor(sink, after, delta.choice);
-        }
+        self.push_successor(sink, current.word, after, (delta.choice, *asleep));
         Ok(())
     }
 

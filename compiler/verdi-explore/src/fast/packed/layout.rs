@@ -2,30 +2,16 @@
 
 mod census;
 mod field;
+mod moves;
 mod saved;
 
 pub(crate) use census::{Census, Overflow};
 pub(crate) use field::{Field, FieldReader};
+pub(crate) use moves::BitMoves;
 
 use super::super::word::Word;
-use std::collections::BTreeMap;
 use verdi_core::PacketStore;
 use verdi_machine::{IndexedWorld, Shape};
-
-/// How words move into another layout: which bits move up or down, and by how much.
-#[derive(Clone, Debug)]
-pub(crate) struct BitMoves<W>(Vec<(i32, W)>);
-
-impl<W: Word> BitMoves<W> {
-    /// Moves a word into the other layout.
-    #[inline]
-    pub(crate) fn apply(&self, word: W) -> W {
-        self.0.iter().fold(W::ZERO, |moved, (by, mask)| {
-            let bits = word & *mask;
-            moved | if *by < 0 { bits >> by.unsigned_abs() } else { bits << by.unsigned_abs() }
-        })
-    }
-}
 
 /// Adjacent nodes with few joint states. Their steps are looked up together.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,6 +42,7 @@ pub(crate) struct Layout<W> {
     /// The groups with many joint states, whose rows are worth prefetching.
     pub(crate) large: Vec<Group>,
     pub(crate) vars: Field,
+    pub(crate) vars_mask: W,
     pub(crate) trace: Field,
     pub(crate) remaining: Vec<Field>,
     pub(crate) queues: Vec<Field>,
@@ -63,8 +50,12 @@ pub(crate) struct Layout<W> {
     pub(crate) packets: Vec<Field>,
     /// Plane `k` has bit `k` of each packet's count, at the position of the count's lowest bit.
     bit_planes: Vec<W>,
+    /// The first two planes, which are all that most models have.
+    low_planes: [W; 2],
     /// For the lowest bit of each count, its packet.
     pub(crate) packet_at: Vec<u16>,
+    /// The bits below the counts of all packets, those to come included.
+    pub(crate) below_packets: W,
     /// The first unused bit.
     end: u32,
 }
@@ -86,12 +77,15 @@ impl<W: Word> Layout<W> {
             groups: Vec::new(),
             large: Vec::new(),
             vars: field(bits_for(census.vars)),
+            vars_mask: W::ZERO,
             trace: field(bits_for(census.traces)),
             remaining: shape.counters.iter().map(|max| field(u32::BITS - max.leading_zeros())).collect(),
             queues: census.queues.iter().map(|count| field(bits_for(*count))).collect(),
             packets: census.copies.iter().map(|max| field(copies(max))).collect(),
             bit_planes: Vec::new(),
+            low_planes: [W::ZERO; 2],
             packet_at: Vec::new(),
+            below_packets: W::ZERO,
             end: 0,
         };
         layout.end = end;
@@ -102,10 +96,12 @@ impl<W: Word> Layout<W> {
         Some(layout)
     }
 
-    /// Derives the groups, the planes and `packet_at` from the fields.
+    /// Derives the groups, and where the packets are, from the fields.
     fn index(&mut self) {
         self.groups = groups(&self.nodes);
         self.large = self.groups.iter().filter(|group| group.joint.bits >= LARGE_BITS).cloned().collect();
+        self.below_packets = W::mask(self.packets.iter().map(|field| field.at).fold(self.end, u32::min));
+        self.vars_mask = self.vars.mask();
         self.bit_planes.clear();
         self.packet_at = vec![0; W::BITS as usize];
         for (packet, field) in self.packets.iter().enumerate() {
@@ -115,6 +111,7 @@ impl<W: Word> Layout<W> {
                 self.bit_planes[level] = self.bit_planes[level] | W::bit(field.at);
             }
         }
+        self.low_planes = [0, 1].map(|level| self.bit_planes.get(level).copied().unwrap_or_default());
     }
 
     /// A layout with room for an overflow in unused bits, in which all other fields stay where they are.
@@ -157,25 +154,18 @@ impl<W: Word> Layout<W> {
         Some(layout)
     }
 
-    /// The lowest bits of the packets that are in flight.
-    #[inline]
-    pub(crate) fn present(&self, word: W) -> W {
-        let mut any = W::ZERO;
-        for (level, lows) in self.bit_planes.iter().enumerate() {
-            any = any | ((word >> level as u32) & *lows);
+    /// The lowest bits of the packets that are in flight, and of those whose count cannot go up without an overflow.
+    #[inline(always)]
+    pub(crate) fn present_and_full(&self, word: W) -> (W, W) {
+        let with_plane = |(present, full): (W, W), level: u32, lows: W| {
+            (present | ((word >> level) & lows), full & ((word >> level) | !lows))
+        };
+        let [first, second] = self.low_planes;
+        let mut found = with_plane((word & first, word & first), 1, second);
+        for level in 2..self.bit_planes.len() {
+            found = with_plane(found, level as u32, self.bit_planes[level]);
         }
-        any
-    }
-
-    /// The lowest bits of the packets whose count cannot go up without an overflow.
-    #[inline]
-    pub(crate) fn full(&self, word: W) -> W {
-        let Some((first, more)) = self.bit_planes.split_first() else { return W::ZERO };
-        let mut full = word & *first;
-        for (level, lows) in more.iter().enumerate() {
-            full = full & ((word >> (level as u32 + 1)) | !*lows);
-        }
-        full
+        found
     }
 
     /// The number of packets in flight, copies included. Not for queues.
@@ -215,15 +205,18 @@ impl<W: Word> Layout<W> {
     /// The inverse of [`Self::pack`]. The packets of queues are left out of the world.
     pub(crate) fn unpack(&self, word: W) -> (IndexedWorld, Vec<u32>) {
         let get = |fields: &[Field]| fields.iter().map(|field| field.get(word)).collect::<Vec<_>>();
-        let packets = (0..).zip(&self.packets);
+        let present = self.present_and_full(word).0;
+        let mut packets = Vec::with_capacity(present.ones() as usize);
+        for packet in present.bits().map(|bit| self.packet_at[bit.lowest() as usize]) {
+            let copies = self.packets[usize::from(packet)].get(word);
+            packets.extend(std::iter::repeat_n(u32::from(packet), copies as usize));
+        }
         let world = IndexedWorld {
             nodes: get(&self.nodes),
             vars: self.vars.get(word),
             trace: self.trace.get(word),
             remaining: get(&self.remaining),
-            packets: packets
-                .flat_map(|(packet, field)| std::iter::repeat_n(packet, field.get(word) as usize))
-                .collect(),
+            packets,
         };
         (world, get(&self.queues))
     }
@@ -238,12 +231,7 @@ impl<W: Word> Layout<W> {
     pub(crate) fn moves_to<V: Word>(&self, wider: &Layout<V>) -> BitMoves<V> {
         let (from, to) = (self.fields(), wider.fields());
         let pairs = from.iter().zip(&to).chain(self.packets.iter().zip(&wider.packets));
-        let mut moves: BTreeMap<i64, V> = BTreeMap::new();
-        for (from, to) in pairs.flat_map(|(from, to)| from.positions().zip(to.positions())) {
-            let mask = moves.entry(i64::from(to) - i64::from(from)).or_insert(V::ZERO);
-            *mask = *mask | V::bit(from);
-        }
-        BitMoves(moves.into_iter().map(|(by, mask)| (by as i32, mask)).collect())
+        BitMoves::new(pairs.flat_map(|(from, to)| from.positions().zip(to.positions())))
     }
 
     pub(crate) fn put_state(&self, word: W, node: usize, id: u32) -> Result<W, Overflow> {

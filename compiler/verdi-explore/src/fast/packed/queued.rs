@@ -1,77 +1,89 @@
 //! Plain steps, which are listed for many worlds and then taken in one loop.
 //!
-//! How many steps a row has in a world cannot be predicted, and a wrong prediction costs a processor more than several steps. So a fixed
-//! number of entries is written for each row, and only those count that are steps.
+//! How many steps a row has in a world cannot be predicted, and a wrong prediction costs a processor more than several steps. So neither
+//! listing them nor going through them has a branch that depends on it.
 
-use super::rows::Row;
+use super::rows::rank_of_lowest;
 use crate::fast::space::LOOKUP_BATCH;
 use crate::fast::word::Word;
+use std::hint::select_unpredictable;
 
-/// The most steps of a row that no packet drives.
-pub(super) const UNDRIVEN_MAX: u32 = 64;
-/// The room that a row may need. A word has a bit for each packet.
-const ROW_MAX: usize = (UNDRIVEN_MAX + u128::BITS) as usize + AT_ONCE;
-/// How many entries are written at once.
-const AT_ONCE: usize = 4;
-const CAPACITY: usize = LOOKUP_BATCH + 2 * ROW_MAX;
+/// The steps of a row that are enabled in a world.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct EnabledSteps<W> {
+    pub(super) world: W,
+    /// Some of the bits of `all`.
+    pub(super) enabled: W,
+    /// See [`Outline::steps`](super::rows::Outline::steps).
+    pub(super) all: W,
+    /// The position of the row's first step.
+    pub(super) first: u32,
+    /// The number of the world.
+    pub(super) number: u32,
+}
 
 /// Steps that are still to be taken.
 #[derive(Debug)]
-pub(super) struct QueuedSteps {
-    /// The position of each step's world among the origins of the sink in the upper half, and that of the step in the lower one.
-    entries: Box<[u64; CAPACITY]>,
-    len: usize,
+pub(super) struct QueuedSteps<W> {
+    /// There is room for the rows of one more world as long as there are fewer steps than a batch has.
+    rows: Box<[EnabledSteps<W>]>,
+    end: QueueEnd,
 }
 
-impl Default for QueuedSteps {
-    fn default() -> Self {
-        Self { entries: Box::new([0; CAPACITY]), len: 0 }
+/// How many rows are queued, each with at least one step, and how many steps they have.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct QueueEnd {
+    rows: usize,
+    pub(super) steps: usize,
+}
+
+impl QueueEnd {
+    /// Writes the steps of a row, and returns their number.
+    #[inline(always)]
+    pub(super) fn push<W: Word>(&mut self, rows: &mut [EnabledSteps<W>], steps: EnabledSteps<W>) -> u32 {
+        rows[self.rows] = steps;
+        self.rows += usize::from(steps.enabled != W::ZERO);
+        self.steps += steps.enabled.ones() as usize;
+        steps.enabled.ones()
     }
 }
 
-impl QueuedSteps {
-    pub(super) fn len(&self) -> usize {
-        self.len
-    }
-
-    pub(super) fn has_room(&self) -> bool {
-        self.len <= CAPACITY - ROW_MAX
-    }
-
-    /// Adds the steps of a row that no packet drives, and those of some packets. There has to be room.
-    #[inline(always)]
-    pub(super) fn push<W: Word>(&mut self, origin: usize, row: &Row<W>, mut packets: W) {
-        let first = (origin as u64) << 32 | u64::from(row.first);
-        let mut next = first;
-        self.write(row.undriven, || {
-            next += 1;
-            next - 1
-        });
-        self.write(packets.ones(), || {
-            let (at, rest) = row.step_of_lowest(packets);
-            packets = rest;
-            first + u64::from(row.undriven) + at as u64
-        });
-    }
-
-    #[inline(always)]
-    fn write(&mut self, count: u32, mut next: impl FnMut() -> u64) {
-        let (mut at, end) = (self.len, self.len + count as usize);
-        loop {
-            self.entries[at..at + AT_ONCE].fill_with(&mut next);
-            at += AT_ONCE;
-            if at >= end {
-                break;
-            }
+impl<W: Word> QueuedSteps<W> {
+    pub(super) fn new(nodes: usize) -> Self {
+        Self {
+            rows: vec![EnabledSteps::default(); LOOKUP_BATCH + nodes + 2].into(),
+            end: QueueEnd::default(),
         }
-        self.len = end;
     }
 
-    /// Removes all steps: the origin of each, and its position.
+    /// The number of steps.
+    pub(super) fn len(&self) -> usize {
+        self.end.steps
+    }
+
+    /// Adds the steps of a row, and returns their number.
     #[inline(always)]
-    pub(super) fn drain(&mut self) -> impl Iterator<Item = (u32, u32)> {
-        self.entries[..std::mem::take(&mut self.len)]
-            .iter()
-            .map(|entry| ((entry >> 32) as u32, *entry as u32))
+    pub(super) fn push(&mut self, steps: EnabledSteps<W>) -> u32 {
+        self.end.push(&mut self.rows, steps)
+    }
+
+    /// The parts, for a loop that adds many rows and keeps the end in registers.
+    #[inline(always)]
+    pub(super) fn parts(&mut self) -> (&mut [EnabledSteps<W>], &mut QueueEnd) {
+        (&mut self.rows, &mut self.end)
+    }
+
+    /// Removes all steps, in order: the row of each, and its position.
+    #[inline(always)]
+    pub(super) fn drain(&mut self) -> impl Iterator<Item = (&EnabledSteps<W>, usize)> {
+        let (rows, mut at) = (&*self.rows, 0);
+        let mut enabled = rows[0].enabled;
+        (0..std::mem::take(&mut self.end).steps).map(move |_| {
+            let (next, row) = (rows[at + 1].enabled, &rows[at]);
+            let (rank, rest) = rank_of_lowest(enabled, row.all);
+            at += usize::from(rest == W::ZERO);
+            enabled = select_unpredictable(rest == W::ZERO, next, rest);
+            (row, row.first as usize + rank)
+        })
     }
 }

@@ -3,16 +3,18 @@
 mod build;
 mod compile;
 
+use build::Buffers;
 pub(super) use build::RowBuilder;
 
-use crate::fast::prefetch::prefetch;
+use super::sleep::{SleepId, SleepMasks, SleepSet, SleepSets};
 use crate::fast::slow::SlowStep;
 use crate::fast::word::Word;
-use rustc_hash::FxHashMap;
-use std::sync::Arc;
+use hashbrown::HashTable;
+use rustc_hash::{FxBuildHasher, FxHashMap};
+use std::hash::BuildHasher;
 use verdi_machine::Firings;
 
-/// A step. From a bag, it leads to `world + add`; from a set, to `((world + add) & !guard) | set`.
+/// A step; see [`Delta::apply`].
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Delta<W> {
     pub(super) add: W,
@@ -28,21 +30,42 @@ pub(super) const SLOW: u32 = u32::MAX;
 /// The masks of a step. Many steps share them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Effect<W> {
-    /// For a set, the packets that are removed. For a bag, the packets whose count goes up: the step overflows if one of
-    /// these counts is full.
+    /// For a bag, the packets whose count goes up: the step overflows if one of these counts is full.
     pub(super) guard: W,
+    /// For a set, the packets that are removed.
+    pub(super) clear: W,
     /// For a set, the packets that are added.
     pub(super) set: W,
     /// If it is not 0, the step is enabled only if one of these bits is set.
     pub(super) cond: W,
     /// The bound to which the condition belongs.
     pub(super) bound: u16,
+    /// Given if the step commutes with those of other nodes.
+    pub(super) sleep_set: Option<SleepSet<W>>,
 }
 
-/// What can happen at a node in a state, or at no node. Packets are represented by their lowest bits.
-#[derive(Clone, Copy, Debug)]
-#[repr(align(64))]
-pub(super) struct Row<W> {
+impl<W: Word> Delta<W> {
+    /// The world after a step that is not slow.
+    #[inline(always)]
+    pub(super) fn apply(&self, effect: &Effect<W>, world: W) -> W {
+        (world.plus(self.add) & !effect.clear) | effect.set
+    }
+}
+
+/// What can happen at a node in a state, or at no node.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Row {
+    /// The position of its [`Outline`]; 0 for a row that is not learned yet.
+    pub(super) outline: u32,
+    /// The position of its first step: those that no packet drives, then the first step of each packet in [`Outline::drives`], in the
+    /// order of their bits.
+    pub(super) first: u32,
+}
+
+/// Which steps a row has. Most rows of a node with many states share a few outlines, which stay in the processor's cache. Packets are
+/// represented by their lowest bits.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Outline<W> {
     /// The packets that the row covers.
     pub(super) known: W,
     /// The covered packets that drive a step here which changes something.
@@ -51,45 +74,27 @@ pub(super) struct Row<W> {
     pub(super) idles: W,
     /// The guards of all steps together, extra steps aside.
     pub(super) guards: W,
-    /// The position of the first step: those that no packet drives, then the first step of each packet in `drives`, in the
-    /// order of their bits.
-    pub(super) first: u32,
-    /// The number of steps that no packet drives; [`UNKNOWN`] for a row that is not learned yet.
+    /// A bit for each step of a plain row, extra steps aside: `drives`, and the lowest bits for the steps that no packet drives.
+    pub(super) steps: W,
+    /// Those of them that may sleep: all, or none if one of them does not commute with the steps of other nodes.
+    pub(super) may_sleep: W,
+    /// The number of steps that no packet drives.
     pub(super) undriven: u32,
     /// The number of self-loops that no packet drives.
     pub(super) self_loops: u32,
     /// The position of the [`ExtraSteps`]; 0 if there are none.
     pub(super) extra: u32,
-    /// Whether no step is slow or has a condition, extra steps aside.
+    /// Whether each step has a bit, and none is slow or has a condition, extra steps aside.
     pub(super) plain: bool,
+    /// Whether all steps commute with those of other nodes, extra steps aside.
+    commutes: bool,
 }
 
-/// See [`Row::undriven`].
-const UNKNOWN: u32 = u32::MAX;
-
-impl<W: Word> Default for Row<W> {
-    fn default() -> Self {
-        Self {
-            known: W::ZERO,
-            drives: W::ZERO,
-            idles: W::ZERO,
-            guards: W::ZERO,
-            first: 0,
-            undriven: UNKNOWN,
-            self_loops: 0,
-            extra: 0,
-            plain: true,
-        }
-    }
-}
-
-impl<W: Word> Row<W> {
-    /// Of some packets in `drives`: the position of the lowest one's step among the driven steps, and the other packets.
-    #[inline(always)]
-    pub(super) fn step_of_lowest(&self, packets: W) -> (usize, W) {
-        let below = packets.minus(W::from_u32(1));
-        ((self.drives & below & !packets).ones() as usize, packets & below)
-    }
+/// Of some of the bits of `all`: how many bits of `all` are below the lowest one, and the others.
+#[inline(always)]
+pub(super) fn rank_of_lowest<W: Word>(some: W, all: W) -> (usize, W) {
+    let below = some.minus(W::from_u32(1));
+    ((all & below & !some).ones() as usize, some & below)
 }
 
 /// A firing that a bound of 0 holds back in every world.
@@ -114,24 +119,29 @@ pub(super) struct ExtraSteps<W> {
 /// The rows that a worker knows, for one layout.
 #[derive(Debug)]
 pub(super) struct Rows<W> {
-    /// The position of each row plus one, by variables, node (one past the last for no node) and state.
-    index: Vec<Vec<Vec<u32>>>,
     /// The rows of groups, by variables, group and the joint state of its nodes.
-    groups: Vec<Vec<Vec<Row<W>>>>,
-    rows: Vec<Row<W>>,
+    groups: Vec<Vec<Vec<Row>>>,
+    /// The rows of nodes that share their group with others, by variables, node and state.
+    members: Vec<Vec<Vec<Row>>>,
+    /// The first one is that of rows that are not learned yet. It is not plain.
+    pub(super) outlines: Vec<Outline<W>>,
+    outline_ids: HashTable<u32>,
     pub(super) steps: Vec<Delta<W>>,
     /// The first element stands for no extra steps.
     extra: Vec<ExtraSteps<W>>,
     pub(super) slow: Vec<SlowStep>,
-    pub(super) effects: Vec<Effect<W>>,
+    /// Each with the id of its sleep set.
+    pub(super) effects: Vec<(Effect<W>, SleepId)>,
+    pub(super) sleep_masks: SleepMasks<W>,
     effect_ids: FxHashMap<Effect<W>, u32>,
     /// What packets drive, by variables and the lowest bit of the packet.
-    drivers: Vec<Vec<Option<Arc<Firings>>>>,
+    drivers: Vec<Vec<Option<Firings>>>,
     /// The packets that are known to drive nothing at a node in any state, by variables and node.
     not_driving: Vec<Vec<W>>,
     /// Variables and packets with which nothing can happen at no node. Many networks have no such steps at all.
     only_at_nodes: Option<(u32, W)>,
     pub(super) id_counts: IdCounts,
+    buffers: Buffers<W>,
 }
 
 /// For each sort of id, the largest one that a step led to, plus one.
@@ -150,18 +160,21 @@ impl<W: Word> Rows<W> {
 
     fn with(id_counts: IdCounts) -> Self {
         Self {
-            index: Vec::new(),
             groups: Vec::new(),
-            rows: Vec::new(),
+            members: Vec::new(),
+            outlines: vec![Outline::default()],
+            outline_ids: HashTable::new(),
             steps: Vec::new(),
             extra: vec![ExtraSteps::default()],
             slow: Vec::new(),
             effects: Vec::new(),
+            sleep_masks: SleepMasks::default(),
             effect_ids: FxHashMap::default(),
             drivers: Vec::new(),
             not_driving: Vec::new(),
             only_at_nodes: None,
             id_counts,
+            buffers: Buffers::default(),
         }
     }
 
@@ -170,57 +183,62 @@ impl<W: Word> Rows<W> {
         *self = Self::with(self.id_counts.clone());
     }
 
-    fn find(&self, vars: u32, node: usize, state: u32) -> Option<u32> {
-        let row = *self.index.get(vars as usize)?.get(node)?.get(state as usize)?;
-        row.checked_sub(1)
-    }
-
-    /// Whether it is known that the row for steps at no node is empty.
+    /// Packets with which nothing can happen at no node, if any are known.
     #[inline(always)]
-    pub(super) fn is_only_at_nodes(&self, vars: u32, present: W) -> bool {
-        self.only_at_nodes
-            .is_some_and(|(known_vars, known)| known_vars == vars && present & !known == W::ZERO)
+    pub(super) fn only_at_nodes(&self, vars: u32) -> Option<W> {
+        self.only_at_nodes.filter(|(known_vars, _)| *known_vars == vars).map(|(_, known)| known)
     }
 
-    /// The row of a group of nodes, if it is known.
-    #[inline]
-    pub(super) fn find_group(&self, vars: u32, group: usize, joint: u32) -> Option<&Row<W>> {
-        let row = self.groups.get(vars as usize)?.get(group)?.get(joint as usize)?;
-        (row.undriven != UNKNOWN).then_some(row)
+    /// The rows for some variables, by group and the joint state of its nodes.
+    #[inline(always)]
+    pub(super) fn with_vars(&self, vars: u32) -> &[Vec<Row>] {
+        self.groups.get(vars as usize).map_or(&[], Vec::as_slice)
+    }
+
+    /// The row of a group of nodes, if it is learned.
+    #[inline(always)]
+    pub(super) fn find_group(&self, vars: u32, group: usize, joint: u32) -> Option<Row> {
+        find(&self.groups, vars, group, joint)
+    }
+
+    #[inline(always)]
+    pub(super) fn outline(&self, row: Row) -> &Outline<W> {
+        &self.outlines[row.outline as usize]
     }
 
     /// The steps of a row that no packet drives, and those that packets drive.
-    #[inline]
-    pub(super) fn steps_of(&self, row: &Row<W>) -> (&[Delta<W>], &[Delta<W>]) {
-        self.steps[row.first as usize..].split_at(row.undriven as usize)
-    }
-
-    /// The world after a step that is not slow.
     #[inline(always)]
-    pub(super) fn after(&self, world: W, delta: &Delta<W>, is_set: bool) -> W {
-        let sum = world.plus(delta.add);
-        if !is_set {
-            return sum;
-        }
-        let effect = &self.effects[delta.effect as usize];
-        (sum & !effect.guard) | effect.set
+    pub(super) fn steps_of(&self, row: Row) -> (&[Delta<W>], &[Delta<W>]) {
+        self.steps[row.first as usize..].split_at(self.outline(row).undriven as usize)
     }
 
-    /// Prefetches what [`Self::find_group`] will read, one indirection at a time: each needs the one before.
-    #[inline]
-    pub(super) fn prefetch(&self, vars: u32, group: usize, joint: u32, depth: Depth) {
-        let Some(rows) = self.groups.get(vars as usize).and_then(|groups| groups.get(group)) else { return };
-        let Some(row) = rows.get(joint as usize) else { return };
-        if depth == Depth::Row {
-            return prefetch(row);
+    /// Whether one of some steps of a plain row adds a copy to a count that is `full`.
+    #[inline(always)]
+    pub(super) fn overflows(&self, row: Row, outline: &Outline<W>, steps: W, full: W) -> bool {
+        let guard = |bit: W| {
+            let step = &self.steps[row.first as usize + rank_of_lowest(bit, outline.steps).0];
+            self.effects[step.effect as usize].0.guard
+        };
+        full & outline.guards != W::ZERO && steps.bits().any(|bit| full & guard(bit) != W::ZERO)
+    }
+
+    /// The position of an outline, which is added if it is new.
+    fn outline_id(&mut self, outline: &Outline<W>) -> u32 {
+        let Self { outlines, outline_ids, .. } = self;
+        let found = outline_ids.entry(
+            FxBuildHasher.hash_one(outline),
+            |id| outlines[*id as usize] == *outline,
+            |id| FxBuildHasher.hash_one(outlines[*id as usize]),
+        );
+        let id = *found.or_insert(outlines.len() as u32).get();
+        if id as usize == outlines.len() {
+            outlines.push(*outline);
         }
-        for ahead in [0, 64 / size_of::<Delta<W>>()] {
-            self.steps.get(row.first as usize + ahead).into_iter().for_each(prefetch);
-        }
+        id
     }
 
     /// The extra steps of a row, which may not have any yet.
-    fn extra_of(&mut self, row: &mut Row<W>) -> &mut ExtraSteps<W> {
+    fn extra_of(&mut self, row: &mut Outline<W>) -> &mut ExtraSteps<W> {
         if row.extra == 0 {
             row.extra = self.extra.len() as u32;
             self.extra.push(ExtraSteps::default());
@@ -229,7 +247,7 @@ impl<W: Word> Rows<W> {
     }
 
     /// Records that bounds hold back a firing that one of these packets drives; that no packet drives if there are none.
-    fn note_held_back(&mut self, row: &mut Row<W>, bounds: &[u32], packets: W) {
+    fn note_held_back(&mut self, row: &mut Outline<W>, bounds: &[u32], packets: W) {
         let held = &mut self.extra_of(row).held_back;
         for bound in bounds {
             let always = packets == W::ZERO;
@@ -241,16 +259,19 @@ impl<W: Word> Rows<W> {
     }
 
     /// Notes in a row what one of its steps needs.
-    fn note_step(&self, row: &mut Row<W>, delta: &Delta<W>) {
+    fn note_step(&self, row: &mut Outline<W>, delta: &Delta<W>) {
         match self.effects.get(delta.effect as usize) {
-            Some(effect) if effect.cond == W::ZERO => row.guards = row.guards | effect.guard,
+            Some((effect, _)) if effect.cond == W::ZERO => {
+                row.guards = row.guards | effect.guard;
+                row.commutes &= effect.sleep_set.is_some();
+            }
             _ => row.plain = false,
         }
     }
 
-    fn effect(&mut self, effect: Effect<W>) -> u32 {
+    fn effect(&mut self, effect: Effect<W>, sleep_sets: &SleepSets<W>) -> u32 {
         *self.effect_ids.entry(effect).or_insert_with(|| {
-            self.effects.push(effect);
+            self.effects.push((effect, effect.sleep_set.map(|set| sleep_sets.id(set)).unwrap_or_default()));
             self.effects.len() as u32 - 1
         })
     }
@@ -260,33 +281,26 @@ impl<W: Word> Rows<W> {
     }
 
     /// The driven steps of a row, each with its packet.
-    fn driven(&self, row: &Row<W>) -> Vec<(W, Delta<W>)> {
-        let mut bits = row.drives;
-        let steps = self.steps_of(row).1[..bits.ones() as usize].iter();
-        let each = steps.map(|step| {
-            let bit = W::bit(bits.lowest());
-            bits = bits & !bit;
-            (bit, *step)
-        });
-        each.collect()
+    fn driven(&self, row: Row) -> impl Iterator<Item = (W, Delta<W>)> {
+        self.outline(row).drives.bits().zip(self.steps_of(row).1.iter().copied())
     }
 
     /// The approximate size in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        let index = self.index.iter().flatten().map(|rows| rows.capacity() * 4).sum::<usize>();
-        let groups = self.groups.iter().flatten().map(Vec::capacity).sum::<usize>();
-        let bytes = index
-            + (groups + self.rows.capacity()) * size_of::<Row<W>>()
+        let rows = self.groups.iter().chain(&self.members).flatten().map(Vec::capacity).sum::<usize>();
+        let bytes = rows * size_of::<Row>()
+            + self.outlines.capacity() * (size_of::<Outline<W>>() + 8)
             + self.steps.capacity() * size_of::<Delta<W>>()
+            + self.effects.capacity() * 3 * size_of::<Effect<W>>()
+            + self.sleep_masks.bytes()
             + self.extra.len() * size_of::<ExtraSteps<W>>()
             + self.slow.len() * 2 * size_of::<SlowStep>();
         bytes as u64
     }
 }
 
-/// What to prefetch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Depth {
-    Row,
-    Steps,
+/// A row of a table by variables, node or group, and state; `None` if it is not learned.
+#[inline(always)]
+fn find(table: &[Vec<Vec<Row>>], vars: u32, place: usize, state: u32) -> Option<Row> {
+    table.get(vars as usize)?.get(place)?.get(state as usize).copied().filter(|row| row.outline > 0)
 }

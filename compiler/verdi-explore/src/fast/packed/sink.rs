@@ -1,16 +1,19 @@
 //! Looks up successors in the visited set.
 //!
-//! Successors are pending until there are enough to prefetch the slots of some while others are looked up.
+//! The slot of a successor is prefetched as soon as its key is known. It is pending while further ones are computed.
 
 use super::chunk::Chunk;
 use super::expand::{ExpansionContext, PackedView};
 use super::layout::Overflow;
+use super::native::natively;
 use super::queued::QueuedSteps;
-use super::rows::{Row, Rows};
+use super::rows::Rows;
+use super::sleep::SleepId;
+use crate::fast::prefetch::prefetch;
 use crate::fast::recent_keys::RecentKeys;
-use crate::fast::space::{LOOKUP_AHEAD, LOOKUP_BATCH};
+use crate::fast::space::LOOKUP_BATCH;
 use crate::fast::visited::Inserted;
-use crate::fast::word::{Word, mix};
+use crate::fast::word::{Key, Word, mix};
 use crate::fast::worker::WorkerState;
 use crate::recent_results::RecentResults;
 use rustc_hash::FxHashMap;
@@ -26,27 +29,21 @@ pub(super) struct Halted;
 
 /// A successor that is not looked up yet.
 #[derive(Clone, Copy, Debug)]
-struct Successor<K> {
-    key: K,
-    /// The position of its predecessor in [`Sink::origins`].
-    origin: u32,
+struct Successor<W: Word> {
+    key: W::Key,
+    predecessor: W,
+    /// The number of the predecessor.
+    parent: u32,
     choice: u32,
-}
-
-/// A world with pending successors.
-#[derive(Clone, Copy, Debug)]
-struct Origin<W> {
-    word: W,
-    number: u32,
+    asleep: SleepId,
 }
 
 /// Where the successors that a worker finds go.
 #[derive(Debug)]
 pub(crate) struct Sink<W: Word> {
     pub(in crate::fast) local: WorkerState,
-    pub(super) queued: QueuedSteps,
-    pending: Vec<Successor<W::Key>>,
-    origins: Vec<Origin<W>>,
+    pub(super) queued: QueuedSteps<W>,
+    pending: Vec<Successor<W>>,
     recent: RecentKeys<W::Key>,
     /// The trace after a step without events, by the bits that observers read.
     pub(super) observed: RecentResults<W, u32>,
@@ -66,9 +63,8 @@ impl<W: Word> Sink<W> {
     pub(super) fn new(shape: &Shape, records_parents: bool) -> Self {
         Self {
             local: WorkerState::new(shape, records_parents),
-            queued: QueuedSteps::default(),
+            queued: QueuedSteps::new(shape.kinds.len()),
             pending: Vec::new(),
-            origins: Vec::new(),
             recent: RecentKeys::default(),
             observed: RecentResults::default(),
             harmless: RecentResults::default(),
@@ -83,10 +79,8 @@ impl<W: Word> Sink<W> {
     pub(super) fn repack(&mut self, repack: impl Fn(W) -> W) {
         self.recent.clear();
         (self.observed, self.harmless) = Default::default();
-        for origin in &mut self.origins {
-            origin.word = repack(origin.word);
-        }
         for successor in &mut self.pending {
+            successor.predecessor = repack(successor.predecessor);
             successor.key = repack(W::unmix(successor.key)).mix();
         }
     }
@@ -97,16 +91,8 @@ impl<W: Word> Sink<W> {
         self.queued.len() + self.pending.len() >= LOOKUP_BATCH
     }
 
-    /// Queues steps of the current world; see [`QueuedSteps::push`].
-    #[inline(always)]
-    pub(super) fn queue(&mut self, row: &Row<W>, packets: W) {
-        self.queued.push(self.origins.len() - 1, row, packets);
-    }
-
-    /// Sets the predecessor of the successors to come.
-    #[inline]
-    pub(super) fn set_origin(&mut self, word: W) {
-        self.origins.push(Origin { word, number: self.local.current });
+    pub(super) fn pending_len(&self) -> usize {
+        self.pending.len()
     }
 
     #[cold]
@@ -116,23 +102,34 @@ impl<W: Word> Sink<W> {
     }
 
     #[inline(always)]
-    fn push_world(&mut self, number: u32, word: W, lane: usize) {
+    fn push_world(&mut self, number: u32, (word, asleep): (W, SleepId), lane: usize) {
         let open = self.open.get(lane).and_then(|at| self.new_worlds.get_mut(*at));
         match open {
-            Some(chunk) if chunk.worlds.len() < CHUNK && chunk.lane == lane => chunk.worlds.push(word),
-            _ => self.open_chunk(number, word, lane),
+            Some(chunk) if chunk.worlds.len() < CHUNK && chunk.lane == lane => {
+                prefetch(chunk.worlds.as_ptr_range().end.wrapping_add(64));
+                prefetch(chunk.asleep.as_ptr_range().end.wrapping_add(64));
+                chunk.worlds.push(word);
+                chunk.asleep.push(asleep);
+            }
+            _ => self.open_chunk(number, (word, asleep), lane),
         }
     }
 
     /// Begins a chunk with a world.
     #[cold]
-    fn open_chunk(&mut self, number: u32, word: W, lane: usize) {
+    fn open_chunk(&mut self, number: u32, (word, asleep): (W, SleepId), lane: usize) {
         self.open.resize(self.open.len().max(lane + 1), usize::MAX);
         self.open[lane] = self.new_worlds.len();
-        let mut worlds = Vec::with_capacity(CHUNK);
-        worlds.push(word);
-        self.new_worlds.push(Chunk { first: number, worlds, done: 0, lane });
+        let (worlds, asleep) = (with_room(word), with_room(asleep));
+        self.new_worlds.push(Chunk { first: number, worlds, asleep, done: 0, lane });
     }
+}
+
+/// A list of one element that has room for those of a chunk.
+fn with_room<T>(first: T) -> Vec<T> {
+    let mut list = Vec::with_capacity(CHUNK);
+    list.push(first);
+    list
 }
 
 impl<W: Word> ExpansionContext<'_, W> {
@@ -140,54 +137,83 @@ impl<W: Word> ExpansionContext<'_, W> {
     pub(super) fn insert_initial(&self, sink: &mut Sink<W>, word: W) {
         if self.slots.insert(word.mix()) == Inserted::New {
             let number = sink.local.add_world(0, 0);
-            sink.push_world(number, word, 0);
+            sink.push_world(number, (word, SleepId::default()), 0);
             let view = PackedView { context: self, word };
             sink.local.check_world(self.shared, self.memo.model, &view, number, |_| false);
         }
     }
 
-    /// Adds a successor of the current world to the pending ones.
+    /// Adds a successor of the current world to the pending ones, unless it is known.
     #[inline(always)]
-    pub(super) fn push_successor(&self, sink: &mut Sink<W>, word: W, choice: u32) {
-        sink.pending.push(Successor { key: word.mix(), origin: sink.origins.len() as u32 - 1, choice });
+    pub(super) fn push_successor(
+        &self,
+        sink: &mut Sink<W>,
+        predecessor: W,
+        word: W,
+        (choice, asleep): (u32, SleepId),
+    ) {
+        if word != predecessor {
+            let (key, len) = (word.mix(), sink.pending.len());
+            let is_new = sink.recent.slots(1).insert(key);
+            self.slots.prefetch_if(is_new, key);
+            sink.pending.push(Successor { key, predecessor, parent: sink.local.current, choice, asleep });
+            sink.pending.truncate(len + usize::from(is_new));
+        }
     }
 
-    /// Adds the successors by all queued steps to the pending ones.
-    #[inline(never)]
+    /// Adds the successors by all queued steps to the pending ones, except for those that are known.
     pub(super) fn take_queued(&self, rows: &Rows<W>, sink: &mut Sink<W>) {
-        let (origins, is_set) = (sink.origins.as_slice(), self.is_set);
-        sink.pending.extend(sink.queued.drain().map(|(origin, step)| {
-            let delta = &rows.steps[step as usize];
-            let key = rows.after(origins[origin as usize].word, delta, is_set).mix();
-            Successor { key, origin, choice: delta.choice }
-        }));
+        let (before, count) = (sink.pending.len(), sink.queued.len());
+        let unused = Successor {
+            key: W::Key::from_words([0, 0]),
+            predecessor: W::ZERO,
+            parent: 0,
+            choice: 0,
+            asleep: SleepId::default(),
+        };
+        sink.pending.resize(before + count, unused);
+        let (pending, mut recent, queued) =
+            (sink.pending.as_mut_slice(), sink.recent.slots(count), &mut sink.queued);
+        let len = natively(
+            #[inline(always)]
+            move || {
+                let (steps, effects, slots, mut len) =
+                    (&rows.steps[..], &rows.effects[..], self.slots, before);
+                for (row, step) in queued.drain() {
+                    let delta = &steps[step];
+                    let (effect, asleep) = &effects[delta.effect as usize];
+                    let word = delta.apply(effect, row.world);
+                    let key = word.mix();
+                    let is_new = recent.insert(key) & (word != row.world);
+                    slots.prefetch_if(is_new, key);
+                    pending[len] = Successor {
+                        key,
+                        predecessor: row.world,
+                        parent: row.number,
+                        choice: delta.choice,
+                        asleep: *asleep,
+                    };
+                    len += usize::from(is_new);
+                }
+                len
+            },
+        );
+        sink.pending.truncate(len);
     }
 
     /// Looks up all pending successors. If the table is full, the others stay pending.
+    #[inline(never)]
     pub(super) fn insert_pending(&self, sink: &mut Sink<W>) -> Result<(), Halted> {
-        let (slots, mut pending) = (self.slots, std::mem::take(&mut sink.pending));
-        sink.recent.retain_new(&mut pending, |successor| successor.key);
-        pending.iter().take(LOOKUP_AHEAD).for_each(|successor| slots.prefetch(successor.key));
-        for (at, successor) in pending.iter().enumerate() {
-            if let Some(later) = pending.get(at + LOOKUP_AHEAD) {
-                slots.prefetch(later.key);
-            }
-            match slots.insert(successor.key) {
-                Inserted::Known => {}
-                Inserted::New => self.add_successor(sink, *successor),
-                Inserted::Full => {
-                    pending.drain(..at);
-                    sink.pending = pending;
-                    sink.recent.clear();
-                    self.shared.halt.store(true, Ordering::Relaxed);
-                    return Err(Halted);
-                }
-            }
-        }
-        pending.clear();
+        let mut pending = std::mem::take(&mut sink.pending);
+        let new = self.slots.retain_new(&mut pending, |successor| successor.key);
+        pending[..new].iter().for_each(|successor| self.add_successor(sink, successor));
+        pending.drain(..new);
         sink.pending = pending;
-        sink.origins.clear();
-        Ok(())
+        if sink.pending.is_empty() {
+            return Ok(());
+        }
+        self.shared.halt.store(true, Ordering::Relaxed);
+        Err(Halted)
     }
 
     /// Which worker should expand a world. Worlds with the same state of a node that has many go to the same one, because it has to learn
@@ -204,18 +230,18 @@ impl<W: Word> ExpansionContext<'_, W> {
     }
 
     /// Adds a new world, and evaluates the properties that its step may have changed.
-    #[inline]
-    fn add_successor(&self, sink: &mut Sink<W>, Successor { key, origin, choice }: Successor<W::Key>) {
+    #[inline(always)]
+    fn add_successor(&self, sink: &mut Sink<W>, successor: &Successor<W>) {
+        let Successor { key, predecessor, parent, choice, asleep } = *successor;
         let word = W::unmix(key);
         let view = PackedView { context: self, word };
         if !sink.local.leads_on(self.shared, self.memo.model, &view) {
             return;
         }
-        let origin = sink.origins[origin as usize];
-        let number = sink.local.add_world(origin.number, choice);
+        let number = sink.local.add_world(parent, choice);
         let lane = if sink.local.parents.is_none() { self.lane(word) } else { 0 };
-        sink.push_world(number, word, lane);
-        let (read, changed) = (word & self.reads_any, word ^ origin.word);
+        sink.push_world(number, (word, asleep), lane);
+        let (read, changed) = (word & self.reads_any, word ^ predecessor);
         if (changed & self.reads_any == W::ZERO) | sink.harmless.contains(read) {
             return;
         }

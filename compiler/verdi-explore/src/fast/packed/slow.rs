@@ -3,6 +3,7 @@
 use super::expand::{CurrentWorld, ExpansionContext, PackedView, Worker};
 use super::layout::Overflow;
 use super::sink::{Halted, Sink};
+use super::sleep::SleepId;
 use crate::fast::slow::{SlowPath, SlowStep};
 use crate::fast::word::Word;
 use crate::fast::worker::{SharedState, WorkerState};
@@ -66,9 +67,7 @@ impl<W: Word> SlowPath for ExpansionContext<'_, W> {
     }
 
     fn push(&self, sink: &mut Sink<W>, current: CurrentWorld<W>, word: W, choice: u32) {
-        if word != current.word {
-            self.push_successor(sink, word, choice);
-        }
+        self.push_successor(sink, current.word, word, (choice, SleepId::default()));
     }
 }
 

@@ -75,12 +75,15 @@ impl<W: Word> Layout<W> {
             groups,
             large: Vec::new(),
             vars,
+            vars_mask: W::ZERO,
             trace,
             remaining,
             queues,
             packets,
             bit_planes,
+            low_planes: [W::ZERO; 2],
             packet_at,
+            below_packets: W::ZERO,
             end,
         };
         layout.index();

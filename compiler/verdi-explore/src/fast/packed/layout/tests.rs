@@ -36,7 +36,7 @@ fn packing_can_be_undone() {
     let (layout, word) = packed;
     assert_eq!(layout.unpack(word).0, world());
     assert_eq!(layout.packet_count(word), 4);
-    assert_eq!(layout.present(word).ones(), 2);
+    assert_eq!(layout.present_and_full(word).0.ones(), 2);
     census.add(Overflow::Copies { packet: 7, copies: 9 });
     let wider = Layout::new(&shape, &census).unwrap();
     assert_eq!(wider.unpack(layout.moves_to(&wider).apply(word)).0, world());
@@ -80,7 +80,7 @@ fn a_count_is_full_where_one_more_would_spill() {
     let layout = Layout::<u64>::new(&shape, &census).unwrap();
     let full = |copies: u32| {
         let word = layout.put_packet(0, 0, copies).unwrap();
-        layout.full(word).ones()
+        layout.present_and_full(word).1.ones()
     };
     assert_eq!([0, 1, 2, 3].map(full), [0, 0, 0, 1]);
     assert_eq!(layout.put_packet(0, 0, 4), Err(Overflow::Copies { packet: 0, copies: 4 }));

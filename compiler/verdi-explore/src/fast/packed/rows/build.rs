@@ -1,223 +1,247 @@
 //! Builds rows. A row is added when its state first occurs, and extended when further packets occur.
 
 use super::compile::CompiledFiring;
-use super::{Delta, ExtraSteps, Row, Rows};
+use super::{Delta, ExtraSteps, Outline, Row, Rows, find};
 use crate::fast::memo::Memo;
 use crate::fast::packed::layout::{Group, Layout, Overflow};
+use crate::fast::packed::sleep::SleepSets;
 use crate::fast::slow::SlowStep;
 use crate::fast::word::Word;
 use crate::firings::undriven;
 use crate::vec_map::entry;
-use std::sync::Arc;
 use verdi_machine::{Firings, Shape};
 
-/// Adds rows to a table.
+/// Adds the rows of a group to a table.
 pub(in crate::fast::packed) struct RowBuilder<'a, W> {
     pub(in crate::fast::packed) memo: &'a Memo<'a>,
     pub(in crate::fast::packed) shape: &'a Shape,
     pub(in crate::fast::packed) layout: &'a Layout<W>,
+    pub(in crate::fast::packed) sleep_sets: &'a SleepSets<W>,
+    pub(in crate::fast::packed) group: &'a Group,
 }
 
+/// Memory that is used again for each row.
+#[derive(Debug, Default)]
+pub(super) struct Buffers<W> {
+    /// Each with the packet that drives it.
+    firings: Vec<(W, CompiledFiring<W>)>,
+    steps: Vec<(W, Delta<W>)>,
+}
+
+/// What a row belongs to: the variables, a node (one past the last for firings at no node) and its state.
+type Owner = (u32, usize, u32);
+
 impl<W: Word> RowBuilder<'_, W> {
-    /// Adds the row of a group in the world `word`, or extends it by the packets in flight.
-    pub(in crate::fast::packed) fn group(
+    /// Adds the row in the world `word`, or extends it by the packets in flight.
+    pub(in crate::fast::packed) fn learn(
         &self,
         rows: &mut Rows<W>,
         vars: u32,
-        group: &Group,
         word: W,
         present: W,
-    ) -> Result<(), Overflow> {
+    ) -> Result<Row, Overflow> {
+        let group = self.group;
         let joint = group.reader.get(word);
-        let known = rows.find_group(vars, group.number, joint).map_or(W::ZERO, |row| row.known);
-        let mut members = Vec::with_capacity(group.nodes);
-        for node in group.first..group.first + group.nodes {
-            let state = self.layout.nodes.get(node).map_or(0, |field| field.get(word));
-            let at = match rows.find(vars, node, state) {
-                Some(at) => at,
-                None => self.add_row(rows, vars, node, state)?,
-            };
-            let unknown = (present | known) & !rows.rows[at as usize].known;
-            if unknown != W::ZERO {
-                self.extend_row(rows, (vars, node, state), at, unknown)?;
+        let before = rows.find_group(vars, group.number, joint);
+        let row = if group.nodes == 1 {
+            self.covering(rows, (vars, group.first, joint), before, present)?
+        } else {
+            let packets = present | rows.outline(before.unwrap_or_default()).known;
+            let mut members = Vec::with_capacity(group.nodes);
+            for node in group.first..group.first + group.nodes {
+                let state = self.layout.nodes[node].get(word);
+                let before = find(&rows.members, vars, node, state);
+                let row = self.covering(rows, (vars, node, state), before, packets)?;
+                *entry(entry(entry(&mut rows.members, vars as usize), node), state as usize) = row;
+                members.push(row);
             }
-            members.push(at);
-        }
-        let row = match members[..] {
-            [at] => rows.rows[at as usize],
-            _ => join(rows, &members, present | known),
+            self.join(rows, &members, packets)
         };
-        let is_empty = row.drives | row.idles == W::ZERO && row.undriven | row.self_loops | row.extra == 0;
-        if is_empty && group.first == self.layout.nodes.len() {
-            rows.only_at_nodes = Some((vars, row.known));
+        let Outline { known, drives, idles, undriven, self_loops, extra, .. } = *rows.outline(row);
+        if group.first == self.layout.nodes.len() {
+            let is_empty = drives | idles == W::ZERO && undriven | self_loops | extra == 0;
+            rows.only_at_nodes = is_empty.then_some((vars, known));
         }
         *entry(entry(entry(&mut rows.groups, vars as usize), group.number), joint as usize) = row;
-        Ok(())
+        Ok(row)
     }
 
-    /// Adds the row of a node in a state, without packets; `node` is one past the last for firings at no node.
-    fn add_row(&self, rows: &mut Rows<W>, vars: u32, node: usize, state: u32) -> Result<u32, Overflow> {
+    /// The row of a node that covers some packets, and those of the row that it had before.
+    fn covering(
+        &self,
+        rows: &mut Rows<W>,
+        owner: Owner,
+        before: Option<Row>,
+        packets: W,
+    ) -> Result<Row, Overflow> {
+        let mut steps = std::mem::take(&mut rows.buffers.steps);
+        steps.clear();
+        let (mut outline, mut first) = match before {
+            Some(row) => {
+                steps.extend(rows.driven(row));
+                (*rows.outline(row), row.first as usize)
+            }
+            None => {
+                let first = rows.steps.len();
+                (self.add_undriven(rows, owner)?, first)
+            }
+        };
+        let (undriven, driven) = (outline.undriven as usize, steps.len());
+        self.extend(rows, owner, &mut outline, &mut steps, packets)?;
+        if steps.len() > driven {
+            // The steps that a row had stay where they are, because some may be queued.
+            if first + undriven < rows.steps.len() {
+                rows.steps.extend_from_within(first..first + undriven);
+                first = rows.steps.len() - undriven;
+            }
+            steps.sort_unstable_by_key(|(bit, _)| bit.lowest());
+            rows.steps.extend(steps.iter().map(|(_, step)| *step));
+        }
+        rows.buffers.steps = steps;
+        Ok(self.finish(rows, outline, first))
+    }
+
+    /// Gives each step of a row its bit.
+    fn finish(&self, rows: &mut Rows<W>, mut outline: Outline<W>, first: usize) -> Row {
+        outline.plain &= outline.undriven <= self.layout.below_packets.ones();
+        outline.steps = if outline.plain { outline.drives | W::mask(outline.undriven) } else { W::ZERO };
+        outline.may_sleep = if outline.commutes { outline.steps } else { W::ZERO };
+        Row { outline: rows.outline_id(&outline), first: first as u32 }
+    }
+
+    /// Appends the steps that no packet drives to those of all rows.
+    fn add_undriven(&self, rows: &mut Rows<W>, (vars, node, state): Owner) -> Result<Outline<W>, Overflow> {
         let firings = undriven(self.memo.model, vars, node, state);
-        let (mut steps, mut self_loops, mut held_back) = (Vec::new(), 0, Vec::new());
+        let known = *entry(entry(&mut rows.not_driving, vars as usize), node);
+        let (mut outline, first) =
+            (Outline { known, plain: true, commutes: true, ..Outline::default() }, rows.steps.len());
         for firing in firings.firings {
             match self.compile(rows, vars, state, &firing, None)? {
-                CompiledFiring::SelfLoop => self_loops += 1,
-                CompiledFiring::Step(delta) => steps.push(delta),
-                CompiledFiring::HeldBack(bounds) => held_back.extend(bounds),
+                CompiledFiring::SelfLoop => outline.self_loops += 1,
+                CompiledFiring::Step(delta) => rows.steps.push(delta),
+                CompiledFiring::HeldBack(bounds) => rows.note_held_back(&mut outline, &bounds, W::ZERO),
             }
         }
         for (rule, fault) in firings.faults {
-            steps.push(rows.add_slow(SlowStep::Fault(rule, fault)));
+            let step = rows.add_slow(SlowStep::Fault(rule, fault));
+            rows.steps.push(step);
         }
-        let known = *entry(entry(&mut rows.not_driving, vars as usize), node);
-        let mut row = Row {
-            known,
-            first: rows.steps.len() as u32,
-            undriven: steps.len() as u32,
-            self_loops,
-            ..Row::default()
-        };
-        steps.iter().for_each(|delta| rows.note_step(&mut row, delta));
-        rows.steps.extend(steps);
-        if !held_back.is_empty() {
-            rows.note_held_back(&mut row, &held_back, W::ZERO);
-        }
-        let at = rows.rows.len() as u32;
-        rows.rows.push(row);
-        *entry(entry(entry(&mut rows.index, vars as usize), node), state as usize) = at + 1;
-        Ok(at)
+        rows.steps[first..].iter().for_each(|delta| rows.note_step(&mut outline, delta));
+        outline.undriven = (rows.steps.len() - first) as u32;
+        Ok(outline)
     }
 
-    /// Extends a row by what packets drive there.
-    fn extend_row(
+    /// Extends an outline, and the driven steps of its row, by what packets drive there.
+    fn extend(
         &self,
         rows: &mut Rows<W>,
-        (vars, node, state): (u32, usize, u32),
-        at: u32,
+        owner: Owner,
+        outline: &mut Outline<W>,
+        steps: &mut Vec<(W, Delta<W>)>,
         packets: W,
     ) -> Result<(), Overflow> {
-        // All steps are compiled before the row changes: after an overflow, the row is extended by the same packets again.
-        let mut compiled = Vec::with_capacity(packets.ones() as usize);
-        for bit in bits(packets) {
-            compiled.push((bit, self.driven(rows, (vars, node, state), bit)?));
+        // All firings are compiled before extra steps change: after an overflow, the row is extended by the same packets again.
+        let mut firings = std::mem::take(&mut rows.buffers.firings);
+        for bit in (packets & !outline.known).bits() {
+            self.driven(rows, owner, bit, &mut firings)?;
         }
-        let mut row = rows.rows[at as usize];
-        let first = row.first as usize;
-        let (undriven, driven) = (row.undriven as usize, row.drives.ones() as usize);
-        let mut steps = rows.driven(&row);
-        for (bit, compiled) in compiled {
+        for (bit, firing) in firings.drain(..) {
             // The row has the first step of each packet, the extra steps have the others.
-            let mut is_first = true;
-            for compiled in compiled {
-                match compiled {
-                    CompiledFiring::HeldBack(bounds) => {
-                        rows.note_held_back(&mut row, &bounds, bit);
-                        continue;
-                    }
-                    CompiledFiring::SelfLoop if is_first => row.idles = row.idles | bit,
-                    CompiledFiring::SelfLoop => rows.extra_of(&mut row).idles.push(bit),
-                    CompiledFiring::Step(delta) if is_first => {
-                        rows.note_step(&mut row, &delta);
-                        steps.push((bit, delta));
-                        row.drives = row.drives | bit;
-                    }
-                    CompiledFiring::Step(delta) => rows.extra_of(&mut row).steps.push((bit, delta)),
+            let is_first = (outline.drives | outline.idles) & bit == W::ZERO;
+            match firing {
+                CompiledFiring::HeldBack(bounds) => rows.note_held_back(outline, &bounds, bit),
+                CompiledFiring::SelfLoop if is_first => outline.idles = outline.idles | bit,
+                CompiledFiring::SelfLoop => rows.extra_of(outline).idles.push(bit),
+                CompiledFiring::Step(delta) if is_first => {
+                    rows.note_step(outline, &delta);
+                    steps.push((bit, delta));
+                    outline.drives = outline.drives | bit;
                 }
-                is_first = false;
+                CompiledFiring::Step(delta) => rows.extra_of(outline).steps.push((bit, delta)),
             }
         }
-        row.known = row.known | packets;
-        if steps.len() > driven {
-            steps.sort_unstable_by_key(|(bit, _)| bit.lowest());
-            row.first = rows.steps.len() as u32;
-            rows.steps.extend_from_within(first..first + undriven);
-            rows.steps.extend(steps.into_iter().map(|(_, step)| step));
-        }
-        rows.rows[at as usize] = row;
+        rows.buffers.firings = firings;
+        outline.known = outline.known | packets;
         Ok(())
     }
 
-    /// Compiles the firings that a packet drives at a node.
+    /// Compiles the firings that a packet drives at a node, and adds them to others.
     fn driven(
         &self,
         rows: &mut Rows<W>,
-        (vars, node, state): (u32, usize, u32),
+        (vars, node, state): Owner,
         bit: W,
-    ) -> Result<Vec<CompiledFiring<W>>, Overflow> {
-        let packet = u32::from(self.layout.packet_at[bit.lowest() as usize]);
+        compiled: &mut Vec<(W, CompiledFiring<W>)>,
+    ) -> Result<(), Overflow> {
+        let at = bit.lowest() as usize;
+        let packet = u32::from(self.layout.packet_at[at]);
         rows.id_counts.packets = rows.id_counts.packets.max(packet + 1);
-        let known = entry(entry(&mut rows.drivers, vars as usize), bit.lowest() as usize);
-        // Workers would contend for the count of references to a shared one.
-        let firings =
-            known.get_or_insert_with(|| Arc::new(Firings::clone(&self.memo.driven(vars, packet, true))));
-        let firings = Arc::clone(firings);
-        let target = (node < self.shape.kinds.len()).then_some(node as u32);
-        let mut steps = Vec::new();
+        let firings = entry(entry(&mut rows.drivers, vars as usize), at).take();
+        let firings = firings.unwrap_or_else(|| Firings::clone(&self.memo.driven(vars, packet, true)));
+        let (target, before) = ((node < self.shape.kinds.len()).then_some(node as u32), compiled.len());
         for firing in firings.firings.iter().filter(|firing| firing.target == target) {
-            steps.push(self.compile(rows, vars, state, firing, Some(packet))?);
+            compiled.push((bit, self.compile(rows, vars, state, firing, Some(packet))?));
         }
         if target.is_none() {
             for (rule, fault) in &firings.faults {
-                steps.push(CompiledFiring::Step(rows.add_slow(SlowStep::Fault(*rule, fault.clone()))));
+                let step = rows.add_slow(SlowStep::Fault(*rule, fault.clone()));
+                compiled.push((bit, CompiledFiring::Step(step)));
             }
         }
-        if steps.is_empty() {
+        rows.drivers[vars as usize][at] = Some(firings);
+        if compiled.len() == before {
             // Whether a packet drives anything at a node does not depend on the node's state.
             let not_driving = entry(entry(&mut rows.not_driving, vars as usize), node);
             *not_driving = *not_driving | bit;
         }
-        Ok(steps)
+        Ok(())
     }
-}
 
-/// The set bits, lowest first.
-fn bits<W: Word>(mut word: W) -> impl Iterator<Item = W> {
-    std::iter::from_fn(move || {
-        let bit = (word != W::ZERO).then(|| W::bit(word.lowest()))?;
-        word = word & !bit;
-        Some(bit)
-    })
-}
-
-/// The row of a group: everything that can happen at any of its nodes. The rows of all nodes cover the packets `known`.
-fn join<W: Word>(rows: &mut Rows<W>, members: &[u32], known: W) -> Row<W> {
-    let members: Vec<Row<W>> = members.iter().map(|at| rows.rows[*at as usize]).collect();
-    let mut joined = Row { known, undriven: 0, ..Row::default() };
-    let mut driven = Vec::new();
-    let mut extra = ExtraSteps::default();
-    for row in &members {
-        joined.plain &= row.plain;
-        joined.guards = joined.guards | row.guards;
-        joined.drives = joined.drives | row.drives;
-        let twice = joined.idles & row.idles;
-        extra.idles.extend(bits(twice));
-        joined.idles = joined.idles | row.idles;
-        joined.self_loops += row.self_loops;
-        joined.undriven += row.undriven;
-        driven.extend(rows.driven(row));
-        let own = &rows.extra[row.extra as usize];
-        extra.idles.extend(&own.idles);
-        extra.steps.extend(&own.steps);
-        extra.held_back.extend(&own.held_back);
-    }
-    // If a packet drives steps at two nodes, the second one becomes an extra step.
-    driven.sort_by_key(|(bit, _)| bit.lowest());
-    let mut firsts: Vec<(W, Delta<W>)> = Vec::with_capacity(driven.len());
-    for (bit, step) in driven {
-        match firsts.last() {
-            Some((last, _)) if *last == bit => extra.steps.push((bit, step)),
-            _ => firsts.push((bit, step)),
+    /// The row of a group: everything that can happen at any of its nodes. The rows of all nodes cover the packets `known`.
+    fn join(&self, rows: &mut Rows<W>, members: &[Row], known: W) -> Row {
+        let mut joined = Outline { known, plain: true, commutes: true, ..Outline::default() };
+        let (first, mut driven, mut extra) = (rows.steps.len(), Vec::new(), ExtraSteps::default());
+        for row in members {
+            let outline = *rows.outline(*row);
+            // The steps of earlier nodes that are taken before one of this node.
+            let earlier = W::mask(joined.undriven.min(self.layout.below_packets.ones()));
+            for at in row.first..row.first + outline.undriven {
+                let step = self.after_others(rows, rows.steps[at as usize], earlier);
+                rows.steps.push(step);
+            }
+            for (bit, step) in rows.driven(*row).collect::<Vec<_>>() {
+                let earlier = earlier | (joined.drives & bit.minus(W::from_u32(1)));
+                driven.push((bit, self.after_others(rows, step, earlier)));
+            }
+            joined.plain &= outline.plain;
+            joined.commutes &= outline.commutes;
+            joined.guards = joined.guards | outline.guards;
+            joined.drives = joined.drives | outline.drives;
+            extra.idles.extend((joined.idles & outline.idles).bits());
+            joined.idles = joined.idles | outline.idles;
+            joined.self_loops += outline.self_loops;
+            joined.undriven += outline.undriven;
+            let own = rows.extra(outline.extra);
+            extra.idles.extend(&own.idles);
+            extra.steps.extend(&own.steps);
+            extra.held_back.extend(&own.held_back);
         }
+        // If a packet drives steps at two nodes, the second one becomes an extra step.
+        driven.sort_by_key(|(bit, _)| bit.lowest());
+        for steps in driven.chunk_by(|one, other| one.0 == other.0) {
+            rows.steps.push(steps[0].1);
+            extra.steps.extend(&steps[1..]);
+        }
+        if !extra.idles.is_empty() || !extra.steps.is_empty() || !extra.held_back.is_empty() {
+            *rows.extra_of(&mut joined) = extra;
+        }
+        self.finish(rows, joined, first)
     }
-    joined.first = rows.steps.len() as u32;
-    for row in &members {
-        let first = row.first as usize;
-        rows.steps.extend_from_within(first..first + row.undriven as usize);
+
+    /// A step after which some others of its group sleep, if it commutes with them.
+    fn after_others(&self, rows: &mut Rows<W>, step: Delta<W>, others: W) -> Delta<W> {
+        let Some(&(mut effect, _)) = rows.effects.get(step.effect as usize) else { return step };
+        effect.sleep_set.iter_mut().for_each(|set| set.in_group = others & set.in_earlier_groups);
+        Delta { effect: rows.effect(effect, self.sleep_sets), ..step }
     }
-    rows.steps.extend(firsts.into_iter().map(|(_, step)| step));
-    if !extra.idles.is_empty() || !extra.steps.is_empty() || !extra.held_back.is_empty() {
-        joined.extra = rows.extra.len() as u32;
-        rows.extra.push(extra);
-    }
-    joined
 }

@@ -3,6 +3,7 @@
 use super::build::RowBuilder;
 use super::{Delta, Effect, Rows, SLOW};
 use crate::fast::packed::layout::{Layout, Overflow};
+use crate::fast::packed::sleep::SleepSet;
 use crate::fast::slow::SlowStep;
 use crate::fast::word::Word;
 use std::sync::Arc;
@@ -10,6 +11,7 @@ use verdi_core::PacketStore;
 use verdi_machine::{Firing, PacketOp, Update};
 
 /// A firing as a row needs it.
+#[derive(Debug)]
 pub(super) enum CompiledFiring<W> {
     /// It changes nothing in any world.
     SelfLoop,
@@ -59,7 +61,8 @@ impl<W: Word> RowBuilder<'_, W> {
     ) -> Result<Option<CompiledFiring<W>>, Overflow> {
         let layout = self.layout;
         let mut add = W::ZERO;
-        let mut effect = Effect { guard: W::ZERO, set: W::ZERO, cond: W::ZERO, bound: 0 };
+        let mut effect =
+            Effect { guard: W::ZERO, clear: W::ZERO, set: W::ZERO, cond: W::ZERO, bound: 0, sleep_set: None };
         match firing.counters[..] {
             [] => {}
             [(bound, counter)] if layout.remaining[counter as usize].bits > 0 => {
@@ -89,12 +92,30 @@ impl<W: Word> RowBuilder<'_, W> {
         if !is_delta {
             return Ok(None);
         }
-        let changes_nothing = [add, effect.guard, effect.set].iter().all(|mask| *mask == W::ZERO);
+        let changes_nothing =
+            [add, effect.guard, effect.clear, effect.set].iter().all(|mask| *mask == W::ZERO);
         // Observers may change their states at any step.
         Ok(Some(if changes_nothing && self.shape.observer_reads.is_none() {
             CompiledFiring::SelfLoop
         } else {
-            CompiledFiring::Step(Delta { add, effect: rows.effect(effect), choice: firing.choice })
+            if update.vars.is_none() && effect.clear == W::ZERO {
+                let needed = driver.map_or(W::ZERO, |packet| W::bit(layout.packets[packet as usize].at));
+                let in_earlier_groups = !(needed | effect.guard | effect.set);
+                // Steps at no node commute with each other, too, such as the losses of two packets.
+                let in_group = match (firing.target, driver) {
+                    (None, Some(_)) => {
+                        needed.minus(W::from_u32(1)) & !layout.below_packets & in_earlier_groups
+                    }
+                    _ => W::ZERO,
+                };
+                effect.sleep_set =
+                    Some(SleepSet { group: self.group.number as u32, in_earlier_groups, in_group });
+            }
+            CompiledFiring::Step(Delta {
+                add,
+                effect: rows.effect(effect, self.sleep_sets),
+                choice: firing.choice,
+            })
         }))
     }
 
@@ -148,9 +169,9 @@ impl<W: Word> RowBuilder<'_, W> {
             self.layout.copies(W::ZERO, packet)?;
             let bit = W::bit(self.layout.packets[packet as usize].at);
             if matches!(op, PacketOp::Add(_)) {
-                (effect.set, effect.guard) = (effect.set | bit, effect.guard & !bit);
+                (effect.set, effect.clear) = (effect.set | bit, effect.clear & !bit);
             } else {
-                (effect.set, effect.guard) = (effect.set & !bit, effect.guard | bit);
+                (effect.set, effect.clear) = (effect.set & !bit, effect.clear | bit);
             }
         }
         Ok(self.shape.packets_max.is_none() || effect.set == W::ZERO)

@@ -1,0 +1,83 @@
+//! The loop in which a large search spends most of its time. It expands worlds for which there is nothing to learn, to ask or to record.
+
+use super::chunk::Chunk;
+use super::expand::{ExpansionContext, ROWS_AHEAD, Worker};
+use super::queued::EnabledSteps;
+use crate::fast::prefetch::prefetch;
+use crate::fast::space::LOOKUP_BATCH;
+use crate::fast::word::Word;
+use std::hint::select_unpredictable;
+use verdi_core::PacketStore;
+
+impl<W: Word> ExpansionContext<'_, W> {
+    /// Whether a world needs nothing but the steps of its rows.
+    pub(super) fn has_plain_worlds(&self, worker: &Worker<W>) -> bool {
+        !(self.has_observers
+            || self.shape.has_world_rules
+            || self.shape.packets == PacketStore::Fifo
+            || self.shared.skips_successors
+            || worker.sink.local.compass.is_some()
+            || worker.sink.local.predicates.asks_when_expanded())
+    }
+
+    /// Queues the steps of the next worlds of a chunk, up to a position, until a row is not plain or there are enough steps. Returns
+    /// the position that it has come to.
+    #[inline(always)]
+    pub(super) fn expand_plain(&self, worker: &mut Worker<W>, chunk: &Chunk<W>, until: usize) -> usize {
+        let (layout, Worker { rows, sink, .. }) = (self.layout, worker);
+        let steps_max = LOOKUP_BATCH.saturating_sub(sink.pending_len());
+        let (queue, saved_end) = sink.queued.parts();
+        let (outlines, steps) = (rows.outlines.as_slice(), rows.steps.as_slice());
+        let (mut end, mut transitions, mut at) = (*saved_end, 0, chunk.done);
+        let first = chunk.worlds[at];
+        let (vars, tables) = (layout.vars.get(first), rows.with_vars(layout.vars.get(first)));
+        let (masks, all_groups) = (rows.sleep_masks.view(layout.groups.len()), layout.groups.as_slice());
+        let large =
+            layout.large.first().and_then(|group| Some((group.reader, tables.get(group.number)?.as_ptr())));
+        // As long as nothing can happen at no node, the last group is left out.
+        let (groups, uncovered) = match rows.only_at_nodes(vars) {
+            Some(known) => (&all_groups[..all_groups.len() - 1], !known),
+            None => (all_groups, W::ZERO),
+        };
+        let Some(tables) = tables.get(..groups.len()) else { return at };
+        'worlds: for (&world, &asleep) in chunk.worlds[at..until].iter().zip(&chunk.asleep[at..until]) {
+            let (present, full) = layout.present_and_full(world);
+            if end.steps >= steps_max
+                || ((world ^ first) & layout.vars_mask) | (present & uncovered) != W::ZERO
+            {
+                break;
+            }
+            if let (Some((reader, table)), Some(later)) = (large, chunk.worlds.get(at + ROWS_AHEAD)) {
+                prefetch(table.wrapping_add(reader.get(*later) as usize));
+            }
+            let (mut end_after, mut count) = (end, 0);
+            let (number, active) = (chunk.first.wrapping_add(at as u32), present | layout.below_packets);
+            for ((group, table), asleep) in groups.iter().zip(tables).zip(masks(asleep)) {
+                let Some(row) = table.get(group.reader.get(world) as usize) else { break 'worlds };
+                let outline = &outlines[row.outline as usize];
+                if !outline.plain || outline.extra > 0 || present & !outline.known != W::ZERO {
+                    break 'worlds;
+                }
+                count +=
+                    outline.self_loops + (present & outline.idles).ones() + (active & outline.steps).ones();
+                let enabled = active & outline.steps & !(*asleep & outline.may_sleep);
+                if rows.overflows(*row, outline, enabled, full) {
+                    break 'worlds;
+                }
+                prefetch(steps.as_ptr().wrapping_add(select_unpredictable(
+                    enabled == W::ZERO,
+                    0,
+                    row.first as usize,
+                )));
+                end_after.push(
+                    queue,
+                    EnabledSteps { world, enabled, all: outline.steps, first: row.first, number },
+                );
+            }
+            (end, transitions, at) = (end_after, transitions + u64::from(count), at + 1);
+        }
+        sink.local.tally.transitions += transitions;
+        *saved_end = end;
+        at
+    }
+}
