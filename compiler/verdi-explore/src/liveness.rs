@@ -1,12 +1,13 @@
 //! Properties of infinite runs, `p ~> q` and `eventually p`, on every fair run.
 //!
-//! All worlds and steps are built as a graph (`graph`). A property is violated if a run that is waiting for
+//! All worlds and steps are built as a graph (`build`, `graph`). A property is violated if a run that is waiting for
 //! `q` can reach a strongly connected component in which a fair run may stay forever (`fair`), while it keeps
 //! waiting (`pending`). This is the algorithm of Emerson and Lei, "Modalities for model checking" (1987). The
 //! counterexample is a path to the component and a cycle in it (`lasso`).
 //!
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
 
+mod build;
 mod fair;
 mod fingerprint;
 mod graph;
@@ -19,8 +20,9 @@ mod tests;
 use crate::progress::Go;
 use crate::progress::Progress;
 use crate::{Answer, FaultSite, Lasso, Options, Phase, Run, Stats, StopReason, Unknown};
+use build::build;
 use fair::FairComponents;
-use graph::{EvaluatedGraph, Graph, build};
+use graph::{EvaluatedGraph, Graph};
 use pending::{Pending, Promise};
 use verdi_core::{Fairness, PropertyId};
 use verdi_machine::{IndexedModel, Predicate};

@@ -16,7 +16,6 @@ mod walk;
 
 pub use candidates::Candidate;
 pub(crate) use runner::IndexedView;
-pub(crate) use sampler::StepEffect;
 pub use sampler::{Changes, Sampler, StepOutcome};
 pub(crate) use scout::scout;
 pub use walk::{Walk, WalkEnd};

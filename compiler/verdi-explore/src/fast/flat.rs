@@ -12,15 +12,20 @@
 //! | `expand`, `driven` | takes the steps of the worlds of a chunk |
 //! | `dead` | takes packets out of flight that have no effect any more |
 //! | `share` | the part of the worlds that this process has, if several share the search |
+//! | `observed` | takes slow steps as deltas where observers do not change |
+//! | `deltas` | the same steps for the search for liveness |
 //! | `ahead` | prefetches what the next worlds need |
-//! | `sink`, `chunk` | looks successors up and builds the new ones |
+//! | `sink`, `chunk`, `harmless` | looks successors up and builds the new ones |
 
 mod ahead;
 mod chunk;
 mod dead;
+mod deltas;
 mod driven;
 mod expand;
 mod fingerprints;
+mod harmless;
+mod observed;
 mod por;
 mod record;
 mod share;
@@ -40,11 +45,13 @@ use crate::Options;
 use chunk::Chunk;
 pub(super) use dead::DeadPackets;
 use dead::Sequel;
+pub(crate) use deltas::Deltas;
 use expand::{ExpansionContext, Worker};
-use record::RecordLayout;
+pub(crate) use record::RecordLayout;
 use share::Share;
 use std::convert::Infallible;
 use std::io;
+pub(crate) use steps::{Delta, NONE};
 use symmetry::{Classes, Columns, Renamings, Symmetry};
 use verdi_machine::{Fault, IndexedWorld, Influences, Shape};
 

@@ -340,11 +340,17 @@ impl<K: Key> Slots<'_, K> {
         let empty = first_empty::<K>(line);
         // The slots that are taken do not change any more, so they are compared afterwards.
         let [first_word, rest] = key.words();
-        let matches = |slot: &[AtomicU64]| slot[0].load(Ordering::Acquire) == first_word;
-        let is_matched = line.chunks_exact(K::WORDS).fold(false, |found, slot| found | matches(slot));
+        let (mut is_matched, mut is_equal) = (false, false);
+        for slot in line.chunks_exact(K::WORDS) {
+            let has_first_word = slot[0].load(Ordering::Acquire) == first_word;
+            // A second word may not be written yet.
+            is_equal |=
+                has_first_word & (K::WORDS == 1 || slot[K::WORDS - 1].load(Ordering::Acquire) == rest);
+            is_matched |= has_first_word;
+        }
         let is_ordinary = first_word != 0 && (K::WORDS == 1 || rest != 0);
         let slot = select_unpredictable(is_ordinary & !is_matched, home * LINE + empty, usize::MAX);
-        (K::WORDS == 1 && is_ordinary & is_matched, slot)
+        (is_ordinary & is_equal, slot)
     }
 
     /// Writes a key into the slot that begins at a word, if there is such a slot and it is empty.

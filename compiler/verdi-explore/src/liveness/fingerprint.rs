@@ -1,10 +1,10 @@
 //! The fingerprint of a world. It is a sum over the parts of the world, so that of a successor follows from what the step changes.
 
+use crate::fast::{Delta, NONE};
 use crate::hash::splitmix64;
-use crate::random::StepEffect;
 use std::ops::{Add, Mul, Sub};
 use verdi_core::PacketStore;
-use verdi_machine::{IndexedWorld, PacketOp, Shape, Update};
+use verdi_machine::{IndexedWorld, Shape};
 
 /// 128 bits, of which [`Numbers`](super::numbers::Numbers) stores 96. Among four billion worlds, two share these with a probability of 10⁻¹⁰.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -69,44 +69,24 @@ impl Fingerprint {
         nodes.chain(counters).fold(rest + packets(shape.packets, &world.packets), Add::add)
     }
 
-    /// The fingerprint after a step from `world`, whose fingerprint this is. `None` if the world has to be built first.
-    pub(super) fn after(self, shape: &Shape, world: &IndexedWorld, step: &StepEffect<'_>) -> Option<Self> {
-        let StepEffect { target, counters, update } = *step;
-        let Update { vars, state, packets: ops, events, outputs: _ } = update;
-        if !events.is_empty() || shape.observer_reads.is_some() {
-            return None;
-        }
+    /// The fingerprint after a step from `world`, whose fingerprint this is. `added` are the packets that the step adds.
+    #[inline]
+    pub(super) fn after(self, shape: &Shape, world: &IndexedWorld, (delta, added): (&Delta, &[u32])) -> Self {
         let mut sum = self;
-        for counter in counters {
-            sum = sum - part(Sort::Counter, *counter as usize, 0);
+        if delta.counter != NONE {
+            sum = sum - part(Sort::Counter, delta.counter as usize, 0);
         }
-        if let Some(vars) = *vars {
-            sum = sum - part(Sort::Vars, 0, world.vars) + part(Sort::Vars, 0, vars);
+        if delta.vars != NONE {
+            sum = sum - part(Sort::Vars, 0, world.vars) + part(Sort::Vars, 0, delta.vars);
         }
-        if let (Some(node), Some(state)) = (target, *state) {
-            let before = world.nodes[node as usize];
-            sum = sum - part(Sort::State, node as usize, before) + part(Sort::State, node as usize, state);
+        if let Some(before) = world.nodes.get(delta.node as usize) {
+            sum = sum - part(Sort::State, delta.node as usize, *before)
+                + part(Sort::State, delta.node as usize, delta.state);
         }
-        let mut count = world.packets.len() as u64;
-        for (at, op) in ops.iter().enumerate() {
-            let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = *op;
-            let again = ops[..at]
-                .iter()
-                .any(|op| matches!(op, PacketOp::Add(other) | PacketOp::Remove(other) if *other == packet));
-            if again || shape.packets == PacketStore::Fifo {
-                return None;
-            }
-            let is_present = || world.packets.binary_search(&packet).is_ok();
-            match op {
-                PacketOp::Add(_) if shape.packets == PacketStore::Set && is_present() => {}
-                PacketOp::Add(_) => (sum, count) = (sum + part(Sort::Packet, 0, packet), count + 1),
-                PacketOp::Remove(_) if is_present() => {
-                    (sum, count) = (sum - part(Sort::Packet, 0, packet), count - 1);
-                }
-                PacketOp::Remove(_) => {}
-            }
+        if delta.removed != NONE {
+            sum = sum - part(Sort::Packet, 0, delta.removed);
         }
-        // The step may be forbidden.
-        shape.packets_max.is_none_or(|max| count <= max).then_some(sum)
+        let is_new = |packet: &&u32| shape.packets == PacketStore::Bag || !world.packets.contains(packet);
+        added.iter().filter(is_new).fold(sum, |sum, packet| sum + part(Sort::Packet, 0, *packet))
     }
 }

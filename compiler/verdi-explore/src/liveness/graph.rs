@@ -1,16 +1,9 @@
 //! The graph of all worlds and steps.
 
-use super::fingerprint::Fingerprint;
-use super::numbers::Numbers;
-use crate::fast::predicates::PredicateCache;
-use crate::progress::Progress;
-use crate::random::{Candidate, IndexedView};
-use crate::reference::visited::WORLDS_MAX;
-use crate::{Options, Sampler, Stats, StepOutcome, StopReason};
+use crate::{Stats, StopReason};
 use std::cell::OnceCell;
-use std::ops::ControlFlow;
 use verdi_core::{Fairness, PropertyId};
-use verdi_machine::{Fault, IndexedModel, IndexedWorld, Shape};
+use verdi_machine::Fault;
 
 /// The target of steps that are not explored because of a limit of the check.
 pub(super) const OUTSIDE: u32 = u32::MAX;
@@ -20,9 +13,6 @@ pub(super) const NOWHERE: u32 = u32::MAX - 1;
 
 /// The label of an edge that stands for a faulting guard or domain: what is enabled there is unknown.
 pub(super) const UNKNOWN: u32 = u32::MAX;
-
-/// The memory that `fair` needs for each world, in bytes.
-const SEARCHED_BYTES: u64 = 48;
 
 /// A step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,8 +57,27 @@ impl Graph {
         self.fairness.get(label as usize).copied().unwrap_or(Fairness::None)
     }
 
+    /// Adds an edge to the next world, and returns its position. A run may stay in any world, so a self-loop matters only if it is fair.
+    #[inline]
+    pub(super) fn add_edge(&mut self, edge: Edge) -> usize {
+        let at = self.edges.len();
+        if at == self.edges.capacity() {
+            // Edges are copied less often. Memory that is only reserved costs nothing, so it does not matter if there is not so much.
+            let _ = self.edges.try_reserve(7 * at);
+        }
+        if edge.to as usize != self.len() || self.promises(edge.label) != Fairness::None {
+            self.edges.push(edge);
+        }
+        at
+    }
+
+    /// Sets where the edge at a position leads.
+    pub(super) fn set_target(&mut self, edge: usize, world: u32) {
+        self.edges[edge].to = world;
+    }
+
     /// The edges that were added since the last call are those of the next world.
-    fn end_world(&mut self) {
+    pub(super) fn end_world(&mut self) {
         self.ends.push(self.edges.len());
     }
 
@@ -117,8 +126,8 @@ impl Graph {
         labels
     }
 
-    fn bytes(&self) -> u64 {
-        let (edges, labels) = (self.edges.capacity() * size_of::<Edge>(), self.fairness.capacity());
+    pub(super) fn bytes(&self) -> u64 {
+        let (edges, labels) = (self.edges.len() * size_of::<Edge>(), self.fairness.capacity());
         (edges + self.ends.capacity() * size_of::<usize>() + labels) as u64
     }
 }
@@ -129,7 +138,7 @@ pub(super) struct EvaluatedGraph {
     /// For each predicate of a property of infinite runs, its value in each world; `None` if it faults.
     pub(super) truth: Vec<Vec<Option<bool>>>,
     /// The property of each predicate.
-    properties: Vec<PropertyId>,
+    pub(super) properties: Vec<PropertyId>,
     /// The properties that faulted somewhere.
     pub(super) faulted: Vec<PropertyId>,
     /// The first fault, and the world where it happened.
@@ -148,259 +157,4 @@ impl EvaluatedGraph {
             .filter(move |(_, properties)| **properties == property)
             .map(|(at, _)| at)
     }
-}
-
-/// Builds the graph of all worlds within the limits.
-pub(super) fn build(
-    model: &dyn IndexedModel,
-    fairness: &[Fairness],
-    options: &Options,
-    progress: &mut Progress<'_>,
-) -> EvaluatedGraph {
-    let shape = model.shape();
-    let live = |property: PropertyId| shape.properties[property.as_u32() as usize].is_live();
-    let predicates = shape.predicates.iter().zip(0..);
-    let live_predicates: Vec<(u32, PropertyId)> = predicates
-        .filter_map(|(predicate, at)| Some((at, predicate.property.filter(|property| live(*property))?)))
-        .collect();
-    let mut builder = Builder {
-        model,
-        shape,
-        rules: fairness,
-        numbers: Numbers::default(),
-        level: Vec::new(),
-        next: Vec::new(),
-        pending: Vec::new(),
-        staged: Vec::new(),
-        predicates: PredicateCache::new(shape),
-        evaluated: EvaluatedGraph {
-            graph: Graph::default(),
-            truth: vec![Vec::new(); live_predicates.len()],
-            properties: live_predicates.iter().map(|(_, property)| *property).collect(),
-            faulted: Vec::new(),
-            fault: None,
-            stopped: None,
-            stats: Stats::default(),
-        },
-        live_predicates,
-    };
-    builder.evaluated.stopped = builder.run(options, progress).break_value();
-    builder.evaluated.stats = builder.stats();
-    builder.evaluated
-}
-
-/// How many successors are pending, at least, before their numbers are looked up together. Meanwhile the memory is prefetched.
-const PENDING: usize = 64;
-
-/// A successor whose number is not known yet.
-#[derive(Clone, Copy, Debug)]
-struct Successor {
-    fingerprint: Fingerprint,
-    /// The position of the edge that leads to it.
-    edge: usize,
-    origin: Origin,
-}
-
-/// How to get the words of a successor.
-#[derive(Clone, Copy, Debug)]
-enum Origin {
-    /// They end there in [`Builder::staged`].
-    Staged(usize),
-    /// By taking this step from the world at this position of the level.
-    Step(usize, Candidate),
-}
-
-struct Builder<'a> {
-    model: &'a dyn IndexedModel,
-    shape: &'a Shape,
-    /// The fairness of each rule.
-    rules: &'a [Fairness],
-    numbers: Numbers,
-    /// The worlds of the level that is being expanded, and of the next one. Each is given as the number of its words, then the words.
-    level: Vec<u32>,
-    next: Vec<u32>,
-    pending: Vec<Successor>,
-    /// The words of those pending successors that had to be built.
-    staged: Vec<u32>,
-    live_predicates: Vec<(u32, PropertyId)>,
-    predicates: PredicateCache,
-    evaluated: EvaluatedGraph,
-}
-
-impl Builder<'_> {
-    fn run(&mut self, options: &Options, progress: &mut Progress<'_>) -> ControlFlow<StopReason> {
-        // Without an initial world there is no run. The search for faults reports it.
-        let Ok(mut sampler) = Sampler::new(self.model) else { return ControlFlow::Continue(()) };
-        // Each node is a group of its own.
-        self.predicates.set_groups(&(0..self.shape.kinds.len()).collect::<Vec<_>>());
-        self.numbers.number(Fingerprint::of(self.shape, sampler.world()));
-        append(sampler.world(), &mut self.next);
-        let mut world = sampler.world().clone();
-        while !self.next.is_empty() {
-            self.evaluated.stats.levels += 1;
-            self.level = std::mem::take(&mut self.next);
-            let deep = self.shape.depth_max.is_some_and(|max| self.evaluated.stats.levels > max);
-            let mut next = 0;
-            while let Some(len) = self.level.get(next) {
-                let at = next;
-                next += 1 + *len as usize;
-                progress.tick(|| self.stats())?;
-                if self.numbers.len() as u64 > options.worlds_max.unwrap_or(WORLDS_MAX) {
-                    return ControlFlow::Break(StopReason::Worlds);
-                }
-                if self.pending.is_empty() && self.bytes() > options.memory_max.unwrap_or(u64::MAX) {
-                    return ControlFlow::Break(StopReason::Memory);
-                }
-                decode(self.shape, &self.level[at..], &mut world);
-                self.evaluate_predicates(&world);
-                self.expand(&mut sampler, (at, &world), deep);
-                if self.pending.len() >= PENDING {
-                    self.number_pending(&mut sampler, &mut world);
-                }
-            }
-            self.number_pending(&mut sampler, &mut world);
-        }
-        ControlFlow::Continue(())
-    }
-
-    /// Evaluates the predicates in the next world.
-    fn evaluate_predicates(&mut self, world: &IndexedWorld) {
-        let at = self.evaluated.graph.len() as u32;
-        for ((predicate, property), truth) in self.live_predicates.iter().zip(&mut self.evaluated.truth) {
-            let view = IndexedView(world);
-            truth.push(match self.predicates.evaluate(*predicate as usize, self.model, &view) {
-                Ok(holds) => Some(holds),
-                Err(fault) => {
-                    if !self.evaluated.faulted.contains(property) {
-                        self.evaluated.faulted.push(*property);
-                    }
-                    self.evaluated.fault.get_or_insert((*property, at, fault));
-                    None
-                }
-            });
-        }
-    }
-
-    /// Adds the enabled steps of a world, which is at the position `place` of the level. The worlds that they lead to are pending.
-    fn expand(&mut self, sampler: &mut Sampler<'_>, (place, world): (usize, &IndexedWorld), deep: bool) {
-        let fingerprint = Fingerprint::of(self.shape, world);
-        sampler.set_world(world);
-        sampler.find_enabled();
-        let constraint = self.predicates.expandable(self.model, &IndexedView(world));
-        let closed = deep || constraint == Ok(false);
-        if constraint.is_err() || !sampler.faults().is_empty() {
-            self.evaluated.graph.edges.push(Edge { label: UNKNOWN, to: NOWHERE });
-        }
-        for at in 0..sampler.enabled().len() {
-            let label = sampler.enabled()[at].choice;
-            self.learn_fairness(label);
-            let to = if closed { OUTSIDE } else { self.take(sampler, (place, world, fingerprint), at) };
-            self.evaluated.graph.edges.push(Edge { label, to });
-        }
-        self.evaluated.graph.end_world();
-    }
-
-    /// Takes a step. Returns where it leads; the number of a world is set later.
-    fn take(
-        &mut self,
-        sampler: &mut Sampler<'_>,
-        (place, world, before): (usize, &IndexedWorld, Fingerprint),
-        at: usize,
-    ) -> u32 {
-        let after = sampler.effect(at).and_then(|step| before.after(self.shape, world, &step));
-        let (fingerprint, origin) = match after {
-            Some(fingerprint) => (fingerprint, Origin::Step(place, sampler.enabled()[at])),
-            None => {
-                let outcome = sampler.take(at);
-                let fingerprint = Fingerprint::of(self.shape, sampler.world());
-                if matches!(outcome, StepOutcome::Moved(_)) && fingerprint != before {
-                    append(sampler.world(), &mut self.staged);
-                }
-                sampler.set_world(world);
-                match outcome {
-                    StepOutcome::TooManyPackets => return OUTSIDE,
-                    StepOutcome::Fault(_) => return NOWHERE,
-                    StepOutcome::Moved(_) => (fingerprint, Origin::Staged(self.staged.len())),
-                }
-            }
-        };
-        self.evaluated.stats.transitions += 1;
-        if fingerprint == before {
-            // Worlds are expanded in the order of their numbers.
-            return self.evaluated.graph.len() as u32;
-        }
-        self.numbers.prefetch(fingerprint);
-        self.pending.push(Successor { fingerprint, edge: self.evaluated.graph.edges.len(), origin });
-        NOWHERE
-    }
-
-    /// Gives the pending successors their numbers. New ones belong to the next level.
-    fn number_pending(&mut self, sampler: &mut Sampler<'_>, world: &mut IndexedWorld) {
-        let mut start = 0;
-        for Successor { fingerprint, edge, origin } in self.pending.drain(..) {
-            let (number, is_new) = self.numbers.number(fingerprint);
-            self.evaluated.graph.edges[edge].to = number;
-            match origin {
-                Origin::Staged(end) => {
-                    if is_new {
-                        self.next.extend_from_slice(&self.staged[start..end]);
-                    }
-                    start = end;
-                }
-                Origin::Step(place, candidate) if is_new => {
-                    decode(self.shape, &self.level[place..], world);
-                    sampler.set_world(world);
-                    sampler.take_candidate(candidate);
-                    append(sampler.world(), &mut self.next);
-                }
-                Origin::Step(..) => {}
-            }
-        }
-        self.staged.clear();
-    }
-
-    /// Stores the fairness of a label.
-    fn learn_fairness(&mut self, label: u32) {
-        let known = &mut self.evaluated.graph.fairness;
-        while known.len() <= label as usize {
-            let rule = self.model.choice(known.len() as u32).rule;
-            known.push(self.rules.get(rule.as_u32() as usize).copied().unwrap_or(Fairness::None));
-        }
-    }
-
-    fn stats(&self) -> Stats {
-        Stats {
-            distinct: self.numbers.len() as u64,
-            queue: (self.numbers.len() - self.evaluated.graph.len()) as u64,
-            bytes: self.bytes(),
-            ..self.evaluated.stats
-        }
-    }
-
-    fn bytes(&self) -> u64 {
-        let worlds = self.numbers.len() as u64 * (SEARCHED_BYTES + self.live_predicates.len() as u64);
-        let levels = (self.level.capacity() + self.next.capacity()) as u64 * 4;
-        self.evaluated.graph.bytes() + self.numbers.bytes() + worlds + levels
-    }
-}
-
-/// Appends a world: the number of its words, then the words.
-fn append(world: &IndexedWorld, words: &mut Vec<u32>) {
-    let IndexedWorld { nodes, vars, trace, remaining, packets } = world;
-    words.push((nodes.len() + 2 + remaining.len() + packets.len()) as u32);
-    words.extend_from_slice(nodes);
-    words.extend_from_slice(&[*vars, *trace]);
-    words.extend_from_slice(remaining);
-    words.extend_from_slice(packets);
-}
-
-/// Reads the world at the start of some words.
-fn decode(shape: &Shape, words: &[u32], world: &mut IndexedWorld) {
-    let (nodes, rest) = words[1..=words[0] as usize].split_at(shape.kinds.len());
-    let (remaining, packets) = rest[2..].split_at(shape.counters.len());
-    world.nodes.copy_from_slice(nodes);
-    (world.vars, world.trace) = (rest[0], rest[1]);
-    world.remaining.copy_from_slice(remaining);
-    world.packets.clear();
-    world.packets.extend_from_slice(packets);
 }

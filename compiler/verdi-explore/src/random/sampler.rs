@@ -35,16 +35,6 @@ pub enum StepOutcome {
     Fault(Fault),
 }
 
-/// What a step of a firing changes.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct StepEffect<'a> {
-    /// The node whose state may change.
-    pub(crate) target: Option<u32>,
-    /// The counters that go down by one.
-    pub(crate) counters: &'a [u32],
-    pub(crate) update: &'a Update,
-}
-
 /// The parts of a world that a step changed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Changes {
@@ -218,27 +208,9 @@ impl<'p> Sampler<'p> {
         self.world.nodes.get(candidate.target as usize).copied().unwrap_or(0)
     }
 
-    /// What one of the enabled steps changes. `None` if it faults, and for a step of a world rule.
-    pub(crate) fn effect(&mut self, at: usize) -> Option<StepEffect<'_>> {
-        let candidate = self.enabled[at];
-        if candidate.firing == NONE {
-            return None;
-        }
-        let update = self.cache.update(self.model, candidate.firing, self.target_state(&candidate));
-        Some(StepEffect {
-            target: (candidate.target != NONE).then_some(candidate.target),
-            counters: &self.cache.counters[candidate.counters.0 as usize..candidate.counters.1 as usize],
-            update: self.cache.updated(update).as_ref().ok()?,
-        })
-    }
-
     /// Takes one of the enabled steps.
     pub fn take(&mut self, at: usize) -> StepOutcome {
-        self.take_candidate(self.enabled[at])
-    }
-
-    /// Takes a step that is enabled. For a step of a world rule, the enabled steps must be those of the current world.
-    pub(crate) fn take_candidate(&mut self, candidate: Candidate) -> StepOutcome {
+        let candidate = self.enabled[at];
         let max = self.model.shape().packets_max;
         let changes = if candidate.firing == NONE {
             match &self.moves.moves[candidate.target as usize].1 {

@@ -5,7 +5,6 @@
 use super::expand::{ExpansionContext, Worker};
 use super::symmetry::Depth;
 use crate::fast::prefetch::prefetch;
-use verdi_core::PacketStore;
 
 /// From so many cached steps on, the cache itself is prefetched.
 const LARGE: usize = 1 << 10;
@@ -24,10 +23,7 @@ impl ExpansionContext<'_> {
         });
         if steps.cache.len() >= HUGE {
             let Some(first) = later.next() else { return };
-            self.for_each_delta(worker, first, |at| {
-                prefetch(steps.added.as_ptr().wrapping_add(steps.deltas[at as usize].added.0 as usize));
-                symmetry.prefetch_delta(at, Depth::Sums);
-            });
+            self.for_each_delta(worker, first, |at| symmetry.prefetch_delta(at, Depth::Sums));
             let Some(second) = later.next() else { return };
             self.for_each_delta(worker, second, |at| {
                 let delta = &steps.deltas[at as usize];
@@ -40,35 +36,21 @@ impl ExpansionContext<'_> {
             }
             let Some(third) = later.next() else { return };
             for node in 0..self.layout.nodes {
-                steps.prefetch_row(third[self.layout.vars()], node, third[self.layout.node(node)]);
                 symmetry.prefetch_state(node, third[self.layout.node(node)], Depth::Entry);
             }
-            self.for_each_driven(worker, third, |firing, state| steps.cache.prefetch(firing, state));
+            steps.prefetch_rows(self.layout, third);
+            steps.prefetch_driven(self.layout, third);
         } else if steps.cache.len() >= LARGE
             && let Some(first) = later.next()
         {
-            self.for_each_driven(worker, first, |firing, state| steps.cache.prefetch(firing, state));
+            steps.prefetch_driven(self.layout, first);
         }
     }
 
-    /// Calls a function with each known firing that a packet of a bag or set drives, and the state of its target.
-    #[inline(always)]
-    fn for_each_driven(&self, worker: &Worker, record: &[u32], mut take: impl FnMut(u32, u32)) {
-        if self.layout.store == PacketStore::Fifo {
-            return;
-        }
-        for &packet in &record[self.layout.header_len()..] {
-            let Some(driven) = worker.steps.driven(record[self.layout.vars()], packet) else { continue };
-            for driven in &worker.steps.driven_firings[driven.range.0 as usize..driven.range.1 as usize] {
-                take(driven.firing, self.target_state(record, driven.target));
-            }
-        }
-    }
-
-    /// The same with the positions of the deltas that are known.
+    /// Calls a function with the position of each known delta that a packet drives.
     #[inline(always)]
     fn for_each_delta(&self, worker: &Worker, record: &[u32], mut take: impl FnMut(u32)) {
-        self.for_each_driven(worker, record, |firing, state| {
+        worker.steps.for_each_driven(self.layout, record, |firing, state| {
             worker.steps.cache.get(firing, state).into_iter().for_each(|step| take(step.delta));
         });
     }

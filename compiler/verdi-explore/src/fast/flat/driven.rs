@@ -17,12 +17,6 @@ impl ExpansionContext<'_> {
         }
     }
 
-    /// The state of the node where a firing's event happens.
-    #[inline]
-    pub(super) fn target_state(&self, record: &[u32], target: u32) -> u32 {
-        if target == NONE { 0 } else { record[self.layout.node(target as usize)] }
-    }
-
     /// Takes the steps of all packets in queues.
     pub(super) fn take_queue_steps(&self, worker: &mut Worker, current: CurrentWorld<'_>, vars: u32) {
         for pair in current.record[self.layout.header_len()..].chunks_exact(2) {
@@ -54,14 +48,17 @@ impl ExpansionContext<'_> {
         worker.local.note_all_held_back(driven.held_back);
         for at in from..to {
             let DrivenFiring { firing, target } = worker.steps.driven_firings[at as usize];
-            let Some(step) = worker.steps.cache.get(firing, self.target_state(current.record, target)) else {
+            let Some(step) = worker.steps.cache.get(firing, self.layout.target_state(current.record, target))
+            else {
                 return self.take_uncached(worker, current, driver, at - from);
             };
-            let (step, is_self_loop) = (*step, step.fingerprint == 0);
-            if step.simple && !current.skips_successors && (self.is_unreduced || is_self_loop) {
+            let step = *step;
+            if step.simple
+                && !current.skips_successors
+                && let Some(fingerprint) = self.after_simple(worker, current, step)
+            {
                 worker.local.enabled = true;
                 worker.local.transitions += 1;
-                let fingerprint = current.fingerprint.wrapping_add(step.fingerprint);
                 self.push_successor(worker, current, step.delta, fingerprint);
             } else {
                 self.take_step(worker, current, step.delta);
@@ -116,7 +113,7 @@ impl ExpansionContext<'_> {
         (vars, packet): (u32, u32),
         firing: &Firing,
     ) -> u32 {
-        let state = self.target_state(current.record, firing.target.unwrap_or(NONE));
+        let state = self.layout.target_state(current.record, firing.target.unwrap_or(NONE));
         match worker.steps.cache.get(firing.id, state) {
             Some(step) => step.delta,
             None => self.step_builder().learn(&mut worker.steps, (vars, state, packet), firing),

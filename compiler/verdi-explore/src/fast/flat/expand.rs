@@ -6,10 +6,12 @@
 use super::chunk::Chunk;
 use super::dead::{DeadCache, DeadPackets};
 use super::fingerprints;
+use super::harmless::Harmless;
 use super::por::{ALL_NODES, StepSummaries};
 use super::record::RecordLayout;
 use super::share::{Outgoing, Share};
 use super::sink::{BuiltWorld, Successor};
+use super::step_cache::CachedStep;
 use super::steps::{Batch, Delta, NONE, Row, StepBuilder, StepKind, StepTable};
 use super::symmetry::{ClassFingerprinter, Symmetry, SymmetrySums};
 use crate::fast::memo::Memo;
@@ -34,6 +36,7 @@ pub(crate) struct Worker {
     pub(super) dead: DeadCache,
     pub(super) pending: Vec<Successor>,
     pub(super) recent: RecentKeys<u64>,
+    pub(super) harmless: Harmless,
     /// Successors that found the table full.
     pub(super) unplaced: Vec<BuiltWorld>,
     pub(super) new_worlds: Vec<Chunk>,
@@ -52,6 +55,7 @@ impl Worker {
             dead: DeadCache::default(),
             pending: Vec::new(),
             recent: RecentKeys::default(),
+            harmless: Harmless::new(shape),
             unplaced: Vec::new(),
             new_worlds: Vec::new(),
             outgoing: Outgoing::default(),
@@ -321,6 +325,23 @@ impl ExpansionContext<'_> {
         }
     }
 
+    /// The fingerprint after a simple step, if that needs no look at the step itself.
+    #[inline(always)]
+    pub(super) fn after_simple(
+        &self,
+        worker: &Worker,
+        current: CurrentWorld<'_>,
+        step: CachedStep,
+    ) -> Option<u64> {
+        if self.is_unreduced || step.fingerprint == 0 {
+            Some(current.fingerprint.wrapping_add(step.fingerprint))
+        } else if self.dead.is_none() {
+            self.symmetry.after_known(&worker.symmetry, step.delta)
+        } else {
+            None
+        }
+    }
+
     /// Takes a plain step that no bound holds back.
     fn take_plain(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) {
         let delta = &worker.steps.deltas[at as usize];
@@ -344,8 +365,11 @@ impl ExpansionContext<'_> {
     ) -> impl Iterator<Item = u32> + 's {
         let present = &current.record[self.layout.header_len()..];
         let is_set = self.layout.store == PacketStore::Set;
-        let added = &steps.added[delta.added.0 as usize..delta.added.1 as usize];
-        added.iter().copied().filter(move |packet| !is_set || present.binary_search(packet).is_err())
+        steps
+            .added_by(delta)
+            .iter()
+            .copied()
+            .filter(move |packet| !is_set || present.binary_search(packet).is_err())
     }
 
     /// The fingerprint of the successor by a plain step. `dying` are the packets that the step makes dead.
@@ -372,12 +396,6 @@ impl ExpansionContext<'_> {
             fingerprint = fingerprint.wrapping_sub(fingerprints::packet(*packet));
         }
         fingerprint
-    }
-
-    #[inline(never)]
-    fn take_slow_step(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) {
-        let step = worker.steps.slow[at as usize].clone();
-        let Ok(()) = self.take_slow(&step, worker, current);
     }
 
     fn move_packet(&self, record: &mut Vec<u32>, op: PacketOp) {
@@ -474,7 +492,9 @@ impl SlowPath for ExpansionContext<'_> {
             worker.local.tally.dead_packets += worker.dead.strip(dead, self.layout, &mut record, 0);
         }
         let parent = worker.local.current;
-        self.insert_world(worker, &record, parent, choice);
+        if record != current.record {
+            self.insert_world(worker, &record, parent, choice);
+        }
         worker.scratch = record;
     }
 }

@@ -1,3 +1,4 @@
+use super::steps::{Delta, NONE};
 use crate::fast::queues::Queues;
 use verdi_core::PacketStore;
 use verdi_machine::{IndexedModel, IndexedWorld, Shape};
@@ -8,47 +9,53 @@ use verdi_machine::{IndexedModel, IndexedWorld, Shape};
 /// come the packets: of a bag or set, the id of each copy, ascending; of queues, the number of each queue that is not
 /// empty and the id of its content, ascending.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct RecordLayout {
+pub(crate) struct RecordLayout {
     pub(super) nodes: usize,
     pub(super) counters: usize,
     pub(super) store: PacketStore,
 }
 
 impl RecordLayout {
-    pub(super) fn new(shape: &Shape) -> Self {
+    pub(crate) fn new(shape: &Shape) -> Self {
         Self { nodes: shape.kinds.len(), counters: shape.counters.len(), store: shape.packets }
     }
 
     /// The number of words before the packets.
     #[inline]
-    pub(super) fn header_len(self) -> usize {
+    pub(crate) fn header_len(self) -> usize {
         1 + self.nodes + 2 + self.counters
     }
 
     #[inline]
-    pub(super) fn node(self, node: usize) -> usize {
+    pub(crate) fn node(self, node: usize) -> usize {
         1 + node
     }
 
     #[inline]
-    pub(super) fn vars(self) -> usize {
+    pub(crate) fn vars(self) -> usize {
         1 + self.nodes
     }
 
     #[inline]
-    pub(super) fn trace(self) -> usize {
+    pub(crate) fn trace(self) -> usize {
         2 + self.nodes
     }
 
     #[inline]
-    pub(super) fn counter(self, counter: usize) -> usize {
+    pub(crate) fn counter(self, counter: usize) -> usize {
         3 + self.nodes + counter
     }
 
     /// The length of the record at the start of some words.
     #[inline]
-    pub(super) fn len(self, words: &[u32]) -> usize {
+    pub(crate) fn len(self, words: &[u32]) -> usize {
         self.header_len() + words[0] as usize
+    }
+
+    /// The state of the node where a firing's event happens; 0 if `target` is [`NONE`].
+    #[inline]
+    pub(super) fn target_state(self, record: &[u32], target: u32) -> u32 {
+        if target == NONE { 0 } else { record[self.node(target as usize)] }
     }
 
     /// The number of packets in flight, copies included.
@@ -95,6 +102,41 @@ impl RecordLayout {
                 }
             },
         }
+    }
+
+    /// Appends the record that a delta leads to from another one. `added` are the packets that it adds.
+    #[inline]
+    pub(crate) fn append_after(self, from: &[u32], delta: &Delta, mut added: &[u32], to: &mut Vec<u32>) {
+        let start = to.len();
+        to.extend_from_slice(&from[..self.header_len()]);
+        if delta.node != NONE {
+            to[start + self.node(delta.node as usize)] = delta.state;
+        }
+        if delta.vars != NONE {
+            to[start + self.vars()] = delta.vars;
+        }
+        if delta.counter != NONE {
+            to[start + self.counter(delta.counter as usize)] -= 1;
+        }
+        // Merges the packets of the record with the added ones: both are ascending.
+        let mut removed = delta.removed;
+        for &packet in &from[self.header_len()..] {
+            while let Some((first, rest)) = added.split_first()
+                && *first <= packet
+            {
+                if *first < packet || self.store == PacketStore::Bag {
+                    to.push(*first);
+                }
+                added = rest;
+            }
+            if packet == removed {
+                removed = NONE;
+            } else {
+                to.push(packet);
+            }
+        }
+        to.extend_from_slice(added);
+        to[start] = (to.len() - start - self.header_len()) as u32;
     }
 
     /// The id of a queue's content.

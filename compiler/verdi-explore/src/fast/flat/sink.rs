@@ -8,7 +8,6 @@ use super::fingerprints;
 use super::steps::NONE;
 use crate::fast::visited::Inserted;
 use std::sync::atomic::Ordering;
-use verdi_core::PacketStore;
 use verdi_machine::Predicate;
 
 /// How many words a chunk has before the next one begins.
@@ -119,36 +118,7 @@ impl ExpansionContext<'_> {
         let words = &words[successor.offset as usize..];
         let from = &words[..layout.len(words)];
         let start = to.len();
-        to.extend_from_slice(&from[..layout.header_len()]);
-        if delta.node != NONE {
-            to[start + layout.node(delta.node as usize)] = delta.state;
-        }
-        if delta.vars != NONE {
-            to[start + layout.vars()] = delta.vars;
-        }
-        if delta.counter != NONE {
-            to[start + layout.counter(delta.counter as usize)] -= 1;
-        }
-        // Merges the packets of the record with the added ones: both are ascending.
-        let mut added = &worker.steps.added[delta.added.0 as usize..delta.added.1 as usize];
-        let mut removed = delta.removed;
-        for &packet in &from[layout.header_len()..] {
-            while let Some((first, rest)) = added.split_first()
-                && *first <= packet
-            {
-                if *first < packet || layout.store == PacketStore::Bag {
-                    to.push(*first);
-                }
-                added = rest;
-            }
-            if packet == removed {
-                removed = NONE;
-            } else {
-                to.push(packet);
-            }
-        }
-        to.extend_from_slice(added);
-        to[start] = (to.len() - start - layout.header_len()) as u32;
+        layout.append_after(from, delta, worker.steps.added_by(delta), to);
         if successor.makes_dead
             && let Some(dead) = self.dead
         {
@@ -182,7 +152,9 @@ impl ExpansionContext<'_> {
         let number = worker.local.add_world(successor.parent, delta.choice);
         chunk.worlds += 1;
         worker.new_worlds[open] = chunk;
-        if worker.local.predicates.is_empty() {
+        let record = &worker.new_worlds[open].words[start..];
+        let key = worker.harmless.key(record);
+        if worker.local.predicates.is_empty() || key.is_some_and(|key| worker.harmless.contains(key)) {
             return;
         }
         let packets = delta.removed != NONE || delta.added.0 != delta.added.1;
@@ -192,8 +164,10 @@ impl ExpansionContext<'_> {
                 || delta.vars != NONE && predicate.vars
                 || packets && predicate.packets)
         };
-        let view = RecordView { context: self, record: &worker.new_worlds[open].words[start..] };
-        worker.local.check_world(self.shared, self.memo.model, &view, number, same);
+        let view = RecordView { context: self, record };
+        if !worker.local.check_world(self.shared, self.memo.model, &view, number, same) {
+            key.into_iter().for_each(|key| worker.harmless.insert(key));
+        }
     }
 
     /// Adds a new world that is built already, and evaluates the properties.
@@ -234,6 +208,9 @@ impl ExpansionContext<'_> {
     /// Looks up a world that is built already and that this process has.
     pub(super) fn insert_own_world(&self, worker: &mut Worker, record: &[u32], parent: u32, choice: u32) {
         let fingerprint = self.key(worker, record);
+        if !worker.recent.slots(1).insert(fingerprint) {
+            return;
+        }
         match self.slots.insert(fingerprint) {
             Inserted::Known => {}
             Inserted::New => self.add_world(worker, record, parent, choice),

@@ -4,36 +4,46 @@ mod build;
 
 pub(super) use build::StepBuilder;
 
+use super::record::RecordLayout;
 use super::step_cache::StepCache;
 use crate::fast::prefetch::prefetch;
 use crate::fast::slow::SlowStep;
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
+use verdi_core::PacketStore;
 use verdi_machine::Firings;
 
 /// The absence of an id.
-pub(super) const NONE: u32 = u32::MAX;
+pub(crate) const NONE: u32 = u32::MAX;
 
 /// The changes that a step makes to a record.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Delta {
+pub(crate) struct Delta {
     /// The change of the fingerprint. If packets are a set, it leaves out the added ones, which may be in flight
     /// already.
     pub(super) fingerprint: u64,
-    pub(super) choice: u32,
+    pub(crate) choice: u32,
     /// The node whose state changes, and its new state.
-    pub(super) node: u32,
-    pub(super) state: u32,
+    pub(crate) node: u32,
+    pub(crate) state: u32,
     /// The new variables of the network.
-    pub(super) vars: u32,
+    pub(crate) vars: u32,
     /// The packet that is taken out of flight.
-    pub(super) removed: u32,
+    pub(crate) removed: u32,
     /// Where the added packets are in [`StepTable::added`], ascending.
     pub(super) added: (u32, u32),
     /// The counter that must not be 0 and goes down by one, and the bound it belongs to.
-    pub(super) counter: u32,
+    pub(crate) counter: u32,
     pub(super) bound: u32,
     pub(super) kind: StepKind,
+}
+
+impl Delta {
+    /// Whether it changes nothing in any world.
+    #[inline]
+    pub(crate) fn is_self_loop(&self) -> bool {
+        self.kind == StepKind::SelfLoop
+    }
 }
 
 /// How a step is taken.
@@ -109,6 +119,8 @@ pub(super) struct StepTable {
     /// The packets that deltas add.
     pub(super) added: Vec<u32>,
     pub(super) slow: Vec<SlowStep>,
+    /// For each of these: the position of the delta that it would be without observers, history and open operations.
+    pub(super) unobserved: Vec<Option<u32>>,
 }
 
 impl StepTable {
@@ -117,11 +129,43 @@ impl StepTable {
         *self.rows.get(vars as usize)?.get(node)?.get(state as usize)?
     }
 
+    /// Prefetches the rows of a world's nodes.
     #[inline]
-    pub(super) fn prefetch_row(&self, vars: u32, node: usize, state: u32) {
-        if let Some(rows) = self.rows.get(vars as usize).and_then(|nodes| nodes.get(node)) {
-            prefetch(rows.as_ptr().wrapping_add(state as usize));
+    pub(super) fn prefetch_rows(&self, layout: RecordLayout, record: &[u32]) {
+        let nodes = self.rows.get(record[layout.vars()] as usize).into_iter().flatten();
+        for (rows, state) in nodes.zip(&record[layout.node(0)..layout.vars()]) {
+            prefetch(rows.as_ptr().wrapping_add(*state as usize));
         }
+    }
+
+    /// Prefetches the cached steps of a world's packets.
+    #[inline]
+    pub(super) fn prefetch_driven(&self, layout: RecordLayout, record: &[u32]) {
+        self.for_each_driven(layout, record, |firing, state| self.cache.prefetch(firing, state));
+    }
+
+    /// Calls a function with each known firing that a packet of a bag or set drives, and the state of its target.
+    #[inline(always)]
+    pub(super) fn for_each_driven(
+        &self,
+        layout: RecordLayout,
+        record: &[u32],
+        mut take: impl FnMut(u32, u32),
+    ) {
+        if layout.store == PacketStore::Fifo {
+            return;
+        }
+        for &packet in &record[layout.header_len()..] {
+            let Some(driven) = self.driven(record[layout.vars()], packet) else { continue };
+            for driven in &self.driven_firings[driven.range.0 as usize..driven.range.1 as usize] {
+                take(driven.firing, layout.target_state(record, driven.target));
+            }
+        }
+    }
+
+    #[inline]
+    pub(super) fn added_by(&self, delta: &Delta) -> &[u32] {
+        &self.added[delta.added.0 as usize..delta.added.1 as usize]
     }
 
     #[inline]

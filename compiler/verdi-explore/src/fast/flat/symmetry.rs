@@ -96,11 +96,20 @@ impl Symmetry {
     ///
     /// The least of the sums would identify the class as well. But it is usually a small number, and keys should spread over
     /// the table and use all of their bits.
-    fn class_fingerprint(&self, sums: &[u64]) -> u64 {
+    #[inline(always)]
+    fn class_fingerprint(&self, sums: impl Iterator<Item = u64>) -> u64 {
         match &self.classes {
-            Classes::Renamings(_) => sums.iter().fold(0, |total, sum| total.wrapping_add(mix(*sum))),
+            Classes::Renamings(_) => sums.fold(0, |total, sum| total.wrapping_add(mix(sum))),
             Classes::Columns(columns) => columns.class_fingerprint(sums),
         }
+    }
+
+    /// The fingerprint of the class that a delta leads to from the current world, if it was taken before. It must add no packets to a set,
+    /// and make none dead.
+    #[inline]
+    pub(super) fn after_known(&self, sums: &SymmetrySums, delta: u32) -> Option<u64> {
+        let change = sums.deltas.get(delta as usize)?.as_deref()?;
+        Some(self.class_fingerprint(sums.current.iter().zip(change).map(|(sum, by)| sum.wrapping_add(*by))))
     }
 }
 
@@ -115,7 +124,7 @@ pub(super) struct SymmetrySums {
     packets: Vec<Option<Sums>>,
     /// By queue and the id of its content.
     queues: FxHashMap<(u32, u32), Sums>,
-    /// By the position of a delta: what the step contributes, without the packets that it adds.
+    /// By the position of a delta: what the step contributes, without the packets that it adds to a set.
     deltas: Vec<Option<Sums>>,
     /// The approximate size of the cached contributions.
     bytes: u64,
@@ -168,6 +177,8 @@ pub(super) struct ClassFingerprinter<'a> {
 
 impl ClassFingerprinter<'_> {
     /// Computes a contribution, and adds its size to `bytes`: from the part under each renaming, or with columns.
+    #[cold]
+    #[inline(never)]
     fn contribution(
         &self,
         bytes: &mut u64,
@@ -183,6 +194,7 @@ impl ClassFingerprinter<'_> {
         }
     }
 
+    #[inline(always)]
     fn state<'c>(&self, symmetry: &'c mut SymmetrySums, node: u32, state: u32) -> &'c [u64] {
         let kind = self.shape.kinds[node as usize];
         let sums = entry(entry(&mut symmetry.states, node as usize), state as usize);
@@ -197,6 +209,7 @@ impl ClassFingerprinter<'_> {
         })
     }
 
+    #[inline(always)]
     fn vars<'c>(&self, symmetry: &'c mut SymmetrySums, vars: u32) -> &'c [u64] {
         entry(&mut symmetry.vars, vars as usize).get_or_insert_with(|| {
             let renamed = |renaming: &[u32]| fingerprints::vars(self.model.renamed_vars(renaming, vars));
@@ -204,6 +217,7 @@ impl ClassFingerprinter<'_> {
         })
     }
 
+    #[inline(always)]
     fn packet<'c>(&self, symmetry: &'c mut SymmetrySums, packet: u32) -> &'c [u64] {
         entry(&mut symmetry.packets, packet as usize).get_or_insert_with(|| {
             let renamed =
@@ -249,7 +263,7 @@ impl ClassFingerprinter<'_> {
             }
         }
         symmetry.current = sums;
-        self.symmetry.class_fingerprint(&symmetry.current)
+        self.symmetry.class_fingerprint(symmetry.current.iter().copied())
     }
 
     /// The number of worlds in the class of the current one.
@@ -275,12 +289,23 @@ impl ClassFingerprinter<'_> {
         symmetry: &mut SymmetrySums,
         (at, delta): (u32, &Delta),
         record: &[u32],
-        added: impl Iterator<Item = u32>,
+        mut added: impl Iterator<Item = u32>,
         dying: &[u32],
     ) -> u64 {
+        let is_set = self.layout.store == PacketStore::Set;
         if symmetry.deltas.get(at as usize).is_none_or(Option::is_none) {
-            let change = self.delta(symmetry, delta, record);
+            let mut change = self.delta(symmetry, delta, record);
+            if !is_set {
+                added.by_ref().for_each(|packet| add(&mut change, self.packet(symmetry, packet)));
+            }
             *entry(&mut symmetry.deltas, at as usize) = Some(change);
+        }
+        let mut added = is_set.then_some(added).into_iter().flatten().peekable();
+        if dying.is_empty()
+            && added.peek().is_none()
+            && let Some(fingerprint) = self.symmetry.after_known(symmetry, at)
+        {
+            return fingerprint;
         }
         let mut sums = std::mem::take(&mut symmetry.scratch);
         sums.clear();
@@ -295,7 +320,7 @@ impl ClassFingerprinter<'_> {
             subtract(&mut sums, self.packet(symmetry, *packet));
         }
         symmetry.scratch = sums;
-        self.symmetry.class_fingerprint(&symmetry.scratch)
+        self.symmetry.class_fingerprint(symmetry.scratch.iter().copied())
     }
 
     /// What a step contributes, without the packets that it adds.
@@ -322,6 +347,7 @@ impl ClassFingerprinter<'_> {
     }
 }
 
+#[inline(always)]
 fn add(sums: &mut [u64], added: &[u64]) {
     sums.iter_mut().zip(added).for_each(|(sum, part)| *sum = sum.wrapping_add(*part));
 }
@@ -343,10 +369,10 @@ mod tests {
         let mut buckets = [0_usize; 16];
         for world in 0..4096_u64 {
             let mut sums: Vec<u64> = (0..6).map(|renaming| mix(world * 6 + renaming)).collect();
-            let found = symmetry.class_fingerprint(&sums);
+            let found = symmetry.class_fingerprint(sums.iter().copied());
             sums.rotate_left(2);
             sums.swap(0, 1);
-            assert_eq!(symmetry.class_fingerprint(&sums), found);
+            assert_eq!(symmetry.class_fingerprint(sums.iter().copied()), found);
             buckets[(found >> 60) as usize] += 1;
         }
         assert!(buckets.iter().all(|bucket| (150..400).contains(bucket)), "{buckets:?}");

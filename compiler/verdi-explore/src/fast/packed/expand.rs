@@ -322,9 +322,11 @@ impl<W: Word> ExpansionContext<'_, W> {
     ) -> Result<(), Halted> {
         let outline = rows.outline(row);
         let mut steps = outline.self_loops + (current.present & outline.idles).ones();
-        let enabled = (current.present | self.layout.below_packets) & outline.steps;
+        let (enabled, held_back) =
+            rows.enabled(outline, current.word, current.present | self.layout.below_packets);
         let is_plain = outline.plain && !current.skips_successors && !self.has_observers;
         if is_plain && !rows.overflows(row, outline, enabled, current.full) {
+            sink.local.note_all_held_back(held_back);
             let (world, number) = (current.word, sink.local.current);
             steps += sink.queued.push(EnabledSteps {
                 world,
@@ -397,9 +399,22 @@ impl<W: Word> ExpansionContext<'_, W> {
         current: CurrentWorld<W>,
         delta: &Delta<W>,
     ) -> Result<(), Halted> {
-        if delta.effect == SLOW {
-            return self.take_slow(&rows.slow[delta.choice as usize], sink, current);
+        match delta.effect {
+            SLOW => self.take_slow_step(rows, sink, current, delta.choice),
+            _ => self.take_delta(rows, sink, current, delta, &[]),
         }
+    }
+
+    /// Takes a step that is a delta, apart from what it and its events do to the trace.
+    #[inline(always)]
+    pub(super) fn take_delta(
+        &self,
+        rows: &Rows<W>,
+        sink: &mut Sink<W>,
+        current: CurrentWorld<W>,
+        delta: &Delta<W>,
+        events: &[u32],
+    ) -> Result<(), Halted> {
         sink.local.enabled = true;
         let (effect, asleep) = &rows.effects[delta.effect as usize];
         if effect.cond != W::ZERO && current.word & effect.cond == W::ZERO {
@@ -414,18 +429,22 @@ impl<W: Word> ExpansionContext<'_, W> {
             return Err(self.copies_overflow(sink, current.full & effect.guard));
         }
         let after = delta.apply(effect, current.word);
-        let after = if self.has_observers { self.observe(sink, after)? } else { after };
+        let is_observed = self.has_observers || !events.is_empty() && self.shape.has_trace;
+        let after = if is_observed { self.observe(sink, after, events)? } else { after };
         self.push_successor(sink, current.word, after, (delta.choice, *asleep));
         Ok(())
     }
 
-    /// A world after a step without events, with the new states of the observers.
+    /// A world after a step, with its new trace.
     #[inline(never)]
-    fn observe(&self, sink: &mut Sink<W>, after: W) -> Result<W, Halted> {
+    fn observe(&self, sink: &mut Sink<W>, after: W, events: &[u32]) -> Result<W, Halted> {
         let view = PackedView { context: self, word: after };
-        let trace = sink
-            .observed
-            .get_or(after & self.observed, || sink.local.trace_after(self.memo.model, &view, &[]));
+        let mut trace_after = || sink.local.trace_after(self.memo.model, &view, events);
+        let trace = if events.is_empty() {
+            sink.observed.get_or(after & self.observed, trace_after)
+        } else {
+            trace_after()
+        };
         if trace == view.trace() {
             return Ok(after);
         }

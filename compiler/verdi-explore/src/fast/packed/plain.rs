@@ -28,7 +28,7 @@ impl<W: Word> ExpansionContext<'_, W> {
         let steps_max = LOOKUP_BATCH.saturating_sub(sink.pending_len());
         let (queue, saved_end) = sink.queued.parts();
         let (outlines, steps) = (rows.outlines.as_slice(), rows.steps.as_slice());
-        let (mut end, mut transitions, mut at) = (*saved_end, 0, chunk.done);
+        let (mut end, mut transitions, mut held_back, mut at) = (*saved_end, 0, 0, chunk.done);
         let first = chunk.worlds[at];
         let (vars, tables) = (layout.vars.get(first), rows.with_vars(layout.vars.get(first)));
         let (masks, all_groups) = (rows.sleep_masks.view(layout.groups.len()), layout.groups.as_slice());
@@ -58,9 +58,10 @@ impl<W: Word> ExpansionContext<'_, W> {
                 if !outline.plain || outline.extra > 0 || present & !outline.known != W::ZERO {
                     break 'worlds;
                 }
-                count +=
-                    outline.self_loops + (present & outline.idles).ones() + (active & outline.steps).ones();
-                let enabled = active & outline.steps & !(*asleep & outline.may_sleep);
+                let (enabled, bounds) = rows.enabled(outline, world, active);
+                count += outline.self_loops + (present & outline.idles).ones() + enabled.ones();
+                held_back |= bounds;
+                let enabled = enabled & !(*asleep & outline.may_sleep);
                 if rows.overflows(*row, outline, enabled, full) {
                     break 'worlds;
                 }
@@ -77,6 +78,7 @@ impl<W: Word> ExpansionContext<'_, W> {
             (end, transitions, at) = (end_after, transitions + u64::from(count), at + 1);
         }
         sink.local.tally.transitions += transitions;
+        sink.local.note_all_held_back(held_back);
         *saved_end = end;
         at
     }

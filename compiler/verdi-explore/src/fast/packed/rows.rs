@@ -10,8 +10,10 @@ use super::sleep::{SleepId, SleepMasks, SleepSet, SleepSets};
 use crate::fast::slow::SlowStep;
 use crate::fast::word::Word;
 use hashbrown::HashTable;
+use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::hash::BuildHasher;
+use std::hint::select_unpredictable;
 use verdi_machine::Firings;
 
 /// A step; see [`Delta::apply`].
@@ -84,10 +86,21 @@ pub(super) struct Outline<W> {
     pub(super) self_loops: u32,
     /// The position of the [`ExtraSteps`]; 0 if there are none.
     pub(super) extra: u32,
-    /// Whether each step has a bit, and none is slow or has a condition, extra steps aside.
+    /// The id of its [`Limit`]s; 0 if there are none.
+    limits: u32,
+    /// Whether each step has a bit and none is slow, extra steps aside.
     pub(super) plain: bool,
     /// Whether all steps commute with those of other nodes, extra steps aside.
     commutes: bool,
+}
+
+/// Steps of a plain row that a bound holds back unless one of the bits of a counter is set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct Limit<W> {
+    counter: W,
+    steps: W,
+    /// The bit of the bound.
+    bound: u64,
 }
 
 /// Of some of the bits of `all`: how many bits of `all` are below the lowest one, and the others.
@@ -126,10 +139,12 @@ pub(super) struct Rows<W> {
     /// The first one is that of rows that are not learned yet. It is not plain.
     pub(super) outlines: Vec<Outline<W>>,
     outline_ids: HashTable<u32>,
+    limits: IndexSet<Vec<Limit<W>>, FxBuildHasher>,
     pub(super) steps: Vec<Delta<W>>,
     /// The first element stands for no extra steps.
     extra: Vec<ExtraSteps<W>>,
-    pub(super) slow: Vec<SlowStep>,
+    /// Each with the delta that it would be without events and open operations, if any.
+    pub(super) slow: Vec<(SlowStep, Option<Delta<W>>)>,
     /// Each with the id of its sleep set.
     pub(super) effects: Vec<(Effect<W>, SleepId)>,
     pub(super) sleep_masks: SleepMasks<W>,
@@ -164,6 +179,7 @@ impl<W: Word> Rows<W> {
             members: Vec::new(),
             outlines: vec![Outline::default()],
             outline_ids: HashTable::new(),
+            limits: IndexSet::from_iter([Vec::new()]),
             steps: Vec::new(),
             extra: vec![ExtraSteps::default()],
             slow: Vec::new(),
@@ -210,6 +226,36 @@ impl<W: Word> Rows<W> {
     #[inline(always)]
     pub(super) fn steps_of(&self, row: Row) -> (&[Delta<W>], &[Delta<W>]) {
         self.steps[row.first as usize..].split_at(self.outline(row).undriven as usize)
+    }
+
+    /// The steps of a plain row that are enabled in a world, and the bounds that hold back others, a bit for each. `active` has the bits of
+    /// the packets in flight, and those below.
+    #[inline(always)]
+    pub(super) fn enabled(&self, outline: &Outline<W>, world: W, active: W) -> (W, u64) {
+        let (mut enabled, mut bounds) = (active & outline.steps, 0);
+        if outline.limits > 0 {
+            for limit in &self.limits[outline.limits as usize] {
+                let held_back =
+                    select_unpredictable(world & limit.counter == W::ZERO, enabled & limit.steps, W::ZERO);
+                enabled = enabled ^ held_back;
+                bounds |= select_unpredictable(held_back == W::ZERO, 0, limit.bound);
+            }
+        }
+        (enabled, bounds)
+    }
+
+    /// The id of the limits of a row that has these bits for its steps.
+    fn limits_id(&mut self, bits: W, first: usize) -> u32 {
+        let mut limits: Vec<Limit<W>> = Vec::new();
+        for (steps, step) in bits.bits().zip(&self.steps[first..]) {
+            let Effect { cond: counter, bound, .. } = self.effects[step.effect as usize].0;
+            match limits.iter_mut().find(|limit| (limit.counter, limit.bound) == (counter, 1 << bound)) {
+                Some(limit) => limit.steps = limit.steps | steps,
+                None if counter != W::ZERO => limits.push(Limit { counter, steps, bound: 1 << bound }),
+                None => {}
+            }
+        }
+        if limits.is_empty() { 0 } else { self.limits.insert_full(limits).0 as u32 }
     }
 
     /// Whether one of some steps of a plain row adds a copy to a count that is `full`.
@@ -261,7 +307,7 @@ impl<W: Word> Rows<W> {
     /// Notes in a row what one of its steps needs.
     fn note_step(&self, row: &mut Outline<W>, delta: &Delta<W>) {
         match self.effects.get(delta.effect as usize) {
-            Some((effect, _)) if effect.cond == W::ZERO => {
+            Some((effect, _)) if u32::from(effect.bound) < u64::BITS => {
                 row.guards = row.guards | effect.guard;
                 row.commutes &= effect.sleep_set.is_some();
             }
@@ -292,9 +338,10 @@ impl<W: Word> Rows<W> {
             + self.outlines.capacity() * (size_of::<Outline<W>>() + 8)
             + self.steps.capacity() * size_of::<Delta<W>>()
             + self.effects.capacity() * 3 * size_of::<Effect<W>>()
+            + self.limits.len() * 4 * size_of::<Limit<W>>()
             + self.sleep_masks.bytes()
             + self.extra.len() * size_of::<ExtraSteps<W>>()
-            + self.slow.len() * 2 * size_of::<SlowStep>();
+            + self.slow.len() * (2 * size_of::<SlowStep>() + size_of::<Option<Delta<W>>>());
         bytes as u64
     }
 }

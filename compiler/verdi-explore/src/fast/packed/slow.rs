@@ -2,6 +2,7 @@
 
 use super::expand::{CurrentWorld, ExpansionContext, PackedView, Worker};
 use super::layout::Overflow;
+use super::rows::Rows;
 use super::sink::{Halted, Sink};
 use super::sleep::SleepId;
 use crate::fast::slow::{SlowPath, SlowStep};
@@ -72,6 +73,26 @@ impl<W: Word> SlowPath for ExpansionContext<'_, W> {
 }
 
 impl<W: Word> ExpansionContext<'_, W> {
+    /// Takes the step at a position of [`Rows::slow`].
+    #[inline(never)]
+    pub(super) fn take_slow_step(
+        &self,
+        rows: &Rows<W>,
+        sink: &mut Sink<W>,
+        current: CurrentWorld<W>,
+        at: u32,
+    ) -> Result<(), Halted> {
+        let (step, unobserved) = &rows.slow[at as usize];
+        let (SlowStep::Firing(firing, reaction), Some(delta)) = (step, unobserved) else {
+            return self.take_slow(step, sink, current);
+        };
+        if sink.local.operations.blocks(self.memo.model, firing.waits_for, self.trace(current)) {
+            return Ok(());
+        }
+        let events = (**reaction).as_ref().map_or(&[][..], |update| &update.events);
+        self.take_delta(rows, sink, current, delta, events)
+    }
+
     /// A world after a firing.
     fn apply(&self, sink: &mut Sink<W>, word: W, firing: &Firing, update: &Update) -> Result<W, Overflow> {
         let mut after = word;
@@ -152,10 +173,9 @@ impl<W: Word> ExpansionContext<'_, W> {
             let state = firing.target.map_or(0, |node| self.layout.nodes[node as usize].get(current.word));
             let at = *driven_steps.entry((firing.id, state)).or_insert_with(|| {
                 let reaction = Arc::new(self.memo.update(firing, state));
-                rows.slow.push(SlowStep::Firing(firing.clone(), reaction));
-                rows.slow.len() as u32 - 1
+                rows.add_slow(SlowStep::Firing(firing.clone(), reaction), None).choice
             });
-            self.take_slow(&rows.slow[at as usize], sink, current)?;
+            self.take_slow(&rows.slow[at as usize].0, sink, current)?;
         }
         Ok(())
     }

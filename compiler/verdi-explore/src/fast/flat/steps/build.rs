@@ -34,7 +34,7 @@ impl StepBuilder<'_> {
             steps.undriven.push(delta);
         }
         for (rule, fault) in firings.faults {
-            let delta = slow(steps, SlowStep::Fault(rule, fault));
+            let delta = slow(steps, SlowStep::Fault(rule, fault), None);
             steps.undriven.push(delta);
         }
         let row = row_from(steps, from);
@@ -123,16 +123,21 @@ impl StepBuilder<'_> {
             }
             delta
         });
-        match delta {
-            Some(delta) => {
-                steps.deltas.push(delta);
-                steps.deltas.len() as u32 - 1
-            }
-            None => slow(steps, SlowStep::Firing(firing, Arc::new(reaction))),
+        let at = delta.map(|delta| {
+            steps.deltas.push(delta);
+            steps.deltas.len() as u32 - 1
+        });
+        // Observers may read the world that the step leads to.
+        let is_observed = self.shape.observer_reads.is_some()
+            || firing.waits_for != 0
+            || reaction.as_ref().is_ok_and(|update| !update.events.is_empty());
+        match at {
+            Some(at) if !is_observed || steps.deltas[at as usize].kind == StepKind::HeldBack => at,
+            _ => slow(steps, SlowStep::Firing(firing, Arc::new(reaction)), at),
         }
     }
 
-    /// A step as a delta; `None` if it needs the slow path.
+    /// A step as a delta, apart from what it does to the trace; `None` if it needs the slow path.
     fn delta(
         &self,
         added: &mut Vec<u32>,
@@ -151,9 +156,7 @@ impl StepBuilder<'_> {
             }
             _ => return None,
         }
-        // Observers may read the world that the step leads to.
-        let has_observers = self.shape.observer_reads.is_some();
-        if !update.events.is_empty() || firing.waits_for != 0 || self.memo.is_crowded || has_observers {
+        if self.memo.is_crowded {
             return None;
         }
         if let Some(after) = update.vars.filter(|after| *after != vars) {
@@ -256,8 +259,9 @@ const NO_CHANGE: Delta = Delta {
 };
 
 /// Adds a step that is taken on the slow path.
-fn slow(steps: &mut StepTable, step: SlowStep) -> u32 {
+fn slow(steps: &mut StepTable, step: SlowStep, unobserved: Option<u32>) -> u32 {
     steps.slow.push(step);
+    steps.unobserved.push(unobserved);
     steps.deltas.push(Delta { choice: steps.slow.len() as u32 - 1, kind: StepKind::Slow, ..NO_CHANGE });
     steps.deltas.len() as u32 - 1
 }

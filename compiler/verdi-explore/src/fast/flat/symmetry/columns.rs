@@ -135,8 +135,10 @@ impl Columns {
         orders / repeated
     }
 
-    pub(super) fn class_fingerprint(&self, sums: &[u64]) -> u64 {
-        let columns = sums[1..].iter().zip(&self.salts);
-        columns.fold(mix(sums[0]), |total, (sum, salt)| total.wrapping_add(mix(sum.wrapping_add(*salt))))
+    #[inline(always)]
+    pub(super) fn class_fingerprint(&self, mut sums: impl Iterator<Item = u64>) -> u64 {
+        let rest = sums.next().map_or(0, mix);
+        sums.zip(&self.salts)
+            .fold(rest, |total, (sum, salt)| total.wrapping_add(mix(sum.wrapping_add(*salt))))
     }
 }

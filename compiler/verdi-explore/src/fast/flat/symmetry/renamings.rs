@@ -52,12 +52,9 @@ impl Renamings {
         Self { counters: counters.collect(), nodes }
     }
 
-    /// The number of worlds in the class of one with these sums: renamings that give the same sum give the same world.
+    /// The number of worlds in the class of one with these sums: each of them results from as many renamings as leave this one as it is.
     pub(super) fn class_size(sums: &[u64]) -> u64 {
-        let mut distinct = sums.to_vec();
-        distinct.sort_unstable();
-        distinct.dedup();
-        distinct.len() as u64
+        (sums.len() / sums.iter().filter(|sum| **sum == sums[0]).count()) as u64
     }
 
     /// The number of renamings.

@@ -105,6 +105,7 @@ impl<W: Word> RowBuilder<'_, W> {
     fn finish(&self, rows: &mut Rows<W>, mut outline: Outline<W>, first: usize) -> Row {
         outline.plain &= outline.undriven <= self.layout.below_packets.ones();
         outline.steps = if outline.plain { outline.drives | W::mask(outline.undriven) } else { W::ZERO };
+        outline.limits = rows.limits_id(outline.steps, first);
         outline.may_sleep = if outline.commutes { outline.steps } else { W::ZERO };
         Row { outline: rows.outline_id(&outline), first: first as u32 }
     }
@@ -123,7 +124,7 @@ impl<W: Word> RowBuilder<'_, W> {
             }
         }
         for (rule, fault) in firings.faults {
-            let step = rows.add_slow(SlowStep::Fault(rule, fault));
+            let step = rows.add_slow(SlowStep::Fault(rule, fault), None);
             rows.steps.push(step);
         }
         rows.steps[first..].iter().for_each(|delta| rows.note_step(&mut outline, delta));
@@ -184,7 +185,7 @@ impl<W: Word> RowBuilder<'_, W> {
         }
         if target.is_none() {
             for (rule, fault) in &firings.faults {
-                let step = rows.add_slow(SlowStep::Fault(*rule, fault.clone()));
+                let step = rows.add_slow(SlowStep::Fault(*rule, fault.clone()), None);
                 compiled.push((bit, CompiledFiring::Step(step)));
             }
         }

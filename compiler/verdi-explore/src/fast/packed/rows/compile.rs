@@ -37,28 +37,39 @@ impl<W: Word> RowBuilder<'_, W> {
             return Ok(CompiledFiring::HeldBack(bounds));
         }
         let state = if firing.target.is_some() { state } else { 0 };
-        let reaction = self.memo.update(firing, state);
+        let (reaction, mut unobserved) = (self.memo.update(firing, state), None);
         if let Ok(update) = &reaction {
             if let Some(bound) = self.memo.wasted_bound(firing, update) {
                 return Ok(CompiledFiring::HeldBack(vec![bound]));
             }
             count_ids(self.layout, rows, firing, update);
-            if let Some(compiled) = self.delta(rows, (vars, state), firing, update, driver)? {
-                return Ok(compiled);
+            if let Some((add, effect)) = self.delta((vars, state), firing, update, driver)? {
+                let is_observed = !update.events.is_empty() || firing.waits_for != 0;
+                let changes_nothing = add | effect.guard | effect.clear | effect.set == W::ZERO;
+                // Observers may change their states at any step.
+                if changes_nothing && !is_observed && self.shape.observer_reads.is_none() {
+                    return Ok(CompiledFiring::SelfLoop);
+                }
+                let delta =
+                    Delta { add, effect: rows.effect(effect, self.sleep_sets), choice: firing.choice };
+                if !is_observed {
+                    return Ok(CompiledFiring::Step(delta));
+                }
+                unobserved = Some(delta);
             }
         }
-        Ok(CompiledFiring::Step(rows.add_slow(SlowStep::Firing(firing.clone(), Arc::new(reaction)))))
+        let step = SlowStep::Firing(firing.clone(), Arc::new(reaction));
+        Ok(CompiledFiring::Step(rows.add_slow(step, unobserved)))
     }
 
-    /// A firing as a delta; `None` if it needs the slow path.
+    /// What a firing adds to a word, and its masks, apart from what it does to the trace; `None` if it needs the slow path.
     fn delta(
         &self,
-        rows: &mut Rows<W>,
         (vars, state): (u32, u32),
         firing: &Firing,
         update: &Update,
         driver: Option<u32>,
-    ) -> Result<Option<CompiledFiring<W>>, Overflow> {
+    ) -> Result<Option<(W, Effect<W>)>, Overflow> {
         let layout = self.layout;
         let mut add = W::ZERO;
         let mut effect =
@@ -73,7 +84,7 @@ impl<W: Word> RowBuilder<'_, W> {
             }
             _ => return Ok(None),
         }
-        if !update.events.is_empty() || firing.waits_for != 0 || self.memo.is_crowded {
+        if self.memo.is_crowded {
             return Ok(None);
         }
         if let Some(after) = update.vars {
@@ -92,31 +103,18 @@ impl<W: Word> RowBuilder<'_, W> {
         if !is_delta {
             return Ok(None);
         }
-        let changes_nothing =
-            [add, effect.guard, effect.clear, effect.set].iter().all(|mask| *mask == W::ZERO);
-        // Observers may change their states at any step.
-        Ok(Some(if changes_nothing && self.shape.observer_reads.is_none() {
-            CompiledFiring::SelfLoop
-        } else {
-            if update.vars.is_none() && effect.clear == W::ZERO {
-                let needed = driver.map_or(W::ZERO, |packet| W::bit(layout.packets[packet as usize].at));
-                let in_earlier_groups = !(needed | effect.guard | effect.set);
-                // Steps at no node commute with each other, too, such as the losses of two packets.
-                let in_group = match (firing.target, driver) {
-                    (None, Some(_)) => {
-                        needed.minus(W::from_u32(1)) & !layout.below_packets & in_earlier_groups
-                    }
-                    _ => W::ZERO,
-                };
-                effect.sleep_set =
-                    Some(SleepSet { group: self.group.number as u32, in_earlier_groups, in_group });
-            }
-            CompiledFiring::Step(Delta {
-                add,
-                effect: rows.effect(effect, self.sleep_sets),
-                choice: firing.choice,
-            })
-        }))
+        if update.vars.is_none() && effect.clear == W::ZERO {
+            let needed = driver.map_or(W::ZERO, |packet| W::bit(layout.packets[packet as usize].at));
+            let in_earlier_groups = !(needed | effect.guard | effect.set);
+            // Steps at no node commute with each other, too, such as the losses of two packets.
+            let in_group = match (firing.target, driver) {
+                (None, Some(_)) => needed.minus(W::from_u32(1)) & !layout.below_packets & in_earlier_groups,
+                _ => W::ZERO,
+            };
+            effect.sleep_set =
+                Some(SleepSet { group: self.group.number as u32, in_earlier_groups, in_group });
+        }
+        Ok(Some((add, effect)))
     }
 
     /// Adds what a step does to the counts of a bag; `false` if that depends on the packets in flight, or if a bound may
@@ -180,8 +178,12 @@ impl<W: Word> RowBuilder<'_, W> {
 
 impl<W: Word> Rows<W> {
     /// Adds a step that is taken on the slow path.
-    pub(super) fn add_slow(&mut self, step: SlowStep) -> Delta<W> {
-        self.slow.push(step);
+    pub(in crate::fast::packed) fn add_slow(
+        &mut self,
+        step: SlowStep,
+        unobserved: Option<Delta<W>>,
+    ) -> Delta<W> {
+        self.slow.push((step, unobserved));
         Delta { add: W::ZERO, effect: SLOW, choice: self.slow.len() as u32 - 1 }
     }
 }
