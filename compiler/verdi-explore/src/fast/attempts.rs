@@ -192,7 +192,7 @@ fn search_as_requested(
             Err(outgrown) => outgrown,
         };
         let wider =
-            outgrown.and_then(|search| outgrown::widen(search, &memo, &mut wider_census, memory, progress));
+            outgrown.and_then(|search| outgrown::widen(*search, &memo, &mut wider_census, memory, progress));
         in_wide_words = wider.map(|search| run::continued(search, plan, progress, checkpoints));
     }
     if in_wide_words.is_none()
@@ -208,7 +208,7 @@ fn search_as_requested(
         None => None,
     };
     if let Some(search) =
-        outgrown.and_then(|it| outgrown::into_records(it, &memo, plan.options, memory, progress))
+        outgrown.and_then(|it| outgrown::into_records(*it, &memo, plan.options, memory, progress))
         && let Ok(result) = run::continued(search, plan, progress, checkpoints)
     {
         return Ok(result);

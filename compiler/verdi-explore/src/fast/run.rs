@@ -127,7 +127,7 @@ pub(super) fn until_outgrown<S: StateSpace>(
 }
 
 /// The result of a search, or the search itself if its worlds have outgrown their words and there is room to pause it.
-pub(super) type UntilOutgrown<S> = Result<SearchResult, Option<PausedSearch<S>>>;
+pub(super) type UntilOutgrown<S> = Result<SearchResult, Option<Box<PausedSearch<S>>>>;
 
 fn search_until_outgrown<S: StateSpace>(
     mut levels: Levels<'_, '_, S>,
@@ -135,7 +135,7 @@ fn search_until_outgrown<S: StateSpace>(
 ) -> UntilOutgrown<S> {
     match levels.search(restored) {
         Ok(coverage) => Ok(levels.finish(coverage)),
-        Err(Misfit::Width) => Err(levels.pause()),
+        Err(Misfit::Width) => Err(levels.pause().map(Box::new)),
         Err(_) => Err(None),
     }
 }

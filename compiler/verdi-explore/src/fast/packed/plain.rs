@@ -1,4 +1,4 @@
-//! The loop in which a large search spends most of its time. It expands worlds for which there is nothing to learn, to ask or to record.
+//! The loop in which a large search spends most of its time. It expands worlds for which there is nothing to learn or to ask.
 
 use super::chunk::Chunk;
 use super::expand::{ExpansionContext, ROWS_AHEAD, Worker};

@@ -2,9 +2,12 @@
 
 mod build;
 mod compile;
+mod outline;
 
 use build::Buffers;
 pub(super) use build::RowBuilder;
+use outline::Limit;
+pub(super) use outline::{Outline, rank_of_lowest};
 
 use super::sleep::{SleepId, SleepMasks, SleepSet, SleepSets};
 use crate::fast::slow::SlowStep;
@@ -12,8 +15,6 @@ use crate::fast::word::Word;
 use hashbrown::HashTable;
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
-use std::hash::BuildHasher;
-use std::hint::select_unpredictable;
 use verdi_machine::Firings;
 
 /// A step; see [`Delta::apply`].
@@ -62,52 +63,6 @@ pub(super) struct Row {
     /// The position of its first step: those that no packet drives, then the first step of each packet in [`Outline::drives`], in the
     /// order of their bits.
     pub(super) first: u32,
-}
-
-/// Which steps a row has. Most rows of a node with many states share a few outlines, which stay in the processor's cache. Packets are
-/// represented by their lowest bits.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Outline<W> {
-    /// The packets that the row covers.
-    pub(super) known: W,
-    /// The covered packets that drive a step here which changes something.
-    pub(super) drives: W,
-    /// The covered packets that drive a self-loop here.
-    pub(super) idles: W,
-    /// The guards of all steps together, extra steps aside.
-    pub(super) guards: W,
-    /// A bit for each step of a plain row, extra steps aside: `drives`, and the lowest bits for the steps that no packet drives.
-    pub(super) steps: W,
-    /// Those of them that may sleep: all, or none if one of them does not commute with the steps of other nodes.
-    pub(super) may_sleep: W,
-    /// The number of steps that no packet drives.
-    pub(super) undriven: u32,
-    /// The number of self-loops that no packet drives.
-    pub(super) self_loops: u32,
-    /// The position of the [`ExtraSteps`]; 0 if there are none.
-    pub(super) extra: u32,
-    /// The id of its [`Limit`]s; 0 if there are none.
-    limits: u32,
-    /// Whether each step has a bit and none is slow, extra steps aside.
-    pub(super) plain: bool,
-    /// Whether all steps commute with those of other nodes, extra steps aside.
-    commutes: bool,
-}
-
-/// Steps of a plain row that a bound holds back unless one of the bits of a counter is set.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Limit<W> {
-    counter: W,
-    steps: W,
-    /// The bit of the bound.
-    bound: u64,
-}
-
-/// Of some of the bits of `all`: how many bits of `all` are below the lowest one, and the others.
-#[inline(always)]
-pub(super) fn rank_of_lowest<W: Word>(some: W, all: W) -> (usize, W) {
-    let below = some.minus(W::from_u32(1));
-    ((all & below & !some).ones() as usize, some & below)
 }
 
 /// A firing that a bound of 0 holds back in every world.
@@ -226,61 +181,6 @@ impl<W: Word> Rows<W> {
     #[inline(always)]
     pub(super) fn steps_of(&self, row: Row) -> (&[Delta<W>], &[Delta<W>]) {
         self.steps[row.first as usize..].split_at(self.outline(row).undriven as usize)
-    }
-
-    /// The steps of a plain row that are enabled in a world, and the bounds that hold back others, a bit for each. `active` has the bits of
-    /// the packets in flight, and those below.
-    #[inline(always)]
-    pub(super) fn enabled(&self, outline: &Outline<W>, world: W, active: W) -> (W, u64) {
-        let (mut enabled, mut bounds) = (active & outline.steps, 0);
-        if outline.limits > 0 {
-            for limit in &self.limits[outline.limits as usize] {
-                let held_back =
-                    select_unpredictable(world & limit.counter == W::ZERO, enabled & limit.steps, W::ZERO);
-                enabled = enabled ^ held_back;
-                bounds |= select_unpredictable(held_back == W::ZERO, 0, limit.bound);
-            }
-        }
-        (enabled, bounds)
-    }
-
-    /// The id of the limits of a row that has these bits for its steps.
-    fn limits_id(&mut self, bits: W, first: usize) -> u32 {
-        let mut limits: Vec<Limit<W>> = Vec::new();
-        for (steps, step) in bits.bits().zip(&self.steps[first..]) {
-            let Effect { cond: counter, bound, .. } = self.effects[step.effect as usize].0;
-            match limits.iter_mut().find(|limit| (limit.counter, limit.bound) == (counter, 1 << bound)) {
-                Some(limit) => limit.steps = limit.steps | steps,
-                None if counter != W::ZERO => limits.push(Limit { counter, steps, bound: 1 << bound }),
-                None => {}
-            }
-        }
-        if limits.is_empty() { 0 } else { self.limits.insert_full(limits).0 as u32 }
-    }
-
-    /// Whether one of some steps of a plain row adds a copy to a count that is `full`.
-    #[inline(always)]
-    pub(super) fn overflows(&self, row: Row, outline: &Outline<W>, steps: W, full: W) -> bool {
-        let guard = |bit: W| {
-            let step = &self.steps[row.first as usize + rank_of_lowest(bit, outline.steps).0];
-            self.effects[step.effect as usize].0.guard
-        };
-        full & outline.guards != W::ZERO && steps.bits().any(|bit| full & guard(bit) != W::ZERO)
-    }
-
-    /// The position of an outline, which is added if it is new.
-    fn outline_id(&mut self, outline: &Outline<W>) -> u32 {
-        let Self { outlines, outline_ids, .. } = self;
-        let found = outline_ids.entry(
-            FxBuildHasher.hash_one(outline),
-            |id| outlines[*id as usize] == *outline,
-            |id| FxBuildHasher.hash_one(outlines[*id as usize]),
-        );
-        let id = *found.or_insert(outlines.len() as u32).get();
-        if id as usize == outlines.len() {
-            outlines.push(*outline);
-        }
-        id
     }
 
     /// The extra steps of a row, which may not have any yet.

@@ -6,6 +6,8 @@
 //! worlds are expanded: every world is visited, in the same level. (Bošnački, Elkind, Genest and Peled, "On Commutativity Based Edge Lean
 //! Search", 2007.)
 //!
+//! Steps at no node count as those of a last node, or of one for each packet.
+//!
 //! A step sleeps only if it is taken before `a` in `p`. A sequential search has then met its world already, so the parents of worlds
 //! are the same as without sleep sets.
 //!
