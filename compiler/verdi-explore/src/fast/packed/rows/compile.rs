@@ -103,18 +103,30 @@ impl<W: Word> RowBuilder<'_, W> {
         if !is_delta {
             return Ok(None);
         }
-        if update.vars.is_none() && effect.clear == W::ZERO {
-            let needed = driver.map_or(W::ZERO, |packet| W::bit(layout.packets[packet as usize].at));
-            let in_earlier_groups = !(needed | effect.guard | effect.set);
-            // Steps at no node commute with each other, too, such as the losses of two packets.
-            let in_group = match (firing.target, driver) {
-                (None, Some(_)) => needed.minus(W::from_u32(1)) & !layout.below_packets & in_earlier_groups,
-                _ => W::ZERO,
-            };
-            effect.sleep_set =
-                Some(SleepSet { group: self.group.number as u32, in_earlier_groups, in_group });
-        }
+        effect.sleep_set = self.sleep_set(firing, update, &effect, driver);
         Ok(Some((add, effect)))
+    }
+
+    /// The steps that sleep after a firing; `None` if it does not commute with those of other nodes.
+    fn sleep_set(
+        &self,
+        firing: &Firing,
+        update: &Update,
+        effect: &Effect<W>,
+        driver: Option<u32>,
+    ) -> Option<SleepSet<W>> {
+        if update.vars.is_some() || effect.clear != W::ZERO {
+            return None;
+        }
+        let layout = self.layout;
+        let needed = driver.map_or(W::ZERO, |packet| W::bit(layout.packets[packet as usize].at));
+        let in_earlier_groups = !(needed | effect.guard | effect.set);
+        // Steps at no node commute with each other, too, such as the losses of two packets.
+        let in_group = match (firing.target, driver) {
+            (None, Some(_)) => needed.minus(W::from_u32(1)) & !layout.below_packets & in_earlier_groups,
+            _ => W::ZERO,
+        };
+        Some(SleepSet { group: self.group.number as u32, in_earlier_groups, in_group })
     }
 
     /// Adds what a step does to the counts of a bag; `false` if that depends on the packets in flight, or if a bound may
