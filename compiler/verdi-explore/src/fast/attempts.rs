@@ -7,7 +7,7 @@ use super::outgrown;
 use super::packed::{Census, Packed};
 use super::retrace::may_be_led;
 use super::run::{self, SearchPlan, SearchResult};
-use super::space::Misfit;
+use super::space::{Misfit, StateSpace};
 use crate::progress::{Go, Progress};
 use crate::{Coverage, DeadPacketUse, Options, Stats, StopReason};
 use verdi_machine::IndexedModel;
@@ -172,45 +172,13 @@ fn search_as_requested(
         true => Memo::with_local_steps(model, plan.options),
         false => Memo::new(model, plan.options),
     };
-    let mut census = Census::new(shape);
     let memory = memory_of(plan.options);
     if let Some(saved) = &mut saved {
         memo.load_queues(&mut saved.body)?;
     }
     // Both reductions need records.
     let may_pack = plan.options.symmetric.is_empty() && plan.options.influences.is_none();
-    let fits = |kind: u64, saved: &Option<SavedSearch>| {
-        (kind == 0 || may_pack) && saved.as_ref().is_none_or(|saved| saved.kind == kind)
-    };
-    let (mut wider_census, mut in_wide_words) = (Census::new(shape), None);
-    if fits(64, &saved)
-        && let Ok(Some(space)) = Packed::<u64>::new(&memo, &mut census, memory)
-    {
-        let from = saved.take().map(|it| it.body);
-        let outgrown = match run::until_outgrown(space, plan, progress, checkpoints, from)? {
-            Ok(result) => return Ok(result),
-            Err(outgrown) => outgrown,
-        };
-        let wider =
-            outgrown.and_then(|search| outgrown::widen(*search, &memo, &mut wider_census, memory, progress));
-        in_wide_words = wider.map(|search| run::continued(search, plan, progress, checkpoints));
-    }
-    if in_wide_words.is_none()
-        && fits(128, &saved)
-        && let Ok(Some(space)) = Packed::<u128>::new(&memo, &mut census, memory)
-    {
-        let from = saved.take().map(|it| it.body);
-        in_wide_words = Some(run::until_outgrown(space, plan, progress, checkpoints, from)?);
-    }
-    let outgrown = match in_wide_words {
-        Some(Ok(result)) => return Ok(result),
-        Some(Err(outgrown)) => outgrown,
-        None => None,
-    };
-    if let Some(search) =
-        outgrown.and_then(|it| outgrown::into_records(*it, &memo, plan.options, memory, progress))
-        && let Ok(result) = run::continued(search, plan, progress, checkpoints)
-    {
+    if may_pack && let Some(result) = search_packed(&memo, plan, progress, checkpoints, &mut saved)? {
         return Ok(result);
     }
     // A checkpoint has the keys that belong to renamings.
@@ -221,11 +189,56 @@ fn search_as_requested(
     {
         return Ok(result);
     }
-    if fits(0, &saved)
+    if may_begin_in::<Flat<'_>>(saved.as_ref())
         && let Ok(space) = Flat::new(&memo, plan.options, memory)
         && let Ok(result) = run::to_end(space, plan, progress, checkpoints, saved.take().map(|it| it.body))?
     {
         return Ok(result);
     }
     Ok(SearchResult::stopped(StopReason::Memory, shape, progress))
+}
+
+/// Searches in words, and continues in wider ones and in records when worlds outgrow them. `None` if the search has to begin in records.
+fn search_packed(
+    memo: &Memo<'_>,
+    plan: &SearchPlan<'_>,
+    progress: &mut Progress<'_>,
+    checkpoints: &mut Checkpoints,
+    saved: &mut Option<SavedSearch>,
+) -> Result<Option<SearchResult>, CheckpointError> {
+    let (shape, memory) = (memo.model.shape(), memory_of(plan.options));
+    let mut census = Census::new(shape);
+    let (mut wider_census, mut in_wide_words) = (Census::new(shape), None);
+    if may_begin_in::<Packed<'_, u64>>(saved.as_ref())
+        && let Ok(Some(space)) = Packed::<u64>::new(memo, &mut census, memory)
+    {
+        let from = saved.take().map(|it| it.body);
+        let outgrown = match run::until_outgrown(space, plan, progress, checkpoints, from)? {
+            Ok(result) => return Ok(Some(result)),
+            Err(outgrown) => outgrown,
+        };
+        let wider =
+            outgrown.and_then(|search| outgrown::widen(*search, memo, &mut wider_census, memory, progress));
+        in_wide_words = wider.map(|search| run::continued(search, plan, progress, checkpoints));
+    }
+    if in_wide_words.is_none()
+        && may_begin_in::<Packed<'_, u128>>(saved.as_ref())
+        && let Ok(Some(space)) = Packed::<u128>::new(memo, &mut census, memory)
+    {
+        let from = saved.take().map(|it| it.body);
+        in_wide_words = Some(run::until_outgrown(space, plan, progress, checkpoints, from)?);
+    }
+    let outgrown = match in_wide_words {
+        Some(Ok(result)) => return Ok(Some(result)),
+        Some(Err(outgrown)) => outgrown,
+        None => None,
+    };
+    let in_records =
+        outgrown.and_then(|it| outgrown::into_records(*it, memo, plan.options, memory, progress));
+    Ok(in_records.and_then(|search| run::continued(search, plan, progress, checkpoints).ok()))
+}
+
+/// Whether a search may begin in a space: nothing was saved, or it was saved in such a one.
+fn may_begin_in<S: StateSpace>(saved: Option<&SavedSearch>) -> bool {
+    saved.is_none_or(|saved| saved.kind == S::KIND)
 }
