@@ -229,7 +229,7 @@ module.exports = grammar({
         choice(seq('eventually', $._expression), seq($._expression, '~>', $._expression)),
       ),
 
-    monitor_declaration: ($) => seq('monitor', field('name', $.type_identifier), field('body', $.monitor_body)),
+    monitor_declaration: ($) => seq('monitor', field('name', $._any_name), field('body', $.monitor_body)),
     monitor_body: ($) => lines($, choice($.state_declaration, $.monitor_handler)),
     monitor_handler: ($) =>
       seq(
@@ -256,7 +256,7 @@ module.exports = grammar({
       ),
 
     transformer_parameters: ($) => seq('(', $.subject, repeat(seq(',', $.parameter)), optional(','), ')'),
-    subject: ($) => seq(field('name', $.type_identifier), ':', choice('system', 'machine')),
+    subject: ($) => seq(field('name', $._any_name), ':', choice('system', 'machine')),
 
     // Networks
 
