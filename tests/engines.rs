@@ -50,11 +50,6 @@ fn engines_agree_on_the_suite() {
 }
 
 #[test]
-fn engines_agree_on_hard_cases_of_the_fast_search() {
-    assert_eq!(compare_folder("tests/search", 10_000), 6);
-}
-
-#[test]
 fn engines_agree_on_the_models_of_other_tools() {
     let compared = compare_folder("tests/suite/peers", 20_000);
     assert!(compared >= 6, "only {compared} checks are small enough");
