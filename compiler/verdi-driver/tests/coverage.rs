@@ -255,11 +255,26 @@ fn what_takes_long_is_not_run_twice() {
     let session = Session::load(&Memory::new().with("a.verdi", &*slow), &[PathBuf::from("a.verdi")]);
     let Ok(Ok(programs)) = core_of(&session, &CheckOptions::default()) else { panic!("it is well formed") };
     let (_, program) = programs[0].clone();
-    assert!(
-        record(program, &Options::default(), StatementBudget::Limited(&mut little), &mut |_| Go::On)
-            .is_none()
-    );
+    let budget = StatementBudget::Limited { statements: &mut little, is_enough: &|_| false };
+    assert!(record(program, &Options::default(), budget, &mut |_| Go::On).is_none());
     assert_eq!(little, 0);
+}
+
+#[test]
+fn the_second_search_ends_when_it_has_counted_enough() {
+    let endless = "system Endless { node A { input Up\n state n: int = 0\n on input Up { n := n + 1 } }\n\
+        invariant counts: A.n >= 0 }\n\
+        check \"endless\" Endless { under async\n holds counts }\n";
+    let session = Session::load(&Memory::new().with("a.verdi", endless), &[PathBuf::from("a.verdi")]);
+    let Ok(Ok(programs)) = core_of(&session, &CheckOptions::default()) else { panic!("it is well formed") };
+    let (mut statements, questions) = (u64::MAX, std::cell::Cell::new(0));
+    let budget = StatementBudget::Limited {
+        statements: &mut statements,
+        is_enough: &|_| questions.replace(questions.get() + 1) >= 3,
+    };
+    let recorded = record(programs[0].1.clone(), &Options::default(), budget, &mut |_| Go::On);
+    assert!(matches!(recorded, Some((_, false))));
+    assert_eq!(statements, u64::MAX, "what is left for later checks does not depend on the clock");
 }
 
 #[test]

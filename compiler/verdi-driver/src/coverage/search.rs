@@ -5,15 +5,17 @@ use super::counts::Counts;
 use super::points::system_of;
 use super::recording::RecordingEngine;
 use super::tally::Exploration;
+use super::vacuity::rules_out_warnings;
 use crate::check::search::{explore_options, implicit_no_fault};
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::session::Session;
 use std::collections::BTreeSet;
+use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
-use verdi_core::Program;
-use verdi_explore::{Coverage, Go, Options, Stats, explore};
+use verdi_core::{Program, reduce};
+use verdi_explore::{Coverage, Go, Options, Outcome, Stats, explore};
 use verdi_hir::hir;
 use verdi_machine::Machine;
 
@@ -23,12 +25,25 @@ const SMALL_CHECK_STEPS: u64 = 10_000;
 const SMALL_CHECKS_STATEMENTS: u64 = 400_000;
 
 /// How many statements a second search may run.
-#[derive(Debug)]
 pub enum StatementBudget<'a> {
     /// Any number. Equal calls count once.
     Unlimited,
-    /// At most this many. The search subtracts what it runs. Every call counts.
-    Limited(&'a mut u64),
+    /// Every call counts.
+    Limited {
+        /// At most this many. The search subtracts what it runs, unless it has counted enough.
+        statements: &'a mut u64,
+        /// Whether some counts are enough. Larger ones must be enough too: where the search ends depends on the clock.
+        is_enough: &'a dyn Fn(&Counts) -> bool,
+    },
+}
+
+impl fmt::Debug for StatementBudget<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Unlimited => f.write_str("Unlimited"),
+            Self::Limited { statements, .. } => f.debug_tuple("Limited").field(statements).finish(),
+        }
+    }
 }
 
 /// Searches a program and counts what runs. Also returns whether the search was complete. `None` if it exceeds the
@@ -41,33 +56,47 @@ pub fn record(
     budget: StatementBudget<'_>,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Option<(Counts, bool)> {
-    let engine = Arc::new(match &budget {
-        StatementBudget::Unlimited => RecordingEngine::new(program),
-        StatementBudget::Limited(statements) => RecordingEngine::brief(program, **statements),
+    let is_complete = |outcome: Outcome| matches!(outcome.coverage, Coverage::Complete(_));
+    let StatementBudget::Limited { statements, is_enough } = budget else {
+        let engine = Arc::new(RecordingEngine::new(program));
+        let outcome = explore(&Machine::new(Arc::clone(&engine)), options, progress);
+        return Some((engine.counts(), is_complete(outcome)));
+    };
+    let engine = Arc::new(RecordingEngine::brief(program, *statements));
+    let options = Options { report_interval: Duration::ZERO, ..options.clone() };
+    let mut asked_at = 0;
+    let outcome = explore(&Machine::new(Arc::clone(&engine)), &options, &mut |stats| {
+        let asks = stats.transitions >= 2 * asked_at;
+        asked_at = if asks { stats.transitions } else { asked_at };
+        if engine.statements_left().is_none() || asks && is_enough(&engine.counts()) {
+            Go::Stop
+        } else {
+            Go::On
+        }
     });
-    let machine = Machine::new(Arc::clone(&engine));
-    // The result is discarded if the budget is exceeded, so the search stops as soon as it notices.
-    let is_brief = matches!(budget, StatementBudget::Limited(_));
-    let report_interval = if is_brief { Duration::ZERO } else { options.report_interval };
-    let options = Options { report_interval, ..options.clone() };
-    let outcome = explore(&machine, &options, &mut |stats| match engine.statements_left() {
-        None => Go::Stop,
-        Some(_) if is_brief => Go::On,
-        Some(_) => progress(stats),
-    });
-    let left = engine.statements_left();
-    if let StatementBudget::Limited(statements) = budget {
-        *statements = left.unwrap_or(0);
+    let (counts, left) = (engine.counts(), engine.statements_left());
+    if is_enough(&counts) {
+        return Some((counts, false));
     }
-    left?;
-    Some((engine.counts(), matches!(outcome.coverage, Coverage::Complete(_))))
+    *statements = left.unwrap_or(0);
+    left.map(|_| (counts, is_complete(outcome)))
 }
 
 /// A check that was run, with its program and the number of its steps.
 pub(crate) type Run<'a> = (&'a hir::Check, Arc<Program>, u64);
 
+/// Whether a check that took some steps has too many for a second search. That one leaves out nothing, so with `--reduce` each step may
+/// stand for one under each renaming of interchangeable nodes.
+fn is_large(program: &Program, steps: u64, options: &CheckOptions) -> bool {
+    let with_renamings = || {
+        let groups = reduce::symmetry(program).groups.into_iter();
+        groups.flat_map(|group| 1..=group.nodes.len() as u64).fold(steps, u64::saturating_mul)
+    };
+    steps > SMALL_CHECK_STEPS || options.reduce && with_renamings() > SMALL_CHECK_STEPS
+}
+
 /// Searches checks a second time and adds up what runs. Without `--coverage`, searches only small checks, and none of a
-/// system that also has a large one.
+/// system that also has a large one, and only until there can be nothing to warn of.
 pub(crate) fn record_checks(
     session: &Session,
     options: &CheckOptions,
@@ -77,7 +106,7 @@ pub(crate) fn record_checks(
     let mut collector = CoverageCollector::new(session);
     let is_requested = options.coverage;
     let system = |check: &hir::Check| system_of(&session.program, &check.subject);
-    let large = runs.iter().filter(|(_, _, steps)| !is_requested && *steps > SMALL_CHECK_STEPS);
+    let large = runs.iter().filter(|(_, program, steps)| !is_requested && is_large(program, *steps, options));
     let systems_with_large_checks: BTreeSet<_> = large.map(|(check, ..)| system(check)).collect();
     let mut search_options = explore_options(options);
     let mut statements = SMALL_CHECKS_STATEMENTS;
@@ -89,8 +118,11 @@ pub(crate) fn record_checks(
             reporter.progress(&format!("{}: coverage", check.title), stats);
             if reporter.stop() { Go::Stop } else { Go::On }
         };
-        let budget =
-            if is_requested { StatementBudget::Unlimited } else { StatementBudget::Limited(&mut statements) };
+        let is_enough = &|counts: &Counts| rules_out_warnings(&collector, &program, counts);
+        let budget = match is_requested {
+            true => StatementBudget::Unlimited,
+            false => StatementBudget::Limited { statements: &mut statements, is_enough },
+        };
         let small = !systems_with_large_checks.contains(&system(check));
         let explored =
             small.then(|| record(Arc::clone(&program), &search_options, budget, &mut progress)).flatten();

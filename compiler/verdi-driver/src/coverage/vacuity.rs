@@ -1,12 +1,14 @@
 //! Warnings about vacuous claims and about code that no check runs.
 
 use super::collector::{CoverageCollector, is_library};
+use super::counts::Counts;
+use super::index::{CountSource, Index};
 use super::points::FunctionPoint;
 use super::report::{FunctionKind, RuleState};
-use super::rules::Trigger;
+use super::rules::{self, Trigger};
 use crate::results::{CheckReport, Verdict};
 use crate::session::Session;
-use verdi_core::PropertyKind;
+use verdi_core::{Program, PropertyKind};
 use verdi_diagnostics::{Code, Diagnostic, codes};
 use verdi_hir::hir;
 
@@ -22,6 +24,27 @@ pub fn warnings(session: &Session, collector: &CoverageCollector) -> Vec<Diagnos
     push_first(&mut out, codes::V0733, rules(collector));
     push_first(&mut out, codes::V0736, unsupported_handlers(session, collector));
     out
+}
+
+/// Whether everything in a program whose absence is warned of has happened: in earlier checks, or according to these counts.
+pub(super) fn rules_out_warnings(earlier: &CoverageCollector, program: &Program, counts: &Counts) -> bool {
+    let (index, points) = (Index::new(program, Some(counts)), &earlier.points);
+    let happened = |before: u64, place: &CountSource, event: &CountSource| {
+        before > 0 || index.count(place).is_none() || index.count(event) > Some(0)
+    };
+    let mut implications = points.implications.iter().zip(&earlier.implications);
+    let mut draws = points.draws.iter().zip(&earlier.draws);
+    let mut handlers =
+        points.functions.iter().zip(&earlier.functions).filter(|(point, _)| is_own_handler(point));
+    handlers.all(|(point, tally)| happened(tally.ran.unwrap_or(0), &point.counter, &point.counter))
+        && implications.all(|(point, (_, applied))| happened(*applied, &point.evaluated, &point.applied))
+        && draws.all(|(point, (_, drawn))| happened(*drawn, &point.evaluated, &point.drawn))
+        && (rules::rules(program, Some(counts)).iter())
+            .all(|(_, rule)| rule.state != RuleState::NeverEnabled || is_library(rule.span.file))
+}
+
+fn is_own_handler(point: &FunctionPoint) -> bool {
+    point.kind == FunctionKind::Handler && !is_library(point.span.file)
 }
 
 /// Adds the first warnings of a list. The last of them mentions the number of others.
@@ -76,10 +99,8 @@ fn draws(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
 
 fn handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
     let counted = collector.points.functions.iter().zip(&collector.functions);
-    let idle = counted.filter(|(point, tally)| {
-        let own = point.kind == FunctionKind::Handler && !is_library(point.span.file);
-        own && tally.is_idle() && !is_explained(session, point)
-    });
+    let idle = counted
+        .filter(|(point, tally)| is_own_handler(point) && tally.is_idle() && !is_explained(session, point));
     idle.map(|(point, _)| {
         Diagnostic::warning(codes::V0732, point.span, format!("`{}` never ran", point.name))
             .label("no check makes this handler run")
@@ -91,8 +112,7 @@ fn handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic>
 fn unsupported_handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
     let counted = collector.points.functions.iter().zip(&collector.trigger_support);
     let denied = counted.filter(|(point, chance)| {
-        let own = point.kind == FunctionKind::Handler && !is_library(point.span.file);
-        own && !chance.given && !chance.denied.is_empty() && !is_explained(session, point)
+        is_own_handler(point) && !chance.given && !chance.denied.is_empty() && !is_explained(session, point)
     });
     denied
         .map(|(point, chance)| {
