@@ -1,5 +1,6 @@
 #![expect(unsafe_code, reason = "atomic slots lie in memory that is reserved once and grows in place")]
 
+mod line;
 mod slots;
 #[cfg(test)]
 mod tests;
@@ -8,8 +9,9 @@ pub(crate) use slots::{Inserted, Slots};
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::word::Key;
+use line::{LINE, Line};
 use memmap2::{Advice, MmapMut, MmapOptions};
-use slots::{LINE, read, take_keys};
+use slots::{read, take_keys};
 use std::io;
 use std::marker::PhantomData;
 use std::panic::resume_unwind;
@@ -152,7 +154,10 @@ impl<K: Key> VisitedSet<K> {
     /// The slots, for many operations in a row.
     #[inline]
     pub(crate) fn slots(&self) -> Slots<'_, K> {
-        Slots { table: self, lines: self.words().as_chunks().0, homes: self.homes }
+        let words = self.words();
+        // SAFETY: the words begin at a page, and a line is nothing but so many of them.
+        let lines = unsafe { std::slice::from_raw_parts(words.as_ptr().cast::<Line>(), words.len() / LINE) };
+        Slots { table: self, lines, words: &words[..lines.len() * LINE], homes: self.homes }
     }
 
     /// Adds a key.
@@ -185,7 +190,7 @@ impl<K: Key> VisitedSet<K> {
         zero_keys.sort_unstable_by(|one, other| other.cmp(one));
         let (mut cluster, mut keys) = (Vec::new(), [K::from_words([0, 0]); LINE]);
         for line in self.slots().lines {
-            let taken = take_keys(line, &mut keys);
+            let taken = take_keys(&line.0, &mut keys);
             cluster.extend_from_slice(taken);
             if taken.len() * K::WORDS == LINE {
                 continue;
@@ -208,8 +213,8 @@ impl<K: Key> VisitedSet<K> {
         let mut keys = std::mem::take(self.zero_keys.get_mut().unwrap_or_else(PoisonError::into_inner));
         let (slots, mut buffer) = (self.slots(), [K::from_words([0, 0]); 32 * LINE]);
         keys.reserve(self.capacity() as usize);
-        for lines in slots.lines.chunks(buffer.len() / LINE) {
-            keys.extend_from_slice(take_keys(lines.as_flattened(), &mut buffer));
+        for words in slots.words.chunks(buffer.len()) {
+            keys.extend_from_slice(take_keys(words, &mut buffer));
         }
         slots.insert_new(keys.into_iter().map(replace))
     }

@@ -128,6 +128,20 @@ impl WorkerState {
         number
     }
 
+    /// The same for several worlds. Returns their numbers.
+    #[inline]
+    pub(super) fn add_worlds<I>(&mut self, worlds: I) -> impl Fn(usize) -> u32 + use<I>
+    where
+        I: ExactSizeIterator<Item = (u32, u32)>,
+    {
+        let (first, step) = (self.next_number(), u32::from(self.parents.is_some()));
+        self.uncounted += worlds.len() as u64;
+        if let Some(parents) = &mut self.parents {
+            parents.extend(worlds);
+        }
+        move |at| first.wrapping_add(step * at as u32)
+    }
+
     /// Evaluates the properties in a new world; see [`PredicateCache::check_world`].
     #[inline]
     pub(super) fn check_world(

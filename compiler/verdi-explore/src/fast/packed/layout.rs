@@ -26,10 +26,10 @@ pub(crate) struct Group {
 }
 
 /// The maximum number of bits of a group with more than one node.
-const GROUP_BITS: u32 = 10;
+const GROUP_BITS: u32 = 12;
 
 /// A table with fewer index bits stays in the caches of the processor.
-const LARGE_BITS: u32 = 12;
+const LARGE_BITS: u32 = 13;
 
 /// The bits of a word that each part of a world occupies.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -234,6 +234,7 @@ impl<W: Word> Layout<W> {
         BitMoves::new(pairs.flat_map(|(from, to)| from.positions().zip(to.positions())))
     }
 
+    #[inline]
     pub(crate) fn put_state(&self, word: W, node: usize, id: u32) -> Result<W, Overflow> {
         let field = self.nodes[node];
         if field.fits(id) {
@@ -273,14 +274,19 @@ impl<W: Word> Layout<W> {
     }
 }
 
-/// Groups adjacent nodes.
+/// Groups adjacent nodes: into few groups, and then into small ones, which have fewer rows to learn.
 fn groups(nodes: &[Field]) -> Vec<Group> {
+    (0..=GROUP_BITS).map(|bits| groups_within(nodes, bits)).min_by_key(Vec::len).unwrap_or_default()
+}
+
+/// Groups adjacent nodes as long as they have at most so many bits.
+fn groups_within(nodes: &[Field], bits_max: u32) -> Vec<Group> {
     let mut groups: Vec<Group> = Vec::new();
     let new =
         |number, first, nodes, joint| Group { number, first, nodes, joint, reader: FieldReader::new(joint) };
     for (node, field) in nodes.iter().enumerate() {
         match groups.last_mut() {
-            Some(group) if are_adjacent(group.joint, *field) => {
+            Some(group) if are_adjacent(group.joint, *field) && group.joint.bits + field.bits <= bits_max => {
                 let joint = Field::new(group.joint.at, group.joint.bits + field.bits);
                 *group = new(group.number, group.first, group.nodes + 1, joint);
             }
@@ -291,10 +297,10 @@ fn groups(nodes: &[Field]) -> Vec<Group> {
     groups
 }
 
-/// Whether two fields can be read as one, of few bits.
+/// Whether two fields can be read as one.
 fn are_adjacent(first: Field, second: Field) -> bool {
     let contiguous = first.run == first.bits && second.run == second.bits;
-    contiguous && first.at + first.bits == second.at && first.bits + second.bits <= GROUP_BITS
+    contiguous && first.at + first.bits == second.at
 }
 
 /// The number of bits for `count` different values.

@@ -13,6 +13,7 @@ impl<W: Word> ExpansionContext<'_, W> {
     /// Whether a world needs nothing but the steps of its rows.
     pub(super) fn has_plain_worlds(&self, worker: &Worker<W>) -> bool {
         !(self.has_observers
+            || self.layout.below_packets == W::ZERO
             || self.shape.has_world_rules
             || self.shape.packets == PacketStore::Fifo
             || self.shared.skips_successors
@@ -39,7 +40,7 @@ impl<W: Word> ExpansionContext<'_, W> {
             Some(known) => (&all_groups[..all_groups.len() - 1], !known),
             None => (all_groups, W::ZERO),
         };
-        let Some(tables) = tables.get(..groups.len()) else { return at };
+        let Some(tables @ [_, ..]) = tables.get(..groups.len()) else { return at };
         'worlds: for (&world, &asleep) in chunk.worlds[at..until].iter().zip(&chunk.asleep[at..until]) {
             let (present, full) = layout.present_and_full(world);
             if end.steps >= steps_max
@@ -52,28 +53,43 @@ impl<W: Word> ExpansionContext<'_, W> {
             }
             let (mut end_after, mut count) = (end, 0);
             let (number, active) = (chunk.first.wrapping_add(at as u32), present | layout.below_packets);
-            for ((group, table), asleep) in groups.iter().zip(tables).zip(masks(asleep)) {
-                let Some(row) = table.get(group.reader.get(world) as usize) else { break 'worlds };
-                let outline = &outlines[row.outline as usize];
-                if !outline.plain || outline.extra > 0 || present & !outline.known != W::ZERO {
+            let (needed, asleep) = (present | W::bit(0), &masks(asleep)[..groups.len()]);
+            let mut is_queued = inlined(
+                #[inline(always)]
+                |group: usize| {
+                    let Some(row) = tables[group].get(groups[group].reader.get(world) as usize) else {
+                        return false;
+                    };
+                    let outline = &outlines[row.outline as usize];
+                    if needed & !outline.plain_with != W::ZERO {
+                        return false;
+                    }
+                    let (enabled, bounds) = rows.enabled(outline, world, active);
+                    count += outline.self_loops + (present & outline.idles).ones() + enabled.ones();
+                    held_back |= bounds;
+                    let enabled = enabled & !(asleep[group] & outline.may_sleep);
+                    if rows.overflows(*row, outline, enabled, full) {
+                        return false;
+                    }
+                    let first = row.first;
+                    prefetch(steps.as_ptr().wrapping_add(select_unpredictable(
+                        enabled == W::ZERO,
+                        0,
+                        first as usize,
+                    )));
+                    end_after.push(queue, EnabledSteps { world, enabled, all: outline.steps, first, number });
+                    true
+                },
+            );
+            // Most layouts have few groups, and are spared a loop.
+            let count_of_groups = groups.len();
+            if !is_queued(0) || count_of_groups > 1 && !is_queued(1) || count_of_groups > 2 && !is_queued(2) {
+                break;
+            }
+            for group in 3..count_of_groups {
+                if !is_queued(group) {
                     break 'worlds;
                 }
-                let (enabled, bounds) = rows.enabled(outline, world, active);
-                count += outline.self_loops + (present & outline.idles).ones() + enabled.ones();
-                held_back |= bounds;
-                let enabled = enabled & !(*asleep & outline.may_sleep);
-                if rows.overflows(*row, outline, enabled, full) {
-                    break 'worlds;
-                }
-                prefetch(steps.as_ptr().wrapping_add(select_unpredictable(
-                    enabled == W::ZERO,
-                    0,
-                    row.first as usize,
-                )));
-                end_after.push(
-                    queue,
-                    EnabledSteps { world, enabled, all: outline.steps, first: row.first, number },
-                );
             }
             (end, transitions, at) = (end_after, transitions + u64::from(count), at + 1);
         }
@@ -82,4 +98,10 @@ impl<W: Word> ExpansionContext<'_, W> {
         *saved_end = end;
         at
     }
+}
+
+/// A closure as it is. Only an argument can have an attribute.
+#[inline(always)]
+fn inlined<F>(closure: F) -> F {
+    closure
 }

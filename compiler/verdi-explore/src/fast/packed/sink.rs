@@ -31,7 +31,9 @@ pub(super) struct Halted;
 #[derive(Clone, Copy, Debug)]
 struct Successor<W: Word> {
     key: W::Key,
-    predecessor: W,
+    word: W,
+    /// The bits in which it differs from its predecessor.
+    changed: W,
     /// The number of the predecessor.
     parent: u32,
     choice: u32,
@@ -80,8 +82,8 @@ impl<W: Word> Sink<W> {
         self.recent.clear();
         (self.observed, self.harmless) = Default::default();
         for successor in &mut self.pending {
-            successor.predecessor = repack(successor.predecessor);
-            successor.key = repack(W::unmix(successor.key)).mix();
+            let (word, predecessor) = (repack(successor.word), repack(successor.word ^ successor.changed));
+            (successor.key, successor.word, successor.changed) = (word.mix(), word, word ^ predecessor);
         }
     }
 
@@ -101,35 +103,23 @@ impl<W: Word> Sink<W> {
         Halted
     }
 
+    /// The chunk that the next worlds of a lane go to, which has room for one at least. `number` is that of the next world.
     #[inline(always)]
-    fn push_world(&mut self, number: u32, (word, asleep): (W, SleepId), lane: usize) {
-        let open = self.open.get(lane).and_then(|at| self.new_worlds.get_mut(*at));
-        match open {
-            Some(chunk) if chunk.worlds.len() < CHUNK && chunk.lane == lane => {
-                prefetch(chunk.worlds.as_ptr_range().end.wrapping_add(64));
-                prefetch(chunk.asleep.as_ptr_range().end.wrapping_add(64));
-                chunk.worlds.push(word);
-                chunk.asleep.push(asleep);
-            }
-            _ => self.open_chunk(number, (word, asleep), lane),
+    fn open_chunk(&mut self, lane: usize, number: u32) -> &mut Chunk<W> {
+        let is_open = |chunk: &Chunk<W>| chunk.worlds.len() < CHUNK && chunk.lane == lane;
+        if !self.open.get(lane).and_then(|at| self.new_worlds.get(*at)).is_some_and(is_open) {
+            self.begin_chunk(lane, number);
         }
+        &mut self.new_worlds[self.open[lane]]
     }
 
-    /// Begins a chunk with a world.
     #[cold]
-    fn open_chunk(&mut self, number: u32, (word, asleep): (W, SleepId), lane: usize) {
+    fn begin_chunk(&mut self, lane: usize, first: u32) {
         self.open.resize(self.open.len().max(lane + 1), usize::MAX);
         self.open[lane] = self.new_worlds.len();
-        let (worlds, asleep) = (with_room(word), with_room(asleep));
-        self.new_worlds.push(Chunk { first: number, worlds, asleep, done: 0, lane });
+        let (worlds, asleep) = (Vec::with_capacity(CHUNK), Vec::with_capacity(CHUNK));
+        self.new_worlds.push(Chunk { first, worlds, asleep, done: 0, lane });
     }
-}
-
-/// A list of one element that has room for those of a chunk.
-fn with_room<T>(first: T) -> Vec<T> {
-    let mut list = Vec::with_capacity(CHUNK);
-    list.push(first);
-    list
 }
 
 impl<W: Word> ExpansionContext<'_, W> {
@@ -137,7 +127,9 @@ impl<W: Word> ExpansionContext<'_, W> {
     pub(super) fn insert_initial(&self, sink: &mut Sink<W>, word: W) {
         if self.slots.insert(word.mix()) == Inserted::New {
             let number = sink.local.add_world(0, 0);
-            sink.push_world(number, (word, SleepId::default()), 0);
+            let chunk = sink.open_chunk(0, number);
+            chunk.worlds.push(word);
+            chunk.asleep.push(SleepId::default());
             let view = PackedView { context: self, word };
             sink.local.check_world(self.shared, self.memo.model, &view, number, |_| false);
         }
@@ -156,7 +148,14 @@ impl<W: Word> ExpansionContext<'_, W> {
             let (key, len) = (word.mix(), sink.pending.len());
             let is_new = sink.recent.slots(1).insert(key);
             self.slots.prefetch_if(is_new, key);
-            sink.pending.push(Successor { key, predecessor, parent: sink.local.current, choice, asleep });
+            sink.pending.push(Successor {
+                key,
+                word,
+                changed: word ^ predecessor,
+                parent: sink.local.current,
+                choice,
+                asleep,
+            });
             sink.pending.truncate(len + usize::from(is_new));
         }
     }
@@ -166,7 +165,8 @@ impl<W: Word> ExpansionContext<'_, W> {
         let (before, count) = (sink.pending.len(), sink.queued.len());
         let unused = Successor {
             key: W::Key::from_words([0, 0]),
-            predecessor: W::ZERO,
+            word: W::ZERO,
+            changed: W::ZERO,
             parent: 0,
             choice: 0,
             asleep: SleepId::default(),
@@ -188,7 +188,8 @@ impl<W: Word> ExpansionContext<'_, W> {
                     slots.prefetch_if(is_new, key);
                     pending[len] = Successor {
                         key,
-                        predecessor: row.world,
+                        word,
+                        changed: word ^ row.world,
                         parent: row.number,
                         choice: delta.choice,
                         asleep: *asleep,
@@ -206,7 +207,16 @@ impl<W: Word> ExpansionContext<'_, W> {
     pub(super) fn insert_pending(&self, sink: &mut Sink<W>) -> Result<(), Halted> {
         let mut pending = std::mem::take(&mut sink.pending);
         let new = self.slots.retain_new(&mut pending, |successor| successor.key);
-        pending[..new].iter().for_each(|successor| self.add_successor(sink, successor));
+        if sink.local.compass.is_none() {
+            self.add_successors(sink, &pending[..new]);
+        } else {
+            for successor in &pending[..new] {
+                let view = PackedView { context: self, word: successor.word };
+                if sink.local.leads_on(self.shared, self.memo.model, &view) {
+                    self.add_successors(sink, std::slice::from_ref(successor));
+                }
+            }
+        }
         pending.drain(..new);
         sink.pending = pending;
         if sink.pending.is_empty() {
@@ -216,38 +226,41 @@ impl<W: Word> ExpansionContext<'_, W> {
         Err(Halted)
     }
 
-    /// Which worker should expand a world. Worlds with the same state of a node that has many go to the same one, because it has to learn
-    /// the steps from there.
-    #[inline]
-    fn lane(&self, word: W) -> usize {
+    /// Adds new worlds, and evaluates the properties that their steps may have changed.
+    fn add_successors(&self, sink: &mut Sink<W>, new: &[Successor<W>]) {
+        let number = sink.local.add_worlds(new.iter().map(|successor| (successor.parent, successor.choice)));
         match self.layout.large.first() {
-            Some(group) if self.shared.workers > 1 => {
-                let spread = mix(u64::from(group.reader.get(word))) >> 32;
-                (spread as usize * self.shared.workers) >> 32
+            // Worlds with the same state of a node that has many go to the same worker, because it has to learn the steps from there.
+            Some(group) if self.shared.workers > 1 && sink.local.parents.is_none() => {
+                for successor in new {
+                    let spread = mix(u64::from(group.reader.get(successor.word))) >> 32;
+                    let chunk = sink.open_chunk((spread as usize * self.shared.workers) >> 32, 0);
+                    prefetch(chunk.worlds.as_ptr_range().end.wrapping_add(64));
+                    prefetch(chunk.asleep.as_ptr_range().end.wrapping_add(64));
+                    chunk.worlds.push(successor.word);
+                    chunk.asleep.push(successor.asleep);
+                }
             }
-            _ => 0,
+            _ => {
+                let mut added = 0;
+                while added < new.len() {
+                    let chunk = sink.open_chunk(0, number(added));
+                    let some = &new[added..new.len().min(added + CHUNK - chunk.worlds.len())];
+                    chunk.worlds.extend(some.iter().map(|successor| successor.word));
+                    chunk.asleep.extend(some.iter().map(|successor| successor.asleep));
+                    added += some.len();
+                }
+            }
         }
-    }
-
-    /// Adds a new world, and evaluates the properties that its step may have changed.
-    #[inline(always)]
-    fn add_successor(&self, sink: &mut Sink<W>, successor: &Successor<W>) {
-        let Successor { key, predecessor, parent, choice, asleep } = *successor;
-        let word = W::unmix(key);
-        let view = PackedView { context: self, word };
-        if !sink.local.leads_on(self.shared, self.memo.model, &view) {
-            return;
-        }
-        let number = sink.local.add_world(parent, choice);
-        let lane = if sink.local.parents.is_none() { self.lane(word) } else { 0 };
-        sink.push_world(number, (word, asleep), lane);
-        let (read, changed) = (word & self.reads_any, word ^ predecessor);
-        if (changed & self.reads_any == W::ZERO) | sink.harmless.contains(read) {
-            return;
-        }
-        let same = |predicate: usize| changed & self.reads[predicate] == W::ZERO;
-        if !sink.local.check_world(self.shared, self.memo.model, &view, number, same) {
-            sink.harmless.insert(read, ());
+        for (at, &Successor { word, changed, .. }) in new.iter().enumerate() {
+            let read = word & self.reads_any;
+            if !sink.harmless.contains(read) && changed & self.reads_any != W::ZERO {
+                let view = PackedView { context: self, word };
+                let same = |predicate: usize| changed & self.reads[predicate] == W::ZERO;
+                if !sink.local.check_world(self.shared, self.memo.model, &view, number(at), same) {
+                    sink.harmless.insert(read, ());
+                }
+            }
         }
     }
 }

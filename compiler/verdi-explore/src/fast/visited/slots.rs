@@ -1,16 +1,13 @@
 //! Looks up, adds and moves keys in the memory of a visited set.
 
 use super::VisitedSet;
+use super::line::{LINE, Line, Scan};
 use crate::fast::prefetch::prefetch;
 use crate::fast::space::LOOKUP_BATCH;
 use crate::fast::word::Key;
 use std::hint::select_unpredictable;
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
-
-/// The slots that share a line of the processor's cache.
-pub(super) type Line = [AtomicU64; LINE];
-pub(super) const LINE: usize = 8;
 
 /// The result of an insertion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,6 +25,8 @@ pub(crate) enum Inserted {
 pub(crate) struct Slots<'a, K> {
     pub(crate) table: &'a VisitedSet<K>,
     pub(super) lines: &'a [Line],
+    /// The same memory.
+    pub(super) words: &'a [AtomicU64],
     pub(super) homes: usize,
 }
 
@@ -38,12 +37,12 @@ impl<K: Key> Slots<'_, K> {
         let (first, to) = (to.start, &self.lines[to]);
         // The words in use of each line. To find them there would take much longer.
         let mut used = vec![0_u8; to.len()];
-        for lines in self.lines[from].chunks(keys.len() / LINE) {
-            for key in take_keys(lines.as_flattened(), &mut keys) {
+        for words in self.words[from.start * LINE..from.end * LINE].chunks(keys.len()) {
+            for key in take_keys(words, &mut keys) {
                 let home = self.home(*key).wrapping_sub(first);
                 match (home..to.len()).find(|line| usize::from(used[*line]) < LINE) {
                     Some(line) => {
-                        write(&to[line][used[line].into()..][..K::WORDS], *key);
+                        write(&to[line].0[used[line].into()..][..K::WORDS], *key);
                         used[line] += K::WORDS as u8;
                     }
                     None => waiting.push(*key),
@@ -66,27 +65,27 @@ impl<K: Key> Slots<'_, K> {
     }
 
     /// Adds the keys of some items, whose homes were prefetched, and removes the items whose keys were known. Returns the number of new
-    /// ones. They come first; if others follow, there was no room for them.
+    /// ones. They come first; if others follow, there was no room for the first of these.
     ///
     /// The processor waits for one insertion after the other. So all slots are found first, without a branch that depends on a key.
     #[inline(always)]
     pub(crate) fn retain_new<T: Copy>(&self, items: &mut Vec<T>, key: impl Fn(&T) -> K) -> usize {
-        let (mut new, mut slots) = (0, [0; LOOKUP_BATCH]);
+        // The position of each item whose key may be new, and its slot.
+        let (mut new, mut unknown) = (0, [(0, 0); LOOKUP_BATCH]);
         for start in (0..items.len()).step_by(LOOKUP_BATCH) {
             let end = (start + LOOKUP_BATCH).min(items.len());
-            let (all, mut unknown) = (items.as_mut_slice(), 0);
-            for at in start..end {
-                let (item, (is_known, slot)) = (all[at], self.look_up(key(&all[at])));
-                (all[start + unknown], slots[unknown]) = (item, slot);
-                unknown += usize::from(!is_known);
+            let (all, mut count) = (items.as_mut_slice(), 0);
+            for (at, item) in (start..).zip(&all[start..end]) {
+                let (is_known, slot) = self.look_up(key(item));
+                unknown[count % LOOKUP_BATCH] = (at, slot);
+                count += usize::from(!is_known);
             }
-            for (at, slot) in (start..).zip(&slots[..unknown]) {
+            for &(at, slot) in &unknown[..count] {
                 let item = all[at];
-                match if self.claim(*slot, key(&item)) { Inserted::New } else { self.insert(key(&item)) } {
+                match if self.claim(slot, key(&item)) { Inserted::New } else { self.insert(key(&item)) } {
                     Inserted::Known => {}
                     Inserted::New => (all[new], new) = (item, new + 1),
                     Inserted::Full => {
-                        items.drain(start + unknown..end);
                         items.drain(new..at);
                         return new;
                     }
@@ -101,29 +100,21 @@ impl<K: Key> Slots<'_, K> {
     /// the next one is prefetched.
     #[inline(always)]
     fn look_up(&self, key: K) -> (bool, usize) {
-        let home = self.home(key);
-        let line = &self.lines[home];
-        prefetch(self.lines.as_ptr().wrapping_add(home + usize::from(is_full::<K>(line))));
-        let empty = first_empty::<K>(line);
-        // The slots that are taken do not change any more, so they are compared afterwards.
         let [first_word, rest] = key.words();
-        let (mut is_matched, mut is_equal) = (false, false);
-        for slot in line.chunks_exact(K::WORDS) {
-            let has_first_word = slot[0].load(Ordering::Acquire) == first_word;
-            // A second word may not be written yet.
-            is_equal |=
-                has_first_word & (K::WORDS == 1 || slot[K::WORDS - 1].load(Ordering::Acquire) == rest);
-            is_matched |= has_first_word;
+        if first_word == 0 || (K::WORDS == 2 && rest == 0) {
+            return (false, usize::MAX);
         }
-        let is_ordinary = first_word != 0 && (K::WORDS == 1 || rest != 0);
-        let slot = select_unpredictable(is_ordinary & !is_matched, home * LINE + empty, usize::MAX);
-        (is_ordinary & is_equal, slot)
+        let home = self.home(key);
+        let Scan { has_key, has_first_word, empty } = self.lines[home].scan(key);
+        prefetch(self.words.as_ptr().wrapping_add(home * LINE + empty));
+        let is_open = (empty < LINE) & (K::WORDS == 1 || !has_first_word);
+        (has_key, select_unpredictable(is_open, home * LINE + empty, usize::MAX))
     }
 
     /// Writes a key into the slot that begins at a word, if there is such a slot and it is empty.
     #[inline(always)]
     fn claim(&self, at: usize, key: K) -> bool {
-        let (words, [first_word, rest]) = (self.lines.as_flattened(), key.words());
+        let (words, [first_word, rest]) = (self.words, key.words());
         let is_claimed = words.get(at).is_some_and(|word| {
             word.load(Ordering::Relaxed) == 0
                 && word.compare_exchange(0, first_word, Ordering::AcqRel, Ordering::Acquire).is_ok()
@@ -156,15 +147,14 @@ impl<K: Key> Slots<'_, K> {
         }
         let mut at = self.home(key);
         while let Some(line) = self.lines.get(at) {
-            // The slots that are taken do not change any more, so they are compared afterwards.
-            let (is_full, empty) = (is_full::<K>(line), first_empty::<K>(line));
-            let has_key = |slot: &[AtomicU64]| {
-                slot[0].load(Ordering::Acquire) == first_word && (K::WORDS == 1 || settled(&slot[1]) == rest)
+            let Scan { has_key, has_first_word, empty } = line.scan(key);
+            let has_settled_key = |slot: &[AtomicU64]| {
+                slot[0].load(Ordering::Acquire) == first_word && settled(&slot[1]) == rest
             };
-            if line.chunks_exact(K::WORDS).any(has_key) {
+            if has_key || has_first_word && line.0.chunks_exact(2).any(has_settled_key) {
                 return Inserted::Known;
             }
-            if is_full {
+            if empty == LINE {
                 at += 1;
             } else if self.claim(at * LINE + empty, key) {
                 return Inserted::New;
@@ -172,19 +162,6 @@ impl<K: Key> Slots<'_, K> {
         }
         Inserted::Full
     }
-}
-
-#[inline(always)]
-fn is_full<K: Key>(line: &Line) -> bool {
-    line[LINE - K::WORDS].load(Ordering::Acquire) != 0
-}
-
-/// The first word of the first empty slot, or of the last slot if there is none. This binary search has no branch.
-#[inline(always)]
-fn first_empty<K: Key>(line: &Line) -> usize {
-    let halves = [4, 2, 1].into_iter().filter(|half| *half >= K::WORDS);
-    halves
-        .fold(0, |at, half| at + half * usize::from(line[at + half - K::WORDS].load(Ordering::Acquire) != 0))
 }
 
 /// Empties some slots, and returns their keys in a buffer that has room for a key of each.

@@ -39,6 +39,9 @@ impl Field {
 
     /// Writes a value into this field of a word. The field must be 0.
     pub(crate) fn put<W: Word>(self, word: W, value: u32) -> W {
+        if self.run == self.bits && self.bits > 0 {
+            return word | (W::from_u32(value) & W::mask(self.bits)) << self.at;
+        }
         let mut word = word;
         let mut below = 0;
         for (at, bits) in self.runs() {

@@ -51,11 +51,14 @@ impl<W: Word> RowBuilder<'_, W> {
             for node in group.first..group.first + group.nodes {
                 let state = self.layout.nodes[node].get(word);
                 let before = find(&rows.members, vars, node, state);
-                let row = self.covering(rows, (vars, node, state), before, packets)?;
+                let row = match before {
+                    Some(row) if packets & !rows.outline(row).known == W::ZERO => row,
+                    _ => self.covering(rows, (vars, node, state), before, packets)?,
+                };
                 *entry(entry(entry(&mut rows.members, vars as usize), node), state as usize) = row;
                 members.push(row);
             }
-            self.join(rows, &members, packets)
+            self.join(rows, &members)
         };
         let Outline { known, drives, idles, undriven, self_loops, extra, .. } = *rows.outline(row);
         if group.first == self.layout.nodes.len() {
@@ -86,6 +89,8 @@ impl<W: Word> RowBuilder<'_, W> {
                 (self.add_undriven(rows, owner)?, first)
             }
         };
+        let (vars, node, _) = owner;
+        outline.known = outline.known | *entry(entry(&mut rows.not_driving, vars as usize), node);
         let (undriven, driven) = (outline.undriven as usize, steps.len());
         self.extend(rows, owner, &mut outline, &mut steps, packets)?;
         if steps.len() > driven {
@@ -105,7 +110,11 @@ impl<W: Word> RowBuilder<'_, W> {
     fn finish(&self, rows: &mut Rows<W>, mut outline: Outline<W>, first: usize) -> Row {
         outline.plain &= outline.undriven <= self.layout.below_packets.ones();
         outline.steps = if outline.plain { outline.drives | W::mask(outline.undriven) } else { W::ZERO };
-        outline.limits = rows.limits_id(outline.steps, first);
+        if !self.shape.counters.is_empty() {
+            outline.limits = rows.limits_id(outline.steps, first);
+        }
+        outline.plain_with =
+            if outline.plain && outline.extra == 0 { outline.known | W::bit(0) } else { W::ZERO };
         outline.may_sleep = if outline.commutes { outline.steps } else { W::ZERO };
         Row { outline: rows.outline_id(&outline), first: first as u32 }
     }
@@ -113,9 +122,8 @@ impl<W: Word> RowBuilder<'_, W> {
     /// Appends the steps that no packet drives to those of all rows.
     fn add_undriven(&self, rows: &mut Rows<W>, (vars, node, state): Owner) -> Result<Outline<W>, Overflow> {
         let firings = undriven(self.memo.model, vars, node, state);
-        let known = *entry(entry(&mut rows.not_driving, vars as usize), node);
         let (mut outline, first) =
-            (Outline { known, plain: true, commutes: true, ..Outline::default() }, rows.steps.len());
+            (Outline { plain: true, commutes: true, ..Outline::default() }, rows.steps.len());
         for firing in firings.firings {
             match self.compile(rows, vars, state, &firing, None)? {
                 CompiledFiring::SelfLoop => outline.self_loops += 1,
@@ -198,8 +206,9 @@ impl<W: Word> RowBuilder<'_, W> {
         Ok(())
     }
 
-    /// The row of a group: everything that can happen at any of its nodes. The rows of all nodes cover the packets `known`.
-    fn join(&self, rows: &mut Rows<W>, members: &[Row], known: W) -> Row {
+    /// The row of a group: everything that can happen at any of its nodes.
+    fn join(&self, rows: &mut Rows<W>, members: &[Row]) -> Row {
+        let known = members.iter().fold(!W::ZERO, |known, row| known & rows.outline(*row).known);
         let mut joined = Outline { known, plain: true, commutes: true, ..Outline::default() };
         let (first, mut driven, mut extra) = (rows.steps.len(), Vec::new(), ExtraSteps::default());
         for row in members {

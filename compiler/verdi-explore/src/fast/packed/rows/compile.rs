@@ -92,8 +92,9 @@ impl<W: Word> RowBuilder<'_, W> {
             add = add.plus(after.minus(before));
         }
         if let (Some(node), Some(after)) = (firing.target, update.state) {
-            let at = |state| layout.put_state(W::ZERO, node as usize, state);
-            add = add.plus(at(after)?.minus(at(state)?));
+            let (field, after) =
+                (layout.nodes[node as usize], layout.put_state(W::ZERO, node as usize, after)?);
+            add = add.plus(after.minus(field.put(W::ZERO, state)));
         }
         let is_delta = match self.shape.packets {
             PacketStore::Fifo => update.packets.is_empty(),
