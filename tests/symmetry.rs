@@ -9,7 +9,7 @@ use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{
     Fired, IndexedMachine, IndexedModel, IndexedWorld, Machine, Mentions, Model, PacketOp, World, WorldPart,
 };
-use verdi_tests::{models, programs, shown};
+use verdi_tests::{models, on_all_cores, programs, shown, systems};
 
 type Key = (Vec<u32>, u32, u32, Vec<u32>, Vec<u32>);
 
@@ -116,24 +116,33 @@ fn compare(name: &str, program: &Program, worlds_max: u64) -> bool {
         .map(|group| group.nodes)
         .filter(|nodes| nodes.len() < 5)
         .collect();
-    if groups.is_empty() {
-        return false;
-    }
+    !groups.is_empty() && compare_with(name, program, &groups, worlds_max)
+}
+
+/// The same for some groups of interchangeable nodes.
+fn compare_with(name: &str, program: &Program, groups: &[Vec<u32>], worlds_max: u64) -> bool {
     let machine = Machine::new(Interp::new(program.clone()));
     let options = Options { count_all: true, worlds_max: Some(worlds_max), ..Options::default() };
     let full = explore(&machine, &options, &mut |_| Go::On);
     if full.coverage == Coverage::Stopped(StopReason::Worlds) {
         return false;
     }
-    let expected = classes(&machine, &groups) as u64;
-    for workers in [1, 2] {
-        let options = Options { count_all: true, workers, symmetric: groups.clone(), ..Options::default() };
+    let expected = classes(&machine, groups) as u64;
+    // Nodes that mention each other are compared as graphs in one search, and by all renamings in the other.
+    for (workers, few_renamings) in [(1, 0), (2, u64::MAX)] {
+        let options = Options {
+            count_all: true,
+            workers,
+            few_renamings,
+            symmetric: groups.to_vec(),
+            ..Options::default()
+        };
         let interpreted = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
         let native = || CompiledMachine::new(&machine, Jit::new(program.clone()));
         let native = explore_indexed(native, &options, &mut |_| Go::On);
         // A search that was not asked to do this counts all worlds.
         let options =
-            Options { symmetric: Vec::new(), interchangeable: groups.clone(), large_from: 0, ..options };
+            Options { symmetric: Vec::new(), interchangeable: groups.to_vec(), large_from: 0, ..options };
         let slow = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
         let fast = || CompiledMachine::new(&machine, Jit::new(program.clone()));
         let fast = explore_indexed(fast, &options, &mut |_| Go::On);
@@ -270,4 +279,85 @@ fn the_suite_has_the_same_verdicts_and_one_world_per_class() {
     let compared =
         ["lang", "net", "peers"].map(|folder| compare_folder(&format!("tests/suite/{folder}"), 8_000));
     assert!(compared.iter().sum::<usize>() >= 5, "only {compared:?} checks");
+}
+
+#[test]
+fn random_systems_have_one_world_per_class() {
+    let seeds: Vec<u64> = (0..300).collect();
+    let compared = on_all_cores(&seeds, |seed| {
+        let text = systems::write_reducible(*seed).text;
+        let (_, program) = models::of_text(&text).pop().expect("there is a check");
+        let groups = reduce::symmetry(&program).groups.into_iter().filter(|group| group.provisos.is_empty());
+        let groups: Vec<Vec<u32>> = groups.map(|group| group.nodes).collect();
+        !groups.is_empty() && compare_with(&format!("seed {seed}:\n{text}"), &program, &groups, 1_000)
+    });
+    assert!(compared.iter().filter(|compared| **compared).count() >= 20);
+}
+
+/// Peers that choose each other. With `tells`, a packet names three of them.
+const PEERS: &str = "
+system Peers(peers: int, tells: bool) {
+  message Chosen(instead: Option<Peer>)
+
+  node Peer[peers] {
+    input Choose(whom: Peer)
+
+    state choice: Option<Peer> = None
+    state chosen_by: Set<Peer> = set[]
+
+    on input Choose(whom) {
+      send Chosen(if tells { choice } else { None }) to whom
+      choice := Some(whom)
+    }
+
+    on message Chosen(_) from peer: Peer { chosen_by.insert(peer) }
+  }
+
+  invariant few: forall peer in Peer: peer.chosen_by.len() <= peers
+}
+
+network queues {
+  packets: fifo
+  rule input(n in nodes, i in inputs(n)) { input i at n }
+  rule deliver(p in packets.heads()) { packets.remove(p); deliver p }
+}
+";
+
+fn peers(arguments: &str, clauses: &str) -> Program {
+    let text = format!("{PEERS}\ncheck \"peers\" Peers({arguments}) {{\n{clauses}\nholds few\n}}\n");
+    models::of_text(&text).swap_remove(0).1
+}
+
+#[test]
+fn nodes_that_mention_each_other_have_one_world_per_class() {
+    let checks = [
+        ("peers: 5, tells: false", "under async\nbound input <= 2", vec![vec![0, 1, 2, 3, 4]]),
+        ("peers: 5, tells: false", "under queues\nbound input <= 2", vec![vec![0, 1, 2, 3, 4]]),
+        ("peers: 5, tells: false", "under async\nbound input <= 2", vec![vec![0, 1], vec![2, 3, 4]]),
+        ("peers: 4, tells: false", "under async\nbound input <= 1 per node", vec![vec![0, 1, 2, 3]]),
+        ("peers: 5, tells: true", "under async\nbound input <= 2", vec![vec![0, 1, 2, 3, 4]]),
+    ];
+    on_all_cores(&checks, |(arguments, clauses, groups)| {
+        assert!(compare_with(&format!("{arguments} {clauses}"), &peers(arguments, clauses), groups, 8_000));
+    });
+}
+
+#[test]
+fn nine_nodes_that_mention_each_other_are_all_interchangeable() {
+    let search = |nodes: u32, is_asked: bool| {
+        let program = peers(&format!("peers: {nodes}, tells: false"), "under async\nbound input <= 2");
+        let machine = Machine::new(Interp::new(program.clone()));
+        let (all, options) = (vec![(0..nodes).collect()], Options { count_all: true, ..Options::default() });
+        let options = match is_asked {
+            true => Options { symmetric: all, ..options },
+            false => Options { interchangeable: all, large_from: 0, ..options },
+        };
+        let model = || CompiledMachine::new(&machine, Jit::new(program.clone()));
+        let plain = Options { count_all: true, ..Options::default() };
+        [options, plain].map(|options| explore_indexed(model, &options, &mut |_| Go::On).stats.distinct)
+    };
+    // Two inputs involve four nodes at most, so further ones add no class.
+    assert_eq!(search(9, true)[0], search(4, true)[0]);
+    let [counted, visited] = search(9, false);
+    assert_eq!(counted, visited);
 }

@@ -63,6 +63,9 @@ pub struct Options {
     pub interchangeable: Vec<Vec<u32>>,
     /// The number of worlds from which on a search is large. It then begins again.
     pub large_from: u64,
+    /// If interchangeable nodes mention each other, the fast search tries up to this many renamings of each world. If there are more, it
+    /// compares graphs instead, where that is exact.
+    pub few_renamings: u64,
     /// The fast search records the parents of this many worlds. If there are more, another search finds the runs to what it found.
     pub parents_max: u64,
     /// What the fast search does with packets that have no effect any more.
@@ -96,6 +99,7 @@ impl Default for Options {
             symmetric: Vec::new(),
             interchangeable: Vec::new(),
             large_from: 20_000,
+            few_renamings: 24,
             parents_max: 1 << 16,
             dead_packets: DeadPacketUse::Keep,
             skips_futile: false,

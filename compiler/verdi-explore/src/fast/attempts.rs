@@ -7,6 +7,7 @@ use super::outgrown;
 use super::packed::{Census, Packed};
 use super::retrace::may_be_led;
 use super::run::{self, SearchPlan, SearchResult};
+use super::shared::groups_of;
 use super::space::{Misfit, StateSpace};
 use crate::progress::{Go, Progress};
 use crate::{Coverage, DeadPacketUse, Options, Stats, StopReason};
@@ -80,7 +81,7 @@ fn search_without_dead_packets(
     };
     let is_worthwhile = |worlds: &[u64]| is_worthwhile(model, &all_packets, worlds);
     let dead = DeadPackets::new(&memo, groups, options, &is_worthwhile);
-    let mut ways = flat::ways(is_asked, !groups.is_empty());
+    let mut ways = flat::ways(options, groups);
     while let Some(way) = ways.last()
         && !dead.is_hopeless()
         && let Ok(space) = way(&memo, options, memory)
@@ -140,17 +141,21 @@ fn search_interchangeable(
     search_as_requested(model, plan, progress, checkpoints, None)
 }
 
-/// Searches on the assumption that interchangeable nodes do not mention each other; `None` if they do.
+/// Searches on the assumption that interchangeable nodes mention each other at most in pairs; `None` if they do in other ways.
 fn search_columns(
     memo: &Memo<'_>,
     plan: &SearchPlan<'_>,
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> Result<Option<SearchResult>, CheckpointError> {
-    match Flat::with_columns(memo, plan.options, memory_of(plan.options)) {
-        Ok(space) => Ok(run::to_end(space, plan, progress, checkpoints, None)?.ok()),
-        Err(_) => Ok(None),
+    for way in flat::ways_without_renamings(plan.options, groups_of(plan.options)).into_iter().rev() {
+        if let Ok(space) = way(memo, plan.options, memory_of(plan.options))
+            && let Ok(result) = run::to_end(space, plan, progress, checkpoints, None)?
+        {
+            return Ok(Some(result));
+        }
     }
+    Ok(None)
 }
 
 /// The address space for the visited set.

@@ -94,15 +94,26 @@ pub(super) struct Flat<'a> {
 /// A way to recognize worlds: it makes an empty search.
 pub(super) type Way<'a> = fn(&'a Memo<'a>, &'a Options, u64) -> io::Result<Flat<'a>>;
 
-/// How a search may recognize worlds, from the way that always works to the fastest one. `is_asked`: whether the options request symmetry
-/// reduction, and `has_groups`: whether any nodes may be treated as interchangeable.
-pub(super) fn ways<'a>(is_asked: bool, has_groups: bool) -> Vec<Way<'a>> {
+/// How a search may recognize worlds, from the way that always works to the fastest one. `groups` are the nodes that may be treated as
+/// interchangeable.
+pub(super) fn ways<'a>(options: &Options, groups: &[Vec<u32>]) -> Vec<Way<'a>> {
     let mut ways: Vec<Way<'a>> = vec![Flat::new];
-    if has_groups {
-        ways.extend((!is_asked).then_some(Flat::unasked as Way<'a>));
-        ways.push(Flat::with_columns);
+    if !groups.is_empty() {
+        ways.extend(options.symmetric.is_empty().then_some(Flat::unasked as Way<'a>));
+        ways.extend(ways_without_renamings(options, groups));
     }
     ways
+}
+
+/// Those of them that end with [`Misfit::Mentions`] if interchangeable nodes mention each other in too many ways.
+pub(super) fn ways_without_renamings<'a>(options: &Options, groups: &[Vec<u32>]) -> Vec<Way<'a>> {
+    let with_rows: Way<'a> = |memo, options, memory_max| Flat::with_columns(memo, options, memory_max, true);
+    let without: Way<'a> = |memo, options, memory_max| Flat::with_columns(memo, options, memory_max, false);
+    if Columns::are_rows_faster(groups, options.few_renamings) {
+        vec![with_rows, without]
+    } else {
+        vec![without]
+    }
 }
 
 impl<'a> Flat<'a> {
@@ -115,19 +126,16 @@ impl<'a> Flat<'a> {
         Self::with_symmetry(memo, options, memory_max, Symmetry { classes, is_unasked: false })
     }
 
-    /// The same, on the assumption that interchangeable nodes do not mention each other. If they do, the search ends with
-    /// [`Misfit::Mentions`].
-    ///
-    /// # Errors
-    /// As [`Self::new`].
-    pub(super) fn with_columns(
+    /// The same, on the assumption that interchangeable nodes do not mention each other, or only in pairs if they have rows.
+    fn with_columns(
         memo: &'a Memo<'a>,
         options: &'a Options,
         memory_max: u64,
+        has_rows: bool,
     ) -> io::Result<Self> {
         let is_unasked = options.symmetric.is_empty();
         let groups = if is_unasked { &options.interchangeable } else { &options.symmetric };
-        let classes = Classes::Columns(Columns::new(memo.model, groups));
+        let classes = Classes::Columns(Columns::new(memo.model, groups, has_rows));
         Self::with_symmetry(memo, options, memory_max, Symmetry { classes, is_unasked })
     }
 

@@ -57,7 +57,7 @@ fn anchors(model: &dyn IndexedModel, options: &Options) -> Vec<u32> {
 }
 
 /// The nodes that are, or may be, treated as interchangeable.
-fn groups_of(options: &Options) -> &[Vec<u32>] {
+pub(super) fn groups_of(options: &Options) -> &[Vec<u32>] {
     if options.symmetric.is_empty() { &options.interchangeable } else { &options.symmetric }
 }
 
@@ -152,7 +152,7 @@ fn search(
     let done = |tally: &_| options.is_done(model.shape(), tally);
     let (memo, plan) = (Memo::new(model, options), plan_of(model, options, &done));
     let place = (peers.index(), peers.count());
-    let mut ways = flat::ways(!options.symmetric.is_empty(), !groups_of(options).is_empty());
+    let mut ways = flat::ways(options, groups_of(options));
     let mut from = None;
     if let Some((way, mut saved)) = saved {
         ways.truncate(usize::from(way) + 1);

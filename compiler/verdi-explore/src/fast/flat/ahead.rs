@@ -4,10 +4,9 @@
 
 use super::expand::{ExpansionContext, Worker};
 use super::symmetry::Depth;
-use crate::fast::prefetch::prefetch;
 
 /// From so many cached steps on, the cache itself is prefetched.
-const LARGE: usize = 1 << 10;
+pub(super) const LARGE: usize = 1 << 10;
 
 /// From so many on, all tables are.
 const HUGE: usize = 1 << 15;
@@ -15,21 +14,16 @@ const HUGE: usize = 1 << 15;
 impl ExpansionContext<'_> {
     /// `words` begin with the record of the world that is expanded next.
     #[inline]
-    pub(super) fn prefetch_ahead(&self, worker: &Worker, mut words: &[u32]) {
-        let (steps, symmetry) = (&worker.steps, &worker.symmetry);
-        let mut later = std::iter::from_fn(|| {
-            words = words.get(self.layout.len(words)..).filter(|rest| !rest.is_empty())?;
-            Some(&words[..self.layout.len(words)])
-        });
+    pub(super) fn prefetch_ahead(&self, worker: &mut Worker, words: &[u32]) {
+        let Worker { steps, symmetry, coming, .. } = worker;
+        let mut later = self.layout.records(words).skip(1);
         if steps.cache.len() >= HUGE {
-            let Some(first) = later.next() else { return };
-            self.for_each_delta(worker, first, |at| symmetry.prefetch_delta(at, Depth::Sums));
-            let Some(second) = later.next() else { return };
-            self.for_each_delta(worker, second, |at| {
-                let delta = &steps.deltas[at as usize];
-                prefetch(&raw const delta.fingerprint);
-                prefetch(&raw const delta.kind);
+            coming.drain(..).for_each(|at| symmetry.prefetch_delta(at, Depth::Sums));
+            let Some(second) = later.nth(1) else { return };
+            steps.for_each_delta(self.layout, second, |at| {
+                steps.prefetch_delta(at);
                 symmetry.prefetch_delta(at, Depth::Entry);
+                coming.push(at);
             });
             for node in 0..self.layout.nodes {
                 symmetry.prefetch_state(node, second[self.layout.node(node)], Depth::Sums);
@@ -45,13 +39,5 @@ impl ExpansionContext<'_> {
         {
             steps.prefetch_driven(self.layout, first);
         }
-    }
-
-    /// Calls a function with the position of each known delta that a packet drives.
-    #[inline(always)]
-    fn for_each_delta(&self, worker: &Worker, record: &[u32], mut take: impl FnMut(u32)) {
-        worker.steps.for_each_driven(self.layout, record, |firing, state| {
-            worker.steps.cache.get(firing, state).into_iter().for_each(|step| take(step.delta));
-        });
     }
 }

@@ -19,12 +19,7 @@ pub(crate) struct Chunk {
 impl Chunk {
     /// The records that are not expanded yet.
     pub(super) fn records(&self, layout: RecordLayout) -> impl Iterator<Item = &[u32]> {
-        let mut words = &self.words[self.next..];
-        std::iter::from_fn(move || {
-            let (record, rest) = words.split_at((!words.is_empty()).then(|| layout.len(words))?);
-            words = rest;
-            Some(record)
-        })
+        layout.records(&self.words[self.next..])
     }
 
     /// Keeps some of the records, none of which is expanded yet.

@@ -1,5 +1,6 @@
 //! The steps of worlds as deltas, for a search that needs every step and has a visited set of its own.
 
+use super::ahead::LARGE;
 use super::record::RecordLayout;
 use super::steps::{Delta, NONE, StepBuilder, StepKind, StepTable};
 use crate::Options;
@@ -69,11 +70,20 @@ impl<'m> Deltas<'m> {
         are_deltas
     }
 
-    /// Prepares a call of [`Self::find`].
+    /// Prepares the calls of [`Self::find`] for the next records, which these words begin with.
     #[inline]
-    pub(crate) fn prefetch(&self, record: &[u32]) {
-        self.steps.prefetch_rows(self.layout, record);
-        self.steps.prefetch_driven(self.layout, record);
+    pub(crate) fn prefetch(&self, words: &[u32]) {
+        let (steps, mut later) = (&self.steps, self.layout.records(words));
+        if steps.cache.len() < LARGE {
+            return;
+        }
+        if let Some(first) = later.next() {
+            steps.for_each_delta(self.layout, first, |at| steps.prefetch_delta(at));
+        }
+        if let Some(second) = later.next() {
+            steps.prefetch_rows(self.layout, second);
+            steps.prefetch_driven(self.layout, second);
+        }
     }
 
     /// The step at a position, and the packets that it adds.

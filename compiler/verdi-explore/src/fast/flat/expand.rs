@@ -41,6 +41,8 @@ pub(crate) struct Worker {
     pub(super) unplaced: Vec<BuiltWorld>,
     pub(super) new_worlds: Vec<Chunk>,
     pub(super) outgoing: Outgoing,
+    /// The positions of deltas that one of the next worlds takes.
+    pub(super) coming: Vec<u32>,
     /// Memory for a record, to be used again.
     scratch: Vec<u32>,
 }
@@ -59,6 +61,7 @@ impl Worker {
             unplaced: Vec::new(),
             new_worlds: Vec::new(),
             outgoing: Outgoing::default(),
+            coming: Vec::new(),
             scratch: Vec::new(),
         }
     }
@@ -320,8 +323,14 @@ impl ExpansionContext<'_> {
             return;
         }
         worker.local.transitions += 1;
-        if !current.skips_successors {
-            self.take_plain(worker, current, at);
+        if current.skips_successors {
+            return;
+        }
+        let simple = self.dead.is_none() && self.layout.store != PacketStore::Set;
+        let step = CachedStep { fingerprint: delta.fingerprint, delta: at, simple };
+        match if simple { self.after_simple(worker, current, step) } else { None } {
+            Some(fingerprint) => self.push_successor(worker, current, at, fingerprint),
+            None => self.take_plain(worker, current, at),
         }
     }
 

@@ -52,6 +52,12 @@ impl RecordLayout {
         self.header_len() + words[0] as usize
     }
 
+    /// The records that some words consist of.
+    #[inline]
+    pub(super) fn records(self, mut words: &[u32]) -> impl Iterator<Item = &[u32]> {
+        std::iter::from_fn(move || words.split_off(..self.header_len() + *words.first()? as usize))
+    }
+
     /// The state of the node where a firing's event happens; 0 if `target` is [`NONE`].
     #[inline]
     pub(super) fn target_state(self, record: &[u32], target: u32) -> u32 {

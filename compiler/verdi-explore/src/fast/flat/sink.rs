@@ -113,6 +113,7 @@ impl ExpansionContext<'_> {
     }
 
     /// Appends the record of a successor to `to`. `words` are those of the chunk that its predecessor is in.
+    #[inline(always)]
     fn append_successor(&self, worker: &mut Worker, words: &[u32], successor: Successor, to: &mut Vec<u32>) {
         let (layout, delta) = (self.layout, &worker.steps.deltas[successor.delta as usize]);
         let words = &words[successor.offset as usize..];
@@ -127,6 +128,7 @@ impl ExpansionContext<'_> {
     }
 
     /// The position of the chunk that the next new world goes to.
+    #[inline(always)]
     fn open_chunk(worker: &mut Worker) -> usize {
         if worker.new_worlds.last().is_none_or(|chunk| chunk.words.len() > CHUNK) {
             let words = Vec::with_capacity(CHUNK + CHUNK / 16);
@@ -140,18 +142,17 @@ impl ExpansionContext<'_> {
     fn add_successor(&self, worker: &mut Worker, words: &[u32], successor: Successor) {
         let delta = worker.steps.deltas[successor.delta as usize];
         let open = Self::open_chunk(worker);
-        let mut chunk = std::mem::take(&mut worker.new_worlds[open]);
-        let start = chunk.words.len();
-        self.append_successor(worker, words, successor, &mut chunk.words);
+        let mut records = std::mem::take(&mut worker.new_worlds[open].words);
+        let start = records.len();
+        self.append_successor(worker, words, successor, &mut records);
+        let chunk = &mut worker.new_worlds[open];
+        chunk.words = records;
         let view = RecordView { context: self, record: &chunk.words[start..] };
         if !worker.local.leads_on(self.shared, self.memo.model, &view) {
-            chunk.words.truncate(start);
-            worker.new_worlds[open] = chunk;
-            return;
+            return chunk.words.truncate(start);
         }
         let number = worker.local.add_world(successor.parent, delta.choice);
         chunk.worlds += 1;
-        worker.new_worlds[open] = chunk;
         let record = &worker.new_worlds[open].words[start..];
         let key = worker.harmless.key(record);
         if worker.local.predicates.is_empty() || key.is_some_and(|key| worker.harmless.contains(key)) {

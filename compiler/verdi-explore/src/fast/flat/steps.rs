@@ -144,14 +144,24 @@ impl StepTable {
         self.for_each_driven(layout, record, |firing, state| self.cache.prefetch(firing, state));
     }
 
+    #[inline]
+    pub(super) fn prefetch_delta(&self, at: u32) {
+        let delta = &self.deltas[at as usize];
+        prefetch(&raw const delta.fingerprint);
+        prefetch(&raw const delta.kind);
+    }
+
+    /// Calls a function with the position of each known delta that a packet of a bag or set drives.
+    #[inline(always)]
+    pub(super) fn for_each_delta(&self, layout: RecordLayout, record: &[u32], mut take: impl FnMut(u32)) {
+        self.for_each_driven(layout, record, |firing, state| {
+            self.cache.get(firing, state).into_iter().for_each(|step| take(step.delta));
+        });
+    }
+
     /// Calls a function with each known firing that a packet of a bag or set drives, and the state of its target.
     #[inline(always)]
-    pub(super) fn for_each_driven(
-        &self,
-        layout: RecordLayout,
-        record: &[u32],
-        mut take: impl FnMut(u32, u32),
-    ) {
+    fn for_each_driven(&self, layout: RecordLayout, record: &[u32], mut take: impl FnMut(u32, u32)) {
         if layout.store == PacketStore::Fifo {
             return;
         }

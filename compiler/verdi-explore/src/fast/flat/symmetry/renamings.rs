@@ -68,7 +68,7 @@ fn factorial(n: usize) -> usize {
 }
 
 /// Every order of some items. The first one is the given order.
-fn permutations(items: &[u32]) -> Vec<Vec<u32>> {
+pub(super) fn permutations(items: &[u32]) -> Vec<Vec<u32>> {
     let mut orders = vec![Vec::new()];
     for _ in items {
         let longer = |order: &Vec<u32>| {
