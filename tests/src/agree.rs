@@ -2,7 +2,7 @@
 
 use verdi_core::{Fairness, Program, PropertyKind};
 use verdi_explore::{
-    Answer, Coverage, FaultSite, Go, Options, Outcome, Stats, StopReason, SymbolicUse, explore,
+    Answer, Coverage, FairRules, FaultSite, Go, Options, Outcome, Stats, StopReason, SymbolicUse, explore,
     explore_indexed, explore_liveness, replay,
 };
 use verdi_interp::Interp;
@@ -107,7 +107,12 @@ pub fn assert_liveness_search(place: &str, program: &Program, reference: &Outcom
     let machine = Machine::new(Interp::new(program.clone()));
     let fairness: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
     let model = IndexedMachine::new(&machine);
-    let outcome = explore_liveness(&model, &fairness, &Options::default(), &mut |_| Go::On);
+    let outcome = explore_liveness(
+        &model,
+        FairRules { assumed: &fairness, less: &fairness },
+        &Options::default(),
+        &mut |_| Go::On,
+    );
     let counts = |stats: &Stats| (stats.distinct, stats.transitions, stats.levels);
     assert_eq!(counts(&outcome.stats), counts(&reference.stats), "{place}: liveness");
 }

@@ -40,7 +40,7 @@ pub use fast::{
     expected_collisions, explore_if_small, explore_indexed, explore_with_checkpoints, explore_with_peers,
 };
 pub use linearize::{Call, DeadEnd, Effect, GivenUp, LinearizeBudget, Linearized, Specification, linearize};
-pub use liveness::{LivenessOutcome, explore_liveness};
+pub use liveness::{FairRules, LivenessOutcome, explore_liveness};
 pub use options::{DeadPacketUse, Options, Search, SymbolicUse};
 pub use outcome::*;
 pub use peers::{PeerLost, Peers, Received};

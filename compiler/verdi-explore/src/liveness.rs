@@ -2,7 +2,7 @@
 //!
 //! All worlds and steps are built as a graph (`build`, `graph`). A property is violated if a run that is waiting for
 //! `q` can reach a strongly connected component in which a fair run may stay forever (`fair`), while it keeps
-//! waiting (`pending`). This is the algorithm of Emerson and Lei, "Modalities for model checking" (1987). The
+//! waiting (`pending`). Most worlds are ruled out beforehand (`suspects`). This is the algorithm of Emerson and Lei, "Modalities for model checking" (1987). The
 //! counterexample is a path to the component and a cycle in it (`lasso`).
 //!
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
@@ -14,8 +14,10 @@ mod graph;
 mod lasso;
 mod numbers;
 mod pending;
+mod suspects;
 #[cfg(test)]
 mod tests;
+mod truth;
 
 use crate::progress::Go;
 use crate::progress::Progress;
@@ -23,7 +25,8 @@ use crate::{Answer, FaultSite, Lasso, Options, Phase, Run, Stats, StopReason, Un
 use build::build;
 use fair::FairComponents;
 use graph::{EvaluatedGraph, Graph};
-use pending::{Pending, Promise};
+use pending::Promise;
+use suspects::{PROMISES_MAX, Suspects};
 use verdi_core::{Fairness, PropertyId};
 use verdi_machine::{IndexedModel, Predicate};
 
@@ -32,6 +35,8 @@ use verdi_machine::{IndexedModel, Predicate};
 pub struct LivenessOutcome {
     /// An answer for each of them, by id; never [`Answer::Found`].
     pub answers: Vec<(PropertyId, Answer)>,
+    /// Properties that hold, but not under [`FairRules::less`], each with a run that violates it then.
+    pub with_less_fairness: Vec<(PropertyId, Lasso)>,
     /// Properties `p ~> q` whose `p` is true in no world.
     pub vacuous: Vec<PropertyId>,
     /// The first fault of such a property.
@@ -42,25 +47,34 @@ pub struct LivenessOutcome {
     pub stats: Stats,
 }
 
-/// Decides the properties of infinite runs. `fairness` is the fairness of each rule. The search is sequential
-/// and deterministic.
+/// The fairness of each rule.
+#[derive(Clone, Copy, Debug)]
+pub struct FairRules<'a> {
+    /// That under which properties are decided.
+    pub assumed: &'a [Fairness],
+    /// The same, except that some rules may not be fair at all. If it differs, properties that hold are decided under it too.
+    pub less: &'a [Fairness],
+}
+
+/// Decides the properties of infinite runs. The search is sequential and deterministic.
 ///
 /// A firing that a bound on its rule holds back is not enabled. A firing that another limit of the check
 /// forbids (a constraint, the bound on depth, the bound on packets) is enabled, but the runs that take it are
 /// not explored. If a run may have to take it, the answer is unknown.
 pub fn explore_liveness(
     model: &dyn IndexedModel,
-    fairness: &[Fairness],
+    fairness: FairRules<'_>,
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> LivenessOutcome {
     let mut progress = Progress::new(options.until, progress);
     progress.set_phase(Phase::Liveness);
-    let evaluated = build(model, fairness, options, &mut progress);
+    let mut evaluated = build(model, fairness.assumed, options, &mut progress);
     let is_live = |property: PropertyId| model.shape().properties[property.as_u32() as usize].is_live();
     let may_fault = |predicate: &Predicate| predicate.faults && predicate.property.is_some_and(is_live);
     let mut outcome = LivenessOutcome {
         answers: Vec::new(),
+        with_less_fairness: Vec::new(),
         vacuous: Vec::new(),
         fault: evaluated.fault.as_ref().map(|(property, world, fault)| Run {
             choices: choices(model, &evaluated.graph.path_to(*world)),
@@ -69,61 +83,94 @@ pub fn explore_liveness(
         stopped: evaluated.stopped.filter(|_| model.shape().predicates.iter().any(may_fault)),
         stats: evaluated.stats,
     };
-    for (at, kind) in model.shape().properties.iter().enumerate() {
-        let Some(each) = kind.case_parts() else { continue };
-        let property = PropertyId::from_u32(at as u32);
-        let (answer, trigger) = answer(model, &evaluated, property, each);
+    for property in (0..model.shape().properties.len() as u32).map(PropertyId::from_u32) {
+        let Some((answer, trigger)) = answer(model, &evaluated, property) else { continue };
         if !trigger && answer == Answer::NotFound {
             outcome.vacuous.push(property);
         }
         outcome.answers.push((property, answer));
     }
+    if fairness.less != fairness.assumed {
+        for (label, of_label) in (0..).zip(&mut evaluated.graph.fairness) {
+            *of_label = fairness_of(model, fairness.less, label);
+        }
+        for (property, _) in outcome.answers.iter().filter(|(_, answer)| *answer == Answer::NotFound) {
+            if let Some((Answer::Lasso(lasso), _)) = answer(model, &evaluated, *property) {
+                outcome.with_less_fairness.push((*property, lasso));
+            }
+        }
+    }
     outcome.stats.elapsed = progress.elapsed();
     outcome
 }
 
-/// The answer to one property, and whether its trigger is true in some world.
+/// The answer to a property, and whether its trigger is true in some world. `None` if it is not one of infinite runs.
 fn answer(
     model: &dyn IndexedModel,
     evaluated: &EvaluatedGraph,
     property: PropertyId,
-    each: usize,
-) -> (Answer, bool) {
+) -> Option<(Answer, bool)> {
+    let each = model.shape().properties[property.as_u32() as usize].case_parts()?;
     let predicates: Vec<usize> = evaluated.predicates_of(property).collect();
-    let (mut leaves, mut trigger) = (false, predicates.is_empty());
-    for (case, predicates) in predicates.chunks_exact(each).enumerate() {
-        let promise = Promise {
-            trigger: (each == 2).then(|| evaluated.truth[predicates[0]].as_slice()),
-            goal: &evaluated.truth[predicates[each - 1]],
-        };
-        let (pending, lasso) = find_violation(&evaluated.graph, promise);
-        leaves |= pending.leaves;
-        trigger |= each == 1 || promise.trigger.is_some_and(|trigger| trigger.contains(&Some(true)));
-        if let Some((labels, back)) = lasso {
-            return (Answer::Lasso(Lasso { choices: choices(model, &labels), back, case }), true);
+    let promise = |predicates: &[usize]| Promise {
+        trigger: (each == 2).then(|| evaluated.truth[predicates[0]].as_slice()),
+        goal: &evaluated.truth[predicates[each - 1]],
+    };
+    let promises: Vec<Promise<'_>> = predicates.chunks_exact(each).map(promise).collect();
+    let leaves = match find_violation(&evaluated.graph, &promises) {
+        Finding::Violation { case, labels, back } => {
+            return Some((Answer::Lasso(Lasso { choices: choices(model, &labels), back, case }), true));
         }
-    }
+        Finding::None { leaves } => leaves,
+    };
+    let is_made = |promise: &Promise<'_>| promise.trigger.is_none_or(|trigger| trigger.contains(&Some(true)));
+    let trigger = promises.is_empty() || promises.iter().any(is_made);
     let open = match evaluated.stopped {
         Some(stopped) => Some(Unknown::Stopped(stopped)),
         None if evaluated.faulted.contains(&property) => Some(Unknown::Faults),
         None if leaves => Some(Unknown::Leaves),
         None => None,
     };
-    (open.map_or(Answer::NotFound, Answer::Unknown), trigger)
+    Some((open.map_or(Answer::NotFound, Answer::Unknown), trigger))
 }
 
-/// The worlds in which a promise is pending, and a fair run on which it is never kept, if there is one: its
-/// labels, and how many of them come before the cycle.
-fn find_violation<'g>(graph: &'g Graph, promise: Promise<'_>) -> (Pending<'g>, Option<(Vec<u32>, usize)>) {
-    let pending = Pending::of(graph, promise);
-    let fair = FairComponents::of(graph, &pending.order);
-    let found = pending.order.iter().find(|world| fair.component_of(**world).is_some()).map(|world| {
-        let mut labels = pending.path_to(*world);
-        let back = labels.len();
-        labels.extend(lasso::cycle(graph, &fair, *world));
-        (labels, back)
-    });
-    (pending, found)
+/// Whether there is a fair run on which one of some promises is never kept.
+#[derive(Debug, PartialEq, Eq)]
+enum Finding {
+    /// The position of the first such promise, the labels of the run, and how many of them come before the cycle.
+    Violation { case: usize, labels: Vec<u32>, back: usize },
+    /// `leaves`: whether a step that is not explored is enabled while one is pending.
+    None { leaves: bool },
+}
+
+fn find_violation(graph: &Graph, promises: &[Promise<'_>]) -> Finding {
+    let mut leaves = false;
+    for (batch, promises) in promises.chunks(PROMISES_MAX).enumerate() {
+        let suspects = Suspects::of(graph, promises);
+        for (at, promise) in promises.iter().enumerate() {
+            leaves |= suspects.leaves(at);
+            if let Some((labels, back)) = fair_run(graph, *promise, &suspects.worlds(at)) {
+                return Finding::Violation { case: batch * PROMISES_MAX + at, labels, back };
+            }
+        }
+    }
+    Finding::None { leaves }
+}
+
+/// A fair run that stays among some worlds in which a promise is pending: its labels, and how many of them come before the cycle.
+fn fair_run(graph: &Graph, promise: Promise<'_>, among: &[u32]) -> Option<(Vec<u32>, usize)> {
+    let fair =
+        (!among.is_empty()).then(|| FairComponents::of(graph, among)).filter(|fair| !fair.is_empty())?;
+    let (world, mut labels) = pending::nearest(graph, promise, |world| fair.component_of(world).is_some())?;
+    let back = labels.len();
+    labels.extend(lasso::cycle(graph, &fair, world));
+    Some((labels, back))
+}
+
+/// The fairness of a label, given that of each rule.
+#[cold]
+fn fairness_of(model: &dyn IndexedModel, rules: &[Fairness], label: u32) -> Fairness {
+    rules.get(model.choice(label).rule.as_u32() as usize).copied().unwrap_or(Fairness::None)
 }
 
 fn choices(model: &dyn IndexedModel, labels: &[u32]) -> Vec<verdi_machine::Choice> {

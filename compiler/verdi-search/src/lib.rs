@@ -5,11 +5,12 @@
 use clap::ValueEnum;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use verdi_core::{Fairness, Program, PropertyId};
+use verdi_core::{Program, PropertyId};
 use verdi_explore::{
-    CheckpointError, Checkpoints, Go, LevelFiles, LivenessOutcome, Options, Outcome, Peers, RefinementModel,
-    SamplingOptions, Stats, SwarmCoverage, SwarmOptions, explore, explore_if_small, explore_indexed,
-    explore_liveness, explore_with_checkpoints, explore_with_peers, sample_indexed, swarm_indexed,
+    CheckpointError, Checkpoints, FairRules, Go, LevelFiles, LivenessOutcome, Options, Outcome, Peers,
+    RefinementModel, SamplingOptions, Stats, SwarmCoverage, SwarmOptions, explore, explore_if_small,
+    explore_indexed, explore_liveness, explore_with_checkpoints, explore_with_peers, sample_indexed,
+    swarm_indexed,
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
@@ -140,7 +141,7 @@ pub fn swarm(
 pub fn liveness(
     program: &Arc<Program>,
     engine: EngineKind,
-    fairness: &[Fairness],
+    fairness: FairRules<'_>,
     options: &Options,
     progress: Progress<'_>,
 ) -> LivenessOutcome {

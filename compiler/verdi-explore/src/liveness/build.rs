@@ -2,9 +2,11 @@
 //!
 //! Most worlds have only steps that are deltas, and a successor is built only if it is new. Other worlds take their steps one by one.
 
+use super::fairness_of;
 use super::fingerprint::Fingerprint;
 use super::graph::{Edge, EvaluatedGraph, Graph, NOWHERE, OUTSIDE, UNKNOWN};
 use super::numbers::Numbers;
+use super::truth::{Change, Evaluator};
 use crate::fast::predicates::PredicateCache;
 use crate::fast::{Deltas, RecordLayout};
 use crate::progress::Progress;
@@ -12,7 +14,7 @@ use crate::random::IndexedView;
 use crate::reference::visited::WORLDS_MAX;
 use crate::{Options, Sampler, Stats, StepOutcome, StopReason};
 use std::ops::ControlFlow;
-use verdi_core::{Fairness, PropertyId};
+use verdi_core::Fairness;
 use verdi_machine::{IndexedModel, IndexedWorld, Shape};
 
 /// The memory that `fair` needs for each world, in bytes.
@@ -26,11 +28,8 @@ pub(super) fn build(
     progress: &mut Progress<'_>,
 ) -> EvaluatedGraph {
     let shape = model.shape();
-    let live = |property: PropertyId| shape.properties[property.as_u32() as usize].is_live();
-    let predicates = shape.predicates.iter().zip(0..);
-    let live_predicates: Vec<(u32, PropertyId)> = predicates
-        .filter_map(|(predicate, at)| Some((at, predicate.property.filter(|property| live(*property))?)))
-        .collect();
+    let evaluator = Evaluator::new(shape);
+    let properties = evaluator.properties();
     let mut builder = Builder {
         model,
         shape,
@@ -45,14 +44,14 @@ pub(super) fn build(
         predicates: PredicateCache::new(shape),
         evaluated: EvaluatedGraph {
             graph: Graph::default(),
-            truth: vec![Vec::new(); live_predicates.len()],
-            properties: live_predicates.iter().map(|(_, property)| *property).collect(),
+            truth: vec![Vec::new(); properties.len()],
+            properties,
             faulted: Vec::new(),
             fault: None,
             stopped: None,
             stats: Stats::default(),
         },
-        live_predicates,
+        evaluator,
     };
     builder.evaluated.stopped = builder.run(options, progress).break_value();
     builder.evaluated.stats = builder.stats();
@@ -67,7 +66,8 @@ const PENDING: usize = 64;
 struct Level {
     /// One after the other. Packets in queues are listed like those of a bag, but in their order.
     records: Vec<u32>,
-    fingerprints: Vec<Fingerprint>,
+    /// The fingerprint of each, and how it differs from the world that it was first reached from.
+    worlds: Vec<(Fingerprint, Change)>,
 }
 
 /// A successor whose number is not known yet.
@@ -84,8 +84,8 @@ struct Successor {
 enum Origin {
     /// They end there in [`Builder::staged`].
     Staged(usize),
-    /// From the record at this position of the level, by this delta.
-    Delta(usize, u32),
+    /// From the record at a position of the level, which is that of the world with a number, by a delta.
+    Delta { at: usize, from: u32, delta: u32 },
 }
 
 /// The world that is being expanded.
@@ -111,7 +111,7 @@ struct Builder<'a> {
     pending: Vec<Successor>,
     /// The words of those pending successors that had to be built.
     staged: Vec<u32>,
-    live_predicates: Vec<(u32, PropertyId)>,
+    evaluator: Evaluator,
     predicates: PredicateCache,
     evaluated: EvaluatedGraph,
 }
@@ -124,14 +124,18 @@ impl Builder<'_> {
         self.predicates.set_groups(&(0..self.shape.kinds.len()).collect::<Vec<_>>());
         let mut world = sampler.world().clone();
         self.numbers.number(Fingerprint::of(self.shape, &world));
-        self.next.fingerprints.push(Fingerprint::of(self.shape, &world));
+        self.next.worlds.push((Fingerprint::of(self.shape, &world), Change::ANY));
         append(&world, &mut self.next.records);
-        while !self.next.fingerprints.is_empty() {
+        let mut level = Level::default();
+        while !self.next.worlds.is_empty() {
             self.evaluated.stats.levels += 1;
-            let Level { records, fingerprints } = std::mem::take(&mut self.next);
+            level.records.clear();
+            level.worlds.clear();
+            std::mem::swap(&mut level, &mut self.next);
+            let Level { records, worlds } = &level;
             let deep = self.shape.depth_max.is_some_and(|max| self.evaluated.stats.levels > max);
             let mut at = 0;
-            for fingerprint in fingerprints {
+            for &(fingerprint, change) in worlds {
                 progress.tick(|| self.stats())?;
                 if self.numbers.len() as u64 > options.worlds_max.unwrap_or(WORLDS_MAX) {
                     return ControlFlow::Break(StopReason::Worlds);
@@ -140,38 +144,19 @@ impl Builder<'_> {
                     return ControlFlow::Break(StopReason::Memory);
                 }
                 let (record, rest) = records[at..].split_at(self.layout.len(&records[at..]));
-                if !rest.is_empty() {
-                    self.deltas.prefetch(&rest[..self.layout.len(rest)]);
-                }
+                self.deltas.prefetch(rest);
                 decode(self.shape, record, &mut world);
-                self.evaluate_predicates(&world);
+                let cache = (self.model, &mut self.predicates);
+                self.evaluator.add_world(cache, &IndexedView(&world), change, &mut self.evaluated);
                 self.expand(&mut sampler, &Current { at, record, world: &world, fingerprint }, deep);
                 if self.pending.len() >= PENDING {
-                    self.number_pending(&records);
+                    self.number_pending(records);
                 }
                 at += record.len();
             }
-            self.number_pending(&records);
+            self.number_pending(records);
         }
         ControlFlow::Continue(())
-    }
-
-    /// Evaluates the predicates in the next world.
-    fn evaluate_predicates(&mut self, world: &IndexedWorld) {
-        let at = self.evaluated.graph.len() as u32;
-        for ((predicate, property), truth) in self.live_predicates.iter().zip(&mut self.evaluated.truth) {
-            let view = IndexedView(world);
-            truth.push(match self.predicates.evaluate(*predicate as usize, self.model, &view) {
-                Ok(holds) => Some(holds),
-                Err(fault) => {
-                    if !self.evaluated.faulted.contains(property) {
-                        self.evaluated.faulted.push(*property);
-                    }
-                    self.evaluated.fault.get_or_insert((*property, at, fault));
-                    None
-                }
-            });
-        }
     }
 
     /// Adds the enabled steps of a world. The worlds that they lead to are pending.
@@ -192,14 +177,15 @@ impl Builder<'_> {
     }
 
     fn take_deltas(&mut self, current: &Current<'_>) {
+        let from = self.evaluated.graph.len() as u32;
         for step in 0..self.enabled.len() {
-            let (origin, step) =
-                (Origin::Delta(current.at, self.enabled[step]), self.deltas.get(self.enabled[step]));
+            let delta = self.enabled[step];
+            let step = self.deltas.get(delta);
             let after = match step.0.is_self_loop() {
                 true => current.fingerprint,
                 false => current.fingerprint.after(self.shape, current.world, step),
             };
-            self.add_step(current, step.0.choice, after, origin);
+            self.add_step(current, step.0.choice, after, Origin::Delta { at: current.at, from, delta });
         }
     }
 
@@ -247,32 +233,32 @@ impl Builder<'_> {
         for Successor { fingerprint, edge, origin } in self.pending.drain(..) {
             let (number, is_new) = self.numbers.number(fingerprint);
             self.evaluated.graph.set_target(edge, number);
-            self.next.fingerprints.extend(is_new.then_some(fingerprint));
             match origin {
                 Origin::Staged(end) => {
                     if is_new {
                         self.next.records.extend_from_slice(&self.staged[start..end]);
+                        self.next.worlds.push((fingerprint, Change::ANY));
                     }
                     start = end;
                 }
-                Origin::Delta(at, delta) if is_new => {
-                    let (from, (delta, added)) =
+                Origin::Delta { at, from, delta } if is_new => {
+                    let (record, (delta, added)) =
                         (&records[at..][..self.layout.len(&records[at..])], self.deltas.get(delta));
-                    self.layout.append_after(from, delta, added, &mut self.next.records);
+                    self.layout.append_after(record, delta, added, &mut self.next.records);
+                    self.next.worlds.push((fingerprint, Change::by(from, delta)));
                 }
-                Origin::Delta(..) => {}
+                Origin::Delta { .. } => {}
             }
         }
         self.staged.clear();
     }
 
     /// Stores the fairness of a label.
-    #[inline]
+    #[inline(always)]
     fn learn_fairness(&mut self, label: u32) {
         let known = &mut self.evaluated.graph.fairness;
         while known.len() <= label as usize {
-            let rule = self.model.choice(known.len() as u32).rule;
-            known.push(self.rules.get(rule.as_u32() as usize).copied().unwrap_or(Fairness::None));
+            known.push(fairness_of(self.model, self.rules, known.len() as u32));
         }
     }
 
@@ -286,9 +272,9 @@ impl Builder<'_> {
     }
 
     fn bytes(&self) -> u64 {
-        let worlds = self.numbers.len() as u64 * (SEARCHED_BYTES + self.live_predicates.len() as u64);
+        let worlds = self.numbers.len() as u64 * (SEARCHED_BYTES + self.evaluated.truth.len() as u64);
         // The level that is being expanded is about as large as the next one.
-        let levels = 2 * (4 * self.next.records.capacity() + 16 * self.next.fingerprints.capacity()) as u64;
+        let levels = 2 * (4 * self.next.records.capacity() + 24 * self.next.worlds.capacity()) as u64;
         self.evaluated.graph.bytes() + self.deltas.bytes() + self.numbers.bytes() + worlds + levels
     }
 }

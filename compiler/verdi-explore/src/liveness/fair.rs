@@ -45,6 +45,11 @@ impl FairComponents {
         Self { components: search.components }
     }
 
+    /// Whether there is none.
+    pub(super) fn is_empty(&self) -> bool {
+        self.components.iter().all(|component| *component == NONE)
+    }
+
     /// The fair component of a world, if it is in one.
     pub(super) fn component_of(&self, world: u32) -> Option<u32> {
         self.components.get(world as usize).copied().filter(|component_of| *component_of != NONE)
@@ -120,7 +125,7 @@ impl Search<'_> {
                 if low == self.index[world as usize] {
                     let start = stack.iter().rposition(|on| *on == world).unwrap_or(0);
                     stack[start..].iter().for_each(|world| self.index[*world as usize] = DONE);
-                    if start + 1 < stack.len() || !self.has_to_leave(world) {
+                    if start + 1 < stack.len() || !self.graph.has_to_leave(world) {
                         found.extend_from_slice(&stack[start..]);
                         borders.push(found.len() as u32);
                     }
@@ -129,15 +134,6 @@ impl Search<'_> {
             }
         }
         (found, borders)
-    }
-
-    /// Whether a fair label is enabled in a world, and no step with it stays there.
-    fn has_to_leave(&self, world: u32) -> bool {
-        let edges = self.graph.edges(world);
-        let stays = |label: u32| edges.iter().any(|edge| edge.label == label && edge.to == world);
-        edges.iter().any(|edge| {
-            edge.to != world && self.graph.promises(edge.label) != Fairness::None && !stays(edge.label)
-        })
     }
 
     fn judge_component(&mut self, component: &[u32]) -> ComponentFairness {

@@ -52,6 +52,15 @@ impl Graph {
         self.edges(world).iter().any(|edge| edge.label == label)
     }
 
+    /// Whether a fair label is enabled in a world, and no step with it stays there.
+    pub(super) fn has_to_leave(&self, world: u32) -> bool {
+        let edges = self.edges(world);
+        let stays = |label: u32| edges.iter().any(|edge| edge.label == label && edge.to == world);
+        edges
+            .iter()
+            .any(|edge| edge.to != world && self.promises(edge.label) != Fairness::None && !stays(edge.label))
+    }
+
     /// The fairness of a label.
     pub(super) fn promises(&self, label: u32) -> Fairness {
         self.fairness.get(label as usize).copied().unwrap_or(Fairness::None)
@@ -63,7 +72,7 @@ impl Graph {
         let at = self.edges.len();
         if at == self.edges.capacity() {
             // Edges are copied less often. Memory that is only reserved costs nothing, so it does not matter if there is not so much.
-            let _ = self.edges.try_reserve(7 * at);
+            let _ = self.edges.try_reserve(31 * at);
         }
         if edge.to as usize != self.len() || self.promises(edge.label) != Fairness::None {
             self.edges.push(edge);
@@ -108,8 +117,8 @@ impl Graph {
 
     /// The labels of a shortest path to a world.
     pub(super) fn path_to(&self, world: u32) -> Vec<u32> {
-        let mut parents: Vec<Option<(u32, u32)>> = vec![None; self.len().max(world as usize + 1)];
-        for from in 0..self.len() as u32 {
+        let mut parents: Vec<Option<(u32, u32)>> = vec![None; world as usize + 1];
+        for from in 0..world {
             for edge in self.edges(from) {
                 if let Some(parent) = parents.get_mut(edge.to as usize).filter(|parent| parent.is_none()) {
                     *parent = Some((from, edge.label));

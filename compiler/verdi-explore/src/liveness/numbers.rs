@@ -28,8 +28,9 @@ impl Numbers {
     }
 
     /// The number of a world, and whether it is new.
+    #[inline]
     pub(super) fn number(&mut self, fingerprint: Fingerprint) -> (u32, bool) {
-        if self.slots.len() <= 2 * self.len as usize {
+        if 5 * self.slots.len() <= 8 * self.len as usize {
             self.grow();
         }
         let (first, second) = stored(fingerprint);
@@ -43,6 +44,7 @@ impl Numbers {
         (self.len - 1, true)
     }
 
+    #[cold]
     fn grow(&mut self) {
         let larger = vec![Slot::default(); (2 * self.slots.len()).max(1024)];
         for (first, second, number) in std::mem::replace(&mut self.slots, larger) {

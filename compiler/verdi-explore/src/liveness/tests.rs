@@ -1,8 +1,8 @@
 //! Compares the violations that are found in random graphs with the definition.
 
-use super::find_violation;
 use super::graph::{Edge, Graph, OUTSIDE};
 use super::pending::Promise;
+use super::{Finding, find_violation};
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 use verdi_core::Fairness::{self, None as Unfair, Strong, Weak};
@@ -26,7 +26,10 @@ fn truth(worlds: u32, is: &[u32]) -> Vec<Option<bool>> {
 fn found(graph: &Graph, p: &[u32], q: &[u32]) -> Option<(Vec<u32>, usize)> {
     let worlds = graph.len() as u32;
     let (p, q) = (truth(worlds, p), truth(worlds, q));
-    find_violation(graph, Promise { trigger: Some(&p), goal: &q }).1
+    match find_violation(graph, &[Promise { trigger: Some(&p), goal: &q }]) {
+        Finding::Violation { labels, back, .. } => Some((labels, back)),
+        Finding::None { .. } => None,
+    }
 }
 
 #[test]
@@ -78,11 +81,25 @@ fn a_cycle_takes_all_that_must_be_taken() {
 #[test]
 fn unexplored_steps_are_enabled_and_reported() {
     let mut graph = graph(1, &[(0, 0, OUTSIDE)], &[Weak]);
-    let q = [Some(false)];
-    let (pending, lasso) = find_violation(&graph, Promise { trigger: None, goal: &q });
-    assert!(pending.leaves && lasso.is_none());
+    let promises = [Promise { trigger: None, goal: &[Some(false)] }];
+    assert_eq!(find_violation(&graph, &promises), Finding::None { leaves: true });
     graph.fairness = vec![Unfair];
-    assert_eq!(find_violation(&graph, Promise { trigger: None, goal: &q }).1, Some((vec![], 0)));
+    assert_eq!(find_violation(&graph, &promises), Finding::Violation { case: 0, labels: vec![], back: 0 });
+}
+
+#[test]
+fn the_first_of_many_promises_that_is_broken_is_found() {
+    let graph = graph(3, &[(0, 0, 1), (1, 0, 2)], &[Weak]);
+    let (early, late) = (truth(3, &[0]), truth(3, &[1]));
+    let mut promises = vec![Promise { trigger: Some(&early), goal: &late }; 40];
+    assert_eq!(find_violation(&graph, &promises), Finding::None { leaves: false });
+    for case in [39, 32, 31, 16, 15, 0] {
+        promises[case] = Promise { trigger: Some(&late), goal: &early };
+        assert_eq!(
+            find_violation(&graph, &promises),
+            Finding::Violation { case, labels: vec![0, 0], back: 2 }
+        );
+    }
 }
 
 /// A random graph, and where `p` and `q` are.
@@ -219,6 +236,17 @@ impl Case {
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 4000, ..ProptestConfig::default() })]
+
+    #[test]
+    fn promises_do_not_disturb_each_other(case in cases(), other in cases()) {
+        let case = case.in_order();
+        let graph = graph(case.worlds, &case.steps, &case.fairness);
+        let [p, q, r, s] = [&case.p, &case.q, &other.p, &other.q].map(|worlds| truth(case.worlds, worlds));
+        let promises = [Promise { trigger: Some(&r), goal: &s }, Promise { trigger: Some(&p), goal: &q }];
+        let alone = [found(&graph, &other.p, &other.q), found(&graph, &case.p, &case.q)];
+        let first = (0..).zip(alone).find_map(|(case, run)| run.map(|(labels, back)| Finding::Violation { case, labels, back }));
+        prop_assert_eq!(find_violation(&graph, &promises), first.unwrap_or(Finding::None { leaves: false }));
+    }
 
     #[test]
     fn agrees_with_the_definition(case in cases()) {

@@ -6,13 +6,11 @@ use crate::trace::{is_ignored, list};
 use std::sync::Arc;
 use verdi_core::{Fairness, Fire, Program, PropertyId, PropertyKind};
 use verdi_explore::{
-    Answer, Coverage, Go, Lasso, LivenessOutcome, Options, Outcome, Stats, StopReason, Unknown, replay,
+    Answer, Coverage, FairRules, Go, Lasso, LivenessOutcome, Options, Outcome, Stats, StopReason, Unknown,
+    replay,
 };
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model};
-
-/// The most worlds of a check for which a second search finds out whether liveness depends on the fairness of inputs.
-const INPUT_FAIRNESS_WORLDS_MAX: u64 = 200_000;
 
 /// Adds the answers for liveness properties to an outcome. Returns notes for the reader of the verdicts.
 pub(super) fn check(
@@ -33,30 +31,16 @@ pub(super) fn check(
         }
         return Vec::new();
     }
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    let mut search = |fairness: &[Fairness]| {
-        verdi_search::liveness(program, options.engine, fairness, explore_with, progress)
-    };
-    let fairness: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
-    let result = search(&fairness);
-    let distinct = result.stats.distinct;
+    let assumed: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
+    let fairness = FairRules { assumed: &assumed, less: &fairness_without_inputs(program) };
+    let result = verdi_search::liveness(program, options.engine, fairness, explore_with, progress);
+    let of_inputs = input_fairness_notes(program, &result);
     let mut notes = merge(program, outcome, result);
-    let answers = || live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
-    if answers().any(is_stopped) && !matches!(outcome.coverage, Coverage::Stopped(_)) {
+    let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
+    if answers.any(is_stopped) && !matches!(outcome.coverage, Coverage::Stopped(_)) {
         notes.extend(super::bounds_note(program));
     }
-    let without_inputs = fairness_without_inputs(program);
-    if !answers().any(|answer| *answer == Answer::NotFound) || without_inputs == fairness {
-        return notes;
-    }
-    let result = (distinct <= INPUT_FAIRNESS_WORLDS_MAX).then(|| search(&without_inputs));
-    if result.as_ref().is_none_or(|result| result.answers.iter().any(|(_, answer)| is_stopped(answer))) {
-        notes.push("it is unknown whether liveness depends on the fairness of inputs".to_owned());
-    }
-    if let Some(result) = result {
-        notes.extend(input_fairness_notes(&machine, outcome, &result));
-        outcome.stats.elapsed += result.stats.elapsed;
-    }
+    notes.extend(of_inputs);
     notes
 }
 
@@ -75,25 +59,18 @@ fn fairness_without_inputs(program: &Program) -> Vec<Fairness> {
         .collect()
 }
 
-/// A note for each property that holds only because clients send inputs. `result` is that of the search without this
-/// assumption.
-fn input_fairness_notes(machine: &Machine, outcome: &Outcome, result: &LivenessOutcome) -> Vec<String> {
-    let program = machine.program();
-    let fails = result.answers.iter().filter_map(|(id, answer)| match answer {
-        Answer::Lasso(lasso) if outcome.answers[id.as_u32() as usize] == Answer::NotFound => {
-            Some((&program.properties[*id].name, lasso))
-        }
-        _ => None,
-    });
-    fails
-        .map(|(name, lasso)| {
-            format!(
-                "`{name}` depends on the fairness of inputs under `{}`: it fails if clients may stop sending {}",
-                program.network.name,
-                missing_inputs(machine, lasso).unwrap_or_else(|| "them".to_owned())
-            )
-        })
-        .collect()
+/// A note for each property that holds only because clients send inputs.
+fn input_fairness_notes(program: &Arc<Program>, result: &LivenessOutcome) -> Vec<String> {
+    let machine = Machine::new(Interp::new(Arc::clone(program)));
+    let note = |(id, lasso): &(PropertyId, Lasso)| {
+        format!(
+            "`{}` depends on the fairness of inputs under `{}`: it fails if clients may stop sending {}",
+            program.properties[*id].name,
+            program.network.name,
+            missing_inputs(&machine, lasso).unwrap_or_else(|| "them".to_owned())
+        )
+    };
+    result.with_less_fairness.iter().map(note).collect()
 }
 
 /// The inputs that are enabled at the end of a lasso and that some handler would accept, but that its cycle does not

@@ -1,0 +1,97 @@
+//! Narrows down where promises may be broken, for several of them at once.
+//!
+//! Most steps lead to a world with a higher number. So a pass from the first world to the last finds nearly all worlds in which a promise
+//! is pending, and a pass backwards rules out most of those that a fair run cannot stay among. If a promise is kept, usually none are left.
+
+use super::graph::{Graph, OUTSIDE};
+use super::pending::Promise;
+use std::collections::VecDeque;
+
+/// A bit for each promise.
+type Promises = u16;
+
+/// The most promises that are looked at together.
+pub(super) const PROMISES_MAX: usize = Promises::BITS as usize;
+
+/// Another pass follows if the last one ruled out more than one in so many suspects.
+const WORTH_A_PASS: u64 = 16;
+
+/// The worlds in which a fair run may stay forever while a promise is pending, and possibly other ones in which it is pending.
+pub(super) struct Suspects {
+    /// The suspects for any promise, in descending order.
+    worlds: Vec<u32>,
+    /// By world: the promises for which it is one.
+    promises: Vec<Promises>,
+    /// The promises that are pending in a world with a step that is not explored.
+    leaves: Promises,
+}
+
+impl Suspects {
+    /// The suspects for at most [`PROMISES_MAX`] promises.
+    pub(super) fn of(graph: &Graph, promises: &[Promise<'_>]) -> Self {
+        let (promises, leaves) = pending(graph, promises);
+        let worlds = (0..graph.len() as u32).rev().filter(|world| promises[*world as usize] != 0).collect();
+        let mut suspects = Self { worlds, promises, leaves };
+        while suspects.rule_out(graph) {}
+        suspects
+    }
+
+    /// The suspects for the promise at a position, in ascending order.
+    pub(super) fn worlds(&self, promise: usize) -> Vec<u32> {
+        let worlds = self.worlds.iter().rev().copied();
+        worlds.filter(|world| self.promises[*world as usize] >> promise & 1 == 1).collect()
+    }
+
+    /// Whether a run may take a step that is not explored while the promise at a position is pending.
+    pub(super) fn leaves(&self, promise: usize) -> bool {
+        self.leaves >> promise & 1 == 1
+    }
+
+    /// Rules out worlds that a fair run has to leave, and that lead to no other suspect. Returns whether it is worth another pass.
+    fn rule_out(&mut self, graph: &Graph) -> bool {
+        let (mut ruled_out, mut left) = (0, 0);
+        self.worlds.retain(|&world| {
+            // A self-loop does not count.
+            let before = std::mem::take(&mut self.promises[world as usize]);
+            let successors = graph.edges(world).iter().filter_map(|edge| self.promises.get(edge.to as usize));
+            let further = before & successors.fold(0, |all, promises| all | promises);
+            let after = if further == before || graph.has_to_leave(world) { further } else { before };
+            self.promises[world as usize] = after;
+            ruled_out += u64::from((before ^ after).count_ones());
+            left += u64::from(after.count_ones());
+            after != 0
+        });
+        ruled_out * WORTH_A_PASS > left
+    }
+}
+
+/// By world, the promises that are pending in it. Also those that are pending in a world with a step that is not explored.
+fn pending(graph: &Graph, promises: &[Promise<'_>]) -> (Vec<Promises>, Promises) {
+    // By world: the promises whose goal is false, and those that are known to be pending.
+    let mut worlds: Vec<(Promises, Promises)> = vec![(0, 0); graph.len()];
+    for (at, promise) in promises.iter().enumerate() {
+        for (world, (waiting, pending)) in (0..).zip(&mut worlds) {
+            *waiting |= Promises::from(promise.is_pending(world)) << at;
+            *pending |= Promises::from(promise.is_triggered(world)) << at;
+        }
+    }
+    let (mut next, mut again, mut leaves) = (0..graph.len() as u32, VecDeque::new(), 0);
+    while let Some(world) = next.next().or_else(|| again.pop_front()) {
+        let (_, here) = worlds[world as usize];
+        if here == 0 {
+            continue;
+        }
+        for edge in graph.edges(world) {
+            let Some((waiting, pending)) = worlds.get_mut(edge.to as usize) else {
+                leaves |= if edge.to == OUTSIDE { here } else { 0 };
+                continue;
+            };
+            let new = here & *waiting & !*pending;
+            *pending |= new;
+            if (new != 0) & (edge.to < next.start) {
+                again.push_back(edge.to);
+            }
+        }
+    }
+    (worlds.into_iter().map(|(_, pending)| pending).collect(), leaves)
+}
