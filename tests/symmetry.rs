@@ -283,15 +283,22 @@ fn the_suite_has_the_same_verdicts_and_one_world_per_class() {
 
 #[test]
 fn random_systems_have_one_world_per_class() {
-    let seeds: Vec<u64> = (0..300).collect();
+    // The systems of other seeds name their nodes.
+    let seeds: Vec<u64> = (0..400).step_by(2).collect();
     let compared = on_all_cores(&seeds, |seed| {
         let text = systems::write_reducible(*seed).text;
-        let (_, program) = models::of_text(&text).pop().expect("there is a check");
+        let (_, mut program) = models::of_text(&text).pop().expect("there is a check");
         let groups = reduce::symmetry(&program).groups.into_iter().filter(|group| group.provisos.is_empty());
         let groups: Vec<Vec<u32>> = groups.map(|group| group.nodes).collect();
-        !groups.is_empty() && compare_with(&format!("seed {seed}:\n{text}"), &program, &groups, 1_000)
+        // Most of them have too many worlds, so the depth is bounded until they are few enough.
+        let mut is_compared = |depth_max: u64| {
+            program.depth_max = Some(depth_max);
+            compare_with(&format!("seed {seed}:\n{text}"), &program, &groups, 1_000)
+        };
+        !groups.is_empty() && [8, 5, 3, 2].into_iter().any(&mut is_compared)
     });
-    assert!(compared.iter().filter(|compared| **compared).count() >= 20);
+    let compared = compared.iter().filter(|compared| **compared).count();
+    assert!(compared >= 20, "only {compared} systems have interchangeable nodes");
 }
 
 /// Peers that choose each other. With `tells`, a packet names three of them.
