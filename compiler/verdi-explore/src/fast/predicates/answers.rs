@@ -25,6 +25,9 @@ pub(in crate::fast) struct AnswerCache {
 /// The maximum size in bits of keys that index an array.
 const SMALL_KEY_BITS: u32 = 18;
 
+/// The answers to other keys are forgotten when there are so many. A predicate that distinguishes most worlds would fill the memory.
+const LARGE_MAX: usize = 3 << 19;
+
 /// No key has all bits set, because classes never come near `u32::MAX`.
 const UNKNOWN: u64 = u64::MAX;
 
@@ -141,6 +144,9 @@ impl AnswerCache {
     fn set(&mut self, key: u64, answer: bool) {
         let bits = self.bits * self.slots();
         if bits > SMALL_KEY_BITS {
+            if self.large.len() >= LARGE_MAX {
+                self.large.clear();
+            }
             self.large.insert(key, answer);
             return;
         }
@@ -168,5 +174,23 @@ impl AnswerCache {
         let answer = model.evaluate(id, &view.indexed())?;
         self.set(key, answer);
         Ok(answer)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn answers_take_a_limited_amount_of_memory() {
+        let (vars, packets, packet_contents, trace, faults) = Default::default();
+        let predicate =
+            Predicate { property: None, nodes: vec![0], vars, packets, packet_contents, trace, faults };
+        let mut cache = AnswerCache { bits: 30, ..AnswerCache::new(&predicate) };
+        for key in 0..3 * LARGE_MAX as u64 {
+            cache.set(key, key % 3 == 0);
+            assert_eq!(cache.get(key), Some(key % 3 == 0));
+        }
+        assert!(cache.bytes() < 40 << 20, "{} bytes", cache.bytes());
     }
 }
