@@ -66,7 +66,7 @@ use checkpoint::SavedSearch;
 pub use checkpoint::{CheckpointError, Checkpoints, LevelFiles, SearchIdentity, digest};
 use counterexamples::rebuild;
 pub use disk::{DiskFolder, FolderError};
-pub use flat::expected_collisions;
+pub use flat::{expected_collisions, renaming_count};
 use retrace::retrace;
 use run::{SearchPlan, SearchResult};
 pub use shared::{explore_if_small, explore_with_peers};

@@ -38,6 +38,7 @@ pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
 pub use fast::{
     CheckpointError, Checkpoints, DiskFolder, FolderError, LevelFiles, SearchIdentity, digest,
     expected_collisions, explore_if_small, explore_indexed, explore_with_checkpoints, explore_with_peers,
+    renaming_count,
 };
 pub use linearize::{Call, DeadEnd, Effect, GivenUp, LinearizeBudget, Linearized, Specification, linearize};
 pub use liveness::{FairRules, LivenessOutcome, explore_liveness};

@@ -15,7 +15,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 use verdi_core::{Program, reduce};
-use verdi_explore::{Coverage, Go, Options, Outcome, Stats, explore};
+use verdi_explore::{Coverage, Go, Options, Outcome, Stats, explore, renaming_count};
 use verdi_hir::hir;
 use verdi_machine::Machine;
 
@@ -90,7 +90,7 @@ pub(crate) type Run<'a> = (&'a hir::Check, Arc<Program>, u64);
 fn is_large(program: &Program, steps: u64, options: &CheckOptions) -> bool {
     let with_renamings = || {
         let groups = reduce::symmetry(program).groups.into_iter();
-        groups.flat_map(|group| 1..=group.nodes.len() as u64).fold(steps, u64::saturating_mul)
+        steps.saturating_mul(renaming_count(groups.map(|group| group.nodes.len())))
     };
     steps > SMALL_CHECK_STEPS || options.reduce && with_renamings() > SMALL_CHECK_STEPS
 }

@@ -52,6 +52,7 @@ use share::Share;
 use std::convert::Infallible;
 use std::io;
 pub(crate) use steps::{Delta, NONE};
+pub use symmetry::renaming_count;
 use symmetry::{Classes, Columns, Renamings, Symmetry};
 use verdi_machine::{Fault, IndexedWorld, Influences, Shape};
 

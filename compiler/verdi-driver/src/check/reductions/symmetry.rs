@@ -5,7 +5,7 @@ use crate::numbers::grouped;
 use crate::options::{CheckOptions, EngineKind, SearchOrder, SymmetryUse};
 use verdi_core::reduce::{self, Group};
 use verdi_core::{KindId, Program};
-use verdi_explore::Stats;
+use verdi_explore::{Stats, renaming_count};
 
 /// With fewer orders of interchangeable nodes, a search that recognizes them takes about as long as one that visits all worlds.
 const ORDERS_MIN: u64 = 6;
@@ -15,8 +15,7 @@ const NODES_MAX: usize = 20;
 /// Whether it saves time to recognize worlds that differ only by the order of nodes, in groups of these sizes.
 fn is_worthwhile(groups: impl Iterator<Item = usize> + Clone) -> bool {
     let nodes: usize = groups.clone().sum();
-    let orders = groups.flat_map(|nodes| 1..=nodes as u64).fold(1, u64::saturating_mul);
-    orders >= ORDERS_MIN && nodes <= NODES_MAX
+    renaming_count(groups) >= ORDERS_MIN && nodes <= NODES_MAX
 }
 
 /// The kinds of interchangeable nodes in a check.

@@ -38,6 +38,7 @@ use verdi_machine::{IndexedModel, Shape};
 
 pub(super) use columns::Columns;
 pub(super) use renamings::Renamings;
+pub use renamings::renaming_count;
 
 /// One number for each renaming, or for each column.
 type Sums = Box<[u64]>;

@@ -7,8 +7,8 @@
 //!
 //! If these nodes mention each other in pairs, they also have rows (`pairs`).
 
-use super::Sums;
 use super::pairs::{self, Class};
+use super::{Sums, renaming_count};
 use crate::fast::flat::fingerprints;
 use crate::fast::word::mix;
 use std::ops::Range;
@@ -56,7 +56,7 @@ impl Columns {
     /// Whether rows are faster than all renamings for some groups of nodes. See [`Options::few_renamings`](crate::Options::few_renamings).
     pub(in crate::fast::flat) fn are_rows_faster(groups: &[Vec<u32>], few_renamings: u64) -> bool {
         let nodes: usize = groups.iter().map(Vec::len).sum();
-        nodes <= pairs::NODES_MAX && orders(groups.iter().map(Vec::len)) > few_renamings
+        nodes <= pairs::NODES_MAX && renaming_count(groups.iter().map(Vec::len)) > few_renamings
     }
 
     /// The number of interchangeable nodes.
@@ -181,7 +181,8 @@ impl Columns {
     /// changes nothing.
     pub(super) fn class_size(&self, sums: &[u64]) -> u64 {
         if self.has_rows {
-            return orders(self.ranges.iter().map(Range::len)) / self.class_by_rows(sums).automorphisms;
+            return renaming_count(self.ranges.iter().map(Range::len))
+                / self.class_by_rows(sums).automorphisms;
         }
         let (mut orders, mut repeated) = (1, 1);
         for columns in self.ranges.iter().map(|range| &sums[range.clone()]) {
@@ -200,9 +201,4 @@ impl Columns {
             .find(|(_, range)| range.contains(&at))
             .map_or(0, |(group, _)| splitmix64(group))
     }
-}
-
-/// The number of renamings within groups of these sizes.
-fn orders(sizes: impl Iterator<Item = usize>) -> u64 {
-    sizes.flat_map(|size| 1..=size as u64).product()
 }

@@ -3,7 +3,7 @@
 use verdi_machine::IndexedModel;
 
 /// The maximum number of renamings. Beyond it, fewer nodes are treated as interchangeable.
-const RENAMINGS_MAX: usize = 720;
+const RENAMINGS_MAX: u64 = 720;
 
 /// A group of renamings of nodes. Symmetry reduction treats worlds as one if a renaming turns one into the
 /// other.
@@ -23,7 +23,7 @@ impl Renamings {
         let mut max = groups.iter().map(Vec::len).max().unwrap_or(1);
         let blocks = loop {
             let blocks: Vec<&[u32]> = groups.iter().flat_map(|group| group.chunks(max.max(1))).collect();
-            let count = blocks.iter().map(|block| factorial(block.len())).fold(1, usize::saturating_mul);
+            let count = renaming_count(blocks.iter().map(|block| block.len()));
             if count <= RENAMINGS_MAX || max <= 1 {
                 break blocks;
             }
@@ -63,8 +63,9 @@ impl Renamings {
     }
 }
 
-fn factorial(n: usize) -> usize {
-    (1..=n).fold(1, usize::saturating_mul)
+/// The number of renamings within groups of interchangeable nodes of these sizes, or `u64::MAX` if there are more.
+pub fn renaming_count(sizes: impl Iterator<Item = usize>) -> u64 {
+    sizes.flat_map(|size| 1..=size as u64).fold(1, u64::saturating_mul)
 }
 
 /// Every order of some items. The first one is the given order.
