@@ -113,6 +113,11 @@ impl Default for Options {
 }
 
 impl Options {
+    /// The groups of nodes that are, or may be, treated as interchangeable.
+    pub(crate) fn groups(&self) -> &[Vec<u32>] {
+        if self.symmetric.is_empty() { &self.interchangeable } else { &self.symmetric }
+    }
+
     /// The properties that end the search once all of them are answered, by position. None if it counts all worlds.
     pub(crate) fn awaited(&self, properties: usize) -> impl Iterator<Item = usize> {
         let is_background =

@@ -7,7 +7,6 @@ use super::outgrown;
 use super::packed::{Census, Packed};
 use super::retrace::may_be_led;
 use super::run::{self, SearchPlan, SearchResult};
-use super::shared::groups_of;
 use super::space::{Misfit, StateSpace};
 use crate::progress::{Go, Progress};
 use crate::{Coverage, DeadPacketUse, Options, Stats, StopReason};
@@ -148,7 +147,7 @@ fn search_columns(
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> Result<Option<SearchResult>, CheckpointError> {
-    for way in flat::ways_without_renamings(plan.options, groups_of(plan.options)).into_iter().rev() {
+    for way in flat::ways_without_renamings(plan.options, plan.options.groups()).into_iter().rev() {
         if let Ok(space) = way(memo, plan.options, memory_of(plan.options))
             && let Ok(result) = run::to_end(space, plan, progress, checkpoints, None)?
         {

@@ -135,8 +135,7 @@ impl<'a> Flat<'a> {
         has_rows: bool,
     ) -> io::Result<Self> {
         let is_unasked = options.symmetric.is_empty();
-        let groups = if is_unasked { &options.interchangeable } else { &options.symmetric };
-        let classes = Classes::Columns(Columns::new(memo.model, groups, has_rows));
+        let classes = Classes::Columns(Columns::new(memo.model, options.groups(), has_rows));
         Self::with_symmetry(memo, options, memory_max, Symmetry { classes, is_unasked })
     }
 

@@ -43,7 +43,7 @@ pub fn explore_if_small<'m, M: IndexedModel + 'm>(
 
 /// The nodes that determine which process has a world: those of the kind whose states differ most. Interchangeable nodes are of one kind.
 fn anchors(model: &dyn IndexedModel, options: &Options) -> Vec<u32> {
-    let (kinds, groups) = (&model.shape().kinds, groups_of(options));
+    let (kinds, groups) = (&model.shape().kinds, options.groups());
     let mut group_of = vec![None; kinds.len()];
     for (group, nodes) in (0..).zip(groups) {
         nodes.iter().for_each(|node| group_of[*node as usize] = Some(group));
@@ -54,11 +54,6 @@ fn anchors(model: &dyn IndexedModel, options: &Options) -> Vec<u32> {
     };
     let best = kinds.iter().copied().max_by_key(|kind| (different(*kind), *kind));
     (0..).zip(kinds).filter(|(_, kind)| Some(**kind) == best).map(|(node, _)| node).collect()
-}
-
-/// The nodes that are, or may be, treated as interchangeable.
-pub(super) fn groups_of(options: &Options) -> &[Vec<u32>] {
-    if options.symmetric.is_empty() { &options.interchangeable } else { &options.symmetric }
 }
 
 /// Searches the part of the worlds that this process has. All processes must pass equal models, anchors and options, except for their limits.
@@ -152,7 +147,7 @@ fn search(
     let done = |tally: &_| options.is_done(model.shape(), tally);
     let (memo, plan) = (Memo::new(model, options), plan_of(model, options, &done));
     let place = (peers.index(), peers.count());
-    let mut ways = flat::ways(options, groups_of(options));
+    let mut ways = flat::ways(options, options.groups());
     let mut from = None;
     if let Some((way, mut saved)) = saved {
         ways.truncate(usize::from(way) + 1);
@@ -163,7 +158,7 @@ fn search(
     while let Some(way) = ways.pop()
         && let Ok(space) = way(&memo, options, attempts::memory_of(options))
     {
-        let space = space.shared(place, anchors, groups_of(options));
+        let space = space.shared(place, anchors, options.groups());
         let mut checkpoints = files.checkpoints(ways.len() as u8);
         if let Ok(result) =
             run::with_peers(space, &plan, progress, &mut checkpoints, from.take(), &mut *peers)?
