@@ -1,0 +1,284 @@
+//! The sums of a world, from what each of its parts and each step contributes.
+
+use super::contributions::{Block, ContributionId, Contributions, blocks_for, plus};
+use super::{Classes, Columns, Renamings, Sums, Symmetry, class_fingerprint};
+use crate::fast::flat::fingerprints;
+use crate::fast::flat::record::RecordLayout;
+use crate::fast::flat::steps::{Delta, NONE};
+use crate::fast::prefetch::prefetch;
+use crate::fast::queues::Queues;
+use crate::vec_map::entry;
+use rustc_hash::FxHashMap;
+use verdi_core::PacketStore;
+use verdi_machine::{IndexedModel, Shape};
+
+/// The sums of the current world, and what each part of a world contributes to the sums.
+#[derive(Debug, Default)]
+pub(in crate::fast::flat) struct SymmetrySums {
+    /// The sums of the world that is being expanded.
+    current: Vec<Block>,
+    /// The sums that its trace alone gives, and this trace.
+    of_trace: (Vec<Block>, Option<u32>),
+    contributions: Contributions,
+    /// By node and state.
+    states: Vec<Vec<Option<ContributionId>>>,
+    vars: Vec<Option<ContributionId>>,
+    packets: Vec<Option<ContributionId>>,
+    /// By queue and the id of its content.
+    queues: FxHashMap<(u32, u32), ContributionId>,
+    /// By the position of a delta: what the step contributes, without the packets that it adds to a set.
+    deltas: Vec<Option<ContributionId>>,
+    scratch: Vec<Block>,
+    /// Memory for the contributions to a world.
+    parts: Vec<ContributionId>,
+}
+
+impl SymmetrySums {
+    /// The approximate size in bytes.
+    pub(in crate::fast::flat) fn bytes(&self) -> u64 {
+        self.contributions.bytes() + 32 * self.queues.len() as u64
+    }
+
+    #[inline]
+    pub(in crate::fast::flat) fn prefetch_state(&self, node: usize, state: u32, depth: Depth) {
+        self.states.get(node).into_iter().for_each(|states| self.prefetch(states, state, depth));
+    }
+
+    #[inline]
+    pub(in crate::fast::flat) fn prefetch_delta(&self, at: u32, depth: Depth) {
+        self.prefetch(&self.deltas, at, depth);
+    }
+
+    #[inline(always)]
+    fn prefetch(&self, table: &[Option<ContributionId>], at: u32, depth: Depth) {
+        match (depth, table.get(at as usize)) {
+            (Depth::Entry, Some(entry)) => prefetch(entry),
+            (Depth::Sums, Some(Some(id))) => self.contributions.prefetch(*id),
+            _ => {}
+        }
+    }
+}
+
+/// What to prefetch of a contribution: its entry in a table, or the sums that this points to.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::fast::flat) enum Depth {
+    Entry,
+    Sums,
+}
+
+/// Computes fingerprints of classes of worlds.
+pub(in crate::fast::flat) struct ClassFingerprinter<'a> {
+    pub(in crate::fast::flat) model: &'a dyn IndexedModel,
+    pub(in crate::fast::flat) shape: &'a Shape,
+    pub(in crate::fast::flat) queues: &'a Queues,
+    pub(in crate::fast::flat) symmetry: &'a Symmetry,
+    pub(in crate::fast::flat) layout: RecordLayout,
+}
+
+impl ClassFingerprinter<'_> {
+    /// Computes a contribution and stores it: from the part under each renaming, or with columns.
+    fn contribution(
+        &self,
+        contributions: &mut Contributions,
+        renamed: impl Fn(&[u32]) -> u64,
+        with_columns: impl FnOnce(&Columns) -> Sums,
+    ) -> ContributionId {
+        contributions.add(&match &self.symmetry.classes {
+            Classes::Renamings(renamings) => {
+                renamings.nodes.iter().map(|renaming| renamed(renaming)).collect()
+            }
+            Classes::Columns(columns) => with_columns(columns),
+        })
+    }
+
+    #[inline(always)]
+    fn state(&self, symmetry: &mut SymmetrySums, node: u32, state: u32) -> ContributionId {
+        let known = symmetry.states.get(node as usize).and_then(|states| *states.get(state as usize)?);
+        known.unwrap_or_else(|| self.learn_state(symmetry, node, state))
+    }
+
+    #[cold]
+    fn learn_state(&self, symmetry: &mut SymmetrySums, node: u32, state: u32) -> ContributionId {
+        let kind = self.shape.kinds[node as usize];
+        let renamed = |renaming: &[u32]| {
+            let name = renaming[node as usize] as usize;
+            fingerprints::state(name, self.model.renamed_state(renaming, kind, state))
+        };
+        let id = self.contribution(&mut symmetry.contributions, renamed, |columns| {
+            columns.state(self.model, kind, node, state)
+        });
+        *entry(entry(&mut symmetry.states, node as usize), state as usize).insert(id)
+    }
+
+    #[inline(always)]
+    fn vars(&self, symmetry: &mut SymmetrySums, vars: u32) -> ContributionId {
+        symmetry.vars.get(vars as usize).copied().flatten().unwrap_or_else(|| self.learn_vars(symmetry, vars))
+    }
+
+    #[cold]
+    fn learn_vars(&self, symmetry: &mut SymmetrySums, vars: u32) -> ContributionId {
+        let renamed = |renaming: &[u32]| fingerprints::vars(self.model.renamed_vars(renaming, vars));
+        let id =
+            self.contribution(&mut symmetry.contributions, renamed, |columns| columns.vars(self.model, vars));
+        *entry(&mut symmetry.vars, vars as usize).insert(id)
+    }
+
+    #[inline(always)]
+    fn packet(&self, symmetry: &mut SymmetrySums, packet: u32) -> ContributionId {
+        symmetry
+            .packets
+            .get(packet as usize)
+            .copied()
+            .flatten()
+            .unwrap_or_else(|| self.learn_packet(symmetry, packet))
+    }
+
+    #[cold]
+    fn learn_packet(&self, symmetry: &mut SymmetrySums, packet: u32) -> ContributionId {
+        let renamed = |renaming: &[u32]| fingerprints::packet(self.model.renamed_packet(renaming, packet));
+        let id = self.contribution(&mut symmetry.contributions, renamed, |columns| {
+            columns.packets(self.model, &[packet])
+        });
+        *entry(&mut symmetry.packets, packet as usize).insert(id)
+    }
+
+    fn queue(&self, symmetry: &mut SymmetrySums, queue: u32, id: u32) -> ContributionId {
+        *symmetry.queues.entry((queue, id)).or_insert_with(|| {
+            let content = self.queues.content(queue as usize, id);
+            let renamed = |renaming: &[u32]| {
+                let packets: Vec<u32> =
+                    content.iter().map(|packet| self.model.renamed_packet(renaming, *packet)).collect();
+                let queue = packets.first().map_or(0, |packet| self.queues.between(self.model.ends(*packet)));
+                fingerprints::queue(queue as u32, self.queues.id(queue, &packets))
+            };
+            self.contribution(&mut symmetry.contributions, renamed, |columns| {
+                columns.packets(self.model, &content)
+            })
+        })
+    }
+
+    /// Makes a world the current one, and returns the fingerprint of its class.
+    pub(in crate::fast::flat) fn set_current(&self, symmetry: &mut SymmetrySums, record: &[u32]) -> u64 {
+        let (layout, mut parts) = (self.layout, std::mem::take(&mut symmetry.parts));
+        parts.clear();
+        let states = record[1..layout.vars()].iter().enumerate();
+        parts.extend(states.map(|(node, state)| self.state(symmetry, node as u32, *state)));
+        parts.push(self.vars(symmetry, record[layout.vars()]));
+        let packets = &record[layout.header_len()..];
+        if layout.store == PacketStore::Fifo {
+            parts.extend(packets.chunks_exact(2).map(|pair| self.queue(symmetry, pair[0], pair[1])));
+        } else {
+            parts.extend(packets.iter().map(|packet| self.packet(symmetry, *packet)));
+        }
+        let SymmetrySums { current: sums, of_trace: (first, trace), .. } = symmetry;
+        if trace.replace(record[layout.trace()]) != Some(record[layout.trace()]) {
+            self.symmetry.begin_sums(record[layout.trace()], first);
+        }
+        sums.resize(first.len(), Block::default());
+        symmetry.contributions.add_up(first, &parts, sums);
+        for (counter, remaining) in record[layout.counter(0)..layout.header_len()].iter().enumerate() {
+            if *remaining > 0 {
+                self.symmetry.add_counter(sums.as_flattened_mut(), counter, (*remaining).into());
+            }
+        }
+        symmetry.parts = parts;
+        self.symmetry.fingerprint(sums)
+    }
+
+    /// The number of worlds in the class of the current one.
+    pub(in crate::fast::flat) fn class_size(&self, symmetry: &SymmetrySums) -> u64 {
+        let sums = &symmetry.current.as_flattened()[..self.symmetry.len()];
+        match &self.symmetry.classes {
+            Classes::Renamings(_) => Renamings::class_size(sums),
+            Classes::Columns(columns) => columns.class_size(sums),
+        }
+    }
+
+    /// The fingerprint of the class of a world. The current world stays what it is.
+    pub(in crate::fast::flat) fn of_record(&self, symmetry: &mut SymmetrySums, record: &[u32]) -> u64 {
+        let current = std::mem::take(&mut symmetry.current);
+        let fingerprint = self.set_current(symmetry, record);
+        symmetry.current = current;
+        fingerprint
+    }
+
+    /// The fingerprint of the class that a step leads to from the current world, whose record is `record`. `added` are the
+    /// packets that are more in flight after the step, and `dying` those that then have no effect any more.
+    pub(in crate::fast::flat) fn after(
+        &self,
+        symmetry: &mut SymmetrySums,
+        (at, delta): (u32, &Delta),
+        record: &[u32],
+        mut added: impl Iterator<Item = u32>,
+        dying: &[u32],
+    ) -> u64 {
+        let is_set = self.layout.store == PacketStore::Set;
+        if symmetry.deltas.get(at as usize).is_none_or(Option::is_none) {
+            let mut change = self.delta(symmetry, delta, record);
+            if !is_set {
+                added.by_ref().for_each(|packet| {
+                    self.packet(symmetry, packet).add_to(&symmetry.contributions, &mut change)
+                });
+            }
+            *entry(&mut symmetry.deltas, at as usize) =
+                Some(symmetry.contributions.add(change.as_flattened()));
+            symmetry.scratch = change;
+        }
+        let mut added = is_set.then_some(added).into_iter().flatten().peekable();
+        if dying.is_empty()
+            && added.peek().is_none()
+            && let Some(fingerprint) = self.symmetry.after_known(symmetry, at)
+        {
+            return fingerprint;
+        }
+        let mut sums = std::mem::take(&mut symmetry.scratch);
+        sums.clear();
+        sums.extend_from_slice(&symmetry.current);
+        if let Some(Some(change)) = symmetry.deltas.get(at as usize) {
+            change.add_to(&symmetry.contributions, &mut sums);
+        }
+        for packet in added {
+            self.packet(symmetry, packet).add_to(&symmetry.contributions, &mut sums);
+        }
+        for packet in dying {
+            self.packet(symmetry, *packet).subtract_from(&symmetry.contributions, &mut sums);
+        }
+        symmetry.scratch = sums;
+        self.symmetry.fingerprint(&symmetry.scratch)
+    }
+
+    /// What a step contributes, without the packets that it adds.
+    fn delta(&self, symmetry: &mut SymmetrySums, delta: &Delta, record: &[u32]) -> Vec<Block> {
+        let mut sums = std::mem::take(&mut symmetry.scratch);
+        sums.clear();
+        sums.resize(blocks_for(self.symmetry.len()), Block::default());
+        if delta.node != NONE {
+            let before = record[self.layout.node(delta.node as usize)];
+            self.state(symmetry, delta.node, before).subtract_from(&symmetry.contributions, &mut sums);
+            self.state(symmetry, delta.node, delta.state).add_to(&symmetry.contributions, &mut sums);
+        }
+        if delta.vars != NONE {
+            self.vars(symmetry, record[self.layout.vars()]).subtract_from(&symmetry.contributions, &mut sums);
+            self.vars(symmetry, delta.vars).add_to(&symmetry.contributions, &mut sums);
+        }
+        if delta.counter != NONE {
+            // One less.
+            self.symmetry.add_counter(sums.as_flattened_mut(), delta.counter as usize, u64::MAX);
+        }
+        if delta.removed != NONE {
+            self.packet(symmetry, delta.removed).subtract_from(&symmetry.contributions, &mut sums);
+        }
+        sums
+    }
+}
+
+impl Symmetry {
+    /// The fingerprint of the class that a delta leads to from the current world, if it was taken before and that takes little time. It must
+    /// add no packets to a set, and make none dead.
+    #[inline(always)]
+    pub(in crate::fast::flat) fn after_known(&self, sums: &SymmetrySums, delta: u32) -> Option<u64> {
+        let change = sums.contributions.get((*sums.deltas.get(delta as usize)?)?);
+        let after = sums.current.iter().zip(change).map(|(sums, by)| plus(sums, by));
+        if self.with_rows().is_some() { None } else { Some(class_fingerprint(after)) }
+    }
+}
