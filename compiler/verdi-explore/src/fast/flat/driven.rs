@@ -55,7 +55,7 @@ impl ExpansionContext<'_> {
             let step = *step;
             if step.simple
                 && !current.skips_successors
-                && let Some(fingerprint) = self.after_simple(worker, current, step)
+                && let Some(fingerprint) = self.after_simple(worker, current, step.delta, step.fingerprint)
             {
                 worker.local.enabled = true;
                 worker.local.transitions += 1;

@@ -11,7 +11,6 @@ use super::por::{ALL_NODES, StepSummaries};
 use super::record::RecordLayout;
 use super::share::{Outgoing, Share};
 use super::sink::{BuiltWorld, Successor};
-use super::step_cache::CachedStep;
 use super::steps::{Batch, Delta, NONE, Row, StepBuilder, StepKind, StepTable};
 use super::symmetry::{ClassFingerprinter, Symmetry, SymmetrySums};
 use crate::fast::memo::Memo;
@@ -326,26 +325,29 @@ impl ExpansionContext<'_> {
         if current.skips_successors {
             return;
         }
-        let simple = self.dead.is_none() && self.layout.store != PacketStore::Set;
-        let step = CachedStep { fingerprint: delta.fingerprint, delta: at, simple };
-        match if simple { self.after_simple(worker, current, step) } else { None } {
+        let known = match self.dead.is_none() && self.layout.store != PacketStore::Set {
+            true => self.after_simple(worker, current, at, delta.fingerprint),
+            false => None,
+        };
+        match known {
             Some(fingerprint) => self.push_successor(worker, current, at, fingerprint),
             None => self.take_plain(worker, current, at),
         }
     }
 
-    /// The fingerprint after a simple step, if that needs no look at the step itself.
+    /// The fingerprint after a simple step, if that needs no look at the step itself. `change` is its [`Delta::fingerprint`].
     #[inline(always)]
     pub(super) fn after_simple(
         &self,
         worker: &Worker,
         current: CurrentWorld<'_>,
-        step: CachedStep,
+        delta: u32,
+        change: u64,
     ) -> Option<u64> {
-        if self.is_unreduced || step.fingerprint == 0 {
-            Some(current.fingerprint.wrapping_add(step.fingerprint))
+        if self.is_unreduced || change == 0 {
+            Some(current.fingerprint.wrapping_add(change))
         } else if self.dead.is_none() {
-            self.symmetry.after_known(&worker.symmetry, step.delta)
+            self.symmetry.after_known(&worker.symmetry, delta)
         } else {
             None
         }
