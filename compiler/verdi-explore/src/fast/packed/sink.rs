@@ -229,6 +229,22 @@ impl<W: Word> ExpansionContext<'_, W> {
     /// Adds new worlds, and evaluates the properties that their steps may have changed.
     fn add_successors(&self, sink: &mut Sink<W>, new: &[Successor<W>]) {
         let number = sink.local.add_worlds(new.iter().map(|successor| (successor.parent, successor.choice)));
+        self.push_worlds(sink, new, &number);
+        for (at, &Successor { word, changed, .. }) in new.iter().enumerate() {
+            let read = word & self.reads_any;
+            if !sink.harmless.contains(read) && changed & self.reads_any != W::ZERO {
+                let view = PackedView { context: self, word };
+                let same = |predicate: usize| changed & self.reads[predicate] == W::ZERO;
+                if !sink.local.check_world(self.shared, self.memo.model, &view, number(at), same) {
+                    sink.harmless.insert(read, ());
+                }
+            }
+        }
+    }
+
+    /// Adds new worlds to the chunks of the next level. `number` gives the number of each.
+    #[inline(always)]
+    fn push_worlds(&self, sink: &mut Sink<W>, new: &[Successor<W>], number: impl Fn(usize) -> u32) {
         match self.layout.large.first() {
             // Worlds with the same state of a node that has many go to the same worker, because it has to learn the steps from there.
             Some(group) if self.shared.workers > 1 && sink.local.parents.is_none() => {
@@ -249,16 +265,6 @@ impl<W: Word> ExpansionContext<'_, W> {
                     chunk.worlds.extend(some.iter().map(|successor| successor.word));
                     chunk.asleep.extend(some.iter().map(|successor| successor.asleep));
                     added += some.len();
-                }
-            }
-        }
-        for (at, &Successor { word, changed, .. }) in new.iter().enumerate() {
-            let read = word & self.reads_any;
-            if !sink.harmless.contains(read) && changed & self.reads_any != W::ZERO {
-                let view = PackedView { context: self, word };
-                let same = |predicate: usize| changed & self.reads[predicate] == W::ZERO;
-                if !sink.local.check_world(self.shared, self.memo.model, &view, number(at), same) {
-                    sink.harmless.insert(read, ());
                 }
             }
         }
