@@ -2,8 +2,8 @@
 //!
 //! All worlds and steps are built as a graph (`build`, `graph`). A property is violated if a run that is waiting for
 //! `q` can reach a strongly connected component in which a fair run may stay forever (`fair`), while it keeps
-//! waiting (`pending`). Most worlds are ruled out beforehand (`suspects`). This is the algorithm of Emerson and Lei, "Modalities for model checking" (1987). The
-//! counterexample is a path to the component and a cycle in it (`lasso`).
+//! waiting (`pending`). This is the algorithm of Emerson and Lei, "Modalities for model checking" (1987). Most worlds
+//! are ruled out beforehand (`suspects`). The counterexample is a path to the component and a cycle in it (`lasso`).
 //!
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
 
@@ -161,7 +161,8 @@ fn find_violation(graph: &Graph, promises: &[Promise<'_>]) -> Finding {
 fn fair_run(graph: &Graph, promise: Promise<'_>, among: &[u32]) -> Option<(Vec<u32>, usize)> {
     let fair =
         (!among.is_empty()).then(|| FairComponents::of(graph, among)).filter(|fair| !fair.is_empty())?;
-    let (world, mut labels) = pending::nearest(graph, promise, |world| fair.component_of(world).is_some())?;
+    let (world, mut labels) = pending::nearest(graph, promise, |world| fair.component_of(world).is_some())
+        .unwrap_or_else(|| unreachable!("a run reaches each suspect while the promise is pending"));
     let back = labels.len();
     labels.extend(lasso::cycle(graph, &fair, world));
     Some((labels, back))
