@@ -61,7 +61,10 @@ pub(crate) struct Job {
 impl Job {
     /// The files in which a process saves its part. Their paths begin with `base`.
     pub(crate) fn files(&self, base: &Path) -> LevelFiles {
-        let text = format!("{} {KEYS} {:?} {:?} {}", self.version, self.options, self.anchors, self.program);
+        let text = format!(
+            "{} {FINGERPRINT_REVISION} {:?} {:?} {}",
+            self.version, self.options, self.anchors, self.program
+        );
         let of = format!("{} of {}", self.index, self.workers.len() + 1);
         let identity = vec![("search".to_owned(), digest(&text)), ("process".to_owned(), of)];
         LevelFiles::new(base, self.checkpoint_every, identity)
@@ -100,7 +103,7 @@ impl SharedOptions {
 }
 
 /// Changes with the way in which worlds are recognized, so that no search continues from the checkpoint of another way.
-const KEYS: u32 = 2;
+const FINGERPRINT_REVISION: u32 = 2;
 
 /// The version of `verdic`. All processes need the same one.
 pub(crate) fn version() -> String {
