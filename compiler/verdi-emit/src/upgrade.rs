@@ -111,7 +111,7 @@ impl Upgrade {
         let items = items(earlier.system());
         let constants: String = items.into_values().collect();
         let mut module = format!(
-            "{ALLOWED_IN_CODE}\npub use super::types;\n\npub mod system {{\n#![allow(unused_imports)]\npub use super::super::system::Node;\nuse super::types::*;\nuse verdi_runtime::{{List, Map, Set, Text}};\n{constants}\n}}\n\npub mod functions {{\n{functions}\n}}\n"
+            "{ALLOWED_IN_CODE}\npub use super::types;\n\npub mod system {{\n#![allow(unused_imports, reason = \"the constants may need only some of these\")]\npub use super::super::system::Node;\nuse super::types::*;\nuse verdi_runtime::{{List, Map, Set, Text}};\n{constants}\n}}\n\npub mod functions {{\n{functions}\n}}\n"
         );
         if let Some(before) = earlier.module(LOGIC_BEFORE) {
             let _ = writeln!(module, "\npub mod logic_before {{\n{before}\n}}");
