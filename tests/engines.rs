@@ -55,6 +55,42 @@ fn engines_agree_on_the_models_of_other_tools() {
     assert!(compared >= 6, "only {compared} checks are small enough");
 }
 
+/// A packet drives steps at both of its ends, a node has many inputs, and there are more counters than a list of steps can depend on.
+#[test]
+fn engines_agree_on_unusual_steps() {
+    let text = "
+        network echoes {
+          packets: bag
+          rule input(n in nodes, i in inputs(n)) { input i at n }
+          rule deliver(p in packets) { packets.remove(p); deliver p }
+          rule bounce(p in packets) { packets.remove(p); crash p.src }
+          rule drop(p in packets) { packets.remove(p) }
+          rule hit(p in packets) { crash p.dst }
+        }
+        system Notes(idle: int) {
+          message Note(n: int)
+          node Idle[idle] {}
+          node Writer {
+            input Write(n: int)
+            state last: int = 0
+            on input Write(n) { last := n; send Note(n) to Reader }
+          }
+          node Reader {
+            state sum: int = 0
+            on message Note(n) { sum := sum + n }
+          }
+          invariant small: Reader.sum < 9
+        }";
+    for idle in [1, 40] {
+        let check = format!(
+            "check \"notes\" Notes(idle: {idle}) {{ under echoes; domain Write.n = [1, 2, 3, 4, 5, 6]
+               bound input <= 2 per node; bound hit <= 1; violates small }}"
+        );
+        let (_, program) = models::of_text(&format!("{text}\n{check}")).pop().expect("there is a check");
+        assert!(compare(&check, &program, 10_000, true));
+    }
+}
+
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn engines_agree_on_larger_models() {

@@ -47,8 +47,8 @@ pub fn reference_search(program: &Program, worlds_max: u64, count_all: bool) -> 
     (outcome.coverage != Coverage::Stopped(StopReason::Worlds)).then_some(outcome)
 }
 
-/// Compares the fast search with the outcome of the reference search, with interpreted and compiled steps, with one and two workers, and with
-/// and without recorded parents.
+/// Compares the fast search with the outcome of the reference search, with interpreted and compiled steps, with one and two workers, with
+/// and without recorded parents, and with worlds as records.
 ///
 /// # Panics
 /// If they differ.
@@ -66,6 +66,11 @@ pub fn assert_fast_search(place: &str, program: &Program, reference: &Outcome, c
             assert_runs_replay(place, &machine, &outcome);
         }
     }
+    // Small models fit into words. With a group of interchangeable nodes, even an empty one, worlds are records.
+    let options = Options { count_all, symmetric: vec![Vec::new()], ..Options::default() };
+    let in_records = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
+    assert_eq!(result(&in_records, count_all), reference, "{place}: in records");
+    assert_runs_replay(place, &machine, &in_records);
 }
 
 /// Compares the symbolic search with the reference search, and its counts with those of the fast one if it ends early. Returns whether it

@@ -55,7 +55,7 @@ mod word;
 mod work_queue;
 mod worker;
 
-pub(crate) use flat::{Delta, Deltas, NONE, RecordLayout};
+pub(crate) use flat::{Delta, Deltas, ListedWorlds, NONE, RecordLayout, WorldSteps};
 pub(crate) use prefetch::prefetch;
 
 use crate::progress::{Go, Progress};

@@ -14,6 +14,7 @@ mod graph;
 mod lasso;
 mod numbers;
 mod pending;
+mod record;
 mod suspects;
 #[cfg(test)]
 mod tests;

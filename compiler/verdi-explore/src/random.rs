@@ -15,7 +15,6 @@ mod scout;
 mod walk;
 
 pub use candidates::Candidate;
-pub(crate) use runner::IndexedView;
 pub use sampler::{Changes, Sampler, StepOutcome};
 pub(crate) use scout::scout;
 pub use walk::{Walk, WalkEnd};

@@ -8,31 +8,31 @@
 //! | --- | --- |
 //! | `record` | how a world lies in words |
 //! | `fingerprints` | the hash of each part of a world, and their sum |
-//! | `steps`, `step_cache` | steps as precomputed deltas |
-//! | `expand`, `driven` | takes the steps of the worlds of a chunk |
+//! | `steps` | steps as precomputed deltas |
+//! | `listing` | finds the steps of several worlds at once |
+//! | `context`, `expand`, `take` | takes the steps of the worlds of a chunk |
 //! | `dead` | takes packets out of flight that have no effect any more |
 //! | `share` | the part of the worlds that this process has, if several share the search |
 //! | `observed` | takes slow steps as deltas where observers do not change |
 //! | `deltas` | the same steps for the search for liveness |
-//! | `ahead` | prefetches what the next worlds need |
 //! | `sink`, `chunk`, `harmless` | looks successors up and builds the new ones |
 
-mod ahead;
 mod chunk;
+mod context;
 mod dead;
 mod deltas;
-mod driven;
 mod expand;
 mod fingerprints;
 mod harmless;
+mod listing;
 mod observed;
 mod por;
 mod record;
 mod share;
 mod sink;
-mod step_cache;
 mod steps;
 mod symmetry;
+mod take;
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::memo::Memo;
@@ -43,10 +43,10 @@ use super::visited::VisitedSet;
 use super::worker::{SharedState, WorkerExit};
 use crate::Options;
 use chunk::Chunk;
+use context::{ExpansionContext, Worker};
 pub(super) use dead::DeadPackets;
 use dead::Sequel;
-pub(crate) use deltas::Deltas;
-use expand::{ExpansionContext, Worker};
+pub(crate) use deltas::{Deltas, ListedWorlds, WorldSteps};
 pub(crate) use record::RecordLayout;
 use share::Share;
 use std::convert::Infallible;
@@ -182,6 +182,7 @@ impl<'a> Flat<'a> {
             shared,
             influences: self.influences,
             dead: self.dead,
+            is_symmetric: !self.symmetry.is_trivial(),
             is_unreduced: self.symmetry.is_trivial() && self.dead.is_none(),
             share: self.share.as_ref(),
         }

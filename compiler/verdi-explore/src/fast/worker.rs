@@ -42,7 +42,7 @@ pub(super) struct WorkerState {
     /// Whether the check's constraint keeps the current world from being expanded.
     pub(super) constrained: bool,
     /// Whether the constraint has forbidden a step in an earlier level.
-    is_constraint_felt: bool,
+    pub(super) is_constraint_felt: bool,
     /// The bounds that [`Self::note_all_held_back`] has recorded.
     held_back: u64,
     pub(super) operations: OpenOperations,
@@ -211,8 +211,26 @@ impl WorkerState {
         model: &dyn IndexedModel,
         view: &impl WorldView,
     ) -> bool {
+        self.begin_allowed(!self.predicates.has_constraint(), shared, model, view)
+    }
+
+    /// Whether the check's constraint allows a world to be expanded. A fault is not recorded.
+    #[inline(always)]
+    pub(super) fn allows(&mut self, model: &dyn IndexedModel, view: &impl WorldView) -> bool {
+        !self.predicates.has_constraint() || self.predicates.expandable(model, view) == Ok(true)
+    }
+
+    /// As [`Self::begin_world`], but the constraint is not asked if the world is known to be allowed.
+    #[inline(always)]
+    pub(super) fn begin_allowed(
+        &mut self,
+        is_allowed: bool,
+        shared: &SharedState,
+        model: &dyn IndexedModel,
+        view: &impl WorldView,
+    ) -> bool {
         self.faulted = false;
-        let constrained = self.predicates.has_constraint() && self.is_excluded(shared, model, view);
+        let constrained = !is_allowed && self.is_excluded(shared, model, view);
         (self.transitions, self.enabled, self.constrained) = (0, false, constrained);
         constrained
     }

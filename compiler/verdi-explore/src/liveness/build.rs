@@ -6,11 +6,11 @@ use super::fairness_of;
 use super::fingerprint::Fingerprint;
 use super::graph::{Edge, EvaluatedGraph, Graph, NOWHERE, OUTSIDE, UNKNOWN};
 use super::numbers::Numbers;
+use super::record::{Record, append};
 use super::truth::{Change, Evaluator};
-use crate::fast::predicates::PredicateCache;
-use crate::fast::{Deltas, RecordLayout};
+use crate::fast::predicates::{PredicateCache, WorldView};
+use crate::fast::{Deltas, ListedWorlds, RecordLayout, WorldSteps, prefetch};
 use crate::progress::Progress;
-use crate::random::IndexedView;
 use crate::reference::visited::WORLDS_MAX;
 use crate::{Options, Sampler, Stats, StepOutcome, StopReason};
 use std::ops::ControlFlow;
@@ -37,10 +37,11 @@ pub(super) fn build(
         numbers: Numbers::default(),
         layout: RecordLayout::new(shape),
         deltas: Deltas::new(model),
-        enabled: Vec::new(),
+        simple: Vec::new(),
         next: Level::default(),
         pending: Vec::new(),
         staged: Vec::new(),
+        new: Vec::new(),
         predicates: PredicateCache::new(shape),
         evaluated: EvaluatedGraph {
             graph: Graph::default(),
@@ -58,13 +59,20 @@ pub(super) fn build(
     builder.evaluated
 }
 
-/// How many successors are pending, at least, before their numbers are looked up together. Meanwhile the memory is prefetched.
-const PENDING: usize = 64;
+/// What a simple step does in every world that has it.
+#[derive(Clone, Copy, Debug)]
+struct SimpleStep {
+    /// To the fingerprint.
+    change: Fingerprint,
+    label: u32,
+    /// Whether the label is fair. Otherwise, a self-loop needs no edge.
+    is_fair: bool,
+}
 
 /// Worlds, in the order of their numbers.
 #[derive(Debug, Default)]
 struct Level {
-    /// One after the other. Packets in queues are listed like those of a bag, but in their order.
+    /// One after the other.
     records: Vec<u32>,
     /// The fingerprint of each, and how it differs from the world that it was first reached from.
     worlds: Vec<(Fingerprint, Change)>,
@@ -84,16 +92,15 @@ struct Successor {
 enum Origin {
     /// They end there in [`Builder::staged`].
     Staged(usize),
-    /// From the record at a position of the level, which is that of the world with a number, by a delta.
-    Delta { at: usize, from: u32, delta: u32 },
+    /// From the record at a position of the level, which is that of the world with a number, by the step with an id.
+    Delta { at: usize, from: u32, step: u32 },
 }
 
 /// The world that is being expanded.
 struct Current<'w> {
     /// Where its record is in the level.
     at: usize,
-    record: &'w [u32],
-    world: &'w IndexedWorld,
+    record: Record<'w>,
     fingerprint: Fingerprint,
 }
 
@@ -105,12 +112,14 @@ struct Builder<'a> {
     numbers: Numbers,
     layout: RecordLayout,
     deltas: Deltas<'a>,
-    /// The deltas of the world that is being expanded.
-    enabled: Vec<u32>,
+    /// By the id of a step.
+    simple: Vec<Option<SimpleStep>>,
     next: Level,
     pending: Vec<Successor>,
     /// The words of those pending successors that had to be built.
     staged: Vec<u32>,
+    /// Memory for those that are new, each with where it begins in `staged`.
+    new: Vec<(Successor, usize)>,
     evaluator: Evaluator,
     predicates: PredicateCache,
     evaluated: EvaluatedGraph,
@@ -122,75 +131,131 @@ impl Builder<'_> {
         let Ok(mut sampler) = Sampler::new(self.model) else { return ControlFlow::Continue(()) };
         // Each node is a group of its own.
         self.predicates.set_groups(&(0..self.shape.kinds.len()).collect::<Vec<_>>());
-        let mut world = sampler.world().clone();
-        self.numbers.number(Fingerprint::of(self.shape, &world));
-        self.next.worlds.push((Fingerprint::of(self.shape, &world), Change::ANY));
-        append(&world, &mut self.next.records);
-        let mut level = Level::default();
+        let initial = Fingerprint::of(self.shape, sampler.world());
+        self.numbers.number(initial);
+        self.next.worlds.push((initial, Change::ANY));
+        append(sampler.world(), &mut self.next.records);
+        let (mut level, mut listed) = (Level::default(), ListedWorlds::default());
         while !self.next.worlds.is_empty() {
             self.evaluated.stats.levels += 1;
             level.records.clear();
             level.worlds.clear();
             std::mem::swap(&mut level, &mut self.next);
-            let Level { records, worlds } = &level;
+            let (records, mut worlds) = (level.records.as_slice(), level.worlds.iter());
             let deep = self.shape.depth_max.is_some_and(|max| self.evaluated.stats.levels > max);
             let mut at = 0;
-            for &(fingerprint, change) in worlds {
-                progress.tick(|| self.stats())?;
+            while at < records.len() {
+                self.list(&records[at..], deep, &mut listed);
+                // Meanwhile, the slots of the pending successors have come from memory.
+                self.number_pending(records);
                 if self.numbers.len() as u64 > options.worlds_max.unwrap_or(WORLDS_MAX) {
                     return ControlFlow::Break(StopReason::Worlds);
                 }
-                if self.pending.is_empty() && self.bytes() > options.memory_max.unwrap_or(u64::MAX) {
+                if self.bytes() > options.memory_max.unwrap_or(u64::MAX) {
                     return ControlFlow::Break(StopReason::Memory);
                 }
-                let (record, rest) = records[at..].split_at(self.layout.len(&records[at..]));
-                self.deltas.prefetch(rest);
-                decode(self.shape, record, &mut world);
-                let cache = (self.model, &mut self.predicates);
-                self.evaluator.add_world(cache, &IndexedView(&world), change, &mut self.evaluated);
-                self.expand(&mut sampler, &Current { at, record, world: &world, fingerprint }, deep);
-                if self.pending.len() >= PENDING {
-                    self.number_pending(records);
+                for (steps, &(fingerprint, change)) in listed.worlds().zip(&mut worlds) {
+                    progress.tick(|| self.stats())?;
+                    let record = Record::first_of(self.layout, &records[at..]);
+                    let cache = (self.model, &mut self.predicates);
+                    self.evaluator.add_world(cache, &record, change, &mut self.evaluated);
+                    self.expand(&mut sampler, &Current { at, record, fingerprint }, steps, deep);
+                    at += record.words.len();
                 }
-                at += record.len();
             }
             self.number_pending(records);
         }
         ControlFlow::Continue(())
     }
 
+    /// Lists the steps of the first few of some records, except where a limit of the check forbids them.
+    fn list(&mut self, records: &[u32], deep: bool, listed: &mut ListedWorlds) {
+        let (model, layout) = (self.model, self.layout);
+        let is_open =
+            |words: &[u32]| !deep && self.predicates.expandable(model, &Record { layout, words }) == Ok(true);
+        self.deltas.list(records, is_open, listed);
+        self.simple.resize(self.deltas.len(), None);
+        listed.ids().iter().for_each(|id| prefetch(self.simple.as_ptr().wrapping_add(*id as usize)));
+    }
+
     /// Adds the enabled steps of a world. The worlds that they lead to are pending.
-    fn expand(&mut self, sampler: &mut Sampler<'_>, current: &Current<'_>, deep: bool) {
-        let constraint = self.predicates.expandable(self.model, &IndexedView(current.world));
-        let closed = deep || constraint == Ok(false);
-        if constraint.is_ok() && !closed && self.deltas.find(current.record, &mut self.enabled) {
-            self.take_deltas(current);
-        } else {
-            sampler.set_world(current.world);
-            sampler.find_enabled();
-            if constraint.is_err() || !sampler.faults().is_empty() {
-                self.evaluated.graph.add_edge(Edge { label: UNKNOWN, to: NOWHERE });
-            }
-            (0..sampler.enabled().len()).for_each(|step| self.take(sampler, current, step, closed));
+    #[inline(always)]
+    fn expand(
+        &mut self,
+        sampler: &mut Sampler<'_>,
+        current: &Current<'_>,
+        steps: Option<WorldSteps<'_>>,
+        deep: bool,
+    ) {
+        let is_delta = |id: &u32| self.deltas.is_enabled(*id, current.record.words).is_some();
+        match steps {
+            Some(WorldSteps { ids, are_simple: true }) => self.take_simple(current, ids),
+            Some(WorldSteps { ids, .. }) if ids.iter().all(is_delta) => self.take_deltas(current, ids),
+            _ => self.take_any(sampler, current, deep),
         }
         self.evaluated.graph.end_world();
     }
 
-    fn take_deltas(&mut self, current: &Current<'_>) {
+    #[inline(never)]
+    fn take_simple(&mut self, current: &Current<'_>, ids: &[u32]) {
         let from = self.evaluated.graph.len() as u32;
-        for step in 0..self.enabled.len() {
-            let delta = self.enabled[step];
-            let step = self.deltas.get(delta);
-            let after = match step.0.is_self_loop() {
-                true => current.fingerprint,
-                false => current.fingerprint.after(self.shape, current.world, step),
-            };
-            self.add_step(current, step.0.choice, after, Origin::Delta { at: current.at, from, delta });
+        self.evaluated.stats.transitions += ids.len() as u64;
+        for &step in ids {
+            let SimpleStep { change, label, is_fair } =
+                self.simple[step as usize].unwrap_or_else(|| self.learn_simple(current, step));
+            if change != Fingerprint::default() {
+                self.add_pending(
+                    label,
+                    current.fingerprint + change,
+                    Origin::Delta { at: current.at, from, step },
+                );
+            } else if is_fair {
+                self.evaluated.graph.push_edge(Edge { label, to: from });
+            }
         }
     }
 
+    #[cold]
+    fn learn_simple(&mut self, current: &Current<'_>, id: u32) -> SimpleStep {
+        let step = self.deltas.get(id);
+        let (change, label) = (Fingerprint::change(self.shape, current.record, step), step.0.choice);
+        self.learn_fairness(label);
+        let is_fair = self.evaluated.graph.promises(label) != Fairness::None;
+        *self.simple[id as usize].insert(SimpleStep { change, label, is_fair })
+    }
+
+    fn take_deltas(&mut self, current: &Current<'_>, ids: &[u32]) {
+        let from = self.evaluated.graph.len() as u32;
+        for &step in ids {
+            if self.deltas.is_enabled(step, current.record.words) == Some(true) {
+                let delta = self.deltas.get(step);
+                let after = current.fingerprint + Fingerprint::change(self.shape, current.record, delta);
+                self.add_step(current, delta.0.choice, after, Origin::Delta { at: current.at, from, step });
+            }
+        }
+    }
+
+    /// Takes the steps of a world one by one.
+    fn take_any(&mut self, sampler: &mut Sampler<'_>, current: &Current<'_>, deep: bool) {
+        let constraint = self.predicates.expandable(self.model, &current.record);
+        let world = current.record.indexed();
+        sampler.set_world(&world);
+        sampler.find_enabled();
+        if constraint.is_err() || !sampler.faults().is_empty() {
+            self.evaluated.graph.push_edge(Edge { label: UNKNOWN, to: NOWHERE });
+        }
+        let closed = deep || constraint == Ok(false);
+        (0..sampler.enabled().len()).for_each(|step| self.take(sampler, (current, &world), step, closed));
+    }
+
     /// Takes one of the steps that a sampler has found, unless the world is `closed`.
-    fn take(&mut self, sampler: &mut Sampler<'_>, current: &Current<'_>, step: usize, closed: bool) {
+    fn take(
+        &mut self,
+        sampler: &mut Sampler<'_>,
+        (current, world): (&Current<'_>, &IndexedWorld),
+        step: usize,
+        closed: bool,
+    ) {
         let label = sampler.enabled()[step].choice;
         let to = match (!closed).then(|| sampler.take(step)) {
             None | Some(StepOutcome::TooManyPackets) => OUTSIDE,
@@ -200,55 +265,65 @@ impl Builder<'_> {
                 if after != current.fingerprint {
                     append(sampler.world(), &mut self.staged);
                 }
-                sampler.set_world(current.world);
+                sampler.set_world(world);
                 return self.add_step(current, label, after, Origin::Staged(self.staged.len()));
             }
         };
         self.learn_fairness(label);
-        self.evaluated.graph.add_edge(Edge { label, to });
+        self.evaluated.graph.push_edge(Edge { label, to });
     }
 
-    /// Adds a step that leads to a world. The number of another world is set later.
+    /// Adds a step that leads to a world. The number of another world is set later. A run may stay in any world, so a self-loop matters only
+    /// if it is fair.
     #[inline(always)]
     fn add_step(&mut self, current: &Current<'_>, label: u32, fingerprint: Fingerprint, origin: Origin) {
         self.learn_fairness(label);
         let EvaluatedGraph { graph, stats, .. } = &mut self.evaluated;
         stats.transitions += 1;
-        if fingerprint == current.fingerprint {
+        if fingerprint != current.fingerprint {
+            self.add_pending(label, fingerprint, origin);
+        } else if graph.promises(label) != Fairness::None {
             // Worlds are expanded in the order of their numbers.
-            graph.add_edge(Edge { label, to: graph.len() as u32 });
-        } else {
-            self.numbers.prefetch(fingerprint);
-            self.pending.push(Successor {
-                fingerprint,
-                edge: graph.add_edge(Edge { label, to: NOWHERE }),
-                origin,
-            });
+            graph.push_edge(Edge { label, to: graph.len() as u32 });
         }
+    }
+
+    #[inline(always)]
+    fn add_pending(&mut self, label: u32, fingerprint: Fingerprint, origin: Origin) {
+        self.numbers.prefetch(fingerprint);
+        let edge = self.evaluated.graph.push_edge(Edge { label, to: NOWHERE });
+        self.pending.push(Successor { fingerprint, edge, origin });
     }
 
     /// Gives the pending successors of some records their numbers. New ones belong to the next level.
     fn number_pending(&mut self, records: &[u32]) {
         let mut start = 0;
-        for Successor { fingerprint, edge, origin } in self.pending.drain(..) {
-            let (number, is_new) = self.numbers.number(fingerprint);
-            self.evaluated.graph.set_target(edge, number);
-            match origin {
-                Origin::Staged(end) => {
-                    if is_new {
-                        self.next.records.extend_from_slice(&self.staged[start..end]);
-                        self.next.worlds.push((fingerprint, Change::ANY));
-                    }
-                    start = end;
-                }
-                Origin::Delta { at, from, delta } if is_new => {
-                    let (record, (delta, added)) =
-                        (&records[at..][..self.layout.len(&records[at..])], self.deltas.get(delta));
-                    self.layout.append_after(record, delta, added, &mut self.next.records);
-                    self.next.worlds.push((fingerprint, Change::by(from, delta)));
-                }
-                Origin::Delta { .. } => {}
+        for successor in self.pending.drain(..) {
+            let (number, is_new) = self.numbers.number(successor.fingerprint);
+            self.evaluated.graph.set_target(successor.edge, number);
+            self.new.extend(is_new.then_some((successor, start)));
+            if let Origin::Staged(end) = successor.origin {
+                start = end;
             }
+        }
+        self.deltas.prefetch(self.new.iter().filter_map(|(successor, _)| match successor.origin {
+            Origin::Delta { step, .. } => Some(step),
+            Origin::Staged(_) => None,
+        }));
+        for (Successor { fingerprint, origin, .. }, start) in self.new.drain(..) {
+            let change = match origin {
+                Origin::Staged(end) => {
+                    self.next.records.extend_from_slice(&self.staged[start..end]);
+                    Change::ANY
+                }
+                Origin::Delta { at, from, step } => {
+                    let (record, (delta, added)) =
+                        (Record::first_of(self.layout, &records[at..]), self.deltas.get(step));
+                    self.layout.append_after(record.words, delta, added, &mut self.next.records);
+                    Change::by(from, delta)
+                }
+            };
+            self.next.worlds.push((fingerprint, change));
         }
         self.staged.clear();
     }
@@ -275,27 +350,7 @@ impl Builder<'_> {
         let worlds = self.numbers.len() as u64 * (SEARCHED_BYTES + self.evaluated.truth.len() as u64);
         // The level that is being expanded is about as large as the next one.
         let levels = 2 * (4 * self.next.records.capacity() + 24 * self.next.worlds.capacity()) as u64;
-        self.evaluated.graph.bytes() + self.deltas.bytes() + self.numbers.bytes() + worlds + levels
+        let steps = self.deltas.bytes() + size_of_val(self.simple.as_slice()) as u64;
+        self.evaluated.graph.bytes() + steps + self.numbers.bytes() + worlds + levels
     }
-}
-
-/// Appends the record of a world.
-fn append(world: &IndexedWorld, words: &mut Vec<u32>) {
-    let IndexedWorld { nodes, vars, trace, remaining, packets } = world;
-    words.push(packets.len() as u32);
-    words.extend_from_slice(nodes);
-    words.extend_from_slice(&[*vars, *trace]);
-    words.extend_from_slice(remaining);
-    words.extend_from_slice(packets);
-}
-
-/// Reads a record.
-fn decode(shape: &Shape, words: &[u32], world: &mut IndexedWorld) {
-    let (nodes, rest) = words[1..].split_at(shape.kinds.len());
-    let (remaining, packets) = rest[2..].split_at(shape.counters.len());
-    world.nodes.copy_from_slice(nodes);
-    (world.vars, world.trace) = (rest[0], rest[1]);
-    world.remaining.copy_from_slice(remaining);
-    world.packets.clear();
-    world.packets.extend_from_slice(packets);
 }

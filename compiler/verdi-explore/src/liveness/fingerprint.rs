@@ -1,5 +1,7 @@
 //! The fingerprint of a world. It is a sum over the parts of the world, so that of a successor follows from what the step changes.
 
+use super::record::Record;
+use crate::fast::predicates::WorldView;
 use crate::fast::{Delta, NONE};
 use crate::hash::splitmix64;
 use std::ops::{Add, Mul, Sub};
@@ -69,24 +71,23 @@ impl Fingerprint {
         nodes.chain(counters).fold(rest + packets(shape.packets, &world.packets), Add::add)
     }
 
-    /// The fingerprint after a step from `world`, whose fingerprint this is. `added` are the packets that the step adds.
-    #[inline]
-    pub(super) fn after(self, shape: &Shape, world: &IndexedWorld, (delta, added): (&Delta, &[u32])) -> Self {
-        let mut sum = self;
+    /// By how much a step changes the fingerprint of a world. `added` are the packets that the step adds.
+    pub(super) fn change(shape: &Shape, world: Record<'_>, (delta, added): (&Delta, &[u32])) -> Self {
+        let mut sum = Self::default();
         if delta.counter != NONE {
             sum = sum - part(Sort::Counter, delta.counter as usize, 0);
         }
         if delta.vars != NONE {
-            sum = sum - part(Sort::Vars, 0, world.vars) + part(Sort::Vars, 0, delta.vars);
+            sum = sum - part(Sort::Vars, 0, world.vars()) + part(Sort::Vars, 0, delta.vars);
         }
-        if let Some(before) = world.nodes.get(delta.node as usize) {
-            sum = sum - part(Sort::State, delta.node as usize, *before)
+        if delta.node != NONE {
+            sum = sum - part(Sort::State, delta.node as usize, world.state(delta.node))
                 + part(Sort::State, delta.node as usize, delta.state);
         }
         if delta.removed != NONE {
             sum = sum - part(Sort::Packet, 0, delta.removed);
         }
-        let is_new = |packet: &&u32| shape.packets == PacketStore::Bag || !world.packets.contains(packet);
+        let is_new = |packet: &&u32| shape.packets == PacketStore::Bag || !world.packets().contains(packet);
         added.iter().filter(is_new).fold(sum, |sum, packet| sum + part(Sort::Packet, 0, *packet))
     }
 }

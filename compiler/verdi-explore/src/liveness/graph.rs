@@ -66,17 +66,15 @@ impl Graph {
         self.fairness.get(label as usize).copied().unwrap_or(Fairness::None)
     }
 
-    /// Adds an edge to the next world, and returns its position. A run may stay in any world, so a self-loop matters only if it is fair.
-    #[inline]
-    pub(super) fn add_edge(&mut self, edge: Edge) -> usize {
+    /// Adds an edge to the next world, and returns its position.
+    #[inline(always)]
+    pub(super) fn push_edge(&mut self, edge: Edge) -> usize {
         let at = self.edges.len();
         if at == self.edges.capacity() {
             // Edges are copied less often. Memory that is only reserved costs nothing, so it does not matter if there is not so much.
             let _ = self.edges.try_reserve(31 * at);
         }
-        if edge.to as usize != self.len() || self.promises(edge.label) != Fairness::None {
-            self.edges.push(edge);
-        }
+        self.edges.push(edge);
         at
     }
 

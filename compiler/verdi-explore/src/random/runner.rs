@@ -44,7 +44,7 @@ pub(super) struct RunFindings {
 }
 
 /// A world as predicates see it.
-pub(crate) struct IndexedView<'w>(pub(crate) &'w IndexedWorld);
+pub(super) struct IndexedView<'w>(pub(super) &'w IndexedWorld);
 
 impl WorldView for IndexedView<'_> {
     fn state(&self, node: u32) -> u32 {

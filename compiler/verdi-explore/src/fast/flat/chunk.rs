@@ -10,6 +10,8 @@ pub(crate) struct Chunk {
     pub(super) first: u32,
     pub(super) words: Vec<u32>,
     pub(super) worlds: u32,
+    /// The fingerprints of the worlds that the search has added. Those that were read from a file have none.
+    pub(super) fingerprints: Vec<u64>,
     /// How many of the worlds are expanded.
     pub(super) done: u32,
     /// Where the record of the next world begins.
@@ -20,6 +22,11 @@ impl Chunk {
     /// The records that are not expanded yet.
     pub(super) fn records(&self, layout: RecordLayout) -> impl Iterator<Item = &[u32]> {
         layout.records(&self.words[self.next..])
+    }
+
+    /// The fingerprints of all worlds, or of none.
+    pub(super) fn known_fingerprints(&self) -> &[u64] {
+        if self.fingerprints.len() == self.worlds as usize { &self.fingerprints } else { &[] }
     }
 
     /// Keeps some of the records, none of which is expanded yet.
@@ -37,6 +44,7 @@ impl Chunk {
         }
         self.words.truncate(to);
         self.words.shrink_to_fit();
+        self.fingerprints = Vec::new();
     }
 }
 
@@ -46,7 +54,7 @@ impl LevelChunk for Chunk {
     }
 
     fn bytes(&self) -> u64 {
-        self.words.capacity() as u64 * 4
+        self.words.capacity() as u64 * 4 + self.fingerprints.capacity() as u64 * 8
     }
 
     fn set_first(&mut self, first: u32) {

@@ -21,7 +21,7 @@
 mod cache;
 mod local_steps;
 
-use super::expand::Worker;
+use super::context::Worker;
 use super::steps::StepTable;
 use crate::fast::memo::Memo;
 use crate::fast::space::LevelEnd;
@@ -41,6 +41,8 @@ pub(in crate::fast) struct DeadPackets<'a> {
     group_of: Vec<u32>,
     /// Renamings that swap two interchangeable nodes. They generate all others.
     swaps: Vec<Vec<u32>>,
+    /// Whether a search that keeps all packets would use symmetry too. Otherwise it could use packed worlds.
+    stays_symmetric: bool,
     /// See [`Options::large_from`].
     large_from: u64,
     /// Whether a search that keeps all packets is much larger, given the number of worlds after each level.
@@ -139,6 +141,7 @@ impl<'a> DeadPackets<'a> {
         Self {
             memo,
             group_of,
+            stays_symmetric: !swaps.is_empty() && !options.groups().is_empty(),
             swaps,
             large_from: options.large_from,
             is_worthwhile,
@@ -236,8 +239,7 @@ impl<'a> DeadPackets<'a> {
             known.is_on_trial = !ends;
             known.is_useless = ends && (is_rare || !(self.is_worthwhile)(&known.worlds));
         }
-        // Without symmetry, another search could use packed worlds.
-        if known.is_useless && known.waiting.is_some() && !self.swaps.is_empty() {
+        if known.is_useless && known.waiting.is_some() && self.stays_symmetric {
             return Sequel::KeepAll;
         }
         let begins_again = known.is_incomplete && (is_over || visited >= known.begins_again_from);

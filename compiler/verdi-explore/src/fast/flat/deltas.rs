@@ -1,19 +1,51 @@
 //! The steps of worlds as deltas, for a search that needs every step and has a visited set of its own.
 
-use super::ahead::LARGE;
+use super::listing::{Listing, Totals};
+use super::por::Ample;
 use super::record::RecordLayout;
 use super::steps::{Delta, NONE, StepBuilder, StepKind, StepTable};
 use crate::Options;
 use crate::fast::memo::Memo;
-use std::sync::Arc;
 use verdi_core::PacketStore;
 use verdi_machine::IndexedModel;
 
-/// Finds the steps of records whose packets are in a bag or set.
+/// Finds the steps of records whose packets are in a bag or set. Steps have small ids.
 pub(crate) struct Deltas<'m> {
     memo: Memo<'m>,
     layout: RecordLayout,
     steps: StepTable,
+}
+
+/// The steps of some worlds.
+#[derive(Debug, Default)]
+pub(crate) struct ListedWorlds {
+    listing: Listing,
+    worlds: Vec<Option<Totals>>,
+}
+
+/// The steps of a world: by node, then by packet.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct WorldSteps<'a> {
+    pub(crate) ids: &'a [u32],
+    /// Whether each is an enabled delta that makes the same changes in every world which has it.
+    pub(crate) are_simple: bool,
+}
+
+impl ListedWorlds {
+    /// The ids of all steps.
+    pub(crate) fn ids(&self) -> &[u32] {
+        self.listing.steps()
+    }
+
+    /// For each world, its steps if they are listed.
+    #[inline(always)]
+    pub(crate) fn worlds(&self) -> impl Iterator<Item = Option<WorldSteps<'_>>> {
+        let mut rest = self.ids();
+        self.worlds.iter().map(move |totals| {
+            let Totals { len, transitions, .. } = (*totals)?;
+            Some(WorldSteps { ids: rest.split_off(..len as usize)?, are_simple: transitions == len })
+        })
+    }
 }
 
 impl<'m> Deltas<'m> {
@@ -22,75 +54,52 @@ impl<'m> Deltas<'m> {
         Self { memo, layout: RecordLayout::new(model.shape()), steps: StepTable::default() }
     }
 
-    /// Lists the positions of the steps that are enabled in a world: by node, then by packet. `false` if one of them is no delta.
-    pub(crate) fn find(&mut self, record: &[u32], enabled: &mut Vec<u32>) -> bool {
-        let Self { memo, layout, steps } = self;
-        let builder = StepBuilder { memo, shape: memo.model.shape() };
-        if layout.store == PacketStore::Fifo || builder.shape.has_world_rules {
-            return false;
-        }
-        let vars = record[layout.vars()];
-        enabled.clear();
-        for node in 0..=layout.nodes {
-            let state = if node < layout.nodes { record[layout.node(node)] } else { 0 };
-            let row = steps.row(vars, node, state).unwrap_or_else(|| builder.row(steps, vars, node, state));
-            enabled.extend(steps.undriven[row.all.0 as usize..row.all.1 as usize].iter().copied());
-        }
-        for packet in record[layout.header_len()..].chunk_by(u32::eq).map(|copies| copies[0]) {
-            let driven = match steps.driven(vars, packet) {
-                Some(driven) => driven,
-                None => builder.driven(steps, vars, packet),
-            };
-            let (from, to) = driven.range;
-            if driven.faults {
-                return false;
+    /// Goes through the first few records of some words, and lists the steps of those that are wanted, where this is possible.
+    pub(crate) fn list(
+        &mut self,
+        words: &[u32],
+        mut is_wanted: impl FnMut(&[u32]) -> bool,
+        listed: &mut ListedWorlds,
+    ) {
+        let (Self { memo, layout, steps }, ListedWorlds { listing, worlds }) = (self, listed);
+        let builder =
+            StepBuilder { memo, shape: memo.model.shape(), layout: *layout, lists_self_loops: true };
+        let has_deltas = layout.store != PacketStore::Fifo && !builder.shape.has_world_rules;
+        let mut ahead = listing.begin(*layout, steps, words);
+        worlds.clear();
+        for record in layout.records(words).take(Listing::STEPS) {
+            ahead.prefetch(&builder, steps);
+            worlds.push(
+                (has_deltas && is_wanted(record)).then(|| listing.add(&builder, steps, record, Ample::ALL)),
+            );
+            if listing.is_full() {
+                break;
             }
-            for at in from..to {
-                let driven = steps.driven_firings[at as usize];
-                let state = layout.target_state(record, driven.target);
-                enabled.push(match steps.cache.get(driven.firing, state) {
-                    Some(step) => step.delta,
-                    None => {
-                        let Some(firings) =
-                            steps.driven(vars, packet).map(|driven| Arc::clone(&driven.firings))
-                        else {
-                            return false;
-                        };
-                        builder.learn(steps, (vars, state, packet), &firings.firings[(at - from) as usize])
-                    }
-                });
-            }
-        }
-        let mut are_deltas = true;
-        enabled.retain(|at| {
-            let Delta { kind, counter, .. } = steps.deltas[*at as usize];
-            are_deltas &= kind != StepKind::Slow;
-            counter == NONE || record[layout.counter(counter as usize)] > 0
-        });
-        are_deltas
-    }
-
-    /// Prepares the calls of [`Self::find`] for the next records, which these words begin with.
-    #[inline]
-    pub(crate) fn prefetch(&self, words: &[u32]) {
-        let (steps, mut later) = (&self.steps, self.layout.records(words));
-        if steps.cache.len() < LARGE {
-            return;
-        }
-        if let Some(first) = later.next() {
-            steps.for_each_delta(self.layout, first, |at| steps.prefetch_delta(at));
-        }
-        if let Some(second) = later.next() {
-            steps.prefetch_rows(self.layout, second);
-            steps.prefetch_driven(self.layout, second);
         }
     }
 
-    /// The step at a position, and the packets that it adds.
+    /// The number of ids.
+    pub(crate) fn len(&self) -> usize {
+        self.steps.listed.len()
+    }
+
+    /// Whether a listed step is enabled in its world; `None` if it is no delta.
+    pub(crate) fn is_enabled(&self, id: u32, record: &[u32]) -> Option<bool> {
+        let (&Delta { kind, counter, .. }, _) = self.get(id);
+        (kind != StepKind::Slow).then(|| counter == NONE || record[self.layout.counter(counter as usize)] > 0)
+    }
+
+    /// A step, and the packets that it adds.
     #[inline]
-    pub(crate) fn get(&self, at: u32) -> (&Delta, &[u32]) {
-        let delta = &self.steps.deltas[at as usize];
+    pub(crate) fn get(&self, id: u32) -> (&Delta, &[u32]) {
+        let delta = &self.steps.deltas[self.steps.listed[id as usize].delta as usize];
         (delta, self.steps.added_by(delta))
+    }
+
+    /// Prepares calls of [`Self::get`].
+    #[inline]
+    pub(crate) fn prefetch(&self, ids: impl Iterator<Item = u32>) {
+        ids.for_each(|id| self.steps.prefetch_delta(self.steps.listed[id as usize].delta));
     }
 
     /// The approximate size in bytes.

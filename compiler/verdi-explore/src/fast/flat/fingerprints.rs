@@ -33,6 +33,12 @@ pub(super) fn of_record(layout: RecordLayout, record: &[u32]) -> u64 {
     }
 }
 
+/// A fingerprint with one copy less of some packets.
+#[inline(always)]
+pub(super) fn without(fingerprint: u64, packets: &[u32]) -> u64 {
+    packets.iter().map(|id| packet(*id)).fold(fingerprint, u64::wrapping_sub)
+}
+
 #[inline]
 pub(super) fn state(node: usize, state: u32) -> u64 {
     splitmix64(STATES | (node as u64) << 32 | u64::from(state))

@@ -1,6 +1,6 @@
 //! Steps that are slow only because observers or the history may notice them. If these stay as they are, the step is a delta after all.
 
-use super::expand::{CurrentWorld, ExpansionContext, RecordView, Worker};
+use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::steps::{Delta, NONE};
 use crate::fast::predicates::WorldView;
 use crate::fast::slow::{SlowPath, SlowStep};

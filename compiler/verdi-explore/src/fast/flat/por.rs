@@ -17,14 +17,25 @@
 //!
 //! The ample set depends on the world alone. The reduced graph is therefore the same for any number of workers.
 
-use super::expand::{CurrentWorld, ExpansionContext, Worker};
-use super::steps::{NONE, StepKind, StepTable};
+use super::context::{ExpansionContext, Worker};
+use super::steps::{NONE, Source, StepKind, StepTable};
 use crate::fast::slow::SlowStep;
 use verdi_core::{PacketStore, PropertyKind};
-use verdi_machine::{Firings, Influence, Influences, PacketOp};
+use verdi_machine::{Influence, Influences, PacketOp};
 
-/// The set of all nodes: the world is fully expanded.
-pub(super) const ALL_NODES: u64 = u64::MAX;
+/// The nodes whose steps are taken, a bit for each. The others are postponed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Ample(u64);
+
+impl Ample {
+    /// The world is fully expanded.
+    pub(super) const ALL: Self = Self(u64::MAX);
+
+    #[inline]
+    pub(super) fn has(self, node: u32) -> bool {
+        self == Self::ALL || self.0 & 1_u64.checked_shl(node).unwrap_or(0) != 0
+    }
+}
 
 /// A step because of which a world has to be fully expanded.
 struct FullExpansion;
@@ -103,91 +114,80 @@ struct StepChange<'a> {
 }
 
 impl ExpansionContext<'_> {
-    /// The nodes whose steps are an ample set of the current world, a bit for each; [`ALL_NODES`] if no smaller set is
-    /// found.
-    pub(super) fn ample_set(
-        &self,
-        worker: &mut Worker,
-        current: CurrentWorld<'_>,
-        influences: &Influences,
-    ) -> u64 {
-        if self.shape.has_world_rules || self.summarize_world(worker, current, influences).is_err() {
-            return ALL_NODES;
+    /// The nodes whose steps are an ample set of a world.
+    pub(super) fn ample_set(&self, worker: &mut Worker, record: &[u32], influences: &Influences) -> Ample {
+        if self.shape.has_world_rules || self.summarize_world(worker, record, influences).is_err() {
+            return Ample::ALL;
         }
         // If nothing else has an effect any more, a step that only uses up a bound would hide a deadlock.
         let needs_effect = self.shape.properties.contains(&PropertyKind::NoDeadlock);
-        worker.summaries.smallest_ample_set(needs_effect).unwrap_or(ALL_NODES)
+        worker.summaries.smallest_ample_set(needs_effect).map_or(Ample::ALL, Ample)
     }
 
     /// Summarizes every step that is enabled in the current world, or will be once a queue has moved on.
     fn summarize_world(
         &self,
         worker: &mut Worker,
-        current: CurrentWorld<'_>,
+        record: &[u32],
         influences: &Influences,
     ) -> Result<(), FullExpansion> {
         let nodes = self.layout.nodes;
         worker.summaries.nodes.clear();
         worker.summaries.nodes.resize(nodes, NodeSummary::default());
-        let vars = current.record[self.layout.vars()];
-        for node in 0..=nodes {
-            let state = if node < nodes { current.record[self.layout.node(node)] } else { 0 };
-            let (from, to) = self.row(worker, vars, node, state).all;
-            for at in from..to {
-                let delta = worker.steps.undriven[at as usize];
-                self.summarize_step(worker, current, influences, delta, true)?;
-            }
+        let (builder, vars) = (self.step_builder(), record[self.layout.vars()]);
+        for node in 0..builder.sources(&mut worker.steps, vars).nodes.len() {
+            let source = builder.sources(&mut worker.steps, vars).nodes[node];
+            self.summarize_sources(worker, record, influences, source, true)?;
         }
-        let packets = &current.record[self.layout.header_len()..];
+        let mut summarize = |packet: u32, is_head: bool, is_enabled: bool| {
+            let source = builder.packet_source(&mut worker.steps, (vars, packet), is_head);
+            self.summarize_sources(worker, record, influences, source, is_enabled)
+        };
+        let packets = &record[self.layout.header_len()..];
         if self.layout.store != PacketStore::Fifo {
-            return packets.iter().try_for_each(|packet| {
-                let firings = self.memo.driven(vars, *packet, true);
-                self.summarize_firings(worker, current, influences, (vars, *packet), &firings, true)
-            });
+            return packets.iter().try_for_each(|packet| summarize(*packet, true, true));
         }
         for pair in packets.chunks_exact(2) {
-            let content = self.queues.content(pair[0] as usize, pair[1]);
-            for (at, packet) in content.iter().enumerate() {
-                let driver = (vars, *packet);
+            for (at, packet) in self.queues.content(pair[0] as usize, pair[1]).iter().enumerate() {
                 // Behind the head of its queue, a packet may drive some steps now and others once it is the head.
-                let firings = self.memo.driven(vars, *packet, true);
-                self.summarize_firings(worker, current, influences, driver, &firings, at == 0)?;
+                summarize(*packet, true, at == 0)?;
                 if at > 0 {
-                    let firings = self.memo.driven(vars, *packet, false);
-                    self.summarize_firings(worker, current, influences, driver, &firings, true)?;
+                    summarize(*packet, false, true)?;
                 }
             }
         }
         Ok(())
     }
 
-    /// Summarizes the firings that a packet drives. `is_enabled` is false for those that wait for its queue.
-    fn summarize_firings(
+    /// Summarizes the steps of a node or a packet, given its first source. `is_enabled` is false for those that wait for a queue.
+    fn summarize_sources(
         &self,
         worker: &mut Worker,
-        current: CurrentWorld<'_>,
+        record: &[u32],
         influences: &Influences,
-        driver: (u32, u32),
-        firings: &Firings,
+        first: Source,
         is_enabled: bool,
     ) -> Result<(), FullExpansion> {
-        for firing in &firings.firings {
-            let delta = self.delta_of(worker, current, driver, firing);
-            self.summarize_step(worker, current, influences, delta, is_enabled)?;
+        let mut next = Some(first);
+        while let Some(source) = next {
+            for at in self.step_builder().all_steps(&mut worker.steps, source.key(record, 0), true) {
+                self.summarize_step(worker, record, influences, worker.steps.all[at], is_enabled)?;
+            }
+            next = worker.steps.source_after(source);
         }
-        if firings.faults.is_empty() { Ok(()) } else { Err(FullExpansion) }
+        Ok(())
     }
 
     /// Adds a step to the summary of its node.
     fn summarize_step(
         &self,
         worker: &mut Worker,
-        current: CurrentWorld<'_>,
+        record: &[u32],
         influences: &Influences,
         delta: u32,
         is_enabled: bool,
     ) -> Result<(), FullExpansion> {
-        if self.is_exhausted(&worker.steps, current, delta) {
+        if self.is_exhausted(&worker.steps, record, delta) {
             return Ok(());
         }
         let at = delta as usize;
@@ -197,7 +197,7 @@ impl ExpansionContext<'_> {
         let summary = match worker.summaries.by_delta[at] {
             Some(summary) => summary,
             None => {
-                let summary = self.summary(&worker.steps, current, influences, delta)?;
+                let summary = self.summary(&worker.steps, record, influences, delta)?;
                 worker.summaries.by_delta[at] = Some(summary);
                 summary
             }
@@ -216,8 +216,8 @@ impl ExpansionContext<'_> {
     }
 
     /// Whether a bound of the step has no firings left. Then it can never happen again.
-    fn is_exhausted(&self, steps: &StepTable, current: CurrentWorld<'_>, delta: u32) -> bool {
-        let is_zero = |counter: u32| current.record[self.layout.counter(counter as usize)] == 0;
+    fn is_exhausted(&self, steps: &StepTable, record: &[u32], delta: u32) -> bool {
+        let is_zero = |counter: u32| record[self.layout.counter(counter as usize)] == 0;
         let delta = &steps.deltas[delta as usize];
         match delta.kind {
             StepKind::Slow => match &steps.slow[delta.choice as usize] {
@@ -232,7 +232,7 @@ impl ExpansionContext<'_> {
     fn summary(
         &self,
         steps: &StepTable,
-        current: CurrentWorld<'_>,
+        record: &[u32],
         influences: &Influences,
         delta: u32,
     ) -> Result<StepSummary, FullExpansion> {
@@ -249,7 +249,7 @@ impl ExpansionContext<'_> {
                 changes_shared: delta.vars != NONE,
             };
             let is_self_loop = delta.kind == StepKind::SelfLoop;
-            return Ok(StepSummary { is_self_loop, ..self.summarize_change(current, influences, &change) });
+            return Ok(StepSummary { is_self_loop, ..self.summarize_change(record, influences, &change) });
         }
         // A guard or a domain that faults is visible in every world.
         let SlowStep::Firing(firing, reaction) = &steps.slow[delta.choice as usize] else {
@@ -275,13 +275,13 @@ impl ExpansionContext<'_> {
             added: &added,
             changes_shared: update.vars.is_some() || !update.events.is_empty(),
         };
-        Ok(self.summarize_change(current, influences, &change))
+        Ok(self.summarize_change(record, influences, &change))
     }
 
     /// The summary of a step that is no self-loop.
     fn summarize_change(
         &self,
-        current: CurrentWorld<'_>,
+        record: &[u32],
         influences: &Influences,
         change: &StepChange<'_>,
     ) -> StepSummary {
@@ -294,16 +294,16 @@ impl ExpansionContext<'_> {
         let makes_progress = !change.counters.is_empty()
             || !change.removed.is_empty() && (change.added.is_empty() || influence.descends && !re_adds);
         let is_eligible =
-            is_independent && makes_progress && !change.changes_shared && self.is_invisible(current, change);
+            is_independent && makes_progress && !change.changes_shared && self.is_invisible(record, change);
         let disappears = |packet: &u32| !change.added.contains(packet);
         let has_effect = change.state.is_some() || change.removed.iter().any(disappears);
         StepSummary { influence, is_self_loop: false, is_eligible, has_effect }
     }
 
     /// Whether no property can distinguish the target's states before and after a step.
-    fn is_invisible(&self, current: CurrentWorld<'_>, change: &StepChange<'_>) -> bool {
+    fn is_invisible(&self, record: &[u32], change: &StepChange<'_>) -> bool {
         let (Some(node), Some(after)) = (change.target, change.state) else { return true };
-        let before = current.record[self.layout.node(node as usize)];
+        let before = record[self.layout.node(node as usize)];
         let projection = |predicate: usize, state| self.memo.model.projection(predicate as u32, node, state);
         let predicates = self.shape.predicates.iter().enumerate();
         let mut reading = predicates.filter(|(_, predicate)| predicate.nodes.contains(&node));

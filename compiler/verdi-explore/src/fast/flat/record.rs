@@ -58,10 +58,11 @@ impl RecordLayout {
         std::iter::from_fn(move || words.split_off(..self.header_len() + *words.first()? as usize))
     }
 
-    /// The state of the node where a firing's event happens; 0 if `target` is [`NONE`].
-    #[inline]
-    pub(super) fn target_state(self, record: &[u32], target: u32) -> u32 {
-        if target == NONE { 0 } else { record[self.node(target as usize)] }
+    /// Those of the first 32 counters that are 0, a bit for each.
+    #[inline(always)]
+    pub(super) fn exhausted(self, record: &[u32]) -> u32 {
+        let counters = record[self.counter(0)..self.header_len()].iter().rev();
+        counters.fold(0, |all, remaining| all << 1 | u32::from(*remaining == 0))
     }
 
     /// The number of packets in flight, copies included.
@@ -111,38 +112,42 @@ impl RecordLayout {
     }
 
     /// Appends the record that a delta leads to from another one. `added` are the packets that it adds.
-    #[inline]
-    pub(crate) fn append_after(self, from: &[u32], delta: &Delta, mut added: &[u32], to: &mut Vec<u32>) {
-        let start = to.len();
-        to.extend_from_slice(&from[..self.header_len()]);
-        if delta.node != NONE {
-            to[start + self.node(delta.node as usize)] = delta.state;
-        }
+    #[inline(always)]
+    pub(crate) fn append_after(self, from: &[u32], delta: &Delta, added: &[u32], to: &mut Vec<u32>) {
+        let (start, head) = (to.len(), self.header_len());
+        to.extend_from_slice(from);
+        let (header, packets) = to[start..].split_at_mut(head);
+        // Without a node, this is the length, which is set last.
+        header[delta.node.wrapping_add(1) as usize] = delta.state;
         if delta.vars != NONE {
-            to[start + self.vars()] = delta.vars;
+            header[self.vars()] = delta.vars;
         }
         if delta.counter != NONE {
-            to[start + self.counter(delta.counter as usize)] -= 1;
+            header[self.counter(delta.counter as usize)] -= 1;
         }
-        // Merges the packets of the record with the added ones: both are ascending.
-        let mut removed = delta.removed;
-        for &packet in &from[self.header_len()..] {
-            while let Some((first, rest)) = added.split_first()
-                && *first <= packet
-            {
-                if *first < packet || self.store == PacketStore::Bag {
-                    to.push(*first);
+        if delta.removed != NONE {
+            // From the last packet on, each takes the place of the one before, down to the removed one.
+            let mut moved = NONE;
+            for packet in packets.iter_mut().rev() {
+                moved = std::mem::replace(packet, moved);
+                if moved == delta.removed {
+                    break;
                 }
-                added = rest;
             }
-            if packet == removed {
-                removed = NONE;
-            } else {
+            to.pop();
+        }
+        for &packet in added {
+            if self.store == PacketStore::Bag || !to[start + head..].contains(&packet) {
                 to.push(packet);
+                let packets = &mut to[start + head..];
+                let mut at = packets.len() - 1;
+                while at > 0 && packets[at - 1] > packet {
+                    (packets[at], at) = (packets[at - 1], at - 1);
+                }
+                packets[at] = packet;
             }
         }
-        to.extend_from_slice(added);
-        to[start] = (to.len() - start - self.header_len()) as u32;
+        to[start] = (to.len() - start - head) as u32;
     }
 
     /// The id of a queue's content.

@@ -6,7 +6,7 @@
 //! Every process numbers the parts of worlds itself. A world is sent with the numbers of its sender, which explains each of them to a receiver
 //! before it uses it there.
 
-use super::expand::{ExpansionContext, Worker};
+use super::context::{ExpansionContext, Worker};
 use super::record::RecordLayout;
 use crate::fast::memo::Memo;
 use crate::fast::recent_keys::RecentKeys;

@@ -1,17 +1,18 @@
 //! Looks up successors in the visited set, and builds those that are new.
 //!
-//! Successors are pending until there are enough to wait for their slots together.
+//! The slot of a successor is prefetched as soon as its fingerprint is known. It is pending while further ones are computed.
 
 use super::chunk::Chunk;
-use super::expand::{CurrentWorld, ExpansionContext, RecordView, Worker};
+use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
+use super::dead::DeadCache;
 use super::fingerprints;
-use super::steps::NONE;
+use super::steps::{NONE, StepTable};
 use crate::fast::visited::Inserted;
+use crate::fast::worker::WorkerState;
 use std::sync::atomic::Ordering;
-use verdi_machine::Predicate;
 
 /// How many words a chunk has before the next one begins.
-const CHUNK: usize = 1 << 15;
+const CHUNK: usize = 7 << 12;
 
 /// A successor that is not looked up yet.
 #[derive(Clone, Copy, Debug)]
@@ -40,15 +41,17 @@ impl ExpansionContext<'_> {
         for world in std::mem::take(&mut worker.unplaced) {
             match self.slots.insert(world.fingerprint) {
                 Inserted::Known => {}
-                Inserted::New => self.add_world(worker, &world.record, world.parent, world.choice),
+                Inserted::New => {
+                    self.add_world(worker, (&world.record, world.fingerprint), world.parent, world.choice)
+                }
                 Inserted::Full => worker.unplaced.push(world),
             }
         }
         worker.unplaced.is_empty()
     }
 
-    /// Adds a successor to the pending ones, unless the step is a self-loop.
-    #[inline]
+    /// Adds a successor to the pending ones, unless it is known.
+    #[inline(always)]
     pub(super) fn push_successor(
         &self,
         worker: &mut Worker,
@@ -60,26 +63,39 @@ impl ExpansionContext<'_> {
             let parent = worker.local.current;
             let makes_dead = self.dead.is_some() && !worker.dead.dying.is_empty();
             let offset = current.offset;
+            let (is_new, len) = (worker.recent.slots(1).insert(fingerprint), worker.pending.len());
+            self.slots.prefetch_if(is_new, fingerprint);
             worker.pending.push(Successor { fingerprint, offset, delta, parent, makes_dead });
+            worker.pending.truncate(len + usize::from(is_new));
         }
+    }
+
+    /// The same for the steps of a listing in a search without reductions, as long as they are simple. Returns their number.
+    #[inline(always)]
+    pub(super) fn push_simple(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) -> usize {
+        let (listed, mut recent) = (worker.steps.listed.as_slice(), worker.recent.slots(steps.len()));
+        let (mut pending, slots) = (std::mem::take(&mut worker.pending), self.slots);
+        let (offset, parent, mut taken) = (current.offset, worker.local.current, 0);
+        for step in steps.iter().map(|at| listed[*at as usize]).take_while(|step| step.is_simple) {
+            let fingerprint = current.fingerprint.wrapping_add(step.fingerprint);
+            let (is_new, len) = (recent.insert(fingerprint), pending.len());
+            slots.prefetch_if(is_new, fingerprint);
+            pending.push(Successor { fingerprint, offset, delta: step.delta, parent, makes_dead: false });
+            pending.truncate(len + usize::from(is_new));
+            taken += 1;
+        }
+        worker.pending = pending;
+        taken
     }
 
     /// Looks up all pending successors. `words` are those of the chunk that their predecessors are in.
     pub(super) fn insert_pending(&self, worker: &mut Worker, words: &[u32]) {
         let mut pending = std::mem::take(&mut worker.pending);
-        let (mut recent, mut kept) = (worker.recent.slots(pending.len()), 0);
-        for at in 0..pending.len() {
-            pending[kept] = pending[at];
-            let is_new = recent.insert(pending[at].fingerprint);
-            self.slots.prefetch_if(is_new, pending[at].fingerprint);
-            kept += usize::from(is_new);
-        }
-        pending.truncate(kept);
         if self.share.is_some() {
             pending.retain(|successor| !self.leave_successor(worker, words, *successor));
         }
         let new = self.slots.retain_new(&mut pending, |successor| successor.fingerprint);
-        pending[..new].iter().for_each(|successor| self.add_successor(worker, words, *successor));
+        self.add_successors(worker, words, &pending[..new]);
         pending[new..].iter().for_each(|successor| self.keep_unplaced(worker, words, *successor));
         pending.clear();
         worker.pending = pending;
@@ -91,7 +107,7 @@ impl ExpansionContext<'_> {
         let Successor { fingerprint, parent, .. } = successor;
         let choice = worker.steps.deltas[successor.delta as usize].choice;
         let mut record = Vec::new();
-        self.append_successor(worker, words, successor, &mut record);
+        self.append_successor((&worker.steps, &mut worker.dead), words, successor, &mut record);
         worker.unplaced.push(BuiltWorld { fingerprint, record, parent, choice });
         self.shared.halt.store(true, Ordering::Relaxed);
     }
@@ -107,87 +123,82 @@ impl ExpansionContext<'_> {
             |node| if node == delta.node { delta.state } else { from[self.layout.node(node as usize)] };
         let Some(owner) = self.other_owner(worker, state) else { return false };
         self.leave(worker, owner, successor.fingerprint, |worker, records| {
-            self.append_successor(worker, words, successor, records);
+            self.append_successor((&worker.steps, &mut worker.dead), words, successor, records);
         });
         true
     }
 
     /// Appends the record of a successor to `to`. `words` are those of the chunk that its predecessor is in.
     #[inline(always)]
-    fn append_successor(&self, worker: &mut Worker, words: &[u32], successor: Successor, to: &mut Vec<u32>) {
-        let (layout, delta) = (self.layout, &worker.steps.deltas[successor.delta as usize]);
+    fn append_successor(
+        &self,
+        (steps, cache): (&StepTable, &mut DeadCache),
+        words: &[u32],
+        successor: Successor,
+        to: &mut Vec<u32>,
+    ) {
+        let (layout, delta) = (self.layout, &steps.deltas[successor.delta as usize]);
         let words = &words[successor.offset as usize..];
         let from = &words[..layout.len(words)];
         let start = to.len();
-        layout.append_after(from, delta, worker.steps.added_by(delta), to);
+        layout.append_after(from, delta, steps.added_by(delta), to);
         if successor.makes_dead
             && let Some(dead) = self.dead
         {
-            worker.dead.strip(dead, layout, to, start);
+            cache.strip(dead, layout, to, start);
         }
     }
 
-    /// The position of the chunk that the next new world goes to.
-    #[inline(always)]
-    fn open_chunk(worker: &mut Worker) -> usize {
-        if worker.new_worlds.last().is_none_or(|chunk| chunk.words.len() > CHUNK) {
-            let words = Vec::with_capacity(CHUNK + CHUNK / 16);
-            let first = worker.local.next_number();
-            worker.new_worlds.push(Chunk { first, words, ..Chunk::default() });
-        }
-        worker.new_worlds.len() - 1
-    }
-
-    /// Builds a new world, and evaluates the properties that its step may have changed.
-    fn add_successor(&self, worker: &mut Worker, words: &[u32], successor: Successor) {
-        let delta = worker.steps.deltas[successor.delta as usize];
-        let open = Self::open_chunk(worker);
-        let mut records = std::mem::take(&mut worker.new_worlds[open].words);
-        let start = records.len();
-        self.append_successor(worker, words, successor, &mut records);
-        let chunk = &mut worker.new_worlds[open];
-        chunk.words = records;
-        let view = RecordView { context: self, record: &chunk.words[start..] };
-        if !worker.local.leads_on(self.shared, self.memo.model, &view) {
-            return chunk.words.truncate(start);
-        }
-        let number = worker.local.add_world(successor.parent, delta.choice);
-        chunk.worlds += 1;
-        let record = &worker.new_worlds[open].words[start..];
-        let key = worker.harmless.key(record);
-        if worker.local.predicates.is_empty() || key.is_some_and(|key| worker.harmless.contains(key)) {
+    /// Builds new worlds, and evaluates the properties that their steps may have changed.
+    #[inline(never)]
+    fn add_successors(&self, worker: &mut Worker, words: &[u32], new: &[Successor]) {
+        let Worker { local, steps, dead, harmless, new_worlds, .. } = worker;
+        if new.is_empty() {
             return;
         }
-        let packets = delta.removed != NONE || delta.added.0 != delta.added.1;
-        let same = |at: usize| {
-            let predicate: &Predicate = &self.shape.predicates[at];
-            !(delta.node != NONE && predicate.nodes.contains(&delta.node)
-                || delta.vars != NONE && predicate.vars
-                || packets && predicate.packets)
-        };
-        let view = RecordView { context: self, record };
-        if !worker.local.check_world(self.shared, self.memo.model, &view, number, same) {
-            key.into_iter().for_each(|key| worker.harmless.insert(key));
+        if steps.lists.is_large() {
+            new.iter().for_each(|successor| steps.prefetch_delta(successor.delta));
+        }
+        let chunk = open_chunk(new_worlds, local);
+        for successor in new {
+            let (delta, start) = (&steps.deltas[successor.delta as usize], chunk.words.len());
+            self.append_successor((steps, dead), words, *successor, &mut chunk.words);
+            let view = RecordView { context: self, record: &chunk.words[start..] };
+            if !local.leads_on(self.shared, self.memo.model, &view) {
+                chunk.words.truncate(start);
+                continue;
+            }
+            let number = local.add_world(successor.parent, delta.choice);
+            chunk.fingerprints.push(successor.fingerprint);
+            chunk.worlds += 1;
+            let key = harmless.key(view.record);
+            if local.predicates.is_empty() || key.is_some_and(|key| harmless.contains(key)) {
+                continue;
+            }
+            let same = |predicate: usize| !delta.may_change(&self.shape.predicates[predicate]);
+            if !local.check_world(self.shared, self.memo.model, &view, number, same) {
+                key.into_iter().for_each(|key| harmless.insert(key));
+            }
         }
     }
 
     /// Adds a new world that is built already, and evaluates the properties.
-    fn add_world(&self, worker: &mut Worker, record: &[u32], parent: u32, choice: u32) {
+    fn add_world(&self, worker: &mut Worker, (record, fingerprint): (&[u32], u64), parent: u32, choice: u32) {
         let view = RecordView { context: self, record };
         if !worker.local.leads_on(self.shared, self.memo.model, &view) {
             return;
         }
-        let open = Self::open_chunk(worker);
+        let chunk = open_chunk(&mut worker.new_worlds, &worker.local);
         let number = worker.local.add_world(parent, choice);
-        let chunk = &mut worker.new_worlds[open];
         chunk.words.extend_from_slice(record);
+        chunk.fingerprints.push(fingerprint);
         chunk.worlds += 1;
         worker.local.check_world(self.shared, self.memo.model, &view, number, |_| false);
     }
 
     /// What the visited set stores of a world: its fingerprint, or that of its class under symmetry reduction.
     pub(super) fn key(&self, worker: &mut Worker, record: &[u32]) -> u64 {
-        if self.is_symmetric() {
+        if self.is_symmetric {
             self.class_fingerprinter().of_record(&mut worker.symmetry, record)
         } else {
             fingerprints::of_record(self.layout, record)
@@ -214,11 +225,23 @@ impl ExpansionContext<'_> {
         }
         match self.slots.insert(fingerprint) {
             Inserted::Known => {}
-            Inserted::New => self.add_world(worker, record, parent, choice),
+            Inserted::New => self.add_world(worker, (record, fingerprint), parent, choice),
             Inserted::Full => {
                 worker.unplaced.push(BuiltWorld { fingerprint, record: record.to_vec(), parent, choice });
                 self.shared.halt.store(true, Ordering::Relaxed);
             }
         }
     }
+}
+
+/// The chunk that the next new worlds go to.
+#[inline(always)]
+fn open_chunk<'c>(chunks: &'c mut Vec<Chunk>, local: &WorkerState) -> &'c mut Chunk {
+    if chunks.last().is_none_or(|chunk| chunk.words.len() > CHUNK) {
+        // The worlds of a batch stay together.
+        let words = Vec::with_capacity(CHUNK + CHUNK / 7);
+        chunks.push(Chunk { first: local.next_number(), words, ..Chunk::default() });
+    }
+    let last = chunks.len() - 1;
+    &mut chunks[last]
 }

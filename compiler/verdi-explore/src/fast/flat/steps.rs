@@ -1,17 +1,23 @@
 //! The steps that a worker knows, as deltas on records.
+//!
+//! The steps of a world are those of its *sources*, which are its nodes and packets (`sources`). Those of a source in a state are a list
+//! (`lists`) of deltas (`build`).
 
 mod build;
+mod lists;
+mod sources;
 
 pub(super) use build::StepBuilder;
+pub(super) use lists::{ListKey, ListedStep, StepList};
+pub(super) use sources::Source;
 
-use super::record::RecordLayout;
-use super::step_cache::StepCache;
 use crate::fast::prefetch::prefetch;
 use crate::fast::slow::SlowStep;
+use lists::StepLists;
 use rustc_hash::FxHashMap;
-use std::sync::Arc;
-use verdi_core::PacketStore;
-use verdi_machine::Firings;
+use sources::{Origin, Sources};
+use verdi_core::RuleId;
+use verdi_machine::{Fault, Predicate};
 
 /// The absence of an id.
 pub(crate) const NONE: u32 = u32::MAX;
@@ -39,10 +45,27 @@ pub(crate) struct Delta {
 }
 
 impl Delta {
-    /// Whether it changes nothing in any world.
+    /// A delta that changes nothing.
+    const NO_CHANGE: Self = Self {
+        fingerprint: 0,
+        choice: NONE,
+        node: NONE,
+        state: NONE,
+        vars: NONE,
+        removed: NONE,
+        added: (0, 0),
+        counter: NONE,
+        bound: NONE,
+        kind: StepKind::SelfLoop,
+    };
+
+    /// Whether it changes anything that a predicate reads.
     #[inline]
-    pub(crate) fn is_self_loop(&self) -> bool {
-        self.kind == StepKind::SelfLoop
+    pub(super) fn may_change(&self, predicate: &Predicate) -> bool {
+        let moves_packets = self.removed != NONE || self.added.0 != self.added.1;
+        self.node != NONE && predicate.nodes.contains(&self.node)
+            || self.vars != NONE && predicate.vars
+            || moves_packets && predicate.packets
     }
 }
 
@@ -59,62 +82,21 @@ pub(super) enum StepKind {
     Slow,
 }
 
-/// The steps of a node in a state that no packet drives.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Row {
-    /// Where all of them are in [`StepTable::undriven`].
-    pub(super) all: (u32, u32),
-    /// Where those that may lead to another world are in [`StepTable::batches`].
-    pub(super) batches: (u32, u32),
-    pub(super) self_loops: u32,
-    /// The bounds that hold back the others in every world, a bit for each.
-    pub(super) held_back: u64,
-}
-
-/// Adjacent steps of a row with the same counter, or with none.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Batch {
-    pub(super) counter: u32,
-    pub(super) bound: u32,
-    /// Where they are in [`StepTable::undriven`].
-    pub(super) steps: (u32, u32),
-}
-
-/// What a packet drives.
-#[derive(Clone, Debug)]
-pub(super) struct Driven {
-    pub(super) firings: Arc<Firings>,
-    /// Where its firings are in [`StepTable::driven_firings`].
-    pub(super) range: (u32, u32),
-    /// The bounds of 0 that hold back further firings, a bit for each.
-    pub(super) held_back: u64,
-    /// Whether a domain or a guard faults.
-    pub(super) faults: bool,
-}
-
-/// A firing that a packet drives, and the node where its event happens, or [`NONE`].
-#[derive(Clone, Copy, Debug)]
-pub(super) struct DrivenFiring {
-    pub(super) firing: u32,
-    pub(super) target: u32,
-}
-
 /// The steps that a worker knows.
 #[derive(Debug, Default)]
 pub(super) struct StepTable {
-    /// The steps that no packet drives, by variables, node (one past the last for no node) and state.
-    rows: Vec<Vec<Vec<Option<Row>>>>,
-    /// The positions in `deltas` of all steps in `rows`.
-    pub(super) undriven: Vec<u32>,
-    pub(super) batches: Vec<Batch>,
-    /// By variables and packet, for packets that are the first of their queue or in none.
-    driven: Vec<Vec<Option<Driven>>>,
-    /// The firings of all packets in `driven`.
-    pub(super) driven_firings: Vec<DrivenFiring>,
-    /// By variables and packet, for packets behind the first of their queue.
-    behind_head: FxHashMap<(u32, u32), Arc<Firings>>,
-    /// The steps of driven firings, by firing and state.
-    pub(super) cache: StepCache,
+    /// By variables.
+    sources: Vec<Option<Sources>>,
+    /// By the id of a source.
+    origins: Vec<Origin>,
+    pub(super) lists: StepLists,
+    /// The steps of all lists.
+    pub(super) listed: Vec<ListedStep>,
+    /// Positions in `deltas`: all steps of some sources in some states.
+    pub(super) all: Vec<u32>,
+    /// By source and state: where they are in `all`, if they may be needed again. Those up to `kept_len` may be.
+    kept: FxHashMap<(u32, u32), (u32, u32)>,
+    kept_len: usize,
     pub(super) deltas: Vec<Delta>,
     /// The packets that deltas add.
     pub(super) added: Vec<u32>,
@@ -124,24 +106,15 @@ pub(super) struct StepTable {
 }
 
 impl StepTable {
-    #[inline]
-    pub(super) fn row(&self, vars: u32, node: usize, state: u32) -> Option<Row> {
-        *self.rows.get(vars as usize)?.get(node)?.get(state as usize)?
+    /// The sources under some variables, if they are known.
+    #[inline(always)]
+    pub(super) fn sources(&self, vars: u32) -> Option<&Sources> {
+        self.sources.get(vars as usize)?.as_ref()
     }
 
-    /// Prefetches the rows of a world's nodes.
-    #[inline]
-    pub(super) fn prefetch_rows(&self, layout: RecordLayout, record: &[u32]) {
-        let nodes = self.rows.get(record[layout.vars()] as usize).into_iter().flatten();
-        for (rows, state) in nodes.zip(&record[layout.node(0)..layout.vars()]) {
-            prefetch(rows.as_ptr().wrapping_add(*state as usize));
-        }
-    }
-
-    /// Prefetches the cached steps of a world's packets.
-    #[inline]
-    pub(super) fn prefetch_driven(&self, layout: RecordLayout, record: &[u32]) {
-        self.for_each_driven(layout, record, |firing, state| self.cache.prefetch(firing, state));
+    /// The next source of the same packet.
+    pub(super) fn source_after(&self, source: Source) -> Option<Source> {
+        source.has_next.then(|| self.origins[source.id as usize + 1].source)
     }
 
     #[inline]
@@ -151,48 +124,34 @@ impl StepTable {
         prefetch(&raw const delta.kind);
     }
 
-    /// Calls a function with the position of each known delta that a packet of a bag or set drives.
-    #[inline(always)]
-    pub(super) fn for_each_delta(&self, layout: RecordLayout, record: &[u32], mut take: impl FnMut(u32)) {
-        self.for_each_driven(layout, record, |firing, state| {
-            self.cache.get(firing, state).into_iter().for_each(|step| take(step.delta));
-        });
-    }
-
-    /// Calls a function with each known firing that a packet of a bag or set drives, and the state of its target.
-    #[inline(always)]
-    fn for_each_driven(&self, layout: RecordLayout, record: &[u32], mut take: impl FnMut(u32, u32)) {
-        if layout.store == PacketStore::Fifo {
-            return;
-        }
-        for &packet in &record[layout.header_len()..] {
-            let Some(driven) = self.driven(record[layout.vars()], packet) else { continue };
-            for driven in &self.driven_firings[driven.range.0 as usize..driven.range.1 as usize] {
-                take(driven.firing, layout.target_state(record, driven.target));
-            }
-        }
-    }
-
     #[inline]
     pub(super) fn added_by(&self, delta: &Delta) -> &[u32] {
         &self.added[delta.added.0 as usize..delta.added.1 as usize]
     }
 
-    #[inline]
-    pub(super) fn driven(&self, vars: u32, packet: u32) -> Option<&Driven> {
-        self.driven.get(vars as usize)?.get(packet as usize)?.as_ref()
+    /// Adds a delta, and returns its position.
+    fn add(&mut self, delta: Delta) -> u32 {
+        self.deltas.push(delta);
+        self.deltas.len() as u32 - 1
+    }
+
+    /// Adds a step that is taken on the slow path.
+    fn add_slow(&mut self, step: SlowStep, unobserved: Option<u32>) -> u32 {
+        self.slow.push(step);
+        self.unobserved.push(unobserved);
+        self.add(Delta { choice: self.slow.len() as u32 - 1, kind: StepKind::Slow, ..Delta::NO_CHANGE })
+    }
+
+    /// Adds a step that reports the fault of a guard or a domain.
+    fn add_fault(&mut self, rule: RuleId, fault: Fault) -> u32 {
+        self.add_slow(SlowStep::Fault(rule, fault), None)
     }
 
     /// The approximate size in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        let deltas = self.deltas.len() * size_of::<Delta>() + self.slow.len() * size_of::<SlowStep>();
-        let driven = self.driven_firings.len() * size_of::<DrivenFiring>();
-        let rows = self.rows.iter().flatten().map(Vec::capacity).sum::<usize>() * size_of::<Option<Row>>();
-        (deltas
-            + rows
-            + self.batches.len() * size_of::<Batch>()
-            + self.cache.bytes()
-            + self.added.len() * 4
-            + driven) as u64
+        let deltas = size_of_val(self.deltas.as_slice()) + size_of_val(self.slow.as_slice());
+        let lists = self.lists.bytes() + size_of_val(self.listed.as_slice());
+        let sources = 4 * size_of_val(self.origins.as_slice()) + 17 * self.kept.capacity();
+        (deltas + lists + sources + 4 * (self.all.len() + self.added.len())) as u64
     }
 }

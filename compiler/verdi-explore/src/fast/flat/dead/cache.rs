@@ -26,8 +26,8 @@ pub(in crate::fast::flat) struct DeadCache {
     more_answers: FxHashMap<(u32, u32), bool>,
     /// The destination of each packet, and its bit among those to this node.
     destinations: Vec<Option<(u32, u64)>>,
-    /// By node: how many packets to it are known.
-    packets_to: Vec<u32>,
+    /// By node: the packets to it that are known, in the order of their bits.
+    packets_to: Vec<Vec<u32>>,
     /// By node: the packets to it that are in flight in the current world, and those of which there are several copies.
     current: Vec<(u64, u64)>,
     /// By the position of a delta: whether it is among `steps`.
@@ -55,7 +55,7 @@ impl DeadCache {
         self.more_answers.retain(|_, is_dead| !*is_dead);
     }
 
-    #[inline]
+    #[inline(always)]
     fn answers(&self, node: u32, state: u32) -> Answers {
         self.answers
             .get(node as usize)
@@ -102,8 +102,8 @@ impl DeadCache {
     fn add_packet(&mut self, dead: &DeadPackets<'_>, packet: u32) -> (u32, u64) {
         let (_, node) = dead.memo.model.ends(packet);
         let known = entry(&mut self.packets_to, node as usize);
-        let bit = 1_u64.checked_shl(*known).unwrap_or(OTHERS);
-        *known += 1;
+        let bit = 1_u64.checked_shl(known.len() as u32).unwrap_or(OTHERS);
+        known.push(packet);
         *entry(&mut self.destinations, packet as usize).insert((node, bit))
     }
 
@@ -122,8 +122,8 @@ impl DeadCache {
 
     /// Begins to expand a world.
     pub(in crate::fast::flat) fn begin_world(&mut self, dead: &DeadPackets<'_>, packets: &[u32]) {
-        self.current.clear();
         self.current.resize(dead.group_of.len(), (0, 0));
+        self.current.fill((0, 0));
         for packet in packets {
             let (node, bit) = self.destination(dead, *packet);
             let (any, several) = &mut self.current[node as usize];
@@ -132,17 +132,8 @@ impl DeadCache {
         }
     }
 
-    /// The packets to the node that a step changes which stay in flight, and are not known to be live afterwards.
-    #[inline]
-    fn endangered(&mut self, dead: &DeadPackets<'_>, delta: &Delta) -> u64 {
-        let Some(&(any, several)) = self.current.get(delta.node as usize) else { return 0 };
-        let removed = (delta.removed != NONE).then(|| self.destination(dead, delta.removed));
-        let removed = removed.filter(|(node, _)| *node == delta.node).map_or(0, |(_, bit)| bit);
-        (any & !removed | several) & !self.answers(delta.node, delta.state).live
-    }
-
     /// Notes a plain step, and lists the packets that it makes dead. `added` are the packets that it adds.
-    #[inline]
+    #[inline(always)]
     pub(in crate::fast::flat) fn take_step(
         &mut self,
         dead: &DeadPackets<'_>,
@@ -152,30 +143,45 @@ impl DeadCache {
         added: impl Iterator<Item = u32>,
     ) {
         self.dying.clear();
-        let is_noted = entry(&mut self.is_noted, at as usize);
-        if !std::mem::replace(is_noted, true) {
+        if self.is_noted.get(at as usize) != Some(&true) {
+            *entry(&mut self.is_noted, at as usize) = true;
             self.note(layout, delta, record);
         }
-        let state_of = |node: u32| match node == delta.node {
-            true => delta.state,
-            false => record[layout.node(node as usize)],
-        };
-        let endangered = self.endangered(dead, delta);
-        if endangered != 0 {
-            let mut removed = delta.removed;
-            for &packet in &record[layout.header_len()..] {
-                let (node, bit) = self.destination(dead, packet);
-                if packet == removed {
-                    removed = NONE;
-                } else if (node == delta.node) & (bit & endangered != 0)
-                    && self.is_dead(dead, packet, state_of)
-                {
-                    self.dying.push(packet);
-                }
+        if let Some(&(any, several)) = self.current.get(delta.node as usize) {
+            let answers = self.answers(delta.node, delta.state);
+            let removed = match self.destinations.get(delta.removed as usize) {
+                Some(Some((node, bit))) if *node == delta.node => *bit,
+                _ => 0,
+            };
+            // The packets to this node that stay in flight, and are not known to be live afterwards.
+            let mut endangered = (any & !removed | several) & !answers.live;
+            if endangered & (several | !answers.dead) != 0 {
+                self.list_dying(dead, delta, &record[layout.header_len()..], std::mem::take(&mut endangered));
+            }
+            while endangered != 0 {
+                self.dying.push(self.packets_to[delta.node as usize][endangered.trailing_zeros() as usize]);
+                endangered &= endangered - 1;
             }
         }
+        let state_of =
+            |node: u32| if node == delta.node { delta.state } else { record[layout.node(node as usize)] };
         for packet in added {
             if self.is_dead(dead, packet, state_of) {
+                self.dying.push(packet);
+            }
+        }
+    }
+
+    /// Lists each copy that is dead after a step, among some packets to the node that it changes.
+    #[inline(never)]
+    fn list_dying(&mut self, dead: &DeadPackets<'_>, delta: &Delta, in_flight: &[u32], among: u64) {
+        let mut removed = delta.removed;
+        for &packet in in_flight {
+            let (node, bit) = self.destination(dead, packet);
+            if packet == removed {
+                removed = NONE;
+            } else if (node == delta.node) & (bit & among != 0) && self.is_dead(dead, packet, |_| delta.state)
+            {
                 self.dying.push(packet);
             }
         }

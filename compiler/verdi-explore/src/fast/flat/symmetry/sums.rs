@@ -23,6 +23,8 @@ pub(in crate::fast::flat) struct SymmetrySums {
     /// By node and state.
     states: Vec<Vec<Option<ContributionId>>>,
     vars: Vec<Option<ContributionId>>,
+    /// By counter and the number of its firings that are used up.
+    counters: Vec<Vec<Option<ContributionId>>>,
     packets: Vec<Option<ContributionId>>,
     /// By queue and the id of its content.
     queues: FxHashMap<(u32, u32), ContributionId>,
@@ -40,8 +42,8 @@ impl SymmetrySums {
     }
 
     #[inline]
-    pub(in crate::fast::flat) fn prefetch_state(&self, node: usize, state: u32, depth: Depth) {
-        self.states.get(node).into_iter().for_each(|states| self.prefetch(states, state, depth));
+    pub(in crate::fast::flat) fn prefetch_states(&self, states: &[u32], depth: Depth) {
+        self.states.iter().zip(states).for_each(|(table, state)| self.prefetch(table, *state, depth));
     }
 
     #[inline]
@@ -124,6 +126,20 @@ impl ClassFingerprinter<'_> {
     }
 
     #[inline(always)]
+    fn counter(&self, symmetry: &mut SymmetrySums, counter: usize, used: u32) -> ContributionId {
+        let known = symmetry.counters.get(counter).and_then(|by_used| *by_used.get(used as usize)?);
+        known.unwrap_or_else(|| self.learn_counter(symmetry, counter, used))
+    }
+
+    #[cold]
+    fn learn_counter(&self, symmetry: &mut SymmetrySums, counter: usize, used: u32) -> ContributionId {
+        let mut sums = vec![0; self.symmetry.len()];
+        self.symmetry.add_counter(&mut sums, counter, (self.shape.counters[counter] - used).into());
+        *entry(entry(&mut symmetry.counters, counter), used as usize)
+            .insert(symmetry.contributions.add(&sums))
+    }
+
+    #[inline(always)]
     fn packet(&self, symmetry: &mut SymmetrySums, packet: u32) -> ContributionId {
         symmetry
             .packets
@@ -164,7 +180,12 @@ impl ClassFingerprinter<'_> {
         let states = record[1..layout.vars()].iter().enumerate();
         parts.extend(states.map(|(node, state)| self.state(symmetry, node as u32, *state)));
         parts.push(self.vars(symmetry, record[layout.vars()]));
-        let packets = &record[layout.header_len()..];
+        let (counters, packets) = record[layout.counter(0)..].split_at(layout.counters);
+        for (counter, (all, remaining)) in self.shape.counters.iter().zip(counters).enumerate() {
+            if *all > 0 {
+                parts.push(self.counter(symmetry, counter, all - remaining));
+            }
+        }
         if layout.store == PacketStore::Fifo {
             parts.extend(packets.chunks_exact(2).map(|pair| self.queue(symmetry, pair[0], pair[1])));
         } else {
@@ -176,11 +197,6 @@ impl ClassFingerprinter<'_> {
         }
         sums.resize(first.len(), Block::default());
         symmetry.contributions.add_up(first, &parts, sums);
-        for (counter, remaining) in record[layout.counter(0)..layout.header_len()].iter().enumerate() {
-            if *remaining > 0 {
-                self.symmetry.add_counter(sums.as_flattened_mut(), counter, (*remaining).into());
-            }
-        }
         symmetry.parts = parts;
         self.symmetry.fingerprint(sums)
     }

@@ -1,0 +1,226 @@
+//! Takes single steps.
+//!
+//! A step is almost always a delta. The fingerprint of the successor follows from the delta; the successor itself is built only if it is new
+//! (see `sink`).
+
+use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
+use super::fingerprints;
+use super::steps::{Delta, NONE, StepKind, StepTable};
+use crate::fast::slow::SlowPath;
+use crate::fast::worker::{SharedState, WorkerState};
+use std::convert::Infallible;
+use verdi_core::PacketStore;
+use verdi_machine::{Firing, IndexedModel, IndexedWorld, PacketOp, Update};
+
+impl ExpansionContext<'_> {
+    /// Takes steps of a listing, of which the simple ones are counted already.
+    #[inline(never)]
+    pub(super) fn take_listed(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
+        for at in steps {
+            let step = worker.steps.listed[*at as usize];
+            if !step.is_simple {
+                self.take_step(worker, current, step.delta);
+            } else if !current.skips_successors {
+                self.take_simple(worker, current, step.delta, step.fingerprint);
+            }
+        }
+    }
+
+    /// Takes any step.
+    #[inline(never)]
+    pub(super) fn take_step(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) {
+        let delta = &worker.steps.deltas[at as usize];
+        match delta.kind {
+            StepKind::Slow => return self.take_slow_step(worker, current, delta.choice),
+            StepKind::SelfLoop => {
+                worker.local.enabled = true;
+                worker.local.transitions += 1;
+                return;
+            }
+            StepKind::HeldBack => {
+                worker.local.enabled = true;
+                return worker.local.note_held_back(delta.bound);
+            }
+            StepKind::Plain => {}
+        }
+        worker.local.enabled = true;
+        if delta.counter != NONE && current.record[self.layout.counter(delta.counter as usize)] == 0 {
+            let bound = delta.bound;
+            worker.local.note_held_back(bound);
+            return;
+        }
+        worker.local.transitions += 1;
+        if current.skips_successors {
+            return;
+        }
+        match self.layout.store {
+            PacketStore::Set => self.take_plain(worker, current, at),
+            PacketStore::Bag | PacketStore::Fifo => self.take_simple(worker, current, at, delta.fingerprint),
+        }
+    }
+
+    /// Takes a plain step that no bound holds back and that adds no packets to a set. `change` is its [`Delta::fingerprint`].
+    #[inline(always)]
+    fn take_simple(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32, change: u64) {
+        if let Some(dead) = self.dead {
+            let delta = &worker.steps.deltas[at as usize];
+            let added = worker.steps.added_by(delta).iter().copied();
+            worker.dead.take_step(dead, self.layout, (at, delta), current.record, added);
+            worker.local.tally.dead_packets += worker.dead.dying.len() as u64;
+        }
+        let dying = if self.dead.is_some() { worker.dead.dying.as_slice() } else { &[] };
+        let known = match self.is_symmetric {
+            false => Some(fingerprints::without(current.fingerprint.wrapping_add(change), dying)),
+            true if dying.is_empty() => self.symmetry.after_known(&worker.symmetry, at),
+            true => None,
+        };
+        let fingerprint = known.unwrap_or_else(|| self.fingerprint_after(worker, current, at));
+        self.push_successor(worker, current, at, fingerprint);
+    }
+
+    /// Takes a plain step that no bound holds back.
+    fn take_plain(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) {
+        if let Some(dead) = self.dead {
+            let delta = &worker.steps.deltas[at as usize];
+            let added = self.added(&worker.steps, current, delta);
+            worker.dead.take_step(dead, self.layout, (at, delta), current.record, added);
+            worker.local.tally.dead_packets += worker.dead.dying.len() as u64;
+        }
+        let fingerprint = self.fingerprint_after(worker, current, at);
+        self.push_successor(worker, current, at, fingerprint);
+    }
+
+    /// The packets that are more in flight after a plain step.
+    #[inline(always)]
+    fn added<'s>(
+        &self,
+        steps: &'s StepTable,
+        current: CurrentWorld<'s>,
+        delta: &Delta,
+    ) -> impl Iterator<Item = u32> + 's {
+        let present = &current.record[self.layout.header_len()..];
+        let is_set = self.layout.store == PacketStore::Set;
+        steps
+            .added_by(delta)
+            .iter()
+            .copied()
+            .filter(move |packet| !is_set || present.binary_search(packet).is_err())
+    }
+
+    /// The fingerprint of the successor by a plain step, without the packets that it makes dead.
+    #[inline(never)]
+    fn fingerprint_after(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) -> u64 {
+        let Worker { steps, symmetry, dead, .. } = worker;
+        let (delta, dying) =
+            (&steps.deltas[at as usize], if self.dead.is_some() { dead.dying.as_slice() } else { &[] });
+        let added = self.added(steps, current, delta);
+        if self.is_symmetric {
+            return self.class_fingerprinter().after(symmetry, (at, delta), current.record, added, dying);
+        }
+        let mut fingerprint = current.fingerprint.wrapping_add(delta.fingerprint);
+        if self.layout.store == PacketStore::Set {
+            fingerprint = added.map(fingerprints::packet).fold(fingerprint, u64::wrapping_add);
+        }
+        fingerprints::without(fingerprint, dying)
+    }
+
+    fn move_packet(&self, record: &mut Vec<u32>, op: PacketOp) {
+        let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = op;
+        match (self.layout.store, op) {
+            (PacketStore::Fifo, _) => {
+                let queue = self.queues.between(self.memo.model.ends(packet));
+                let before = self.layout.queue(record, queue as u32);
+                self.layout.set_queue(record, queue as u32, self.queues.after(queue, before, op));
+            }
+            (_, PacketOp::Add(_)) => self.layout.add(record, packet),
+            (_, PacketOp::Remove(_)) => self.layout.remove(record, packet),
+        }
+    }
+}
+
+impl SlowPath for ExpansionContext<'_> {
+    type Current<'r> = CurrentWorld<'r>;
+    type Successor = Vec<u32>;
+    type Sink = Worker;
+    /// Every world fits into a record.
+    type Halt = Infallible;
+
+    fn model(&self) -> &dyn IndexedModel {
+        self.memo.model
+    }
+
+    fn shared(&self) -> &SharedState {
+        self.shared
+    }
+
+    fn local(worker: &mut Worker) -> &mut WorkerState {
+        &mut worker.local
+    }
+
+    fn skips_successors(current: CurrentWorld<'_>) -> bool {
+        current.skips_successors
+    }
+
+    fn trace(&self, current: CurrentWorld<'_>) -> u32 {
+        current.record[self.layout.trace()]
+    }
+
+    fn remaining(&self, current: CurrentWorld<'_>, counter: u32) -> u32 {
+        current.record[self.layout.counter(counter as usize)]
+    }
+
+    fn indexed(&self, current: CurrentWorld<'_>) -> IndexedWorld {
+        self.layout.decode(current.record, self.queues)
+    }
+
+    fn after(
+        &self,
+        worker: &mut Worker,
+        current: CurrentWorld<'_>,
+        firing: &Firing,
+        update: &Update,
+    ) -> Result<Vec<u32>, Infallible> {
+        let layout = self.layout;
+        let mut record = std::mem::take(&mut worker.scratch);
+        record.clear();
+        record.extend_from_slice(current.record);
+        for (_, counter) in &firing.counters {
+            let remaining = &mut record[layout.counter(*counter as usize)];
+            *remaining = remaining.saturating_sub(1);
+        }
+        if let Some(vars) = update.vars {
+            record[layout.vars()] = vars;
+        }
+        if let (Some(node), Some(state)) = (firing.target, update.state) {
+            record[layout.node(node as usize)] = state;
+        }
+        for op in &update.packets {
+            self.move_packet(&mut record, *op);
+        }
+        if self.shape.has_trace {
+            let view = RecordView { context: self, record: &record };
+            record[layout.trace()] = worker.local.trace_after(self.memo.model, &view, &update.events);
+        }
+        Ok(record)
+    }
+
+    fn encode(&self, _: &mut Worker, world: &IndexedWorld) -> Result<Vec<u32>, Infallible> {
+        Ok(self.layout.encode(world, self.queues, self.memo.model))
+    }
+
+    fn packet_count(&self, record: &Vec<u32>) -> u64 {
+        self.layout.packet_count(record, self.queues)
+    }
+
+    fn push(&self, worker: &mut Worker, current: CurrentWorld<'_>, mut record: Vec<u32>, choice: u32) {
+        if let Some(dead) = self.dead {
+            worker.dead.note_slow(self.layout, current.record, &record);
+            worker.local.tally.dead_packets += worker.dead.strip(dead, self.layout, &mut record, 0);
+        }
+        let parent = worker.local.current;
+        if record != current.record {
+            self.insert_world(worker, &record, parent, choice);
+        }
+        worker.scratch = record;
+    }
+}
