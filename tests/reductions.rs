@@ -35,7 +35,7 @@ fn reductions(program: &Program) -> Vec<(&'static str, Options)> {
         found.push((DEAD, Options { dead_packets: DeadPacketUse::TakeOut, ..options.clone() }));
         found.push((FUTILE, Options { skips_futile: true, ..options.clone() }));
     }
-    let groups = reduce::symmetry(program).groups.into_iter();
+    let groups = reduce::symmetry(program).into_all_groups(program).into_iter();
     let groups = groups.filter(|group| group.provisos.is_empty() && group.nodes.len() < 5);
     let symmetric: Vec<Vec<u32>> = groups.map(|group| group.nodes).collect();
     if !symmetric.is_empty() {

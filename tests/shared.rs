@@ -148,7 +148,10 @@ fn compare(place: &str, program: &Program) -> bool {
     }
     let Some(reference) = agree::reference_search(program, WORLDS_MAX, true) else { return false };
     let machine = Machine::new(Interp::new(program.clone()));
-    let groups = reduce::symmetry(program).groups.into_iter().filter(|group| group.provisos.is_empty());
+    let groups = reduce::symmetry(program)
+        .into_all_groups(program)
+        .into_iter()
+        .filter(|group| group.provisos.is_empty());
     let interchangeable = groups.map(|group| group.nodes).collect();
     let options = Options { count_all: true, large_from: 30, interchangeable, ..Options::default() };
     let alone = explore_if_small(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);

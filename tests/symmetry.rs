@@ -111,7 +111,7 @@ fn lengths(outcome: &Outcome) -> Vec<Option<usize>> {
 /// interchangeable nodes, and for those with more than `worlds_max` worlds.
 fn compare(name: &str, program: &Program, worlds_max: u64) -> bool {
     let groups: Vec<Vec<u32>> = reduce::symmetry(program)
-        .groups
+        .into_all_groups(program)
         .into_iter()
         .map(|group| group.nodes)
         .filter(|nodes| nodes.len() < 5)
@@ -200,7 +200,7 @@ fn parts(model: &impl IndexedModel, max: usize) -> Vec<(u32, WorldPart)> {
 /// mentions are known and unknown.
 fn compare_mentions(name: &str, program: &Program) -> (usize, usize) {
     let groups: Vec<Vec<u32>> =
-        reduce::symmetry(program).groups.into_iter().map(|group| group.nodes).collect();
+        reduce::symmetry(program).into_all_groups(program).into_iter().map(|group| group.nodes).collect();
     if groups.is_empty() || groups.iter().any(|nodes| nodes.len() > 4) {
         return (0, 0);
     }
@@ -288,7 +288,10 @@ fn random_systems_have_one_world_per_class() {
     let compared = on_all_cores(&seeds, |seed| {
         let text = systems::write_reducible(*seed).text;
         let (_, mut program) = models::of_text(&text).pop().expect("there is a check");
-        let groups = reduce::symmetry(&program).groups.into_iter().filter(|group| group.provisos.is_empty());
+        let groups = reduce::symmetry(&program)
+            .into_all_groups(&program)
+            .into_iter()
+            .filter(|group| group.provisos.is_empty());
         let groups: Vec<Vec<u32>> = groups.map(|group| group.nodes).collect();
         // Most of them have too many worlds, so the depth is bounded until they are few enough.
         let mut is_compared = |depth_max: u64| {

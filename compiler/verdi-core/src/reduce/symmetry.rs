@@ -14,6 +14,9 @@
 //! the same whichever round gives it. They may give outputs only if no observer sees their order. Every other use of
 //! the order is refused, as are a node's `index`, a constant that names a node, and the history.
 //!
+//! A constant that names a node is no obstacle to renamings that leave this node alone. So the analysis of a refused kind can be repeated for
+//! the nodes that no constant singles out.
+//!
 //! Limits on work and size are ignored (fuel, the size of collections and the nesting of values): a call that exceeds
 //! one in some world may stay just within it in a renaming of that world. If a loop stops early, a fault in it may
 //! occur in one order of the nodes and not in another. Functions that the system runs are refused then. For properties
@@ -46,12 +49,12 @@ pub struct Symmetry {
     pub counters: Vec<usize>,
 }
 
-/// A kind whose nodes are interchangeable.
+/// Interchangeable nodes of a kind.
 #[derive(Clone, Debug)]
 pub struct Group {
     /// The kind.
     pub kind: KindId,
-    /// Its nodes, at least two.
+    /// The nodes, at least two.
     pub nodes: Vec<u32>,
     /// Places in properties that may fault in some orders of the nodes and not in others. A reduced search may miss or
     /// find such a fault where a full one does the opposite. Other properties are not affected.
@@ -65,9 +68,38 @@ pub struct Refused {
     pub kind: KindId,
     /// The places that distinguish them, at least one, and each once.
     pub reasons: Vec<Reason>,
+    /// Fewer of them, but at least two, which may be interchangeable: the only reasons are constants, and these name all of them or none.
+    alike: Option<Vec<u32>>,
+}
+
+impl Refused {
+    /// Some of the nodes that are interchangeable, if the program only singles out the others. This repeats the analysis.
+    pub fn unnamed(&self, program: &Program) -> Option<Group> {
+        let (mut nodes, writes) = (self.alike.clone()?, Writes::new(program));
+        loop {
+            match group_of(program, &writes, self.kind, nodes) {
+                Ok(group) => return Some(group),
+                Err(refused) => nodes = refused.alike?,
+            }
+        }
+    }
 }
 
 impl Symmetry {
+    /// The groups that have all nodes of a kind and those that have some, in the order of their kinds. Their renamings combine too.
+    pub fn into_all_groups(self, program: &Program) -> Vec<Group> {
+        let mut groups = self.groups;
+        groups.extend(self.refused.iter().filter_map(|refused| refused.unnamed(program)));
+        groups.sort_by_key(|group| group.kind);
+        groups
+    }
+
+    /// The most nodes that each of these groups can have.
+    pub fn sizes_max(&self) -> impl Iterator<Item = usize> + Clone {
+        let alike = self.refused.iter().filter_map(|refused| refused.alike.as_ref());
+        self.groups.iter().map(|group| &group.nodes).chain(alike).map(Vec::len)
+    }
+
     /// The group of a kind, if its nodes are interchangeable.
     pub fn group(&self, kind: KindId) -> Option<&Group> {
         self.groups.iter().find(|group| group.kind == kind)
@@ -92,17 +124,25 @@ pub fn symmetry(program: &Program) -> Symmetry {
     let mut symmetry = Symmetry { counters: counters.map(|(at, _)| at).collect(), ..Symmetry::default() };
     let writes = Writes::new(program);
     for (id, kind) in program.kinds.iter().filter(|(_, kind)| kind.nodes.len() > 1) {
-        let mut check = ProgramCheck { analysis: Analysis::new(program, &writes, id), reasons: Vec::new() };
-        check.program();
-        let ProgramCheck { analysis, reasons } = check;
-        if reasons.is_empty() {
-            let nodes = kind.nodes.iter().map(|node| node.as_u32()).collect();
-            symmetry.groups.push(Group { kind: id, nodes, provisos: unique(analysis.provisos) });
-        } else {
-            symmetry.refused.push(Refused { kind: id, reasons: unique(reasons) });
+        match group_of(program, &writes, id, kind.nodes.iter().map(|node| node.as_u32()).collect()) {
+            Ok(group) => symmetry.groups.push(group),
+            Err(refused) => symmetry.refused.push(refused),
         }
     }
     symmetry
+}
+
+/// Some nodes of a kind as a group, if they are interchangeable.
+fn group_of(program: &Program, writes: &Writes, kind: KindId, nodes: Vec<u32>) -> Result<Group, Refused> {
+    let mut check =
+        ProgramCheck { analysis: Analysis::new(program, writes, kind, &nodes), reasons: Vec::new() };
+    check.program();
+    let ProgramCheck { analysis: Analysis { provisos, alike, singled_out, .. }, reasons } = check;
+    if reasons.is_empty() {
+        return Ok(Group { kind, nodes, provisos: unique(provisos) });
+    }
+    let may_be_group = singled_out == reasons.len() && (2..nodes.len()).contains(&alike.len());
+    Err(Refused { kind, reasons: unique(reasons), alike: may_be_group.then_some(alike) })
 }
 
 /// Removes repeated reasons.

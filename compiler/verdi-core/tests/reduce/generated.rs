@@ -1,6 +1,7 @@
 //! Random programs: whatever an analysis accepts must behave as it claims.
 
 use crate::ample::Ample;
+use crate::interchangeable::difference_among;
 use crate::packets;
 use crate::programs::one;
 use crate::symmetry::{PLAIN, Text};
@@ -42,7 +43,7 @@ fn statements(random: &mut Random, nodes: &mut Vec<&'static str>, depth: usize) 
 fn statement(random: &mut Random, nodes: &mut Vec<&'static str>, depth: usize) -> String {
     let (a, b) = (random.of(nodes), random.of(nodes));
     if depth > 0 && random.below(2) == 0 {
-        let name = ["x", "y", "z"][nodes.len() - 1];
+        let name = ["z", "y", "x"][depth - 1];
         let list = random.of(&["Client", "seen", "seen", "Client", "order", "votes.keys()", "[c, c]"]);
         nodes.push(name);
         let body = statements(random, nodes, depth - 1);
@@ -116,6 +117,22 @@ fn accepted_kinds_are_symmetric() {
     }
     println!("{accepted} accepted, {refused} refused, {rightly} of them shown to be told apart");
     assert!(accepted > 20 && rightly > 10);
+}
+
+#[test]
+fn accepted_parts_of_kinds_are_symmetric() {
+    let mut accepted = 0;
+    for seed in 0..programs() {
+        let mut random = Random(seed);
+        let named = random.of(&["Client[0]", "Client[1]", "Client[2]"]);
+        let handler = format!("var found = false\n{}", statements(&mut random, &mut vec!["c", named], 3));
+        let (case, found) = Text { handler: &handler, ..PLAIN }.judged();
+        for group in found.refused.iter().filter_map(|refused| refused.unnamed(&case.program)) {
+            accepted += 1;
+            assert_eq!(difference_among(&case, &group, 300), None, "seed {seed}: {handler}");
+        }
+    }
+    assert!(accepted > 20, "{accepted}");
 }
 
 /// A random property of the packets in flight. `packets` are the variables in scope that are packets.

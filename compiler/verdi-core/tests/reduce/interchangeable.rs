@@ -1,7 +1,7 @@
 use crate::programs::{Case, repository};
 use crate::renamed::difference;
-use verdi_core::KindId;
-use verdi_core::reduce::symmetry;
+use verdi_core::reduce::{Group, symmetry};
+use verdi_core::{KindId, NodeId};
 
 /// The most worlds of a check that are compared with their images.
 const WORLDS: usize = 1500;
@@ -11,9 +11,15 @@ fn difference_in(case: &Case, kind: KindId) -> Option<String> {
     nodes.windows(2).find_map(|pair| difference(&case.program, pair[0], pair[1], WORLDS))
 }
 
+/// How two nodes of a group behave differently in the first few worlds, if they do.
+pub(crate) fn difference_among(case: &Case, group: &Group, worlds: usize) -> Option<String> {
+    let nodes: Vec<NodeId> = group.nodes.iter().copied().map(NodeId::from_u32).collect();
+    nodes.windows(2).find_map(|pair| difference(&case.program, pair[0], pair[1], worlds))
+}
+
 #[test]
 fn interchangeable_nodes_behave_the_same() {
-    let (mut found, mut refused, mut needlessly) = (0, 0, Vec::new());
+    let (mut found, mut refused, mut partly, mut needlessly) = (0, 0, 0, Vec::new());
     for case in repository() {
         let symmetry = symmetry(&case.program);
         for group in &symmetry.groups {
@@ -23,6 +29,10 @@ fn interchangeable_nodes_behave_the_same() {
         for kind in &symmetry.refused {
             assert!(!kind.reasons.is_empty());
             refused += 1;
+            if let Some(group) = kind.unnamed(&case.program) {
+                partly += 1;
+                assert_eq!(difference_among(&case, &group, WORLDS), None, "{}", case.title);
+            }
             if difference_in(&case, kind.kind).is_none() {
                 needlessly.push(case.title.clone());
             }
@@ -30,5 +40,6 @@ fn interchangeable_nodes_behave_the_same() {
     }
     println!("{found} found, {refused} refused, of these {} without need: {needlessly:#?}", needlessly.len());
     assert!(found >= 20, "only {found} kinds were found interchangeable");
+    assert!(partly >= 3, "only {partly} kinds have some interchangeable nodes");
     assert!(refused > needlessly.len() + 20, "the comparison finds too few differences in what is refused");
 }

@@ -1,5 +1,6 @@
 //! Which code distinguishes nodes and which does not, each in a small program of its own.
 
+use crate::interchangeable::difference_among;
 use crate::programs::{Case, checks, one};
 use verdi_core::reduce::{Symmetry, symmetry};
 
@@ -210,6 +211,34 @@ fn first_states_and_inputs_count() {
     Text { clauses: "domain Go.to = [Client[1]]", ..PLAIN }.fails("", "this is `Client[1]` and no other");
     assert_eq!(Text { clauses: "domain Go.to = [c for c in Client]", ..PLAIN }.passes(), 0);
     Text { clauses: "constraint Client[2].n == 0", ..PLAIN }.fails("Client[2]", "by the position");
+}
+
+#[test]
+fn nodes_that_are_not_named_stay_interchangeable() {
+    // The hub is node 0.
+    let cases: [(Text<'_>, Option<&[u32]>); 10] = [
+        (Text { handler: "if c == Client[0] { total := 1 }", ..PLAIN }, Some(&[2, 3])),
+        (Text { handler: "for x in Client { send Tell(Client[1]) to x }", ..PLAIN }, Some(&[1, 3])),
+        (Text { initial: "if self == Client[2] { 1 } else { 0 }", ..PLAIN }, Some(&[1, 2])),
+        (Text { clauses: "domain Go.to = [Client[1]]", ..PLAIN }, Some(&[1, 3])),
+        (Text { clauses: "domain Go.to = [Client[0], Client[1]]", ..PLAIN }, Some(&[1, 2])),
+        (Text { handler: "one := Some(Client[0])", invariant: "Client[1].n < 2", ..PLAIN }, None),
+        (Text { handler: "if c == Client[0] { total := c.index }", ..PLAIN }, None),
+        (Text { handler: "one := Some(Client[n])", ..PLAIN }, None),
+        (
+            Text { handler: "if c == Client[0] { one := leading([x for x in seen if x != c]) }", ..PLAIN },
+            None,
+        ),
+        (Text { handler: "order := [Client[0], Client[1]]", ..PLAIN }, None),
+    ];
+    for (text, expected) in cases {
+        let (case, found) = text.judged();
+        let [refused] = found.refused.as_slice() else { panic!("nothing is refused in\n{}", text.program()) };
+        let unnamed = refused.unnamed(&case.program);
+        assert_eq!(unnamed.as_ref().map(|group| group.nodes.as_slice()), expected, "{}", text.program());
+        let apart = unnamed.as_ref().and_then(|group| difference_among(&case, group, 400));
+        assert_eq!(apart, None, "{}", text.program());
+    }
 }
 
 #[test]

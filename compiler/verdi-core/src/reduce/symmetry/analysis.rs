@@ -1,7 +1,7 @@
 //! The abstract interpretation of functions for the nodes of one kind, and what it keeps on its way.
 
 use super::domain::{ANY_BITS, AbstractValue, Cell, Dependence, Distinct, OrderCause, Update, then};
-use super::renaming::{Renamed, Renaming};
+use super::renaming::{Renamed, Renaming, names};
 use super::writes::{EFFECT_CELLS, Outside, Writes};
 use crate::reduce::Reason;
 use crate::*;
@@ -64,7 +64,7 @@ pub(super) struct Frame<'a> {
     pub(super) value: Option<AbstractValue>,
 }
 
-/// The analysis of a program for renamings of the nodes of one kind.
+/// The analysis of a program for renamings of some nodes of one kind.
 pub(super) struct Analysis<'a> {
     pub(super) program: &'a Program,
     pub(super) renaming: Renaming<'a>,
@@ -74,6 +74,10 @@ pub(super) struct Analysis<'a> {
     /// Whether a fault that occurs in some orders of the nodes only is accepted with a proviso, rather than refused.
     pub(super) lenient: bool,
     pub(super) provisos: Vec<Reason>,
+    /// Some of the nodes, of which each constant that was refused names all or none.
+    pub(super) alike: Vec<u32>,
+    /// How often such a constant was refused.
+    pub(super) singled_out: usize,
     /// The number of fields or variables that the functions can store to.
     pub(super) places: usize,
     /// The types of these.
@@ -86,14 +90,16 @@ pub(super) struct Analysis<'a> {
 }
 
 impl<'a> Analysis<'a> {
-    pub(super) fn new(program: &'a Program, writes: &'a Writes, kind: KindId) -> Self {
+    pub(super) fn new(program: &'a Program, writes: &'a Writes, kind: KindId, nodes: &'a [u32]) -> Self {
         Self {
             program,
-            renaming: Renaming::new(program, kind),
+            renaming: Renaming::new(program, kind, nodes),
             writes,
             name: &program.kinds[kind].name,
             lenient: false,
             provisos: Vec::new(),
+            alike: nodes.to_vec(),
+            singled_out: 0,
             places: 0,
             place_tys: Vec::new(),
             loops: Vec::new(),
@@ -213,10 +219,18 @@ impl<'a> Analysis<'a> {
             Renamed::Fixed => Ok(known(Dependence::Constant(id))),
             Renamed::Shuffled(distinct) => Ok(known(Dependence::Shuffled(distinct))),
             Renamed::Names(node) => {
+                self.single_out(value);
                 let node = self.program.node_name(node);
                 self.refuse(span, format!("this is `{node}` and no other node of `{}`", self.name))
             }
         }
+    }
+
+    /// Keeps those of [`Self::alike`] that a value names, or the others, whichever are more.
+    pub(super) fn single_out(&mut self, value: &Value) {
+        let (named, others): (Vec<u32>, _) = self.alike.iter().partition(|node| names(value, **node));
+        self.alike = if named.len() > others.len() { named } else { others };
+        self.singled_out += 1;
     }
 
     /// What is known about an operand, which must be renamed with the world.

@@ -258,7 +258,10 @@ impl<'a> Analysis<'a> {
 pub(super) fn join(a: Option<State>, b: Option<State>, on_order: Dependence) -> Option<State> {
     match (a, b) {
         (Some(mut a), Some(b)) => {
-            for (a, b) in a.cells.iter_mut().zip(&b.cells) {
+            // Most locals have no value yet, or the same one.
+            let may_change =
+                |(a, b): &(&mut AbstractValue, &AbstractValue)| **b != AbstractValue::UNSET && **a != **b;
+            for (a, b) in a.cells.iter_mut().zip(&b.cells).filter(may_change) {
                 *a = a.or(*b, on_order);
             }
             Some(a)

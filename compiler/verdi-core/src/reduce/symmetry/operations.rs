@@ -34,6 +34,12 @@ impl<'a> Analysis<'a> {
         if let Some(known) = self.comparison(op, &args) {
             return Ok(known);
         }
+        if let Some(element) = self.picked(op, operands, &args) {
+            if !self.renaming.touches(element) {
+                return Ok(AbstractValue::equivariant(self.renaming.named(element).is_some()));
+            }
+            self.single_out(element);
+        }
         self.faults(span, op, &args, operands);
         let has_nodes = args.iter().any(|arg| arg.has_nodes) && self.renamed(ty).has_nodes;
         let known = AbstractValue { dependence: Dependence::Equivariant, has_nodes, bits: bits(op, &args) };
@@ -90,6 +96,16 @@ impl<'a> Analysis<'a> {
         };
         let (id, _) = self.program.consts.iter().find(|(_, known)| known.value == Value::Bool(holds))?;
         Some(AbstractValue { dependence: Dependence::Constant(id), has_nodes: false, bits: ANY_BITS })
+    }
+
+    /// The element that a constant position picks from a constant shuffled list, as in `Server[0]`.
+    fn picked(&self, op: Op, operands: &[Operand], args: &[AbstractValue]) -> Option<&'a Value> {
+        let (Op::ListIndex, [Operand::Const(list), _], [of, at]) = (op, operands, args) else { return None };
+        let (Dependence::Shuffled(_), Dependence::Constant(at)) = (of.dependence, at.dependence) else {
+            return None;
+        };
+        let Value::Int(at) = self.program.consts[at].value else { return None };
+        self.program.consts[*list].value.as_list().get(usize::try_from(at).ok()?)
     }
 
     /// The value of a condition, if it is always the same.

@@ -16,17 +16,18 @@ pub(super) enum Renamed {
     Names(u32),
 }
 
-/// The renamings of the nodes of one kind.
+/// The renamings of some nodes of one kind.
 pub(super) struct Renaming<'a> {
     program: &'a Program,
     kind: KindId,
+    nodes: &'a [u32],
     /// By type, whether its values can contain nodes.
     holds_nodes: SecondaryMap<TyId, Option<bool>>,
 }
 
 impl<'a> Renaming<'a> {
-    pub(super) fn new(program: &'a Program, kind: KindId) -> Self {
-        Self { program, kind, holds_nodes: SecondaryMap::new() }
+    pub(super) fn new(program: &'a Program, kind: KindId, nodes: &'a [u32]) -> Self {
+        Self { program, kind, nodes, holds_nodes: SecondaryMap::new() }
     }
 
     /// How renamings change a constant. Two of them generate all: the exchange of the first two nodes, and the rotation
@@ -34,12 +35,10 @@ impl<'a> Renaming<'a> {
     pub(super) fn constant(&self, id: ConstId) -> Renamed {
         let value = &self.program.consts[id].value;
         let Some(node) = self.named(value) else { return Renamed::Fixed };
-        let nodes: Vec<u32> = self.program.kinds[self.kind].nodes.iter().map(|node| node.as_u32()).collect();
-        let mut exchange = nodes.clone();
-        exchange.swap(0, 1.min(nodes.len() - 1));
-        let mut rotation = nodes.clone();
+        let (mut exchange, mut rotation) = (self.nodes.to_vec(), self.nodes.to_vec());
+        exchange.swap(0, 1);
         rotation.rotate_left(1);
-        let images = [exchange, rotation].map(|to| renamed(value, &nodes, &to));
+        let images = [exchange, rotation].map(|to| renamed(value, self.nodes, &to));
         if images.iter().all(|image| image == value) {
             return Renamed::Fixed;
         }
@@ -52,15 +51,14 @@ impl<'a> Renaming<'a> {
         Renamed::Shuffled(if once { Distinct::Elements } else { Distinct::No })
     }
 
+    /// Whether a value contains any of the nodes that are renamed.
+    pub(super) fn touches(&self, value: &Value) -> bool {
+        find_node(value, &|node| self.nodes.contains(&node)).is_some()
+    }
+
     /// A node of the kind that a value contains.
     pub(super) fn named(&self, value: &Value) -> Option<u32> {
-        match value {
-            Value::Node(node) => self.program.node_is(*node, self.kind).then_some(*node),
-            Value::List(items) | Value::Set(items) => items.iter().find_map(|item| self.named(item)),
-            Value::Map(entries) => entries.iter().find_map(|(k, v)| self.named(k).or(self.named(v))),
-            Value::Data(_, fields) => fields.iter().find_map(|field| self.named(field)),
-            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Caller(_) => None,
-        }
+        find_node(value, &|node| self.program.node_is(node, self.kind))
     }
 
     /// Whether values of a type can contain nodes.
@@ -71,6 +69,22 @@ impl<'a> Renaming<'a> {
         let found = holds_nodes(&self.program.types, ty);
         self.holds_nodes[ty] = Some(found);
         found
+    }
+}
+
+/// Whether a value contains a node.
+pub(super) fn names(value: &Value, node: u32) -> bool {
+    find_node(value, &|other| other == node).is_some()
+}
+
+fn find_node(value: &Value, is_wanted: &dyn Fn(u32) -> bool) -> Option<u32> {
+    let find = |value: &Value| find_node(value, is_wanted);
+    match value {
+        Value::Node(node) => is_wanted(*node).then_some(*node),
+        Value::List(items) | Value::Set(items) => items.iter().find_map(find),
+        Value::Map(entries) => entries.iter().find_map(|(key, value)| find(key).or_else(|| find(value))),
+        Value::Data(_, fields) => fields.iter().find_map(find),
+        Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Caller(_) => None,
     }
 }
 
