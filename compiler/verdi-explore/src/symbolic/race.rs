@@ -2,9 +2,10 @@
 //!
 //! It may do a small part of the work that the fast search has done, and earns more with each world that it finds. Where its sets are large,
 //! it earns more than it spends and runs to its end. Elsewhere it soon has to wait. Work is counted and not timed, so the same search wins on
-//! every machine.
+//! every machine. If the fast search has less to do because nodes are interchangeable, the symbolic one gets so much less.
 
 use super::search::{Search, is_supported};
+use crate::fast::renaming_count;
 use crate::fast::tally::Tally;
 use crate::progress::Progress;
 use crate::{Answer, Coverage, DeadPacketUse, Options, Outcome, StopReason, SymbolicUse};
@@ -19,6 +20,8 @@ const STEPS_PER_WORK: u64 = 256;
 const GIVEN_MAX: u64 = 4_000_000;
 /// What it earns with a world. The fast search would need about twice as much.
 const WORK_PER_WORLD: u64 = 3;
+/// A step of the fast search takes so many times as long if it recognizes interchangeable nodes.
+const SYMMETRIC_STEP: u64 = 3;
 /// After so much work it looks at the clock and at its memory.
 const WORK_PER_CHECK: u64 = 1 << 14;
 /// It may take up one in so many bytes of the memory.
@@ -28,6 +31,8 @@ const SHARE_OF_MEMORY: u64 = 4;
 pub(crate) struct Race<'a, 'm> {
     make: &'a dyn Fn() -> Box<dyn IndexedModel + 'm>,
     options: &'a Options,
+    /// How many times faster interchangeable nodes make the fast search, at best.
+    gain: u64,
     state: State<'m>,
 }
 
@@ -46,23 +51,20 @@ impl<'a, 'm> Race<'a, 'm> {
         make: &'a dyn Fn() -> Box<dyn IndexedModel + 'm>,
         options: &'a Options,
     ) -> Self {
-        let is_wanted = match options.symbolic {
-            SymbolicUse::Never => false,
-            SymbolicUse::IfFaster => options.interchangeable.is_empty(),
-            SymbolicUse::Always => true,
-        };
+        let is_wanted = options.symbolic != SymbolicUse::Never;
         let counts_all = options.symmetric.is_empty()
             && options.influences.is_none()
             && options.dead_packets != DeadPacketUse::TakeOut
             && options.worlds_max.is_none();
         let state =
             if is_wanted && counts_all && is_supported(shape) { State::NotBegun } else { State::Excluded };
-        Self { make, options, state }
+        let gain = (renaming_count(options.interchangeable.iter().map(Vec::len)) / SYMMETRIC_STEP).max(1);
+        Self { make, options, gain, state }
     }
 
     /// Lets the symbolic search run as far as it may after the fast one has taken so many steps. Returns whether it has come to its end.
     pub(crate) fn is_won(&mut self, steps: u64, progress: &mut Progress<'_>) -> bool {
-        let is_due = steps >= BEGINS_AFTER || self.options.symbolic == SymbolicUse::Always;
+        let is_due = steps / self.gain >= BEGINS_AFTER || self.options.symbolic == SymbolicUse::Always;
         self.state = match std::mem::replace(&mut self.state, State::Excluded) {
             State::NotBegun if is_due => match Search::new((self.make)()) {
                 Ok(search) => self.run(Box::new(search), steps, progress),
@@ -77,11 +79,15 @@ impl<'a, 'm> Race<'a, 'm> {
     fn run(&self, mut search: Box<Search<'m>>, steps: u64, progress: &mut Progress<'_>) -> State<'m> {
         let given = match self.options.symbolic {
             SymbolicUse::Always => u64::MAX,
-            SymbolicUse::IfFaster | SymbolicUse::Never => (GIVEN_MIN + steps / STEPS_PER_WORK).min(GIVEN_MAX),
+            SymbolicUse::IfFaster | SymbolicUse::Never => {
+                (GIVEN_MIN + steps / self.gain / STEPS_PER_WORK).min(GIVEN_MAX)
+            }
         };
         let mut next_check = (search.work() + 1).next_multiple_of(WORK_PER_CHECK);
         let coverage = loop {
-            if search.work() > given.saturating_add(search.distinct.saturating_mul(WORK_PER_WORLD)) {
+            if search.work()
+                > given.saturating_add(search.distinct.saturating_mul(WORK_PER_WORLD) / self.gain)
+            {
                 return State::Running(search);
             }
             match search.advance(self.options) {
