@@ -61,6 +61,9 @@ pub struct Options {
     /// Groups of interchangeable nodes that a large search may use in this way without being asked. It counts all worlds and steps, also
     /// those that it leaves out.
     pub interchangeable: Vec<Vec<u32>>,
+    /// Groups of interchangeable nodes that are too small for that: worlds could not be packed any more. A search that takes dead packets out of
+    /// flight packs none anyway, and uses them in the same way.
+    pub small_groups: Vec<Vec<u32>>,
     /// The number of worlds from which on a search is large. It then begins again.
     pub large_from: u64,
     /// If interchangeable nodes mention each other, the fast search tries up to this many renamings of each world. If there are more, it
@@ -98,6 +101,7 @@ impl Default for Options {
             workers: 1,
             symmetric: Vec::new(),
             interchangeable: Vec::new(),
+            small_groups: Vec::new(),
             large_from: 20_000,
             few_renamings: 24,
             parents_max: 1 << 16,

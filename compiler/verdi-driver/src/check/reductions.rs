@@ -69,7 +69,8 @@ impl Reductions {
         };
         let collapse = CollapseReduction::of(program, options, span)?;
         let searched = collapse.searched(program);
-        let symmetry = SymmetryReduction::of(searched, options);
+        let symmetry =
+            SymmetryReduction::of(searched, options, collapse.dead_packets() != DeadPacketUse::Keep);
         let por = PartialOrderReduction::of(searched, options, span)?;
         Ok(Self { collapse, symmetry, por })
     }
@@ -97,6 +98,11 @@ impl Reductions {
     /// The groups of interchangeable nodes that a large search uses without being asked.
     pub(crate) fn interchangeable(&self) -> Vec<Vec<u32>> {
         self.symmetry.interchangeable()
+    }
+
+    /// Those that are too small for this. See [`Options::small_groups`](verdi_explore::Options::small_groups).
+    pub(crate) fn small_groups(&self) -> Vec<Vec<u32>> {
+        self.symmetry.small_groups()
     }
 
     /// Which nodes influence each other, for partial-order reduction. `None` if it is not in use.

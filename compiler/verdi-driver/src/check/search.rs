@@ -64,6 +64,7 @@ pub(crate) fn run(
         background: implicit.into_iter().collect(),
         symmetric: reductions.symmetric(),
         interchangeable: reductions.interchangeable(),
+        small_groups: reductions.small_groups(),
         influences: reductions.influences(),
         dead_packets: reductions.dead_packets(),
         skips_futile: reductions.skips_futile(),

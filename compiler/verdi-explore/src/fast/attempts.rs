@@ -63,14 +63,15 @@ fn search_without_dead_packets(
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> Result<Option<SearchResult>, CheckpointError> {
-    let (memo, options, memory) = (Memo::new(model, plan.options), plan.options, memory_of(plan.options));
-    let is_asked = !options.symmetric.is_empty();
-    let may_choose = options.influences.is_none() && options.worlds_max.is_none() && options.disk.is_none();
-    let groups: &[Vec<u32>] = match is_asked {
-        true => &options.symmetric,
-        false if may_choose => &options.interchangeable,
-        false => &[],
+    let (given, memory) = (plan.options, memory_of(plan.options));
+    let may_choose = given.influences.is_none() && given.worlds_max.is_none() && given.disk.is_none();
+    let interchangeable = match (may_choose, given.interchangeable.is_empty()) {
+        (false, _) => Vec::new(),
+        (true, true) => given.small_groups.clone(),
+        (true, false) => given.interchangeable.clone(),
     };
+    let options = &Options { interchangeable, ..given.clone() };
+    let (memo, groups) = (Memo::new(model, options), options.groups());
     let all_packets = Options {
         symmetric: groups.to_vec(),
         dead_packets: DeadPacketUse::Keep,
@@ -79,7 +80,7 @@ fn search_without_dead_packets(
         ..options.clone()
     };
     let is_worthwhile = |worlds: &[u64]| is_worthwhile(model, &all_packets, worlds);
-    let dead = DeadPackets::new(&memo, groups, options, &is_worthwhile);
+    let dead = DeadPackets::new(&memo, groups, given, &is_worthwhile);
     let mut ways = flat::ways(options, groups);
     while let Some(way) = ways.last()
         && !dead.is_hopeless()

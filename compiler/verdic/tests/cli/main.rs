@@ -28,6 +28,7 @@ mod run;
 mod solvers;
 mod swarm;
 mod symbolic;
+mod symmetry;
 mod trace_check;
 mod traces;
 mod upgrades;

@@ -1,0 +1,76 @@
+//! `verdic check` with nodes of which only some are interchangeable.
+
+use crate::{Folder, verdic};
+
+/// A leader that the program names, and followers that it asks.
+fn program(members: usize, inputs: usize) -> String {
+    format!(
+        "system Poll {{
+          message Ask(round: int) | Answer(round: int)
+          node Member[{members}] {{
+            input Begin
+            state round: int = 0
+            state answered: Set<Member> = set[]
+            on input Begin when self == Member[0] {{
+              round := round + 1
+              answered := set[]
+              broadcast Ask(round) to Member
+            }}
+            on message Ask(r) from m when r > round {{ round := r; send Answer(r) to m }}
+            on message Answer(r) from m: Member when r == round {{ answered.insert(m) }}
+          }}
+          invariant follows: forall m in Member[0].answered: m.round == Member[0].round
+          invariant alone: Member[0].round < {inputs} || Member[0].answered.len() < 2
+        }}
+        check \"poll\" Poll {{
+          under async
+          bound input <= {inputs}
+          holds follows
+          violates alone
+        }}"
+    )
+}
+
+/// The report, and for each property its verdict, its counts and the length of its run.
+fn check(file: &str, more: &[&str]) -> (String, Vec<String>) {
+    let args = [&["check", file, "--symbolic", "off"], more].concat();
+    let (text, json) = (verdic(&args), verdic(&[&args[..], &["--json"]].concat()).json());
+    assert_eq!(text.code, 0, "{}{}", text.out, text.err);
+    let result = |row: &serde_json::Value| {
+        let steps = row["trace"]["steps"].as_array().map(Vec::len);
+        format!("{} {} {} {steps:?}", row["verdict"], row["distinct"], row["transitions"])
+    };
+    let words: Vec<&str> = text.out.split_whitespace().collect();
+    (words.join(" "), json["checks"].as_array().expect("it has rows").iter().map(result).collect())
+}
+
+const OTHERS: &str = "by swapping `Member` nodes other than `Member[0]`";
+
+#[test]
+fn a_large_search_swaps_the_nodes_that_are_not_named_and_counts_all_worlds() {
+    let folder = Folder::new();
+    let file = folder.file("poll.verdi", program(5, 3));
+    let ((report, results), (plain, expected)) = (check(&file, &[]), check(&file, &["--symmetry", "off"]));
+    assert!(report.contains(OTHERS) && !plain.contains("swapping"), "{report}\n{plain}");
+    assert_eq!(results, expected);
+}
+
+#[test]
+fn two_nodes_are_swapped_only_where_dead_packets_are_taken_out() {
+    let folder = Folder::new();
+    let file = folder.file("poll.verdi", program(3, 6));
+    let (report, results) = check(&file, &["--collapse", "dead"]);
+    assert!(report.contains(OTHERS), "{report}");
+    assert_eq!(results, check(&file, &["--collapse", "dead", "--symmetry", "off"]).1);
+    assert!(check(&file, &["--reduce"]).0.contains(OTHERS));
+    assert!(!check(&file, &[]).0.contains("swapping"));
+}
+
+#[test]
+fn a_search_that_is_saved_swaps_none_of_them() {
+    let folder = Folder::new();
+    let file = folder.file("poll.verdi", program(4, 2));
+    assert!(check(&file, &["--symmetry", "auto"]).0.contains(OTHERS));
+    let saved = check(&file, &["--symmetry", "auto", "--checkpoint", &folder.path("saved")]);
+    assert_eq!(saved.1, check(&file, &["--symmetry", "off"]).1);
+}
