@@ -92,6 +92,23 @@ fn engines_agree_on_unusual_steps() {
 }
 
 #[test]
+fn no_search_goes_on_from_a_world_in_which_the_constraint_faults() {
+    let text = "
+        system Countdown {
+          node Clock {
+            input Tick
+            state left: int = 2
+            on input Tick when left > -3 { left := left - 1 }
+          }
+          invariant small: Clock.left <= 2
+        }
+        check \"countdown\" Countdown { under async; constraint 6 / Clock.left != 0; holds small }";
+    let (title, program) = models::of_text(text).pop().expect("there is a check");
+    assert_eq!(agree::reference_search(&program, 100, true).map(|outcome| outcome.stats.distinct), Some(3));
+    assert!(compare(&title, &program, 100, true));
+}
+
+#[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn engines_agree_on_larger_models() {
     let compared = compare_folder("examples", 60_000) + compare_folder("tests/suite/peers", 200_000);

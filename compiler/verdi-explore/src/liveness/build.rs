@@ -244,7 +244,7 @@ impl Builder<'_> {
         if constraint.is_err() || !sampler.faults().is_empty() {
             self.evaluated.graph.push_edge(Edge { label: UNKNOWN, to: NOWHERE });
         }
-        let closed = deep || constraint == Ok(false);
+        let closed = deep || constraint != Ok(true);
         (0..sampler.enabled().len()).for_each(|step| self.take(sampler, (current, &world), step, closed));
     }
 
