@@ -115,6 +115,7 @@ pub fn assert_liveness_search(place: &str, program: &Program, reference: &Outcom
     let outcome = explore_liveness(
         &model,
         FairRules { assumed: &fairness, less: &fairness },
+        reference.stats.distinct / 2,
         &Options::default(),
         &mut |_| Go::On,
     );

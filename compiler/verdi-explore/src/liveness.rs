@@ -57,7 +57,8 @@ pub struct FairRules<'a> {
     pub less: &'a [Fairness],
 }
 
-/// Decides the properties of infinite runs. The search is sequential and deterministic.
+/// Decides the properties of infinite runs. The search is sequential and deterministic. It makes room for `expected`
+/// worlds in advance.
 ///
 /// A firing that a bound on its rule holds back is not enabled. A firing that another limit of the check
 /// forbids (a constraint, the bound on depth, the bound on packets) is enabled, but the runs that take it are
@@ -65,12 +66,13 @@ pub struct FairRules<'a> {
 pub fn explore_liveness(
     model: &dyn IndexedModel,
     fairness: FairRules<'_>,
+    expected: u64,
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> LivenessOutcome {
     let mut progress = Progress::new(options.until, progress);
     progress.set_phase(Phase::Liveness);
-    let mut evaluated = build(model, fairness.assumed, options, &mut progress);
+    let mut evaluated = build(model, fairness.assumed, expected, options, &mut progress);
     let is_live = |property: PropertyId| model.shape().properties[property.as_u32() as usize].is_live();
     let may_fault = |predicate: &Predicate| predicate.faults && predicate.property.is_some_and(is_live);
     let mut outcome = LivenessOutcome {

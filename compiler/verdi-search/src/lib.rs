@@ -136,19 +136,24 @@ pub fn swarm(
     }
 }
 
-/// The search for fair cycles that violate liveness properties.
+/// The search for fair cycles that violate liveness properties; see [`explore_liveness`].
 #[must_use]
 pub fn liveness(
     program: &Arc<Program>,
     engine: EngineKind,
     fairness: FairRules<'_>,
+    expected: u64,
     options: &Options,
     progress: Progress<'_>,
 ) -> LivenessOutcome {
     let machine = Machine::new(Interp::new(Arc::clone(program)));
     match engine {
-        EngineKind::Jit => explore_liveness(&compiled(&machine, program), fairness, options, progress),
-        EngineKind::Interp => explore_liveness(&IndexedMachine::new(&machine), fairness, options, progress),
+        EngineKind::Jit => {
+            explore_liveness(&compiled(&machine, program), fairness, expected, options, progress)
+        }
+        EngineKind::Interp => {
+            explore_liveness(&IndexedMachine::new(&machine), fairness, expected, options, progress)
+        }
     }
 }
 

@@ -20,13 +20,19 @@ use verdi_machine::{IndexedModel, IndexedWorld, Shape};
 /// The memory that `fair` needs for each world, in bytes.
 const SEARCHED_BYTES: u64 = 48;
 
-/// Builds the graph of all worlds within the limits.
+/// Room is made in advance only for as many worlds as fit into the memory if each takes so many bytes.
+const WORLD_BYTES: u64 = 512;
+
+/// Builds the graph of all worlds within the limits. `expected` is their probable number.
 pub(super) fn build(
     model: &dyn IndexedModel,
     fairness: &[Fairness],
+    expected: u64,
     options: &Options,
     progress: &mut Progress<'_>,
 ) -> EvaluatedGraph {
+    let fitting = options.memory_max.unwrap_or(u64::MAX) / WORLD_BYTES;
+    let room = expected.min(fitting).min(options.worlds_max.unwrap_or(WORLDS_MAX)) as usize;
     let shape = model.shape();
     let evaluator = Evaluator::new(shape);
     let properties = evaluator.properties();
@@ -34,7 +40,7 @@ pub(super) fn build(
         model,
         shape,
         rules: fairness,
-        numbers: Numbers::default(),
+        numbers: Numbers::with_room(room),
         layout: RecordLayout::new(shape),
         deltas: Deltas::new(model),
         simple: Vec::new(),
@@ -44,8 +50,8 @@ pub(super) fn build(
         new: Vec::new(),
         predicates: PredicateCache::new(shape),
         evaluated: EvaluatedGraph {
-            graph: Graph::default(),
-            truth: vec![Vec::new(); properties.len()],
+            graph: Graph::with_room(room),
+            truth: properties.iter().map(|_| Vec::with_capacity(room)).collect(),
             properties,
             faulted: Vec::new(),
             fault: None,

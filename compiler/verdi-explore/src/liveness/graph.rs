@@ -35,6 +35,11 @@ pub(super) struct Graph {
 }
 
 impl Graph {
+    /// An empty graph with room for some number of worlds.
+    pub(super) fn with_room(worlds: usize) -> Self {
+        Self { ends: Vec::with_capacity(worlds), ..Self::default() }
+    }
+
     /// The number of expanded worlds. Worlds after them are known to exist, but have no edges.
     pub(super) fn len(&self) -> usize {
         self.ends.len()

@@ -7,14 +7,18 @@ use crate::fast::prefetch;
 type Slot = (u64, u32, u32);
 
 /// A hash table from fingerprints to numbers, which count up from 0.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct Numbers {
-    /// The length is a power of two, or 0.
     slots: Vec<Slot>,
     len: u32,
 }
 
 impl Numbers {
+    /// An empty table that need not grow for some number of worlds.
+    pub(super) fn with_room(worlds: usize) -> Self {
+        Self { slots: vec![Slot::default(); 7 * worlds / 4], len: 0 }
+    }
+
     pub(super) fn len(&self) -> usize {
         self.len as usize
     }
@@ -59,14 +63,14 @@ impl Numbers {
     fn slot_of(&self, first: u64, second: u32) -> usize {
         let mut at = self.home(first);
         while self.slots[at].2 > 0 && (self.slots[at].0, self.slots[at].1) != (first, second) {
-            at = (at + 1) & (self.slots.len() - 1);
+            at = if at + 1 == self.slots.len() { 0 } else { at + 1 };
         }
         at
     }
 
     #[inline]
     fn home(&self, first: u64) -> usize {
-        first as usize & self.slots.len().wrapping_sub(1)
+        ((u128::from(first) * self.slots.len() as u128) >> u64::BITS) as usize
     }
 
     /// The size in bytes.
@@ -86,8 +90,8 @@ mod tests {
 
     #[test]
     fn worlds_are_numbered_in_order_and_found_again() {
-        let mut numbers = Numbers::default();
-        let fingerprint = |n: u32| Fingerprint(u64::from(n % 7), u64::from(n / 7) << 32);
+        let mut numbers = Numbers::with_room(100);
+        let fingerprint = |n: u32| Fingerprint(u64::MAX / u64::from(1 + n % 7), u64::from(n / 7) << 32);
         for n in 0..9000 {
             numbers.prefetch(fingerprint(n));
             assert_eq!(numbers.number(fingerprint(n)), (n, true));

@@ -33,7 +33,8 @@ pub(super) fn check(
     }
     let assumed: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
     let fairness = FairRules { assumed: &assumed, less: &fairness_without_inputs(program) };
-    let result = verdi_search::liveness(program, options.engine, fairness, explore_with, progress);
+    let worlds = outcome.stats.distinct;
+    let result = verdi_search::liveness(program, options.engine, fairness, worlds, explore_with, progress);
     let of_inputs = input_fairness_notes(program, &result);
     let mut notes = merge(program, outcome, result);
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
