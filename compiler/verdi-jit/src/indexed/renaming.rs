@@ -2,7 +2,7 @@
 
 use super::CompiledMachine;
 use crate::mentions::{Places, join};
-use verdi_core::KindId;
+use verdi_core::{KindId, TyId};
 use verdi_machine::{Mentions, WorldPart};
 
 impl CompiledMachine<'_> {
@@ -37,36 +37,43 @@ impl CompiledMachine<'_> {
     pub(super) fn mentions_of(&self, part: WorldPart, groups: &[Option<u32>]) -> Option<Mentions> {
         let shared = &self.jit.shared;
         let program = &shared.program;
-        let (mut words, values) = match part {
+        match part {
             WorldPart::State { kind, state } => {
                 let id = KindId::from_u32(kind);
-                let fields = program.kinds[id].fields.iter();
-                let fields = fields.map(|(field, info)| (info.ty, shared.field(id, field))).collect();
-                (self.states.words(kind, state).to_vec(), fields)
+                let fields =
+                    program.kinds[id].fields.iter().map(|(field, info)| (info.ty, shared.field(id, field)));
+                self.mentions_in(self.states.words(kind, state), fields, groups)
             }
             WorldPart::Vars(vars) => {
-                let vars_of = program.network.vars.iter();
-                (
-                    self.vars_words(vars).to_vec(),
-                    vars_of.map(|(var, info)| (info.ty, shared.var(var))).collect(),
-                )
+                let values = program.network.vars.iter().map(|(var, info)| (info.ty, shared.var(var)));
+                self.mentions_in(self.vars_words(vars), values, groups)
             }
             WorldPart::Packet(packet) => {
-                let words = self.packet_words(packet).to_vec();
-                let all = (0, words.len());
-                (words, vec![(program.special.packet, all)])
+                let words = self.packet_words(packet);
+                self.mentions_in(words, [(program.special.packet, (0, words.len()))], groups)
             }
             // Nothing renames it.
-            WorldPart::Trace(_) => return None,
-        };
-        let mut places = Places::new(groups);
-        let mut rest = 0;
+            WorldPart::Trace(_) => None,
+        }
+    }
+
+    /// The mentions in some words. `values` lie one after the other at their beginning: each with its type, its position and its length.
+    fn mentions_in(
+        &self,
+        words: &[u64],
+        values: impl IntoIterator<Item = (TyId, (usize, usize))>,
+        groups: &[Option<u32>],
+    ) -> Option<Mentions> {
+        let (mut places, mut rest, mut end) = (Places::new(groups), 0, 0);
         for (ty, (from, count)) in values {
-            let value = &mut words[from..from + count];
-            rest = join(rest, shared.mentions(ty, value, from as u64, &mut places)?);
-            value.fill(0);
+            debug_assert_eq!(from, end);
+            end = from + count;
+            rest = join(rest, self.jit.shared.mentions(ty, &words[from..end], from as u64, &mut places)?);
         }
         // What belongs to no value, such as the armed timers, has no nodes.
-        Some(Mentions { rest: words.iter().fold(rest, |rest, word| join(rest, *word)), places: places.sums })
+        Some(Mentions {
+            rest: words[end..].iter().fold(rest, |rest, word| join(rest, *word)),
+            places: places.sums,
+        })
     }
 }
