@@ -9,8 +9,11 @@ use verdi_driver::fs::{Disk, FileSystem, Memory};
 use verdi_driver::options::{CheckOptions, CollapseUse, SearchOrder};
 use verdi_driver::report::{CheckReport, Report, Row, Verdict};
 use verdi_driver::{Session, SilentReporter, replay};
+use verdi_explore::{DeadPacketUse, Go, Options, explore_indexed};
+use verdi_interp::Interp;
+use verdi_machine::{IndexedMachine, Machine};
 use verdi_tests::run::check_text;
-use verdi_tests::{on_all_cores, programs, root, shown};
+use verdi_tests::{models, on_all_cores, programs, root, shown};
 
 /// The maximum number of worlds of a search.
 const WORLDS: u64 = 30_000;
@@ -295,6 +298,35 @@ fn packets_without_effect_are_taken_out_of_flight() {
         assert!(reduced.again.contains(flag), "{}", reduced.again);
         assert!(reduced.rows.iter().all(|row| row.verdict == Verdict::Exhaustive), "{flag}");
     }
+}
+
+#[test]
+fn a_packet_that_is_first_ignored_late_is_taken_out_too() {
+    let text = "system Late {
+      message Word
+      node A {
+        input Say
+        state said: int = 0
+        on input Say when said < 40 {
+          said := said + 1
+          if said >= 30 { send Word to B }
+        }
+      }
+      node B {
+        on message Word {}
+      }
+      invariant few: A.said <= 40
+    }
+    check \"late\" Late { under async; holds few }";
+    let machine = Machine::new(Interp::new(models::of_text(text).swap_remove(0).1));
+    let worlds = |dead_packets| {
+        let options = Options { dead_packets, ..Options::default() };
+        explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On).stats.distinct
+    };
+    // From the 30th input on, any number of the words so far may be in flight.
+    assert_eq!(worlds(DeadPacketUse::Keep), 30 + (2..=12).sum::<u64>());
+    assert_eq!(worlds(DeadPacketUse::TakeOut), 41);
+    assert_eq!(worlds(DeadPacketUse::TakeOutIfWorthwhile), 41);
 }
 
 #[test]

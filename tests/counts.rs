@@ -4,7 +4,7 @@
 
 use std::path::Path;
 
-use verdi_explore::{Coverage, Go, Options, Outcome, explore, explore_indexed};
+use verdi_explore::{Answer, Coverage, Go, Options, Outcome, explore, explore_indexed};
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine};
 use verdi_tests::{agree, models, oracle, programs, root, shown};
@@ -101,6 +101,31 @@ fn raft_has_the_published_counts() {
 fn lock_servers_have_the_published_counts() {
     assert_eq!(distinct("lock.verdi", "lock(2, 2)"), 306);
     assert_eq!(distinct("lock.verdi", "lock(3, 2)"), 6_318);
+}
+
+#[test]
+fn a_run_is_the_same_whenever_further_workers_join() {
+    let text = std::fs::read_to_string(root().join("tests/suite/peers/lock.verdi")).expect("it is there")
+        + "check \"served\" LockServer(clients: 3, locks: 3) {
+             under async
+             reaches busy: Server.queue.len() == 3 && packets.is_empty() && forall c in Client: c.left == 0
+           }";
+    let machine = Machine::new(Interp::new(models::of_text(&text).pop().expect("it has checks").1));
+    // In words, in records, and with symmetry.
+    for symmetric in [vec![], vec![vec![]], vec![vec![1, 2, 3]]] {
+        let search = |workers, expects_runs| {
+            let options =
+                Options { workers, expects_runs, symmetric: symmetric.clone(), ..Options::default() };
+            let outcome = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
+            (outcome.answers, outcome.stats.distinct, outcome.stats.transitions)
+        };
+        let alone = search(1, true);
+        assert!(alone.0.iter().any(|answer| matches!(answer, Answer::Found(_))));
+        assert!((2_048..Options::default().parents_max).contains(&alone.1), "{} worlds", alone.1);
+        for (workers, expects_runs) in [(2, true), (2, false), (5, false)] {
+            assert_eq!(search(workers, expects_runs), alone, "{workers} workers, {symmetric:?}");
+        }
+    }
 }
 
 /// Checks that take the fast search several seconds, with their numbers of distinct worlds and of levels.

@@ -25,7 +25,17 @@ const DEAD: &str = "without dead packets";
 const FUTILE: &str = "without futile steps";
 const SYMBOLIC: &str = "symbolic";
 const SYMMETRY: &str = "with symmetry";
+const UNASKED: &str = "with symmetry that nobody asked for";
 const PARTIAL_ORDER: &str = "with partial order";
+
+/// The groups of up to four interchangeable nodes.
+fn groups(program: &Program) -> Vec<Vec<u32>> {
+    let groups = reduce::symmetry(program).into_all_groups(program).into_iter();
+    groups
+        .filter(|group| group.provisos.is_empty() && group.nodes.len() < 5)
+        .map(|group| group.nodes)
+        .collect()
+}
 
 /// The reductions that are sound for a program, each with how it changes the options.
 fn reductions(program: &Program) -> Vec<(&'static str, Options)> {
@@ -35,9 +45,7 @@ fn reductions(program: &Program) -> Vec<(&'static str, Options)> {
         found.push((DEAD, Options { dead_packets: DeadPacketUse::TakeOut, ..options.clone() }));
         found.push((FUTILE, Options { skips_futile: true, ..options.clone() }));
     }
-    let groups = reduce::symmetry(program).into_all_groups(program).into_iter();
-    let groups = groups.filter(|group| group.provisos.is_empty() && group.nodes.len() < 5);
-    let symmetric: Vec<Vec<u32>> = groups.map(|group| group.nodes).collect();
+    let symmetric = groups(program);
     if !symmetric.is_empty() {
         found.push((SYMMETRY, Options { symmetric, ..options.clone() }));
     }
@@ -124,6 +132,13 @@ fn compare_with(
             counts.push((reduced.stats.distinct, reduced.stats.transitions, reduced.stats.dead_packets));
         }
         assert!(counts.chunks(2).all(|pair| pair[0] == pair[1]), "{place}: two workers: {counts:?}");
+        if names == [DEAD] {
+            let options = Options { small_groups: groups(program), ..options };
+            let unasked = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
+            assert_eq!(results(&unasked), results(full), "{place}, and with nodes swapped unasked");
+            agree::assert_runs_replay(&place, &machine, &unasked);
+            *gains.entry(UNASKED).or_default() += usize::from(unasked.stats.omitted > 0);
+        }
         if let [name] = names[..] {
             *gains.entry(name).or_default() += usize::from(counts[counts.len() - 1].0 < full.stats.distinct);
         }
@@ -181,7 +196,7 @@ fn programs_have_the_same_answers() {
         });
         sum(gains)
     }));
-    assert!(gains.len() == 5 && gains.values().all(|searches| *searches > 50), "{gains:?}");
+    assert!(gains.len() == 6 && gains.values().all(|searches| *searches > 50), "{gains:?}");
 }
 
 fn compare_systems(seeds: Range<u64>) {

@@ -3,7 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use verdi_core::{Program, reduce};
-use verdi_explore::{Answer, Coverage, Go, Options, Outcome, StopReason, explore, explore_indexed};
+use verdi_explore::{
+    Answer, Coverage, Go, Options, Outcome, StopReason, SymbolicUse, explore, explore_indexed,
+};
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{
@@ -370,4 +372,36 @@ fn nine_nodes_that_mention_each_other_are_all_interchangeable() {
     assert_eq!(search(9, true)[0], search(4, true)[0]);
     let [counted, visited] = search(9, false);
     assert_eq!(counted, visited);
+}
+
+#[test]
+fn the_symbolic_search_takes_over_from_one_with_interchangeable_nodes() {
+    let text = "system Chatter {
+      message Word(n: int)
+      node Hub {
+        state heard: bool = false
+        on message Word { heard := true }
+      }
+      node Talker[3] {
+        input Say
+        state said: int = 0
+        on input Say when said < 6 {
+          said := said + 1
+          send Word(said) to Hub
+        }
+      }
+      invariant few: forall t in Talker: t.said <= 6
+    }
+    check \"chatter\" Chatter { under async; holds few }";
+    let program = models::of_text(text).swap_remove(0).1;
+    let machine = Machine::new(Interp::new(program.clone()));
+    let [fast, raced] = [SymbolicUse::Never, SymbolicUse::IfFaster].map(|symbolic| {
+        let options = Options { symbolic, interchangeable: vec![vec![1, 2, 3]], ..Options::default() };
+        let model = || CompiledMachine::new(&machine, Jit::new(program.clone()));
+        explore_indexed(model, &options, &mut |_| Go::On).stats
+    });
+    assert!(fast.omitted > 0 && fast.sets == 0 && raced.sets > 0, "{fast:?} {raced:?}");
+    // A talker has said up to six words, any of which may be in flight.
+    assert_eq!((fast.distinct, raced.distinct), (127_u64.pow(3), 127_u64.pow(3)));
+    assert_eq!((raced.transitions, raced.levels), (fast.transitions, fast.levels));
 }

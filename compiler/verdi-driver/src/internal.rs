@@ -2,19 +2,14 @@
 //! programs.
 
 use std::io::Write;
-use std::panic::{self, PanicHookInfo};
-use std::thread;
+use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
 
 /// Enough for recursion over a tree of the maximum depth, even in a build without optimisations.
 pub const STACK_BYTES: usize = 256 << 20;
 
-/// Runs `work` on a thread with a large stack. `None` if it panics; the panic hook has then printed a message.
-pub fn on_large_stack<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
-    thread::scope(|scope| {
-        let spawned =
-            thread::Builder::new().name("verdic".into()).stack_size(STACK_BYTES).spawn_scoped(scope, work);
-        spawned.ok()?.join().ok()
-    })
+/// Runs `work` on a large stack. `None` if it panics; the panic hook has then printed a message.
+pub fn on_large_stack<T>(work: impl FnOnce() -> T) -> Option<T> {
+    panic::catch_unwind(AssertUnwindSafe(|| stacker::grow(STACK_BYTES, work))).ok()
 }
 
 /// Makes panics print a message that identifies them as a bug in verdic and says how to report it.

@@ -6,7 +6,7 @@
 //!
 //! | module | job |
 //! | --- | --- |
-//! | `run`, `levels`, `worker`, `work_queue` | expands one level after the other, each on all cores |
+//! | `run`, `levels`, `worker`, `work_queue`, `crew` | expands one level after the other, each on all cores |
 //! | `attempts`, `outgrown` | chooses the representation and the reductions of a search, and another if they do not fit |
 //! | `space` | what a representation of worlds has to offer |
 //! | `packed` | worlds as words of 64 or 128 bits; the visited set is exact |
@@ -22,13 +22,14 @@
 //! | `counterexamples` | rebuilds runs from the parents of worlds |
 //! | `retrace`, `guide` | finds the runs to what a search found that recorded no parents |
 //!
-//! Answers, counts and counterexamples are the same for any number of workers. A small search is sequential and records
-//! the parent of each world. For a larger one, a second, sequential search over a fresh model rebuilds the runs. It leaves out most worlds that
-//! are not on the way.
+//! Answers, counts and counterexamples are the same for any number of workers. A search begins sequentially and records
+//! the parent of each world. If it finds something later, a second, sequential search over a fresh model rebuilds the runs. After a large search,
+//! that one leaves out most worlds that are not on the way.
 
 mod attempts;
 mod checkpoint;
 mod counterexamples;
+mod crew;
 mod deadlock_check;
 mod disk;
 mod flat;
@@ -60,7 +61,7 @@ pub(crate) use prefetch::prefetch;
 
 use crate::progress::{Go, Progress};
 use crate::symbolic::Race;
-use crate::{Coverage, Options, Outcome, Stats};
+use crate::{Coverage, DeadPacketUse, Options, Outcome, Stats};
 use attempts::search;
 use checkpoint::SavedSearch;
 pub use checkpoint::{CheckpointError, Checkpoints, LevelFiles, SearchIdentity, digest};
@@ -74,6 +75,9 @@ use std::cell::RefCell;
 use tally::Tally;
 use verdi_core::PropertyId;
 use verdi_machine::{BadSave, IndexedModel};
+
+/// Further workers join so many times sooner if a search probably needs no parents.
+const EARLY_START: u64 = 32;
 
 /// Searches the model that `make` returns, breadth-first. `make` is called again if a second search has to rebuild the
 /// counterexamples, and must return the same model each time.
@@ -155,7 +159,14 @@ fn plan_of<'a>(
     let is_ordered =
         options.worlds_max.is_some() || options.influences.is_some() && !options.symmetric.is_empty();
     let workers = if is_ordered { 1 } else { options.workers.max(1) };
-    SearchPlan { shape: model.shape(), options, workers, parents_max: options.parents_max, guide: None, done }
+    // If a small search finds something after it has stopped recording parents, it is repeated. There must be time for that, and it must
+    // not matter in which order the first one met worlds.
+    let may_repeat = !options.expects_runs
+        && options.until.is_none()
+        && options.disk.is_none()
+        && options.dead_packets == DeadPacketUse::Keep;
+    let parents_max = options.parents_max / if workers > 1 && may_repeat { EARLY_START } else { 1 };
+    SearchPlan { shape: model.shape(), options, workers, parents_max, guide: None, done }
 }
 
 /// The outcome of a search that the symbolic one could not take over from. It has the runs of that one if that would have won, so that they do

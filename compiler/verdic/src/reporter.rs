@@ -1,7 +1,10 @@
 //! Shows the progress of searches, and each result as soon as it is known.
 
 use crate::console::Console;
+use signal_hook::consts::SIGINT;
+use signal_hook::flag;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 use verdi_diagnostics::render::{Paint, clip, human_styled, wrap};
 use verdi_diagnostics::{Diagnostic, Files};
@@ -10,16 +13,14 @@ use verdi_driver::render::{check_text, progress_text, test_text};
 use verdi_driver::report::{CheckReport, TestReport};
 use verdi_explore::Stats;
 
-static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+static INTERRUPTED: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
 
 /// Makes the first Ctrl-C stop a search, which then ends as inconclusive. A second one ends the command.
 pub(crate) fn catch_interrupts() {
-    // If the handler cannot be installed, Ctrl-C ends the command at once, which does no harm.
-    let _ = ctrlc::set_handler(|| {
-        if INTERRUPTED.swap(true, Ordering::Relaxed) {
-            std::process::exit(i32::from(verdi_driver::report::Exit::Inconclusive.code()));
-        }
-    });
+    let code = i32::from(verdi_driver::report::Exit::Inconclusive.code());
+    // If the handlers cannot be installed, Ctrl-C ends the command at once, which does no harm.
+    let _ = flag::register_conditional_shutdown(SIGINT, code, Arc::clone(&INTERRUPTED))
+        .and_then(|_| flag::register(SIGINT, Arc::clone(&INTERRUPTED)));
 }
 
 /// Whether the first Ctrl-C came.

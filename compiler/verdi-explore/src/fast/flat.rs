@@ -35,6 +35,7 @@ mod symmetry;
 mod take;
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
+use super::crew::Crew;
 use super::memo::Memo;
 use super::packed::Overflow;
 use super::space::{Arrival, HOMES, LevelEnd, LevelWorker, Misfit, StateSpace};
@@ -124,7 +125,7 @@ impl<'a> Flat<'a> {
     /// There is no address space for the visited set.
     pub(super) fn new(memo: &'a Memo<'a>, options: &'a Options, memory_max: u64) -> io::Result<Self> {
         let classes = Classes::Renamings(Renamings::new(memo.model, &options.symmetric));
-        Self::with_symmetry(memo, options, memory_max, Symmetry { classes, is_unasked: false })
+        Self::with_symmetry(memo, options, memory_max, Symmetry::new(classes, false))
     }
 
     /// The same, on the assumption that interchangeable nodes do not mention each other, or only in pairs if they have rows.
@@ -136,7 +137,7 @@ impl<'a> Flat<'a> {
     ) -> io::Result<Self> {
         let is_unasked = options.symmetric.is_empty();
         let classes = Classes::Columns(Columns::new(memo.model, options.groups(), has_rows));
-        Self::with_symmetry(memo, options, memory_max, Symmetry { classes, is_unasked })
+        Self::with_symmetry(memo, options, memory_max, Symmetry::new(classes, is_unasked))
     }
 
     /// A search that uses [`Options::interchangeable`] and counts all worlds.
@@ -145,7 +146,7 @@ impl<'a> Flat<'a> {
     /// As [`Self::new`].
     pub(super) fn unasked(memo: &'a Memo<'a>, options: &'a Options, memory_max: u64) -> io::Result<Self> {
         let classes = Classes::Renamings(Renamings::new(memo.model, &options.interchangeable));
-        Self::with_symmetry(memo, options, memory_max, Symmetry { classes, is_unasked: true })
+        Self::with_symmetry(memo, options, memory_max, Symmetry::new(classes, true))
     }
 
     fn with_symmetry(
@@ -172,6 +173,7 @@ impl<'a> Flat<'a> {
     }
 
     fn context<'s>(&'s self, shared: &'s SharedState) -> ExpansionContext<'s> {
+        let dead = self.dead.filter(|dead| dead.is_awake());
         ExpansionContext {
             memo: self.memo,
             queues: &self.memo.queues,
@@ -181,9 +183,8 @@ impl<'a> Flat<'a> {
             slots: self.table.slots(),
             shared,
             influences: self.influences,
-            dead: self.dead,
+            dead,
             is_symmetric: !self.symmetry.is_trivial(),
-            is_unreduced: self.symmetry.is_trivial() && self.dead.is_none(),
             share: self.share.as_ref(),
         }
     }
@@ -304,7 +305,7 @@ impl StateSpace for Flat<'_> {
         _: Overflow,
         _: u64,
         _: u64,
-        _: &mut [Worker],
+        _: (&mut [Worker], &mut Crew),
         _: &mut Vec<Chunk>,
     ) -> Result<Infallible, Misfit> {
         Err(Misfit::Width)

@@ -2,6 +2,7 @@
 //! they visit for the first time are the next level.
 
 use super::checkpoint::{Checkpoints, RestoredSearch, SearchState};
+use super::crew::Crew;
 use super::disk::Disk;
 use super::futile::FutileSteps;
 use super::guide::{Compass, Guide};
@@ -18,8 +19,8 @@ use std::sync::PoisonError;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-/// Smaller levels are not worth a second thread.
-const PARALLEL_MIN: u64 = 3 * 4096;
+/// Fewer worlds are not worth a thread.
+const SHARE_MIN: usize = 256;
 
 /// After how many new worlds the memory is checked.
 pub(super) const VISITED_PER_CHECK: u64 = 1 << 20;
@@ -30,6 +31,7 @@ pub(super) struct Levels<'a, 'w, S: StateSpace> {
     pub(super) progress: &'a mut Progress<'w>,
     pub(super) checkpoints: &'a mut Checkpoints,
     pub(super) workers: Vec<S::Worker>,
+    pub(super) crew: Crew,
     pub(super) shared: SharedState,
     pub(super) tally: Tally,
     pub(super) levels: u64,
@@ -59,12 +61,13 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         records_parents: bool,
     ) -> Self {
         let shared = SharedState {
-            visited: AtomicU64::new(0),
+            visited: AtomicU64::new(0).into(),
             pause_at: AtomicU64::new(0),
             halt: AtomicBool::new(false),
             properties: plan.shape.properties.clone(),
             workers: plan.workers,
             distance: 0,
+            share: u64::MAX,
             skips_successors: false,
         };
         let worker = |_| {
@@ -78,6 +81,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         };
         Self {
             workers: (0..plan.workers).map(worker).collect(),
+            crew: Crew::new(plan.workers),
             space,
             plan,
             progress,
@@ -138,7 +142,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         let log = self.disk.map(Disk::into_parents).unwrap_or_default();
         let parents = self.workers[0].local().parents.take().map(|recent| log.with_recent(recent));
         let guide = if parents.is_some() { None } else { Guide::new(self.space.memo(), &self.tally) };
-        let is_large = self.begun_with > self.plan.parents_max;
+        let is_large = self.begun_with > self.plan.options.parents_max;
         SearchResult { tally: self.tally, coverage, stats, worlds: self.worlds, is_large, parents, guide }
     }
 
@@ -360,7 +364,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             return self.widen_on_disk(overflow, level);
         }
         let memory = self.memory_max();
-        self.space.widen(overflow, memory, 0, &mut self.workers, level)?;
+        self.space.widen(overflow, memory, 0, (&mut self.workers, &mut self.crew), level)?;
         Ok(Ok(()))
     }
 
@@ -422,7 +426,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             let remaining = self.memory_max().saturating_sub(others);
             let homes = self.space.table().homes_within(remaining).ok_or(StopReason::Memory)?;
             let homes = self.space.table().homes_for(self.expected_worlds()).min(homes);
-            self.space.table_mut().grow(homes, self.workers.len());
+            self.space.table_mut().grow(homes, &mut self.crew);
         }
         self.set_pause((self.space.table().capacity() - slack).min(visited + VISITED_PER_CHECK));
         Ok(())
@@ -452,7 +456,9 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     /// `level`.
     fn run_workers(&mut self, level: &mut Vec<S::Chunk>) -> (Option<Overflow>, Option<StopReason>) {
         let snapshot = self.stats();
-        let Self { space, workers, shared, progress, checkpoints, records_parents, link, .. } = self;
+        let is_shared = self.workers.len() > 1 && !self.records_parents;
+        self.shared.share = if is_shared { self.queue / self.workers.len() as u64 } else { u64::MAX };
+        let Self { space, workers, crew, shared, progress, checkpoints, link, .. } = self;
         let next_exchange = link.as_ref().map(Link::next_exchange);
         let elsewhere = link.as_ref().map_or(0, |link| link.elsewhere.visited);
         let (space, shared, checkpoints) = (&*space, &*shared, &*checkpoints);
@@ -467,18 +473,10 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             let exchanges = next_exchange.is_some_and(|at| Instant::now() >= at);
             reason.is_none() && !due && !exchanges
         };
-        match &mut workers[..] {
-            [first, others @ ..] if !others.is_empty() && !*records_parents && worlds >= PARALLEL_MIN => {
-                std::thread::scope(|scope| {
-                    for (lane, worker) in (1..).zip(others) {
-                        let work_queue = &work_queue;
-                        scope.spawn(move || work_queue.work(space, shared, (lane, worker), &mut || true));
-                    }
-                    work_queue.work(space, shared, (0, first), &mut poll);
-                });
-            }
-            [first, ..] => work_queue.work(space, shared, (0, first), &mut poll),
-            [] => {}
+        let threads = if is_shared { crew.threads_for(worlds as usize, SHARE_MIN) } else { 1 };
+        if let [first, others @ ..] = &mut workers[..threads] {
+            let help = |worker| work_queue.work(space, shared, worker, &mut || true);
+            crew.beside((1..).zip(others), &help, || work_queue.work(space, shared, (0, first), &mut poll));
         }
         let overflow = work_queue.overflow.lock().unwrap_or_else(PoisonError::into_inner).take();
         level.extend(work_queue.into_chunks());

@@ -29,6 +29,7 @@ mod slow;
 pub(super) use layout::{BitMoves, Census, Overflow};
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
+use super::crew::Crew;
 use super::memo::Memo;
 use super::space::{HOMES, Misfit, StateSpace};
 use super::visited::VisitedSet;
@@ -284,7 +285,7 @@ impl<W: Word> StateSpace for Packed<'_, W> {
         overflow: Overflow,
         memory_max: u64,
         evicted: u64,
-        workers: &mut [Worker<W>],
+        (workers, crew): (&mut [Worker<W>], &mut Crew),
         level: &mut Vec<Chunk<W>>,
     ) -> Result<BitMoves<W>, Misfit> {
         let worlds = self.table.capacity() + evicted;
@@ -297,7 +298,7 @@ impl<W: Word> StateSpace for Packed<'_, W> {
             return Err(Misfit::Memory);
         }
         let moves = self.layout.moves_to(&wider);
-        if !self.table.replace_keys(|key| Self::repack_key(&moves, key)) {
+        if !self.table.replace_keys(|key| Self::repack_key(&moves, key), crew) {
             return Err(Misfit::Memory);
         }
         let new_worlds = workers.iter_mut().flat_map(|worker| worker.sink.new_worlds.iter_mut());

@@ -1,6 +1,7 @@
 //! What the level-by-level search needs from a representation of worlds. There are two: `packed` and `flat`.
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
+use super::crew::Crew;
 use super::memo::Memo;
 use super::packed::Overflow;
 use super::tally::Tally;
@@ -94,7 +95,7 @@ pub(super) trait StateSpace: Sync {
         overflow: Overflow,
         memory_max: u64,
         evicted: u64,
-        workers: &mut [Self::Worker],
+        workers: (&mut [Self::Worker], &mut Crew),
         level: &mut Vec<Self::Chunk>,
     ) -> Result<Self::Repacking, Misfit>;
     fn repack_key(repacking: &Self::Repacking, key: Self::Key) -> Self::Key;

@@ -8,14 +8,14 @@ mod tests;
 pub(crate) use slots::{Inserted, Slots};
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
+use super::crew::Crew;
 use super::word::Key;
 use line::{LINE, Line};
 use memmap2::{Advice, MmapMut, MmapOptions};
 use slots::{read, take_keys};
 use std::io;
 use std::marker::PhantomData;
-use std::panic::resume_unwind;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 /// The number of slots after the last home, so that probing never wraps around.
@@ -25,8 +25,12 @@ const TAIL: usize = 1 << 12;
 #[cfg(target_os = "linux")]
 const HUGE_FROM: u64 = 1 << 18;
 
-/// Fewer lines are not worth a thread when the table grows.
-const MOVED_MIN: usize = 1 << 12;
+/// So many bytes at the beginning of a table may be in small pages, because it began small.
+#[cfg(target_os = "linux")]
+const SMALL_PAGES: u64 = 1 << 21;
+
+/// Fewer lines are not worth a thread when keys are moved.
+const MOVED_MIN: usize = 1 << 9;
 
 /// A set of keys: open addressing, lock-free for any number of threads. A key is in the cache line of its home, or if that was full, in the
 /// next one that was not. So most lookups wait for the memory once. A line fills from its first slot on.
@@ -63,8 +67,13 @@ impl<K: Key> VisitedSet<K> {
     fn advise(&self) {
         // The system may ignore this advice; nothing depends on it.
         #[cfg(target_os = "linux")]
-        if self.bytes() >= HUGE_FROM {
-            let _ = self.memory.advise(Advice::HugePage);
+        {
+            if self.bytes() >= HUGE_FROM {
+                let _ = self.memory.advise(Advice::HugePage);
+            }
+            // Otherwise each small page would take two faults: one when it is read, and one when it is written.
+            let _ =
+                self.memory.advise_range(Advice::PopulateWrite, 0, self.bytes().min(SMALL_PAGES) as usize);
         }
     }
 
@@ -209,19 +218,29 @@ impl<K: Key> VisitedSet<K> {
     }
 
     /// Replaces each key by another one. That takes up to as much memory again. `false` if there is no room, and keys are lost.
-    pub(crate) fn replace_keys(&mut self, replace: impl Fn(K) -> K) -> bool {
-        let mut keys = std::mem::take(self.zero_keys.get_mut().unwrap_or_else(PoisonError::into_inner));
-        let (slots, mut buffer) = (self.slots(), [K::from_words([0, 0]); 32 * LINE]);
-        keys.reserve(self.capacity() as usize);
-        for words in slots.words.chunks(buffer.len()) {
-            keys.extend_from_slice(take_keys(words, &mut buffer));
-        }
-        slots.insert_new(keys.into_iter().map(replace))
+    pub(crate) fn replace_keys(&mut self, replace: impl Fn(K) -> K + Sync, crew: &mut Crew) -> bool {
+        let zero_keys = std::mem::take(self.zero_keys.get_mut().unwrap_or_else(PoisonError::into_inner));
+        let (slots, has_room) = (self.slots(), AtomicBool::new(true));
+        let mut parts = vec![zero_keys];
+        parts.resize(crew.threads_for(slots.lines.len(), MOVED_MIN), Vec::new());
+        let (words, room) =
+            (slots.lines.len().div_ceil(parts.len()) * LINE, self.capacity() as usize / parts.len());
+        crew.for_each(slots.words.chunks(words).zip(&mut parts), |(words, keys)| {
+            let mut buffer = [K::from_words([0, 0]); 32 * LINE];
+            keys.reserve(room);
+            words
+                .chunks(buffer.len())
+                .for_each(|words| keys.extend_from_slice(take_keys(words, &mut buffer)));
+        });
+        crew.for_each(parts, |keys| {
+            has_room.fetch_and(slots.insert_new(keys.into_iter().map(&replace)), Ordering::Relaxed);
+        });
+        has_room.into_inner()
     }
 
     /// Grows the table in place: moves its keys, in portions from the last line to the first. The keys of a portion have their new homes after
     /// it, so several threads can move them, each into lines of its own. The few that do not belong there wait until all others are moved.
-    pub(crate) fn grow(&mut self, homes: usize, threads: usize) {
+    pub(crate) fn grow(&mut self, homes: usize, crew: &mut Crew) {
         assert!(homes >= self.homes && homes + TAIL <= self.slots_max, "there is room to grow");
         let mut end = self.slots().lines.len();
         let before = std::mem::replace(&mut self.homes, homes);
@@ -231,18 +250,14 @@ impl<K: Key> VisitedSet<K> {
             |line: usize, by: usize, over: usize| (line as u128 * by as u128 / over as u128) as usize;
         while end > 0 {
             let start = scaled(end, before, homes).min(end - 1);
-            let parts = ((end - start) / MOVED_MIN).clamp(1, threads);
+            let parts = crew.threads_for(end - start, MOVED_MIN);
             let border = |part: usize| start + (end - start) * part / parts;
             let target = |part: usize| scaled(border(part), homes, before).clamp(end, slots.lines.len());
-            let move_part =
-                |part: usize| slots.move_keys(border(part)..border(part + 1), target(part)..target(part + 1));
-            std::thread::scope(|scope| {
-                let others: Vec<_> = (1..parts).map(|part| scope.spawn(move || move_part(part))).collect();
-                waiting.extend(move_part(0));
-                waiting.extend(
-                    others.into_iter().flat_map(|it| it.join().unwrap_or_else(|panic| resume_unwind(panic))),
-                );
+            let mut left = vec![Vec::new(); parts];
+            crew.for_each(left.iter_mut().enumerate(), |(part, left)| {
+                *left = slots.move_keys(border(part)..border(part + 1), target(part)..target(part + 1));
             });
+            waiting.extend(left.into_iter().flatten());
             end = start;
         }
         assert!(slots.insert_new(waiting.into_iter()), "keys are distinct and there is room");

@@ -8,6 +8,7 @@ use super::tally::{Finding, Tally};
 use crate::FaultSite;
 use crate::firings::OpenOperations;
 use crate::recent_results::RecentResults;
+use crossbeam_utils::CachePadded;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use verdi_core::{PropertyKind, RuleId};
 use verdi_machine::{Fault, IndexedModel, Shape};
@@ -298,7 +299,7 @@ impl WorkerState {
 #[derive(Debug)]
 pub(super) struct SharedState {
     /// The number of visited worlds, without those that workers have not added yet.
-    pub(super) visited: AtomicU64,
+    pub(super) visited: CachePadded<AtomicU64>,
     /// When `visited` exceeds this, all workers pause: the table has to grow, or a limit has to be checked.
     pub(super) pause_at: AtomicU64,
     /// Whether all workers are to pause.
@@ -307,6 +308,8 @@ pub(super) struct SharedState {
     pub(super) properties: Vec<PropertyKind>,
     /// The number of workers.
     pub(super) workers: usize,
+    /// How many worlds of this level there are for each worker; `u64::MAX` if one expands all.
+    pub(super) share: u64,
     /// How many steps the new worlds are from the initial one.
     pub(super) distance: u64,
     /// Whether steps are counted but not taken, because the level is at the bound on depth.
@@ -316,10 +319,22 @@ pub(super) struct SharedState {
 /// After how many new worlds a worker adds them to the shared count.
 const COUNT_BATCH: u64 = 128;
 
+/// From so many worlds for each worker on, chunks have their full size.
+const SHARE_OF_FULL_CHUNKS: u64 = 1 << 16;
+
+/// Chunks are at most so many times smaller.
+const CHUNK_DIVISOR_MAX: u64 = 16;
+
 /// After how many worlds of a chunk a worker polls.
 const POLL_BATCH: usize = 256;
 
 impl SharedState {
+    /// The size of the next level's chunks, given their full size. Those of small levels are smaller, so that all workers end together.
+    pub(super) fn chunk_size(&self, full: usize) -> usize {
+        full / (SHARE_OF_FULL_CHUNKS / self.share.max(1)).clamp(1, CHUNK_DIVISOR_MAX).next_power_of_two()
+            as usize
+    }
+
     /// Updates the shared count before a worker expands the next world of a chunk, of which `done` are expanded.
     /// `false` if the worker should pause.
     #[inline]

@@ -154,7 +154,7 @@ impl<S: StateSpace> Levels<'_, '_, S> {
         let cramped = self.space.table().capacity() < 4 * slack;
         let max = if cramped { u64::MAX } else { self.memory_share() / parts };
         if let Some(homes) = self.space.table().homes_within(max) {
-            self.space.table_mut().grow(homes, self.workers.len());
+            self.space.table_mut().grow(homes, &mut self.crew);
             return Ok(());
         }
         if cramped { Err(StopReason::Memory) } else { self.spill_table() }
@@ -175,7 +175,8 @@ impl<S: StateSpace> Levels<'_, '_, S> {
             return Ok(Err(reason));
         }
         let evicted = self.disk.as_ref().map_or(0, Disk::evicted);
-        let repacking = self.space.widen(overflow, u64::MAX, evicted, &mut self.workers, level)?;
+        let repacking =
+            self.space.widen(overflow, u64::MAX, evicted, (&mut self.workers, &mut self.crew), level)?;
         Ok(self.repack(&repacking))
     }
 

@@ -90,8 +90,6 @@ pub(super) struct ExpansionContext<'a> {
     pub(super) dead: Option<&'a DeadPackets<'a>>,
     /// Whether it uses symmetry reduction.
     pub(super) is_symmetric: bool,
-    /// Whether it uses neither symmetry nor dead packets, so that a step always changes a fingerprint by the same amount.
-    pub(super) is_unreduced: bool,
     /// Given if other processes have a part of the worlds.
     pub(super) share: Option<&'a Share>,
 }

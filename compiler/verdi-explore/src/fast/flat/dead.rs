@@ -15,6 +15,8 @@
 //! the search begins again, and keeps what it has learned. It is complete once this does not happen. Before it begins
 //! again for the first time, it goes on with a few of the worlds to learn more local steps.
 //!
+//! Many systems ignore no packet at all. So nothing is asked or noted until a node is seen to ignore one; then the search begins again.
+//!
 //! With symmetry reduction, a local step stands for its images under all renamings of interchangeable nodes. So a packet is
 //! dead in a world exactly if its image is dead in the image of the world.
 
@@ -31,6 +33,7 @@ use crate::{DeadPacketUse, Options};
 pub(super) use cache::DeadCache;
 use local_steps::LocalSteps;
 use std::mem::take;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use verdi_machine::{PacketOp, Update};
 
@@ -47,16 +50,14 @@ pub(in crate::fast) struct DeadPackets<'a> {
     large_from: u64,
     /// Whether a search that keeps all packets is much larger, given the number of worlds after each level.
     is_worthwhile: &'a (dyn Fn(&[u64]) -> bool + Sync),
+    /// Whether a node was seen to ignore a packet. It changes only between two searches.
+    is_awake: AtomicBool,
     known: Mutex<Known>,
 }
 
 #[derive(Debug)]
 struct Known {
     steps: LocalSteps,
-    /// As long as no packet was ignored, local steps make no difference. They wait here, because their images take long to find.
-    waiting: Option<Vec<(u32, u32, u32)>>,
-    /// How many steps of a group of nodes may be known if others follow from them by renaming.
-    images_max: u64,
     /// By node that stands for a group: how many steps are known of the group. None if these are too many: then packets to these nodes
     /// are never dead.
     counts: Vec<Option<u64>>,
@@ -66,6 +67,8 @@ struct Known {
     is_incomplete: bool,
     /// An incomplete search begins again once it has visited this many worlds, or at its end.
     begins_again_from: u64,
+    /// Whether random runs may still help to learn local steps.
+    may_scout: bool,
     /// How often the search began again at its end.
     ends: u32,
     /// The number of worlds after each level.
@@ -125,12 +128,11 @@ impl<'a> DeadPackets<'a> {
         }
         let known = Known {
             steps: LocalSteps::default(),
-            waiting: Some(Vec::new()),
-            images_max: IMAGES_MIN,
             counts: vec![Some(0); group_of.len()],
             vars: Vec::new(),
             is_incomplete: false,
             begins_again_from: 2 * options.large_from,
+            may_scout: true,
             ends: 0,
             is_on_trial: options.dead_packets == DeadPacketUse::TakeOutIfWorthwhile,
             worlds: Vec::new(),
@@ -145,6 +147,7 @@ impl<'a> DeadPackets<'a> {
             swaps,
             large_from: options.large_from,
             is_worthwhile,
+            is_awake: AtomicBool::new(false),
             known: Mutex::new(known),
         }
     }
@@ -165,6 +168,11 @@ impl<'a> DeadPackets<'a> {
 
     fn known(&self) -> MutexGuard<'_, Known> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Whether the search asks which packets are dead.
+    pub(super) fn is_awake(&self) -> bool {
+        self.is_awake.load(Ordering::Relaxed)
     }
 
     /// Whether it takes too long to find out which packets are dead.
@@ -199,12 +207,6 @@ impl<'a> DeadPackets<'a> {
     /// Whether a packet is dead if its destination has this state, as far as is known.
     fn is_dead(&self, node: u32, state: u32, packet: u32) -> bool {
         let known = &mut *self.known();
-        if known.waiting.is_some() && !self.is_ignored(&known.vars, node, state, packet) {
-            return false;
-        }
-        for step in known.waiting.take().unwrap_or_default() {
-            self.add_images(known, step, known.images_max);
-        }
         if known.counts[self.group_of[node as usize] as usize].is_none() {
             return false;
         }
@@ -218,15 +220,14 @@ impl<'a> DeadPackets<'a> {
     pub(super) fn end_level(&self, workers: &mut [Worker], tally: &Tally, end: LevelEnd) -> Sequel {
         let LevelEnd { visited, is_over } = end;
         let known = &mut *self.known();
+        if !self.is_awake() {
+            return self.end_level_asleep(known, workers, tally, end);
+        }
         for worker in &mut *workers {
             worker.dead.vars.drain().for_each(|vars| self.meet(known, vars));
         }
-        known.images_max = IMAGES_MIN + 2 * visited;
         for step in workers.iter_mut().flat_map(|worker| worker.dead.steps.drain()) {
-            match &mut known.waiting {
-                Some(waiting) => waiting.push(step),
-                None => self.add_images(known, step, known.images_max),
-            }
+            self.add_images(known, step, IMAGES_MIN + 2 * visited);
         }
         if known.steps.take_revived() {
             known.is_incomplete = true;
@@ -239,18 +240,15 @@ impl<'a> DeadPackets<'a> {
             known.is_on_trial = !ends;
             known.is_useless = ends && (is_rare || !(self.is_worthwhile)(&known.worlds));
         }
-        if known.is_useless && known.waiting.is_some() && self.stays_symmetric {
-            return Sequel::KeepAll;
-        }
         let begins_again = known.is_incomplete && (is_over || visited >= known.begins_again_from);
         if !begins_again && !known.is_useless && known.vars.len() <= VARS_MAX {
-            if known.is_incomplete && known.found.is_none() {
+            if known.is_incomplete && known.may_scout {
                 workers[0].dead.met.get_or_insert_default();
             }
             return Sequel::GoOn;
         }
         workers[0].dead.met = None;
-        if known.found.is_none() && !is_over && !known.is_useless {
+        if take(&mut known.may_scout) && !is_over && !known.is_useless {
             self.scout(known, visited);
             workers.iter_mut().for_each(|worker| worker.dead.forget_dead());
         }
@@ -258,13 +256,27 @@ impl<'a> DeadPackets<'a> {
         known.is_incomplete = false;
         known.begins_again_from = 2 * visited;
         known.ends += u32::from(is_over);
-        match &mut known.found {
-            None => known.found = Some(tally.clone()),
-            Some(found) => found.absorb(&mut tally.clone()),
+        known.begin_again(workers, tally)
+    }
+
+    /// The same as long as no node was seen to ignore a packet.
+    fn end_level_asleep(
+        &self,
+        known: &mut Known,
+        workers: &mut [Worker],
+        tally: &Tally,
+        end: LevelEnd,
+    ) -> Sequel {
+        if workers.iter().any(|worker| worker.steps.has_ignored_packet) {
+            self.is_awake.store(true, Ordering::Relaxed);
+            return known.begin_again(workers, tally);
         }
-        let learned = workers.iter_mut().map(|worker| (take(&mut worker.steps), take(&mut worker.dead)));
-        known.learned = learned.collect();
-        Sequel::BeginAgain
+        known.is_useless = known.is_on_trial && !end.is_over && end.visited > self.large_from;
+        match (known.is_useless, self.stays_symmetric) {
+            (false, _) => Sequel::GoOn,
+            (true, true) => Sequel::KeepAll,
+            (true, false) => known.begin_again(workers, tally),
+        }
     }
 
     /// Adds a step and its images under all renamings.
@@ -317,13 +329,25 @@ impl<'a> DeadPackets<'a> {
 
     /// The approximate size in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        let known = self.known();
-        known.steps.bytes() + known.waiting.as_ref().map_or(0, |steps| size_of_val(steps.as_slice()) as u64)
+        self.known().steps.bytes()
+    }
+}
+
+impl Known {
+    /// Keeps what a search has found and learned for the next one.
+    fn begin_again(&mut self, workers: &mut [Worker], tally: &Tally) -> Sequel {
+        match &mut self.found {
+            None => self.found = Some(tally.clone()),
+            Some(found) => found.absorb(&mut tally.clone()),
+        }
+        let learned = workers.iter_mut().map(|worker| (take(&mut worker.steps), take(&mut worker.dead)));
+        self.learned = learned.collect();
+        Sequel::BeginAgain
     }
 }
 
 /// Whether an update leaves everything as it is, except for copies of a packet.
-fn changes_nothing(update: &Update, vars: u32, state: u32, packet: u32) -> bool {
+pub(super) fn changes_nothing(update: &Update, vars: u32, state: u32, packet: u32) -> bool {
     let is_of_packet =
         |op: &PacketOp| matches!(op, PacketOp::Add(of) | PacketOp::Remove(of) if *of == packet);
     update.vars.is_none_or(|after| after == vars)

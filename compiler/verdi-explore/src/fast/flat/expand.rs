@@ -2,7 +2,6 @@
 
 use super::chunk::Chunk;
 use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
-use super::fingerprints;
 use super::listing::{Listing, Totals};
 use super::por::Ample;
 use super::symmetry::Depth;
@@ -125,7 +124,7 @@ impl ExpansionContext<'_> {
     #[inline(never)]
     fn expand_batch(&self, worker: &mut Worker, chunk: &mut Chunk, batch: &Batch) {
         let (mut next, mut done) = (chunk.next, chunk.done);
-        let known = if self.is_symmetric { &[] } else { chunk.known_fingerprints() };
+        let known = chunk.known_fingerprints();
         let mut rest = batch.listing.steps();
         for &(admission, totals) in &batch.worlds {
             let steps;
@@ -164,11 +163,13 @@ impl ExpansionContext<'_> {
         }
         let skips_successors = self.shared.skips_successors || constrained;
         let counts_all = self.symmetry.is_unasked;
+        if self.is_symmetric && (counts_all || !skips_successors) {
+            self.class_fingerprinter().set_current(&mut worker.symmetry, record);
+        }
         let fingerprint = match known_fingerprint {
             Some(fingerprint) => *fingerprint,
-            None if skips_successors && !counts_all => 0,
-            None if self.is_symmetric => self.class_fingerprinter().set_current(&mut worker.symmetry, record),
-            None => fingerprints::of_record(self.layout, record),
+            None if skips_successors => 0,
+            None => self.key(worker, record),
         };
         if counts_all {
             worker.local.set_weight(self.class_fingerprinter().class_size(&worker.symmetry));
@@ -180,8 +181,11 @@ impl ExpansionContext<'_> {
         worker.local.enabled = totals.transitions > 0;
         worker.local.note_all_held_back(totals.held_back);
         let current = CurrentWorld { record, offset, fingerprint, skips_successors };
-        let taken =
-            if self.is_unreduced && !skips_successors { self.push_simple(worker, current, steps) } else { 0 };
+        let taken = if self.dead.is_none() && !skips_successors {
+            self.push_simple(worker, current, steps)
+        } else {
+            0
+        };
         if taken < steps.len() {
             self.take_listed(worker, current, &steps[taken..]);
         }

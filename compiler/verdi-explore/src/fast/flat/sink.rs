@@ -6,13 +6,14 @@ use super::chunk::Chunk;
 use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::dead::DeadCache;
 use super::fingerprints;
-use super::steps::{NONE, StepTable};
+use super::steps::{ListedStep, NONE, StepTable};
+use crate::fast::recent_keys::RecentSlots;
 use crate::fast::visited::Inserted;
-use crate::fast::worker::WorkerState;
+use crate::fast::worker::{SharedState, WorkerState};
 use std::sync::atomic::Ordering;
 
-/// How many words a chunk has before the next one begins.
-const CHUNK: usize = 7 << 12;
+/// How many words a chunk of full size has room for.
+const CHUNK: usize = 1 << 15;
 
 /// A successor that is not looked up yet.
 #[derive(Clone, Copy, Debug)]
@@ -70,21 +71,44 @@ impl ExpansionContext<'_> {
         }
     }
 
-    /// The same for the steps of a listing in a search without reductions, as long as they are simple. Returns their number.
+    /// The same for the steps of a listing that make no packets dead, as long as they are simple and known. Returns their number.
     #[inline(always)]
     pub(super) fn push_simple(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) -> usize {
-        let (listed, mut recent) = (worker.steps.listed.as_slice(), worker.recent.slots(steps.len()));
-        let (mut pending, slots) = (std::mem::take(&mut worker.pending), self.slots);
-        let (offset, parent, mut taken) = (current.offset, worker.local.current, 0);
-        for step in steps.iter().map(|at| listed[*at as usize]).take_while(|step| step.is_simple) {
-            let fingerprint = current.fingerprint.wrapping_add(step.fingerprint);
+        let Worker { steps: table, recent, pending, symmetry, local, .. } = worker;
+        let listed = steps.iter().map(|at| table.listed[*at as usize]).take_while(|step| step.is_simple);
+        let (recent, origin) = (recent.slots(steps.len()), (current.offset, local.current));
+        if self.is_symmetric {
+            let after = self.symmetry.after_known(symmetry);
+            self.push_all(
+                listed.map_while(|step| Some((step.delta, after(step.delta)?))),
+                origin,
+                recent,
+                pending,
+            )
+        } else {
+            let after = |step: ListedStep| (step.delta, current.fingerprint.wrapping_add(step.fingerprint));
+            self.push_all(listed.map(after), origin, recent, pending)
+        }
+    }
+
+    /// The same for deltas, each with the fingerprint that it leads to. `offset` and `parent` are those of a [`Successor`].
+    #[inline(always)]
+    fn push_all(
+        &self,
+        steps: impl Iterator<Item = (u32, u64)>,
+        (offset, parent): (u32, u32),
+        mut recent: RecentSlots<'_, u64>,
+        to: &mut Vec<Successor>,
+    ) -> usize {
+        let (mut pending, slots, mut taken) = (std::mem::take(to), self.slots, 0);
+        for (delta, fingerprint) in steps {
             let (is_new, len) = (recent.insert(fingerprint), pending.len());
             slots.prefetch_if(is_new, fingerprint);
-            pending.push(Successor { fingerprint, offset, delta: step.delta, parent, makes_dead: false });
+            pending.push(Successor { fingerprint, offset, delta, parent, makes_dead: false });
             pending.truncate(len + usize::from(is_new));
             taken += 1;
         }
-        worker.pending = pending;
+        *to = pending;
         taken
     }
 
@@ -159,7 +183,7 @@ impl ExpansionContext<'_> {
         if steps.lists.is_large() {
             new.iter().for_each(|successor| steps.prefetch_delta(successor.delta));
         }
-        let chunk = open_chunk(new_worlds, local);
+        let chunk = open_chunk(new_worlds, self.shared, local);
         for successor in new {
             let (delta, start) = (&steps.deltas[successor.delta as usize], chunk.words.len());
             self.append_successor((steps, dead), words, *successor, &mut chunk.words);
@@ -188,7 +212,7 @@ impl ExpansionContext<'_> {
         if !worker.local.leads_on(self.shared, self.memo.model, &view) {
             return;
         }
-        let chunk = open_chunk(&mut worker.new_worlds, &worker.local);
+        let chunk = open_chunk(&mut worker.new_worlds, self.shared, &worker.local);
         let number = worker.local.add_world(parent, choice);
         chunk.words.extend_from_slice(record);
         chunk.fingerprints.push(fingerprint);
@@ -236,10 +260,11 @@ impl ExpansionContext<'_> {
 
 /// The chunk that the next new worlds go to.
 #[inline(always)]
-fn open_chunk<'c>(chunks: &'c mut Vec<Chunk>, local: &WorkerState) -> &'c mut Chunk {
-    if chunks.last().is_none_or(|chunk| chunk.words.len() > CHUNK) {
-        // The worlds of a batch stay together.
-        let words = Vec::with_capacity(CHUNK + CHUNK / 7);
+fn open_chunk<'c>(chunks: &'c mut Vec<Chunk>, shared: &SharedState, local: &WorkerState) -> &'c mut Chunk {
+    // The worlds of a batch stay together, so some room is left for them.
+    let size = shared.chunk_size(CHUNK);
+    if chunks.last().is_none_or(|chunk| chunk.words.len() > size - size / 8) {
+        let words = Vec::with_capacity(size);
         chunks.push(Chunk { first: local.next_number(), words, ..Chunk::default() });
     }
     let last = chunks.len() - 1;

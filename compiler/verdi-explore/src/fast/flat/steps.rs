@@ -103,6 +103,8 @@ pub(super) struct StepTable {
     pub(super) slow: Vec<SlowStep>,
     /// For each of these: the position of the delta that it would be without observers, history and open operations.
     pub(super) unobserved: Vec<Option<u32>>,
+    /// Whether a packet reaches a node in some state, and none of its steps has an effect there.
+    pub(super) has_ignored_packet: bool,
 }
 
 impl StepTable {

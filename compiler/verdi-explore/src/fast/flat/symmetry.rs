@@ -44,6 +44,8 @@ pub(super) struct Symmetry {
     /// Whether nobody asked for this. Then the search counts the worlds that it leaves out, and ends if contributions take up too much
     /// memory.
     pub(super) is_unasked: bool,
+    /// The number of sums of a world.
+    len: usize,
 }
 
 /// What a class has in common.
@@ -57,9 +59,17 @@ pub(super) enum Classes {
 const UNASKED_MAX: u64 = 1 << 30;
 
 impl Symmetry {
+    pub(super) fn new(classes: Classes, is_unasked: bool) -> Self {
+        let len = match &classes {
+            Classes::Renamings(renamings) => renamings.len(),
+            Classes::Columns(columns) => columns.len(),
+        };
+        Self { classes, is_unasked, len }
+    }
+
     /// Whether there are classes of more than one world.
     pub(super) fn is_trivial(&self) -> bool {
-        self.len() <= 1
+        self.len <= 1
     }
 
     /// Why the search must begin again in another way, if so.
@@ -68,13 +78,6 @@ impl Symmetry {
             Classes::Columns(columns) if columns.has_failed.load(Ordering::Relaxed) => Some(Misfit::Mentions),
             _ if self.is_unasked && sums.bytes() > UNASKED_MAX => Some(Misfit::Memory),
             _ => None,
-        }
-    }
-
-    fn len(&self) -> usize {
-        match &self.classes {
-            Classes::Renamings(renamings) => renamings.len(),
-            Classes::Columns(columns) => columns.len(),
         }
     }
 
@@ -104,7 +107,7 @@ impl Symmetry {
     #[inline(always)]
     fn fingerprint(&self, sums: &[Block]) -> u64 {
         match self.with_rows() {
-            None => class_fingerprint(sums.iter().copied()),
+            None => class_fingerprint(sums.as_flattened()[..self.len].iter().copied()),
             Some(columns) => {
                 mix(sums[0][0]).wrapping_add(columns.class_by_rows(sums.as_flattened()).fingerprint)
             }
@@ -113,8 +116,8 @@ impl Symmetry {
 
     /// The sums of a world that has nothing but a trace.
     fn begin_sums(&self, trace: u32, sums: &mut Vec<Block>) {
-        sums.resize(blocks_for(self.len()), Block::default());
-        for (at, sum) in sums.as_flattened_mut()[..self.len()].iter_mut().enumerate() {
+        sums.resize(blocks_for(self.len), Block::default());
+        for (at, sum) in sums.as_flattened_mut()[..self.len].iter_mut().enumerate() {
             *sum = match &self.classes {
                 Classes::Renamings(_) => fingerprints::trace(trace),
                 Classes::Columns(_) if at == 0 => fingerprints::trace(trace),
@@ -124,16 +127,13 @@ impl Symmetry {
     }
 }
 
-/// The fingerprint of a class, from the sums of one of its worlds in any order. Sums of 0 make no difference.
+/// The fingerprint of a class, from the sums of one of its worlds in any order.
 ///
 /// The least of the sums would identify the class as well. But it is usually a small number, and keys should spread over
 /// the table and use all of their bits.
 #[inline(always)]
-fn class_fingerprint(mut sums: impl Iterator<Item = Block>) -> u64 {
-    let add = |total: u64, block: Block| block.into_iter().map(mix).fold(total, u64::wrapping_add);
-    // Often there is only one block.
-    let first = sums.next().map_or(0, |block| add(0, block));
-    sums.fold(first, add)
+fn class_fingerprint(sums: impl Iterator<Item = u64>) -> u64 {
+    sums.map(mix).fold(0, u64::wrapping_add)
 }
 
 #[cfg(test)]
@@ -145,12 +145,10 @@ mod tests {
         let mut buckets = [0_usize; 16];
         for world in 0..4096_u64 {
             let mut sums: Vec<u64> = (0..6).map(|renaming| mix(world * 6 + renaming)).collect();
-            sums.resize(8, 0);
-            let found = class_fingerprint(sums.as_chunks().0.iter().copied());
-            assert_eq!(found, sums[..6].iter().copied().map(mix).fold(0, u64::wrapping_add));
+            let found = class_fingerprint(sums.iter().copied());
             sums.rotate_left(2);
             sums.swap(0, 1);
-            assert_eq!(class_fingerprint(sums.as_chunks().0.iter().copied()), found);
+            assert_eq!(class_fingerprint(sums.iter().copied()), found);
             buckets[(found >> 60) as usize] += 1;
         }
         assert!(buckets.iter().all(|bucket| (150..400).contains(bucket)), "{buckets:?}");

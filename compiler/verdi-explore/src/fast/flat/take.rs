@@ -62,49 +62,46 @@ impl ExpansionContext<'_> {
     /// Takes a plain step that no bound holds back and that adds no packets to a set. `change` is its [`Delta::fingerprint`].
     #[inline(always)]
     fn take_simple(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32, change: u64) {
-        if let Some(dead) = self.dead {
-            let delta = &worker.steps.deltas[at as usize];
-            let added = worker.steps.added_by(delta).iter().copied();
-            worker.dead.take_step(dead, self.layout, (at, delta), current.record, added);
-            worker.local.tally.dead_packets += worker.dead.dying.len() as u64;
-        }
+        self.find_dying(worker, current, at, false);
         let dying = if self.dead.is_some() { worker.dead.dying.as_slice() } else { &[] };
         let known = match self.is_symmetric {
             false => Some(fingerprints::without(current.fingerprint.wrapping_add(change), dying)),
-            true if dying.is_empty() => self.symmetry.after_known(&worker.symmetry, at),
+            true if dying.is_empty() => self.symmetry.after_known(&worker.symmetry)(at),
             true => None,
         };
         let fingerprint = known.unwrap_or_else(|| self.fingerprint_after(worker, current, at));
         self.push_successor(worker, current, at, fingerprint);
     }
 
-    /// Takes a plain step that no bound holds back.
+    /// Takes a plain step that no bound holds back, if packets are a set.
     fn take_plain(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) {
-        if let Some(dead) = self.dead {
-            let delta = &worker.steps.deltas[at as usize];
-            let added = self.added(&worker.steps, current, delta);
-            worker.dead.take_step(dead, self.layout, (at, delta), current.record, added);
-            worker.local.tally.dead_packets += worker.dead.dying.len() as u64;
-        }
+        self.find_dying(worker, current, at, true);
         let fingerprint = self.fingerprint_after(worker, current, at);
         self.push_successor(worker, current, at, fingerprint);
     }
 
-    /// The packets that are more in flight after a plain step.
+    /// Lists the packets that a plain step makes dead, if the search takes these out. See [`Self::added`] for `to_set`.
+    #[inline(always)]
+    fn find_dying(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32, to_set: bool) {
+        if let Some(dead) = self.dead {
+            let delta = &worker.steps.deltas[at as usize];
+            let added = self.added(&worker.steps, current, delta, to_set);
+            worker.dead.take_step(dead, self.layout, (at, delta), current.record, added);
+            worker.local.tally.dead_packets += worker.dead.dying.len() as u64;
+        }
+    }
+
+    /// The packets that are more in flight after a plain step. `to_set`: whether it may add some to a set, which has them already.
     #[inline(always)]
     fn added<'s>(
         &self,
         steps: &'s StepTable,
         current: CurrentWorld<'s>,
         delta: &Delta,
+        to_set: bool,
     ) -> impl Iterator<Item = u32> + 's {
-        let present = &current.record[self.layout.header_len()..];
-        let is_set = self.layout.store == PacketStore::Set;
-        steps
-            .added_by(delta)
-            .iter()
-            .copied()
-            .filter(move |packet| !is_set || present.binary_search(packet).is_err())
+        let present = if to_set { &current.record[self.layout.header_len()..] } else { &[] };
+        steps.added_by(delta).iter().copied().filter(move |packet| present.binary_search(packet).is_err())
     }
 
     /// The fingerprint of the successor by a plain step, without the packets that it makes dead.
@@ -113,7 +110,7 @@ impl ExpansionContext<'_> {
         let Worker { steps, symmetry, dead, .. } = worker;
         let (delta, dying) =
             (&steps.deltas[at as usize], if self.dead.is_some() { dead.dying.as_slice() } else { &[] });
-        let added = self.added(steps, current, delta);
+        let added = self.added(steps, current, delta, self.layout.store == PacketStore::Set);
         if self.is_symmetric {
             return self.class_fingerprinter().after(symmetry, (at, delta), current.record, added, dying);
         }

@@ -9,18 +9,18 @@ use super::native::natively;
 use super::queued::QueuedSteps;
 use super::rows::Rows;
 use super::sleep::SleepId;
-use crate::fast::prefetch::prefetch;
+use crate::fast::prefetch::prefetch_to_write;
 use crate::fast::recent_keys::RecentKeys;
 use crate::fast::space::LOOKUP_BATCH;
 use crate::fast::visited::Inserted;
 use crate::fast::word::{Key, Word, mix};
-use crate::fast::worker::WorkerState;
+use crate::fast::worker::{SharedState, WorkerState};
 use crate::recent_results::RecentResults;
 use rustc_hash::FxHashMap;
 use std::sync::atomic::Ordering;
 use verdi_machine::{PacketOp, Shape};
 
-/// How many worlds are in a chunk.
+/// How many worlds are in a chunk of full size.
 const CHUNK: usize = 4096;
 
 /// The worker has to stop expanding. [`Sink::overflow`] says why, unless the table is full; so this is small to return.
@@ -105,19 +105,20 @@ impl<W: Word> Sink<W> {
 
     /// The chunk that the next worlds of a lane go to, which has room for one at least. `number` is that of the next world.
     #[inline(always)]
-    fn open_chunk(&mut self, lane: usize, number: u32) -> &mut Chunk<W> {
-        let is_open = |chunk: &Chunk<W>| chunk.worlds.len() < CHUNK && chunk.lane == lane;
+    fn open_chunk(&mut self, shared: &SharedState, lane: usize, number: u32) -> &mut Chunk<W> {
+        let is_open = |chunk: &Chunk<W>| chunk.worlds.len() < chunk.worlds.capacity() && chunk.lane == lane;
         if !self.open.get(lane).and_then(|at| self.new_worlds.get(*at)).is_some_and(is_open) {
-            self.begin_chunk(lane, number);
+            self.begin_chunk(shared, lane, number);
         }
         &mut self.new_worlds[self.open[lane]]
     }
 
     #[cold]
-    fn begin_chunk(&mut self, lane: usize, first: u32) {
+    fn begin_chunk(&mut self, shared: &SharedState, lane: usize, first: u32) {
         self.open.resize(self.open.len().max(lane + 1), usize::MAX);
         self.open[lane] = self.new_worlds.len();
-        let (worlds, asleep) = (Vec::with_capacity(CHUNK), Vec::with_capacity(CHUNK));
+        let size = shared.chunk_size(CHUNK);
+        let (worlds, asleep) = (Vec::with_capacity(size), Vec::with_capacity(size));
         self.new_worlds.push(Chunk { first, worlds, asleep, done: 0, lane });
     }
 }
@@ -127,7 +128,7 @@ impl<W: Word> ExpansionContext<'_, W> {
     pub(super) fn insert_initial(&self, sink: &mut Sink<W>, word: W) {
         if self.slots.insert(word.mix()) == Inserted::New {
             let number = sink.local.add_world(0, 0);
-            let chunk = sink.open_chunk(0, number);
+            let chunk = sink.open_chunk(self.shared, 0, number);
             chunk.worlds.push(word);
             chunk.asleep.push(SleepId::default());
             let view = PackedView { context: self, word };
@@ -250,9 +251,10 @@ impl<W: Word> ExpansionContext<'_, W> {
             Some(group) if self.shared.workers > 1 && sink.local.parents.is_none() => {
                 for successor in new {
                     let spread = mix(u64::from(group.reader.get(successor.word))) >> 32;
-                    let chunk = sink.open_chunk((spread as usize * self.shared.workers) >> 32, 0);
-                    prefetch(chunk.worlds.as_ptr_range().end.wrapping_add(64));
-                    prefetch(chunk.asleep.as_ptr_range().end.wrapping_add(64));
+                    let chunk =
+                        sink.open_chunk(self.shared, (spread as usize * self.shared.workers) >> 32, 0);
+                    prefetch_to_write(chunk.worlds.as_ptr_range().end.wrapping_add(64));
+                    prefetch_to_write(chunk.asleep.as_ptr_range().end.wrapping_add(64));
                     chunk.worlds.push(successor.word);
                     chunk.asleep.push(successor.asleep);
                 }
@@ -260,8 +262,9 @@ impl<W: Word> ExpansionContext<'_, W> {
             _ => {
                 let mut added = 0;
                 while added < new.len() {
-                    let chunk = sink.open_chunk(0, number(added));
-                    let some = &new[added..new.len().min(added + CHUNK - chunk.worlds.len())];
+                    let chunk = sink.open_chunk(self.shared, 0, number(added));
+                    let some =
+                        &new[added..new.len().min(added + chunk.worlds.capacity() - chunk.worlds.len())];
                     chunk.worlds.extend(some.iter().map(|successor| successor.word));
                     chunk.asleep.extend(some.iter().map(|successor| successor.asleep));
                     added += some.len();

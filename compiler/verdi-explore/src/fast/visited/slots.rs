@@ -2,7 +2,7 @@
 
 use super::VisitedSet;
 use super::line::{LINE, Line, Scan};
-use crate::fast::prefetch::prefetch;
+use crate::fast::prefetch::{prefetch, prefetch_to_write};
 use crate::fast::space::LOOKUP_BATCH;
 use crate::fast::word::Key;
 use std::hint::select_unpredictable;
@@ -76,7 +76,7 @@ impl<K: Key> Slots<'_, K> {
             let end = (start + LOOKUP_BATCH).min(items.len());
             let (all, mut count) = (items.as_mut_slice(), 0);
             for (at, item) in (start..).zip(&all[start..end]) {
-                let (is_known, slot) = self.look_up(key(item));
+                let (is_known, slot) = self.look_up(key(item), unknown.as_ptr().cast());
                 unknown[count % LOOKUP_BATCH] = (at, slot);
                 count += usize::from(!is_known);
             }
@@ -96,17 +96,18 @@ impl<K: Key> Slots<'_, K> {
         new
     }
 
-    /// Whether a key is known to be in the line of its home, and the first word of the slot there that it would get. If the line is full,
-    /// the next one is prefetched.
+    /// Whether a key is known to be in the line of its home, and the first word of the slot there that it would get. That slot is
+    /// prefetched, or the next line if this one is full. For a known key, `unshared` is instead, which costs nothing.
     #[inline(always)]
-    fn look_up(&self, key: K) -> (bool, usize) {
+    fn look_up(&self, key: K, unshared: *const AtomicU64) -> (bool, usize) {
         let [first_word, rest] = key.words();
         if first_word == 0 || (K::WORDS == 2 && rest == 0) {
             return (false, usize::MAX);
         }
         let home = self.home(key);
         let Scan { has_key, has_first_word, empty } = self.lines[home].scan(key);
-        prefetch(self.words.as_ptr().wrapping_add(home * LINE + empty));
+        let slot = self.words.as_ptr().wrapping_add(home * LINE + empty);
+        prefetch_to_write(select_unpredictable(has_key, unshared, slot));
         let is_open = (empty < LINE) & (K::WORDS == 1 || !has_first_word);
         (has_key, select_unpredictable(is_open, home * LINE + empty, usize::MAX))
     }

@@ -14,7 +14,7 @@ fn grows<W: Word>() {
         assert_eq!(fill::<W>(&mut table, 0..more), 0, "round {round}");
         known = more as usize;
         let homes = table.next_homes().unwrap();
-        table.grow(homes, 3);
+        table.grow(homes, &mut Crew::new(3));
         assert_eq!(table.keys().count(), known);
     }
     let mut found: Vec<u32> = table.keys().map(|key| W::unmix(key).low_u32()).collect();
@@ -54,7 +54,7 @@ fn a_batch_keeps_its_order_and_what_found_no_room() {
 fn replaced_keys_are_found() {
     let mut table = VisitedSet::<u64>::new(1 << 12, 0).unwrap();
     assert_eq!(fill::<u64>(&mut table, 0..3000), 3000);
-    assert!(table.replace_keys(|key| (u64::unmix(key) + 1000).mix()));
+    assert!(table.replace_keys(|key| (u64::unmix(key) + 1000).mix(), &mut Crew::new(3)));
     assert_eq!((fill::<u64>(&mut table, 1000..4000), table.keys().count()), (0, 3000));
 }
 

@@ -1,6 +1,7 @@
 //! Finds the sources of steps, and the steps of each in a state.
 
 use super::{Delta, ListKey, ListedStep, NONE, StepBuilder, StepKind, StepList, StepTable};
+use crate::fast::flat::dead::changes_nothing;
 use crate::fast::slow::SlowStep;
 use crate::firings::undriven;
 use crate::vec_map::entry;
@@ -171,8 +172,8 @@ impl StepBuilder<'_> {
     /// Appends the steps of a source to [`StepTable::all`]. `word` is what a record has for it.
     fn add_steps(&self, steps: &mut StepTable, source: usize, word: u32) {
         let origin = &mut steps.origins[source];
-        let (vars, state) =
-            (origin.vars, if origin.source.word as usize == self.layout.vars() { 0 } else { word });
+        let is_at_node = origin.source.word as usize != self.layout.vars();
+        let (vars, state) = (origin.vars, if is_at_node { word } else { 0 });
         match &mut origin.driver {
             &mut Driver::Node(node) => {
                 let firings = undriven(self.memo.model, vars, node, state);
@@ -187,6 +188,7 @@ impl StepBuilder<'_> {
             }
             Driver::Packet(packet, all_driven) => {
                 let (packet, mut all_driven) = (*packet, std::mem::take(all_driven));
+                let first = steps.all.len();
                 for driven in &mut all_driven {
                     let step = match driven {
                         Driven::Step(step) => *step,
@@ -197,6 +199,8 @@ impl StepBuilder<'_> {
                     }
                     steps.all.push(step);
                 }
+                let is_idle = |at: &u32| is_idle(steps, *at, (vars, state), packet);
+                steps.has_ignored_packet |= is_at_node && steps.all[first..].iter().all(is_idle);
                 steps.origins[source].driver = Driver::Packet(packet, all_driven);
             }
         }
@@ -229,6 +233,22 @@ impl StepBuilder<'_> {
         }
         steps.lists.insert(key, list);
         list
+    }
+}
+
+/// Whether the step at a position changes nothing but the copies of a packet, and counters.
+fn is_idle(steps: &StepTable, at: u32, (vars, state): (u32, u32), packet: u32) -> bool {
+    let delta = &steps.deltas[at as usize];
+    if delta.kind != StepKind::Slow {
+        return delta.node == NONE
+            && delta.vars == NONE
+            && steps.added_by(delta).iter().all(|added| *added == packet);
+    }
+    match &steps.slow[delta.choice as usize] {
+        SlowStep::Firing(_, update) => {
+            (**update).as_ref().is_ok_and(|update| changes_nothing(update, vars, state, packet))
+        }
+        _ => false,
     }
 }
 

@@ -43,6 +43,22 @@ impl Contributions {
         &self.blocks[id.0.get() as usize - 1..][..self.each]
     }
 
+    /// Adds the contribution at a position of a table, if there is one. Each has as many blocks as `sums`.
+    #[inline(always)]
+    pub(super) fn add_known<const BLOCKS: usize>(
+        &self,
+        table: &[Option<ContributionId>],
+        at: u32,
+        sums: &mut [Block; BLOCKS],
+    ) -> Option<()> {
+        let first = (*table.get(at as usize)?)?.0.get() as usize - 1;
+        let blocks = self.blocks.get(first..first + BLOCKS)?;
+        for block in 0..BLOCKS {
+            sums[block] = plus(&sums[block], &blocks[block]);
+        }
+        Some(())
+    }
+
     /// Sets some blocks to the sum of others and of contributions.
     #[inline(always)]
     pub(super) fn add_up(&self, first: &[Block], ids: &[ContributionId], sums: &mut [Block]) {
@@ -79,6 +95,6 @@ impl ContributionId {
 }
 
 #[inline(always)]
-pub(super) fn plus(one: &Block, other: &Block) -> Block {
+fn plus(one: &Block, other: &Block) -> Block {
     from_fn(|lane| one[lane].wrapping_add(other[lane]))
 }

@@ -1,6 +1,6 @@
 //! The sums of a world, from what each of its parts and each step contributes.
 
-use super::contributions::{Block, ContributionId, Contributions, blocks_for, plus};
+use super::contributions::{Block, ContributionId, Contributions, blocks_for};
 use super::{Classes, Columns, Renamings, Sums, Symmetry, class_fingerprint};
 use crate::fast::flat::fingerprints;
 use crate::fast::flat::record::RecordLayout;
@@ -133,7 +133,7 @@ impl ClassFingerprinter<'_> {
 
     #[cold]
     fn learn_counter(&self, symmetry: &mut SymmetrySums, counter: usize, used: u32) -> ContributionId {
-        let mut sums = vec![0; self.symmetry.len()];
+        let mut sums = vec![0; self.symmetry.len];
         self.symmetry.add_counter(&mut sums, counter, (self.shape.counters[counter] - used).into());
         *entry(entry(&mut symmetry.counters, counter), used as usize)
             .insert(symmetry.contributions.add(&sums))
@@ -173,8 +173,48 @@ impl ClassFingerprinter<'_> {
         })
     }
 
-    /// Makes a world the current one, and returns the fingerprint of its class.
-    pub(in crate::fast::flat) fn set_current(&self, symmetry: &mut SymmetrySums, record: &[u32]) -> u64 {
+    /// Makes a world the current one.
+    pub(in crate::fast::flat) fn set_current(&self, symmetry: &mut SymmetrySums, record: &[u32]) {
+        let SymmetrySums { current, of_trace: (first, trace), .. } = symmetry;
+        if trace.replace(record[self.layout.trace()]) != Some(record[self.layout.trace()]) {
+            self.symmetry.begin_sums(record[self.layout.trace()], first);
+        }
+        current.resize(first.len(), Block::default());
+        let added = match first.len() {
+            1 => self.add_up_known::<1>(symmetry, record),
+            2 => self.add_up_known::<2>(symmetry, record),
+            3 => self.add_up_known::<3>(symmetry, record),
+            _ => None,
+        };
+        added.unwrap_or_else(|| self.add_up(symmetry, record));
+    }
+
+    /// Adds up the contributions to a world in registers, if all are known and packets are in no queues.
+    #[inline(always)]
+    fn add_up_known<const BLOCKS: usize>(&self, symmetry: &mut SymmetrySums, record: &[u32]) -> Option<()> {
+        let layout = Some(self.layout).filter(|layout| layout.store != PacketStore::Fifo)?;
+        let mut sums: [Block; BLOCKS] = *symmetry.of_trace.0.first_chunk()?;
+        let all = &symmetry.contributions;
+        for (known, state) in symmetry.states.get(..layout.nodes)?.iter().zip(&record[layout.node(0)..]) {
+            all.add_known(known, *state, &mut sums)?;
+        }
+        all.add_known(&symmetry.vars, record[layout.vars()], &mut sums)?;
+        let (counters, packets) = record[layout.counter(0)..].split_at(layout.counters);
+        for (counter, (most, remaining)) in self.shape.counters.iter().zip(counters).enumerate() {
+            if *most > 0 {
+                all.add_known(symmetry.counters.get(counter)?, most - remaining, &mut sums)?;
+            }
+        }
+        for packet in packets {
+            all.add_known(&symmetry.packets, *packet, &mut sums)?;
+        }
+        *symmetry.current.first_chunk_mut()? = sums;
+        Some(())
+    }
+
+    /// Adds up the contributions to any world.
+    #[inline(never)]
+    fn add_up(&self, symmetry: &mut SymmetrySums, record: &[u32]) {
         let (layout, mut parts) = (self.layout, std::mem::take(&mut symmetry.parts));
         parts.clear();
         let states = record[1..layout.vars()].iter().enumerate();
@@ -191,19 +231,13 @@ impl ClassFingerprinter<'_> {
         } else {
             parts.extend(packets.iter().map(|packet| self.packet(symmetry, *packet)));
         }
-        let SymmetrySums { current: sums, of_trace: (first, trace), .. } = symmetry;
-        if trace.replace(record[layout.trace()]) != Some(record[layout.trace()]) {
-            self.symmetry.begin_sums(record[layout.trace()], first);
-        }
-        sums.resize(first.len(), Block::default());
-        symmetry.contributions.add_up(first, &parts, sums);
+        symmetry.contributions.add_up(&symmetry.of_trace.0, &parts, &mut symmetry.current);
         symmetry.parts = parts;
-        self.symmetry.fingerprint(sums)
     }
 
     /// The number of worlds in the class of the current one.
     pub(in crate::fast::flat) fn class_size(&self, symmetry: &SymmetrySums) -> u64 {
-        let sums = &symmetry.current.as_flattened()[..self.symmetry.len()];
+        let sums = &symmetry.current.as_flattened()[..self.symmetry.len];
         match &self.symmetry.classes {
             Classes::Renamings(_) => Renamings::class_size(sums),
             Classes::Columns(columns) => columns.class_size(sums),
@@ -212,10 +246,10 @@ impl ClassFingerprinter<'_> {
 
     /// The fingerprint of the class of a world. The current world stays what it is.
     pub(in crate::fast::flat) fn of_record(&self, symmetry: &mut SymmetrySums, record: &[u32]) -> u64 {
-        let current = std::mem::take(&mut symmetry.current);
-        let fingerprint = self.set_current(symmetry, record);
-        symmetry.current = current;
-        fingerprint
+        std::mem::swap(&mut symmetry.current, &mut symmetry.scratch);
+        self.set_current(symmetry, record);
+        std::mem::swap(&mut symmetry.current, &mut symmetry.scratch);
+        self.symmetry.fingerprint(&symmetry.scratch)
     }
 
     /// The fingerprint of the class that a step leads to from the current world, whose record is `record`. `added` are the
@@ -243,7 +277,7 @@ impl ClassFingerprinter<'_> {
         let mut added = is_set.then_some(added).into_iter().flatten().peekable();
         if dying.is_empty()
             && added.peek().is_none()
-            && let Some(fingerprint) = self.symmetry.after_known(symmetry, at)
+            && let Some(fingerprint) = self.symmetry.after_known(symmetry)(at)
         {
             return fingerprint;
         }
@@ -267,7 +301,7 @@ impl ClassFingerprinter<'_> {
     fn delta(&self, symmetry: &mut SymmetrySums, delta: &Delta, record: &[u32]) -> Vec<Block> {
         let mut sums = std::mem::take(&mut symmetry.scratch);
         sums.clear();
-        sums.resize(blocks_for(self.symmetry.len()), Block::default());
+        sums.resize(blocks_for(self.symmetry.len), Block::default());
         if delta.node != NONE {
             let before = record[self.layout.node(delta.node as usize)];
             self.state(symmetry, delta.node, before).subtract_from(&symmetry.contributions, &mut sums);
@@ -289,12 +323,15 @@ impl ClassFingerprinter<'_> {
 }
 
 impl Symmetry {
-    /// The fingerprint of the class that a delta leads to from the current world, if it was taken before and that takes little time. It must
-    /// add no packets to a set, and make none dead.
+    /// For a delta, the fingerprint of the class that it leads to from the current world, if it was taken before and that takes little time. It
+    /// must add no packets to a set, and make none dead.
     #[inline(always)]
-    pub(in crate::fast::flat) fn after_known(&self, sums: &SymmetrySums, delta: u32) -> Option<u64> {
-        let change = sums.contributions.get((*sums.deltas.get(delta as usize)?)?);
-        let after = sums.current.iter().zip(change).map(|(sums, by)| plus(sums, by));
-        if self.with_rows().is_some() { None } else { Some(class_fingerprint(after)) }
+    pub(in crate::fast::flat) fn after_known(&self, sums: &SymmetrySums) -> impl Fn(u32) -> Option<u64> {
+        let deltas = if self.with_rows().is_some() { &[] } else { sums.deltas.as_slice() };
+        let current = sums.current.as_flattened().get(..self.len).unwrap_or_default();
+        move |delta| {
+            let change = sums.contributions.get((*deltas.get(delta as usize)?)?).as_flattened();
+            Some(class_fingerprint(current.iter().zip(change).map(|(sum, by)| sum.wrapping_add(*by))))
+        }
     }
 }
