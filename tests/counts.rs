@@ -105,14 +105,16 @@ fn lock_servers_have_the_published_counts() {
 
 #[test]
 fn a_run_is_the_same_whenever_further_workers_join() {
-    let text = std::fs::read_to_string(root().join("tests/suite/peers/lock.verdi")).expect("it is there")
-        + "check \"served\" LockServer(clients: 3, locks: 3) {
-             under async
-             reaches busy: Server.queue.len() == 3 && packets.is_empty() && forall c in Client: c.left == 0
-           }";
-    let machine = Machine::new(Interp::new(models::of_text(&text).pop().expect("it has checks").1));
+    let server = std::fs::read_to_string(root().join("tests/suite/peers/lock.verdi")).expect("it is there");
     // In words, in records, and with symmetry.
-    for symmetric in [vec![], vec![vec![]], vec![vec![1, 2, 3]]] {
+    for (locks, symmetric) in [(2, vec![]), (2, vec![vec![]]), (3, vec![vec![1, 2, 3]])] {
+        let text = format!(
+            "{server}check \"last\" LockServer(clients: 3, locks: {locks}) {{
+               under async
+               reaches last: Server.queue.len() == 1 && forall c in Client: c.left == 0
+             }}"
+        );
+        let machine = Machine::new(Interp::new(models::of_text(&text).pop().expect("it has checks").1));
         let search = |workers, expects_runs| {
             let options =
                 Options { workers, expects_runs, symmetric: symmetric.clone(), ..Options::default() };

@@ -380,7 +380,7 @@ fn the_symbolic_search_takes_over_from_one_with_interchangeable_nodes() {
       message Word(n: int)
       node Hub {
         state heard: bool = false
-        on message Word { heard := true }
+        on message Word(_) { heard := true }
       }
       node Talker[3] {
         input Say
