@@ -87,7 +87,7 @@ pub fn explore_liveness(
         stats: evaluated.stats,
     };
     for property in (0..model.shape().properties.len() as u32).map(PropertyId::from_u32) {
-        let Some((answer, trigger)) = answer(model, &evaluated, property) else { continue };
+        let Some((answer, trigger)) = answer(model, fairness.assumed, &evaluated, property) else { continue };
         if !trigger && answer == Answer::NotFound {
             outcome.vacuous.push(property);
         }
@@ -98,7 +98,7 @@ pub fn explore_liveness(
             *of_label = fairness_of(model, fairness.less, label);
         }
         for (property, _) in outcome.answers.iter().filter(|(_, answer)| *answer == Answer::NotFound) {
-            if let Some((Answer::Lasso(lasso), _)) = answer(model, &evaluated, *property) {
+            if let Some((Answer::Lasso(lasso), _)) = answer(model, fairness.less, &evaluated, *property) {
                 outcome.with_less_fairness.push((*property, lasso));
             }
         }
@@ -110,6 +110,7 @@ pub fn explore_liveness(
 /// The answer to a property, and whether its trigger is true in some world. `None` if it is not one of infinite runs.
 fn answer(
     model: &dyn IndexedModel,
+    rules: &[Fairness],
     evaluated: &EvaluatedGraph,
     property: PropertyId,
 ) -> Option<(Answer, bool)> {
@@ -121,7 +122,8 @@ fn answer(
     };
     let promises: Vec<Promise<'_>> = predicates.chunks_exact(each).map(promise).collect();
     let leaves = match find_violation(&evaluated.graph, &promises) {
-        Finding::Violation { case, labels, back } => {
+        Finding::Violation { case, mut labels, back } => {
+            lasso::add_self_loops(model, rules, &mut labels, back);
             return Some((Answer::Lasso(Lasso { choices: choices(model, &labels), back, case }), true));
         }
         Finding::None { leaves } => leaves,

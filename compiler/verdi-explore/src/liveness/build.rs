@@ -42,7 +42,7 @@ pub(super) fn build(
         rules: fairness,
         numbers: Numbers::with_room(room),
         layout: RecordLayout::new(shape),
-        deltas: Deltas::new(model),
+        deltas: Deltas::new(model, fairness.contains(&Fairness::Strong)),
         simple: Vec::new(),
         next: Level::default(),
         pending: Vec::new(),
@@ -71,8 +71,8 @@ struct SimpleStep {
     /// To the fingerprint.
     change: Fingerprint,
     label: u32,
-    /// Whether the label is fair. Otherwise, a self-loop needs no edge.
-    is_fair: bool,
+    /// Whether the label is strongly fair. Otherwise, a self-loop needs no edge.
+    is_strong: bool,
 }
 
 /// Worlds, in the order of their numbers.
@@ -193,52 +193,61 @@ impl Builder<'_> {
         steps: Option<WorldSteps<'_>>,
         deep: bool,
     ) {
-        let is_delta = |id: &u32| self.deltas.is_enabled(*id, current.record.words).is_some();
         match steps {
-            Some(WorldSteps { ids, are_simple: true }) => self.take_simple(current, ids),
-            Some(WorldSteps { ids, .. }) if ids.iter().all(is_delta) => self.take_deltas(current, ids),
+            Some(steps) if steps.ids.iter().all(|id| self.simple[*id as usize].is_some()) => {
+                self.take_simple(current, steps);
+            }
+            Some(steps)
+                if steps.ids.iter().all(|id| self.deltas.is_enabled(*id, current.record.words).is_some()) =>
+            {
+                self.take_deltas(current, steps);
+            }
             _ => self.take_any(sampler, current, deep),
         }
         self.evaluated.graph.end_world();
     }
 
+    /// Takes steps all of which are known to be simple.
     #[inline(never)]
-    fn take_simple(&mut self, current: &Current<'_>, ids: &[u32]) {
+    fn take_simple(&mut self, current: &Current<'_>, steps: WorldSteps<'_>) {
         let from = self.evaluated.graph.len() as u32;
-        self.evaluated.stats.transitions += ids.len() as u64;
-        for &step in ids {
-            let SimpleStep { change, label, is_fair } =
-                self.simple[step as usize].unwrap_or_else(|| self.learn_simple(current, step));
+        self.evaluated.stats.transitions += u64::from(steps.simple);
+        for &step in steps.ids {
+            let Some(SimpleStep { change, label, is_strong }) = self.simple[step as usize] else { continue };
             if change != Fingerprint::default() {
                 self.add_pending(
                     label,
                     current.fingerprint + change,
                     Origin::Delta { at: current.at, from, step },
                 );
-            } else if is_fair {
+            } else if is_strong {
                 self.evaluated.graph.push_edge(Edge { label, to: from });
             }
         }
     }
 
-    #[cold]
-    fn learn_simple(&mut self, current: &Current<'_>, id: u32) -> SimpleStep {
-        let step = self.deltas.get(id);
-        let (change, label) = (Fingerprint::change(self.shape, current.record, step), step.0.choice);
-        self.learn_fairness(label);
-        let is_fair = self.evaluated.graph.promises(label) != Fairness::None;
-        *self.simple[id as usize].insert(SimpleStep { change, label, is_fair })
-    }
-
-    fn take_deltas(&mut self, current: &Current<'_>, ids: &[u32]) {
-        let from = self.evaluated.graph.len() as u32;
-        for &step in ids {
-            if self.deltas.is_enabled(step, current.record.words) == Some(true) {
-                let delta = self.deltas.get(step);
-                let after = current.fingerprint + Fingerprint::change(self.shape, current.record, delta);
-                self.add_step(current, delta.0.choice, after, Origin::Delta { at: current.at, from, step });
+    /// Takes steps that are deltas, and remembers the simple ones.
+    fn take_deltas(&mut self, current: &Current<'_>, steps: WorldSteps<'_>) {
+        let (from, mut unlisted) = (self.evaluated.graph.len() as u32, steps.simple);
+        for &step in steps.ids {
+            if self.deltas.is_enabled(step, current.record.words) != Some(true) {
+                continue;
+            }
+            let delta = self.deltas.get(step);
+            let (change, label) = (Fingerprint::change(self.shape, current.record, delta), delta.0.choice);
+            self.add_step(
+                current,
+                label,
+                current.fingerprint + change,
+                Origin::Delta { at: current.at, from, step },
+            );
+            if self.deltas.is_simple(step) {
+                let is_strong = self.evaluated.graph.promises(label) == Fairness::Strong;
+                self.simple[step as usize] = Some(SimpleStep { change, label, is_strong });
+                unlisted -= 1;
             }
         }
+        self.evaluated.stats.transitions += u64::from(unlisted);
     }
 
     /// Takes the steps of a world one by one.
@@ -279,8 +288,8 @@ impl Builder<'_> {
         self.evaluated.graph.push_edge(Edge { label, to });
     }
 
-    /// Adds a step that leads to a world. The number of another world is set later. A run may stay in any world, so a self-loop matters only
-    /// if it is fair.
+    /// Adds a step that leads to a world. The number of another world is set later. Only a strongly fair self-loop
+    /// gets an edge (see [`Graph`]).
     #[inline(always)]
     fn add_step(&mut self, current: &Current<'_>, label: u32, fingerprint: Fingerprint, origin: Origin) {
         self.learn_fairness(label);
@@ -288,7 +297,7 @@ impl Builder<'_> {
         stats.transitions += 1;
         if fingerprint != current.fingerprint {
             self.add_pending(label, fingerprint, origin);
-        } else if graph.promises(label) != Fairness::None {
+        } else if graph.promises(label) == Fairness::Strong {
             // Worlds are expanded in the order of their numbers.
             graph.push_edge(Edge { label, to: graph.len() as u32 });
         }

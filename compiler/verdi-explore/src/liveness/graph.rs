@@ -24,6 +24,9 @@ pub(super) struct Edge {
 }
 
 /// The worlds in breadth-first order, beginning with the initial world 0, and their enabled steps.
+///
+/// Self-loops are often the majority, and are left out unless they are strongly fair. A run may stay in any world. And one that returns to a
+/// world for ever is weakly fair to a step that changes nothing there, because it can take it, just as if the step were not enabled.
 #[derive(Debug, Default)]
 pub(super) struct Graph {
     edges: Vec<Edge>,

@@ -1,9 +1,12 @@
 //! A cycle that a fair run may repeat forever.
 
 use super::fair::FairComponents;
+use super::fairness_of;
 use super::graph::{Edge, Graph};
+use crate::{Sampler, StepOutcome};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use verdi_core::Fairness;
+use verdi_machine::IndexedModel;
 
 /// The labels of a cycle through a world that stays in its fair component and is fair. It is empty if the run
 /// may stay in that world.
@@ -23,6 +26,40 @@ pub(super) fn cycle(graph: &Graph, fair: &FairComponents, start: u32) -> Vec<u32
             walk.at = edge.to;
         }
     }
+}
+
+/// Adds the weakly fair self-loops that the cycle of a run has to take, and that the graph lacks. The cycle begins after `back` labels.
+pub(super) fn add_self_loops(
+    model: &dyn IndexedModel,
+    rules: &[Fairness],
+    labels: &mut Vec<u32>,
+    back: usize,
+) {
+    let Ok(mut sampler) = Sampler::new(model) else { return };
+    let taken: BTreeSet<u32> = labels[back..].iter().copied().collect();
+    // The labels that are enabled all along and never taken, and the positions at which they change nothing.
+    let (mut missing, mut self_loops) = (BTreeSet::new(), Vec::new());
+    for at in 0..=labels.len() {
+        sampler.find_enabled();
+        let enabled: Vec<u32> = sampler.enabled().iter().map(|step| step.choice).collect();
+        if at == back {
+            let is_weak = |label: &u32| fairness_of(model, rules, *label) == Fairness::Weak;
+            missing.extend(enabled.iter().copied().filter(|label| is_weak(label) && !taken.contains(label)));
+        }
+        missing = enabled.iter().copied().filter(|label| missing.contains(label)).collect();
+        let world = sampler.world().clone();
+        for (step, label) in enabled.iter().enumerate().filter(|(_, label)| missing.contains(label)) {
+            if matches!(sampler.take(step), StepOutcome::Moved(_)) && *sampler.world() == world {
+                self_loops.push((at, *label));
+            }
+            sampler.set_world(&world);
+        }
+        if let Some(step) = enabled.iter().position(|label| labels.get(at) == Some(label)) {
+            sampler.take(step);
+        }
+    }
+    self_loops.retain(|(_, label)| missing.remove(label));
+    self_loops.into_iter().rev().for_each(|(at, label)| labels.insert(at, label));
 }
 
 struct Walk<'a> {

@@ -14,6 +14,8 @@ pub(crate) struct Deltas<'m> {
     memo: Memo<'m>,
     layout: RecordLayout,
     steps: StepTable,
+    /// Whether steps that change nothing are listed. Otherwise they are only counted.
+    lists_self_loops: bool,
 }
 
 /// The steps of some worlds.
@@ -27,8 +29,8 @@ pub(crate) struct ListedWorlds {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct WorldSteps<'a> {
     pub(crate) ids: &'a [u32],
-    /// Whether each is an enabled delta that makes the same changes in every world which has it.
-    pub(crate) are_simple: bool,
+    /// The number of those that are [simple](Deltas::is_simple), and of the self-loops that are not listed.
+    pub(crate) simple: u32,
 }
 
 impl ListedWorlds {
@@ -43,15 +45,15 @@ impl ListedWorlds {
         let mut rest = self.ids();
         self.worlds.iter().map(move |totals| {
             let Totals { len, transitions, .. } = (*totals)?;
-            Some(WorldSteps { ids: rest.split_off(..len as usize)?, are_simple: transitions == len })
+            Some(WorldSteps { ids: rest.split_off(..len as usize)?, simple: transitions })
         })
     }
 }
 
 impl<'m> Deltas<'m> {
-    pub(crate) fn new(model: &'m dyn IndexedModel) -> Self {
+    pub(crate) fn new(model: &'m dyn IndexedModel, lists_self_loops: bool) -> Self {
         let memo = Memo::new(model, &Options::default());
-        Self { memo, layout: RecordLayout::new(model.shape()), steps: StepTable::default() }
+        Self { memo, layout: RecordLayout::new(model.shape()), steps: StepTable::default(), lists_self_loops }
     }
 
     /// Goes through the first few records of some words, and lists the steps of those that are wanted, where this is possible.
@@ -61,11 +63,13 @@ impl<'m> Deltas<'m> {
         mut is_wanted: impl FnMut(&[u32]) -> bool,
         listed: &mut ListedWorlds,
     ) {
-        let (Self { memo, layout, steps }, ListedWorlds { listing, worlds }) = (self, listed);
-        let builder =
-            StepBuilder { memo, shape: memo.model.shape(), layout: *layout, lists_self_loops: true };
+        let (
+            &mut Self { ref memo, layout, ref mut steps, lists_self_loops },
+            ListedWorlds { listing, worlds },
+        ) = (self, listed);
+        let builder = StepBuilder { memo, shape: memo.model.shape(), layout, lists_self_loops };
         let has_deltas = layout.store != PacketStore::Fifo && !builder.shape.has_world_rules;
-        let mut ahead = listing.begin(*layout, steps, words);
+        let mut ahead = listing.begin(layout, steps, words);
         worlds.clear();
         for record in layout.records(words).take(Listing::STEPS) {
             ahead.prefetch(&builder, steps);
@@ -81,6 +85,11 @@ impl<'m> Deltas<'m> {
     /// The number of ids.
     pub(crate) fn len(&self) -> usize {
         self.steps.listed.len()
+    }
+
+    /// Whether a step is an enabled delta that makes the same changes in every world which has it.
+    pub(crate) fn is_simple(&self, id: u32) -> bool {
+        self.steps.listed[id as usize].is_simple
     }
 
     /// Whether a listed step is enabled in its world; `None` if it is no delta.
