@@ -385,12 +385,12 @@ fn the_symbolic_search_takes_over_from_one_with_interchangeable_nodes() {
       node Talker[3] {
         input Say
         state said: int = 0
-        on input Say when said < 6 {
+        on input Say when said < 7 {
           said := said + 1
           send Word(said) to Hub
         }
       }
-      invariant few: forall t in Talker: t.said <= 6
+      invariant few: forall t in Talker: t.said <= 7
     }
     check \"chatter\" Chatter { under async; holds few }";
     let program = models::of_text(text).swap_remove(0).1;
@@ -401,7 +401,7 @@ fn the_symbolic_search_takes_over_from_one_with_interchangeable_nodes() {
         explore_indexed(model, &options, &mut |_| Go::On).stats
     });
     assert!(fast.omitted > 0 && fast.sets == 0 && raced.sets > 0, "{fast:?} {raced:?}");
-    // A talker has said up to six words, any of which may be in flight.
-    assert_eq!((fast.distinct, raced.distinct), (127_u64.pow(3), 127_u64.pow(3)));
+    // A talker has said up to seven words, any of which may be in flight.
+    assert_eq!((fast.distinct, raced.distinct), (255_u64.pow(3), 255_u64.pow(3)));
     assert_eq!((raced.transitions, raced.levels), (fast.transitions, fast.levels));
 }
