@@ -115,15 +115,21 @@ fn a_run_is_the_same_whenever_further_workers_join() {
              }}"
         );
         let machine = Machine::new(Interp::new(models::of_text(&text).pop().expect("it has checks").1));
+        let parents_max = if locks == 2 { 1 << 13 } else { 1 << 15 };
         let search = |workers, expects_runs| {
-            let options =
-                Options { workers, expects_runs, symmetric: symmetric.clone(), ..Options::default() };
+            let options = Options {
+                workers,
+                expects_runs,
+                symmetric: symmetric.clone(),
+                parents_max,
+                ..Options::default()
+            };
             let outcome = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
             (outcome.answers, outcome.stats.distinct, outcome.stats.transitions)
         };
         let alone = search(1, true);
         assert!(alone.0.iter().any(|answer| matches!(answer, Answer::Found(_))));
-        assert!((2_048..Options::default().parents_max).contains(&alone.1), "{} worlds", alone.1);
+        assert!((parents_max / 2..parents_max).contains(&alone.1), "{} worlds", alone.1);
         for (workers, expects_runs) in [(2, true), (2, false), (5, false)] {
             assert_eq!(search(workers, expects_runs), alone, "{workers} workers, {symmetric:?}");
         }

@@ -77,7 +77,7 @@ use verdi_core::PropertyId;
 use verdi_machine::{BadSave, IndexedModel};
 
 /// Further workers join so many times sooner if a search probably needs no parents.
-const EARLY_START: u64 = 32;
+const EARLY_START: u64 = 4;
 
 /// Searches the model that `make` returns, breadth-first. `make` is called again if a second search has to rebuild the
 /// counterexamples, and must return the same model each time.

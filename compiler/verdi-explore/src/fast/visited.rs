@@ -30,7 +30,7 @@ const HUGE_FROM: u64 = 1 << 18;
 const SMALL_PAGES: u64 = 1 << 21;
 
 /// Fewer lines are not worth a thread when keys are moved.
-const MOVED_MIN: usize = 1 << 9;
+const MOVED_MIN: usize = 1 << 12;
 
 /// A set of keys: open addressing, lock-free for any number of threads. A key is in the cache line of its home, or if that was full, in the
 /// next one that was not. So most lookups wait for the memory once. A line fills from its first slot on.

@@ -52,7 +52,7 @@ fn a_batch_keeps_its_order_and_what_found_no_room() {
 
 #[test]
 fn replaced_keys_are_found() {
-    let mut table = VisitedSet::<u64>::new(1 << 12, 0).unwrap();
+    let mut table = VisitedSet::<u64>::new(3 * MOVED_MIN * LINE, 0).unwrap();
     assert_eq!(fill::<u64>(&mut table, 0..3000), 3000);
     assert!(table.replace_keys(|key| (u64::unmix(key) + 1000).mix(), &mut Crew::new(3)));
     assert_eq!((fill::<u64>(&mut table, 1000..4000), table.keys().count()), (0, 3000));
