@@ -104,7 +104,7 @@ fn lock_servers_have_the_published_counts() {
 }
 
 #[test]
-fn a_run_is_the_same_whenever_further_workers_join() {
+fn a_run_is_the_same_if_further_workers_join_on_the_way() {
     let server = std::fs::read_to_string(root().join("tests/suite/peers/lock.verdi")).expect("it is there");
     // In words, in records, and with symmetry.
     for (locks, symmetric) in [(2, vec![]), (2, vec![vec![]]), (3, vec![vec![1, 2, 3]])] {
@@ -115,23 +115,18 @@ fn a_run_is_the_same_whenever_further_workers_join() {
              }}"
         );
         let machine = Machine::new(Interp::new(models::of_text(&text).pop().expect("it has checks").1));
-        let parents_max = if locks == 2 { 1 << 13 } else { 1 << 15 };
-        let search = |workers, expects_runs| {
-            let options = Options {
-                workers,
-                expects_runs,
-                symmetric: symmetric.clone(),
-                parents_max,
-                ..Options::default()
-            };
+        let parents_max = if locks == 2 { 1 << 11 } else { 1 << 13 };
+        let search = |workers| {
+            let options =
+                Options { workers, symmetric: symmetric.clone(), parents_max, ..Options::default() };
             let outcome = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
             (outcome.answers, outcome.stats.distinct, outcome.stats.transitions)
         };
-        let alone = search(1, true);
+        let alone = search(1);
         assert!(alone.0.iter().any(|answer| matches!(answer, Answer::Found(_))));
-        assert!((parents_max / 2..parents_max).contains(&alone.1), "{} worlds", alone.1);
-        for (workers, expects_runs) in [(2, true), (2, false), (5, false)] {
-            assert_eq!(search(workers, expects_runs), alone, "{workers} workers, {symmetric:?}");
+        assert!(alone.1 > 2 * parents_max, "{} worlds", alone.1);
+        for workers in [2, 5] {
+            assert_eq!(search(workers), alone, "{workers} workers, {symmetric:?}");
         }
     }
 }

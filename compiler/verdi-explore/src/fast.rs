@@ -61,7 +61,7 @@ pub(crate) use prefetch::prefetch;
 
 use crate::progress::{Go, Progress};
 use crate::symbolic::Race;
-use crate::{Coverage, DeadPacketUse, Options, Outcome, Stats};
+use crate::{Coverage, Options, Outcome, Stats};
 use attempts::search;
 use checkpoint::SavedSearch;
 pub use checkpoint::{CheckpointError, Checkpoints, LevelFiles, SearchIdentity, digest};
@@ -75,9 +75,6 @@ use std::cell::RefCell;
 use tally::Tally;
 use verdi_core::PropertyId;
 use verdi_machine::{BadSave, IndexedModel};
-
-/// Further workers join so many times sooner if a search probably needs no parents.
-const EARLY_START: u64 = 4;
 
 /// Searches the model that `make` returns, breadth-first. `make` is called again if a second search has to rebuild the
 /// counterexamples, and must return the same model each time.
@@ -159,14 +156,7 @@ fn plan_of<'a>(
     let is_ordered =
         options.worlds_max.is_some() || options.influences.is_some() && !options.symmetric.is_empty();
     let workers = if is_ordered { 1 } else { options.workers.max(1) };
-    // If a small search finds something after it has stopped recording parents, it is repeated. There must be time for that, and it must
-    // not matter in which order the first one met worlds.
-    let may_repeat = !options.expects_runs
-        && options.until.is_none()
-        && options.disk.is_none()
-        && options.dead_packets == DeadPacketUse::Keep;
-    let parents_max = options.parents_max / if workers > 1 && may_repeat { EARLY_START } else { 1 };
-    SearchPlan { shape: model.shape(), options, workers, parents_max, guide: None, done }
+    SearchPlan { shape: model.shape(), options, workers, parents_max: options.parents_max, guide: None, done }
 }
 
 /// The outcome of a search that the symbolic one could not take over from. It has the runs of that one if that would have won, so that they do

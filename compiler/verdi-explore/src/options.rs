@@ -71,9 +71,6 @@ pub struct Options {
     pub few_renamings: u64,
     /// The fast search records the parents of this many worlds. If there are more, another search finds the runs to what it found.
     pub parents_max: u64,
-    /// Whether something will probably be found. If not, several workers stop recording parents sooner, because only one can work meanwhile.
-    /// That changes no result.
-    pub expects_runs: bool,
     /// What the fast search does with packets that have no effect any more.
     pub dead_packets: DeadPacketUse,
     /// Whether the fast search leaves out steps that only use up a packet or a firing of a bounded rule. As with dead packets, the caller has to
@@ -108,7 +105,6 @@ impl Default for Options {
             large_from: 20_000,
             few_renamings: 24,
             parents_max: 1 << 16,
-            expects_runs: false,
             dead_packets: DeadPacketUse::Keep,
             skips_futile: false,
             symbolic: SymbolicUse::Never,

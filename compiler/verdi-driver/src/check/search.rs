@@ -14,7 +14,7 @@ use crate::numbers::grouped;
 use crate::options::{CheckOptions, EngineKind, SearchOrder, SymbolicChoice};
 use crate::reporter::Reporter;
 use std::sync::Arc;
-use verdi_core::{Expect, Program, Property, PropertyId, PropertyKind};
+use verdi_core::{Expect, Program, PropertyId, PropertyKind};
 use verdi_explore::{
     Checkpoints, Coverage, Go, Options, Outcome, Phase, SamplingOptions, Search, Stats, SymbolicUse,
 };
@@ -62,7 +62,6 @@ pub(crate) fn run(
     let explore_with = Options {
         // The search ends when all properties that the check names are decided.
         background: implicit.into_iter().collect(),
-        expects_runs: program.properties.values().any(has_run),
         symmetric: reductions.symmetric(),
         interchangeable: reductions.interchangeable(),
         small_groups: reductions.small_groups(),
@@ -104,11 +103,6 @@ pub(crate) fn run(
     notes.extend(disk::note(&outcome.stats));
     notes.extend(checkpoint::note(options, &checkpoints, is_stopped));
     Ok(SearchResult { machine: Machine::new(Interp::new(program)), outcome, implicit, shrinks, notes })
-}
-
-/// Whether the verdict that a check states for a property comes with a run of the search.
-fn has_run(property: &Property) -> bool {
-    !property.kind.is_live() && (property.kind == PropertyKind::Reach) == (property.expect == Expect::Holds)
 }
 
 /// The title for progress reports: that of the check, and what the search does at the moment.

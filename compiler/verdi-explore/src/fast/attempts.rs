@@ -45,7 +45,7 @@ pub(super) fn search(
         return search_as_requested(model, plan, progress, checkpoints, saved);
     }
     let few = Options { worlds_max: Some(options.large_from), ..options.clone() };
-    let small = SearchPlan { options: &few, parents_max: options.parents_max, ..*plan };
+    let small = SearchPlan { options: &few, ..*plan };
     let begun = search_as_requested(model, &small, progress, checkpoints, None)?;
     if !matches!(begun.coverage, Coverage::Stopped(StopReason::Worlds)) {
         return Ok(begun);

@@ -161,6 +161,21 @@ mod tests {
     }
 
     #[test]
+    #[cfg(target_os = "linux")]
+    fn a_thread_that_has_left_a_core_may_return_to_it() {
+        let allowed = || rustix::thread::sched_getaffinity(None).unwrap();
+        let before = allowed();
+        // The system may move the thread back at once.
+        let has_left = (0..100).any(|_| {
+            let core = cores::current();
+            cores::leave(core);
+            cores::current() != core
+        });
+        assert_eq!(has_left, before.count() > 1);
+        assert_eq!(allowed(), before);
+    }
+
+    #[test]
     fn a_panic_reaches_the_caller_after_all_others_are_done() {
         let mut crew = Crew::new(3);
         for failing in 0..3 {

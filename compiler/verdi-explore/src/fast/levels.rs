@@ -67,7 +67,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             properties: plan.shape.properties.clone(),
             workers: plan.workers,
             distance: 0,
-            share: u64::MAX,
+            worlds_per_worker: u64::MAX,
             skips_successors: false,
         };
         let worker = |_| {
@@ -457,7 +457,8 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     fn run_workers(&mut self, level: &mut Vec<S::Chunk>) -> (Option<Overflow>, Option<StopReason>) {
         let snapshot = self.stats();
         let is_shared = self.workers.len() > 1 && !self.records_parents;
-        self.shared.share = if is_shared { self.queue / self.workers.len() as u64 } else { u64::MAX };
+        self.shared.worlds_per_worker =
+            if is_shared { self.queue / self.workers.len() as u64 } else { u64::MAX };
         let Self { space, workers, crew, shared, progress, checkpoints, link, .. } = self;
         let next_exchange = link.as_ref().map(Link::next_exchange);
         let elsewhere = link.as_ref().map_or(0, |link| link.elsewhere.visited);

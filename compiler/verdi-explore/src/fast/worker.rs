@@ -309,7 +309,7 @@ pub(super) struct SharedState {
     /// The number of workers.
     pub(super) workers: usize,
     /// How many worlds of this level there are for each worker; `u64::MAX` if one expands all.
-    pub(super) share: u64,
+    pub(super) worlds_per_worker: u64,
     /// How many steps the new worlds are from the initial one.
     pub(super) distance: u64,
     /// Whether steps are counted but not taken, because the level is at the bound on depth.
@@ -320,7 +320,7 @@ pub(super) struct SharedState {
 const COUNT_BATCH: u64 = 128;
 
 /// From so many worlds for each worker on, chunks have their full size.
-const SHARE_OF_FULL_CHUNKS: u64 = 1 << 16;
+const FULL_CHUNKS_FROM: u64 = 1 << 16;
 
 /// Chunks are at most so many times smaller.
 const CHUNK_DIVISOR_MAX: u64 = 16;
@@ -331,8 +331,9 @@ const POLL_BATCH: usize = 256;
 impl SharedState {
     /// The size of the next level's chunks, given their full size. Those of small levels are smaller, so that all workers end together.
     pub(super) fn chunk_size(&self, full: usize) -> usize {
-        full / (SHARE_OF_FULL_CHUNKS / self.share.max(1)).clamp(1, CHUNK_DIVISOR_MAX).next_power_of_two()
-            as usize
+        full / (FULL_CHUNKS_FROM / self.worlds_per_worker.max(1))
+            .clamp(1, CHUNK_DIVISOR_MAX)
+            .next_power_of_two() as usize
     }
 
     /// Updates the shared count before a worker expands the next world of a chunk, of which `done` are expanded.

@@ -211,7 +211,7 @@ impl Builder<'_> {
     #[inline(never)]
     fn take_simple(&mut self, current: &Current<'_>, steps: WorldSteps<'_>) {
         let from = self.evaluated.graph.len() as u32;
-        self.evaluated.stats.transitions += u64::from(steps.simple);
+        self.evaluated.stats.transitions += u64::from(steps.transitions);
         for &step in steps.ids {
             let Some(SimpleStep { change, label, is_strong }) = self.simple[step as usize] else { continue };
             if change != Fingerprint::default() {
@@ -228,7 +228,7 @@ impl Builder<'_> {
 
     /// Takes steps that are deltas, and remembers the simple ones.
     fn take_deltas(&mut self, current: &Current<'_>, steps: WorldSteps<'_>) {
-        let (from, mut unlisted) = (self.evaluated.graph.len() as u32, steps.simple);
+        let (from, mut unlisted) = (self.evaluated.graph.len() as u32, steps.transitions);
         for &step in steps.ids {
             if self.deltas.is_enabled(step, current.record.words) != Some(true) {
                 continue;

@@ -30,7 +30,7 @@ pub(crate) struct ListedWorlds {
 pub(crate) struct WorldSteps<'a> {
     pub(crate) ids: &'a [u32],
     /// The number of those that are [simple](Deltas::is_simple), and of the self-loops that are not listed.
-    pub(crate) simple: u32,
+    pub(crate) transitions: u32,
 }
 
 impl ListedWorlds {
@@ -45,7 +45,7 @@ impl ListedWorlds {
         let mut rest = self.ids();
         self.worlds.iter().map(move |totals| {
             let Totals { len, transitions, .. } = (*totals)?;
-            Some(WorldSteps { ids: rest.split_off(..len as usize)?, simple: transitions })
+            Some(WorldSteps { ids: rest.split_off(..len as usize)?, transitions })
         })
     }
 }

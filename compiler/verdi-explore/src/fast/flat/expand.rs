@@ -175,7 +175,7 @@ impl ExpansionContext<'_> {
             worker.local.set_weight(self.class_fingerprinter().class_size(&worker.symmetry));
         }
         if let Some(dead) = self.dead {
-            worker.dead.begin_world(dead, &record[self.layout.header_len()..]);
+            worker.dead.begin_world(dead, self.layout, record);
         }
         worker.local.transitions = totals.transitions.into();
         worker.local.enabled = totals.transitions > 0;

@@ -42,6 +42,8 @@ pub(crate) struct Delta {
     pub(crate) counter: u32,
     pub(super) bound: u32,
     pub(super) kind: StepKind,
+    /// Whether a packet drives it, and it changes nothing but the copies of this packet, and counters.
+    is_idle: bool,
 }
 
 impl Delta {
@@ -57,6 +59,7 @@ impl Delta {
         counter: NONE,
         bound: NONE,
         kind: StepKind::SelfLoop,
+        is_idle: false,
     };
 
     /// Whether it changes anything that a predicate reads.

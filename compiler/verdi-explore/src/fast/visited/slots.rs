@@ -97,9 +97,9 @@ impl<K: Key> Slots<'_, K> {
     }
 
     /// Whether a key is known to be in the line of its home, and the first word of the slot there that it would get. That slot is
-    /// prefetched, or the next line if this one is full. For a known key, `unshared` is instead, which costs nothing.
+    /// prefetched, or the next line if this one is full. For a known key, a word that only this thread uses is prefetched instead, which costs nothing.
     #[inline(always)]
-    fn look_up(&self, key: K, unshared: *const AtomicU64) -> (bool, usize) {
+    fn look_up(&self, key: K, own_word: *const AtomicU64) -> (bool, usize) {
         let [first_word, rest] = key.words();
         if first_word == 0 || (K::WORDS == 2 && rest == 0) {
             return (false, usize::MAX);
@@ -107,7 +107,7 @@ impl<K: Key> Slots<'_, K> {
         let home = self.home(key);
         let Scan { has_key, has_first_word, empty } = self.lines[home].scan(key);
         let slot = self.words.as_ptr().wrapping_add(home * LINE + empty);
-        prefetch_to_write(select_unpredictable(has_key, unshared, slot));
+        prefetch_to_write(select_unpredictable(has_key, own_word, slot));
         let is_open = (empty < LINE) & (K::WORDS == 1 || !has_first_word);
         (has_key, select_unpredictable(is_open, home * LINE + empty, usize::MAX))
     }

@@ -82,9 +82,9 @@ impl DeadCache {
             return *self
                 .more_answers
                 .entry((state, packet))
-                .or_insert_with(|| dead.is_dead(node, state, packet));
+                .or_insert_with(|| dead.known().is_dead(dead.memo, node, state, packet));
         }
-        let is_dead = dead.is_dead(node, state, packet);
+        let is_dead = dead.known().is_dead(dead.memo, node, state, packet);
         let answers = entry(entry(&mut self.answers, node as usize), state as usize);
         *(if is_dead { &mut answers.dead } else { &mut answers.live }) |= bit;
         is_dead
@@ -121,10 +121,15 @@ impl DeadCache {
     }
 
     /// Begins to expand a world.
-    pub(in crate::fast::flat) fn begin_world(&mut self, dead: &DeadPackets<'_>, packets: &[u32]) {
-        self.current.resize(dead.group_of.len(), (0, 0));
+    pub(in crate::fast::flat) fn begin_world(
+        &mut self,
+        dead: &DeadPackets<'_>,
+        layout: RecordLayout,
+        record: &[u32],
+    ) {
+        self.current.resize(layout.nodes, (0, 0));
         self.current.fill((0, 0));
-        for packet in packets {
+        for packet in &record[layout.header_len()..] {
             let (node, bit) = self.destination(dead, *packet);
             let (any, several) = &mut self.current[node as usize];
             *several |= *any & bit;

@@ -1,6 +1,7 @@
 //! Turns firings into deltas.
 
 use super::{Delta, NONE, StepKind, StepTable};
+use crate::fast::flat::dead::changes_nothing;
 use crate::fast::flat::fingerprints;
 use crate::fast::flat::record::RecordLayout;
 use crate::fast::memo::Memo;
@@ -51,10 +52,15 @@ impl StepBuilder<'_> {
         let is_observed = self.shape.observer_reads.is_some()
             || firing.waits_for != 0
             || reaction.as_ref().is_ok_and(|update| !update.events.is_empty());
-        match at {
+        let is_idle = driver
+            .zip(reaction.as_ref().ok())
+            .is_some_and(|(packet, update)| changes_nothing(update, vars, state, packet));
+        let at = match at {
             Some(at) if !is_observed || steps.deltas[at as usize].kind == StepKind::HeldBack => at,
             _ => steps.add_slow(SlowStep::Firing(firing.clone(), Arc::new(reaction)), at),
-        }
+        };
+        steps.deltas[at as usize].is_idle = is_idle;
+        at
     }
 
     /// A step as a delta, apart from what it does to the trace; `None` if it needs the slow path.

@@ -1,7 +1,6 @@
 //! Finds the sources of steps, and the steps of each in a state.
 
 use super::{Delta, ListKey, ListedStep, NONE, StepBuilder, StepKind, StepList, StepTable};
-use crate::fast::flat::dead::changes_nothing;
 use crate::fast::slow::SlowStep;
 use crate::firings::undriven;
 use crate::vec_map::entry;
@@ -199,7 +198,7 @@ impl StepBuilder<'_> {
                     }
                     steps.all.push(step);
                 }
-                let is_idle = |at: &u32| is_idle(steps, *at, (vars, state), packet);
+                let is_idle = |at: &u32| steps.deltas[*at as usize].is_idle;
                 steps.has_ignored_packet |= is_at_node && steps.all[first..].iter().all(is_idle);
                 steps.origins[source].driver = Driver::Packet(packet, all_driven);
             }
@@ -233,22 +232,6 @@ impl StepBuilder<'_> {
         }
         steps.lists.insert(key, list);
         list
-    }
-}
-
-/// Whether the step at a position changes nothing but the copies of a packet, and counters.
-fn is_idle(steps: &StepTable, at: u32, (vars, state): (u32, u32), packet: u32) -> bool {
-    let delta = &steps.deltas[at as usize];
-    if delta.kind != StepKind::Slow {
-        return delta.node == NONE
-            && delta.vars == NONE
-            && steps.added_by(delta).iter().all(|added| *added == packet);
-    }
-    match &steps.slow[delta.choice as usize] {
-        SlowStep::Firing(_, update) => {
-            (**update).as_ref().is_ok_and(|update| changes_nothing(update, vars, state, packet))
-        }
-        _ => false,
     }
 }
 

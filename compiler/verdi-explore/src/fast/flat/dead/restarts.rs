@@ -1,0 +1,144 @@
+//! When a search that takes dead packets out of flight begins again, and when it gives up.
+
+use super::{DeadCache, DeadPackets};
+use crate::fast::flat::context::Worker;
+use crate::fast::flat::steps::StepTable;
+use crate::fast::space::LevelEnd;
+use crate::fast::tally::Tally;
+use crate::{DeadPacketUse, Options};
+use std::mem::take;
+
+/// The trial is made when a search has visited this many times as many worlds as make it large.
+const TRIAL_FROM: u64 = 5;
+
+/// The trial is lost if fewer than one in so many steps make a packet dead.
+const STEPS_PER_PACKET_MAX: u64 = 64;
+
+/// How many steps random runs may look at for each world that a search has visited, before it begins again for the first time.
+const SCOUTING: u64 = 8;
+
+/// After so many searches that were incomplete at their end, the next one keeps all packets.
+const ENDS_MAX: u32 = 12;
+
+/// What a search does after a level.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::fast::flat) enum Sequel {
+    GoOn,
+    /// It goes on, and takes no packets out of flight. It has taken out none so far.
+    KeepAll,
+    BeginAgain,
+}
+
+/// How far the searches so far have come.
+#[derive(Debug)]
+pub(super) struct Restarts {
+    /// Whether a search that keeps all packets would use symmetry too. Otherwise it could use packed worlds.
+    stays_symmetric: bool,
+    /// See [`Options::large_from`].
+    large_from: u64,
+    /// Whether a packet was taken out of flight that was not dead.
+    is_incomplete: bool,
+    /// An incomplete search begins again once it has visited this many worlds, or at its end.
+    begins_again_from: u64,
+    /// Whether random runs may still help to learn local steps.
+    may_scout: bool,
+    /// How often the search began again at its end.
+    ends: u32,
+    /// The number of worlds after each level.
+    worlds: Vec<u64>,
+    /// Whether it is still open if it is worthwhile to take packets out.
+    is_on_trial: bool,
+    /// Whether it is not.
+    is_useless: bool,
+    /// What searches had found before they began again.
+    pub(super) found: Option<Tally>,
+    /// What their workers had learned.
+    pub(super) learned: Vec<(StepTable, DeadCache)>,
+}
+
+impl Restarts {
+    pub(super) fn new(options: &Options) -> Self {
+        Self {
+            stays_symmetric: options.groups().iter().any(|group| group.len() > 1),
+            large_from: options.large_from,
+            is_incomplete: false,
+            begins_again_from: 2 * options.large_from,
+            may_scout: true,
+            ends: 0,
+            worlds: Vec::new(),
+            is_on_trial: options.dead_packets == DeadPacketUse::TakeOutIfWorthwhile,
+            is_useless: false,
+            found: None,
+            learned: Vec::new(),
+        }
+    }
+
+    pub(super) fn is_hopeless(&self) -> bool {
+        self.is_useless || self.ends > ENDS_MAX
+    }
+
+    /// Learns from the steps that workers took in a level, and decides what follows.
+    pub(super) fn after_level(
+        &mut self,
+        dead: &DeadPackets<'_>,
+        workers: &mut [Worker],
+        tally: &Tally,
+        LevelEnd { visited, is_over }: LevelEnd,
+    ) -> Sequel {
+        let (memo, mut known) = (dead.memo, dead.known());
+        workers
+            .iter_mut()
+            .flat_map(|worker| worker.dead.vars.drain())
+            .for_each(|vars| known.meet(memo, vars));
+        let steps = workers.iter_mut().flat_map(|worker| worker.dead.steps.drain());
+        steps.for_each(|step| known.add_step(memo, step, visited));
+        if known.take_revived() {
+            self.is_incomplete = true;
+            workers.iter_mut().for_each(|worker| worker.dead.forget_dead());
+        }
+        self.worlds.push(visited);
+        if self.is_on_trial && !is_over && visited > self.large_from {
+            let is_rare = tally.dead_packets * STEPS_PER_PACKET_MAX < tally.transitions;
+            let ends = is_rare || visited > TRIAL_FROM * self.large_from;
+            self.is_on_trial = !ends;
+            self.is_useless = ends && (is_rare || !(dead.is_worthwhile)(&self.worlds));
+        }
+        let begins_again = self.is_incomplete && (is_over || visited >= self.begins_again_from);
+        if !begins_again && !self.is_useless && !known.has_too_many_vars() {
+            if self.is_incomplete && self.may_scout {
+                workers[0].dead.met.get_or_insert_default();
+            }
+            return Sequel::GoOn;
+        }
+        workers[0].dead.met = None;
+        if take(&mut self.may_scout) && !is_over && !self.is_useless {
+            known.scout(memo, SCOUTING * visited.min(self.large_from));
+            workers.iter_mut().for_each(|worker| worker.dead.forget_dead());
+        }
+        self.worlds.clear();
+        self.is_incomplete = false;
+        self.begins_again_from = 2 * visited;
+        self.ends += u32::from(is_over);
+        Sequel::BeginAgain
+    }
+
+    /// The same as long as no node was seen to ignore a packet.
+    pub(super) fn after_level_asleep(&mut self, end: LevelEnd) -> Sequel {
+        self.is_useless = self.is_on_trial && !end.is_over && end.visited > self.large_from;
+        match (self.is_useless, self.stays_symmetric) {
+            (false, _) => Sequel::GoOn,
+            (true, true) => Sequel::KeepAll,
+            (true, false) => Sequel::BeginAgain,
+        }
+    }
+
+    /// Keeps what a search has found and learned for the next one.
+    pub(super) fn keep(&mut self, workers: &mut [Worker], tally: &Tally) {
+        match &mut self.found {
+            None => self.found = Some(tally.clone()),
+            Some(found) => found.absorb(&mut tally.clone()),
+        }
+        let learned = workers.iter_mut().map(|worker| (take(&mut worker.steps), take(&mut worker.dead)));
+        self.learned = learned.collect();
+    }
+}
