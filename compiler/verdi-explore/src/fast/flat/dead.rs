@@ -24,6 +24,7 @@ mod cache;
 mod known;
 mod local_steps;
 mod restarts;
+mod taken;
 
 use super::context::Worker;
 use super::steps::StepTable;

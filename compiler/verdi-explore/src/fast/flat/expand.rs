@@ -108,7 +108,7 @@ impl ExpansionContext<'_> {
         }
         let deltas = || listed().map(|at| steps.listed[at].delta);
         if self.dead.is_some() {
-            deltas().for_each(|at| steps.prefetch_delta(at));
+            deltas().for_each(|at| worker.dead.prefetch(at));
         }
         if self.is_symmetric {
             for depth in [Depth::Entry, Depth::Sums] {
@@ -181,14 +181,7 @@ impl ExpansionContext<'_> {
         worker.local.enabled = totals.transitions > 0;
         worker.local.note_all_held_back(totals.held_back);
         let current = CurrentWorld { record, offset, fingerprint, skips_successors };
-        let taken = if self.dead.is_none() && !skips_successors {
-            self.push_simple(worker, current, steps)
-        } else {
-            0
-        };
-        if taken < steps.len() {
-            self.take_listed(worker, current, &steps[taken..]);
-        }
+        self.take_all(worker, current, steps);
         if self.shape.has_world_rules {
             let Ok(()) = self.take_world_rules(worker, current);
         }

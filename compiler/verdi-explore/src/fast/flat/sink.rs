@@ -71,11 +71,18 @@ impl ExpansionContext<'_> {
         }
     }
 
-    /// The same for the steps of a listing that make no packets dead, as long as they are simple and known. Returns their number.
+    /// The same for the steps of a listing, as long as they are simple and known, and leave all packets live. Returns their number.
     #[inline(always)]
-    pub(super) fn push_simple(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) -> usize {
-        let Worker { steps: table, recent, pending, symmetry, local, .. } = worker;
-        let listed = steps.iter().map(|at| table.listed[*at as usize]).take_while(|step| step.is_simple);
+    pub(super) fn push_simple(
+        &self,
+        worker: &mut Worker,
+        current: CurrentWorld<'_>,
+        steps: &[u32],
+        leaves_all_live: impl Fn(&DeadCache, u32) -> bool,
+    ) -> usize {
+        let Worker { steps: table, recent, pending, symmetry, dead, local, .. } = worker;
+        let listed = steps.iter().map(|at| table.listed[*at as usize]);
+        let listed = listed.take_while(|step| step.is_simple && leaves_all_live(dead, step.delta));
         let (recent, origin) = (recent.slots(steps.len()), (current.offset, local.current));
         if self.is_symmetric {
             let after = self.symmetry.after_known(symmetry);

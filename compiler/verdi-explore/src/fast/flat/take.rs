@@ -4,6 +4,7 @@
 //! (see `sink`).
 
 use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
+use super::dead::DeadCache;
 use super::fingerprints;
 use super::steps::{Delta, NONE, StepKind, StepTable};
 use crate::fast::slow::SlowPath;
@@ -13,9 +14,35 @@ use verdi_core::PacketStore;
 use verdi_machine::{Firing, IndexedModel, IndexedWorld, PacketOp, Update};
 
 impl ExpansionContext<'_> {
-    /// Takes steps of a listing, of which the simple ones are counted already.
+    /// Takes the steps of a world, of which the simple ones are counted already.
+    #[inline(always)]
+    pub(super) fn take_all(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
+        if current.skips_successors {
+            return self.take_listed(worker, current, steps);
+        }
+        if self.dead.is_some() {
+            return self.take_without_dead(worker, current, steps);
+        }
+        let taken = self.push_simple(worker, current, steps, |_, _| true);
+        if taken < steps.len() {
+            self.take_listed(worker, current, &steps[taken..]);
+        }
+    }
+
+    /// The same in a search that takes dead packets out of flight.
     #[inline(never)]
-    pub(super) fn take_listed(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
+    fn take_without_dead(&self, worker: &mut Worker, current: CurrentWorld<'_>, mut steps: &[u32]) {
+        while !steps.is_empty() {
+            let taken = self.push_simple(worker, current, steps, DeadCache::leaves_all_live);
+            let Some((other, rest)) = steps[taken..].split_first() else { return };
+            self.take_listed(worker, current, &[*other]);
+            steps = rest;
+        }
+    }
+
+    /// Takes such steps one by one.
+    #[inline(never)]
+    fn take_listed(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
         for at in steps {
             let step = worker.steps.listed[*at as usize];
             if !step.is_simple {
@@ -86,7 +113,7 @@ impl ExpansionContext<'_> {
         if let Some(dead) = self.dead {
             let delta = &worker.steps.deltas[at as usize];
             let added = self.added(&worker.steps, current, delta, to_set);
-            worker.dead.take_step(dead, self.layout, (at, delta), current.record, added);
+            worker.dead.take_step(dead, (self.layout, current.record), (&worker.steps, at), added);
             worker.local.tally.dead_packets += worker.dead.dying.len() as u64;
         }
     }

@@ -1,11 +1,11 @@
 //! What a worker knows of dead packets.
 
 use super::DeadPackets;
+use super::taken::{InFlight, TakenStep, TakenSteps};
 use crate::fast::flat::record::RecordLayout;
-use crate::fast::flat::steps::{Delta, NONE};
+use crate::fast::flat::steps::{Delta, NONE, StepTable};
 use crate::vec_map::entry;
-use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
-use std::hash::BuildHasher;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The bit that all packets to a node share which come after the first ones.
 const OTHERS: u64 = 1 << 63;
@@ -28,16 +28,16 @@ pub(in crate::fast::flat) struct DeadCache {
     destinations: Vec<Option<(u32, u64)>>,
     /// By node: the packets to it that are known, in the order of their bits.
     packets_to: Vec<Vec<u32>>,
-    /// By node: the packets to it that are in flight in the current world, and those of which there are several copies.
-    current: Vec<(u64, u64)>,
-    /// By the position of a delta: whether it is among `steps`.
-    is_noted: Vec<bool>,
+    /// By node. An empty entry for no node follows.
+    current: Vec<InFlight>,
+    /// Their local steps are, or were, among `steps`.
+    taken: TakenSteps,
     /// New local steps: the node and its states before and after.
     pub(super) steps: FxHashSet<(u32, u32, u32)>,
     pub(super) vars: FxHashSet<u32>,
-    /// Given while a search only goes on to learn local steps: by a hash of the nodes and variables, the packets that were in flight with them.
+    /// Given while a search only goes on to learn local steps: by node, state and variables, the packets that were in flight with them.
     /// Packets may share a bit.
-    pub(super) met: Option<FxHashMap<u64, u128>>,
+    pub(super) met: Option<FxHashMap<(u32, u32, u32), u128>>,
     /// The packets that the present step makes dead.
     pub(in crate::fast::flat) dying: Vec<u32>,
 }
@@ -46,7 +46,7 @@ impl DeadCache {
     /// The approximate size in bytes.
     pub(in crate::fast::flat) fn bytes(&self) -> u64 {
         let answers = self.answers.iter().map(Vec::capacity).sum::<usize>() + self.more_answers.capacity();
-        (answers * 16 + self.is_noted.len()) as u64
+        (answers * 16 + self.taken.bytes()) as u64
     }
 
     /// Forgets which packets seemed to be dead.
@@ -107,7 +107,9 @@ impl DeadCache {
         *entry(&mut self.destinations, packet as usize).insert((node, bit))
     }
 
-    /// Whether the search only goes on to learn, and has met each packet of a world together with these states.
+    /// Whether the search only goes on to learn, and has met each packet of a world together with each of its states. Such a world
+    /// seldom leads to new local steps (compare the pruning by novelty of Lipovetzky and Geffner, "Width and serialization of classical planning
+    /// problems", 2012).
     #[inline]
     pub(in crate::fast::flat) fn has_nothing_to_teach(
         &mut self,
@@ -116,8 +118,12 @@ impl DeadCache {
     ) -> bool {
         let Some(met) = &mut self.met else { return false };
         let packets = record[layout.header_len()..].iter().fold(1, |all, packet| all | 2 << (packet % 127));
-        let known = met.entry(FxBuildHasher.hash_one(&record[layout.node(0)..=layout.vars()])).or_default();
-        std::mem::replace(known, *known | packets) & packets == packets
+        let mut new = 0;
+        for (node, state) in (0..).zip(&record[layout.node(0)..layout.vars()]) {
+            let known = met.entry((node, *state, record[layout.vars()])).or_default();
+            new |= packets & !std::mem::replace(known, *known | packets);
+        }
+        new == 0
     }
 
     /// Begins to expand a world.
@@ -127,46 +133,57 @@ impl DeadCache {
         layout: RecordLayout,
         record: &[u32],
     ) {
-        self.current.resize(layout.nodes, (0, 0));
-        self.current.fill((0, 0));
+        self.current.resize(layout.nodes + 1, InFlight::default());
+        for (node, state) in (0..).zip(&record[layout.node(0)..layout.vars()]) {
+            self.current[node as usize] =
+                InFlight { any: 0, several: 0, live: self.answers(node, *state).live };
+        }
         for packet in &record[layout.header_len()..] {
             let (node, bit) = self.destination(dead, *packet);
-            let (any, several) = &mut self.current[node as usize];
+            let InFlight { any, several, .. } = &mut self.current[node as usize];
             *several |= *any & bit;
             *any |= bit;
         }
     }
 
-    /// Notes a plain step, and lists the packets that it makes dead. `added` are the packets that it adds.
+    /// Whether the delta at a position was taken before, and is known to make no packet dead in the current world.
+    #[inline(always)]
+    pub(in crate::fast::flat) fn leaves_all_live(&self, at: u32) -> bool {
+        self.taken.leaves_all_live(at, &self.current)
+    }
+
+    #[inline(always)]
+    pub(in crate::fast::flat) fn prefetch(&self, at: u32) {
+        self.taken.prefetch(at);
+    }
+
+    /// Notes the plain step at a position, and lists the packets that it makes dead. `added` are those that are more in flight afterwards.
     #[inline(always)]
     pub(in crate::fast::flat) fn take_step(
         &mut self,
         dead: &DeadPackets<'_>,
-        layout: RecordLayout,
-        (at, delta): (u32, &Delta),
-        record: &[u32],
+        (layout, record): (RecordLayout, &[u32]),
+        (steps, at): (&StepTable, u32),
         added: impl Iterator<Item = u32>,
     ) {
+        let delta = &steps.deltas[at as usize];
+        let answers = self.answers(delta.node, delta.state);
+        let step = match self.taken.get_mut(at) {
+            Some(step) => step,
+            None => self.note(dead, (layout, record), (steps, at)),
+        };
+        step.live = answers.live;
+        let TakenStep { node, removed, .. } = *step;
+        let InFlight { any, several, .. } = self.current[node as usize];
         self.dying.clear();
-        if self.is_noted.get(at as usize) != Some(&true) {
-            *entry(&mut self.is_noted, at as usize) = true;
-            self.note(layout, delta, record);
+        // The packets to this node that stay in flight, and are not known to be live afterwards.
+        let mut endangered = (any & !removed | several) & !answers.live;
+        if endangered & (several | !answers.dead) != 0 {
+            self.list_dying(dead, delta, &record[layout.header_len()..], std::mem::take(&mut endangered));
         }
-        if let Some(&(any, several)) = self.current.get(delta.node as usize) {
-            let answers = self.answers(delta.node, delta.state);
-            let removed = match self.destinations.get(delta.removed as usize) {
-                Some(Some((node, bit))) if *node == delta.node => *bit,
-                _ => 0,
-            };
-            // The packets to this node that stay in flight, and are not known to be live afterwards.
-            let mut endangered = (any & !removed | several) & !answers.live;
-            if endangered & (several | !answers.dead) != 0 {
-                self.list_dying(dead, delta, &record[layout.header_len()..], std::mem::take(&mut endangered));
-            }
-            while endangered != 0 {
-                self.dying.push(self.packets_to[delta.node as usize][endangered.trailing_zeros() as usize]);
-                endangered &= endangered - 1;
-            }
+        while endangered != 0 {
+            self.dying.push(self.packets_to[delta.node as usize][endangered.trailing_zeros() as usize]);
+            endangered &= endangered - 1;
         }
         let state_of =
             |node: u32| if node == delta.node { delta.state } else { record[layout.node(node as usize)] };
@@ -193,13 +210,23 @@ impl DeadCache {
     }
 
     #[cold]
-    fn note(&mut self, layout: RecordLayout, delta: &Delta, record: &[u32]) {
+    fn note(
+        &mut self,
+        dead: &DeadPackets<'_>,
+        (layout, record): (RecordLayout, &[u32]),
+        (steps, at): (&StepTable, u32),
+    ) -> &mut TakenStep {
+        let delta = &steps.deltas[at as usize];
         if delta.node != NONE {
             self.steps.insert((delta.node, record[layout.node(delta.node as usize)], delta.state));
         }
         if delta.vars != NONE {
             self.vars.insert(delta.vars);
         }
+        let removed = (delta.removed != NONE).then(|| self.destination(dead, delta.removed));
+        let added: Vec<_> =
+            steps.added_by(delta).iter().map(|packet| self.destination(dead, *packet)).collect();
+        self.taken.add((at, delta.node.min(layout.nodes as u32)), removed, &added)
     }
 
     /// Notes a step that is no delta, between two records.

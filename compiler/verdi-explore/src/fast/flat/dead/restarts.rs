@@ -14,7 +14,7 @@ const TRIAL_FROM: u64 = 5;
 /// The trial is lost if fewer than one in so many steps make a packet dead.
 const STEPS_PER_PACKET_MAX: u64 = 64;
 
-/// How many steps random runs may look at for each world that a search has visited, before it begins again for the first time.
+/// How many steps random runs may look at for each world that a search has visited, before it first begins again in its middle.
 const SCOUTING: u64 = 8;
 
 /// After so many searches that were incomplete at their end, the next one keeps all packets.
@@ -40,6 +40,8 @@ pub(super) struct Restarts {
     is_incomplete: bool,
     /// An incomplete search begins again once it has visited this many worlds, or at its end.
     begins_again_from: u64,
+    /// Whether the search has not begun again for a packet that was not dead. Until then, it skips most worlds once it is incomplete.
+    is_first: bool,
     /// Whether random runs may still help to learn local steps.
     may_scout: bool,
     /// How often the search began again at its end.
@@ -63,6 +65,7 @@ impl Restarts {
             large_from: options.large_from,
             is_incomplete: false,
             begins_again_from: 2 * options.large_from,
+            is_first: true,
             may_scout: true,
             ends: 0,
             worlds: Vec::new(),
@@ -105,13 +108,13 @@ impl Restarts {
         }
         let begins_again = self.is_incomplete && (is_over || visited >= self.begins_again_from);
         if !begins_again && !self.is_useless && !known.has_too_many_vars() {
-            if self.is_incomplete && self.may_scout {
+            if self.is_incomplete && self.is_first {
                 workers[0].dead.met.get_or_insert_default();
             }
             return Sequel::GoOn;
         }
-        workers[0].dead.met = None;
-        if take(&mut self.may_scout) && !is_over && !self.is_useless {
+        (workers[0].dead.met, self.is_first) = (None, false);
+        if !is_over && !self.is_useless && take(&mut self.may_scout) {
             known.scout(memo, SCOUTING * visited.min(self.large_from));
             workers.iter_mut().for_each(|worker| worker.dead.forget_dead());
         }
