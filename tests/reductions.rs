@@ -6,13 +6,14 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::panic::catch_unwind;
 use std::sync::Arc;
-use verdi_core::reduce::{self, Collapse, collapse};
+use verdi_core::reduce::{self, Collapse, EarlyInputs, collapse};
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{
     Answer, Coverage, DeadPacketUse, Go, Limits, Options, Outcome, explore, explore_indexed,
 };
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Influences, Machine, what_sees_dead_packets};
+use verdi_tests::systems::System;
 use verdi_tests::{agree, models, on_all_cores, programs, shown, systems};
 
 /// The maximum number of worlds. The depth of larger systems is limited.
@@ -23,6 +24,7 @@ type Gains = BTreeMap<&'static str, usize>;
 
 const DEAD: &str = "without dead packets";
 const FUTILE: &str = "without futile steps";
+const EARLY: &str = "with a head start";
 const SYMBOLIC: &str = "symbolic";
 const SYMMETRY: &str = "with symmetry";
 const UNASKED: &str = "with symmetry that nobody asked for";
@@ -44,6 +46,9 @@ fn reductions(program: &Program) -> Vec<(&'static str, Options)> {
     if what_sees_dead_packets(program).is_empty() {
         found.push((DEAD, Options { dead_packets: DeadPacketUse::TakeOut, ..options.clone() }));
         found.push((FUTILE, Options { skips_futile: true, ..options.clone() }));
+        if let Some(early) = EarlyInputs::of(program) {
+            found.push((EARLY, Options { early_inputs: Some(Arc::new(early)), ..options.clone() }));
+        }
     }
     let symmetric = groups(program);
     if !symmetric.is_empty() {
@@ -68,6 +73,7 @@ fn combinations(reductions: &[(&'static str, Options)]) -> Vec<(Vec<&'static str
                 options.dead_packets = with.dead_packets;
             }
             options.skips_futile |= with.skips_futile;
+            options.early_inputs = options.early_inputs.or_else(|| with.early_inputs.clone());
             options.symmetric.extend(with.symmetric.iter().cloned());
             options.influences = options.influences.or_else(|| with.influences.clone());
         }
@@ -124,7 +130,7 @@ fn compare_with(
             }
             let (of_reduced, of_full) = (limits(&reduced), limits(full));
             assert!(of_reduced.held_back.iter().all(|bound| of_full.held_back.contains(bound)), "{place}");
-            if names == [FUTILE] && collapsed.is_none() && program.depth_max.is_none() {
+            if (names == [FUTILE] || names == [EARLY]) && collapsed.is_none() && program.depth_max.is_none() {
                 assert_eq!(of_reduced, of_full, "{place}");
             }
             assert!(!of_reduced.depth || of_full.depth, "{place}");
@@ -196,13 +202,15 @@ fn programs_have_the_same_answers() {
         });
         sum(gains)
     }));
-    assert!(gains.len() == 6 && gains.values().all(|searches| *searches > 50), "{gains:?}");
+    let is_enough = |(name, searches): (&&str, &usize)| *searches > if *name == EARLY { 0 } else { 50 };
+    assert!(gains.len() == 7 && gains.iter().all(is_enough), "{gains:?}");
 }
 
-fn compare_systems(seeds: Range<u64>) {
+/// `gaining` are the reductions that have to make more than one in ten searches smaller.
+fn compare_systems(seeds: Range<u64>, write: fn(u64) -> System, gaining: &[&str]) {
     let seeds: Vec<u64> = seeds.collect();
     let gains = sum(on_all_cores(&seeds, |seed| {
-        let text = systems::write_reducible(*seed).text;
+        let text = write(*seed).text;
         let gains = catch_unwind(|| {
             let (_, program) = models::of_text(&text).pop().expect("there is a check");
             compare(&format!("seed {seed}"), program)
@@ -210,16 +218,22 @@ fn compare_systems(seeds: Range<u64>) {
         assert!(gains.is_ok(), "seed {seed}:\n{text}");
         gains.ok().flatten().unwrap_or_default()
     }));
-    assert!([DEAD, FUTILE, SYMBOLIC].iter().all(|name| gains[name] * 10 > seeds.len()), "{gains:?}");
+    assert!(gaining.iter().all(|name| gains[name] * 10 > seeds.len()), "{gains:?}");
 }
 
 #[test]
 fn random_systems_have_the_same_answers() {
-    compare_systems(0..200);
+    compare_systems(0..200, systems::write_reducible, &[DEAD, FUTILE, SYMBOLIC]);
+}
+
+#[test]
+fn random_systems_with_requests_have_the_same_answers() {
+    compare_systems(0..100, systems::write_with_requests, &[EARLY]);
 }
 
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn thousands_of_random_systems_have_the_same_answers() {
-    compare_systems(200..3_000);
+    compare_systems(200..3_000, systems::write_reducible, &[DEAD, FUTILE, SYMBOLIC]);
+    compare_systems(100..2_000, systems::write_with_requests, &[EARLY]);
 }

@@ -26,25 +26,18 @@ pub struct System {
 
 /// The system of a seed.
 pub fn write(seed: u64) -> System {
-    let mut writer = Writer::new(seed);
-    let network = writer.network();
-    let system = writer.system();
-    let check = writer.check();
-    let text = format!("{network}{system}{check}");
-    System { text: verdi_syntax::format(&text).unwrap_or(text), uses: writer.uses }
+    Writer::new(seed).all()
 }
 
 /// A system of a seed that permits reductions: nothing but the rules of the network sees packets, and nothing counts steps. In half of the
 /// systems, the code rarely distinguishes nodes of the first kind.
 pub fn write_reducible(seed: u64) -> System {
-    let mut writer = Writer::new(seed);
-    writer.is_reducible = true;
-    writer.is_symmetric = seed.is_multiple_of(2);
-    let network = writer.network();
-    let system = writer.system();
-    let check = writer.check();
-    let text = format!("{network}{system}{check}");
-    System { text: verdi_syntax::format(&text).unwrap_or(text), uses: writer.uses }
+    Writer::reducible(seed).all()
+}
+
+/// Such a system whose nodes count their inputs. Many of these only send a message.
+pub fn write_with_requests(seed: u64) -> System {
+    Writer { has_requests: true, ..Writer::reducible(seed) }.all()
 }
 
 /// A small system of a seed for tests of emission. Its names and strings are difficult to write in Rust.
@@ -83,6 +76,8 @@ struct Writer {
     is_reducible: bool,
     /// Whether code avoids to name nodes.
     is_symmetric: bool,
+    /// Whether the handlers of inputs count them.
+    has_requests: bool,
     network: Network,
     kinds: Vec<Kind>,
     messages: Vec<Constructor>,
@@ -109,6 +104,7 @@ impl Writer {
             small: false,
             is_reducible: false,
             is_symmetric: false,
+            has_requests: false,
             network: Network::default(),
             kinds: Vec::new(),
             messages: Vec::new(),
@@ -121,6 +117,16 @@ impl Writer {
             names: 0,
             sends: 0,
         }
+    }
+
+    fn reducible(seed: u64) -> Self {
+        Self { is_reducible: true, is_symmetric: seed.is_multiple_of(2), ..Self::new(seed) }
+    }
+
+    /// A network, a system and a check.
+    fn all(mut self) -> System {
+        let text = [self.network(), self.system(), self.check()].concat();
+        System { text: verdi_syntax::format(&text).unwrap_or(text), uses: self.uses }
     }
 
     fn one_in(&mut self, n: usize) -> bool {
@@ -213,7 +219,8 @@ impl Writer {
     /// Chooses the declarations of a kind of node. With `driven`, it has inputs.
     fn declare_kind(&mut self, kind: usize, driven: bool) {
         let prefix = self.kinds[kind].name.to_lowercase();
-        let fields = (0..self.between(1, 3)).map(|at| (format!("{prefix}{at}"), self.field_type())).collect();
+        let mut fields: Vec<_> =
+            (0..self.between(1, 3)).map(|at| (format!("{prefix}{at}"), self.field_type())).collect();
         let ghosts = (0..usize::from(self.one_in(4)))
             .map(|at| (format!("{prefix}ghost{at}"), self.field_type()))
             .collect();
@@ -227,6 +234,9 @@ impl Writer {
             .map(|at| self.constructor(format!("{}Out{at}", self.kinds[kind].name), 1))
             .collect();
         let procedure = self.one_in(4).then(|| self.simple_type());
+        if self.has_requests && self.one_in(4) {
+            fields.push((handlers::COUNTS[0].to_owned(), Type::Int));
+        }
         let known = &mut self.kinds[kind];
         (known.fields, known.ghosts, known.timers) = (fields, ghosts, timers);
         (known.inputs, known.outputs, known.procedure) = (inputs, outputs, procedure);

@@ -56,7 +56,7 @@ pub fn search(
     (saves, every): (Saves<'_>, Duration),
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> anyhow::Result<Searched> {
-    let options = &Options { dead_packets: DeadPacketUse::Keep, skips_futile: false, ..options.clone() };
+    let options = &Options { dead_packets: DeadPacketUse::Keep, ..options.with_all_steps() };
     let anchors = match verdi_search::fast_if_small(program, options, progress) {
         Ok(outcome) => return Ok(Searched { outcome, notes: Vec::new(), is_saved: false }),
         Err(anchors) => anchors,

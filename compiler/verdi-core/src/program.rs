@@ -389,6 +389,11 @@ impl Program {
         self.nodes.get(NodeId::from_u32(node)).is_some_and(|info| info.kind == kind)
     }
 
+    /// Whether a rule has the bound 0.
+    pub fn never_fires(&self, rule: RuleId) -> bool {
+        self.bounds.iter().any(|bound| bound.rule == rule && bound.limit == 0)
+    }
+
     /// The kind of a node.
     pub fn kind_of(&self, node: u32) -> &Kind {
         &self.kinds[self.nodes[NodeId::from_u32(node)].kind]

@@ -18,8 +18,8 @@ pub use keyed::{Keyed, keyed};
 pub use machine::{distinguishes_callers, not_a_machine};
 pub use outcomes::{Outcome, StateChange, outcomes};
 pub use por::{
-    EventKind, HandlerEffects, Independence, NodeSet, PendingEvent, RuleAction, RuleEffects, VisibleState,
-    independence,
+    EarlyInputs, EventKind, HandlerEffects, Independence, NodeSet, PendingEvent, RuleAction, RuleEffects,
+    VisibleState, independence,
 };
 pub use symmetry::{Group, Refused, Symmetry, symmetry};
 

@@ -188,8 +188,8 @@ pub struct CheckOptions {
     pub search: SearchOrder,
     /// Visit as few worlds as possible
     ///
-    /// This combines `--symmetry auto` and `--collapse auto`, wherever they make the search smaller. The report counts only the worlds
-    /// that were visited.
+    /// This combines `--symmetry auto` and `--collapse auto`, wherever they make the search smaller, and gives inputs that only send
+    /// requests at the start. The report counts only the worlds that were visited.
     #[arg(long, conflicts_with_all = ["symmetry", "collapse"], help_heading = SEARCH)]
     pub reduce: bool,
     /// Seed of random runs and bitstate searches

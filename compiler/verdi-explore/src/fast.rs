@@ -13,6 +13,7 @@
 //! | `flat` | worlds as records of ids; the visited set stores fingerprints |
 //! | `slow` | steps that are no precomputed delta, for both representations |
 //! | `futile` | steps that need not be taken, for both representations |
+//! | `head_start` | inputs that are given before the search begins |
 //! | `memo`, `queues` | what workers share of the model |
 //! | `predicates`, `observers`, `deadlock_check` | properties, remembered by the ids they read |
 //! | `visited`, `word`, `prefetch`, `recent_keys` | the lock-free hash table behind the visited set, and its keys |
@@ -35,6 +36,7 @@ mod disk;
 mod flat;
 mod futile;
 mod guide;
+mod head_start;
 mod levels;
 mod link;
 mod memo;
@@ -125,7 +127,7 @@ fn explore_from<'m>(
 ) -> Result<Outcome, CheckpointError> {
     let is_saved = checkpoints.has_file() || saved.is_some();
     // A checkpoint does not say which steps were left out.
-    let options = &Options { skips_futile: options.skips_futile && !is_saved, ..options.clone() };
+    let options = &if is_saved { options.with_all_steps() } else { options.clone() };
     let is_raced = !is_saved && options.disk.is_none();
     let race = RefCell::new((Race::new(model.shape(), make, options), of_race));
     let done = |tally: &Tally| {

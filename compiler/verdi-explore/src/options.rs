@@ -4,6 +4,7 @@ use crate::progress::REPORT_INTERVAL;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::PropertyId;
+use verdi_core::reduce::EarlyInputs;
 use verdi_machine::{Influences, Shape};
 
 /// In which order worlds are visited.
@@ -76,6 +77,8 @@ pub struct Options {
     /// Whether the fast search leaves out steps that only use up a packet or a firing of a bounded rule. As with dead packets, the caller has to
     /// know that nothing sees the difference.
     pub skips_futile: bool,
+    /// Inputs that the fast search gives at the start, instead of in every world. The same condition applies.
+    pub early_inputs: Option<Arc<EarlyInputs>>,
     /// When worlds that differ only in their packets are explored together.
     pub symbolic: SymbolicUse,
     /// If given, the fast search uses partial-order reduction.
@@ -107,6 +110,7 @@ impl Default for Options {
             parents_max: 1 << 16,
             dead_packets: DeadPacketUse::Keep,
             skips_futile: false,
+            early_inputs: None,
             symbolic: SymbolicUse::Never,
             influences: None,
             count_all: false,
@@ -117,6 +121,12 @@ impl Default for Options {
 }
 
 impl Options {
+    /// The same, but the search takes futile steps, and gives inputs in every world.
+    #[must_use]
+    pub fn with_all_steps(&self) -> Self {
+        Self { skips_futile: false, early_inputs: None, ..self.clone() }
+    }
+
     /// The groups of nodes that are, or may be, treated as interchangeable.
     pub(crate) fn groups(&self) -> &[Vec<u32>] {
         if self.symmetric.is_empty() { &self.interchangeable } else { &self.symmetric }

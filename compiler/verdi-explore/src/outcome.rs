@@ -159,6 +159,8 @@ pub struct Stats {
     pub omitted: u64,
     /// Whether steps were left out that only use up a packet or a firing of a bounded rule.
     pub skipped_futile: bool,
+    /// Whether the search began after [`Options::early_inputs`](crate::Options::early_inputs) were given.
+    pub had_head_start: bool,
     /// In how many sets a symbolic search has explored the worlds; 0 for other searches.
     pub sets: u64,
     /// The time since the start.

@@ -73,7 +73,7 @@ impl Writer {
 
     /// In some systems, a monitor of inputs, outputs and steps.
     pub(super) fn monitor(&mut self) -> String {
-        if !self.one_in(3) {
+        if self.has_requests || !self.one_in(3) {
             return String::new();
         }
         self.uses("monitor");
@@ -107,6 +107,9 @@ impl Writer {
             "bound input <= {}{per_node}",
             if per_node.is_empty() { self.between(2, 3) } else { 1 }
         ));
+        if self.has_requests && !self.one_in(3) {
+            clauses.pop();
+        }
         for (rule, needs_bound) in self.network.rules.clone() {
             if needs_bound || self.one_in(2) {
                 let limit = self.random.below(3);

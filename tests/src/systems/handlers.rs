@@ -3,6 +3,9 @@
 use super::Writer;
 use super::types::{Constructor, Type};
 
+/// The fields that count inputs. Other code knows at most the first one.
+pub(super) const COUNTS: [&str; 2] = ["asked", "given"];
+
 impl Writer {
     pub(super) fn node(&mut self, kind: usize) -> String {
         let (name, count) = (self.kinds[kind].name, self.kinds[kind].count);
@@ -35,6 +38,9 @@ impl Writer {
             let value = self.initial(&ty);
             lines.push(format!("{durable}state {name}: {ty} = {value}"));
         }
+        let is_hidden = |count: &&str| self.kinds[kind].fields.iter().all(|(name, _)| name != count);
+        let counts = COUNTS.into_iter().filter(is_hidden).filter(|_| self.has_requests);
+        lines.extend(counts.map(|count| format!("state {count}: int = 0")));
         for (name, ty) in self.kinds[kind].ghosts.clone() {
             let value = self.initial(&ty);
             lines.push(format!("ghost state {name}: {ty} = {value}"));
@@ -91,6 +97,23 @@ impl Writer {
     fn body(&mut self, sends: usize) -> String {
         self.sends = sends;
         self.statements(3, 2)
+    }
+
+    /// The guard and the body of a handler that counts its inputs. Most of them only send a message, and read no other fields.
+    fn request(&mut self) -> (String, String) {
+        let (count, most, scope) = (COUNTS[self.random.below(2)], self.between(1, 2), self.scope.clone());
+        self.sends = 1;
+        let body = match self.random.below(6) {
+            0 => self.body(1),
+            1 => self.send(),
+            _ => {
+                let fields = self.here.map_or(&[][..], |kind| &self.kinds[kind].fields);
+                self.scope.retain(|known| !fields.contains(known));
+                self.send()
+            }
+        };
+        self.scope = scope;
+        (format!(" when {count} < {most}"), format!("{count} := {count} + 1\n{body}"))
     }
 
     fn guard(&mut self) -> String {
@@ -150,6 +173,9 @@ impl Writer {
         let pattern = constructor.with(&patterns);
         let stirs = event == "input" || self.one_in(3);
         let (guard, body) = self.within(bound, |writer| {
+            if writer.has_requests && event == "input" {
+                return writer.request();
+            }
             let guard = writer.guard();
             writer.sends = 1;
             let stir = if stirs { writer.stir() } else { String::new() };

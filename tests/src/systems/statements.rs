@@ -93,7 +93,7 @@ impl Writer {
         }
     }
 
-    fn send(&mut self) -> String {
+    pub(super) fn send(&mut self) -> String {
         if self.sends == 0 {
             return self.assignment();
         }

@@ -25,6 +25,13 @@ pub(super) struct Facts {
 }
 
 impl Facts {
+    /// Whether its result may differ from world to world.
+    pub(super) fn reads_world(&self) -> bool {
+        self.packets.or(self.trace).or(self.timers).is_some()
+            || !self.fields.is_empty()
+            || !self.vars.is_empty()
+    }
+
     fn join(&mut self, other: &Facts) {
         self.packets = self.packets.or(other.packets);
         self.trace = self.trace.or(other.trace);
@@ -131,21 +138,26 @@ fn counters(program: &Program, function: &Function) -> EntitySet<LocalId> {
 /// The facts of every function of a verified program.
 pub(super) fn facts(program: &Program) -> SecondaryMap<FuncId, Facts> {
     let mut found: SecondaryMap<FuncId, Facts> = SecondaryMap::new();
-    let mut changed = true;
+    let (mut has_callees, mut changed, mut is_first) = (EntitySet::new(), true, true);
     while changed {
         changed = false;
         for (id, function) in &program.functions {
+            if !is_first && !has_callees.contains(id) {
+                continue;
+            }
             let counters = counters(program, function);
             let mut facts = Facts::default();
             for stmt in function.body.walk() {
                 facts.add(program, &counters, stmt);
                 if let Some(callee) = stmt.callee() {
                     facts.join(&found[callee]);
+                    has_callees.insert(id);
                 }
             }
             changed |= facts != found[id];
             found[id] = facts;
         }
+        is_first = false;
     }
     found
 }

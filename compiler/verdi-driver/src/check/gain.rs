@@ -55,7 +55,7 @@ impl<'a> GainTrial<'a> {
         self.is_open = false;
         let with = CheckOptions { reduce: true, ..self.options.clone() };
         let reductions = Reductions::of(self.program, &with, self.span).ok()?;
-        let reduced = |depth, time| {
+        let reduced = |depth: Option<u64>, time| {
             let searched = reductions.searched(self.program);
             let options = Options {
                 symmetric: reductions.symmetric(),
@@ -64,6 +64,7 @@ impl<'a> GainTrial<'a> {
                     DeadPacketUse::TakeOut | DeadPacketUse::TakeOutIfWorthwhile => DeadPacketUse::TakeOut,
                 },
                 skips_futile: reductions.skips_futile(),
+                early_inputs: reductions.early_inputs().filter(|_| depth.is_none()),
                 worlds_max: Some(WORLDS_MAX[1]),
                 ..Options::default()
             };

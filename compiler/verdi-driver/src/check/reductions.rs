@@ -11,8 +11,8 @@ use collapse::CollapseReduction;
 use por::PartialOrderReduction;
 use std::sync::Arc;
 use symmetry::SymmetryReduction;
-use verdi_core::reduce::Reason;
-use verdi_core::{Program, Span};
+use verdi_core::reduce::{EarlyInputs, Reason};
+use verdi_core::{Expect, Program, Property, PropertyKind, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{DeadPacketUse, Outcome, Stats, expected_collisions};
 use verdi_machine::Influences;
@@ -48,6 +48,7 @@ pub(crate) struct Reductions {
     collapse: CollapseReduction,
     symmetry: SymmetryReduction,
     por: PartialOrderReduction,
+    early_inputs: Option<Arc<EarlyInputs>>,
 }
 
 impl Reductions {
@@ -72,7 +73,12 @@ impl Reductions {
         let symmetry =
             SymmetryReduction::of(searched, options, collapse.dead_packets() != DeadPacketUse::Keep);
         let por = PartialOrderReduction::of(searched, options, span)?;
-        Ok(Self { collapse, symmetry, por })
+        let may_be_early = options.reduce
+            && options.por == PorUse::Off
+            && collapse.dead_packets() != DeadPacketUse::Keep
+            && searched.properties.values().any(needs_all_worlds);
+        let early_inputs = may_be_early.then(|| EarlyInputs::of(searched)).flatten().map(Arc::new);
+        Ok(Self { collapse, symmetry, por, early_inputs })
     }
 
     /// The program to search instead of `program`.
@@ -88,6 +94,11 @@ impl Reductions {
     /// Whether the search leaves out steps that only use up a packet or a firing of a bounded rule.
     pub(crate) fn skips_futile(&self) -> bool {
         self.dead_packets() == DeadPacketUse::TakeOutIfWorthwhile
+    }
+
+    /// The inputs that are given at the start.
+    pub(crate) fn early_inputs(&self) -> Option<Arc<EarlyInputs>> {
+        self.early_inputs.clone()
     }
 
     /// The groups of interchangeable nodes, for symmetry reduction.
@@ -120,10 +131,21 @@ impl Reductions {
     pub(crate) fn notes(&self, program: &Arc<Program>, stats: &Stats) -> Vec<String> {
         let mut notes = self.symmetry.notes(self.searched(program), stats);
         notes.extend(self.collapse.notes(program, stats));
+        notes.extend(
+            stats.had_head_start.then(|| "inputs that only send requests were given at the start".to_owned()),
+        );
         notes.extend(self.por.note(stats));
         notes.extend(collisions(stats));
         notes
     }
+}
+
+/// Whether a property is expected to have no run. Other searches end early, and would have to be repeated without early inputs.
+fn needs_all_worlds(property: &Property) -> bool {
+    matches!(
+        (property.kind, property.expect),
+        (PropertyKind::Invariant, Expect::Holds) | (PropertyKind::Reach, Expect::Violates)
+    )
 }
 
 /// The error for a flag that requests a reduction which cannot be shown to be sound.

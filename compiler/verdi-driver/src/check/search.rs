@@ -68,6 +68,7 @@ pub(crate) fn run(
         influences: reductions.influences(),
         dead_packets: reductions.dead_packets(),
         skips_futile: reductions.skips_futile(),
+        early_inputs: reductions.early_inputs(),
         symbolic: match options.symbolic {
             SymbolicChoice::Off => SymbolicUse::Never,
             SymbolicChoice::On => SymbolicUse::Always,

@@ -64,7 +64,7 @@ fn is_enabled(counts: &Counts, rule: &Rule) -> bool {
 /// Whether the check itself prevents a rule from firing: by a bound of 0, or because the system has no inputs or
 /// timers.
 pub(super) fn is_ruled_out(program: &Program, rule: RuleId) -> bool {
-    let bounded = program.bounds.iter().any(|bound| bound.rule == rule && bound.limit == 0);
+    let bounded = program.never_fires(rule);
     let inputs = program.types.as_data(program.special.input).map_or(0, |(_, data)| data.ctors.len());
     let no_inputs = inputs == 0 && fires(program, rule, |fire| matches!(fire, Fire::Input { .. }));
     let no_timers =

@@ -55,7 +55,7 @@ use std::io;
 pub(crate) use steps::{Delta, NONE};
 pub use symmetry::renaming_count;
 use symmetry::{Classes, Columns, Renamings, Symmetry};
-use verdi_machine::{Fault, IndexedWorld, Influences, Shape};
+use verdi_machine::{IndexedWorld, Influences, Shape};
 
 /// The expected number of pairs among `worlds` distinct worlds that share a fingerprint. Each pair does with
 /// probability `2^-64`.
@@ -247,9 +247,10 @@ impl StateSpace for Flat<'_> {
         &mut self,
         shared: &SharedState,
         worker: &mut Worker,
-    ) -> Result<Result<(), Fault>, Misfit> {
-        let initial = self.memo.model.initial();
-        Ok(initial.map(|initial| self.context(shared).insert_initial(worker, &initial)))
+        worlds: &[IndexedWorld],
+    ) -> Result<(), Misfit> {
+        worlds.iter().for_each(|world| self.context(shared).insert_initial(worker, world));
+        Ok(())
     }
 
     fn expand(

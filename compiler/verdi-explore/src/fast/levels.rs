@@ -6,6 +6,7 @@ use super::crew::Crew;
 use super::disk::Disk;
 use super::futile::FutileSteps;
 use super::guide::{Compass, Guide};
+use super::head_start::first_worlds;
 use super::link::{Interruption, Link};
 use super::packed::Overflow;
 use super::run::{PausedSearch, SearchPlan, SearchResult};
@@ -18,6 +19,7 @@ use crate::{Coverage, FaultSite, Stats, StopReason};
 use std::sync::PoisonError;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
+use verdi_machine::Fault;
 
 /// Fewer worlds are not worth a thread.
 const SHARE_MIN: usize = 256;
@@ -43,6 +45,7 @@ pub(super) struct Levels<'a, 'w, S: StateSpace> {
     /// What was left of a level that could not be expanded.
     rest: Vec<S::Chunk>,
     pub(super) records_parents: bool,
+    pub(super) has_head_start: bool,
     /// The number of visited worlds when the last level began.
     begun_with: u64,
     /// Given if the search may continue on the disk.
@@ -94,6 +97,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             frontier_bytes: 0,
             rest: Vec::new(),
             records_parents,
+            has_head_start: false,
             begun_with: 0,
             disk: None,
             link: None,
@@ -126,7 +130,14 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             next,
         };
         let parents = local.parents.take().map(|parents| (parents, local.parents_offset));
-        Some(PausedSearch { space: self.space, search, disk: self.disk, worlds: self.worlds, parents })
+        Some(PausedSearch {
+            space: self.space,
+            search,
+            disk: self.disk,
+            worlds: self.worlds,
+            parents,
+            has_head_start: self.has_head_start,
+        })
     }
 
     /// The result of a search. `coverage` is what ended it early, if anything did.
@@ -142,6 +153,8 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         let log = self.disk.map(Disk::into_parents).unwrap_or_default();
         let parents = self.workers[0].local().parents.take().map(|recent| log.with_recent(recent));
         let guide = if parents.is_some() { None } else { Guide::new(self.space.memo(), &self.tally) };
+        // They lead to the worlds of the head start, not to the initial one.
+        let (parents, guide) = if self.has_head_start { (None, None) } else { (parents, guide) };
         let is_large = self.begun_with > self.plan.options.parents_max;
         SearchResult { tally: self.tally, coverage, stats, worlds: self.worlds, is_large, parents, guide }
     }
@@ -154,7 +167,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         let first = if let Some(restored) = restored {
             let level = self.resume(restored);
             self.advance(level)
-        } else if let Err(fault) = self.space.insert_initial(&self.shared, &mut self.workers[0])? {
+        } else if let Err(fault) = self.insert_first_worlds()? {
             let finding = Finding { world: 0, choice: None, fault: Some((fault, FaultSite::Step)) };
             self.tally.fault(&self.plan.shape.properties, &finding);
             return Ok(self.decided());
@@ -180,6 +193,17 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             };
         }
         Ok(self.decided())
+    }
+
+    /// Adds the worlds in which the search begins. The inner error is the fault that leaves the model without any.
+    fn insert_first_worlds(&mut self) -> Result<Result<(), Fault>, Misfit> {
+        let worlds;
+        (worlds, self.has_head_start) =
+            match first_worlds(self.space.memo().model, self.plan.options.early_inputs.as_deref()) {
+                Ok(first) => first,
+                Err(fault) => return Ok(Err(fault)),
+            };
+        self.space.insert_initial(&self.shared, &mut self.workers[0], &worlds).map(Ok)
     }
 
     /// Expands a level, and returns the next one.
@@ -506,6 +530,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             dead_packets: self.tally.dead_packets,
             omitted: self.tally.omitted,
             skipped_futile: self.space.memo().futile.as_ref().is_some_and(FutileSteps::has_met_any),
+            had_head_start: self.has_head_start,
             // The level that is about to be expanded counts as visited.
             levels: self.levels + u64::from(queue > 0),
             queue,

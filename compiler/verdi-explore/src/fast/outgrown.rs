@@ -47,7 +47,7 @@ fn convert<S: StateSpace, T: StateSpace>(
     memory_max: u64,
     progress: &mut Progress<'_>,
 ) -> Option<PausedSearch<T>> {
-    let PausedSearch { space, search, disk, worlds, parents } = search;
+    let PausedSearch { space, search, disk, worlds, parents, has_head_start } = search;
     let (key, chunk) = (|old| key(&space, old), |old| chunk(&space, old));
     to.table_mut().reserve(space.table().keys().count() as u64)?;
     let fits = space.table().bytes() + to.table().bytes() <= memory_max;
@@ -61,5 +61,5 @@ fn convert<S: StateSpace, T: StateSpace>(
             Some(disk.convert(memory_max / 16, chunk, key, &mut poll).ok()?)
         }
     };
-    Some(PausedSearch { search: search.map(chunk), space: to, disk, worlds, parents })
+    Some(PausedSearch { search: search.map(chunk), space: to, disk, worlds, parents, has_head_start })
 }

@@ -41,7 +41,7 @@ use layout::Layout;
 use sleep::{SleepId, SleepSets};
 use std::io;
 use verdi_core::PacketStore;
-use verdi_machine::{Fault, IndexedWorld, Shape};
+use verdi_machine::{IndexedWorld, Shape};
 
 /// The search moves to another representation once more than this many worlds were repacked, and each of them several
 /// times: the ids of such a model keep growing.
@@ -214,17 +214,15 @@ impl<W: Word> StateSpace for Packed<'_, W> {
         &mut self,
         shared: &SharedState,
         worker: &mut Worker<W>,
-    ) -> Result<Result<(), Fault>, Misfit> {
-        let initial = match self.memo.model.initial() {
-            Ok(initial) => initial,
-            Err(fault) => return Ok(Err(fault)),
-        };
+        worlds: &[IndexedWorld],
+    ) -> Result<(), Misfit> {
         loop {
-            match self.context(shared).pack(&initial) {
-                Ok(word) => {
+            let context = self.context(shared);
+            match worlds.iter().map(|world| context.pack(world)).collect::<Result<Vec<W>, _>>() {
+                Ok(words) => {
                     worker.set_groups(&self.layout);
-                    self.context(shared).insert_initial(&mut worker.sink, word);
-                    return Ok(Ok(()));
+                    words.into_iter().for_each(|word| context.insert_initial(&mut worker.sink, word));
+                    return Ok(());
                 }
                 Err(overflow) => {
                     self.census.add(overflow);

@@ -39,7 +39,7 @@ pub(super) fn retrace<'m>(
         0 => DeadPacketUse::Keep,
         _ => DeadPacketUse::TakeOut,
     };
-    let options = &Options { dead_packets, ..options.clone() };
+    let options = &Options { dead_packets, early_inputs: None, ..options.clone() };
     let done = |tally: &Tally| tally.covers(found);
     let sequential =
         SearchPlan { shape, options, workers: 1, parents_max: u64::MAX, guide: None, done: &done };

@@ -63,6 +63,7 @@ pub(super) struct PausedSearch<S: StateSpace> {
     pub(super) worlds: Vec<u64>,
     /// The parents in memory and the number of the first of these worlds, if parents are recorded.
     pub(super) parents: Option<(Vec<(u32, u32)>, u32)>,
+    pub(super) has_head_start: bool,
 }
 
 /// How to run the levels.
@@ -147,9 +148,9 @@ pub(super) fn continued<S: StateSpace>(
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> UntilOutgrown<S> {
-    let PausedSearch { space, search, disk, worlds, parents } = paused;
+    let PausedSearch { space, search, disk, worlds, parents, has_head_start } = paused;
     let mut levels = Levels::new(space, plan, progress, checkpoints, parents.is_some());
-    (levels.disk, levels.worlds) = (disk, worlds);
+    (levels.disk, levels.worlds, levels.has_head_start) = (disk, worlds, has_head_start);
     if let Some((parents, offset)) = parents {
         let local = levels.workers[0].local();
         (local.parents, local.parents_offset) = (Some(parents), offset);

@@ -139,10 +139,9 @@ fn search(
 ) -> Result<SearchResult, CheckpointError> {
     let options = &Options {
         dead_packets: DeadPacketUse::Keep,
-        skips_futile: false,
         influences: None,
         disk: None,
-        ..options.clone()
+        ..options.with_all_steps()
     };
     let done = |tally: &_| options.is_done(model.shape(), tally);
     let (memo, plan) = (Memo::new(model, options), plan_of(model, options, &done));

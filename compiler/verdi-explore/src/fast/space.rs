@@ -9,7 +9,7 @@ use super::visited::VisitedSet;
 use super::word::Key;
 use super::worker::{SharedState, WorkerExit, WorkerState};
 use std::io;
-use verdi_machine::Fault;
+use verdi_machine::IndexedWorld;
 
 /// A representation of worlds, with the visited set that goes with it.
 pub(super) trait StateSpace: Sync {
@@ -34,12 +34,13 @@ pub(super) trait StateSpace: Sync {
     /// Whether the visited set distinguishes all worlds.
     fn is_exact(&self) -> bool;
 
-    /// Adds the initial world, if there is one.
+    /// Adds the worlds in which the search begins.
     fn insert_initial(
         &mut self,
         shared: &SharedState,
         worker: &mut Self::Worker,
-    ) -> Result<Result<(), Fault>, Misfit>;
+        worlds: &[IndexedWorld],
+    ) -> Result<(), Misfit>;
     /// Takes all steps of a chunk's worlds.
     fn expand(
         &self,

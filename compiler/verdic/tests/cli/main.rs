@@ -10,6 +10,7 @@ mod codes;
 mod coverage;
 mod deployed;
 mod disk;
+mod early_inputs;
 mod emit;
 mod explain;
 mod extern_machines;

@@ -35,6 +35,8 @@ pub struct NodeSet {
 /// What may happen when a node handles an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HandlerEffects {
+    /// The fields that may be read.
+    pub reads: BTreeSet<FieldId>,
     /// The fields that may be written.
     pub writes: BTreeSet<FieldId>,
     /// The timers that may be started.

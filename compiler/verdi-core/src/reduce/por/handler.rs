@@ -15,6 +15,20 @@ pub(super) struct NodeReferences {
     pub(super) inputs: BTreeSet<KindId>,
 }
 
+impl NodeReferences {
+    /// Fields and inputs may refer to all nodes.
+    pub(super) fn any(program: &Program) -> Self {
+        let all: BTreeSet<KindId> = program.kinds.keys().collect();
+        let fields =
+            program.kinds.iter().flat_map(|(id, kind)| kind.fields.keys().map(move |field| (id, field)));
+        Self {
+            fields: fields.map(|field| (field, all.clone())).collect(),
+            messages: BTreeMap::new(),
+            inputs: all,
+        }
+    }
+}
+
 /// What is known about all values that a local may have.
 #[derive(Clone, Debug, PartialEq)]
 struct AbstractValue {
@@ -273,6 +287,7 @@ impl<'a> Handler<'a> {
             }
             Rvalue::SelfNode => known.nodes.itself = true,
             Rvalue::Field(field) => {
+                self.effects.reads.insert(*field);
                 let kinds = self.references.fields.get(&(self.kind, *field));
                 known.nodes.kinds = kinds.cloned().unwrap_or_default();
             }

@@ -15,8 +15,9 @@ impl Independence {
     /// steps at several nodes depend on each other in most worlds.
     pub fn refusals(&self, program: &Program) -> Vec<Reason> {
         let mut found = self.obstacles.clone();
-        let never = |rule| program.bounds.iter().any(|bound| bound.rule == rule && bound.limit == 0);
-        for (id, used) in self.rules.iter().filter(|(id, used)| !used.writes.is_empty() && !never(*id)) {
+        for (id, used) in
+            self.rules.iter().filter(|(id, used)| !used.writes.is_empty() && !program.never_fires(*id))
+        {
             let rule = &program.network.rules[id];
             let vars: Vec<String> =
                 used.writes.iter().map(|var| format!("`{}`", program.network.vars[*var].name)).collect();

@@ -96,8 +96,11 @@ pub(super) fn effects(
 
 /// Why steps of rules at different nodes may depend on each other. Rules that never fire do not count.
 pub(super) fn obstacles(program: &Program, rules: &PrimaryMap<RuleId, RuleEffects>) -> Vec<Reason> {
-    let never = |id: RuleId| program.bounds.iter().any(|bound| bound.rule == id && bound.limit == 0);
-    rules.iter().filter(|(id, _)| !never(*id)).filter_map(|(_, rule)| rule.obstacle.clone()).collect()
+    rules
+        .iter()
+        .filter(|(id, _)| !program.never_fires(*id))
+        .filter_map(|(_, rule)| rule.obstacle.clone())
+        .collect()
 }
 
 /// Where a function of a rule reads more of the world than the rule's node and what it drew: other packets, or the

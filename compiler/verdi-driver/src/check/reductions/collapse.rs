@@ -142,9 +142,7 @@ fn suggestion(program: &Program) -> Option<String> {
 
 /// Whether all of these rules have the bound 0.
 fn never_fire(program: &Program, rules: &[RuleId]) -> bool {
-    let has_bound_zero =
-        |rule: &RuleId| program.bounds.iter().any(|bound| bound.rule == *rule && bound.limit == 0);
-    rules.iter().all(has_bound_zero)
+    rules.iter().all(|rule| program.never_fires(*rule))
 }
 
 fn no_effect(what: &str) -> String {
