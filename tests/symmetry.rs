@@ -199,7 +199,7 @@ fn parts(model: &impl IndexedModel, max: usize) -> Vec<(u32, WorldPart)> {
 }
 
 /// Checks that parts which mention nodes alike are renamings of each other, and that no others are. Returns the numbers of parts whose
-/// mentions are known and unknown.
+/// mentions have no ties, and some.
 fn compare_mentions(name: &str, program: &Program) -> (usize, usize) {
     let groups: Vec<Vec<u32>> =
         reduce::symmetry(program).into_all_groups(program).into_iter().map(|group| group.nodes).collect();
@@ -212,7 +212,7 @@ fn compare_mentions(name: &str, program: &Program) -> (usize, usize) {
     let group_of = |node: u32| (0..).zip(&groups).find(|(_, group)| group.contains(&node)).map(|(at, _)| at);
     let group_of_nodes: Vec<Option<u32>> = (0..nodes).map(group_of).collect();
     let renamings = renamings(nodes, &groups);
-    let (mut classes, mut unknown) = (BTreeMap::new(), 0);
+    let (mut classes, mut tied) = (BTreeMap::new(), 0);
     // Another model, which meets the parts in another order, and so has other ids and addresses.
     let other = CompiledMachine::new(&machine, Jit::new(program.clone()));
     for (_, part) in parts(&model, 300).into_iter().rev() {
@@ -220,8 +220,8 @@ fn compare_mentions(name: &str, program: &Program) -> (usize, usize) {
         let there = other.import(&model.export(part));
         let there = there.map(|part| other.mentions(part, &group_of_nodes));
         assert_eq!(there.as_ref(), Some(&mentions), "{name}: in another model");
-        let Some(Mentions { rest, places }) = mentions else {
-            unknown += 1;
+        let Some(Mentions { rest, places, .. }) = mentions.filter(|it| it.ties.is_empty()) else {
+            tied += 1;
             continue;
         };
         let mut columns: Vec<(Option<u32>, u64)> = group_of_nodes.iter().copied().zip(places).collect();
@@ -243,7 +243,7 @@ fn compare_mentions(name: &str, program: &Program) -> (usize, usize) {
         "{name}: parts that are no renamings are mixed up"
     );
     assert_eq!(orbits.len(), known, "{name}: renamings of a part are told apart");
-    (known, unknown)
+    (known, tied)
 }
 
 #[test]
@@ -252,8 +252,8 @@ fn mentions_determine_parts_up_to_renaming() {
     for folder in ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/transformers"] {
         for path in programs(folder) {
             for (title, program) in models::of(&path) {
-                let (known, unknown) = compare_mentions(&format!("{}: {title}", shown(&path)), &program);
-                all = (all.0 + known, all.1 + unknown);
+                let (known, tied) = compare_mentions(&format!("{}: {title}", shown(&path)), &program);
+                all = (all.0 + known, all.1 + tied);
             }
         }
     }
@@ -306,23 +306,28 @@ fn random_systems_have_one_world_per_class() {
     assert!(compared >= 20, "only {compared} systems have interchangeable nodes");
 }
 
-/// Peers that choose each other. With `tells`, a packet names three of them.
+/// Peers that choose each other. With `tells`, a packet names three of them. With `notes`, states and packets map them to others.
 const PEERS: &str = "
-system Peers(peers: int, tells: bool) {
-  message Chosen(instead: Option<Peer>)
+system Peers(peers: int, tells: bool, notes: bool = false) {
+  message Chosen(instead: Option<Peer>, known: Map<Peer, Set<Peer>>)
 
   node Peer[peers] {
     input Choose(whom: Peer)
 
     state choice: Option<Peer> = None
     state chosen_by: Set<Peer> = set[]
+    state known: Map<Peer, Set<Peer>> = map[]
 
     on input Choose(whom) {
-      send Chosen(if tells { choice } else { None }) to whom
+      if notes { known[self] := set[whom] }
+      send Chosen(if tells { choice } else { None }, known) to whom
       choice := Some(whom)
     }
 
-    on message Chosen(_) from peer: Peer { chosen_by.insert(peer) }
+    on message Chosen(_, theirs) from peer: Peer {
+      chosen_by.insert(peer)
+      known := theirs
+    }
   }
 
   invariant few: forall peer in Peer: peer.chosen_by.len() <= peers
@@ -348,6 +353,14 @@ fn nodes_that_mention_each_other_have_one_world_per_class() {
         ("peers: 5, tells: false", "under async\nbound input <= 2", vec![vec![0, 1], vec![2, 3, 4]]),
         ("peers: 4, tells: false", "under async\nbound input <= 1 per node", vec![vec![0, 1, 2, 3]]),
         ("peers: 5, tells: true", "under async\nbound input <= 2", vec![vec![0, 1, 2, 3, 4]]),
+        ("peers: 3, tells: true", "under queues\nbound input <= 3", vec![vec![0, 1, 2]]),
+        ("peers: 5, tells: true, notes: true", "under async\nbound input <= 2", vec![vec![0, 1, 2, 3, 4]]),
+        (
+            "peers: 5, tells: false, notes: true",
+            "under queues\nbound input <= 2",
+            vec![vec![0, 1], vec![2, 3, 4]],
+        ),
+        ("peers: 3, tells: true, notes: true", "under async\nbound input <= 3", vec![vec![0, 1, 2]]),
     ];
     on_all_cores(&checks, |(arguments, clauses, groups)| {
         assert!(compare_with(&format!("{arguments} {clauses}"), &peers(arguments, clauses), groups, 8_000));
@@ -356,8 +369,8 @@ fn nodes_that_mention_each_other_have_one_world_per_class() {
 
 #[test]
 fn nine_nodes_that_mention_each_other_are_all_interchangeable() {
-    let search = |nodes: u32, is_asked: bool| {
-        let program = peers(&format!("peers: {nodes}, tells: false"), "under async\nbound input <= 2");
+    let search = |nodes: u32, how: &str, is_asked: bool| {
+        let program = peers(&format!("peers: {nodes}, {how}"), "under async\nbound input <= 2");
         let machine = Machine::new(Interp::new(program.clone()));
         let (all, options) = (vec![(0..nodes).collect()], Options { count_all: true, ..Options::default() });
         let options = match is_asked {
@@ -368,10 +381,12 @@ fn nine_nodes_that_mention_each_other_are_all_interchangeable() {
         let plain = Options { count_all: true, ..Options::default() };
         [options, plain].map(|options| explore_indexed(model, &options, &mut |_| Go::On).stats.distinct)
     };
-    // Two inputs involve four nodes at most, so further ones add no class.
-    assert_eq!(search(9, true)[0], search(4, true)[0]);
-    let [counted, visited] = search(9, false);
-    assert_eq!(counted, visited);
+    for how in ["tells: false", "tells: true", "tells: false, notes: true"] {
+        // Two inputs involve four nodes at most, so further ones add no class.
+        assert_eq!(search(9, how, true)[0], search(4, how, true)[0], "{how}");
+        let [counted, visited] = search(9, how, false);
+        assert_eq!(counted, visited, "{how}");
+    }
 }
 
 #[test]

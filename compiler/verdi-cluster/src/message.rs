@@ -103,7 +103,7 @@ impl SharedOptions {
 }
 
 /// Changes with the way in which worlds are recognized, so that no search continues from the checkpoint of another way.
-const FINGERPRINT_REVISION: u32 = 2;
+const FINGERPRINT_REVISION: u32 = 3;
 
 /// The version of `verdic`. All processes need the same one.
 pub(crate) fn version() -> String {

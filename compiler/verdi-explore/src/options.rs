@@ -68,7 +68,7 @@ pub struct Options {
     /// The number of worlds from which on a search is large. It then begins again.
     pub large_from: u64,
     /// If interchangeable nodes mention each other, the fast search tries up to this many renamings of each world. If there are more, it
-    /// compares graphs instead, where that is exact.
+    /// compares how nodes are linked instead.
     pub few_renamings: u64,
     /// The fast search records the parents of this many worlds. If there are more, another search finds the runs to what it found.
     pub parents_max: u64,

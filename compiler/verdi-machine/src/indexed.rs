@@ -206,6 +206,9 @@ pub struct Mentions {
     pub rest: u64,
     /// By node: a hash of the places at which it is mentioned; 0 if there are none.
     pub places: Vec<u64>,
+    /// The elements of its sets and the entries of its maps that tie several nodes together. `places` does not tell which nodes these are.
+    /// Their order has no meaning.
+    pub ties: Vec<Mentions>,
 }
 
 /// The firings of world rules in a world.
@@ -298,7 +301,7 @@ pub trait IndexedModel: Sync {
     fn renamed_choice(&self, renaming: &[u32], choice: u32) -> u32;
 
     /// How a part of a world mentions interchangeable nodes. `groups` has the number of each node's group, if it is
-    /// interchangeable with others. `None` if the places of these nodes do not determine the part, or are unknown.
+    /// interchangeable with others. `None` if that is unknown.
     /// The hashes are the same for every model of the program.
     fn mentions(&self, _part: WorldPart, _groups: &[Option<u32>]) -> Option<Mentions> {
         None

@@ -141,7 +141,7 @@ fn search_interchangeable(
     search_as_requested(model, plan, progress, checkpoints, None)
 }
 
-/// Searches on the assumption that interchangeable nodes mention each other at most in pairs; `None` if they do in other ways.
+/// Searches without trying all renamings of interchangeable nodes. `None` if these mention each other and renamings are few, or nodes too many.
 fn search_columns(
     memo: &Memo<'_>,
     plan: &SearchPlan<'_>,

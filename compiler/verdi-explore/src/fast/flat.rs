@@ -54,7 +54,7 @@ use std::convert::Infallible;
 use std::io;
 pub(crate) use steps::{Delta, NONE};
 pub use symmetry::renaming_count;
-use symmetry::{Classes, Columns, Renamings, Symmetry};
+use symmetry::{Classes, Columns, Links, Renamings, Symmetry};
 use verdi_machine::{IndexedWorld, Influences, Shape};
 
 /// The expected number of pairs among `worlds` distinct worlds that share a fingerprint. Each pair does with
@@ -109,13 +109,13 @@ pub(super) fn ways<'a>(options: &Options, groups: &[Vec<u32>]) -> Vec<Way<'a>> {
 
 /// Those of them that end with [`Misfit::Mentions`] if interchangeable nodes mention each other in too many ways.
 pub(super) fn ways_without_renamings<'a>(options: &Options, groups: &[Vec<u32>]) -> Vec<Way<'a>> {
-    let with_rows: Way<'a> = |memo, options, memory_max| Flat::with_columns(memo, options, memory_max, true);
-    let without: Way<'a> = |memo, options, memory_max| Flat::with_columns(memo, options, memory_max, false);
-    if Columns::are_rows_faster(groups, options.few_renamings) {
-        vec![with_rows, without]
-    } else {
-        vec![without]
+    let mut ways: Vec<Way<'a>> = Vec::new();
+    if Columns::are_links_faster(groups, options.few_renamings) {
+        ways.push(|memo, options, memory_max| Flat::with_columns(memo, options, memory_max, Links::Any));
+        ways.push(|memo, options, memory_max| Flat::with_columns(memo, options, memory_max, Links::Pairs));
     }
+    ways.push(|memo, options, memory_max| Flat::with_columns(memo, options, memory_max, Links::None));
+    ways
 }
 
 impl<'a> Flat<'a> {
@@ -128,15 +128,15 @@ impl<'a> Flat<'a> {
         Self::with_symmetry(memo, options, memory_max, Symmetry::new(classes, false))
     }
 
-    /// The same, on the assumption that interchangeable nodes do not mention each other, or only in pairs if they have rows.
+    /// The same, on the assumption that interchangeable nodes mention each other only in this way.
     fn with_columns(
         memo: &'a Memo<'a>,
         options: &'a Options,
         memory_max: u64,
-        has_rows: bool,
+        links: Links,
     ) -> io::Result<Self> {
         let is_unasked = options.symmetric.is_empty();
-        let classes = Classes::Columns(Columns::new(memo.model, options.groups(), has_rows));
+        let classes = Classes::Columns(Columns::new(memo.model, options.groups(), links));
         Self::with_symmetry(memo, options, memory_max, Symmetry::new(classes, is_unasked))
     }
 

@@ -37,7 +37,7 @@ impl CompiledMachine<'_> {
     pub(super) fn mentions_of(&self, part: WorldPart, groups: &[Option<u32>]) -> Option<Mentions> {
         let shared = &self.jit.shared;
         let program = &shared.program;
-        match part {
+        Some(match part {
             WorldPart::State { kind, state } => {
                 let id = KindId::from_u32(kind);
                 let fields =
@@ -53,8 +53,8 @@ impl CompiledMachine<'_> {
                 self.mentions_in(words, [(program.special.packet, (0, words.len()))], groups)
             }
             // Nothing renames it.
-            WorldPart::Trace(_) => None,
-        }
+            WorldPart::Trace(_) => return None,
+        })
     }
 
     /// The mentions in some words. `values` lie one after the other at their beginning: each with its type, its position and its length.
@@ -63,17 +63,14 @@ impl CompiledMachine<'_> {
         words: &[u64],
         values: impl IntoIterator<Item = (TyId, (usize, usize))>,
         groups: &[Option<u32>],
-    ) -> Option<Mentions> {
+    ) -> Mentions {
         let (mut places, mut rest, mut end) = (Places::new(groups), 0, 0);
         for (ty, (from, count)) in values {
             debug_assert_eq!(from, end);
             end = from + count;
-            rest = join(rest, self.jit.shared.mentions(ty, &words[from..end], from as u64, &mut places)?);
+            rest = join(rest, self.jit.shared.mentions(ty, &words[from..end], from as u64, &mut places));
         }
         // What belongs to no value, such as the armed timers, has no nodes.
-        Some(Mentions {
-            rest: words[end..].iter().fold(rest, |rest, word| join(rest, *word)),
-            places: places.sums,
-        })
+        places.into_mentions(words[end..].iter().fold(rest, |rest, word| join(rest, *word)))
     }
 }

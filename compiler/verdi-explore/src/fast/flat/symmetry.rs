@@ -11,25 +11,28 @@
 //!    sum and adds the results, which does not depend on the order.
 //!
 //! If interchangeable nodes do not mention each other, one sum for each of these nodes is enough (`columns`). The search assumes this
-//! until it meets a part of a world that mentions several. Then it begins again: with a sum for each pair of them if they are
-//! many (`pairs`), and if a part ties three together, with `renamings`.
+//! until it meets a part of a world that mentions several. Then it begins again: with `renamings` if there are few.
+//! Otherwise it has a sum for each pair of nodes (`pairs`), and if that is not enough, it keeps such parts as `ties`.
 //!
 //! Which nodes are interchangeable is the subject of `verdi_core::reduce::symmetry`. The approach with a canonical
 //! representative is that of Ip and Dill, "Better verification through symmetry" (1996).
 
+mod colours;
 mod columns;
 mod contributions;
 mod pairs;
 mod renamings;
 mod sums;
+mod ties;
 
 use super::fingerprints;
 use crate::fast::space::Misfit;
 use crate::fast::word::mix;
 use contributions::{Block, blocks_for};
 use std::sync::atomic::Ordering;
+use ties::Ties;
 
-pub(super) use columns::Columns;
+pub(super) use columns::{Columns, Links};
 pub(super) use renamings::Renamings;
 pub use renamings::renaming_count;
 pub(super) use sums::{ClassFingerprinter, Depth, SymmetrySums};
@@ -94,23 +97,24 @@ impl Symmetry {
         }
     }
 
-    /// The columns, if they have rows.
+    /// How columns are linked. Renamings need no links.
     #[inline(always)]
-    fn with_rows(&self) -> Option<&Columns> {
+    fn links(&self) -> Links {
         match &self.classes {
-            Classes::Columns(columns) if columns.has_rows => Some(columns),
-            _ => None,
+            Classes::Renamings(_) => Links::None,
+            Classes::Columns(columns) => columns.links,
         }
     }
 
-    /// The fingerprint of the class of a world with these sums.
+    /// The fingerprint of the class of a world with these sums and ties.
     #[inline(always)]
-    fn fingerprint(&self, sums: &[Block]) -> u64 {
-        match self.with_rows() {
-            None => class_fingerprint(sums.as_flattened()[..self.len].iter().copied()),
-            Some(columns) => {
-                mix(sums[0][0]).wrapping_add(columns.class_by_rows(sums.as_flattened()).fingerprint)
+    fn fingerprint(&self, sums: &[Block], ties: Ties<'_>) -> u64 {
+        let sums = &sums.as_flattened()[..self.len];
+        match &self.classes {
+            Classes::Columns(columns) if let Some(class) = columns.class(sums, ties) => {
+                mix(sums[0]).wrapping_add(class.fingerprint)
             }
+            _ => class_fingerprint(sums.iter().copied()),
         }
     }
 

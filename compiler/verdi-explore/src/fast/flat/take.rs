@@ -126,7 +126,7 @@ impl ExpansionContext<'_> {
         current: CurrentWorld<'s>,
         delta: &Delta,
         to_set: bool,
-    ) -> impl Iterator<Item = u32> + 's {
+    ) -> impl Iterator<Item = u32> + Clone + 's {
         let present = if to_set { &current.record[self.layout.header_len()..] } else { &[] };
         steps.added_by(delta).iter().copied().filter(move |packet| present.binary_search(packet).is_err())
     }

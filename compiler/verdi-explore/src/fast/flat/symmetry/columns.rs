@@ -5,15 +5,28 @@
 //! determined by its columns in any order, and by the sum of what belongs to none. This takes one number for each node, instead of one
 //! for each renaming.
 //!
-//! If these nodes mention each other in pairs, they also have rows (`pairs`).
+//! If these nodes mention each other in pairs, they also have rows (`pairs`). If they do in other ways, such parts are kept as `ties`.
 
-use super::pairs::{self, Class};
+use super::colours::{Class, NODES_MAX};
+use super::pairs;
+use super::ties::{Tie, Ties};
 use super::{Sums, renaming_count};
 use crate::fast::flat::fingerprints;
 use crate::fast::word::mix;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use verdi_machine::{IndexedModel, Mentions, WorldPart, splitmix64};
+
+/// How interchangeable nodes are assumed to mention each other.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::fast::flat) enum Links {
+    None,
+    Pairs,
+    Any,
+}
+
+/// What a part of a world contributes to the sums, and the part itself if these do not determine it.
+pub(super) type Contribution = (Sums, Option<Tie>);
 
 /// The columns of interchangeable nodes.
 #[derive(Debug)]
@@ -24,8 +37,8 @@ pub(in crate::fast::flat) struct Columns {
     at: Vec<usize>,
     /// The positions of the columns of each group.
     ranges: Vec<Range<usize>>,
-    /// Whether the columns are followed by rows.
-    pub(super) has_rows: bool,
+    /// With pairs, the columns are followed by rows.
+    pub(super) links: Links,
     /// The node of each counter, if it has one.
     counters: Vec<Option<u32>>,
     /// Whether a part of a world mentions several interchangeable nodes in a way that columns do not show.
@@ -33,13 +46,13 @@ pub(in crate::fast::flat) struct Columns {
 }
 
 impl Columns {
-    pub(in crate::fast::flat) fn new(model: &dyn IndexedModel, groups: &[Vec<u32>], has_rows: bool) -> Self {
+    pub(in crate::fast::flat) fn new(model: &dyn IndexedModel, groups: &[Vec<u32>], links: Links) -> Self {
         let nodes = model.shape().kinds.len();
         let mut columns = Self {
             groups: vec![None; nodes],
             at: vec![0; nodes],
             ranges: Vec::new(),
-            has_rows,
+            links,
             counters: model.counter_nodes(),
             has_failed: AtomicBool::new(false),
         };
@@ -53,10 +66,10 @@ impl Columns {
         columns
     }
 
-    /// Whether rows are faster than all renamings for some groups of nodes. See [`Options::few_renamings`](crate::Options::few_renamings).
-    pub(in crate::fast::flat) fn are_rows_faster(groups: &[Vec<u32>], few_renamings: u64) -> bool {
+    /// Whether links are faster than all renamings for some groups of nodes. See [`Options::few_renamings`](crate::Options::few_renamings).
+    pub(in crate::fast::flat) fn are_links_faster(groups: &[Vec<u32>], few_renamings: u64) -> bool {
         let nodes: usize = groups.iter().map(Vec::len).sum();
-        nodes <= pairs::NODES_MAX && renaming_count(groups.iter().map(Vec::len)) > few_renamings
+        nodes <= NODES_MAX && renaming_count(groups.iter().map(Vec::len)) > few_renamings
     }
 
     /// The number of interchangeable nodes.
@@ -66,58 +79,61 @@ impl Columns {
 
     /// The number of sums.
     pub(super) fn len(&self) -> usize {
-        1 + self.nodes() + if self.has_rows { self.nodes().pow(2) } else { 0 }
+        1 + self.nodes() + if self.links == Links::Pairs { self.nodes().pow(2) } else { 0 }
     }
 
-    /// The class of the graph in some sums that have rows.
-    pub(super) fn class_by_rows(&self, sums: &[u64]) -> Class {
-        let (columns, rows) = sums[1..self.len()].split_at(self.nodes());
-        pairs::class(columns, rows)
+    /// The class of a world with these sums and ties. `None` if there are no links.
+    #[inline(always)]
+    pub(super) fn class(&self, sums: &[u64], ties: Ties<'_>) -> Option<Class> {
+        match self.links {
+            Links::None => None,
+            Links::Pairs => Some(pairs::class(&sums[1..=self.nodes()], &sums[1 + self.nodes()..self.len()])),
+            Links::Any => Some(ties.class(&sums[1..self.len()])),
+        }
     }
 
-    /// What the state of a node contributes. The state of an interchangeable node may mention others only if there are rows. Any other
+    /// What the state of a node contributes. The state of an interchangeable node may mention others only if there are links. Any other
     /// state may mention all.
-    pub(super) fn state(&self, model: &dyn IndexedModel, kind: u32, node: u32, state: u32) -> Sums {
-        let mentions = model.mentions(WorldPart::State { kind, state }, &self.groups);
+    pub(super) fn state(&self, model: &dyn IndexedModel, kind: u32, node: u32, state: u32) -> Contribution {
+        let Some(mentions) = model.mentions(WorldPart::State { kind, state }, &self.groups) else {
+            return self.fail();
+        };
         match self.groups[node as usize] {
             Some(group) => self.of_one(mentions, splitmix64(group.into()), node as usize),
-            None => self.of_all(mentions, splitmix64(!u64::from(node))),
+            None => self.of_all(&mentions, splitmix64(!u64::from(node))),
         }
     }
 
-    pub(super) fn vars(&self, model: &dyn IndexedModel, vars: u32) -> Sums {
-        self.of_all(model.mentions(WorldPart::Vars(vars), &self.groups), 1)
+    pub(super) fn vars(&self, model: &dyn IndexedModel, vars: u32) -> Contribution {
+        let mentions = model.mentions(WorldPart::Vars(vars), &self.groups);
+        mentions.map_or_else(|| self.fail(), |mentions| self.of_all(&mentions, 1))
     }
 
-    /// What some packets contribute, which are in flight in this order. Together they may mention one interchangeable node, or two if there
-    /// are rows.
-    pub(super) fn packets(&self, model: &dyn IndexedModel, packets: &[u32]) -> Sums {
-        let mut all = Some(Mentions { rest: 2, places: vec![0; self.groups.len()] });
+    /// What some packets contribute, which are in flight in this order.
+    pub(super) fn packets(&self, model: &dyn IndexedModel, packets: &[u32]) -> Contribution {
+        let mut all = Mentions { rest: 2, places: vec![0; self.groups.len()], ties: Vec::new() };
         for packet in packets {
-            all = all.zip(model.mentions(WorldPart::Packet(*packet), &self.groups)).map(|(all, next)| {
-                let places = all.places.iter().zip(&next.places);
-                Mentions {
-                    rest: splitmix64(all.rest ^ next.rest),
-                    places: places
-                        .map(|(all, next)| if all | next == 0 { 0 } else { mix(*all) ^ next })
-                        .collect(),
-                }
-            });
+            let Some(next) = model.mentions(WorldPart::Packet(*packet), &self.groups) else {
+                return self.fail();
+            };
+            all.rest = splitmix64(all.rest ^ next.rest);
+            all.places.iter_mut().zip(&next.places).for_each(|(all, next)| *all = mix(*all) ^ next);
+            let in_line = |tie: Mentions| Mentions { rest: splitmix64(tie.rest ^ all.rest), ..tie };
+            all.ties.extend(next.ties.into_iter().map(in_line));
         }
         let mut sums = vec![0; self.len()];
-        let Some(Mentions { rest, places }) = all else { return self.fail(sums) };
-        let mentioned: Vec<(usize, u64)> = self.mentioned(&places).collect();
-        let with = |place: u64| splitmix64(splitmix64(rest ^ 2) ^ place);
+        let mentioned: Vec<(usize, u64)> = self.mentioned(&all.places).collect();
+        let with = |place: u64| splitmix64(splitmix64(all.rest ^ 2) ^ place);
         match mentioned[..] {
             [] => sums[0] = with(0),
             [(column, place)] => sums[column] = with(place),
-            [(one, its), (other, others)] if self.has_rows => {
+            [(one, its), (other, others)] if self.links == Links::Pairs && all.ties.is_empty() => {
                 self.add_pair(&mut sums, (one, other), splitmix64(with(its)) ^ others);
                 self.add_pair(&mut sums, (other, one), splitmix64(with(others)) ^ its);
             }
-            _ => return self.fail(sums),
+            _ => return self.as_tie(&all, 2),
         }
-        sums.into()
+        (sums.into(), None)
     }
 
     /// The positions of the columns of the nodes that are mentioned, each with its place.
@@ -126,19 +142,22 @@ impl Columns {
     }
 
     /// The contribution of the state of an interchangeable node.
-    fn of_one(&self, mentions: Option<Mentions>, salt: u64, node: usize) -> Sums {
-        let (mut sums, column) = (vec![0; self.len()], self.at[node]);
-        let Some(Mentions { rest, places }) = mentions else { return self.fail(sums) };
-        let own = splitmix64(splitmix64(rest ^ salt) ^ places[node]);
+    fn of_one(&self, mut mentions: Mentions, salt: u64, node: usize) -> Contribution {
+        let column = self.at[node];
+        let others = || self.mentioned(&mentions.places).filter(|(other, _)| *other != column);
+        if !mentions.ties.is_empty() || self.links != Links::Pairs && others().next().is_some() {
+            // Having a state is one more place.
+            mentions.places[node] = splitmix64(!mentions.places[node]);
+            return self.as_tie(&mentions, salt);
+        }
+        let mut sums = vec![0; self.len()];
+        let own = splitmix64(splitmix64(mentions.rest ^ salt) ^ mentions.places[node]);
         sums[column] = own;
-        for (other, place) in self.mentioned(&places).filter(|(other, _)| *other != column) {
-            if !self.has_rows {
-                return self.fail(sums);
-            }
+        for (other, place) in others() {
             self.add_pair(&mut sums, (column, other), splitmix64(own) ^ place);
             self.add_pair(&mut sums, (other, column), splitmix64(!own) ^ place);
         }
-        sums.into()
+        (sums.into(), None)
     }
 
     /// Adds something to the row of one node, at another. Both are given by the positions of their columns. It also shows in the column of
@@ -150,19 +169,36 @@ impl Columns {
     }
 
     /// The contribution of a part of which a world has only one.
-    fn of_all(&self, mentions: Option<Mentions>, salt: u64) -> Sums {
+    fn of_all(&self, mentions: &Mentions, salt: u64) -> Contribution {
+        if !mentions.ties.is_empty() {
+            return self.as_tie(mentions, salt);
+        }
         let mut sums = vec![0; self.len()];
-        let Some(Mentions { rest, places }) = mentions else { return self.fail(sums) };
-        sums[0] = splitmix64(rest ^ salt);
-        for (at, place) in self.mentioned(&places) {
+        sums[0] = splitmix64(mentions.rest ^ salt);
+        for (at, place) in self.mentioned(&mentions.places) {
             sums[at] = splitmix64(splitmix64(salt) ^ place);
         }
-        sums.into()
+        (sums.into(), None)
     }
 
-    fn fail(&self, sums: Vec<u64>) -> Sums {
+    /// The contribution of a part that neither columns nor rows determine. It shows in the columns too, so that these distinguish most nodes.
+    fn as_tie(&self, mentions: &Mentions, salt: u64) -> Contribution {
+        if self.links != Links::Any {
+            return self.fail();
+        }
+        let (mut sums, rest) = (vec![0; self.len()], splitmix64(mentions.rest ^ salt));
+        self.mentioned(&mentions.places).for_each(|(at, place)| sums[at] = splitmix64(rest ^ place));
+        (sums.into(), Some(self.tie(mentions, rest)))
+    }
+
+    fn tie(&self, mentions: &Mentions, rest: u64) -> Tie {
+        let places = self.mentioned(&mentions.places).map(|(at, place)| (at - 1, place));
+        Tie::new(rest, places.collect(), mentions.ties.iter().map(|tie| self.tie(tie, tie.rest)).collect())
+    }
+
+    fn fail(&self) -> Contribution {
         self.has_failed.store(true, Ordering::Relaxed);
-        sums.into()
+        (vec![0; self.len()].into(), None)
     }
 
     /// Adds some remaining firings of a counter.
@@ -179,10 +215,9 @@ impl Columns {
 
     /// The number of worlds in the class of one with these sums: that of the orders of its columns. Exchanging two equal columns of a group
     /// changes nothing.
-    pub(super) fn class_size(&self, sums: &[u64]) -> u64 {
-        if self.has_rows {
-            return renaming_count(self.ranges.iter().map(Range::len))
-                / self.class_by_rows(sums).automorphisms;
+    pub(super) fn class_size(&self, sums: &[u64], ties: Ties<'_>) -> u64 {
+        if let Some(class) = self.class(sums, ties) {
+            return renaming_count(self.ranges.iter().map(Range::len)) / class.automorphisms;
         }
         let (mut orders, mut repeated) = (1, 1);
         for columns in self.ranges.iter().map(|range| &sums[range.clone()]) {

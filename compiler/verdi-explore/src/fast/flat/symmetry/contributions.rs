@@ -1,6 +1,8 @@
 //! The memory for what the parts of worlds contribute to their sums.
 
+use super::ties::{Tie, Ties};
 use crate::fast::prefetch::prefetch;
+use crate::vec_map::entry;
 use std::array::from_fn;
 use std::num::NonZeroU32;
 
@@ -26,6 +28,10 @@ pub(super) struct Contributions {
     blocks: Vec<Block>,
     /// The number of blocks of each.
     each: usize,
+    ties: Vec<Tie>,
+    /// By the position of the first block of a contribution: that of its tie, if it has one.
+    tie_of: Vec<Option<u32>>,
+    tie_bytes: usize,
 }
 
 impl Contributions {
@@ -36,6 +42,25 @@ impl Contributions {
         self.blocks[first..].as_flattened_mut()[..sums.len()].copy_from_slice(sums);
         let id = u32::try_from(first + 1).ok().and_then(NonZeroU32::new);
         ContributionId(id.unwrap_or_else(|| panic!("the contributions of a worker have less than 128 GiB")))
+    }
+
+    /// Adds the tie that belongs to a contribution.
+    pub(super) fn add_tie(&mut self, id: ContributionId, tie: Tie) {
+        *entry(&mut self.tie_of, id.0.get() as usize - 1) = Some(self.ties.len() as u32);
+        self.tie_bytes += tie.bytes();
+        self.ties.push(tie);
+    }
+
+    /// The position of a contribution's tie, if it has one.
+    #[inline(always)]
+    pub(super) fn tie_of(&self, id: ContributionId) -> Option<u32> {
+        *self.tie_of.get(id.0.get() as usize - 1)?
+    }
+
+    /// The ties at some positions.
+    #[inline(always)]
+    pub(super) fn ties<'t>(&'t self, of_world: &'t [u32]) -> Ties<'t> {
+        Ties { all: &self.ties, of_world }
     }
 
     #[inline(always)]
@@ -76,7 +101,8 @@ impl Contributions {
     /// The approximate size in bytes, with the ids.
     #[inline]
     pub(super) fn bytes(&self) -> u64 {
-        (self.blocks.len() * (size_of::<Block>() + 2 * size_of::<ContributionId>())) as u64
+        let ties = self.tie_bytes + size_of_val(self.tie_of.as_slice());
+        (self.blocks.len() * (size_of::<Block>() + 2 * size_of::<ContributionId>()) + ties) as u64
     }
 }
 

@@ -2,29 +2,15 @@
 //!
 //! Beside its column, each node has a *row* with one sum for each other node: of the packets between the two, and of the places at which
 //! their states mention each other. Columns and rows are the colours of the vertices and edges of a graph, and two worlds are in one class
-//! exactly if their graphs are isomorphic. The fingerprint of such a graph is found by refining colours and singling out nodes, as in McKay,
-//! "Practical graph isomorphism" (1981).
-//!
-//! Two nodes are *twins* if exchanging them changes nothing. In most worlds, all nodes of equal colour are twins. Then the colour of each
+//! exactly if their graphs are isomorphic. If all nodes of equal colour are twins (`colours`), the colour of each
 //! node, together with its row by the colours of the others, determines the graph.
 
+use super::colours::{Class, NODES_MAX, Structure, colours_of};
 use crate::fast::word::mix;
-use verdi_machine::splitmix64;
-
-/// The most nodes that have rows.
-pub(super) const NODES_MAX: usize = 16;
 
 /// The graph of a world with `N` nodes: its rows.
 #[derive(Clone, Copy, Debug)]
 struct Graph<'s, const N: usize>(&'s [[u64; N]; N]);
-
-/// What is the same for isomorphic graphs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Class {
-    pub(super) fingerprint: u64,
-    /// The number of renamings that change nothing.
-    pub(super) automorphisms: u64,
-}
 
 /// The class of a graph. `rows` follow each other. A node has 0 for itself, and its sum for another one determines that one's sum for it.
 pub(super) fn class(columns: &[u64], rows: &[u64]) -> Class {
@@ -38,9 +24,9 @@ pub(super) fn class(columns: &[u64], rows: &[u64]) -> Class {
     }
 }
 
-/// The same for at most `N` nodes. Missing ones get colours of their own, and no edges.
+/// The same for at most `N` nodes. Missing ones have no edges.
 fn class_within<const N: usize>(columns: &[u64], rows: &[u64]) -> Class {
-    let colours = std::array::from_fn(|node| columns.get(node).copied().unwrap_or(node as u64));
+    let colours = colours_of(columns);
     if let Ok(rows) = rows.as_chunks().0.try_into() {
         return Graph::<N>(rows).class_with(colours).0;
     }
@@ -51,81 +37,7 @@ fn class_within<const N: usize>(columns: &[u64], rows: &[u64]) -> Class {
     Graph(&padded).class_with(colours).0
 }
 
-impl<const N: usize> Graph<'_, N> {
-    /// The class with some colours, and what [`Self::first_fingerprint`] returns for them.
-    fn class_with(self, mut colours: [u64; N]) -> (Class, u64) {
-        let tied = match self.settle(&mut colours) {
-            Ok(class) => return (class, class.fingerprint),
-            Err(tied) => tied,
-        };
-        // The class after singling out each of the tied nodes. It is the same for nodes that a renaming exchanges.
-        let mut found: Vec<(Class, u64)> = Vec::new();
-        for node in (0..N).filter(|node| colours[*node] == tied) {
-            let colours = single_out(colours, node);
-            let first = (!found.is_empty()).then(|| self.first_fingerprint(colours));
-            let known = found.iter().find(|(_, known)| Some(*known) == first).copied();
-            found.push(known.unwrap_or_else(|| self.class_with(colours)));
-        }
-        let (first, first_fingerprint) = found[0];
-        let classes = found.iter().map(|(class, _)| class);
-        let class = Class {
-            fingerprint: classes
-                .clone()
-                .fold(0, |sum, class| sum.wrapping_add(splitmix64(class.fingerprint))),
-            automorphisms: first.automorphisms * classes.filter(|class| **class == first).count() as u64,
-        };
-        (class, first_fingerprint)
-    }
-
-    /// The fingerprint after always singling out the first of the tied nodes. Graphs for which it is the same are isomorphic.
-    fn first_fingerprint(self, mut colours: [u64; N]) -> u64 {
-        loop {
-            match self.settle(&mut colours) {
-                Ok(class) => return class.fingerprint,
-                Err(tied) => {
-                    let first = colours.iter().position(|colour| *colour == tied);
-                    colours = single_out(colours, first.unwrap_or(0));
-                }
-            }
-        }
-    }
-
-    /// Refines colours until all nodes of equal colour are twins.
-    ///
-    /// # Errors
-    /// Refining them distinguishes no more nodes. This is the least colour whose nodes are not all twins.
-    #[inline(always)]
-    fn settle(self, colours: &mut [u64; N]) -> Result<Class, u64> {
-        let mut ties_before = usize::MAX;
-        loop {
-            let (mut ties, mut automorphisms, mut tied) = (0, 1, None);
-            for node in 1..N {
-                let colour = colours[node];
-                // The earlier nodes of this colour, a bit for each.
-                let equal =
-                    (0..node).fold(0_u32, |all, other| all | u32::from(colours[other] == colour) << other);
-                if equal != 0 {
-                    ties += 1;
-                    automorphisms *= 1 + u64::from(equal.count_ones());
-                    if tied.is_none_or(|tied| colour < tied) && !self.are_twins(equal.ilog2() as usize, node)
-                    {
-                        tied = Some(colour);
-                    }
-                }
-            }
-            if let Some(tied) = tied.filter(|_| ties >= ties_before) {
-                return Err(tied);
-            }
-            self.refine(colours);
-            if tied.is_none() {
-                let fingerprint = colours.iter().fold(0, |sum, colour| colour.wrapping_add(sum));
-                return Ok(Class { fingerprint, automorphisms });
-            }
-            ties_before = ties;
-        }
-    }
-
-    /// Whether exchanging two nodes changes no row.
+impl<const N: usize> Structure<N> for Graph<'_, N> {
     #[inline(always)]
     fn are_twins(self, first: usize, second: usize) -> bool {
         let (one, other) = (&self.0[first], &self.0[second]);
@@ -134,7 +46,6 @@ impl<const N: usize> Graph<'_, N> {
         one[second] == other[first] && differences == if one[second] == 0 { 0 } else { 2 }
     }
 
-    /// Mixes the colour of each node with its row, weighted by the colours of the others.
     #[inline(always)]
     fn refine(self, colours: &mut [u64; N]) {
         let weights = colours.map(|colour| mix(colour) | 1);
@@ -143,12 +54,12 @@ impl<const N: usize> Graph<'_, N> {
             *colour = mix(weighted.fold(*colour, u64::wrapping_add));
         }
     }
-}
 
-/// Gives a node a colour of its own.
-fn single_out<const N: usize>(mut colours: [u64; N], node: usize) -> [u64; N] {
-    colours[node] = splitmix64(!colours[node]);
-    colours
+    #[inline(always)]
+    fn fingerprint(self, mut colours: [u64; N]) -> u64 {
+        self.refine(&mut colours);
+        colours.into_iter().fold(0, u64::wrapping_add)
+    }
 }
 
 #[cfg(test)]
@@ -156,6 +67,7 @@ mod tests {
     use super::*;
     use crate::fast::flat::symmetry::renamings::permutations;
     use rustc_hash::FxHashMap;
+    use verdi_machine::splitmix64;
 
     /// The class of a directed graph whose nodes have one colour.
     fn class_of(nodes: usize, has_edge: impl Fn(usize, usize) -> bool) -> Class {

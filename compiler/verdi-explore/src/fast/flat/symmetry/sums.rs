@@ -1,7 +1,8 @@
 //! The sums of a world, from what each of its parts and each step contributes.
 
+use super::columns::Contribution;
 use super::contributions::{Block, ContributionId, Contributions, blocks_for};
-use super::{Classes, Columns, Renamings, Sums, Symmetry, class_fingerprint};
+use super::{Classes, Columns, Links, Renamings, Symmetry, class_fingerprint};
 use crate::fast::flat::fingerprints;
 use crate::fast::flat::record::RecordLayout;
 use crate::fast::flat::steps::{Delta, NONE};
@@ -17,6 +18,8 @@ use verdi_machine::{IndexedModel, Shape};
 pub(in crate::fast::flat) struct SymmetrySums {
     /// The sums of the world that is being expanded.
     current: Vec<Block>,
+    /// The positions of its ties.
+    ties: Vec<u32>,
     /// The sums that its trace alone gives, and this trace.
     of_trace: (Vec<Block>, Option<u32>),
     contributions: Contributions,
@@ -30,7 +33,9 @@ pub(in crate::fast::flat) struct SymmetrySums {
     queues: FxHashMap<(u32, u32), ContributionId>,
     /// By the position of a delta: what the step contributes, without the packets that it adds to a set.
     deltas: Vec<Option<ContributionId>>,
+    /// Memory for the sums and the ties of another world.
     scratch: Vec<Block>,
+    other_ties: Vec<u32>,
     /// Memory for the contributions to a world.
     parts: Vec<ContributionId>,
 }
@@ -39,6 +44,24 @@ impl SymmetrySums {
     /// The approximate size in bytes.
     pub(in crate::fast::flat) fn bytes(&self) -> u64 {
         self.contributions.bytes() + 32 * self.queues.len() as u64
+    }
+
+    /// Adds the tie of a part to the other world, if it has one.
+    fn add_tie(&mut self, part: ContributionId) {
+        self.other_ties.extend(self.contributions.tie_of(part));
+    }
+
+    fn remove_tie(&mut self, part: ContributionId) {
+        let tie = self.contributions.tie_of(part);
+        if let Some(at) = tie.and_then(|tie| self.other_ties.iter().position(|other| *other == tie)) {
+            self.other_ties.swap_remove(at);
+        }
+    }
+
+    /// Exchanges the current world with the other one.
+    fn swap_worlds(&mut self) {
+        std::mem::swap(&mut self.current, &mut self.scratch);
+        std::mem::swap(&mut self.ties, &mut self.other_ties);
     }
 
     #[inline]
@@ -83,14 +106,17 @@ impl ClassFingerprinter<'_> {
         &self,
         contributions: &mut Contributions,
         renamed: impl Fn(&[u32]) -> u64,
-        with_columns: impl FnOnce(&Columns) -> Sums,
+        with_columns: impl FnOnce(&Columns) -> Contribution,
     ) -> ContributionId {
-        contributions.add(&match &self.symmetry.classes {
+        let (sums, tie) = match &self.symmetry.classes {
             Classes::Renamings(renamings) => {
-                renamings.nodes.iter().map(|renaming| renamed(renaming)).collect()
+                (renamings.nodes.iter().map(|renaming| renamed(renaming)).collect(), None)
             }
             Classes::Columns(columns) => with_columns(columns),
-        })
+        };
+        let id = contributions.add(&sums);
+        tie.into_iter().for_each(|tie| contributions.add_tie(id, tie));
+        id
     }
 
     #[inline(always)]
@@ -181,6 +207,7 @@ impl ClassFingerprinter<'_> {
         }
         current.resize(first.len(), Block::default());
         let added = match first.len() {
+            _ if self.symmetry.links() == Links::Any => None,
             1 => self.add_up_known::<1>(symmetry, record),
             2 => self.add_up_known::<2>(symmetry, record),
             3 => self.add_up_known::<3>(symmetry, record),
@@ -232,6 +259,8 @@ impl ClassFingerprinter<'_> {
             parts.extend(packets.iter().map(|packet| self.packet(symmetry, *packet)));
         }
         symmetry.contributions.add_up(&symmetry.of_trace.0, &parts, &mut symmetry.current);
+        symmetry.ties.clear();
+        symmetry.ties.extend(parts.iter().filter_map(|part| symmetry.contributions.tie_of(*part)));
         symmetry.parts = parts;
     }
 
@@ -240,16 +269,18 @@ impl ClassFingerprinter<'_> {
         let sums = &symmetry.current.as_flattened()[..self.symmetry.len];
         match &self.symmetry.classes {
             Classes::Renamings(_) => Renamings::class_size(sums),
-            Classes::Columns(columns) => columns.class_size(sums),
+            Classes::Columns(columns) => {
+                columns.class_size(sums, symmetry.contributions.ties(&symmetry.ties))
+            }
         }
     }
 
     /// The fingerprint of the class of a world. The current world stays what it is.
     pub(in crate::fast::flat) fn of_record(&self, symmetry: &mut SymmetrySums, record: &[u32]) -> u64 {
-        std::mem::swap(&mut symmetry.current, &mut symmetry.scratch);
+        symmetry.swap_worlds();
         self.set_current(symmetry, record);
-        std::mem::swap(&mut symmetry.current, &mut symmetry.scratch);
-        self.symmetry.fingerprint(&symmetry.scratch)
+        symmetry.swap_worlds();
+        self.symmetry.fingerprint(&symmetry.scratch, symmetry.contributions.ties(&symmetry.other_ties))
     }
 
     /// The fingerprint of the class that a step leads to from the current world, whose record is `record`. `added` are the
@@ -259,20 +290,23 @@ impl ClassFingerprinter<'_> {
         symmetry: &mut SymmetrySums,
         (at, delta): (u32, &Delta),
         record: &[u32],
-        mut added: impl Iterator<Item = u32>,
+        added: impl Iterator<Item = u32> + Clone,
         dying: &[u32],
     ) -> u64 {
         let is_set = self.layout.store == PacketStore::Set;
         if symmetry.deltas.get(at as usize).is_none_or(Option::is_none) {
             let mut change = self.delta(symmetry, delta, record);
             if !is_set {
-                added.by_ref().for_each(|packet| {
+                added.clone().for_each(|packet| {
                     self.packet(symmetry, packet).add_to(&symmetry.contributions, &mut change)
                 });
             }
             *entry(&mut symmetry.deltas, at as usize) =
                 Some(symmetry.contributions.add(change.as_flattened()));
             symmetry.scratch = change;
+        }
+        if self.symmetry.links() == Links::Any {
+            self.find_ties_after(symmetry, delta, record, added.clone(), dying);
         }
         let mut added = is_set.then_some(added).into_iter().flatten().peekable();
         if dying.is_empty()
@@ -294,7 +328,40 @@ impl ClassFingerprinter<'_> {
             self.packet(symmetry, *packet).subtract_from(&symmetry.contributions, &mut sums);
         }
         symmetry.scratch = sums;
-        self.symmetry.fingerprint(&symmetry.scratch)
+        self.symmetry.fingerprint(&symmetry.scratch, symmetry.contributions.ties(&symmetry.other_ties))
+    }
+
+    /// Makes the ties after such a step those of the other world.
+    fn find_ties_after(
+        &self,
+        symmetry: &mut SymmetrySums,
+        delta: &Delta,
+        record: &[u32],
+        added: impl Iterator<Item = u32>,
+        dying: &[u32],
+    ) {
+        symmetry.other_ties.clone_from(&symmetry.ties);
+        if delta.node != NONE {
+            let before = record[self.layout.node(delta.node as usize)];
+            let (old, new) =
+                (self.state(symmetry, delta.node, before), self.state(symmetry, delta.node, delta.state));
+            symmetry.remove_tie(old);
+            symmetry.add_tie(new);
+        }
+        if delta.vars != NONE {
+            let (old, new) =
+                (self.vars(symmetry, record[self.layout.vars()]), self.vars(symmetry, delta.vars));
+            symmetry.remove_tie(old);
+            symmetry.add_tie(new);
+        }
+        for packet in added {
+            let new = self.packet(symmetry, packet);
+            symmetry.add_tie(new);
+        }
+        for packet in dying.iter().copied().chain((delta.removed != NONE).then_some(delta.removed)) {
+            let old = self.packet(symmetry, packet);
+            symmetry.remove_tie(old);
+        }
     }
 
     /// What a step contributes, without the packets that it adds.
@@ -327,7 +394,7 @@ impl Symmetry {
     /// must add no packets to a set, and make none dead.
     #[inline(always)]
     pub(in crate::fast::flat) fn after_known(&self, sums: &SymmetrySums) -> impl Fn(u32) -> Option<u64> {
-        let deltas = if self.with_rows().is_some() { &[] } else { sums.deltas.as_slice() };
+        let deltas = if self.links() == Links::None { sums.deltas.as_slice() } else { &[] };
         let current = sums.current.as_flattened().get(..self.len).unwrap_or_default();
         move |delta| {
             let change = sums.contributions.get((*deltas.get(delta as usize)?)?).as_flattened();
