@@ -51,6 +51,30 @@ pub(crate) struct Args {
     pub(crate) output: OutputArgs,
 }
 
+/// What follows `verdic check`.
+#[derive(Debug, Parser)]
+#[command(disable_help_flag = true)]
+struct AfterCheck {
+    #[command(flatten)]
+    check: CheckArgs,
+    #[command(flatten)]
+    output: OutputArgs,
+}
+
+impl Args {
+    /// The arguments of this process. It ends if they are wrong, or ask for help.
+    pub(crate) fn of_process() -> Self {
+        // Describing all commands to the parser would take a noticeable part of the time of a small check.
+        let mut words = std::env::args_os().skip(1).peekable();
+        if words.peek().is_some_and(|command| command == "check")
+            && let Ok(AfterCheck { check, output }) = AfterCheck::try_parse_from(words)
+        {
+            return Self { command: Command::Check(Box::new(check)), output };
+        }
+        Self::try_parse().unwrap_or_else(|error| with_tip(error).exit())
+    }
+}
+
 /// Commands of other tools, and what does the same here.
 const ELSEWHERE: [(&[&str], &str); 5] = [
     (&["test", "verify", "model-check"], "`verdic check FILE` checks a file and runs its tests"),
@@ -61,7 +85,7 @@ const ELSEWHERE: [(&[&str], &str); 5] = [
 ];
 
 /// Adds what the user may have meant by a command that does not exist.
-pub(crate) fn with_tip(mut error: clap::Error) -> clap::Error {
+fn with_tip(mut error: clap::Error) -> clap::Error {
     let Some(ContextValue::String(name)) = error.get(ContextKind::InvalidSubcommand) else { return error };
     let is_file = Path::new(name).extension().is_some_and(|extension| extension == "verdi");
     let tip = match ELSEWHERE.iter().find(|(names, _)| names.contains(&&**name)) {

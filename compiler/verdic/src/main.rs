@@ -8,7 +8,6 @@ mod loading;
 mod reporter;
 
 use args::{Args, Command};
-use clap::Parser;
 use commands::{
     check, emit, explain, explore, fmt, lsp, prove, replay, run, simulate, stdlib, torture, trace_check,
     watch, worker,
@@ -24,7 +23,7 @@ use verdi_driver::report::Exit;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let args = Args::try_parse().unwrap_or_else(|error| args::with_tip(error).exit());
+    let args = Args::of_process();
     internal::install_panic_hook(env!("CARGO_PKG_VERSION"));
     if !matches!(args.command, Command::Worker(_)) {
         reporter::catch_interrupts();

@@ -37,12 +37,16 @@ impl<'a> GainTrial<'a> {
         explore_with: &'a Options,
         span: Span,
     ) -> Self {
-        let CheckOptions { engine, search, reduce, symmetry, collapse, por, .. } = options;
+        Self { program, options, explore_with, span, is_open: true }
+    }
+
+    /// Whether the user has left the choice of the search and its reductions to the defaults.
+    fn has_default_search(&self) -> bool {
+        let CheckOptions { engine, search, reduce, symmetry, collapse, por, .. } = self.options;
         let defaults = CheckOptions::default();
-        let is_open = !reduce
+        !reduce
             && (engine, search) == (&EngineKind::Jit, &SearchOrder::Bfs)
-            && (symmetry, collapse, por) == (&defaults.symmetry, &defaults.collapse, &defaults.por);
-        Self { program, options, explore_with, span, is_open }
+            && (symmetry, collapse, por) == (&defaults.symmetry, &defaults.collapse, &defaults.por)
     }
 
     /// What the user of a search that has come so far should know.
@@ -53,6 +57,9 @@ impl<'a> GainTrial<'a> {
             return None;
         }
         self.is_open = false;
+        if !self.has_default_search() {
+            return None;
+        }
         let with = CheckOptions { reduce: true, ..self.options.clone() };
         let reductions = Reductions::of(self.program, &with, self.span).ok()?;
         let reduced = |depth: Option<u64>, time| {

@@ -62,8 +62,19 @@ impl CoverageCollector {
         if !matches!(explored, Exploration::Whole(_)) {
             self.partial.push(check.title.to_string());
         }
-        self.add_functions(&index, program, explored);
+        self.add_tallies(&index, program, explored);
         self.add_branches(&index);
+        self.add_traffic(session, check, program, explored);
+        self.add_regions(&index);
+    }
+
+    /// Adds only those that warnings depend on.
+    pub(super) fn add_for_warnings(&mut self, program: &Program, explored: Exploration<'_>) {
+        self.add_tallies(&Index::new(program, explored.counts()), program, explored);
+    }
+
+    fn add_tallies(&mut self, index: &Index, program: &Program, explored: Exploration<'_>) {
+        self.add_functions(index, program, explored);
         let (implications, draws) = (self.points.implications.iter(), self.points.draws.iter());
         for ((tally, applied), point) in self.implications.iter_mut().zip(implications) {
             tally.add(index.count(&point.evaluated), explored, true);
@@ -74,8 +85,6 @@ impl CoverageCollector {
             *drawn += index.count(&point.drawn).unwrap_or(0);
         }
         self.add_rules(program, explored);
-        self.add_traffic(session, check, program, explored);
-        self.add_regions(&index);
     }
 
     fn add_functions(&mut self, index: &Index, program: &Program, explored: Exploration<'_>) {

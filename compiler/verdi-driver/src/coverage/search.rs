@@ -108,12 +108,18 @@ pub(crate) fn record_checks(
     let system = |check: &hir::Check| system_of(&session.program, &check.subject);
     let large = runs.iter().filter(|(_, program, steps)| !is_requested && is_large(program, *steps, options));
     let systems_with_large_checks: BTreeSet<_> = large.map(|(check, ..)| system(check)).collect();
-    let mut search_options = explore_options(options);
     let mut statements = SMALL_CHECKS_STATEMENTS;
     for (check, program, _) in runs {
-        search_options.background = implicit_no_fault(&program, check).into_iter().collect();
-        // Without `--coverage`, the search is short, and warnings must not depend on the time.
-        search_options.until = options.begin().until.filter(|_| is_requested);
+        if systems_with_large_checks.contains(&system(check)) {
+            collector.add_for_warnings(&program, Exploration::Nothing);
+            continue;
+        }
+        let search_options = Options {
+            background: implicit_no_fault(&program, check).into_iter().collect(),
+            // Without `--coverage`, the search is short, and warnings must not depend on the time.
+            until: options.begin().until.filter(|_| is_requested),
+            ..explore_options(options)
+        };
         let mut progress = |stats: &Stats| {
             reporter.progress(&format!("{}: coverage", check.title), stats);
             if reporter.stop() { Go::Stop } else { Go::On }
@@ -123,15 +129,16 @@ pub(crate) fn record_checks(
             true => StatementBudget::Unlimited,
             false => StatementBudget::Limited { statements: &mut statements, is_enough },
         };
-        let small = !systems_with_large_checks.contains(&system(check));
-        let explored =
-            small.then(|| record(Arc::clone(&program), &search_options, budget, &mut progress)).flatten();
+        let explored = record(Arc::clone(&program), &search_options, budget, &mut progress);
         let explored = match &explored {
             Some((counts, true)) => Exploration::Whole(counts),
             Some((counts, false)) => Exploration::Partly(counts),
             None => Exploration::Nothing,
         };
-        collector.add(session, check, &program, explored);
+        match is_requested {
+            true => collector.add(session, check, &program, explored),
+            false => collector.add_for_warnings(&program, explored),
+        }
     }
     reporter.done();
     collector

@@ -30,7 +30,7 @@ impl FileSystem for Disk {
             return Err(io::Error::new(io::ErrorKind::IsADirectory, "it is a directory"));
         }
         let limit = verdi_syntax::FILE_BYTES_MAX as u64 + 1;
-        let mut bytes = Vec::new();
+        let mut bytes = Vec::with_capacity(meta.len().min(limit) as usize + 1);
         io::Read::read_to_end(&mut io::Read::take(std::fs::File::open(path)?, limit), &mut bytes)?;
         Ok(bytes)
     }
