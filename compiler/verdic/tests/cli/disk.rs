@@ -116,8 +116,7 @@ fn a_folder_is_used_by_one_search_at_a_time() {
     assert_eq!(third.code, 0, "{}{}", third.out, third.err);
     assert_eq!(files(&kept), 0);
     let mut child = start_long_search(&kept);
-    let interrupt = Command::new("sh").args(["-c", "kill -INT \"$0\"", &child.id().to_string()]).status();
-    assert!(interrupt.expect("there is a shell").success());
+    crate::interrupt(&child);
     assert_eq!(child.wait().expect("it ends").code(), Some(3));
     assert_eq!(files(&kept), 0, "files are left after an interruption");
 }

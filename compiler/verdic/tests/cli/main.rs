@@ -18,6 +18,8 @@ mod fmt;
 mod help;
 mod histories;
 mod hosts;
+#[cfg(unix)]
+mod interrupts;
 mod layer;
 mod liveness;
 mod malformed_input;
@@ -131,4 +133,11 @@ system Counter {
 
 fn counter(check: &str) -> String {
     format!("{COUNTER}\ncheck \"a counter\" Counter {{\n  under async\n{check}\n}}\n")
+}
+
+/// Does to a process what Ctrl-C does.
+#[cfg(unix)]
+fn interrupt(child: &std::process::Child) {
+    let kill = Command::new("sh").args(["-c", "kill -INT \"$0\"", &child.id().to_string()]).status();
+    assert!(kill.expect("there is a shell").success());
 }
