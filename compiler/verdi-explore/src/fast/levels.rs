@@ -198,11 +198,13 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     /// Adds the worlds in which the search begins. The inner error is the fault that leaves the model without any.
     fn insert_first_worlds(&mut self) -> Result<Result<(), Fault>, Misfit> {
         let worlds;
-        (worlds, self.has_head_start) =
-            match first_worlds(self.space.memo().model, self.plan.options.early_inputs.as_deref()) {
-                Ok(first) => first,
-                Err(fault) => return Ok(Err(fault)),
-            };
+        (worlds, self.has_head_start) = match first_worlds(self.space.memo().model, self.plan.options) {
+            Ok(first) => first,
+            Err(fault) => return Ok(Err(fault)),
+        };
+        if self.has_head_start {
+            self.space.table_mut().reserve(worlds.len() as u64).ok_or(Misfit::Memory)?;
+        }
         self.space.insert_initial(&self.shared, &mut self.workers[0], &worlds).map(Ok)
     }
 

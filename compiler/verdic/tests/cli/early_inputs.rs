@@ -73,3 +73,19 @@ fn an_input_that_depends_on_anything_is_given_in_every_world() {
         assert!(!report.contains(NOTE), "{client} {clauses}: {report}");
     }
 }
+
+#[test]
+fn inputs_that_go_round_in_a_circle_hide_nothing() {
+    let toggle = "input Turn; state is_up: bool = false; on input Turn { is_up := !is_up }";
+    let (report, _) = check(&program(toggle, "holds small; violates empty"), &["--reduce"]);
+    assert!(report.contains(NOTE) && report.contains("in 2 steps"), "{report}");
+}
+
+#[test]
+fn requests_without_end_get_no_head_start() {
+    let endless = "input Pester; on input Pester { send Add(13) to Server }";
+    let folder = Folder::new();
+    let ran = verdic(&["check", &folder.file("sum.verdi", program(endless, "holds small")), "--reduce"]);
+    assert_eq!(ran.code, 1, "{}{}", ran.out, ran.err);
+    assert!(ran.out.contains("in 2 steps") && !ran.out.contains(NOTE), "{}", ran.out);
+}

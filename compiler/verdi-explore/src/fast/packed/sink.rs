@@ -124,7 +124,7 @@ impl<W: Word> Sink<W> {
 }
 
 impl<W: Word> ExpansionContext<'_, W> {
-    /// Adds the initial world, for which there is room.
+    /// Adds a world in which the search begins, for which there is room.
     pub(super) fn insert_initial(&self, sink: &mut Sink<W>, word: W) {
         if self.slots.insert(word.mix()) == Inserted::New {
             let number = sink.local.add_world(0, 0);
