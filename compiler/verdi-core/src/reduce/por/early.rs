@@ -2,8 +2,7 @@
 //!
 //! The clients of many systems only send requests, and count them in fields that nothing else reads. Such an input is independent of all other
 //! steps, also of those at its own node, and no property sees it. Its packets can wait in flight. So it can be moved to the beginning of any
-//! run, and be added to a run that lacks it, without changing what the run finds (it is a *left mover*: Lipton, "Reduction: a method of proving
-//! properties of parallel programs", 1975).
+//! run, and be added to a run that lacks it, without changing what the run finds. Such a step is called a *left mover*.
 
 use super::effects::{EventKind, HandlerEffects};
 use super::handler::{Handler, NodeReferences};

@@ -108,8 +108,7 @@ impl DeadCache {
     }
 
     /// Whether the search only goes on to learn, and has met each packet of a world together with each of its states. Such a world
-    /// seldom leads to new local steps (compare the pruning by novelty of Lipovetzky and Geffner, "Width and serialization of classical planning
-    /// problems", 2012).
+    /// seldom leads to new local steps.
     #[inline]
     pub(in crate::fast::flat) fn has_nothing_to_teach(
         &mut self,
