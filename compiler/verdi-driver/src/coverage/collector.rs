@@ -68,7 +68,7 @@ impl CoverageCollector {
         self.add_regions(&index);
     }
 
-    /// Adds only those that warnings depend on.
+    /// Adds only the counts of a check that warnings depend on.
     pub(super) fn add_for_warnings(&mut self, program: &Program, explored: Exploration<'_>) {
         self.add_tallies(&Index::new(program, explored.counts()), program, explored);
     }

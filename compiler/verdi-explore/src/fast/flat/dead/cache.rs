@@ -30,7 +30,7 @@ pub(in crate::fast::flat) struct DeadCache {
     packets_to: Vec<Vec<u32>>,
     /// By node. An empty entry for no node follows.
     current: Vec<InFlight>,
-    /// Their local steps are, or were, among `steps`.
+    /// The deltas that this worker has taken. The local step of each is added to `steps` only once.
     taken: TakenSteps,
     /// New local steps: the node and its states before and after.
     pub(super) steps: FxHashSet<(u32, u32, u32)>,
