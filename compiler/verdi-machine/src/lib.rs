@@ -21,6 +21,7 @@ mod hash;
 mod indexed;
 mod intern;
 mod machine;
+mod memory;
 mod model;
 mod observers;
 mod packets;
@@ -41,6 +42,7 @@ pub use indexed::{
     what_sees_dead_packets,
 };
 pub use machine::Machine;
+pub use memory::resident_bytes;
 pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step};
 pub use por::{Influence, Influences};
 pub use refinement::{IndexedRefinement, Mismatch, RefinementMachine, RefinementWorld, StepRelation};
