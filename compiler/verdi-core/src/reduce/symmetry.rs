@@ -11,7 +11,8 @@
 //! draw from, is not: its elements are renamed, but its order is not. Such a *shuffled* list may be counted, turned
 //! into a set, or sorted if its elements are no nodes. A loop over it is accepted if its rounds commute. They may send,
 //! add up, and collect into a set or into a map by their own keys, and the loop may stop early with a result that is
-//! the same whichever round gives it. They may give outputs only if no observer sees their order. Every other use of
+//! the same whichever round gives it. They may give outputs only if no observer sees their order and,
+//! with `deadlock free`, if the order does not decide whether there are any. Every other use of
 //! the order is refused, as are a node's `index`, a constant that names a node, and the history.
 //!
 //! A constant that names a node is no obstacle to renamings that leave this node alone. So the analysis of a refused kind can be repeated for

@@ -23,6 +23,7 @@ impl Text<'_> {
             "system Clubs {{
                message Ask(n: int) | Tell(who: Client)
                node Hub {{
+                 output Seen
                  state seen: Set<Client> = set[]
                  state order: List<Client> = []
                  state total: int = 0
@@ -114,6 +115,7 @@ fn handlers_that_are_symmetric() {
         "for (x, v) in votes { if v > 1 { send Tell(x) to x; start late } }",
         "if among(c, Client) { total := 1 }",
         "for x in Client { note(x) }",
+        "for x in seen { total := 1 }",
         "let xs = [x for x in Client if x in seen]; for x in xs ++ xs { send Tell(x) to x }",
         "seen := set[x for x in Client, y in seen if x != y]",
         "for x in seen { for y in Client { seen.remove(y) } }",
@@ -157,11 +159,37 @@ fn handlers_that_distinguish_nodes() {
             "votes[x]",
             "earlier round",
         ),
+        (
+            "var t = 0; for (x, v) in votes { t := v }; for x in seen { t := t + 1 }; total := t",
+            "votes",
+            "leaves behind",
+        ),
+        (
+            "var m: Map<Client, int> = map[]; for x in seen { for y in Client { if y not in m { m[y] := 1; one := None } } }",
+            "Client",
+            "sees what others did",
+        ),
+        (
+            "var m = votes; for x in seen { m := map[x: 1] }; for x in seen { if x in m { send Tell(x) to x }; m[x] := 2 }",
+            "seen",
+            "sees what others did",
+        ),
         ("for x in Client { remember(x) }", "Client", "the order is kept"),
         ("for x in Client { assert x in seen; if x == c { return } }", "assert", "may fail"),
     ] {
         let text_of = Text { handler, ..PLAIN };
         text_of.fails(text, reason);
+    }
+}
+
+#[test]
+fn whether_there_is_an_output_counts_for_deadlocks() {
+    let (free, early) =
+        (Text { clauses: "deadlock free", ..PLAIN }, "for x in seen { if x == c { return }; output Seen }");
+    assert_eq!(Text { handler: early, ..PLAIN }.passes(), 0);
+    Text { handler: early, ..free }.fails("seen", "leaves behind");
+    for handler in ["for x in seen { output Seen }", "for x in seen { if x == c { output Seen; return } }"] {
+        assert_eq!(Text { handler, ..free }.passes(), 0, "{handler}");
     }
 }
 

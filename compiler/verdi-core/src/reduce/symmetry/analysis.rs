@@ -129,6 +129,9 @@ impl<'a> Analysis<'a> {
         let params = function.locals.values().take(function.params);
         let args = params.map(|local| self.renamed(local.ty)).collect();
         let value = self.call(function.span, func, args, &mut state)?;
+        if !self.program.properties.values().any(|property| property.kind == PropertyKind::NoDeadlock) {
+            state.cells.remove(Outside::Outputs.cell(self.places).0);
+        }
         for cell in state.cells {
             self.check_settled(function.span, cell)?;
         }

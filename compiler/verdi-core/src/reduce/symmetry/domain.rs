@@ -77,8 +77,9 @@ pub(super) enum Dependence {
     /// It is equivariant, and what the loop of this number drew from pairs whose first parts all differ.
     DrawnPair(u8),
     /// It is equivariant and made of draws. Different draws of the first loops give different values, and those of the
-    /// second loops give pairs with different first parts. Loops are bits of a word.
-    MadeOfDraws(u64, u64),
+    /// second loops give pairs with different first parts. Loops are bits of a word. This holds only among
+    /// the values of one expression, whose place is given.
+    MadeOfDraws(u64, u64, Span),
     /// It is a list whose elements are renamed with the world, but in another order.
     Shuffled(Distinct),
     /// It is what the rounds of the loop of this number have made so far of the value of a cell.
@@ -146,7 +147,7 @@ impl AbstractValue {
         match self.dependence {
             Dependence::Drawn(at) => (1 << at, 0),
             Dependence::DrawnPair(at) => (1 << at, 1 << at),
-            Dependence::MadeOfDraws(whole, key) => (whole, key),
+            Dependence::MadeOfDraws(whole, key, _) => (whole, key),
             Dependence::Unset | Dependence::Constant(_) | Dependence::EmptyList => (0, 0),
             Dependence::Equivariant | Dependence::Shuffled(_) => (0, 0),
             Dependence::Accumulated(..) | Dependence::OnOrder(..) => (0, 0),

@@ -51,14 +51,17 @@ impl<'a> Analysis<'a> {
         });
         let end = self.block(body, Some(inside), span)?;
         let Some(looped) = self.loops.pop() else { return Ok(None) };
+        self.own_reads(&looped, at, &before, end.as_ref())?;
         let mut after = before;
         if let Some(end) = end {
-            self.own_reads(&looped, at, &end)?;
             for cell in cells {
                 let known = end.cells[cell.0];
                 after.cells[cell.0] = match known.dependence {
                     Dependence::Accumulated(of, same, update) if (of as usize, same) == (at, cell) => {
                         self.all_rounds(span, (cell, after.cells[cell.0]), known, (at, update))
+                    }
+                    Dependence::Constant(id) => {
+                        self.all_rounds(span, (cell, after.cells[cell.0]), known, (at, Update::Store(id)))
                     }
                     Dependence::OnOrder(..) => known,
                     _ => known.with(Dependence::OnOrder(span, OrderCause::Rounds)),
@@ -69,15 +72,23 @@ impl<'a> Analysis<'a> {
         Ok(self.close(span, Some(after)))
     }
 
-    /// Checks that no round writes at another key than its own in the maps from which a round reads the value of its
-    /// own key.
-    fn own_reads(&self, looped: &ShuffledLoop, at: usize, end: &State) -> Result<(), Reason> {
+    /// Checks the maps from which a round reads the value of its own key. They must not depend on the order before the
+    /// loop, and no round that is followed by others may write at another key than its own.
+    fn own_reads(
+        &self,
+        looped: &ShuffledLoop,
+        at: usize,
+        before: &State,
+        end: Option<&State>,
+    ) -> Result<(), Reason> {
+        let keeps_to_own_key = |cell: Cell, end: &State| {
+            let updates = [Update::Untouched, Update::Put(at as u8)];
+            updates.iter().any(|update| {
+                end.cells[cell.0].dependence == Dependence::Accumulated(at as u8, cell, *update)
+            })
+        };
         let fine = |cell: &Cell| {
-            let Dependence::Accumulated(of, same, update) = end.cells[cell.0].dependence else {
-                return false;
-            };
-            let own = update == Update::Untouched || update == Update::Put(at as u8);
-            (of as usize, same) == (at, *cell) && own
+            before.cells[cell.0].is_equivariant() && end.is_none_or(|end| keeps_to_own_key(*cell, end))
         };
         match looped.own_reads.iter().all(fine) {
             true => Ok(()),
@@ -117,7 +128,7 @@ impl<'a> Analysis<'a> {
                 (Update::Put(_), _) | (_, None) => rounds,
                 (_, Some(update)) => Dependence::Accumulated(outer, of, update),
             };
-            return round.with(dependence);
+            return before.with(dependence);
         }
         let has_nodes = before.has_nodes || round.has_nodes;
         let (dependence, bits) = match update {
@@ -127,11 +138,11 @@ impl<'a> Analysis<'a> {
             Update::Push(_) if self.is_place(cell) => (Dependence::OnOrder(span, OrderCause::List), ANY_BITS),
             Update::Push(pushed) => (before.pushed(pushed, rounds), ANY_BITS),
             Update::Put(of) if of as usize != at => (rounds, ANY_BITS),
+            // Rounds that commute keep whatever the order has done before them.
+            _ if matches!(before.dependence, Dependence::OnOrder(..)) => return before,
+            _ if !before.is_equivariant() && before.dependence != Dependence::Unset => (rounds, ANY_BITS),
             Update::Sum(bits, step) => self.sum(span, before, bits, step.is_some()),
-            _ if before.is_equivariant() || before.dependence == Dependence::Unset => {
-                (Dependence::Equivariant, ANY_BITS)
-            }
-            _ => (rounds, ANY_BITS),
+            _ => (Dependence::Equivariant, ANY_BITS),
         };
         AbstractValue { dependence, has_nodes, bits }
     }

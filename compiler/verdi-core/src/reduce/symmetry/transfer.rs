@@ -5,6 +5,7 @@ use super::domain::{ANY_BITS, AbstractValue, Dependence, Distinct, Update};
 use super::writes::Outside;
 use crate::reduce::Reason;
 use crate::*;
+use cranelift_entity::packed_option::ReservedValue;
 
 impl<'a> Analysis<'a> {
     /// What is known about a value that is assigned to a local of type `ty`.
@@ -80,7 +81,7 @@ impl<'a> Analysis<'a> {
         let whole = fields.iter().fold(0, |draws, field| draws | field.draws().0);
         let key = fields.first().map_or(0, |field| field.draws().0);
         let made = AbstractValue::equivariant(fields.iter().any(|field| field.has_nodes));
-        Ok(if whole == 0 { made } else { made.with(Dependence::MadeOfDraws(whole, key)) })
+        Ok(if whole == 0 { made } else { made.with(Dependence::MadeOfDraws(whole, key, span)) })
     }
 
     fn packets(&self, span: Span, distinct: Distinct, state: &State) -> Result<AbstractValue, Reason> {
@@ -125,6 +126,9 @@ impl<'a> Analysis<'a> {
                 if self.program.tells_events() && !self.loops.is_empty() {
                     return self.refuse_order(span, "clients get this");
                 }
+                // A step that gives any output ends a deadlock. This is like setting a flag to a constant.
+                let is_given = Dependence::Constant(ConstId::reserved_value());
+                state.cells[Outside::Outputs.cell(self.places).0].dependence = is_given;
             }
             StmtKind::Fire(fire) => {
                 self.all(span, &fire.operands(), state)?;

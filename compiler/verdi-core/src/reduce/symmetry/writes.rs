@@ -14,10 +14,12 @@ pub(super) enum Outside {
     Packets,
     /// The armed timers.
     Timers,
+    /// Whether a client gets any output.
+    Outputs,
 }
 
-/// The number of cells for the effects on the world: packets and timers.
-pub(super) const EFFECT_CELLS: usize = 2;
+/// The number of cells for the effects on the world: packets, timers and outputs.
+pub(super) const EFFECT_CELLS: usize = 3;
 
 impl Outside {
     /// Its cell, if there are so many fields or variables.
@@ -26,6 +28,7 @@ impl Outside {
             Self::Place(at) => at as usize,
             Self::Packets => places,
             Self::Timers => places + 1,
+            Self::Outputs => places + 2,
         })
     }
 
@@ -35,7 +38,9 @@ impl Outside {
             StmtKind::StoreVar(var, _) => Some(Self::Place(var.as_u32())),
             StmtKind::Send { .. } | StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => Some(Self::Packets),
             StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => Some(Self::Timers),
-            StmtKind::Output { .. } | StmtKind::Fire(_) => None,
+            StmtKind::Output { .. } => Some(Self::Outputs),
+            // No loop contains an event.
+            StmtKind::Fire(_) => None,
             StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::Assert(..) => None,
             StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => None,
             StmtKind::Leave(_) | StmtKind::Return(_) => None,
