@@ -61,10 +61,10 @@ pub(crate) struct Job {
 impl Job {
     /// The files in which a process saves its part. Their paths begin with `base`.
     pub(crate) fn files(&self, base: &Path) -> LevelFiles {
-        let text = format!(
-            "{} {FINGERPRINT_REVISION} {:?} {:?} {}",
-            self.version, self.options, self.anchors, self.program
-        );
+        let is_symmetric = !self.options.symmetric.is_empty() || !self.options.interchangeable.is_empty();
+        let revision = if is_symmetric { CLASS_REVISION } else { FINGERPRINT_REVISION };
+        let text =
+            format!("{} {revision} {:?} {:?} {}", self.version, self.options, self.anchors, self.program);
         let of = format!("{} of {}", self.index, self.workers.len() + 1);
         let identity = vec![("search".to_owned(), digest(&text)), ("process".to_owned(), of)];
         LevelFiles::new(base, self.checkpoint_every, identity)
@@ -104,6 +104,9 @@ impl SharedOptions {
 
 /// Changes with the way in which worlds are recognized, so that no search continues from the checkpoint of another way.
 const FINGERPRINT_REVISION: u32 = 3;
+
+/// The same for searches with interchangeable nodes.
+const CLASS_REVISION: u32 = 4;
 
 /// The version of `verdic`. All processes need the same one.
 pub(crate) fn version() -> String {

@@ -35,7 +35,7 @@ pub use conformance::LoggedEvent;
 pub use diff::Change;
 pub use engine::{Effect, Engine, Env, Fault};
 pub use explain::{Binding, Explanation, Read, Source};
-pub use hash::splitmix64;
+pub use hash::{Encoding, hash_words, splitmix64};
 pub use indexed::{
     BadSave, Firing, Firings, Footprint, IndexedMachine, IndexedModel, IndexedWorld, Mentions, NodeRef,
     PacketOp, Predicate, Script, Shape, StatePart, States, Update, WorldMoves, WorldPart,

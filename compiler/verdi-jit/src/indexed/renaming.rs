@@ -1,7 +1,7 @@
 //! Permutations of nodes, for symmetry reduction.
 
 use super::CompiledMachine;
-use crate::mentions::{Places, join};
+use crate::mentions::MentionWriter;
 use verdi_core::{KindId, TyId};
 use verdi_machine::{Mentions, WorldPart};
 
@@ -64,13 +64,14 @@ impl CompiledMachine<'_> {
         values: impl IntoIterator<Item = (TyId, (usize, usize))>,
         groups: &[Option<u32>],
     ) -> Mentions {
-        let (mut places, mut rest, mut end) = (Places::new(groups), 0, 0);
+        let (mut writer, mut end) = (MentionWriter::new(&self.jit.shared, groups), 0);
         for (ty, (from, count)) in values {
             debug_assert_eq!(from, end);
             end = from + count;
-            rest = join(rest, self.jit.shared.mentions(ty, &words[from..end], from as u64, &mut places));
+            writer.value(ty, &words[from..end]);
         }
         // What belongs to no value, such as the armed timers, has no nodes.
-        places.into_mentions(words[end..].iter().fold(rest, |rest, word| join(rest, *word)))
+        writer.words(&words[end..]);
+        writer.finish()
     }
 }

@@ -12,10 +12,9 @@ use super::pairs;
 use super::ties::{Tie, Ties};
 use super::{Sums, renaming_count};
 use crate::fast::flat::fingerprints;
-use crate::fast::word::mix;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
-use verdi_machine::{IndexedModel, Mentions, WorldPart, splitmix64};
+use verdi_machine::{IndexedModel, Mentions, WorldPart, hash_words};
 
 /// How interchangeable nodes are assumed to mention each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,6 +22,36 @@ pub(in crate::fast::flat) enum Links {
     None,
     Pairs,
     Any,
+}
+
+/// What a hash stands for. It is hashed too, so that equal numbers in different roles do not meet.
+#[derive(Clone, Copy)]
+enum Role {
+    /// The state of an interchangeable node, and that of any other.
+    MemberState,
+    OtherState,
+    Vars,
+    /// A packet behind others.
+    Queued,
+    /// A place in one of several packets, or a tie there.
+    InPacket,
+    /// The places in a node's own state.
+    Owner,
+    Column,
+    /// A node mentions another in its state, or is mentioned.
+    Mentioning,
+    Mentioned,
+    /// Packets mention two nodes.
+    Pair,
+    /// A sum of a row, as it shows in a column.
+    Row,
+    Group,
+}
+
+impl Role {
+    fn hash(self, one: u64, other: u64) -> u64 {
+        hash_words([self as u64, one, other])
+    }
 }
 
 /// What a part of a world contributes to the sums, and the part itself if these do not determine it.
@@ -99,39 +128,46 @@ impl Columns {
             return self.fail();
         };
         match self.groups[node as usize] {
-            Some(group) => self.of_one(mentions, splitmix64(group.into()), node as usize),
-            None => self.of_all(&mentions, splitmix64(!u64::from(node))),
+            Some(group) => {
+                let rest = Role::MemberState.hash(group.into(), mentions.rest);
+                self.of_one(Mentions { rest, ..mentions }, node as usize)
+            }
+            None => {
+                self.of_all(&Mentions { rest: Role::OtherState.hash(node.into(), mentions.rest), ..mentions })
+            }
         }
     }
 
     pub(super) fn vars(&self, model: &dyn IndexedModel, vars: u32) -> Contribution {
-        let mentions = model.mentions(WorldPart::Vars(vars), &self.groups);
-        mentions.map_or_else(|| self.fail(), |mentions| self.of_all(&mentions, 1))
+        let Some(mentions) = model.mentions(WorldPart::Vars(vars), &self.groups) else { return self.fail() };
+        self.of_all(&Mentions { rest: Role::Vars.hash(0, mentions.rest), ..mentions })
     }
 
     /// What some packets contribute, which are in flight in this order.
     pub(super) fn packets(&self, model: &dyn IndexedModel, packets: &[u32]) -> Contribution {
-        let mut all = Mentions { rest: 2, places: vec![0; self.groups.len()], ties: Vec::new() };
-        for packet in packets {
+        let mut all = Mentions { rest: 0, places: vec![0; self.groups.len()], ties: Vec::new() };
+        for (position, packet) in (0..).zip(packets) {
             let Some(next) = model.mentions(WorldPart::Packet(*packet), &self.groups) else {
                 return self.fail();
             };
-            all.rest = splitmix64(all.rest ^ next.rest);
-            all.places.iter_mut().zip(&next.places).for_each(|(all, next)| *all = mix(*all) ^ next);
-            let in_line = |tie: Mentions| Mentions { rest: splitmix64(tie.rest ^ all.rest), ..tie };
-            all.ties.extend(next.ties.into_iter().map(in_line));
+            all.rest = Role::Queued.hash(all.rest, next.rest);
+            for (sum, place) in all.places.iter_mut().zip(next.places).filter(|(_, place)| *place != 0) {
+                *sum = sum.wrapping_add(Role::InPacket.hash(position, place));
+            }
+            let in_packet = |tie: Mentions| Mentions { rest: Role::InPacket.hash(position, tie.rest), ..tie };
+            all.ties.extend(next.ties.into_iter().map(in_packet));
         }
         let mut sums = vec![0; self.len()];
         let mentioned: Vec<(usize, u64)> = self.mentioned(&all.places).collect();
-        let with = |place: u64| splitmix64(splitmix64(all.rest ^ 2) ^ place);
+        let at = |place: u64| Role::Column.hash(all.rest, place);
         match mentioned[..] {
-            [] => sums[0] = with(0),
-            [(column, place)] => sums[column] = with(place),
+            [] => sums[0] = all.rest,
+            [(column, place)] => sums[column] = at(place),
             [(one, its), (other, others)] if self.links == Links::Pairs && all.ties.is_empty() => {
-                self.add_pair(&mut sums, (one, other), splitmix64(with(its)) ^ others);
-                self.add_pair(&mut sums, (other, one), splitmix64(with(others)) ^ its);
+                self.add_pair(&mut sums, (one, other), Role::Pair.hash(at(its), others));
+                self.add_pair(&mut sums, (other, one), Role::Pair.hash(at(others), its));
             }
-            _ => return self.as_tie(&all, 2),
+            _ => return self.as_tie(&all),
         }
         (sums.into(), None)
     }
@@ -142,20 +178,20 @@ impl Columns {
     }
 
     /// The contribution of the state of an interchangeable node.
-    fn of_one(&self, mut mentions: Mentions, salt: u64, node: usize) -> Contribution {
+    fn of_one(&self, mut mentions: Mentions, node: usize) -> Contribution {
         let column = self.at[node];
         let others = || self.mentioned(&mentions.places).filter(|(other, _)| *other != column);
         if !mentions.ties.is_empty() || self.links != Links::Pairs && others().next().is_some() {
             // Having a state is one more place.
-            mentions.places[node] = splitmix64(!mentions.places[node]);
-            return self.as_tie(&mentions, salt);
+            mentions.places[node] = Role::Owner.hash(mentions.places[node], 0);
+            return self.as_tie(&mentions);
         }
         let mut sums = vec![0; self.len()];
-        let own = splitmix64(splitmix64(mentions.rest ^ salt) ^ mentions.places[node]);
+        let own = Role::Column.hash(mentions.rest, mentions.places[node]);
         sums[column] = own;
         for (other, place) in others() {
-            self.add_pair(&mut sums, (column, other), splitmix64(own) ^ place);
-            self.add_pair(&mut sums, (other, column), splitmix64(!own) ^ place);
+            self.add_pair(&mut sums, (column, other), Role::Mentioning.hash(own, place));
+            self.add_pair(&mut sums, (other, column), Role::Mentioned.hash(own, place));
         }
         (sums.into(), None)
     }
@@ -163,37 +199,38 @@ impl Columns {
     /// Adds something to the row of one node, at another. Both are given by the positions of their columns. It also shows in the column of
     /// the first, so that the columns alone distinguish most nodes.
     fn add_pair(&self, sums: &mut [u64], (one, other): (usize, usize), hash: u64) {
-        let (at, hash) = (one * self.nodes() + other, splitmix64(hash));
+        let at = one * self.nodes() + other;
         sums[at] = sums[at].wrapping_add(hash);
-        sums[one] = sums[one].wrapping_add(splitmix64(hash));
+        sums[one] = sums[one].wrapping_add(Role::Row.hash(hash, 0));
     }
 
     /// The contribution of a part of which a world has only one.
-    fn of_all(&self, mentions: &Mentions, salt: u64) -> Contribution {
+    fn of_all(&self, mentions: &Mentions) -> Contribution {
         if !mentions.ties.is_empty() {
-            return self.as_tie(mentions, salt);
+            return self.as_tie(mentions);
         }
         let mut sums = vec![0; self.len()];
-        sums[0] = splitmix64(mentions.rest ^ salt);
+        sums[0] = mentions.rest;
         for (at, place) in self.mentioned(&mentions.places) {
-            sums[at] = splitmix64(splitmix64(salt) ^ place);
+            sums[at] = Role::Column.hash(mentions.rest, place);
         }
         (sums.into(), None)
     }
 
     /// The contribution of a part that neither columns nor rows determine. It shows in the columns too, so that these distinguish most nodes.
-    fn as_tie(&self, mentions: &Mentions, salt: u64) -> Contribution {
+    fn as_tie(&self, mentions: &Mentions) -> Contribution {
         if self.links != Links::Any {
             return self.fail();
         }
-        let (mut sums, rest) = (vec![0; self.len()], splitmix64(mentions.rest ^ salt));
-        self.mentioned(&mentions.places).for_each(|(at, place)| sums[at] = splitmix64(rest ^ place));
-        (sums.into(), Some(self.tie(mentions, rest)))
+        let mut sums = vec![0; self.len()];
+        self.mentioned(&mentions.places)
+            .for_each(|(at, place)| sums[at] = Role::Column.hash(mentions.rest, place));
+        (sums.into(), Some(self.tie(mentions)))
     }
 
-    fn tie(&self, mentions: &Mentions, rest: u64) -> Tie {
+    fn tie(&self, mentions: &Mentions) -> Tie {
         let places = self.mentioned(&mentions.places).map(|(at, place)| (at - 1, place));
-        Tie::new(rest, places.collect(), mentions.ties.iter().map(|tie| self.tie(tie, tie.rest)).collect())
+        Tie::new(mentions.rest, places.collect(), mentions.ties.iter().map(|tie| self.tie(tie)).collect())
     }
 
     fn fail(&self) -> Contribution {
@@ -234,6 +271,6 @@ impl Columns {
         (0..)
             .zip(&self.ranges)
             .find(|(_, range)| range.contains(&at))
-            .map_or(0, |(group, _)| splitmix64(group))
+            .map_or(0, |(group, _)| Role::Group.hash(group, 0))
     }
 }
