@@ -20,6 +20,7 @@ pub mod operations;
 pub mod oracle;
 pub mod provable;
 pub mod run;
+pub mod shortcuts;
 pub mod systems;
 pub mod words;
 

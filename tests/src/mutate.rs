@@ -28,6 +28,11 @@ impl Random {
     pub fn of<'a, T>(&mut self, things: &'a [T]) -> Option<&'a T> {
         things.get(self.below(things.len()))
     }
+
+    /// An element of a slice that is not empty.
+    pub fn pick<'a, T>(&mut self, things: &'a [T]) -> &'a T {
+        &things[self.below(things.len())]
+    }
 }
 
 /// Tokens that are inserted anywhere.

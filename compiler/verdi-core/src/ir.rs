@@ -198,9 +198,9 @@ pub enum Rvalue {
     NodeField(Operand, KindId, FieldId),
     /// Whether a node is of this kind.
     NodeIs(Operand, KindId),
-    /// World: the armed timers of a node, as a list in declaration order.
+    /// World, Rule: the armed timers of a node, as a list in declaration order.
     Timers(Operand),
-    /// World: the inputs that a node may be given, as a list of invocations.
+    /// World, Rule: the inputs that a node may be given, as a list of invocations.
     Inputs(Operand),
     /// World, Rule: a variable of the network.
     Var(VarId),

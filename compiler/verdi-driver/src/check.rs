@@ -1,7 +1,7 @@
 //! Decides the properties of a check.
 //!
 //! `prepare` lowers a check to a closed program, `reductions` decides what the search may leave out, and `search`
-//! chooses and runs the search. `verdict` turns its outcome into verdicts; `evidence` and `lasso` explain
+//! chooses and runs the search, and `second_opinion` repeats it if there is doubt about the reductions. `verdict` turns its outcome into verdicts; `evidence` and `lasso` explain
 //! counterexamples.
 
 pub(crate) mod evidence;
@@ -16,6 +16,7 @@ pub(crate) mod refinement;
 pub mod replay;
 pub(crate) mod rules;
 pub(crate) mod search;
+mod second_opinion;
 mod unbounded;
 pub(crate) mod verdict;
 
@@ -30,7 +31,7 @@ use prepare::{Prepared, prepare};
 use reductions::Reductions;
 use search::{SearchResult, SearchTarget};
 use std::sync::Arc;
-use unbounded::unbounded_rules;
+use unbounded::endless_rules;
 use verdi_core::{Expect, Program, PropertyId, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Coverage, StopReason, shrink};
@@ -77,7 +78,7 @@ pub(crate) fn run(
         Ok(reductions) => reductions,
         Err(unsound) => return Ok(Err(unsound)),
     };
-    for rule in unbounded_rules(reductions.searched(&program)) {
+    for rule in endless_rules(reductions.searched(&program)) {
         reporter.warn(&session.files, unbounded_warning(&program, rule, check));
     }
     let refinements: Vec<_> = lowered
@@ -145,7 +146,7 @@ fn search(
         return Ok(());
     }
     let target = SearchTarget { check, title: &report.name, network: &report.network, worlds_max: None };
-    let result = search::run(program, reductions, &target, options, reporter)?;
+    let result = second_opinion::search(program, reductions, &target, options, reporter)?;
     let (program, outcome) = (result.machine.program(), &result.outcome);
     report.limits = limits(program, &outcome.coverage);
     report.work = Work::of(&outcome.stats);

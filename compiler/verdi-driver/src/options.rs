@@ -316,7 +316,10 @@ impl CheckOptions {
             StopReason::Time => options.time = None,
             StopReason::Memory => options.memory = None,
             StopReason::Worlds => options.worlds_max = None,
-            StopReason::Interrupted | StopReason::PeerLost | StopReason::Disk(_) => {}
+            StopReason::Interrupted
+            | StopReason::PeerLost
+            | StopReason::Disk(_)
+            | StopReason::Asymmetry(_) => {}
         }
         options
     }

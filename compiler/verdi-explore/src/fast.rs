@@ -12,6 +12,7 @@
 //! | `packed` | worlds as words of 64 or 128 bits; the visited set is exact |
 //! | `flat` | worlds as records of ids; the visited set stores fingerprints |
 //! | `slow` | steps that are no precomputed delta, for both representations |
+//! | `symmetry_guard` | validates symmetry while it is used |
 //! | `futile` | steps that need not be taken, for both representations |
 //! | `head_start` | inputs that are given before the search begins |
 //! | `memo`, `queues` | what workers share of the model |
@@ -52,6 +53,7 @@ mod run;
 mod shared;
 mod slow;
 mod space;
+mod symmetry_guard;
 pub(crate) mod tally;
 mod visited;
 mod word;
@@ -63,7 +65,7 @@ pub(crate) use prefetch::prefetch;
 
 use crate::progress::{Go, Progress};
 use crate::symbolic::Race;
-use crate::{Coverage, Options, Outcome, Stats};
+use crate::{Coverage, Options, Outcome, Stats, StopReason};
 use attempts::search;
 use checkpoint::SavedSearch;
 pub use checkpoint::{CheckpointError, Checkpoints, LevelFiles, SearchIdentity, digest};
@@ -190,11 +192,13 @@ fn with_runs<'m>(
     mut progress: Progress<'_>,
 ) -> Result<Outcome, CheckpointError> {
     let shape = model.shape();
+    let is_asymmetric =
+        |result: &SearchResult| matches!(result.coverage, Coverage::Stopped(StopReason::Asymmetry(_)));
     let is_answered = |tally: &Tally, property: usize| tally.answers[property].is_some();
     let (mut findings, stopped) = match &result.parents {
-        None if result.tally.has_findings() => {
+        None if result.tally.has_findings() && !is_asymmetric(&result) => {
             let (fresh, again) = retrace(&mut result, make, shape, options, &mut progress)?;
-            if !again.tally.covers(&result.tally) {
+            if !again.tally.covers(&result.tally) || is_asymmetric(&again) {
                 result.coverage = again.coverage;
             }
             rebuild(&*fresh, &again.tally, again.parents.as_ref())

@@ -56,8 +56,8 @@ pub struct Options {
     pub report_interval: Duration,
     /// The number of threads, if the search can be divided.
     pub workers: usize,
-    /// Groups of interchangeable nodes: the fast search treats worlds that differ only by swapping them as one. The
-    /// caller has to know that they are interchangeable.
+    /// Groups of interchangeable nodes: the fast search treats worlds that differ only by swapping them as one. If it
+    /// notices that they are not, it stops with [`StopReason::Asymmetry`](crate::StopReason::Asymmetry).
     pub symmetric: Vec<Vec<u32>>,
     /// Groups of interchangeable nodes that a large search may use in this way without being asked. It counts all worlds and steps, also
     /// those that it leaves out.

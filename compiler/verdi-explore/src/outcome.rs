@@ -128,6 +128,17 @@ pub enum StopReason {
     PeerLost,
     /// The folder of [`disk`](crate::Options::disk) is full, or cannot be read or written.
     Disk(std::io::ErrorKind),
+    /// The nodes that the search treated as interchangeable are not. What it has found is real, but it may have missed more.
+    Asymmetry(Asymmetry),
+}
+
+/// How a renaming of nodes has changed an answer of the model.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Asymmetry {
+    /// A step or a property distinguishes them. The analysis of symmetry should have noticed.
+    Distinguished,
+    /// A property faults in only one order of the nodes, or a step exceeds a limit on work or size. The analysis does not rule this out.
+    Faults,
 }
 
 /// The amount of work of a search.

@@ -194,6 +194,22 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
         self.model.renamed_choice(renaming, choice)
     }
 
+    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32 {
+        self.model.renamed_event(renaming, event)
+    }
+
+    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32 {
+        self.model.renamed_firing(renaming, firing)
+    }
+
+    fn target(&self, firing: u32) -> Option<u32> {
+        self.model.target(firing)
+    }
+
+    fn traces_agree(&self, one: u32, other: u32) -> bool {
+        self.model.traces_agree(one, other)
+    }
+
     fn counter_nodes(&self) -> Vec<Option<u32>> {
         self.model.counter_nodes()
     }

@@ -233,6 +233,22 @@ impl IndexedModel for CompiledMachine<'_> {
         self.indexed.renamed_choice(renaming, choice)
     }
 
+    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32 {
+        self.indexed.renamed_event(renaming, event)
+    }
+
+    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32 {
+        self.indexed.renamed_firing(renaming, firing)
+    }
+
+    fn target(&self, firing: u32) -> Option<u32> {
+        self.indexed.target(firing)
+    }
+
+    fn traces_agree(&self, one: u32, other: u32) -> bool {
+        self.indexed.traces_agree(one, other)
+    }
+
     fn mentions(&self, part: WorldPart, groups: &[Option<u32>]) -> Option<Mentions> {
         self.mentions_of(part, groups)
     }

@@ -94,11 +94,11 @@ pub trait Env {
     fn node_field(&self, _node: u32, _kind: KindId, _field: FieldId) -> Value {
         Value::Bool(false)
     }
-    /// World: the armed timers of a node, as a list of the timer type.
+    /// World, Rule: the armed timers of a node, as a list of the timer type.
     fn timers(&self, _node: u32) -> Value {
         Value::List(Vec::new().into())
     }
-    /// World: the invocations that a node may receive, as a list.
+    /// World, Rule: the invocations that a node may receive, as a list.
     fn inputs(&self, _node: u32) -> Value {
         Value::List(Vec::new().into())
     }

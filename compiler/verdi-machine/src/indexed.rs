@@ -300,6 +300,18 @@ pub trait IndexedModel: Sync {
     /// The same for a choice.
     fn renamed_choice(&self, renaming: &[u32], choice: u32) -> u32;
 
+    /// The same for a client event.
+    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32;
+
+    /// The firing of the renamed choice under the renamed variables. Its rule runs again, so its effect need not be the renamed one.
+    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32;
+
+    /// The [`Firing::target`] of a firing.
+    fn target(&self, firing: u32) -> Option<u32>;
+
+    /// Whether two traces are equal, apart from the faults with which observers have failed.
+    fn traces_agree(&self, one: u32, other: u32) -> bool;
+
     /// How a part of a world mentions interchangeable nodes. `groups` has the number of each node's group, if it is
     /// interchangeable with others. `None` if that is unknown.
     /// The hashes are the same for every model of the program.
@@ -318,7 +330,7 @@ pub trait IndexedModel: Sync {
     }
 
     /// A hash of a node's state in which interchangeable nodes have the same name; `groups` is that of [`Self::mentions`]. It is the same for
-    /// every model of the program.
+    /// every model of the program. It only spreads worlds over processes, so different states may share it.
     fn hash_without_names(&self, _kind: u32, _state: u32, _groups: &[Option<u32>]) -> u64 {
         0
     }

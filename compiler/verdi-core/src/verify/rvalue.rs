@@ -106,9 +106,9 @@ impl<'a> Body<'_, 'a> {
         ctor
     }
 
-    /// A list that a World function reads of a node.
+    /// A list that a World or Rule function reads of a node.
     fn list_at(&mut self, node: Operand, what: &str, item: TyId, dest: TyId) {
-        self.world_only(what);
+        self.network_only(what);
         self.operand("the node", node, self.special().node);
         self.list_of(item, dest);
     }

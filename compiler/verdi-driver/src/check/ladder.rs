@@ -4,7 +4,8 @@ use super::prepare::{bound_options, find_network, prepare};
 use super::proofs::prove_claims;
 use super::reductions::Reductions;
 use super::rules::fires;
-use super::search::{self, SearchTarget};
+use super::search::SearchTarget;
+use super::second_opinion;
 use super::verdict::limits;
 use crate::options::{BoundFlag, CheckOptions};
 use crate::reporter::Reporter;
@@ -258,7 +259,7 @@ fn search(
     }));
     let title = format!("{} under {network}", check.title);
     let target = SearchTarget { check, title: &title, network, worlds_max: Some(WORLDS_MAX) };
-    let result = search::run(model.program, reductions, &target, options, reporter)?;
+    let result = second_opinion::search(model.program, reductions, &target, options, reporter)?;
     let program = result.machine.program();
     let rows = program.properties.keys().map(|id| super::row(session, &result, id, options.layer));
     let mut rows: Vec<Row> = rows.collect();

@@ -121,6 +121,16 @@ impl Reductions {
         self.por.influences()
     }
 
+    /// Whether a search has left out worlds or steps, or has explored them in sets.
+    pub(crate) fn were_used(&self, stats: &Stats) -> bool {
+        let counts = [stats.omitted, stats.dead_packets, stats.reduced, stats.sets];
+        counts != [0; 4]
+            || stats.skipped_futile
+            || stats.had_head_start
+            || self.collapse.leaves_out_rules()
+            || !self.symmetric().is_empty()
+    }
+
     /// Turns the runs of the searched program into runs of the original one. Returns whether they may have unnecessary
     /// steps.
     pub(crate) fn restore_runs(&self, outcome: &mut Outcome) -> bool {

@@ -2,10 +2,70 @@
 //! memory.
 
 use super::rules::fires;
+use indexmap::IndexMap;
+use std::sync::Arc;
 use verdi_core::{Block, Fire, PacketStore, Program, Rule, RuleId, StmtKind};
+use verdi_interp::Interp;
+use verdi_machine::{Choice, Fired, Footprint, Machine, Model, PacketMove, World};
 
-/// Rules without a bound that put more packets in flight than they remove: they make the number of worlds infinite.
-pub(super) fn unbounded_rules(program: &Program) -> Vec<RuleId> {
+/// In so many worlds near the first one, a firing is looked for that can be repeated for ever.
+const WORLDS_MAX: usize = 1_000;
+
+/// Rules that certainly make the number of worlds infinite: in some world, they only add packets, and nothing that counts packets can
+/// stop them.
+pub(super) fn endless_rules(program: &Arc<Program>) -> Vec<RuleId> {
+    let reads_packets = |func| Footprint::of(program, func).reads_packets;
+    let mut candidates = unbounded_rules(program);
+    candidates.retain(|id| {
+        let rule = &program.network.rules[*id];
+        let domains = rule.binders.iter().map(|binder| binder.domain);
+        let computed = domains.filter(|domain| program.functions[*domain].sole_value().is_none());
+        !computed.chain(rule.guard).chain([rule.body]).chain(program.constraint).any(reads_packets)
+    });
+    if candidates.is_empty() {
+        return candidates;
+    }
+    let machine = Machine::new(Interp::new(Arc::clone(program)));
+    let mut worlds: IndexMap<_, World> =
+        machine.initial().into_iter().map(|world| (machine.key(&world), world)).collect();
+    let mut endless = Vec::new();
+    for at in 0..WORLDS_MAX {
+        let Some((_, world)) = worlds.get_index(at).filter(|_| !candidates.is_empty()) else { break };
+        let world = world.clone();
+        if machine.expandable(&world) != Ok(true) {
+            continue;
+        }
+        for choice in machine.choices(&world).enabled {
+            if candidates.contains(&choice.rule) && only_adds_packets(&machine, &world, &choice) {
+                candidates.retain(|rule| *rule != choice.rule);
+                endless.push(choice.rule);
+            } else if worlds.len() < WORLDS_MAX
+                && let Fired::World(after) = machine.fire(&world, &choice)
+            {
+                worlds.entry(machine.key(&after)).or_insert(after);
+            }
+        }
+    }
+    endless.sort_unstable();
+    endless
+}
+
+/// Whether a firing leaves all packets in flight, adds more, and changes nothing else.
+fn only_adds_packets(machine: &Machine, world: &World, choice: &Choice) -> bool {
+    let step = machine.step(world, choice);
+    let Ok(after) = step.after else { return false };
+    let stays = |moved: &PacketMove| match moved {
+        PacketMove::Added(_) => true,
+        PacketMove::Removed(packet) => after.copies(packet) >= world.copies(packet),
+    };
+    after.packet_count() > world.packet_count()
+        && step.moved.iter().all(stays)
+        && (0..world.node_count()).all(|node| after.node(node) == world.node(node))
+        && machine.program().network.vars.keys().all(|var| after.var(var) == world.var(var))
+}
+
+/// Rules without a bound that may put more packets in flight than they remove.
+fn unbounded_rules(program: &Program) -> Vec<RuleId> {
     let is_finite = program.packets_max.is_some() || program.depth_max.is_some();
     if is_finite || program.network.packets == PacketStore::Set {
         return Vec::new();

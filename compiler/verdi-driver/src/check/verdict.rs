@@ -100,6 +100,7 @@ pub(crate) fn stop_reason(reason: StopReason) -> String {
         StopReason::Time => "the search reached the time limit",
         StopReason::Interrupted => "the search was interrupted",
         StopReason::PeerLost => "the connection to a worker was lost",
+        StopReason::Asymmetry(_) => "the search found that its nodes are not interchangeable",
         StopReason::Disk(why) => {
             return format!("the search could no longer use the folder of `--disk` ({why})");
         }

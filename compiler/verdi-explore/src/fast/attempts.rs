@@ -8,6 +8,7 @@ use super::packed::{Census, Packed};
 use super::retrace::may_be_led;
 use super::run::{self, SearchPlan, SearchResult};
 use super::space::{Misfit, StateSpace};
+use super::symmetry_guard::SymmetryGuard;
 use crate::progress::{Go, Progress};
 use crate::{Coverage, DeadPacketUse, Options, Stats, StopReason};
 use verdi_machine::IndexedModel;
@@ -71,7 +72,9 @@ fn search_without_dead_packets(
         (true, false) => given.interchangeable.clone(),
     };
     let options = &Options { interchangeable, ..given.clone() };
-    let (memo, groups) = (Memo::new(model, options), options.groups());
+    let groups = options.groups();
+    let guard = SymmetryGuard::new(model, groups);
+    let memo = Memo::guarded(&guard, options);
     let all_packets = Options {
         symmetric: groups.to_vec(),
         dead_packets: DeadPacketUse::Keep,
@@ -129,7 +132,8 @@ fn search_interchangeable(
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> Result<SearchResult, CheckpointError> {
-    let memo = Memo::new(model, plan.options);
+    let guard = SymmetryGuard::new(model, plan.options.groups());
+    let memo = Memo::guarded(&guard, plan.options);
     if let Some(result) = search_columns(&memo, plan, progress, checkpoints)? {
         return Ok(result);
     }
@@ -172,10 +176,10 @@ fn search_as_requested(
     checkpoints: &mut Checkpoints,
     mut saved: Option<SavedSearch>,
 ) -> Result<SearchResult, CheckpointError> {
-    let shape = model.shape();
+    let (shape, guard) = (model.shape(), SymmetryGuard::new(model, &plan.options.symmetric));
     let memo = match may_be_led(shape, plan.options) {
         true => Memo::with_local_steps(model, plan.options),
-        false => Memo::new(model, plan.options),
+        false => Memo::guarded(&guard, plan.options),
     };
     let memory = memory_of(plan.options);
     if let Some(saved) = &mut saved {

@@ -142,6 +142,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
 
     /// The result of a search. `coverage` is what ended it early, if anything did.
     pub(super) fn finish(mut self, coverage: Option<Coverage>) -> SearchResult {
+        let coverage = self.space.memo().asymmetry().map(Coverage::Stopped).or(coverage);
         let coverage = coverage.unwrap_or_else(|| Coverage::Complete(self.tally.limits()));
         for worker in &mut self.workers {
             self.tally.absorb(&mut worker.local().tally);
@@ -332,6 +333,10 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             }
             self.measure(&level);
         };
+        // Such a search is not worth a checkpoint.
+        if let Some(asymmetry) = self.space.memo().asymmetry() {
+            return Ok(Some(asymmetry));
+        }
         // Processes that share a search save it together.
         if reason.is_some() && self.link.is_none() && self.checkpoints.has_file() && self.flush() {
             self.save(&level, self.levels);
@@ -432,7 +437,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     /// Lets the visited set grow if it has no room for `slack` more worlds, and sets when the workers pause next.
     pub(super) fn make_room(&mut self, slack: u64) -> Result<(), StopReason> {
         self.shared.halt.store(false, Ordering::Relaxed);
-        if let Some(reason) = self.worlds_exceeded() {
+        if let Some(reason) = self.space.memo().asymmetry().or(self.worlds_exceeded()) {
             return Err(reason);
         }
         if self.disk.is_some() {

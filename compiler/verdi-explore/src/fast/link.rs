@@ -7,7 +7,7 @@ use super::levels::Levels;
 use super::space::{Arrival, LevelWorker, Misfit, StateSpace};
 use super::tally::{Finding, Tally};
 use crate::peers::{PeerLost, Peers, Received};
-use crate::{Coverage, StopReason};
+use crate::{Asymmetry, Coverage, StopReason};
 use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -49,7 +49,7 @@ pub(super) enum Interruption {
 }
 
 /// The interruptions that processes tell each other, by number.
-const INTERRUPTIONS: [Interruption; 7] = [
+const INTERRUPTIONS: [Interruption; 9] = [
     Interruption::Stop(StopReason::PeerLost),
     Interruption::Stop(StopReason::Interrupted),
     Interruption::Stop(StopReason::Time),
@@ -57,6 +57,8 @@ const INTERRUPTIONS: [Interruption; 7] = [
     Interruption::Misfit(Misfit::Memory),
     Interruption::Misfit(Misfit::Mentions),
     Interruption::Misfit(Misfit::Width),
+    Interruption::Stop(StopReason::Asymmetry(Asymmetry::Distinguished)),
+    Interruption::Stop(StopReason::Asymmetry(Asymmetry::Faults)),
 ];
 
 impl Interruption {

@@ -2,7 +2,8 @@ use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::futile::FutileSteps;
 use super::guide::LocalSteps;
 use super::queues::Queues;
-use crate::Options;
+use super::symmetry_guard::SymmetryGuard;
+use crate::{Options, StopReason};
 use rustc_hash::FxHashMap;
 use std::io;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -24,6 +25,8 @@ pub(super) struct Memo<'p> {
     pub(super) local_steps: Option<LocalSteps>,
     /// Given if the search leaves out futile steps.
     pub(super) futile: Option<FutileSteps>,
+    /// Given if the search may use symmetry. `model` is then that of the guard.
+    guard: Option<&'p SymmetryGuard<'p>>,
     driven: RwLock<FxHashMap<(u32, u32, bool), Arc<Firings>>>,
 }
 
@@ -42,6 +45,7 @@ impl<'p> Memo<'p> {
             queues: Queues::new(nodes),
             is_crowded,
             local_steps: None,
+            guard: None,
             driven: RwLock::default(),
         }
     }
@@ -49,6 +53,16 @@ impl<'p> Memo<'p> {
     /// The same, but the steps of single nodes are noted.
     pub(super) fn with_local_steps(model: &'p dyn IndexedModel, options: &Options) -> Self {
         Self { local_steps: Some(LocalSteps::new(model.shape())), ..Self::new(model, options) }
+    }
+
+    /// The same for a search that uses symmetry.
+    pub(super) fn guarded(guard: &'p SymmetryGuard<'p>, options: &Options) -> Self {
+        Self { guard: Some(guard), ..Self::new(guard.model(), options) }
+    }
+
+    /// Why the search must stop, if its nodes have turned out not to be interchangeable.
+    pub(super) fn asymmetry(&self) -> Option<StopReason> {
+        self.guard?.asymmetry().map(StopReason::Asymmetry)
     }
 
     /// See [`IndexedModel::update`].

@@ -4,6 +4,7 @@ use super::checkpoint::{CheckpointError, Checkpoints, LevelFiles, SavedLevel, Sa
 use super::flat;
 use super::memo::Memo;
 use super::run::{self, SearchResult};
+use super::symmetry_guard::SymmetryGuard;
 use super::{attempts, finish, plan_of};
 use crate::peers::{PeerLost, Peers};
 use crate::progress::{Go, Progress};
@@ -97,7 +98,7 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
     // The others are not needed to rebuild runs.
     drop(peers);
     let outcome = result.and_then(|mut result| {
-        if !matches!(result.coverage, Coverage::Stopped(_)) {
+        if !matches!(result.coverage, Coverage::Stopped(reason) if !matches!(reason, StopReason::Asymmetry(_))) {
             files.remove();
         }
         // A search that begins again finds them again.
@@ -144,7 +145,8 @@ fn search(
         ..options.with_all_steps()
     };
     let done = |tally: &_| options.is_done(model.shape(), tally);
-    let (memo, plan) = (Memo::new(model, options), plan_of(model, options, &done));
+    let guard = SymmetryGuard::new(model, options.groups());
+    let (memo, plan) = (Memo::guarded(&guard, options), plan_of(model, options, &done));
     let place = (peers.index(), peers.count());
     let mut ways = flat::ways(options, options.groups());
     let mut from = None;

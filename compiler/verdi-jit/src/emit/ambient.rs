@@ -53,19 +53,29 @@ impl Emit<'_, '_> {
     }
 
     /// The word of a node in a table of the context.
-    pub(super) fn of_node(&mut self, table: i32, node: Operand) -> ir::Value {
+    fn of_node(&mut self, table: i32, node: Operand) -> ir::Value {
         let (table, node) = (self.load(self.ctx, table), self.read_word(node));
         self.word_of(table, node)
     }
 
+    /// The timers or the inputs of a node.
+    pub(super) fn list_of_node(&mut self, table: i32, node: Operand) -> ir::Value {
+        self.forbid_stale();
+        self.of_node(table, node)
+    }
+
     /// A list of packets in flight.
     pub(super) fn packets(&mut self, list: i32) -> ir::Value {
+        self.forbid_stale();
+        self.load(self.ctx, list)
+    }
+
+    /// The lists of the context do not show what a rule itself did to the world.
+    fn forbid_stale(&mut self) {
         if self.function.context == Context::Rule {
-            // The lists do not show what the rule itself did to the packets.
             let stale = self.load(self.ctx, at::STALE);
             self.forbid(stale);
         }
-        self.load(self.ctx, list)
     }
 
     pub(super) fn store_field(&mut self, field: FieldId, value: Operand) {

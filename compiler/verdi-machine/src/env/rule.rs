@@ -39,6 +39,14 @@ impl<'a> RuleEnv<'a> {
 }
 
 impl Env for RuleEnv<'_> {
+    fn timers(&self, node: u32) -> Value {
+        self.machine.tables.armed(self.world.node(node).armed())
+    }
+
+    fn inputs(&self, node: u32) -> Value {
+        self.machine.tables.available_inputs(node, &self.world.observers.value)
+    }
+
     fn var(&self, var: VarId) -> Value {
         self.written.as_ref().unwrap_or(&self.world.vars.value)[var.as_u32() as usize].clone()
     }

@@ -36,6 +36,7 @@ impl Env for LocalEnv<'_> {
 
 /// The environment of a rule's body that reads at most the variables. It records the effects.
 pub(super) struct ScriptEnv<'a> {
+    pub(super) tables: &'a Tables,
     pub(super) packet_id: &'a dyn Fn(&Value) -> u32,
     pub(super) vars: &'a [Value],
     pub(super) written: Option<Vec<Value>>,
@@ -58,6 +59,10 @@ impl ScriptEnv<'_> {
 }
 
 impl Env for ScriptEnv<'_> {
+    fn inputs(&self, node: u32) -> Value {
+        self.tables.inputs[node as usize].clone()
+    }
+
     fn var(&self, var: VarId) -> Value {
         self.written.as_deref().unwrap_or(self.vars)[var.as_u32() as usize].clone()
     }

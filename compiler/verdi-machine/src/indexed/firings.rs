@@ -2,7 +2,7 @@
 
 use super::classes::Class;
 use super::env::{LocalEnv, ScriptEnv};
-use super::table::HeapSize;
+use super::table::{FiringKey, HeapSize};
 use super::{Firing, Firings, IndexedMachine, PacketOp, Update};
 use crate::machine::draw::draw;
 use crate::machine::event::{ExternalEffect, external_effect, input_event};
@@ -184,10 +184,17 @@ impl IndexedMachine<'_> {
         Firing { id, choice: choice_id, target, counters, waits_for }
     }
 
+    /// Runs the body of the firing with this identity.
+    pub(super) fn script_of(&self, (vars, choice): FiringKey) -> Script {
+        let values = vars.map(|vars| self.vars.get(vars)).unwrap_or_default();
+        self.script(&self.choices.get(choice), vars.unwrap_or(0), &values)
+    }
+
     /// Runs the body of a firing.
-    pub(super) fn script(&self, choice: &Choice, vars: u32, values: &[Value]) -> Script {
+    fn script(&self, choice: &Choice, vars: u32, values: &[Value]) -> Script {
         let packet_id = |packet: &Value| self.packets.id(packet.clone());
         let mut env = ScriptEnv {
+            tables: &self.machine.tables,
             packet_id: &packet_id,
             vars: values,
             written: None,

@@ -183,6 +183,22 @@ impl IndexedModel for IndexedMachine<'_> {
         self.rename_choice(renaming, choice)
     }
 
+    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32 {
+        self.rename_event(renaming, event)
+    }
+
+    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32 {
+        self.rename_firing(renaming, firing)
+    }
+
+    fn target(&self, firing: u32) -> Option<u32> {
+        self.scripts.at(firing).event.as_ref().map(|(node, _)| *node)
+    }
+
+    fn traces_agree(&self, one: u32, other: u32) -> bool {
+        self.are_equal_but_for_faults(one, other)
+    }
+
     fn export(&self, part: WorldPart) -> Vec<u8> {
         self.write_part(part)
     }

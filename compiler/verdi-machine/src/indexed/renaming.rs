@@ -68,6 +68,16 @@ impl IndexedMachine<'_> {
         self.trace_id(trace, self.traces.observers.id(renamed.collect::<Vec<_>>()))
     }
 
+    pub(super) fn rename_event(&self, renaming: &[u32], event: u32) -> u32 {
+        renamed(renaming, &self.events.get(event)).map_or(event, |new| self.events.id(new))
+    }
+
+    pub(super) fn rename_firing(&self, renaming: &[u32], firing: u32) -> u32 {
+        let (vars, choice) = self.scripts.key(firing);
+        let key = (vars.map(|vars| self.rename_vars(renaming, vars)), self.rename_choice(renaming, choice));
+        self.scripts.get(&key).unwrap_or_else(|| self.scripts.insert(key, self.script_of(key))).0
+    }
+
     pub(super) fn rename_choice(&self, renaming: &[u32], choice: u32) -> u32 {
         let old = self.choices.get(choice);
         let args = all_renamed(renaming, &old.args);

@@ -170,9 +170,7 @@ impl<'m> IndexedMachine<'m> {
             if !exists(choice, self.choices.len()) || !vars.is_none_or(|vars| exists(vars, self.vars.len())) {
                 return None;
             }
-            let values = vars.map(|vars| self.vars.get(vars)).unwrap_or_default();
-            let script = self.script(&self.choices.get(choice), vars.unwrap_or(0), &values);
-            if self.scripts.insert((vars, choice), script).0 as usize != id {
+            if self.scripts.insert((vars, choice), self.script_of((vars, choice))).0 as usize != id {
                 return None;
             }
         }

@@ -181,6 +181,12 @@ impl<T: HeapSize> Scripts<T> {
         rows.keys().copied().collect()
     }
 
+    /// The key of the firing with an id.
+    pub(super) fn key(&self, id: u32) -> FiringKey {
+        let rows = self.rows.read().unwrap_or_else(PoisonError::into_inner);
+        rows.get_index(id as usize).map_or_else(|| unreachable!("ids come from here"), |(key, _)| *key)
+    }
+
     pub(super) fn at(&self, id: u32) -> Arc<T> {
         let rows = self.rows.read().unwrap_or_else(PoisonError::into_inner);
         match rows.get_index(id as usize) {

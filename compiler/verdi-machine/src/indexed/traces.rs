@@ -66,6 +66,13 @@ impl IndexedMachine<'_> {
         self.observers_id_of(trace).map_or_else(Arc::default, |id| self.traces.observers.get(id))
     }
 
+    pub(super) fn are_equal_but_for_faults(&self, one: u32, other: u32) -> bool {
+        let agree = |(one, other): (&ObserverState, &ObserverState)| one.as_ref().ok() == other.as_ref().ok();
+        one == other
+            || self.history_of(one) == self.history_of(other)
+                && self.observers_of(one).iter().zip(self.observers_of(other).iter()).all(agree)
+    }
+
     /// A history with one more event; the same one for a program that keeps no history.
     pub(super) fn append_event(&self, history: u32, event: u32) -> u32 {
         match self.machine.program().keeps_trace {

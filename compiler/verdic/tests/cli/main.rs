@@ -27,6 +27,7 @@ mod prove;
 mod readme;
 mod requirements;
 mod run;
+mod shortcuts;
 #[cfg(unix)]
 mod solvers;
 mod swarm;

@@ -70,6 +70,10 @@ impl CollapseReduction {
         self.dead_packets
     }
 
+    pub(super) fn leaves_out_rules(&self) -> bool {
+        self.collapsed.is_some()
+    }
+
     pub(super) fn searched<'a>(&'a self, program: &'a Arc<Program>) -> &'a Arc<Program> {
         self.collapsed.as_ref().map_or(program, |collapsed| &collapsed.program)
     }

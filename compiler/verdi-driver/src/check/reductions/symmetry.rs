@@ -62,17 +62,20 @@ pub(super) struct SymmetryReduction {
     unasked: Vec<Group>,
     /// Whether the search supports symmetry reduction.
     is_supported: bool,
+    /// Whether the options forbid it.
+    is_off: bool,
 }
 
 impl SymmetryReduction {
     /// Lowering has checked that the kinds declared `symmetric` are. `takes_out_dead`: whether the search may take dead packets out of flight.
     pub(super) fn of(program: &Program, options: &CheckOptions, takes_out_dead: bool) -> Self {
         let has_liveness = program.properties.values().any(|property| property.kind.is_live());
-        let is_supported =
-            options.engine == EngineKind::Jit && options.search == SearchOrder::Bfs && !has_liveness;
+        let is_fast = options.engine == EngineKind::Jit && options.search == SearchOrder::Bfs;
+        // Histories are not renamed. One is kept even if a parameter switches off all code that reads it.
+        let is_supported = is_fast && !has_liveness && !program.keeps_trace;
         let (used, unasked) =
             if is_supported { choose(program, options, takes_out_dead) } else { Default::default() };
-        Self { used, unasked, is_supported }
+        Self { used, unasked, is_supported, is_off: options.symmetry == SymmetryUse::Off }
     }
 
     /// The groups of interchangeable nodes that a large search uses without being asked.
@@ -106,7 +109,12 @@ impl SymmetryReduction {
                 "{visited} of these worlds were visited: the others differ only by swapping {of}"
             ));
         }
-        if !self.is_supported || stats.omitted > 0 || stats.sets > 0 || stats.distinct < SUGGEST_FROM {
+        if !self.is_supported
+            || self.is_off
+            || stats.omitted > 0
+            || stats.sets > 0
+            || stats.distinct < SUGGEST_FROM
+        {
             return notes;
         }
         let mut others = reduce::symmetry(program).suggestion(program);

@@ -286,6 +286,11 @@ impl ExpansionContext<'_> {
         change: &StepChange<'_>,
     ) -> StepSummary {
         let influence = influences.of_choice(&self.memo.model.choice(change.choice));
+        let reached = influence.node.map_or(u64::MAX, |node| influence.reaches | 1 << node);
+        assert!(
+            change.added.iter().all(|packet| reached >> self.memo.model.ends(*packet).1 & 1 == 1),
+            "a step sends to a node that partial-order reduction thought it could not reach"
+        );
         // Another node could take the last firing of a shared counter.
         let owners = self.memo.model.counter_nodes();
         let is_independent = influence.node.is_some()

@@ -1,0 +1,190 @@
+//! Second opinions on reductions. If one of them disagrees, the search begins again without the reductions in doubt.
+//!
+//! The fast search validates symmetry by itself. All reductions together are tested by a few random runs of the original program: these must
+//! find nothing that a complete search has missed.
+
+use super::reductions::Reductions;
+use super::search::{self, SearchResult, SearchTarget};
+use crate::options::{CheckOptions, CollapseUse, PorUse, SymbolicChoice, SymmetryUse};
+use crate::reporter::Reporter;
+use std::sync::Arc;
+use verdi_core::Program;
+use verdi_explore::{
+    Answer, Asymmetry, Coverage, Go, Options, Outcome, SamplingOptions, StopReason, Strategy,
+};
+
+/// There is one random run for every so many worlds that a search has visited, within limits.
+const WORLDS_PER_RUN: u64 = 1 << 14;
+const RUNS_MIN: u64 = 8;
+const RUNS_MAX: u64 = 1 << 10;
+
+/// The most steps of a random run.
+const STEPS_MAX: u64 = 256;
+
+const PLEASE_REPORT: &str =
+    "This is a bug in verdic, not in your program: please report it, with the file that was checked";
+
+/// Why a search cannot be believed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Doubt {
+    Symmetry(Asymmetry),
+    /// A random run has found something that the search has not.
+    Missed,
+}
+
+impl Doubt {
+    /// The options of the next search.
+    fn fallback(self, options: &CheckOptions) -> CheckOptions {
+        let collapse = if options.reduce { CollapseUse::Auto } else { options.collapse };
+        let without_symmetry = CheckOptions {
+            symmetry: SymmetryUse::Off,
+            reduce: false,
+            collapse,
+            resume: None,
+            ..options.clone()
+        };
+        match self {
+            Self::Symmetry(_) => without_symmetry,
+            Self::Missed => CheckOptions {
+                collapse: CollapseUse::Off,
+                por: PorUse::Off,
+                symbolic: SymbolicChoice::Off,
+                ..without_symmetry
+            },
+        }
+    }
+
+    fn note(self) -> String {
+        let again = "so the search began again with `--symmetry off`";
+        match self {
+            Self::Symmetry(Asymmetry::Faults) => {
+                format!("whether something faults depends on the order of the nodes, {again}")
+            }
+            Self::Symmetry(Asymmetry::Distinguished) => {
+                format!("nodes that seemed interchangeable are not, {again}. {PLEASE_REPORT}")
+            }
+            Self::Missed => format!(
+                "a random run found what the reduced search had missed, so the search began again without reductions. {PLEASE_REPORT}"
+            ),
+        }
+    }
+}
+
+/// Searches a program with the given reductions, and again with fewer if there is doubt about them.
+///
+/// # Errors
+/// See [`search::run`].
+pub(crate) fn search(
+    program: Arc<Program>,
+    reductions: &Reductions,
+    target: &SearchTarget<'_>,
+    options: &CheckOptions,
+    reporter: &mut dyn Reporter,
+) -> anyhow::Result<SearchResult> {
+    let options = &options.begin();
+    let result = search::run(Arc::clone(&program), reductions, target, options, reporter)?;
+    let is_reduced = reductions.were_used(&result.outcome.stats);
+    let doubt = match result.outcome.coverage {
+        Coverage::Stopped(StopReason::Asymmetry(asymmetry)) => Doubt::Symmetry(asymmetry),
+        Coverage::Complete(_) if is_reduced && has_missed(&program, &result.outcome, options) => {
+            Doubt::Missed
+        }
+        _ => return Ok(result),
+    };
+    let options = &doubt.fallback(options);
+    let fewer = Reductions::of(&program, options, target.check.span)
+        .unwrap_or_else(|_| unreachable!("the first search had all of these reductions"));
+    let mut result = search(program, &fewer, target, options, reporter)?;
+    result.notes.insert(0, doubt.note());
+    Ok(result)
+}
+
+/// Whether random runs of a program answer a property that a complete search has not.
+fn has_missed(program: &Arc<Program>, outcome: &Outcome, options: &CheckOptions) -> bool {
+    if !outcome.answers.contains(&Answer::NotFound) {
+        return false;
+    }
+    let visited = if outcome.stats.sets > 0 {
+        outcome.stats.sets
+    } else {
+        outcome.stats.distinct - outcome.stats.omitted
+    };
+    let sampling = SamplingOptions {
+        strategy: Strategy::Uniform,
+        runs: (visited / WORLDS_PER_RUN).clamp(RUNS_MIN, RUNS_MAX),
+        // Random runs take detours.
+        steps: (2 * outcome.stats.levels).min(STEPS_MAX),
+    };
+    let explore_with = Options { workers: 1, count_all: true, ..search::explore_options(options) };
+    let sampled = verdi_search::sample(program, options.engine, &sampling, &explore_with, &mut |_| Go::On);
+    let mut answers = outcome.answers.iter().zip(&sampled.answers);
+    answers.any(|answers| matches!(answers, (Answer::NotFound, Answer::Found(_))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::check::prepare::prepare;
+    use crate::fs::Memory;
+    use crate::reporter::SilentReporter;
+    use crate::session::Session;
+    use verdi_hir::lower;
+
+    /// Searches the first check of a text with the reductions that `--reduce` chooses for the second one.
+    fn with_wrong_reductions(text: &str) -> SearchResult {
+        let session = Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]);
+        let [.., check, other] = &session.program.checks[..] else { panic!("{:?}", session.diagnostics) };
+        let [program, harmless] = [check, other].map(|check| {
+            Arc::new(prepare(&session, check, &lower::Options::default()).unwrap().lowered.program)
+        });
+        let options = CheckOptions { reduce: true, ..CheckOptions::default() };
+        let reductions = Reductions::of(&harmless, &options, check.span).unwrap();
+        let target = SearchTarget { check, title: "it", network: "any", worlds_max: None };
+        search(program, &reductions, &target, &options, &mut SilentReporter).unwrap()
+    }
+
+    fn steps_to_violation(result: &SearchResult) -> usize {
+        let Answer::Found(run) = &result.outcome.answers[0] else { panic!("{:?}", result.outcome) };
+        run.choices.len()
+    }
+
+    #[test]
+    fn a_search_whose_nodes_are_not_interchangeable_begins_again() {
+        let result = with_wrong_reductions(
+            "system Lamps(odd: bool) {
+               node Lamp[3] {
+                 input Press
+                 state level: int = 0
+                 on input Press when level < 2 { level := level + (if odd && self == Lamp[2] { 3 } else { 1 }) }
+               }
+               invariant dim: forall l in Lamp: l.level < 3
+             }
+             check \"odd\" Lamps(odd: true) { under async; holds dim }
+             check \"alike\" Lamps(odd: false) { under async; holds dim }",
+        );
+        assert_eq!(steps_to_violation(&result), 1);
+        assert_eq!(result.notes[0], Doubt::Symmetry(Asymmetry::Distinguished).note());
+    }
+
+    #[test]
+    fn a_search_that_misses_what_a_random_run_finds_begins_again() {
+        // The first property reads packets that the search takes out of flight.
+        let result = with_wrong_reductions(
+            "system Pings {
+               message Ping
+               node Sender {
+                 input Go
+                 state sent: int = 0
+                 on input Go when sent < 2 { sent := sent + 1; send Ping to Sink }
+               }
+               node Sink { on message Ping { } }
+               invariant quiet: packets.is_empty()
+               invariant few: Sender.sent < 3
+             }
+             check \"reads packets\" Pings { under async; holds quiet }
+             check \"does not\" Pings { under async; holds few }",
+        );
+        assert_eq!(steps_to_violation(&result), 1);
+        assert_eq!(result.notes[0], Doubt::Missed.note());
+    }
+}

@@ -1,0 +1,251 @@
+//! Validates symmetry while a search uses it.
+//!
+//! An analysis proposes which nodes are interchangeable. The guard does not rely on it: it stands between the search and the model, repeats
+//! the search's questions under renamings of the nodes, and compares the answers. The search caches answers, so most are asked once.
+//!
+//! The first questions of each sort are repeated under all of [`renamings`], later ones under one of them. This is a test and no proof,
+//! because a group has too many renamings to try all.
+
+mod compare;
+mod renamings;
+
+use crate::Asymmetry;
+use compare::Comparison;
+use renamings::{Renaming, renamings};
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicU64, Ordering};
+use verdi_machine::{
+    Choice, Fault, Firings, IndexedModel, IndexedWorld, Mentions, Shape, Update, WorldMoves, WorldPart,
+    splitmix64,
+};
+
+/// Questions of a sort are repeated under all renamings until there have been this many repetitions.
+const THOROUGH_MAX: u64 = 1 << 12;
+
+/// After that, one in so many questions about whole worlds is repeated. There may be one for every world of the search.
+const WORLDS_PER_REPETITION: u64 = 32;
+
+/// A model whose answers are compared with those under renamings of some nodes.
+pub(super) struct SymmetryGuard<'m> {
+    model: &'m dyn IndexedModel,
+    renamings: Vec<Renaming>,
+    /// How many questions were asked: for enabled firings, for their effects, for traces, for world rules, and for each predicate.
+    firings: AtomicU64,
+    updates: AtomicU64,
+    traces: AtomicU64,
+    world_moves: AtomicU64,
+    predicates: Vec<AtomicU64>,
+    asymmetry: OnceLock<Asymmetry>,
+}
+
+impl<'m> SymmetryGuard<'m> {
+    /// A guard for groups of nodes that are said to be interchangeable.
+    pub(super) fn new(model: &'m dyn IndexedModel, groups: &[Vec<u32>]) -> Self {
+        Self {
+            model,
+            renamings: renamings(model.shape().kinds.len(), groups),
+            firings: AtomicU64::new(0),
+            updates: AtomicU64::new(0),
+            traces: AtomicU64::new(0),
+            world_moves: AtomicU64::new(0),
+            predicates: model.shape().predicates.iter().map(|_| AtomicU64::new(0)).collect(),
+            asymmetry: OnceLock::new(),
+        }
+    }
+
+    /// The model that the search has to ask.
+    pub(super) fn model(&self) -> &dyn IndexedModel {
+        if self.renamings.is_empty() { self.model } else { self }
+    }
+
+    /// The first difference that was found.
+    pub(super) fn asymmetry(&self) -> Option<Asymmetry> {
+        self.asymmetry.get().copied()
+    }
+
+    /// Repeats a question about a part of a world. Questions about the same `part` get the same renaming, and so share its renamed form.
+    fn repeat(
+        &self,
+        asked: &AtomicU64,
+        part: u32,
+        compare: impl Fn(Comparison<'_>) -> Result<(), Asymmetry>,
+    ) {
+        let is_thorough = self.is_thorough(asked.fetch_add(1, Ordering::Relaxed));
+        self.under(if is_thorough { &self.renamings } else { self.one_renaming(part.into()) }, compare);
+    }
+
+    /// Repeats a question about a whole world.
+    fn sample(&self, asked: &AtomicU64, compare: impl Fn(Comparison<'_>) -> Result<(), Asymmetry>) {
+        let asked = asked.fetch_add(1, Ordering::Relaxed);
+        if self.is_thorough(asked) {
+            self.under(&self.renamings, compare);
+        } else if asked.is_multiple_of(WORLDS_PER_REPETITION) {
+            self.under(self.one_renaming(asked), compare);
+        }
+    }
+
+    fn is_thorough(&self, asked: u64) -> bool {
+        asked * (self.renamings.len() as u64) < THOROUGH_MAX
+    }
+
+    fn one_renaming(&self, seed: u64) -> &[Renaming] {
+        std::slice::from_ref(&self.renamings[(splitmix64(seed) % self.renamings.len() as u64) as usize])
+    }
+
+    fn under(&self, renamings: &[Renaming], compare: impl Fn(Comparison<'_>) -> Result<(), Asymmetry>) {
+        let model = self.model;
+        if let Err(asymmetry) =
+            renamings.iter().try_for_each(|renaming| compare(Comparison { model, renaming }))
+        {
+            self.asymmetry.get_or_init(|| asymmetry);
+        }
+    }
+}
+
+impl IndexedModel for SymmetryGuard<'_> {
+    fn initial(&self) -> Result<IndexedWorld, Fault> {
+        let world = self.model.initial()?;
+        self.under(&self.renamings, |renamed| renamed.initial(&world));
+        Ok(world)
+    }
+
+    fn anchored(&self, vars: u32, node: u32, state: u32) -> Firings {
+        let firings = self.model.anchored(vars, node, state);
+        self.repeat(&self.firings, state, |renamed| renamed.anchored(vars, node, state, &firings));
+        firings
+    }
+
+    fn free(&self, vars: u32) -> Firings {
+        let firings = self.model.free(vars);
+        self.repeat(&self.firings, vars, |renamed| renamed.free(vars, &firings));
+        firings
+    }
+
+    fn driven(&self, vars: u32, packet: u32, head: bool) -> Firings {
+        let firings = self.model.driven(vars, packet, head);
+        self.repeat(&self.firings, packet, |renamed| renamed.driven(vars, packet, head, &firings));
+        firings
+    }
+
+    fn update(&self, firing: u32, state: u32) -> Result<Update, Fault> {
+        let update = self.model.update(firing, state);
+        self.repeat(&self.updates, state, |renamed| renamed.update(firing, state, &update));
+        update
+    }
+
+    fn history(&self, trace: u32, event: u32) -> u32 {
+        let after = self.model.history(trace, event);
+        self.sample(&self.traces, |renamed| renamed.history(trace, event, after));
+        after
+    }
+
+    fn observe(&self, world: &IndexedWorld, events: &[u32]) -> u32 {
+        let after = self.model.observe(world, events);
+        self.sample(&self.traces, |renamed| renamed.observe(world, events, after));
+        after
+    }
+
+    fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
+        let moves = self.model.world_moves(world);
+        self.sample(&self.world_moves, |renamed| renamed.world_moves(world, &moves));
+        moves
+    }
+
+    fn evaluate(&self, predicate: u32, world: &IndexedWorld) -> Result<bool, Fault> {
+        let answer = self.model.evaluate(predicate, world);
+        self.sample(&self.predicates[predicate as usize], |renamed| {
+            renamed.evaluate(predicate, world, &answer)
+        });
+        answer
+    }
+
+    fn bytes(&self) -> u64 {
+        self.model.bytes() + self.renamings.iter().map(Renaming::bytes).sum::<u64>()
+    }
+
+    // The other questions run no code of the program.
+
+    fn shape(&self) -> &Shape {
+        self.model.shape()
+    }
+
+    fn open(&self, trace: u32) -> u64 {
+        self.model.open(trace)
+    }
+
+    fn projection(&self, predicate: u32, node: u32, state: u32) -> u32 {
+        self.model.projection(predicate, node, state)
+    }
+
+    fn ends(&self, packet: u32) -> (u32, u32) {
+        self.model.ends(packet)
+    }
+
+    fn choice(&self, choice: u32) -> Choice {
+        self.model.choice(choice)
+    }
+
+    fn renamed_state(&self, renaming: &[u32], kind: u32, state: u32) -> u32 {
+        self.model.renamed_state(renaming, kind, state)
+    }
+
+    fn renamed_packet(&self, renaming: &[u32], packet: u32) -> u32 {
+        self.model.renamed_packet(renaming, packet)
+    }
+
+    fn renamed_vars(&self, renaming: &[u32], vars: u32) -> u32 {
+        self.model.renamed_vars(renaming, vars)
+    }
+
+    fn renamed_history(&self, renaming: &[u32], trace: u32) -> u32 {
+        self.model.renamed_history(renaming, trace)
+    }
+
+    fn renamed_choice(&self, renaming: &[u32], choice: u32) -> u32 {
+        self.model.renamed_choice(renaming, choice)
+    }
+
+    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32 {
+        self.model.renamed_event(renaming, event)
+    }
+
+    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32 {
+        self.model.renamed_firing(renaming, firing)
+    }
+
+    fn target(&self, firing: u32) -> Option<u32> {
+        self.model.target(firing)
+    }
+
+    fn traces_agree(&self, one: u32, other: u32) -> bool {
+        self.model.traces_agree(one, other)
+    }
+
+    fn mentions(&self, part: WorldPart, groups: &[Option<u32>]) -> Option<Mentions> {
+        self.model.mentions(part, groups)
+    }
+
+    fn export(&self, part: WorldPart) -> Vec<u8> {
+        self.model.export(part)
+    }
+
+    fn import(&self, bytes: &[u8]) -> Option<WorldPart> {
+        self.model.import(bytes)
+    }
+
+    fn hash_without_names(&self, kind: u32, state: u32, groups: &[Option<u32>]) -> u64 {
+        self.model.hash_without_names(kind, state, groups)
+    }
+
+    fn state_count(&self, kind: u32) -> u32 {
+        self.model.state_count(kind)
+    }
+
+    fn counter_nodes(&self) -> Vec<Option<u32>> {
+        self.model.counter_nodes()
+    }
+
+    fn save(&self) -> Vec<u8> {
+        self.model.save()
+    }
+}

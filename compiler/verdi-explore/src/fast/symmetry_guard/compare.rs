@@ -1,0 +1,231 @@
+//! Asks a model a question again, with renamed nodes. The new answer must be the renamed first one.
+//!
+//! Traces are not renamed, because the search does not rename them either: they must be the same whichever node is which.
+
+use super::renamings::Renaming;
+use crate::Asymmetry;
+use verdi_core::{FaultKind, PacketStore, PropertyKind, RuleId};
+use verdi_machine::{Fault, Firings, IndexedModel, IndexedWorld, PacketOp, Predicate, Update, WorldMoves};
+
+type Verdict = Result<(), Asymmetry>;
+
+/// Compares the answers of a model with those under a renaming. Each method takes a question and the first answer.
+#[derive(Clone, Copy)]
+pub(super) struct Comparison<'a> {
+    pub(super) model: &'a dyn IndexedModel,
+    pub(super) renaming: &'a Renaming,
+}
+
+impl Comparison<'_> {
+    pub(super) fn initial(self, world: &IndexedWorld) -> Verdict {
+        require(self.world(world) == *world)
+    }
+
+    pub(super) fn anchored(self, vars: u32, node: u32, state: u32, firings: &Firings) -> Verdict {
+        self.firings(firings, &self.model.anchored(self.vars(vars), self.node(node), self.state(node, state)))
+    }
+
+    pub(super) fn free(self, vars: u32, firings: &Firings) -> Verdict {
+        self.firings(firings, &self.model.free(self.vars(vars)))
+    }
+
+    pub(super) fn driven(self, vars: u32, packet: u32, head: bool, firings: &Firings) -> Verdict {
+        self.firings(firings, &self.model.driven(self.vars(vars), self.packet(packet), head))
+    }
+
+    pub(super) fn update(self, firing: u32, state: u32, first: &Result<Update, Fault>) -> Verdict {
+        let (model, renaming) = (self.model, self.renaming);
+        let (target, (renamed_firing, renamed_target)) = renaming.firings.get_or(firing, || {
+            let renamed = model.renamed_firing(&renaming.names, firing);
+            (model.target(firing), (renamed, model.target(renamed)))
+        });
+        if target.map(|node| self.node(node)) != renamed_target {
+            return Err(first.as_ref().err().map_or(Asymmetry::Distinguished, asymmetry_of));
+        }
+        let renamed_state = |state| target.map_or(state, |node| self.state(node, state));
+        let second = model.update(renamed_firing, renamed_state(state));
+        let Some((first, mut second)) = both(first.as_ref(), second)? else { return Ok(()) };
+        let renamed_op = |op: &PacketOp| match *op {
+            PacketOp::Add(packet) => PacketOp::Add(self.packet(packet)),
+            PacketOp::Remove(packet) => PacketOp::Remove(self.packet(packet)),
+        };
+        let ops = || first.packets.iter().map(renamed_op);
+        require(
+            first.state.map(renamed_state) == second.state
+                && first.vars.map(|vars| self.vars(vars)) == second.vars
+                && first.events.iter().map(|event| self.event(*event)).eq(second.events)
+                && self.outputs_agree(first.outputs, second.outputs)
+                && (ops().eq(second.packets.iter().copied())
+                    || self.normalized(&mut ops().collect::<Vec<_>>())
+                        == self.normalized(&mut second.packets)),
+        )
+    }
+
+    pub(super) fn history(self, trace: u32, event: u32, after: u32) -> Verdict {
+        require(self.model.traces_agree(after, self.model.history(trace, self.event(event))))
+    }
+
+    pub(super) fn observe(self, world: &IndexedWorld, events: &[u32], after: u32) -> Verdict {
+        let events: Vec<u32> = events.iter().map(|event| self.event(*event)).collect();
+        require(self.model.traces_agree(after, self.model.observe(&self.world(world), &events)))
+    }
+
+    pub(super) fn evaluate(
+        self,
+        predicate: u32,
+        world: &IndexedWorld,
+        first: &Result<bool, Fault>,
+    ) -> Verdict {
+        let Predicate { nodes, vars, packets, .. } = &self.model.shape().predicates[predicate as usize];
+        let mut renamed = world.clone();
+        nodes.iter().for_each(|node| renamed.nodes[*node as usize] = self.state_named(*node, world));
+        if *vars {
+            renamed.vars = self.vars(world.vars);
+        }
+        if *packets {
+            renamed.packets = self.packets(&world.packets);
+        }
+        match (first, self.model.evaluate(predicate, &renamed)) {
+            (Ok(first), Ok(second)) => require(*first == second),
+            (Err(_), Err(_)) => Ok(()),
+            (Ok(_), Err(_)) | (Err(_), Ok(_)) => Err(Asymmetry::Faults),
+        }
+    }
+
+    pub(super) fn world_moves(self, world: &IndexedWorld, first: &WorldMoves) -> Verdict {
+        let mut second = self.model.world_moves(&self.world(world));
+        faults_agree(&first.faults, &second.faults)?;
+        let mut moves: Vec<_> =
+            first.moves.iter().map(|(choice, after)| (self.choice(*choice), after)).collect();
+        moves.sort_by_key(|(choice, _)| *choice);
+        second.moves.sort_by_key(|(choice, _)| *choice);
+        require(moves.len() == second.moves.len() && first.held_back == second.held_back)?;
+        for ((choice, after), (other_choice, other)) in moves.into_iter().zip(second.moves) {
+            require(choice == other_choice)?;
+            // A step that faults may have given some of its outputs.
+            let Some((after, other)) = both(after.as_ref(), other)? else {
+                second.outputs = first.outputs;
+                continue;
+            };
+            require(self.model.traces_agree(after.trace, other.trace))?;
+            require(IndexedWorld { trace: other.trace, ..self.world(after) } == other)?;
+        }
+        require(self.outputs_agree(first.outputs, second.outputs))
+    }
+
+    fn firings(self, first: &Firings, second: &Firings) -> Verdict {
+        faults_agree(&first.faults, &second.faults)?;
+        let mut renamed: Vec<u32> = first.firings.iter().map(|firing| self.choice(firing.choice)).collect();
+        let mut choices: Vec<u32> = second.firings.iter().map(|firing| firing.choice).collect();
+        renamed.sort_unstable();
+        choices.sort_unstable();
+        require(renamed == choices)
+    }
+
+    /// Whether a step gives any output matters only to deadlocks. Observers see the outputs as events.
+    fn outputs_agree(self, first: bool, second: bool) -> bool {
+        first == second || !self.model.shape().properties.contains(&PropertyKind::NoDeadlock)
+    }
+
+    /// Changes of packets, sorted as far as their order has no effect: it has only for one packet, or for one queue.
+    fn normalized(self, ops: &mut [PacketOp]) -> &[PacketOp] {
+        let packet = |op: &PacketOp| {
+            let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = *op;
+            packet
+        };
+        if self.model.shape().packets != PacketStore::Fifo {
+            ops.sort_by_key(packet);
+            return ops;
+        }
+        ops.sort_by_key(|op| self.model.ends(packet(op)));
+        let queue = |op: &PacketOp| matches!(op, PacketOp::Remove(_)).then(|| self.model.ends(packet(op)));
+        let removals = ops.chunk_by_mut(|one, next| queue(one).is_some() && queue(one) == queue(next));
+        removals.for_each(|removals| removals.sort_by_key(packet));
+        ops
+    }
+
+    fn world(self, world: &IndexedWorld) -> IndexedWorld {
+        let mut remaining = world.remaining.clone();
+        for (counter, node) in self.model.counter_nodes().into_iter().enumerate() {
+            if let Some(node) = node {
+                remaining[counter - node as usize + self.node(node) as usize] = world.remaining[counter];
+            }
+        }
+        IndexedWorld {
+            nodes: (0..world.nodes.len() as u32).map(|node| self.state_named(node, world)).collect(),
+            vars: self.vars(world.vars),
+            trace: world.trace,
+            remaining,
+            packets: self.packets(&world.packets),
+        }
+    }
+
+    /// The state of the node that has this name in the renamed world.
+    fn state_named(self, name: u32, world: &IndexedWorld) -> u32 {
+        let node = self.renaming.inverse[name as usize];
+        self.state(node, world.nodes[node as usize])
+    }
+
+    fn packets(self, packets: &[u32]) -> Vec<u32> {
+        let mut renamed: Vec<u32> = packets.iter().map(|packet| self.packet(*packet)).collect();
+        match self.model.shape().packets {
+            PacketStore::Bag | PacketStore::Set => renamed.sort_unstable(),
+            PacketStore::Fifo => renamed.sort_by_key(|packet| self.model.ends(*packet)),
+        }
+        renamed
+    }
+
+    fn node(self, node: u32) -> u32 {
+        self.renaming.names[node as usize]
+    }
+
+    fn state(self, node: u32, state: u32) -> u32 {
+        self.model.renamed_state(&self.renaming.names, self.model.shape().kinds[node as usize], state)
+    }
+
+    fn vars(self, vars: u32) -> u32 {
+        if self.model.shape().has_vars { self.model.renamed_vars(&self.renaming.names, vars) } else { vars }
+    }
+
+    fn packet(self, packet: u32) -> u32 {
+        self.model.renamed_packet(&self.renaming.names, packet)
+    }
+
+    fn event(self, event: u32) -> u32 {
+        self.model.renamed_event(&self.renaming.names, event)
+    }
+
+    fn choice(self, choice: u32) -> u32 {
+        self.renaming.choices.get_or(choice, || self.model.renamed_choice(&self.renaming.names, choice))
+    }
+}
+
+fn require(is_same: bool) -> Verdict {
+    is_same.then_some(()).ok_or(Asymmetry::Distinguished)
+}
+
+/// Both results, or none if both fault. Which of several faults comes first may depend on the order of the nodes.
+fn both<A, B>(first: Result<A, &Fault>, second: Result<B, Fault>) -> Result<Option<(A, B)>, Asymmetry> {
+    match (first, second) {
+        (Ok(first), Ok(second)) => Ok(Some((first, second))),
+        (Err(_), Err(_)) => Ok(None),
+        (Err(fault), Ok(_)) => Err(asymmetry_of(fault)),
+        (Ok(_), Err(fault)) => Err(asymmetry_of(&fault)),
+    }
+}
+
+/// The same rules must fault in their domains or guards.
+fn faults_agree(first: &[(RuleId, Fault)], second: &[(RuleId, Fault)]) -> Verdict {
+    let is_in = |faults: &[(RuleId, Fault)], rule: RuleId| faults.iter().any(|(other, _)| *other == rule);
+    let one_sided =
+        first.iter().chain(second).find(|(rule, _)| !is_in(first, *rule) || !is_in(second, *rule));
+    one_sided.map_or(Ok(()), |(_, fault)| Err(asymmetry_of(fault)))
+}
+
+/// What it means if a step faults in only one order of the nodes.
+fn asymmetry_of(fault: &Fault) -> Asymmetry {
+    match fault.kind {
+        FaultKind::OutOfFuel | FaultKind::TooLarge => Asymmetry::Faults,
+        _ => Asymmetry::Distinguished,
+    }
+}
