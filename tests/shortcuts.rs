@@ -62,6 +62,25 @@ fn the_guard_alone_catches_what_depends_on_the_order_of_nodes() {
     }
 }
 
+#[test]
+fn the_guard_still_notices_a_rare_step_late_in_a_search() {
+    let text = "system Late {
+      node Peer[4] { }
+      node Boss {
+        input Tick | Prefer(peer: Peer) | Choose
+        state ticks: int = 0
+        state preferred: Option<Peer> = None
+        state is_first: bool = false
+        on input Tick when ticks < 3000 { ticks := ticks + 1 }
+        on input Prefer(peer) { preferred := Some(peer) }
+        on input Choose when ticks == 3000 { is_first := preferred == Peer.first() }
+      }
+    }
+    check \"late\" Late { under async }";
+    let (_, program) = models::of_text(text).remove(0);
+    assert_eq!(Searches::of(&program).trusting(24).coverage, CAUGHT);
+}
+
 /// Whether the analysis accepts the loops of a program, and whether the guard does.
 fn judge_loops(program: &Program) -> (bool, bool) {
     let searches = Searches::of(program);

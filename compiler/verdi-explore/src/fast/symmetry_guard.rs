@@ -3,8 +3,8 @@
 //! An analysis proposes which nodes are interchangeable. The guard does not rely on it: it stands between the search and the model, repeats
 //! the search's questions under renamings of the nodes, and compares the answers. The search caches answers, so most are asked once.
 //!
-//! The first questions of each sort are repeated under all of [`renamings`], later ones under one of them. This is a test and no proof,
-//! because a group has too many renamings to try all.
+//! The first questions of each sort are repeated under all of [`renamings`]. After that, the guard concentrates on steps of a new kind, and
+//! samples the rest. This is a test and no proof, because a group has too many renamings to try all.
 
 mod compare;
 mod renamings;
@@ -13,17 +13,25 @@ use crate::Asymmetry;
 use compare::Comparison;
 use renamings::{Renaming, renamings};
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
 use verdi_machine::{
     Choice, Fault, Firings, IndexedModel, IndexedWorld, Mentions, Shape, Update, WorldMoves, WorldPart,
-    splitmix64,
+    hash_words, splitmix64,
 };
 
 /// Questions of a sort are repeated under all renamings until there have been this many repetitions.
 const THOROUGH_MAX: u64 = 1 << 12;
 
-/// After that, one in so many questions about whole worlds is repeated. There may be one for every world of the search.
-const WORLDS_PER_REPETITION: u64 = 32;
+/// After that, one in so many questions is repeated, under one renaming. There may be one question for every world of the search.
+const QUESTIONS_PER_REPETITION: u64 = 32;
+
+/// Steps are of one kind if they have the same firing and an effect of the same form. So many of each kind are still repeated under all
+/// renamings, and so many under one.
+const THOROUGH_OF_KIND: u8 = 2;
+const REPEATED_OF_KIND: u8 = 16;
+
+/// The number of counters for kinds of steps. Kinds that share one are sampled sooner.
+const KINDS: usize = 1 << 16;
 
 /// A model whose answers are compared with those under renamings of some nodes.
 pub(super) struct SymmetryGuard<'m> {
@@ -35,6 +43,8 @@ pub(super) struct SymmetryGuard<'m> {
     traces: AtomicU64,
     world_moves: AtomicU64,
     predicates: Vec<AtomicU64>,
+    /// By the hash of a kind of steps: how many were repeated.
+    kinds: OnceLock<Vec<AtomicU8>>,
     asymmetry: OnceLock<Asymmetry>,
 }
 
@@ -49,6 +59,7 @@ impl<'m> SymmetryGuard<'m> {
             traces: AtomicU64::new(0),
             world_moves: AtomicU64::new(0),
             predicates: model.shape().predicates.iter().map(|_| AtomicU64::new(0)).collect(),
+            kinds: OnceLock::new(),
             asymmetry: OnceLock::new(),
         }
     }
@@ -63,29 +74,29 @@ impl<'m> SymmetryGuard<'m> {
         self.asymmetry.get().copied()
     }
 
-    /// Repeats a question about a part of a world. Questions about the same `part` get the same renaming, and so share its renamed form.
-    fn repeat(
-        &self,
-        asked: &AtomicU64,
-        part: u32,
-        compare: impl Fn(Comparison<'_>) -> Result<(), Asymmetry>,
-    ) {
-        let is_thorough = self.is_thorough(asked.fetch_add(1, Ordering::Relaxed));
-        self.under(if is_thorough { &self.renamings } else { self.one_renaming(part.into()) }, compare);
-    }
-
-    /// Repeats a question about a whole world.
-    fn sample(&self, asked: &AtomicU64, compare: impl Fn(Comparison<'_>) -> Result<(), Asymmetry>) {
-        let asked = asked.fetch_add(1, Ordering::Relaxed);
-        if self.is_thorough(asked) {
-            self.under(&self.renamings, compare);
-        } else if asked.is_multiple_of(WORLDS_PER_REPETITION) {
-            self.under(self.one_renaming(asked), compare);
+    /// The renamings for the next question of a sort.
+    fn sample(&self, asked: &AtomicU64) -> &[Renaming] {
+        match asked.fetch_add(1, Ordering::Relaxed) {
+            asked if asked * (self.renamings.len() as u64) < THOROUGH_MAX => &self.renamings,
+            asked if splitmix64(asked).is_multiple_of(QUESTIONS_PER_REPETITION) => self.one_renaming(!asked),
+            _ => &[],
         }
     }
 
-    fn is_thorough(&self, asked: u64) -> bool {
-        asked * (self.renamings.len() as u64) < THOROUGH_MAX
+    /// The renamings for a step, if few of its kind were repeated.
+    fn for_new_kind(&self, firing: u32, state: u32, update: &Result<Update, Fault>) -> &[Renaming] {
+        let form = update.as_ref().map_or(u64::MAX, |update| {
+            let lengths = update.packets.len() << 16 | update.events.len();
+            (lengths as u64) << 2 | u64::from(update.state.is_some()) << 1 | u64::from(update.outputs)
+        });
+        let kinds = self.kinds.get_or_init(|| (0..KINDS).map(|_| AtomicU8::new(0)).collect());
+        let repeated = &kinds[hash_words([firing.into(), form]) as usize % KINDS];
+        let next = |count: u8| (count < REPEATED_OF_KIND).then(|| count + 1);
+        match repeated.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next) {
+            Ok(..THOROUGH_OF_KIND) => &self.renamings,
+            Ok(_) => self.one_renaming(state.into()),
+            Err(_) => &[],
+        }
     }
 
     fn one_renaming(&self, seed: u64) -> &[Renaming] {
@@ -111,49 +122,51 @@ impl IndexedModel for SymmetryGuard<'_> {
 
     fn anchored(&self, vars: u32, node: u32, state: u32) -> Firings {
         let firings = self.model.anchored(vars, node, state);
-        self.repeat(&self.firings, state, |renamed| renamed.anchored(vars, node, state, &firings));
+        self.under(self.sample(&self.firings), |renamed| renamed.anchored(vars, node, state, &firings));
         firings
     }
 
     fn free(&self, vars: u32) -> Firings {
         let firings = self.model.free(vars);
-        self.repeat(&self.firings, vars, |renamed| renamed.free(vars, &firings));
+        self.under(self.sample(&self.firings), |renamed| renamed.free(vars, &firings));
         firings
     }
 
     fn driven(&self, vars: u32, packet: u32, head: bool) -> Firings {
         let firings = self.model.driven(vars, packet, head);
-        self.repeat(&self.firings, packet, |renamed| renamed.driven(vars, packet, head, &firings));
+        self.under(self.sample(&self.firings), |renamed| renamed.driven(vars, packet, head, &firings));
         firings
     }
 
     fn update(&self, firing: u32, state: u32) -> Result<Update, Fault> {
         let update = self.model.update(firing, state);
-        self.repeat(&self.updates, state, |renamed| renamed.update(firing, state, &update));
+        let sampled = self.sample(&self.updates);
+        let renamings = if sampled.is_empty() { self.for_new_kind(firing, state, &update) } else { sampled };
+        self.under(renamings, |renamed| renamed.update(firing, state, &update));
         update
     }
 
     fn history(&self, trace: u32, event: u32) -> u32 {
         let after = self.model.history(trace, event);
-        self.sample(&self.traces, |renamed| renamed.history(trace, event, after));
+        self.under(self.sample(&self.traces), |renamed| renamed.history(trace, event, after));
         after
     }
 
     fn observe(&self, world: &IndexedWorld, events: &[u32]) -> u32 {
         let after = self.model.observe(world, events);
-        self.sample(&self.traces, |renamed| renamed.observe(world, events, after));
+        self.under(self.sample(&self.traces), |renamed| renamed.observe(world, events, after));
         after
     }
 
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
         let moves = self.model.world_moves(world);
-        self.sample(&self.world_moves, |renamed| renamed.world_moves(world, &moves));
+        self.under(self.sample(&self.world_moves), |renamed| renamed.world_moves(world, &moves));
         moves
     }
 
     fn evaluate(&self, predicate: u32, world: &IndexedWorld) -> Result<bool, Fault> {
         let answer = self.model.evaluate(predicate, world);
-        self.sample(&self.predicates[predicate as usize], |renamed| {
+        self.under(self.sample(&self.predicates[predicate as usize]), |renamed| {
             renamed.evaluate(predicate, world, &answer)
         });
         answer

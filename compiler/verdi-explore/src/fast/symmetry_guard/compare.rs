@@ -180,7 +180,10 @@ impl Comparison<'_> {
     }
 
     fn state(self, node: u32, state: u32) -> u32 {
-        self.model.renamed_state(&self.renaming.names, self.model.shape().kinds[node as usize], state)
+        let kind = self.model.shape().kinds[node as usize];
+        self.renaming
+            .states
+            .get_or((kind, state), || self.model.renamed_state(&self.renaming.names, kind, state))
     }
 
     fn vars(self, vars: u32) -> u32 {

@@ -10,6 +10,8 @@ pub(super) struct Renaming {
     pub(super) names: Vec<u32>,
     /// By new name: the node.
     pub(super) inverse: Vec<u32>,
+    /// By kind and state.
+    pub(super) states: Cache<(u32, u32), u32>,
     pub(super) choices: Cache<u32, u32>,
     /// By firing: its own target, and the renamed firing with its target.
     pub(super) firings: Cache<u32, (Option<u32>, (u32, Option<u32>))>,
@@ -23,12 +25,18 @@ impl Renaming {
         for (node, name) in group.iter().zip(renamed) {
             (names[*node as usize], inverse[*name as usize]) = (*name, *node);
         }
-        Self { names, inverse, choices: Cache::default(), firings: Cache::default() }
+        Self {
+            names,
+            inverse,
+            states: Cache::default(),
+            choices: Cache::default(),
+            firings: Cache::default(),
+        }
     }
 
     /// The approximate size in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        self.choices.bytes() + self.firings.bytes()
+        self.states.bytes() + self.choices.bytes() + self.firings.bytes()
     }
 }
 
