@@ -67,7 +67,7 @@ fn compare(what: &str, machine: &Machine, max: u64, parts: u64, file: &Path) -> 
         if uninterrupted.coverage == Coverage::Stopped(StopReason::Worlds) {
             continue;
         }
-        let distinct = uninterrupted.stats.distinct;
+        let distinct = uninterrupted.stats.visited();
         for limit in (1..parts).map(|part| distinct * part / parts).chain([distinct - 1]) {
             // Without `count_all`, a search may answer all properties before it reaches the limit.
             let _ = fs::remove_file(file);

@@ -81,7 +81,7 @@ struct Comparison {
     checks: usize,
     replayed: usize,
     /// The number of worlds with all steps, and without those that are left out.
-    worlds: [u64; 2],
+    worlds: [u128; 2],
 }
 
 /// Compares the searches of a program's checks under a network.
@@ -324,7 +324,7 @@ fn a_packet_that_is_first_ignored_late_is_taken_out_too() {
         explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On).stats.distinct
     };
     // From the 30th input on, any number of the words so far may be in flight.
-    assert_eq!(worlds(DeadPacketUse::Keep), 30 + (2..=12).sum::<u64>());
+    assert_eq!(worlds(DeadPacketUse::Keep), 30 + (2..=12).sum::<u128>());
     assert_eq!(worlds(DeadPacketUse::TakeOut), 41);
     assert_eq!(worlds(DeadPacketUse::TakeOutIfWorthwhile), 41);
 }

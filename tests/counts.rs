@@ -65,18 +65,18 @@ fn peer(file: &str, title: &str) -> Machine {
 }
 
 /// The counts of a complete search.
-fn counts(outcome: &Outcome) -> (u64, u64, u64) {
+fn counts(outcome: &Outcome) -> (u128, u128, u64) {
     assert_eq!(outcome.coverage, Coverage::Complete(Default::default()), "nothing bounds it");
     (outcome.stats.distinct, outcome.stats.transitions, outcome.stats.levels)
 }
 
-fn count_fast(machine: &Machine, workers: usize) -> (u64, u64, u64) {
+fn count_fast(machine: &Machine, workers: usize) -> (u128, u128, u64) {
     let options = Options { count_all: true, workers, ..Options::default() };
     counts(&explore_indexed(|| IndexedMachine::new(machine), &options, &mut |_| Go::On))
 }
 
 /// The number of distinct worlds of a check. All searches must agree on it, and on the other counts.
-fn distinct(file: &str, title: &str) -> u64 {
+fn distinct(file: &str, title: &str) -> u128 {
     let machine = peer(file, title);
     let options = Options { count_all: true, ..Options::default() };
     let reference = counts(&explore(&machine, &options, &mut |_| Go::On));
@@ -120,7 +120,7 @@ fn a_run_is_the_same_if_further_workers_join_on_the_way() {
             let options =
                 Options { workers, symmetric: symmetric.clone(), parents_max, ..Options::default() };
             let outcome = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
-            (outcome.answers, outcome.stats.distinct, outcome.stats.transitions)
+            (outcome.answers, outcome.stats.visited(), outcome.stats.transitions)
         };
         let alone = search(1);
         assert!(alone.0.iter().any(|answer| matches!(answer, Answer::Found(_))));
@@ -132,7 +132,7 @@ fn a_run_is_the_same_if_further_workers_join_on_the_way() {
 }
 
 /// Checks that take the fast search several seconds, with their numbers of distinct worlds and of levels.
-const LARGE: [(&str, &str, u64, u64); 10] = [
+const LARGE: [(&str, &str, u128, u64); 10] = [
     ("lock.verdi", "lock(4, 2)", 184_464, 41),
     ("lock.verdi", "lock(3, 4)", 3_360_735, 61),
     ("lock.verdi", "lock(5, 2)", 8_078_616, 51),

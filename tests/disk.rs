@@ -240,11 +240,11 @@ fn growing(name: &str, title: &str) -> Program {
 fn worlds_on_disk_are_repacked_when_the_layout_changes() {
     let options = Options { count_all: true, ..Options::default() };
     let in_memory = compare("states", growing("states", "states"), &options, &[1 << 18]);
-    assert_eq!(in_memory.stats.distinct, 70_u64.pow(3));
+    assert_eq!(in_memory.stats.distinct, 70_u128.pow(3));
     assert!(matches!(&in_memory.answers[0], Answer::Found(run) if run.choices.len() == 66));
     let in_memory = compare("copies", growing("copies", "copies"), &options, &[1 << 18, 1 << 20]);
     // For each sender, the notes that it has not sent yet, and those in flight.
-    assert_eq!(in_memory.stats.distinct, (35 * 34 / 2_u64).pow(2));
+    assert_eq!(in_memory.stats.distinct, (35 * 34 / 2_u128).pow(2));
 }
 
 #[test]

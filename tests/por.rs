@@ -47,8 +47,8 @@ fn shows(machine: &Machine, id: PropertyId, run: &Run) -> bool {
 struct Totals {
     checks: usize,
     smaller: usize,
-    full_worlds: u64,
-    reduced_worlds: u64,
+    full_worlds: u128,
+    reduced_worlds: u128,
     found: usize,
 }
 

@@ -52,7 +52,7 @@ fn compare(seed: u64, text: &str) -> Tally {
     let mut tally = Tally::new();
     let (_, program) = models::of_text(text).pop().expect("there is a check");
     let (place, (program, reference)) = (format!("seed {seed}"), limit_worlds(program));
-    if let Ok(counted) = oracle::count(&Interp::new(program.clone()), reference.stats.distinct) {
+    if let Ok(counted) = oracle::count(&Interp::new(program.clone()), reference.stats.visited()) {
         let counted = counted.expect("the oracle finds no more worlds");
         agree::assert_counts(&place, &program, &reference, &counted);
     }

@@ -129,7 +129,7 @@ fn compare_with(name: &str, program: &Program, groups: &[Vec<u32>], worlds_max: 
     if full.coverage == Coverage::Stopped(StopReason::Worlds) {
         return false;
     }
-    let expected = classes(&machine, groups) as u64;
+    let expected = classes(&machine, groups) as u128;
     // Nodes that mention each other are compared as graphs in one search, and by all renamings in the other.
     for (workers, few_renamings) in [(1, 0), (2, u64::MAX)] {
         let options = Options {
@@ -417,6 +417,6 @@ fn the_symbolic_search_takes_over_from_one_with_interchangeable_nodes() {
     });
     assert!(fast.omitted > 0 && fast.sets == 0 && raced.sets > 0, "{fast:?} {raced:?}");
     // A talker has said up to seven words, any of which may be in flight.
-    assert_eq!((fast.distinct, raced.distinct), (255_u64.pow(3), 255_u64.pow(3)));
+    assert_eq!((fast.distinct, raced.distinct), (255_u128.pow(3), 255_u128.pow(3)));
     assert_eq!((raced.transitions, raced.levels), (fast.transitions, fast.levels));
 }

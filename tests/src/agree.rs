@@ -16,7 +16,7 @@ use crate::oracle::Counts;
 #[derive(Debug, PartialEq)]
 struct Result {
     coverage: Coverage,
-    counts: Option<(u64, u64, u64)>,
+    counts: Option<(u128, u128, u64)>,
     answers: Vec<Option<(usize, bool)>>,
     undecided: usize,
     untraced: usize,
@@ -115,7 +115,7 @@ pub fn assert_liveness_search(place: &str, program: &Program, reference: &Outcom
     let outcome = explore_liveness(
         &model,
         FairRules { assumed: &fairness, less: &fairness },
-        reference.stats.distinct / 2,
+        reference.stats.visited() / 2,
         &Options::default(),
         &mut |_| Go::On,
     );

@@ -34,9 +34,9 @@ struct World {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Counts {
     /// Distinct worlds.
-    pub distinct: u64,
+    pub distinct: u128,
     /// Firings that led to a world.
-    pub transitions: u64,
+    pub transitions: u128,
     /// Levels, including that of the initial world.
     pub levels: u64,
     /// For each property, the length of a shortest run to a world that violates it, or satisfies it for `reaches`.
@@ -57,8 +57,8 @@ pub fn count(engine: &dyn Engine, worlds_max: u64) -> Result<Option<Counts>, Fau
         Counts { distinct: 0, transitions: 0, levels: 0, found: vec![None; program.properties.len()] };
     while let Some((world, depth)) = frontier.pop_front() {
         counts.levels = depth + 1;
-        counts.distinct = visited.len() as u64;
-        if counts.distinct > worlds_max {
+        counts.distinct = visited.len() as u128;
+        if counts.distinct > worlds_max.into() {
             return Ok(None);
         }
         let expanded = may_be_expanded(engine, &world);

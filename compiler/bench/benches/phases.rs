@@ -45,7 +45,7 @@ fn searches(criterion: &mut Criterion) {
         let native = || CompiledMachine::new(&machine, Jit::new(Arc::clone(&program)));
         let fast = || explore_indexed(native, &options, &mut |_| Go::On);
         let mut group = criterion.benchmark_group(check);
-        group.sample_size(20).throughput(Throughput::Elements(clear().stats.transitions));
+        group.sample_size(20).throughput(Throughput::Elements(clear().stats.transitions as u64));
         group.bench_function("clear", |bencher| bencher.iter(|| black_box(clear())));
         group.bench_function("fast", |bencher| bencher.iter(|| black_box(fast())));
         group.finish();

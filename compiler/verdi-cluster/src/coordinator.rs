@@ -1,13 +1,15 @@
 use crate::exchange::Connected;
 use crate::message::{Job, Reply, Request, SearchId, SharedOptions, prepare, receive, send, version};
-use crate::{Hosts, Secret};
+use crate::watch::Watch;
+use crate::{Hosts, Saves, Secret};
 use anyhow::{Context, anyhow};
 use std::net::{TcpStream, ToSocketAddrs};
-use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::Program;
-use verdi_explore::{Coverage, DeadPacketUse, Go, Options, Outcome, Phase, Stats, StopReason};
+use verdi_explore::{
+    Answer, Coverage, DeadPacketUse, Go, Options, Outcome, Phase, SavedLevel, Stats, StopReason,
+};
 
 /// How long it may take to connect to a worker.
 const CONNECT: Duration = Duration::from_secs(5);
@@ -20,17 +22,6 @@ const LOSSES_MAX: usize = 5;
 
 /// After a search has run for so long, earlier losses do not count any more.
 const STABLE: Duration = Duration::from_secs(600);
-
-/// Where the process that begins a search saves its part.
-#[derive(Clone, Copy, Debug)]
-pub enum Saves<'a> {
-    /// In a temporary folder, for this search alone.
-    Temporary,
-    /// In files whose paths begin with this one. The search begins at its first world.
-    To(&'a Path),
-    /// The same, but the search continues from these files.
-    From(&'a Path),
-}
 
 /// The result of a search with workers.
 #[derive(Debug)]
@@ -47,7 +38,7 @@ pub struct Searched {
 /// the last level that all processes saved; they save it as often as `every` allows.
 ///
 /// # Errors
-/// The workers cannot be used.
+/// The workers or the files cannot be used.
 pub fn search(
     hosts: &Hosts,
     title: &str,
@@ -57,7 +48,15 @@ pub fn search(
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> anyhow::Result<Searched> {
     let options = &Options { dead_packets: DeadPacketUse::Keep, ..options.with_all_steps() };
+    let watch = Watch::new(options.until, progress);
+    let (progress, gives_up) = (&mut |stats: &Stats| watch.report(stats), &|| watch.gives_up());
     let anchors = match verdi_search::fast_if_small(program, options, progress) {
+        // A small search is never saved, so below, the files turn out to be missing or those of another one.
+        Ok(outcome)
+            if matches!(saves, Saves::From(_)) && !matches!(outcome.coverage, Coverage::Stopped(_)) =>
+        {
+            Vec::new()
+        }
         Ok(outcome) => return Ok(Searched { outcome, notes: Vec::new(), is_saved: false }),
         Err(anchors) => anchors,
     };
@@ -66,7 +65,7 @@ pub fn search(
         Saves::Temporary => &temporary.path().join("part"),
         Saves::To(base) | Saves::From(base) => base,
     };
-    let mut job = Job {
+    let job = Job {
         version: version(),
         search: SearchId::default(),
         title: title.to_owned(),
@@ -76,21 +75,31 @@ pub fn search(
         anchors,
         options: SharedOptions::of(options),
         checkpoint_every: every,
+        is_kept: !matches!(saves, Saves::Temporary),
     };
     let files = job.files(base);
-    if matches!(saves, Saves::To(_)) {
-        files.remove();
-    }
-    let is_kept = !matches!(saves, Saves::Temporary);
+    let levels = saves.open(&files)?;
     let ended = |outcome: Outcome, notes: Vec<String>| {
-        let is_saved = is_kept && matches!(outcome.coverage, Coverage::Stopped(_)) && files.exist();
+        let is_saved = job.is_kept && matches!(outcome.coverage, Coverage::Stopped(_)) && files.exist();
         Ok(Searched { outcome, notes, is_saved })
     };
     let (mut losses, mut notes) = (0, Vec::new());
-    let mut peers = connect(hosts, &mut job)?;
+    let mut sockets = match watch.wait_for(Phase::Search, connection(hosts, &job, Duration::ZERO)) {
+        Ok(connected) => {
+            let (sockets, saved) = connected?;
+            saves.check_workers(levels, &hosts.workers, &saved)?;
+            sockets
+        }
+        Err(reason) => return ended(without_answers(program, reason, watch.stats()), notes),
+    };
     loop {
         let begun = Instant::now();
-        let outcome = verdi_search::fast_with_peers(program, options, &job.anchors, peers, &files, progress);
+        let outcome = match Connected::new(0, sockets, gives_up) {
+            Ok(peers) => {
+                verdi_search::fast_with_peers(program, options, &job.anchors, peers, &files, progress)
+            }
+            Err(_) => without_answers(program, StopReason::PeerLost, watch.stats()),
+        };
         if outcome.coverage != Coverage::Stopped(StopReason::PeerLost) {
             notes.extend(files.failure().map(|why| format!("a checkpoint could not be written: {why}")));
             return ended(outcome, notes);
@@ -101,8 +110,8 @@ pub fn search(
             let note = "a worker was lost again and again: it may have too little memory";
             return ended(outcome, vec![note.to_owned()]);
         }
-        peers = match reconnect(hosts, &mut job, options, progress) {
-            Ok(peers) => peers,
+        sockets = match reconnect(hosts, &job, &watch) {
+            Ok(sockets) => sockets,
             Err((reason, note)) => {
                 let outcome = Outcome { coverage: Coverage::Stopped(reason), ..outcome };
                 return ended(outcome, note.into_iter().collect());
@@ -111,37 +120,56 @@ pub fn search(
     }
 }
 
+/// The outcome of a search that ends before the workers take part.
+fn without_answers(program: &Program, reason: StopReason, stats: Stats) -> Outcome {
+    Outcome {
+        answers: vec![Answer::NotFound; program.properties.len()],
+        undecided: Vec::new(),
+        untraced: Vec::new(),
+        fault: None,
+        coverage: Coverage::Stopped(reason),
+        stats,
+    }
+}
+
+/// A connection to each process but this one.
+type Sockets = Vec<Option<TcpStream>>;
+
+/// These connections, and the levels that each worker has saved.
+type Connection = (Sockets, Vec<Vec<SavedLevel>>);
+
 /// Connects to the workers after one of them was lost. An error says why the search ends instead, and has a note for the user.
-fn reconnect(
-    hosts: &Hosts,
-    job: &mut Job,
-    options: &Options,
-    progress: &mut dyn FnMut(&Stats) -> Go,
-) -> Result<Connected, (StopReason, Option<String>)> {
+fn reconnect(hosts: &Hosts, job: &Job, watch: &Watch<'_>) -> Result<Sockets, (StopReason, Option<String>)> {
     let since = Instant::now();
     loop {
-        std::thread::sleep(Duration::from_secs(1));
-        let stats = Stats { phase: Phase::Reconnect, elapsed: since.elapsed(), ..Stats::default() };
-        if progress(&stats) == Go::Stop {
-            return Err((StopReason::Interrupted, None));
-        }
-        if options.until.is_some_and(|until| Instant::now() > until) {
-            return Err((StopReason::Time, None));
-        }
-        match connect(hosts, job) {
-            Ok(peers) => return Ok(peers),
-            Err(error) if since.elapsed() > RETURN => {
+        match watch.wait_for(Phase::Reconnect, connection(hosts, job, Duration::from_secs(1))) {
+            Ok(Ok((sockets, _))) => return Ok(sockets),
+            Ok(Err(error)) if since.elapsed() > RETURN => {
                 return Err((StopReason::PeerLost, Some(format!("{error:#}"))));
             }
-            Err(_) => {}
+            Ok(Err(_)) => {}
+            Err(reason) => return Err((reason, None)),
         }
     }
 }
 
+/// The work of a thread that connects after some delay.
+fn connection(
+    hosts: &Hosts,
+    job: &Job,
+    delay: Duration,
+) -> impl FnOnce() -> anyhow::Result<Connection> + use<> {
+    let (hosts, mut job) = (hosts.clone(), job.clone());
+    move || {
+        std::thread::sleep(delay);
+        connect(&hosts, &mut job)
+    }
+}
+
 /// Begins a search on all workers.
-fn connect(hosts: &Hosts, job: &mut Job) -> anyhow::Result<Connected> {
+fn connect(hosts: &Hosts, job: &mut Job) -> anyhow::Result<Connection> {
     getrandom::fill(&mut job.search).map_err(|error| anyhow!("there are no random numbers: {error}"))?;
-    let mut sockets = vec![None];
+    let (mut sockets, mut saved) = (vec![None], Vec::new());
     for (index, worker) in (1..).zip(&hosts.workers) {
         job.index = index;
         let mut socket = call(&hosts.secret, worker, &Request::Search)?;
@@ -152,14 +180,17 @@ fn connect(hosts: &Hosts, job: &mut Job) -> anyhow::Result<Connected> {
     for (worker, socket) in hosts.workers.iter().zip(sockets.iter_mut().flatten()) {
         let reply = receive(socket).with_context(|| format!("the worker `{worker}` does not answer"))?;
         let why = match reply {
-            Reply::Ready => continue,
+            Reply::Ready(levels) => {
+                saved.push(levels);
+                continue;
+            }
             Reply::Busy => "takes part in another search".to_owned(),
             Reply::OtherVersion(other) => format!("has verdic {other}, and this is {}", version()),
             Reply::Unreachable { worker, why } => format!("cannot reach the worker `{worker}`: {why}"),
         };
         return Err(anyhow!("the worker `{worker}` {why}"));
     }
-    Connected::new(0, sockets).context("the connection to a worker was lost")
+    Ok((sockets, saved))
 }
 
 /// Sends a request to a worker.

@@ -21,6 +21,14 @@ use timely::dataflow::{InputHandle, ProbeHandle};
 use timely::worker::Worker;
 use verdi_explore::{PeerLost, Peers, Received};
 
+/// A connection that has been idle for some time is probed. It is lost if so many probes get no answer.
+const IDLE: Duration = Duration::from_secs(20);
+const PROBE_INTERVAL: Duration = Duration::from_secs(10);
+const PROBES: u32 = 3;
+
+/// How long a process waits for the others before it asks whether to go on waiting.
+const WAIT: Duration = Duration::from_millis(10);
+
 /// A message with the numbers of the processes that send and receive it.
 #[derive(Clone, Deserialize, Serialize)]
 struct Envelope {
@@ -31,7 +39,7 @@ struct Envelope {
 }
 
 /// The processes of a search, connected to each other.
-pub(crate) struct Connected {
+pub(crate) struct Connected<'a> {
     index: usize,
     count: usize,
     round: u64,
@@ -41,6 +49,8 @@ pub(crate) struct Connected {
     dataflow: Option<Dataflow>,
     /// Other handles of the connections, to close them.
     sockets: Vec<TcpStream>,
+    /// Whether to stop waiting for the other processes. They count as lost then.
+    gives_up: &'a dyn Fn() -> bool,
 }
 
 struct Dataflow {
@@ -72,19 +82,25 @@ fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, PeerLost> {
 
 /// Notices within a minute that the machine at the other end is gone.
 fn keep_alive(socket: &TcpStream) -> std::io::Result<()> {
-    let keepalive =
-        TcpKeepalive::new().with_time(Duration::from_secs(20)).with_interval(Duration::from_secs(10));
+    let keepalive = TcpKeepalive::new().with_time(IDLE).with_interval(PROBE_INTERVAL).with_retries(PROBES);
     SockRef::from(socket).set_tcp_keepalive(&keepalive)?;
+    // There are no probes while data waits to be acknowledged. It would be sent again for a quarter of an hour.
+    #[cfg(target_os = "linux")]
+    SockRef::from(socket).set_tcp_user_timeout(Some(IDLE + PROBE_INTERVAL * PROBES))?;
     socket.set_read_timeout(None)?;
     socket.set_write_timeout(None)
 }
 
-impl Connected {
-    /// Process `index`. `sockets` has a connection to each process but this one.
+impl<'a> Connected<'a> {
+    /// Process `index`. `sockets` has a connection to each process but this one. `gives_up` is asked while it waits for them.
     ///
     /// # Errors
     /// A connection was lost already.
-    pub(crate) fn new(index: usize, sockets: Vec<Option<TcpStream>>) -> std::io::Result<Self> {
+    pub(crate) fn new(
+        index: usize,
+        sockets: Vec<Option<TcpStream>>,
+        gives_up: &'a dyn Fn() -> bool,
+    ) -> std::io::Result<Self> {
         sockets.iter().flatten().try_for_each(keep_alive)?;
         let copies = sockets.iter().flatten().map(TcpStream::try_clone).collect::<Result<Vec<_>, _>>()?;
         let (count, hooks) = (sockets.len(), Hooks::default());
@@ -116,7 +132,7 @@ impl Connected {
             Dataflow { input, probe, worker, threads }
         });
         let dataflow = dataflow.map_err(|PeerLost| std::io::ErrorKind::ConnectionReset)?;
-        Ok(Self { index, count, round: 0, arrived, dataflow: Some(dataflow), sockets: copies })
+        Ok(Self { index, count, round: 0, arrived, dataflow: Some(dataflow), sockets: copies, gives_up })
     }
 
     /// Lets the dataflow work. If a process is lost, this is the end of it.
@@ -150,7 +166,7 @@ impl Connected {
     }
 }
 
-impl Peers for Connected {
+impl Peers for Connected<'_> {
     fn index(&self) -> usize {
         self.index
     }
@@ -179,7 +195,7 @@ impl Peers for Connected {
             let is_over = self.run(|dataflow| {
                 dataflow.input.advance_to(next);
                 dataflow.input.flush();
-                dataflow.worker.step_or_park(Some(Duration::from_millis(10)));
+                dataflow.worker.step_or_park(Some(WAIT));
                 !dataflow.probe.less_than(&next)
             })?;
             let received = self.take_arrived();
@@ -190,25 +206,58 @@ impl Peers for Connected {
                 self.round = next;
                 return Ok(None);
             }
+            if (self.gives_up)() {
+                self.close();
+                return Err(PeerLost);
+            }
         }
     }
 }
 
-impl Drop for Connected {
-    /// Waits until the other processes have everything that was sent to them.
+impl Drop for Connected<'_> {
+    /// Waits until the other processes have everything that was sent to them, unless it gives up.
     fn drop(&mut self) {
-        if let Some(Dataflow { input, probe, mut worker, threads }) = self.dataflow.take() {
-            let ended = attempt(|| {
-                drop((input, probe));
-                while worker.has_dataflows() {
-                    worker.step_or_park(Some(Duration::from_millis(10)));
-                }
-            });
-            if ended.is_err() {
-                self.sockets.iter().for_each(|socket| drop(socket.shutdown(Shutdown::Both)));
-            }
-            let _ = attempt(|| drop(worker));
-            let _ = attempt(|| drop(threads));
+        let Some(Dataflow { input, probe, mut worker, threads }) = self.dataflow.take() else { return };
+        let shut_down = || self.sockets.iter().for_each(|socket| drop(socket.shutdown(Shutdown::Both)));
+        let mut ended = attempt(|| drop((input, probe)));
+        while ended.is_ok() && worker.has_dataflows() {
+            ended = if (self.gives_up)() {
+                Err(PeerLost)
+            } else {
+                attempt(|| _ = worker.step_or_park(Some(WAIT)))
+            };
         }
+        if ended.is_err() {
+            shut_down();
+        }
+        let _ = attempt(|| drop(worker));
+        // The threads that carry messages end when the other processes close their connections.
+        std::thread::scope(|scope| {
+            let closing = scope.spawn(|| attempt(|| drop(threads)));
+            while !closing.is_finished() {
+                if (self.gives_up)() {
+                    shut_down();
+                }
+                std::thread::sleep(WAIT / 10);
+            }
+        });
+    }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use super::*;
+    use std::net::TcpListener;
+
+    #[test]
+    fn a_lost_machine_is_noticed_within_a_minute() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let stream = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        keep_alive(&stream).unwrap();
+        let socket = SockRef::from(&stream);
+        let probing = socket.tcp_keepalive_interval().unwrap() * socket.tcp_keepalive_retries().unwrap();
+        let minute = Duration::from_secs(60);
+        assert!(socket.tcp_keepalive_time().unwrap() + probing < minute);
+        assert!(socket.tcp_user_timeout().unwrap().is_some_and(|timeout| timeout < minute));
     }
 }

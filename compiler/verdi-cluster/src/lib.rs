@@ -9,6 +9,8 @@
 //! | `secret` | how two processes show each other that they have the same secret |
 //! | `message` | what processes tell each other before a search |
 //! | `coordinator` | begins searches, and again if a worker is lost |
+//! | `saves` | which files it may save to and resume from |
+//! | `watch` | keeps to its time while it waits for workers |
 //! | `worker` | takes part in searches |
 //! | `exchange` | the messages of a search, as a dataflow |
 
@@ -16,11 +18,14 @@ mod coordinator;
 mod exchange;
 mod hosts;
 mod message;
+mod saves;
 mod secret;
+mod watch;
 mod worker;
 
-pub use coordinator::{Saves, Searched, search};
+pub use coordinator::{Searched, search};
 pub use exchange::reports_lost_connection;
 pub use hosts::Hosts;
+pub use saves::Saves;
 pub use secret::Secret;
 pub use worker::{Limits, Worker};

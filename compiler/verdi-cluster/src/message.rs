@@ -8,7 +8,7 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::time::Duration;
 use verdi_core::{Program, PropertyId};
-use verdi_explore::{LevelFiles, Options, digest};
+use verdi_explore::{LevelFiles, Options, SavedLevel, SearchIdentity, digest};
 
 /// The maximum size of a message in bytes. The largest part is the program.
 const SIZE_MAX: u64 = 1 << 30;
@@ -31,8 +31,8 @@ pub(crate) enum Request {
 /// What a worker answers to [`Request::Search`].
 #[derive(Deserialize, Serialize)]
 pub(crate) enum Reply {
-    /// It is connected to all other processes.
-    Ready,
+    /// It is connected to all other processes, and has saved these levels of the search.
+    Ready(Vec<SavedLevel>),
     /// It takes part in another search.
     Busy,
     /// It has another version.
@@ -42,7 +42,7 @@ pub(crate) enum Reply {
 }
 
 /// A search, as a worker needs it.
-#[derive(Deserialize, Serialize)]
+#[derive(Clone, Deserialize, Serialize)]
 pub(crate) struct Job {
     pub(crate) version: String,
     pub(crate) search: SearchId,
@@ -56,18 +56,29 @@ pub(crate) struct Job {
     pub(crate) anchors: Vec<u32>,
     pub(crate) options: SharedOptions,
     pub(crate) checkpoint_every: Duration,
+    /// Whether the user may resume the search later, so that its files have to outlast other searches.
+    pub(crate) is_kept: bool,
 }
 
 impl Job {
     /// The files in which a process saves its part. Their paths begin with `base`.
     pub(crate) fn files(&self, base: &Path) -> LevelFiles {
+        LevelFiles::new(base, self.checkpoint_every, self.identity())
+    }
+
+    /// What distinguishes the part of this process from all others.
+    pub(crate) fn identity(&self) -> SearchIdentity {
         let is_symmetric = !self.options.symmetric.is_empty() || !self.options.interchangeable.is_empty();
         let revision = if is_symmetric { CLASS_REVISION } else { FINGERPRINT_REVISION };
-        let text =
-            format!("{} {revision} {:?} {:?} {}", self.version, self.options, self.anchors, self.program);
+        let text = format!(
+            "{} {revision} {:?} {:?} {}",
+            env!("CARGO_PKG_VERSION"),
+            self.options,
+            self.anchors,
+            self.program
+        );
         let of = format!("{} of {}", self.index, self.workers.len() + 1);
-        let identity = vec![("search".to_owned(), digest(&text)), ("process".to_owned(), of)];
-        LevelFiles::new(base, self.checkpoint_every, identity)
+        vec![("search".to_owned(), digest(&text)), ("process".to_owned(), of)]
     }
 }
 
@@ -108,9 +119,12 @@ const FINGERPRINT_REVISION: u32 = 3;
 /// The same for searches with interchangeable nodes.
 const CLASS_REVISION: u32 = 4;
 
+/// Changes with the messages of a search.
+const PROTOCOL: u32 = 2;
+
 /// The version of `verdic`. All processes need the same one.
 pub(crate) fn version() -> String {
-    env!("CARGO_PKG_VERSION").to_owned()
+    format!("{} (protocol {PROTOCOL})", env!("CARGO_PKG_VERSION"))
 }
 
 /// Prepares a connection: it ends after some time if the other process does not answer.

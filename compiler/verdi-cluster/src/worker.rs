@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
-use verdi_explore::{Coverage, Go, LevelFiles, Options, StopReason, digest};
+use verdi_explore::{Coverage, Go, LevelFiles, Options, ResidentLimit, StopReason, digest};
 
 /// How long a worker waits for the connections of the others.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -30,6 +30,8 @@ pub struct Limits {
     pub threads: usize,
     /// The memory of a search in bytes.
     pub memory: u64,
+    /// The memory of the whole process.
+    pub resident: Option<ResidentLimit>,
     /// The folder in which a search is saved. No other worker may use it. Default: a temporary one for its address.
     pub folder: Option<PathBuf>,
 }
@@ -150,16 +152,17 @@ impl Worker {
             Ok(sockets) => sockets,
             Err((worker, why)) => return send(&mut caller, &Reply::Unreachable { worker, why }),
         };
-        send(&mut caller, &Reply::Ready)?;
+        let files = self.files(&job);
+        send(&mut caller, &Reply::Ready(files.present()))?;
         sockets[0] = Some(caller);
-        let peers = Connected::new(job.index, sockets).context("a connection was lost")?;
+        let peers = Connected::new(job.index, sockets, &|| false).context("a connection was lost")?;
         log(&format!("`{}`: searching with {} others", job.title, job.workers.len()));
         let limits = Options {
             workers: self.limits.threads,
             memory_max: Some(self.limits.memory),
+            resident: self.limits.resident,
             ..Options::default()
         };
-        let files = self.files(&job);
         let (program, options) = (Arc::new(job.program), job.options.with(limits));
         let outcome =
             verdi_search::fast_with_peers(&program, &options, &job.anchors, peers, &files, &mut |_| Go::On);
@@ -175,17 +178,20 @@ impl Worker {
         Ok(())
     }
 
-    /// The files of a search. Those of all others are removed.
+    /// The files of a search. Those of other searches are removed if nobody can resume these.
     fn files(&self, job: &Job) -> LevelFiles {
-        let name = FILES.to_owned() + &digest(&format!("{} {} {}", job.title, job.index, job.program));
-        for entry in fs::read_dir(&self.folder).into_iter().flatten().flatten() {
-            let other = entry.file_name().to_string_lossy().into_owned();
-            if other.starts_with(FILES) && !other.starts_with(&name) {
-                // A file that stays only takes up space.
-                let _ = fs::remove_file(entry.path());
-            }
+        let named = |name: &str| job.files(&self.folder.join(FILES.to_owned() + name));
+        let temporary = named("temporary");
+        for path in temporary.of_other_searches() {
+            // A file that stays only takes up space.
+            let _ = fs::remove_file(path);
         }
-        job.files(&self.folder.join(name))
+        if !job.is_kept {
+            return temporary;
+        }
+        // Version 0.1.0 gave the same name to all searches of a check.
+        let older = named(&digest(&format!("{} {} {}", job.title, job.index, job.program)));
+        if older.exist() { older } else { named(&digest(&format!("{:?}", job.identity()))) }
     }
 
     /// Connects to the workers after this one, and waits for those before it. An error names a worker that cannot be reached.

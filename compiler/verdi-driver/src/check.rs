@@ -34,7 +34,7 @@ use std::sync::Arc;
 use unbounded::endless_rules;
 use verdi_core::{Expect, Program, PropertyId, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_explore::{Answer, Coverage, StopReason, shrink};
+use verdi_explore::{Answer, Coverage, StopReason};
 use verdi_hir::{hir, lower};
 use verdict::{PropertyVerdict, limits, stop_reason, verdict_of};
 
@@ -169,9 +169,6 @@ fn row(session: &Session, result: &SearchResult, id: PropertyId, layer: Layer) -
     let SearchResult { machine, outcome, .. } = result;
     let PropertyVerdict { verdict, expected, reason } = verdict_of(machine.program(), outcome, id);
     let trace = match &outcome.answers[id.as_u32() as usize] {
-        Answer::Found(run) if result.shrinks => {
-            Some(trace_for(machine, &session.files, id, &shrink(machine, id, run), layer))
-        }
         Answer::Found(run) => Some(trace_for(machine, &session.files, id, run, layer)),
         Answer::Lasso(lasso) => Some(trace_of_lasso(machine, &session.files, id, lasso, layer)),
         Answer::NotFound | Answer::Unknown(_) => None,

@@ -48,7 +48,7 @@ pub fn check_all(
                 for warning in check_warnings(check, &report) {
                     reporter.warn(&session.files, warning);
                 }
-                runs.push((check, program, report.work.transitions));
+                runs.push((check, program, report.work));
                 result.report.checks.push(report);
             }
             Err(diagnostics) => result.diagnostics.extend(diagnostics),

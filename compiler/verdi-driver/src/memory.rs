@@ -1,4 +1,35 @@
-//! The default limit on memory, and amounts of memory as text.
+//! Limits on memory, and amounts of memory as text.
+
+use std::sync::OnceLock;
+use verdi_explore::ResidentLimit;
+use verdi_machine::resident_bytes;
+
+/// The process needs about so much before it searches, and so much more for each thread. A smaller limit applies only to the tables of a search.
+const PROCESS_BYTES: u64 = 48 << 20;
+const THREAD_BYTES: u64 = 4 << 20;
+
+/// What [`own_process`] was given.
+static RELEASE: OnceLock<fn()> = OnceLock::new();
+
+/// Declares that the memory of this process is that of its searches, so that limits apply to its resident size. `release` makes the allocator
+/// return its free memory to the system.
+///
+/// A process that does other things meanwhile, such as other tests, must not call this. Its searches rely on their estimates.
+pub fn own_process(release: fn()) {
+    RELEASE.get_or_init(|| release);
+}
+
+/// The limit on the resident size for a search on some threads: a quarter more than the `memory` that the user has given, or than the default.
+/// `None` without [`own_process`].
+pub fn resident_limit(memory: Option<u64>, threads: usize) -> Option<ResidentLimit> {
+    let release = *RELEASE.get()?;
+    // What the process has already is not among the memory that is available.
+    let memory = memory.unwrap_or_else(|| default_limit() + resident_bytes());
+    Some(ResidentLimit {
+        bytes: (memory + memory / 4).max(PROCESS_BYTES + THREAD_BYTES * threads as u64),
+        release,
+    })
+}
 
 /// The limit in bytes if the available memory is unknown.
 const DEFAULT: u64 = 4 << 30;

@@ -273,7 +273,10 @@ pub struct CheckOptions {
 }
 
 /// A positive number of seconds, or of the unit after it.
-fn seconds(text: &str) -> Result<Duration, String> {
+///
+/// # Errors
+/// The text is no such number.
+pub fn seconds(text: &str) -> Result<Duration, String> {
     let number = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
     let unit = match &text[number.len()..] {
         "" | "s" => Some(1.0),

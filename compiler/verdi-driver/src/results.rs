@@ -85,9 +85,9 @@ impl Row {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Work {
     /// Distinct worlds. 0 for random runs; for bitstate searches, the most that one search distinguished.
-    pub distinct: u64,
+    pub distinct: u128,
     /// Firings.
-    pub transitions: u64,
+    pub transitions: u128,
     /// Levels of a breadth-first search.
     pub levels: u64,
     /// Finished random runs.

@@ -1,5 +1,6 @@
 //! `verdic run`: a random run, a script, or the tests of a file.
 
+mod limits;
 mod player;
 mod random;
 
@@ -32,6 +33,8 @@ pub struct RunReport {
     pub reached: Vec<(String, usize)>,
     /// Why a random run stopped.
     pub stop_reason: String,
+    /// Whether that was the limit on time or memory, or an interruption.
+    pub is_cut_short: bool,
     /// Whether a script passed.
     pub script: Option<TestOutcome>,
 }
@@ -97,6 +100,7 @@ pub fn run_script(
         violated: Vec::new(),
         reached: Vec::new(),
         stop_reason: String::new(),
+        is_cut_short: false,
         script: Some(outcome),
     }))
 }

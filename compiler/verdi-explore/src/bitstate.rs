@@ -80,7 +80,7 @@ fn swarm<'m>(
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> (Outcome, SwarmCoverage) {
-    let mut progress = Progress::new(options.until, progress);
+    let mut progress = Progress::new(options, progress);
     let memory = Memory::new(options, swarm_options);
     let (found, stopped) = search_all(make, swarm_options.rounds, &memory, options, &mut progress);
     let mut totals = Totals {
@@ -150,7 +150,7 @@ fn search_all<'m>(
             found.lock().unwrap_or_else(PoisonError::into_inner).push((round, findings));
         }
     };
-    let report = |steps| Stats { transitions: steps, ..Stats::default() };
+    let report = |steps| Stats { transitions: u128::from(steps), ..Stats::default() };
     let stopped = jobs.run(0..workers, search, progress, report);
     let mut found = found.into_inner().unwrap_or_else(PoisonError::into_inner);
     found.sort_by_key(|(round, _)| *round);
@@ -170,8 +170,8 @@ impl Totals {
     fn absorb(&mut self, round: RoundFindings) {
         self.findings.absorb(round.findings);
         self.out_of_memory |= round.out_of_memory;
-        self.stats.distinct = self.stats.distinct.max(round.distinct);
-        self.stats.transitions += round.transitions;
+        self.stats.distinct = self.stats.distinct.max(round.distinct.into());
+        self.stats.transitions += u128::from(round.transitions);
         self.stats.levels = self.stats.levels.max(round.levels);
         self.stats.bytes = self.stats.bytes.max(round.bytes);
         self.covered.rounds += u64::from(round.finished);

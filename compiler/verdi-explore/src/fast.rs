@@ -6,7 +6,7 @@
 //!
 //! | module | job |
 //! | --- | --- |
-//! | `run`, `levels`, `worker`, `work_queue`, `crew` | expands one level after the other, each on all cores |
+//! | `run`, `levels`, `worker`, `work_queue`, `crew`, `pace` | expands one level after the other, each on all cores |
 //! | `attempts`, `outgrown` | chooses the representation and the reductions of a search, and another if they do not fit |
 //! | `space` | what a representation of worlds has to offer |
 //! | `packed` | worlds as words of 64 or 128 bits; the visited set is exact |
@@ -43,6 +43,7 @@ mod link;
 mod memo;
 pub(crate) mod observers;
 mod outgrown;
+mod pace;
 mod packed;
 pub(crate) mod predicates;
 mod prefetch;
@@ -68,7 +69,7 @@ use crate::symbolic::Race;
 use crate::{Coverage, Options, Outcome, Stats, StopReason};
 use attempts::search;
 use checkpoint::SavedSearch;
-pub use checkpoint::{CheckpointError, Checkpoints, LevelFiles, SearchIdentity, digest};
+pub use checkpoint::{CheckpointError, Checkpoints, LevelFiles, SavedLevel, SearchIdentity, digest};
 use counterexamples::rebuild;
 pub use disk::{DiskFolder, FolderError};
 pub use flat::{expected_collisions, renaming_count};
@@ -110,17 +111,17 @@ pub fn explore_with_checkpoints<'m, M: IndexedModel + 'm>(
     // Loading counts as a part of the search.
     let callback = RefCell::new(progress);
     let mut callbacks = [|stats: &Stats| callback.borrow_mut()(stats); 2];
-    let progress = callbacks.each_mut().map(|callback| Progress::new(options.until, callback));
+    let progress = callbacks.each_mut().map(|callback| Progress::new(options, callback));
     let (model, saved): (Box<dyn IndexedModel + 'm>, _) = match checkpoints.take_saved()? {
         None => (Box::new(make()), None),
         Some((saved, ids)) => (Box::new(load(&ids).map_err(|_| CheckpointError::Damaged)?), Some(saved)),
     };
-    explore_from(&*model, saved, &|| Box::new(make()), options, checkpoints, progress)
+    explore_from(model, saved, &|| Box::new(make()), options, checkpoints, progress)
 }
 
 /// Begins with a saved search, if there is one. `make` returns the same model without ids. The symbolic search has a clock of its own.
 fn explore_from<'m>(
-    model: &(dyn IndexedModel + 'm),
+    model: Box<dyn IndexedModel + 'm>,
     saved: Option<SavedSearch>,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     options: &Options,
@@ -136,7 +137,7 @@ fn explore_from<'m>(
         let (race, progress) = &mut *race.borrow_mut();
         is_raced && race.is_won(tally.transitions, progress) || options.is_done(model.shape(), tally)
     };
-    let result = search(model, &plan_of(model, options, &done), &mut progress, checkpoints, saved)?;
+    let result = search(&*model, &plan_of(&*model, options, &done), &mut progress, checkpoints, saved)?;
     let (race, _) = race.into_inner();
     if !is_raced {
         return finish(model, result, make, options, progress);
@@ -166,7 +167,7 @@ fn plan_of<'a>(
 /// The outcome of a search that the symbolic one could not take over from. It has the runs of that one if that would have won, so that they do
 /// not depend on where worlds are stored.
 fn finish<'m>(
-    model: &(dyn IndexedModel + 'm),
+    model: Box<dyn IndexedModel + 'm>,
     result: SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     options: &Options,
@@ -185,25 +186,27 @@ fn finish<'m>(
 
 /// The outcome of a search. If it recorded no parents, another one rebuilds the runs to its findings.
 fn with_runs<'m>(
-    model: &(dyn IndexedModel + 'm),
+    model: Box<dyn IndexedModel + 'm>,
     mut result: SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     options: &Options,
     mut progress: Progress<'_>,
 ) -> Result<Outcome, CheckpointError> {
-    let shape = model.shape();
+    let shape = &model.shape().clone();
     let is_asymmetric =
         |result: &SearchResult| matches!(result.coverage, Coverage::Stopped(StopReason::Asymmetry(_)));
     let is_answered = |tally: &Tally, property: usize| tally.answers[property].is_some();
     let (mut findings, stopped) = match &result.parents {
         None if result.tally.has_findings() && !is_asymmetric(&result) => {
+            // The second search needs its memory.
+            drop(model);
             let (fresh, again) = retrace(&mut result, make, shape, options, &mut progress)?;
             if !again.tally.covers(&result.tally) || is_asymmetric(&again) {
                 result.coverage = again.coverage;
             }
             rebuild(&*fresh, &again.tally, again.parents.as_ref())
         }
-        parents => rebuild(model, &result.tally, parents.as_ref()),
+        parents => rebuild(&*model, &result.tally, parents.as_ref()),
     };
     if let Some(reason) = stopped {
         result.coverage = Coverage::Stopped(reason);

@@ -20,6 +20,7 @@ mod hash;
 mod jobs;
 mod linearize;
 mod liveness;
+mod memory;
 mod options;
 mod outcome;
 mod packets;
@@ -36,20 +37,21 @@ mod vec_map;
 
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
 pub use fast::{
-    CheckpointError, Checkpoints, DiskFolder, FolderError, LevelFiles, SearchIdentity, digest,
+    CheckpointError, Checkpoints, DiskFolder, FolderError, LevelFiles, SavedLevel, SearchIdentity, digest,
     expected_collisions, explore_if_small, explore_indexed, explore_with_checkpoints, explore_with_peers,
     renaming_count,
 };
 pub use linearize::{Call, DeadEnd, Effect, GivenUp, LinearizeBudget, Linearized, Specification, linearize};
 pub use liveness::{FairRules, LivenessOutcome, explore_liveness};
+pub use memory::ResidentLimit;
 pub use options::{DeadPacketUse, Options, Search, SymbolicUse};
 pub use outcome::*;
 pub use peers::{PeerLost, Peers, Received};
-pub use progress::Go;
+pub use progress::{GRACE, Go};
 pub use random::{
     Candidate, Changes, Sampler, SamplingOptions, StepOutcome, Strategy, Walk, WalkEnd, sample_indexed,
 };
 pub use reference::explore;
 pub use refinement::RefinementModel;
 pub use replay::{ReplayError, ReplayFailure, replay, step};
-pub use shrink::shrink;
+pub use shrink::{shrink, shrink_within};

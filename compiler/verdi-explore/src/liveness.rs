@@ -27,6 +27,7 @@ use build::build;
 use fair::FairComponents;
 use graph::{EvaluatedGraph, Graph};
 use pending::Promise;
+use std::ops::ControlFlow;
 use suspects::{PROMISES_MAX, Suspects};
 use verdi_core::{Fairness, PropertyId};
 use verdi_machine::{IndexedModel, Predicate};
@@ -70,9 +71,11 @@ pub fn explore_liveness(
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> LivenessOutcome {
-    let mut progress = Progress::new(options.until, progress);
-    progress.set_phase(Phase::Liveness);
+    let mut progress = Progress::new(options, progress);
+    progress.begin_phase(Phase::Liveness);
     let mut evaluated = build(model, fairness.assumed, expected, options, &mut progress);
+    // Even a part of the graph may have a counterexample.
+    progress.grant_grace(evaluated.stopped);
     let is_live = |property: PropertyId| model.shape().properties[property.as_u32() as usize].is_live();
     let may_fault = |predicate: &Predicate| predicate.faults && predicate.property.is_some_and(is_live);
     let mut outcome = LivenessOutcome {
@@ -87,7 +90,10 @@ pub fn explore_liveness(
         stats: evaluated.stats,
     };
     for property in (0..model.shape().properties.len() as u32).map(PropertyId::from_u32) {
-        let Some((answer, trigger)) = answer(model, fairness.assumed, &evaluated, property) else { continue };
+        let Some((answer, trigger)) = answer(model, fairness.assumed, &evaluated, property, &mut progress)
+        else {
+            continue;
+        };
         if !trigger && answer == Answer::NotFound {
             outcome.vacuous.push(property);
         }
@@ -98,7 +104,9 @@ pub fn explore_liveness(
             *of_label = fairness_of(model, fairness.less, label);
         }
         for (property, _) in outcome.answers.iter().filter(|(_, answer)| *answer == Answer::NotFound) {
-            if let Some((Answer::Lasso(lasso), _)) = answer(model, fairness.less, &evaluated, *property) {
+            if let Some((Answer::Lasso(lasso), _)) =
+                answer(model, fairness.less, &evaluated, *property, &mut progress)
+            {
                 outcome.with_less_fairness.push((*property, lasso));
             }
         }
@@ -113,6 +121,7 @@ fn answer(
     rules: &[Fairness],
     evaluated: &EvaluatedGraph,
     property: PropertyId,
+    progress: &mut Progress<'_>,
 ) -> Option<(Answer, bool)> {
     let each = model.shape().properties[property.as_u32() as usize].case_parts()?;
     let predicates: Vec<usize> = evaluated.predicates_of(property).collect();
@@ -121,12 +130,15 @@ fn answer(
         goal: &evaluated.truth[predicates[each - 1]],
     };
     let promises: Vec<Promise<'_>> = predicates.chunks_exact(each).map(promise).collect();
-    let leaves = match find_violation(&evaluated.graph, &promises) {
-        Finding::Violation { case, mut labels, back } => {
+    let leaves = match find_violation(&evaluated.graph, &promises, progress) {
+        ControlFlow::Break(reason) => {
+            return Some((Answer::Unknown(Unknown::Stopped(evaluated.stopped.unwrap_or(reason))), true));
+        }
+        ControlFlow::Continue(Finding::Violation { case, mut labels, back }) => {
             lasso::add_self_loops(model, rules, &mut labels, back);
             return Some((Answer::Lasso(Lasso { choices: choices(model, &labels), back, case }), true));
         }
-        Finding::None { leaves } => leaves,
+        ControlFlow::Continue(Finding::None { leaves }) => leaves,
     };
     let is_made = |promise: &Promise<'_>| promise.trigger.is_none_or(|trigger| trigger.contains(&Some(true)));
     let trigger = promises.is_empty() || promises.iter().any(is_made);
@@ -148,29 +160,47 @@ enum Finding {
     None { leaves: bool },
 }
 
-fn find_violation(graph: &Graph, promises: &[Promise<'_>]) -> Finding {
+fn find_violation(
+    graph: &Graph,
+    promises: &[Promise<'_>],
+    progress: &mut Progress<'_>,
+) -> ControlFlow<StopReason, Finding> {
     let mut leaves = false;
     for (batch, promises) in promises.chunks(PROMISES_MAX).enumerate() {
-        let suspects = Suspects::of(graph, promises);
+        let suspects = Suspects::of(graph, promises, progress)?;
         for (at, promise) in promises.iter().enumerate() {
             leaves |= suspects.leaves(at);
-            if let Some((labels, back)) = fair_run(graph, *promise, &suspects.worlds(at)) {
-                return Finding::Violation { case: batch * PROMISES_MAX + at, labels, back };
+            if let Some((labels, back)) = fair_run(graph, *promise, &suspects.worlds(at), progress)? {
+                return ControlFlow::Continue(Finding::Violation {
+                    case: batch * PROMISES_MAX + at,
+                    labels,
+                    back,
+                });
             }
         }
     }
-    Finding::None { leaves }
+    ControlFlow::Continue(Finding::None { leaves })
 }
 
 /// A fair run that stays among some worlds in which a promise is pending: its labels, and how many of them come before the cycle.
-fn fair_run(graph: &Graph, promise: Promise<'_>, among: &[u32]) -> Option<(Vec<u32>, usize)> {
-    let fair =
-        (!among.is_empty()).then(|| FairComponents::of(graph, among)).filter(|fair| !fair.is_empty())?;
-    let (world, mut labels) = pending::nearest(graph, promise, |world| fair.component_of(world).is_some())
-        .unwrap_or_else(|| unreachable!("a run reaches each suspect while the promise is pending"));
+fn fair_run(
+    graph: &Graph,
+    promise: Promise<'_>,
+    among: &[u32],
+    progress: &mut Progress<'_>,
+) -> ControlFlow<StopReason, Option<(Vec<u32>, usize)>> {
+    if among.is_empty() {
+        return ControlFlow::Continue(None);
+    }
+    let fair = FairComponents::of(graph, among, progress)?;
+    if fair.is_empty() {
+        return ControlFlow::Continue(None);
+    }
+    let (world, mut labels) =
+        pending::nearest(graph, promise, |world| fair.component_of(world).is_some(), progress)?;
     let back = labels.len();
-    labels.extend(lasso::cycle(graph, &fair, world));
-    Some((labels, back))
+    labels.extend(lasso::cycle(graph, &fair, world, progress)?);
+    ControlFlow::Continue(Some((labels, back)))
 }
 
 /// The fairness of a label, given that of each rule.

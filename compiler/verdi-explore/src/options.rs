@@ -1,6 +1,6 @@
-use crate::DiskFolder;
 use crate::fast::tally::Tally;
 use crate::progress::REPORT_INTERVAL;
+use crate::{DiskFolder, ResidentLimit};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::PropertyId;
@@ -48,8 +48,10 @@ pub struct Options {
     pub seed: u64,
     /// The maximum number of distinct worlds.
     pub worlds_max: Option<u64>,
-    /// The maximum size of visited set and frontier together, in bytes, as estimated.
+    /// The maximum size of the visited set, the frontier and the caches together, in bytes, as estimated.
     pub memory_max: Option<u64>,
+    /// The limit on the memory that the whole process really uses.
+    pub resident: Option<ResidentLimit>,
     /// When to stop. Searches that answer one question together share it.
     pub until: Option<Instant>,
     /// The least time between two reports of the reference search's progress.
@@ -99,6 +101,7 @@ impl Default for Options {
             seed: 0,
             worlds_max: None,
             memory_max: None,
+            resident: None,
             until: None,
             report_interval: REPORT_INTERVAL,
             workers: 1,

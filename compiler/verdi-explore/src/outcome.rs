@@ -118,7 +118,7 @@ impl Limits {
 pub enum StopReason {
     /// [`worlds_max`](crate::Options::worlds_max).
     Worlds,
-    /// [`memory_max`](crate::Options::memory_max).
+    /// [`memory_max`](crate::Options::memory_max) or [`resident`](crate::Options::resident).
     Memory,
     /// [`until`](crate::Options::until).
     Time,
@@ -144,10 +144,10 @@ pub enum Asymmetry {
 /// The amount of work of a search.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Stats {
-    /// Distinct worlds; 0 for random runs.
-    pub distinct: u64,
+    /// Distinct worlds; 0 for random runs. With [`Self::omitted`], 64 bits would not be enough.
+    pub distinct: u128,
     /// Steps that led to a world, new or visited.
-    pub transitions: u64,
+    pub transitions: u128,
     /// The number of levels of a breadth-first search, including that of the initial world. For other
     /// searches, the number of worlds on the longest run.
     pub levels: u64,
@@ -155,7 +155,7 @@ pub struct Stats {
     pub queue: u64,
     /// Finished runs of a random search.
     pub runs: u64,
-    /// The estimated size of visited set and frontier, in bytes.
+    /// The estimated size of visited set and frontier, in bytes. Progress reports have the resident size, if it is measured and larger.
     pub bytes: u64,
     /// The number of visited worlds that are on the disk.
     pub on_disk: u64,
@@ -167,7 +167,7 @@ pub struct Stats {
     pub dead_packets: u64,
     /// How many of the distinct worlds were not visited, because they differ from others only by swapping interchangeable nodes. 0 if the
     /// caller asked for this with [`Options::symmetric`](crate::Options::symmetric): then they do not count.
-    pub omitted: u64,
+    pub omitted: u128,
     /// Whether steps were left out that only use up a packet or a firing of a bounded rule.
     pub skipped_futile: bool,
     /// Whether the search began after [`Options::early_inputs`](crate::Options::early_inputs) were given.
@@ -178,6 +178,13 @@ pub struct Stats {
     pub elapsed: Duration,
     /// What the search is doing.
     pub phase: Phase,
+}
+
+impl Stats {
+    /// The distinct worlds that were not omitted.
+    pub fn visited(&self) -> u64 {
+        u64::try_from(self.distinct - self.omitted).unwrap_or(u64::MAX)
+    }
 }
 
 /// What a search is doing.

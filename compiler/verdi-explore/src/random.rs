@@ -95,7 +95,7 @@ pub fn sample_indexed(
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Outcome {
-    let progress = Progress::new(options.until, progress);
+    let progress = Progress::new(options, progress);
     match sampling.strategy {
         Strategy::Uniform => Rounds::new(model, options, sampling, progress, Uniform).run(),
         Strategy::Pct { depth } => Rounds::new(model, options, sampling, progress, Pct::new(depth)).run(),

@@ -25,7 +25,7 @@ use visited::{Exact, Nearest};
 /// A step that faults has no next world, and a world whose constraint faults has no steps; the search
 /// continues elsewhere. If a property faults, its value in that world is unknown.
 pub fn explore<M: Model>(model: &M, options: &Options, progress: &mut dyn FnMut(&Stats) -> Go) -> Outcome {
-    let mut progress = Progress::new(options.until, progress);
+    let mut progress = Progress::new(options, progress);
     progress.interval = options.report_interval;
     let kinds = model.properties();
     let depth_max = model.depth_max().map(|max| u32::try_from(max).unwrap_or(u32::MAX));

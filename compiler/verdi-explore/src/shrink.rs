@@ -4,7 +4,8 @@ mod evidence;
 mod reduce;
 mod shortest;
 
-use crate::Run;
+use crate::progress::Progress;
+use crate::{Go, Options, Run, Stats};
 use evidence::Evidence;
 use verdi_core::PropertyId;
 use verdi_machine::{Choice, Model};
@@ -18,15 +19,32 @@ use verdi_machine::{Choice, Model};
 /// "The same" is a violation of the same invariant, a deadlock, or a fault of the same kind at the same place
 /// of the source. A run that shows nothing about the property is returned as it is.
 pub fn shrink<M: Model>(model: &M, property: PropertyId, run: &Run) -> Run {
+    shrink_within(model, property, run, &Options::default(), &mut |_| Go::On)
+}
+
+/// The same within the time and the memory of some options. If these run out, or `progress` stops it, the run is the shortest one so far.
+pub fn shrink_within<M: Model>(
+    model: &M,
+    property: PropertyId,
+    run: &Run,
+    limits: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Run {
     let Some((evidence, choices)) = Evidence::of(model, property, run) else { return run.clone() };
-    let Some(found) = shorten(model, &evidence, choices) else { return run.clone() };
+    let Some(found) = shorten(model, &evidence, choices, limits, progress) else { return run.clone() };
     evidence.run(model, found)
 }
 
-fn shorten<M: Model>(model: &M, evidence: &Evidence, choices: &[Choice]) -> Option<Vec<Choice>> {
-    if let Some(found) = shortest::shortest(model, evidence, choices) {
+fn shorten<M: Model>(
+    model: &M,
+    evidence: &Evidence,
+    choices: &[Choice],
+    limits: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Option<Vec<Choice>> {
+    if let Some(found) = shortest::shortest(model, evidence, choices, limits, progress) {
         return Some(found);
     }
-    let reduced = reduce::reduce(model, evidence, choices)?;
-    Some(shortest::shortest(model, evidence, &reduced).unwrap_or(reduced))
+    let reduced = reduce::reduce(model, evidence, choices, Progress::new(limits, progress))?;
+    Some(shortest::shortest(model, evidence, &reduced, limits, progress).unwrap_or(reduced))
 }

@@ -13,7 +13,7 @@ use verdi_driver::commands::{check_all, ladder_all};
 use verdi_driver::internal::on_large_stack;
 use verdi_driver::options::CheckOptions;
 use verdi_driver::prove::{ProveOptions, proofs_exit, prove_all};
-use verdi_driver::render::{ladder_json, proofs_json, report_json};
+use verdi_driver::render::{count_json, ladder_json, proofs_json, report_json};
 use verdi_driver::{CommandResult, Reporter, Session};
 use verdi_explore::Stats;
 
@@ -136,8 +136,8 @@ impl Reporter for Follower<'_> {
     fn progress(&mut self, _: &str, stats: &Stats) {
         let elapsed = stats.elapsed.as_secs_f64();
         let progress = json!({
-            "worlds": stats.distinct,
-            "steps": stats.transitions,
+            "worlds": count_json(stats.distinct),
+            "steps": count_json(stats.transitions),
             "queue": stats.queue,
             "depth": stats.levels.saturating_sub(1),
             "bytes": stats.bytes,

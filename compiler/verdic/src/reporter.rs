@@ -6,10 +6,10 @@ use signal_hook::flag;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
-use verdi_diagnostics::render::{Paint, clip, human_styled, wrap};
+use verdi_diagnostics::render::{Paint, human_styled, wrap};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::Reporter;
-use verdi_driver::render::{check_text, progress_text, test_text};
+use verdi_driver::render::{check_text, progress_lines, progress_text, test_text};
 use verdi_driver::report::{CheckReport, TestReport};
 use verdi_explore::Stats;
 
@@ -38,31 +38,32 @@ pub(crate) struct ConsoleReporter<'a> {
     prints_results: bool,
     /// When progress was last shown.
     shown_at: Option<Instant>,
-    /// Whether the last line of the terminal shows progress.
-    has_line: bool,
+    /// How many of the last lines of the terminal show progress.
+    lines: usize,
     /// Warnings from before the searches, for the machine-readable reports.
     pub(crate) warnings: Vec<Diagnostic>,
 }
 
 impl<'a> ConsoleReporter<'a> {
     pub(crate) fn new(console: &'a Console, prints_results: bool) -> Self {
-        Self { console, prints_results, shown_at: None, has_line: false, warnings: Vec::new() }
+        Self { console, prints_results, shown_at: None, lines: 0, warnings: Vec::new() }
     }
 
     fn clear_line(&mut self) {
-        if self.has_line {
-            self.console.err("\r\x1b[2K");
-            self.has_line = false;
-        }
+        self.show(&[]);
+    }
+
+    /// Replaces the lines that show progress.
+    fn show(&mut self, lines: &[String]) {
+        let cleared = vec!["\r\x1b[2K"; std::mem::replace(&mut self.lines, lines.len())].join("\x1b[A");
+        self.console.err(&(cleared + &lines.join("\n")));
     }
 }
 
 impl Reporter for ConsoleReporter<'_> {
     fn working(&mut self, on: &str) {
         if self.console.err_is_terminal {
-            self.clear_line();
-            self.console.err(&format!("{on}…"));
-            self.has_line = true;
+            self.show(&[format!("{on}…")]);
         }
     }
 
@@ -73,14 +74,12 @@ impl Reporter for ConsoleReporter<'_> {
             return;
         }
         self.shown_at = Some(Instant::now());
-        let text = progress_text(check, stats);
         if self.console.err_is_terminal {
             let style = &self.console.err_style;
-            let text = clip(&text, style.width.saturating_sub(1), style.ascii);
-            self.console.err(&format!("\r\x1b[2K{}", style.paint(Paint::Faint, &text)));
-            self.has_line = true;
+            let lines = progress_lines(check, stats, style);
+            self.show(&lines.iter().map(|line| style.paint(Paint::Faint, line)).collect::<Vec<_>>());
         } else {
-            self.console.err(&format!("{text}\n"));
+            self.console.err(&format!("{}\n", progress_text(check, stats)));
         }
     }
 

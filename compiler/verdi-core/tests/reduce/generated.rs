@@ -252,7 +252,7 @@ fn reduced_search(program: &Program) -> (Vec<bool>, Coverage, u64) {
     let options = Options { count_all: true, influences, ..Options::default() };
     let outcome = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
     let found = outcome.answers.iter().map(|answer| matches!(answer, Answer::Found(_)));
-    (found.collect(), outcome.coverage, outcome.stats.distinct)
+    (found.collect(), outcome.coverage, outcome.stats.visited())
 }
 
 #[test]

@@ -63,7 +63,7 @@ pub(crate) fn verdicts(program: &Program, most: u64) -> Vec<Verdict> {
         ..Options::default()
     };
     let outcome = explore(&machine, &options, &mut |_| Go::On);
-    assert!(outcome.stats.distinct < most, "there are more worlds than {most}");
+    assert!(outcome.stats.visited() < most, "there are more worlds than {most}");
     let named = program.properties.values().zip(outcome.answers);
     let verdict = |(property, answer): (&verdi_core::Property, Answer)| {
         let (found, run) = match answer {

@@ -49,8 +49,8 @@ impl<'a> GainTrial<'a> {
             && (symmetry, collapse, por) == (&defaults.symmetry, &defaults.collapse, &defaults.por)
     }
 
-    /// What the user of a search that has come so far should know.
-    pub(super) fn advice(&mut self, stats: &Stats) -> Option<String> {
+    /// What the user of a search that has come so far should know. `stop` says whether it was interrupted.
+    pub(super) fn advice(&mut self, stats: &Stats, stop: &dyn Fn() -> bool) -> Option<String> {
         let time_left = self.explore_with.until.map(|until| until.saturating_duration_since(Instant::now()));
         let is_due = stats.phase == Phase::Search && stats.sets == 0 && stats.elapsed >= ADVISE_FROM;
         if !self.is_open || !is_due || time_left.is_some_and(|left| left < 10 * TRIAL) {
@@ -62,6 +62,13 @@ impl<'a> GainTrial<'a> {
         }
         let with = CheckOptions { reduce: true, ..self.options.clone() };
         let reductions = Reductions::of(self.program, &with, self.span).ok()?;
+        // Trials have the memory that the search has left.
+        let Options { memory_max, resident, .. } = *self.explore_with;
+        let limits = || Options {
+            memory_max: memory_max.map(|max| max.saturating_sub(stats.bytes)),
+            resident,
+            ..Options::default()
+        };
         let reduced = |depth: Option<u64>, time| {
             let searched = reductions.searched(self.program);
             let options = Options {
@@ -73,13 +80,13 @@ impl<'a> GainTrial<'a> {
                 skips_futile: reductions.skips_futile(),
                 early_inputs: reductions.early_inputs().filter(|_| depth.is_none()),
                 worlds_max: Some(WORLDS_MAX[1]),
-                ..Options::default()
+                ..limits()
             };
-            small_search(searched, options, depth, time)
+            small_search(searched, options, depth, time, stop)
         };
-        let visited = |outcome: &Outcome| outcome.stats.distinct - outcome.stats.omitted;
-        let first = reduced(None, TRIAL);
-        let so_far = stats.distinct - stats.omitted;
+        let visited = |outcome: &Outcome| outcome.stats.visited();
+        let first = reduced(None, TRIAL)?;
+        let so_far = stats.visited();
         if matches!(first.coverage, Coverage::Complete(_)) {
             let all = visited(&first);
             return (so_far >= WORTHWHILE_FROM * all)
@@ -87,10 +94,10 @@ impl<'a> GainTrial<'a> {
         }
         // The last level is incomplete.
         let depth = first.stats.levels.saturating_sub(2);
-        let fewer = reduced(Some(depth), 2 * TRIAL);
+        let fewer = reduced(Some(depth), 2 * TRIAL)?;
         let interchangeable = self.explore_with.interchangeable.clone();
-        let options = Options { interchangeable, worlds_max: Some(WORLDS_MAX[0]), ..Options::default() };
-        let all = small_search(self.program, options, Some(depth), TRIAL);
+        let options = Options { interchangeable, worlds_max: Some(WORLDS_MAX[0]), ..limits() };
+        let all = small_search(self.program, options, Some(depth), TRIAL, stop)?;
         if !matches!(fewer.coverage, Coverage::Complete(_)) {
             return None;
         }
@@ -104,13 +111,20 @@ impl<'a> GainTrial<'a> {
     }
 }
 
-/// Counts the worlds that runs of some length reach.
-fn small_search(program: &Arc<Program>, options: Options, depth: Option<u64>, time: Duration) -> Outcome {
+/// Counts the worlds that runs of some length reach. `None` if it is interrupted.
+fn small_search(
+    program: &Arc<Program>,
+    options: Options,
+    depth: Option<u64>,
+    time: Duration,
+    stop: &dyn Fn() -> bool,
+) -> Option<Outcome> {
     let until = Some(Instant::now() + time);
     let options = Options { count_all: true, until, ..options };
     let depth_max = depth.into_iter().chain(program.depth_max).min();
     let program = Arc::new(Program { depth_max, ..Program::clone(program) });
-    verdi_search::fast(&program, &options, &mut |_| Go::On)
+    let outcome = verdi_search::fast(&program, &options, &mut |_| if stop() { Go::Stop } else { Go::On });
+    (!stop()).then_some(outcome)
 }
 
 #[cfg(test)]
@@ -143,8 +157,8 @@ mod tests {
         let explore_with = Options::default();
         let mut trial = GainTrial::new(&program, options, &explore_with, check.span);
         let stats = Stats { distinct: 10_000_000, elapsed, ..Stats::default() };
-        let advice = trial.advice(&stats);
-        assert_eq!(trial.advice(&stats), None, "it is given once");
+        let advice = trial.advice(&stats, &|| false);
+        assert_eq!(trial.advice(&stats, &|| false), None, "it is given once");
         advice
     }
 

@@ -132,6 +132,8 @@ pub(crate) fn climb(
     faults: u64,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<Result<Ladder, Vec<Diagnostic>>> {
+    // All rungs share the time of the check.
+    let options = &options.begin();
     let mut ladder = Ladder {
         check: check.title.to_string(),
         system: check.subject_text.to_string(),

@@ -18,7 +18,7 @@ use verdi_explore::{DeadPacketUse, Outcome, Stats, expected_collisions};
 use verdi_machine::Influences;
 
 /// Reductions that are not in use are suggested after searches of at least this many worlds.
-const SUGGEST_FROM: u64 = 20_000;
+const SUGGEST_FROM: u128 = 20_000;
 
 /// Checks that the search supports the reductions that are requested by name.
 ///
@@ -123,8 +123,8 @@ impl Reductions {
 
     /// Whether a search has left out worlds or steps, or has explored them in sets.
     pub(crate) fn were_used(&self, stats: &Stats) -> bool {
-        let counts = [stats.omitted, stats.dead_packets, stats.reduced, stats.sets];
-        counts != [0; 4]
+        let counts = [stats.dead_packets, stats.reduced, stats.sets];
+        counts != [0; 3] || stats.omitted > 0
             || stats.skipped_futile
             || stats.had_head_start
             || self.collapse.leaves_out_rules()
@@ -170,7 +170,7 @@ const COLLISIONS_FROM: u64 = 150_000;
 
 /// A note about the expected number of collisions, if the visited set has only fingerprints.
 fn collisions(stats: &Stats) -> Option<String> {
-    let visited = stats.distinct - stats.omitted;
+    let visited = stats.visited();
     let expected = expected_collisions(visited);
     (stats.fingerprints && visited > COLLISIONS_FROM).then(|| {
         format!(

@@ -243,7 +243,7 @@ pub(crate) fn claim_name(subject: &str, network: &str) -> SmolStr {
 }
 
 /// What follows from a claim that holds.
-fn theorem(refinement: &Refinement, program: &Program, steps: u64) -> String {
+fn theorem(refinement: &Refinement, program: &Program, steps: u128) -> String {
     let (of, network) = (&refinement.subject.name, &refinement.network);
     let same = match refinement.lift.machine {
         true => "(`linearizable as` compares the answers)",

@@ -131,7 +131,7 @@ pub fn replay(
         network,
         rows: rows(session, &machine, &run, file.back, options.layer, violated),
         limits: Vec::new(),
-        work: Work { transitions: run.choices.len() as u64, ..Work::default() },
+        work: Work { transitions: run.choices.len() as u128, ..Work::default() },
         seed: options.seed,
         notes: vec![format!("replayed {} steps", run.choices.len())],
         options: options.clone(),

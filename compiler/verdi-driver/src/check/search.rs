@@ -1,18 +1,21 @@
 //! Chooses the search that the options request and runs it.
 
+mod bounds;
 pub(crate) mod checkpoint;
 pub(crate) mod disk;
 pub(crate) mod hosts;
 mod liveness;
+mod shrinking;
 mod swarm;
 
 use super::gain::GainTrial;
 use super::reductions::Reductions;
-use super::unbounded::rules_to_bound;
 use crate::memory;
 use crate::numbers::grouped;
 use crate::options::{CheckOptions, EngineKind, SearchOrder, SymbolicChoice};
 use crate::reporter::Reporter;
+use bounds::{EarlyHint, bounds_note};
+use shrinking::shrink_runs;
 use std::sync::Arc;
 use verdi_core::{Expect, Program, PropertyId, PropertyKind};
 use verdi_explore::{
@@ -40,8 +43,6 @@ pub(crate) struct SearchResult {
     pub(crate) outcome: Outcome,
     /// The `no_fault` that the check does not name.
     pub(crate) implicit: Option<PropertyId>,
-    /// Whether counterexamples may have unnecessary steps.
-    pub(crate) shrinks: bool,
     /// Notes for the reader of the verdicts.
     pub(crate) notes: Vec<String>,
 }
@@ -82,9 +83,10 @@ pub(crate) fn run(
     let mut checkpoints = checkpoint::open(options, &explore_with, target.title, target.network, &reduced)?;
     let properties = Arc::clone(&reduced);
     let mut trial = GainTrial::new(&program, options, &explore_with, target.check.span);
+    let mut hint = EarlyHint::new(&reduced, options);
     let mut progress = |stats: &Stats| {
         reporter.progress(&phase_title(target.title, &properties, stats.phase), stats);
-        if let Some(text) = trial.advice(stats) {
+        if let Some(text) = hint.advice(stats).or_else(|| trial.advice(stats, &|| reporter.stop())) {
             reporter.advise(&text);
         }
         if reporter.stop() { Go::Stop } else { Go::On }
@@ -94,7 +96,10 @@ pub(crate) fn run(
     let liveness_notes = liveness::check(&reduced, options, &explore_with, &mut outcome, &mut progress);
     reporter.done();
     let finds_shortest = options.search == SearchOrder::Bfs && explore_with.influences.is_none();
-    let shrinks = reductions.restore_runs(&mut outcome) || !finds_shortest;
+    let machine = Machine::new(Interp::new(Arc::clone(&program)));
+    if reductions.restore_runs(&mut outcome) || !finds_shortest {
+        shrink_runs(&machine, &mut outcome, &explore_with, reporter);
+    }
     let is_stopped = matches!(outcome.coverage, Coverage::Stopped(_));
     let mut notes = reductions.notes(&program, &outcome.stats);
     notes.extend(symbolic_note(options.symbolic, &outcome.stats));
@@ -103,7 +108,7 @@ pub(crate) fn run(
     notes.extend(if is_stopped { bounds_note(reductions.searched(&program)) } else { None });
     notes.extend(disk::note(&outcome.stats));
     notes.extend(checkpoint::note(options, &checkpoints, is_stopped));
-    Ok(SearchResult { machine: Machine::new(Interp::new(program)), outcome, implicit, shrinks, notes })
+    Ok(SearchResult { machine, outcome, implicit, notes })
 }
 
 /// The title for progress reports: that of the check, and what the search does at the moment.
@@ -162,6 +167,7 @@ pub(crate) fn implicit_no_fault(program: &Program, check: &hir::Check) -> Option
 
 /// The options of an exhaustive search, without reductions.
 pub(crate) fn explore_options(options: &CheckOptions) -> Options {
+    let workers = options.workers.unwrap_or_else(cores);
     Options {
         search: match options.search {
             SearchOrder::Bfs | SearchOrder::Random(_) | SearchOrder::Swarm(_) => Search::BreadthFirst,
@@ -170,8 +176,9 @@ pub(crate) fn explore_options(options: &CheckOptions) -> Options {
         seed: options.seed,
         worlds_max: options.worlds_max,
         memory_max: Some(options.memory.unwrap_or_else(memory::default_limit)),
+        resident: memory::resident_limit(options.memory, workers),
         until: options.begin().until,
-        workers: options.workers.unwrap_or_else(cores),
+        workers,
         count_all: options.count_all,
         ..Options::default()
     }
@@ -198,15 +205,4 @@ fn symbolic_note(choice: SymbolicChoice, stats: &Stats) -> Option<String> {
         (0, _) => None,
         (sets, _) => Some(format!("worlds that differ only in their packets were explored together, in {} sets", grouped(sets))),
     }
-}
-
-/// A note that suggests bounds after a search that was stopped early.
-fn bounds_note(program: &Program) -> Option<String> {
-    let rules = rules_to_bound(program).into_iter();
-    let rules: Vec<String> = rules.map(|rule| format!("`{}`", program.network.rules[rule].name)).collect();
-    let first = rules.first()?.trim_matches('`');
-    Some(format!(
-        "there is no bound on {}: `bound {first} <= 2 per node` or `bound depth <= 20` would make the search smaller",
-        rules.join(", ")
-    ))
 }

@@ -104,11 +104,7 @@ fn has_missed(program: &Arc<Program>, outcome: &Outcome, options: &CheckOptions)
     if !outcome.answers.contains(&Answer::NotFound) {
         return false;
     }
-    let visited = if outcome.stats.sets > 0 {
-        outcome.stats.sets
-    } else {
-        outcome.stats.distinct - outcome.stats.omitted
-    };
+    let visited = if outcome.stats.sets > 0 { outcome.stats.sets } else { outcome.stats.visited() };
     let sampling = SamplingOptions {
         strategy: Strategy::Uniform,
         runs: (visited / WORLDS_PER_RUN).clamp(RUNS_MIN, RUNS_MAX),

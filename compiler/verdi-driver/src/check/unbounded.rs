@@ -140,7 +140,7 @@ fn packets_moved(block: &Block, moved: Move) -> usize {
 }
 
 /// Whether a rule causes inputs or timeouts that some node handles.
-fn causes_handled_event(program: &Program, rule: RuleId) -> bool {
+pub(super) fn causes_handled_event(program: &Program, rule: RuleId) -> bool {
     let inputs = fires(program, rule, |fire| matches!(fire, Fire::Input { .. }));
     let timeouts = fires(program, rule, |fire| matches!(fire, Fire::Timeout { .. }));
     let mut kinds = program.kinds.values();

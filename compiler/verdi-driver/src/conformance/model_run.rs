@@ -121,7 +121,11 @@ impl<'a> ModelRun<'a> {
             if self.processed.is_multiple_of(64) {
                 reporter.progress(
                     "events",
-                    &Stats { transitions: self.processed, elapsed: started.elapsed(), ..Stats::default() },
+                    &Stats {
+                        transitions: self.processed.into(),
+                        elapsed: started.elapsed(),
+                        ..Stats::default()
+                    },
                 );
             }
             if reporter.stop() {

@@ -9,19 +9,20 @@ use super::vacuity::rules_out_warnings;
 use crate::check::search::{explore_options, implicit_no_fault};
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
+use crate::results::Work;
 use crate::session::Session;
 use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use verdi_core::{Program, reduce};
-use verdi_explore::{Coverage, Go, Options, Outcome, Stats, explore, renaming_count};
+use verdi_explore::{Coverage, GRACE, Go, Options, Outcome, Stats, explore, renaming_count};
 use verdi_hir::hir;
 use verdi_machine::Machine;
 
 /// Without `--coverage`, only checks with at most this many steps are searched a second time, and all of them together
 /// run at most this many statements. That takes no noticeable time.
-const SMALL_CHECK_STEPS: u64 = 10_000;
+const SMALL_CHECK_STEPS: u128 = 10_000;
 const SMALL_CHECKS_STATEMENTS: u64 = 400_000;
 
 /// How many statements a second search may run.
@@ -82,15 +83,15 @@ pub fn record(
     left.map(|_| (counts, is_complete(outcome)))
 }
 
-/// A check that was run, with its program and the number of its steps.
-pub(crate) type Run<'a> = (&'a hir::Check, Arc<Program>, u64);
+/// A check that was run, with its program and the work of its search.
+pub(crate) type Run<'a> = (&'a hir::Check, Arc<Program>, Work);
 
 /// Whether a check that took some steps has too many for a second search. That one leaves out nothing, so with `--reduce` each step may
 /// stand for one under each renaming of interchangeable nodes.
-fn is_large(program: &Program, steps: u64, options: &CheckOptions) -> bool {
+fn is_large(program: &Program, steps: u128, options: &CheckOptions) -> bool {
     let with_renamings = || {
         let groups = reduce::symmetry(program).groups.into_iter();
-        steps.saturating_mul(renaming_count(groups.map(|group| group.nodes.len())))
+        steps.saturating_mul(renaming_count(groups.map(|group| group.nodes.len())).into())
     };
     steps > SMALL_CHECK_STEPS || options.reduce && with_renamings() > SMALL_CHECK_STEPS
 }
@@ -106,20 +107,25 @@ pub(crate) fn record_checks(
     let mut collector = CoverageCollector::new(session);
     let is_requested = options.coverage;
     let system = |check: &hir::Check| system_of(&session.program, &check.subject);
-    let large = runs.iter().filter(|(_, program, steps)| !is_requested && is_large(program, *steps, options));
+    let large = runs
+        .iter()
+        .filter(|(_, program, work)| !is_requested && is_large(program, work.transitions, options));
     let systems_with_large_checks: BTreeSet<_> = large.map(|(check, ..)| system(check)).collect();
     let mut statements = SMALL_CHECKS_STATEMENTS;
-    for (check, program, _) in runs {
+    for (check, program, work) in runs {
         if systems_with_large_checks.contains(&system(check)) {
             collector.add_for_warnings(&program, Exploration::Nothing);
             continue;
         }
+        // It has the time that the check has left.
+        let time = options.time.map(|time| time.saturating_sub(work.elapsed).max(GRACE));
         let search_options = Options {
             background: implicit_no_fault(&program, check).into_iter().collect(),
             // Without `--coverage`, the search is short, and warnings must not depend on the time.
-            until: options.begin().until.filter(|_| is_requested),
+            until: time.filter(|_| is_requested).map(|time| Instant::now() + time),
             ..explore_options(options)
         };
+        let is_interrupted = is_requested && reporter.stop();
         let mut progress = |stats: &Stats| {
             reporter.progress(&format!("{}: coverage", check.title), stats);
             if reporter.stop() { Go::Stop } else { Go::On }
@@ -129,7 +135,10 @@ pub(crate) fn record_checks(
             true => StatementBudget::Unlimited,
             false => StatementBudget::Limited { statements: &mut statements, is_enough },
         };
-        let explored = record(Arc::clone(&program), &search_options, budget, &mut progress);
+        let explored = match is_interrupted {
+            true => None,
+            false => record(Arc::clone(&program), &search_options, budget, &mut progress),
+        };
         let explored = match &explored {
             Some((counts, true)) => Exploration::Whole(counts),
             Some((counts, false)) => Exploration::Partly(counts),

@@ -189,7 +189,7 @@ pub fn ladder_json(ladder: &Ladder) -> Json {
                         "network": network,
                         "verdict": cell.row.verdict.name(),
                         "steps": cell.steps(),
-                        "distinct": cell.run.work.distinct,
+                        "distinct": super::count_json(cell.run.work.distinct),
                         "again": cell.run.again,
                     })
                 })

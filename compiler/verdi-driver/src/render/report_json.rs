@@ -1,5 +1,6 @@
 //! The object that `--json` prints.
 
+use super::count_json;
 use super::coverage_json::coverage_json;
 use super::ladder::ladder_json;
 use crate::options::{BoundFlag, flag_value};
@@ -50,8 +51,8 @@ fn row_json(files: &Files, check: &CheckReport, row: &Row) -> Json {
         "bounds": check.options.bounds.iter().map(BoundFlag::to_string).collect::<Vec<_>>(),
         "depth": check.options.depth,
         "search": check.options.search.name(),
-        "distinct": check.work.distinct,
-        "transitions": check.work.transitions,
+        "distinct": count_json(check.work.distinct),
+        "transitions": count_json(check.work.transitions),
         "levels": check.work.levels,
         "runs": check.work.runs,
         "elapsed_ms": check.work.elapsed.as_millis() as u64,

@@ -2,7 +2,6 @@
 
 use super::chart::chart;
 use super::trace_text::{ascii_symbols, trace_text};
-use crate::memory::show_size;
 use crate::numbers::grouped;
 use crate::options::SearchOrder;
 use crate::report::{CheckReport, Report, Row, TestOutcome, TestReport, Verdict, Work};
@@ -10,7 +9,6 @@ use std::time::Duration;
 use verdi_core::{Expect, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_diagnostics::render::{Paint, Style, width, wrap};
-use verdi_explore::{Phase, Stats};
 
 /// The verdict on each property, and the counterexamples as lists and charts. Includes the elapsed time only if
 /// `timed`: without it, the same seed gives the same text.
@@ -247,27 +245,6 @@ pub fn summary_line(report: &Report, style: &Style) -> String {
         _ => Paint::Bad,
     };
     style.paint(paint, &parts.join("; "))
-}
-
-/// The progress of a search: `12,345 worlds (45,678 generated) · queue 910 · depth 11 · 56,789/s · 12.3 MiB`.
-pub fn progress_text(check: &str, stats: &Stats) -> String {
-    if stats.phase == Phase::Reconnect {
-        return check.to_owned();
-    }
-    let rate = stats.transitions as f64 / stats.elapsed.as_secs_f64().max(0.001);
-    let mut parts = Vec::new();
-    if stats.distinct > 0 {
-        parts.push(format!("{} worlds ({} generated)", grouped(stats.distinct), grouped(stats.transitions)));
-        parts.push(format!("queue {}", grouped(stats.queue)));
-        parts.push(format!("depth {}", stats.levels.saturating_sub(1)));
-    } else if stats.runs > 0 {
-        parts.push(format!("{} runs, {} steps", grouped(stats.runs), grouped(stats.transitions)));
-    } else {
-        parts.push(format!("{} steps", grouped(stats.transitions)));
-    }
-    parts.push(format!("{}/s", grouped(rate as u64)));
-    parts.push(show_size(stats.bytes));
-    format!("{check}: {}", parts.join(" · "))
 }
 
 #[cfg(test)]

@@ -1,11 +1,12 @@
 //! Seeded random runs.
 
+use super::limits::RunLimits;
 use super::{OnStep, RunReport};
 use crate::check::evidence::explain_world;
 use crate::check::prepare::{lowering_options, prepare};
 use crate::options::CheckOptions;
 use crate::session::Session;
-use crate::trace::{Builder, Ending, Trace, fault_text};
+use crate::trace::{Builder, Ending, Layer, Trace, fault_text};
 use verdi_core::PropertyKind;
 use verdi_diagnostics::Diagnostic;
 use verdi_explore::{Walk, WalkEnd};
@@ -13,8 +14,8 @@ use verdi_hir::hir;
 use verdi_interp::Interp;
 use verdi_machine::{Machine, Model};
 
-/// Runs the system of a check with random choices, until a property is violated or `options.steps` steps are taken. The
-/// inner error is what lowering reports about the check.
+/// Runs the system of a check with random choices, until a property is violated, `options.steps` steps are taken, or a limit is
+/// reached. The inner error is what lowering reports about the check.
 ///
 /// # Errors
 /// The options name a network that does not exist.
@@ -22,6 +23,7 @@ pub fn run_random(
     session: &Session,
     check: &hir::Check,
     options: &CheckOptions,
+    is_interrupted: &dyn Fn() -> bool,
     on_step: OnStep<'_>,
 ) -> anyhow::Result<Result<RunReport, Vec<Diagnostic>>> {
     let lowering = lowering_options(session, options).map_err(anyhow::Error::msg)?;
@@ -38,6 +40,7 @@ pub fn run_random(
         violated: Vec::new(),
         reached: Vec::new(),
         stop_reason: String::new(),
+        is_cut_short: false,
         script: None,
     };
     let run = RandomRun {
@@ -45,6 +48,7 @@ pub fn run_random(
         machine: &machine,
         builder: Builder::new(&machine),
         ending: Ending::default(),
+        limits: RunLimits::new(options, is_interrupted),
         report,
     };
     Ok(Ok(run.finish(options, on_step)))
@@ -56,6 +60,7 @@ struct RandomRun<'a> {
     builder: Builder<'a>,
     /// The explanation of the first violation.
     ending: Ending,
+    limits: RunLimits<'a>,
     report: RunReport,
 }
 
@@ -68,7 +73,8 @@ impl RandomRun<'_> {
             }
             Ok(walk) => self.walk(walk, options.steps as usize, on_step),
         }
-        self.report.trace = self.builder.finish(options.layer);
+        self.report.trace =
+            self.builder.finish(if self.report.is_cut_short { Layer::All } else { options.layer });
         self.report.trace.ending = self.ending;
         self.report
     }
@@ -77,6 +83,12 @@ impl RandomRun<'_> {
         self.check_world();
         on_step(&self.report, self.builder.trace());
         while self.report.violated.is_empty() && self.builder.trace().len() < steps_max {
+            if let Some(what) = self.limits.reached().filter(|_| walk.end().is_none()) {
+                self.report.stop_reason =
+                    format!("the run {what} after {} steps", self.builder.trace().len());
+                self.report.is_cut_short = true;
+                return;
+            }
             let Some(choice) = walk.next() else { break };
             self.builder.step(&choice);
             self.check_world();

@@ -9,8 +9,8 @@ use super::retrace::may_be_led;
 use super::run::{self, SearchPlan, SearchResult};
 use super::space::{Misfit, StateSpace};
 use super::symmetry_guard::SymmetryGuard;
-use crate::progress::{Go, Progress};
-use crate::{Coverage, DeadPacketUse, Options, Stats, StopReason};
+use crate::progress::Progress;
+use crate::{Coverage, DeadPacketUse, Options, StopReason};
 use verdi_machine::IndexedModel;
 
 /// The address space of the visited set if there is no limit on memory.
@@ -82,7 +82,9 @@ fn search_without_dead_packets(
         count_all: true,
         ..options.clone()
     };
-    let is_worthwhile = |worlds: &[u64]| is_worthwhile(model, &all_packets, worlds);
+    let is_worthwhile = |worlds: &[u64], progress: &mut Progress<'_>| {
+        progress.aside(|progress| is_worthwhile(model, &all_packets, worlds, progress))
+    };
     let dead = DeadPackets::new(&memo, groups, given, &is_worthwhile);
     let mut ways = flat::ways(options, groups);
     while let Some(way) = ways.last()
@@ -103,7 +105,12 @@ fn search_without_dead_packets(
 
 /// Whether it is worthwhile to take dead packets out of flight: there are much fewer worlds than in a search that keeps all packets, or fewer
 /// and fewer. `worlds` is the number of those without dead packets after each level, and `all_packets` are the options of the other search.
-fn is_worthwhile(model: &dyn IndexedModel, all_packets: &Options, worlds: &[u64]) -> bool {
+fn is_worthwhile(
+    model: &dyn IndexedModel,
+    all_packets: &Options,
+    worlds: &[u64],
+    progress: &mut Progress<'_>,
+) -> bool {
     let Some((last, visited)) = worlds.iter().enumerate().next_back() else { return false };
     let worlds_max = Some(visited * WORTHWHILE_FROM.0 / WORTHWHILE_FROM.1);
     let few = Options { worlds_max, ..all_packets.clone() };
@@ -115,9 +122,7 @@ fn is_worthwhile(model: &dyn IndexedModel, all_packets: &Options, worlds: &[u64]
         guide: None,
         done: &|_| false,
     };
-    let mut silent = |_: &Stats| Go::On;
-    let mut progress = Progress::new(few.until, &mut silent);
-    let all = search_as_requested(model, &plan, &mut progress, &mut Checkpoints::new(Vec::new()), None);
+    let all = search_as_requested(model, &plan, progress, &mut Checkpoints::new(Vec::new()), None);
     let Ok(SearchResult { worlds: all, .. }) = all else { return false };
     let Some(all_last) = all.get(last) else { return true };
     let Some(early) = worlds.iter().position(|worlds| worlds * 16 >= *visited) else { return false };

@@ -13,9 +13,8 @@ mod state;
 mod stream;
 
 pub use file::CheckpointError;
-pub use level_files::LevelFiles;
-pub(super) use level_files::SavedLevel;
-pub(super) use state::{RestoredSearch, SearchState, restore};
+pub use level_files::{LevelFiles, SavedLevel};
+pub(super) use state::{RestoredSearch, SearchState, load_large_counts, restore, save_large_counts};
 use std::fmt::Write;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -87,6 +86,11 @@ impl Checkpoints {
         self.file = Some(file.to_owned());
         self.every = every;
         self
+    }
+
+    /// Whether a search may be saved to a file. It replaces a checkpoint or an empty file, and nothing else.
+    pub fn may_save_to(file: &Path) -> bool {
+        file::may_replace(file)
     }
 
     /// Resumes the search of a file.

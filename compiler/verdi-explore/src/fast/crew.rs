@@ -101,6 +101,21 @@ impl Drop for Crew {
     }
 }
 
+/// Waits until something is done, or until `poll` returns false. Returns whether it is done.
+pub(super) fn wait_until(is_done: impl Fn() -> bool, poll: &mut dyn FnMut() -> bool) -> bool {
+    let begun = Instant::now();
+    while !is_done() {
+        if begun.elapsed() < PATIENCE {
+            thread::yield_now();
+        } else if poll() {
+            thread::sleep(PATIENCE / 10);
+        } else {
+            return false;
+        }
+    }
+    true
+}
+
 /// The next message; `None` if there will be none. Meanwhile, any other thread that is ready may have the core.
 fn receive<T>(from: &Receiver<T>) -> Option<T> {
     let begun = Instant::now();

@@ -46,6 +46,8 @@ pub(super) struct Disk<S: StateSpace> {
     /// The number of visited worlds, without candidates.
     confirmed: u64,
     parents: ParentLog,
+    /// The bytes that the search plans to keep in memory.
+    memory: u64,
 }
 
 impl<S: StateSpace> Disk<S> {
@@ -60,6 +62,7 @@ impl<S: StateSpace> Disk<S> {
             evicted: 0,
             confirmed: 0,
             parents: ParentLog::default(),
+            memory: 0,
         }
     }
 
@@ -71,7 +74,8 @@ impl<S: StateSpace> Disk<S> {
         key: impl Fn(S::Key) -> T::Key,
         poll: Poll<'_>,
     ) -> Result<Disk<T>, StopReason> {
-        let Self { folder, runs, level, next, candidates, next_number, evicted, confirmed, parents } = self;
+        let Self { folder, runs, level, next, candidates, next_number, evicted, confirmed, parents, memory } =
+            self;
         Ok(Disk {
             level: level.convert(&chunk, bytes_max, &folder)?,
             next: next.convert(&chunk, bytes_max, &folder)?,
@@ -82,6 +86,7 @@ impl<S: StateSpace> Disk<S> {
             evicted,
             confirmed,
             parents,
+            memory,
         })
     }
 

@@ -36,6 +36,7 @@ mod take;
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::crew::Crew;
+use super::link::Interruption;
 use super::memo::Memo;
 use super::packed::Overflow;
 use super::space::{Arrival, HOMES, LevelEnd, LevelWorker, Misfit, StateSpace};
@@ -43,6 +44,7 @@ use super::tally::Tally;
 use super::visited::VisitedSet;
 use super::worker::{SharedState, WorkerExit};
 use crate::Options;
+use crate::progress::Progress;
 use chunk::Chunk;
 use context::{ExpansionContext, Worker};
 pub(super) use dead::DeadPackets;
@@ -217,9 +219,16 @@ impl StateSpace for Flat<'_> {
         workers.iter().find_map(|worker| self.symmetry.misfit(&worker.symmetry))
     }
 
-    fn end_level(&mut self, workers: &mut [Worker], tally: &Tally, end: LevelEnd) -> Result<(), Misfit> {
-        match self.dead.map(|dead| dead.end_level(workers, tally, end)) {
-            Some(Sequel::BeginAgain) => return Err(Misfit::DeadPackets),
+    fn end_level(
+        &mut self,
+        workers: &mut [Worker],
+        tally: &Tally,
+        end: LevelEnd,
+        progress: &mut Progress<'_>,
+    ) -> Result<(), Interruption> {
+        match self.dead.map(|dead| dead.end_level(workers, tally, end, progress)) {
+            Some(Sequel::BeginAgain) => return Err(Misfit::DeadPackets.into()),
+            Some(Sequel::Stop(reason)) => return Err(reason.into()),
             Some(Sequel::KeepAll) => self.dead = None,
             Some(Sequel::GoOn) | None => {}
         }
@@ -267,13 +276,13 @@ impl StateSpace for Flat<'_> {
         self.context(shared).flush(worker)
     }
 
-    fn omitted(&self, shared: &SharedState, worker: &mut Worker, level: &[Chunk]) -> u64 {
+    fn omitted(&self, shared: &SharedState, worker: &mut Worker, level: &[Chunk]) -> u128 {
         if !self.symmetry.is_unasked {
             return 0;
         }
         let context = self.context(shared);
         let records = level.iter().flat_map(|chunk| chunk.records(context.layout));
-        records.map(|record| context.class_size(worker, record) - 1).sum()
+        records.map(|record| u128::from(context.class_size(worker, record) - 1)).sum()
     }
 
     fn outgoing(&mut self, workers: &mut [Worker]) -> Vec<(usize, Vec<u8>)> {

@@ -3,6 +3,7 @@
 //! Whatever a run from a world finds, a run finds too that begins with one of the early inputs of a group. So the world can be replaced by
 //! these successors. Runs are longer than they need to be, so another search, without a head start, finds those to any findings.
 
+use crate::progress::Progress;
 use crate::vec_map::entry;
 use crate::{Options, Sampler, StepOutcome};
 use indexmap::IndexSet;
@@ -17,6 +18,9 @@ const STEPS_MAX: usize = 1 << 19;
 /// Nor if it takes more than one world for every so many bytes that the search may use.
 const BYTES_PER_WORLD: u64 = 4096;
 
+/// Nor if the most worlds would have more than so many packets each. Inputs without an end make each world larger than the one before.
+const PACKETS_PER_WORLD: usize = 128;
+
 /// The worlds in which a search begins, and whether these are others than the initial world.
 ///
 /// # Errors
@@ -24,21 +28,27 @@ const BYTES_PER_WORLD: u64 = 4096;
 pub(super) fn first_worlds(
     model: &dyn IndexedModel,
     options: &Options,
+    progress: &mut Progress<'_>,
 ) -> Result<(Vec<IndexedWorld>, bool), Fault> {
     let Some(early) = &options.early_inputs else { return Ok((vec![model.initial()?], false)) };
     let worlds_max = WORLDS_MAX.min(options.memory_max.unwrap_or(u64::MAX) / BYTES_PER_WORLD) as usize;
     let mut giver = InputGiver { model, early, sampler: Sampler::new(model)?, groups: Vec::new(), steps: 0 };
     let (mut met, mut is_replaced) = (IndexSet::<_, FxBuildHasher>::default(), Vec::new());
     met.insert(giver.sampler.world().clone());
+    let mut packets = 0;
     while let Some(world) = met.get_index(is_replaced.len()) {
-        if met.len() > worlds_max || giver.steps > STEPS_MAX {
+        let is_large = met.len() > worlds_max || packets > worlds_max * PACKETS_PER_WORLD;
+        if is_large || giver.steps > STEPS_MAX || progress.poll().is_break() {
             return Ok((vec![model.initial()?], false));
         }
         // If inputs could lead back to this world, nothing would stand for it.
         let is_later = |next: &IndexedWorld| met.get_index_of(next).is_none_or(|at| at > is_replaced.len());
         let next = giver.successors(world).filter(|next| next.iter().all(is_later));
         is_replaced.push(next.is_some());
-        met.extend(next.into_iter().flatten());
+        for world in next.into_iter().flatten() {
+            let len = world.packets.len();
+            packets += if met.insert(world) { len } else { 0 };
+        }
     }
     let has_head_start = met.len() > 1;
     let kept = met.into_iter().zip(is_replaced).filter(|(_, is_replaced)| !is_replaced);

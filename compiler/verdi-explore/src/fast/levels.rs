@@ -1,23 +1,25 @@
 //! The breadth-first search, level by level. The worlds of a level are divided among workers; the worlds that
 //! they visit for the first time are the next level.
 
-use super::checkpoint::{Checkpoints, RestoredSearch, SearchState};
-use super::crew::Crew;
+use super::checkpoint::{Checkpoints, RestoredSearch, SearchState, save_large_counts};
+use super::crew::{Crew, wait_until};
 use super::disk::Disk;
 use super::futile::FutileSteps;
 use super::guide::{Compass, Guide};
 use super::head_start::first_worlds;
 use super::link::{Interruption, Link};
+use super::pace::LevelProgress;
 use super::packed::Overflow;
 use super::run::{PausedSearch, SearchPlan, SearchResult};
 use super::space::{LevelChunk, LevelEnd, LevelWorker, Misfit, StateSpace};
 use super::tally::{Finding, Tally};
+use super::visited::VisitedSet;
 use super::work_queue::WorkQueue;
 use super::worker::SharedState;
 use crate::progress::Progress;
 use crate::{Coverage, FaultSite, Stats, StopReason};
-use std::sync::PoisonError;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 use verdi_machine::Fault;
 
@@ -67,11 +69,13 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             visited: AtomicU64::new(0).into(),
             pause_at: AtomicU64::new(0),
             halt: AtomicBool::new(false),
+            is_stopped: AtomicBool::new(false),
             properties: plan.shape.properties.clone(),
             workers: plan.workers,
             distance: 0,
             worlds_per_worker: u64::MAX,
             skips_successors: false,
+            level: LevelProgress::default().into(),
         };
         let worker = |_| {
             let mut worker = space.worker(records_parents);
@@ -137,6 +141,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             worlds: self.worlds,
             parents,
             has_head_start: self.has_head_start,
+            is_saved: self.checkpoints.has_file(),
         })
     }
 
@@ -149,8 +154,9 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         }
         let mut stats = Stats { elapsed: self.progress.elapsed(), ..self.stats() };
         // Some candidates may turn out to be known.
-        let confirmed = self.disk.as_ref().map_or(stats.distinct, |disk| disk.confirmed(stats.distinct));
-        stats.distinct = stats.distinct.min(confirmed);
+        if let Some(disk) = self.disk.as_ref().filter(|disk| disk.has_runs()) {
+            stats.distinct = stats.distinct.min(stats.omitted + u128::from(disk.confirmed(stats.visited())));
+        }
         let log = self.disk.map(Disk::into_parents).unwrap_or_default();
         let parents = self.workers[0].local().parents.take().map(|recent| log.with_recent(recent));
         let guide = if parents.is_some() { None } else { Guide::new(self.space.memo(), &self.tally) };
@@ -199,10 +205,11 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     /// Adds the worlds in which the search begins. The inner error is the fault that leaves the model without any.
     fn insert_first_worlds(&mut self) -> Result<Result<(), Fault>, Misfit> {
         let worlds;
-        (worlds, self.has_head_start) = match first_worlds(self.space.memo().model, self.plan.options) {
-            Ok(first) => first,
-            Err(fault) => return Ok(Err(fault)),
-        };
+        (worlds, self.has_head_start) =
+            match first_worlds(self.space.memo().model, self.plan.options, self.progress) {
+                Ok(first) => first,
+                Err(fault) => return Ok(Err(fault)),
+            };
         if self.has_head_start {
             self.space.table_mut().reserve(worlds.len() as u64).ok_or(Misfit::Memory)?;
         }
@@ -241,13 +248,13 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     }
 
     /// Lets the space learn from the level that was expanded, before the next one is.
-    fn end_level(&mut self, next: &[S::Chunk]) -> Result<(), Misfit> {
+    fn end_level(&mut self, next: &[S::Chunk]) -> Result<(), Interruption> {
         let end = LevelEnd {
             visited: self.shared.visited.load(Ordering::Relaxed),
             is_over: next.is_empty() || self.decided().is_some(),
         };
         self.worlds.push(end.visited);
-        self.space.end_level(&mut self.workers, &self.tally, end)
+        self.space.end_level(&mut self.workers, &self.tally, end, self.progress)
     }
 
     /// Continues a search in the middle of a level, and returns the rest of that level.
@@ -278,6 +285,12 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         self.queue =
             level.iter().map(LevelChunk::unexpanded).sum::<u64>() + self.disk.as_ref().map_or(0, Disk::queue);
         self.frontier_bytes = level.iter().map(LevelChunk::bytes).sum();
+    }
+
+    /// The bytes that a world of the frontier takes, and at least 16.
+    pub(super) fn world_bytes(&self) -> u64 {
+        let in_memory = self.queue - self.disk.as_ref().map_or(0, Disk::queue).min(self.queue);
+        (self.frontier_bytes / in_memory.max(1)).max(16)
     }
 
     fn decided(&self) -> Option<Coverage> {
@@ -357,11 +370,11 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
                 self.save(level, self.levels);
             }
             // A level may be too small for any worker to poll.
-            let snapshot = self.stats();
+            let snapshot = self.stats_within_level(level);
             if let Some(reason) = self.progress.check(|| snapshot) {
                 return Ok(Some(reason));
             }
-            let (overflow, reason) = self.run_workers(level);
+            let (overflow, reason) = self.run_workers(level, snapshot);
             if let Some(misfit) = self.space.misfit(&self.workers) {
                 return Err(misfit);
             }
@@ -394,7 +407,8 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         if self.disk.is_some() {
             return self.widen_on_disk(overflow, level);
         }
-        let memory = self.memory_max();
+        let table = self.space.table().bytes();
+        let memory = self.memory_max().min(table + self.progress.room_for(table));
         self.space.widen(overflow, memory, 0, (&mut self.workers, &mut self.crew), level)?;
         Ok(Ok(()))
     }
@@ -414,7 +428,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         self.checkpoints.write(|out| {
             state.save(&self.space, out)?;
             // Only a shared search that is saved leaves out worlds that it counts.
-            if is_shared { out.word(tally.omitted) } else { Ok(()) }
+            if is_shared { save_large_counts(&tally, out) } else { Ok(()) }
         });
         self.shared.halt.store(false, Ordering::Relaxed);
     }
@@ -440,11 +454,14 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         if let Some(reason) = self.space.memo().asymmetry().or(self.worlds_exceeded()) {
             return Err(reason);
         }
+        self.note_steady_bytes();
         if self.disk.is_some() {
             return self.make_room_on_disk();
         }
         let visited = self.shared.visited.load(Ordering::Relaxed);
-        if self.bytes() > self.memory_max() {
+        // Worlds whose parents are recorded have numbers of 32 bits.
+        let has_no_numbers = self.records_parents && visited + 2 * VISITED_PER_CHECK > u64::from(u32::MAX);
+        if self.bytes() > self.memory_max() || has_no_numbers {
             return Err(StopReason::Memory);
         }
         loop {
@@ -455,12 +472,35 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             }
             let others = self.bytes() - self.space.table().bytes();
             let remaining = self.memory_max().saturating_sub(others);
-            let homes = self.space.table().homes_within(remaining).ok_or(StopReason::Memory)?;
+            let homes = self.homes_within(remaining).ok_or(StopReason::Memory)?;
             let homes = self.space.table().homes_for(self.expected_worlds()).min(homes);
-            self.space.table_mut().grow(homes, &mut self.crew);
+            self.grow(homes)?;
         }
         self.set_pause((self.space.table().capacity() - slack).min(visited + VISITED_PER_CHECK));
         Ok(())
+    }
+
+    /// The next larger size of the visited set within some bytes, and within the memory that the process has left.
+    pub(super) fn homes_within(&mut self, bytes: u64) -> Option<usize> {
+        let table = self.space.table();
+        let more = VisitedSet::<S::Key>::bytes_of(table.homes_within(bytes)?) - table.bytes();
+        // A quarter is left for the new worlds.
+        table.homes_within(bytes.min(table.bytes() + self.progress.room_for(more.div_ceil(3) * 4) / 4 * 3))
+    }
+
+    /// Lets the visited set grow. That may take seconds, so it is given up if the search stops and need not be saved.
+    pub(super) fn grow(&mut self, homes: usize) -> Result<(), StopReason> {
+        let (progress, is_saved) = (&mut *self.progress, self.link.is_none() && self.checkpoints.has_file());
+        let mut poll = || progress.check_time().filter(|_| !is_saved).map_or(Ok(()), Err);
+        self.space.table_mut().grow(homes, &mut self.crew, &mut poll)?;
+        self.note_steady_bytes();
+        Ok(())
+    }
+
+    /// The visited set grows in place, and the frontier in chunks.
+    fn note_steady_bytes(&mut self) {
+        let frontier = self.frontier_bytes + self.disk.as_ref().map_or(0, Disk::bytes);
+        self.progress.set_steady_bytes(self.space.table().bytes() + frontier, self.checkpoints.has_file());
     }
 
     /// How many worlds there are if levels go on shrinking as the last one did. They usually shrink faster and faster. `u64::MAX` if it did not.
@@ -484,22 +524,39 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     }
 
     /// Runs the workers until the level is done or a worker asks for a pause. The rest of the level stays in
-    /// `level`.
-    fn run_workers(&mut self, level: &mut Vec<S::Chunk>) -> (Option<Overflow>, Option<StopReason>) {
-        let snapshot = self.stats();
+    /// `level`. Reports add what the workers do to `snapshot`.
+    fn run_workers(
+        &mut self,
+        level: &mut Vec<S::Chunk>,
+        snapshot: Stats,
+    ) -> (Option<Overflow>, Option<StopReason>) {
+        *self.shared.level = LevelProgress::default();
+        let visited_before = self.shared.visited.load(Ordering::Relaxed);
         let is_shared = self.workers.len() > 1 && !self.records_parents;
         self.shared.worlds_per_worker =
             if is_shared { self.queue / self.workers.len() as u64 } else { u64::MAX };
         let Self { space, workers, crew, shared, progress, checkpoints, link, .. } = self;
         let next_exchange = link.as_ref().map(Link::next_exchange);
-        let elsewhere = link.as_ref().map_or(0, |link| link.elsewhere.visited);
         let (space, shared, checkpoints) = (&*space, &*shared, &*checkpoints);
         let worlds: u64 = level.iter().map(LevelChunk::unexpanded).sum();
         let work_queue = WorkQueue::new(level.drain(..));
         let (mut reason, mut polled) = (None, false);
         let mut poll = || {
-            let visited = shared.visited.load(Ordering::Relaxed);
-            reason = progress.check(|| Stats { distinct: visited + elsewhere, ..snapshot });
+            reason = reason.or_else(|| {
+                progress.check(|| {
+                    let new = shared.visited.load(Ordering::Relaxed) - visited_before;
+                    let LevelProgress { expanded, transitions } = &*shared.level;
+                    Stats {
+                        distinct: snapshot.distinct + u128::from(new),
+                        transitions: snapshot.transitions + u128::from(transitions.load(Ordering::Relaxed)),
+                        queue: (snapshot.queue + new).saturating_sub(expanded.load(Ordering::Relaxed)),
+                        ..snapshot
+                    }
+                })
+            });
+            if reason.is_some() {
+                shared.is_stopped.store(true, Ordering::Relaxed);
+            }
             // Some worlds must be expanded between two checkpoints, however short the interval is.
             let due = std::mem::replace(&mut polled, true) && checkpoints.due();
             let exchanges = next_exchange.is_some_and(|at| Instant::now() >= at);
@@ -507,8 +564,15 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         };
         let threads = if is_shared { crew.threads_for(worlds as usize, SHARE_MIN) } else { 1 };
         if let [first, others @ ..] = &mut workers[..threads] {
-            let help = |worker| work_queue.work(space, shared, worker, &mut || true);
-            crew.beside((1..).zip(others), &help, || work_queue.work(space, shared, (0, first), &mut poll));
+            // Each helper holds a reference for as long as it works. Only this thread checks the limits, so it goes on with that.
+            let working = Arc::new(());
+            let help = |(worker, _working)| work_queue.work(space, shared, worker, &mut || true);
+            crew.beside((1..).zip(others).map(|worker| (worker, Arc::clone(&working))), &help, || {
+                work_queue.work(space, shared, (0, first), &mut poll);
+                if !wait_until(|| Arc::strong_count(&working) == 1, &mut poll) {
+                    shared.halt.store(true, Ordering::Relaxed);
+                }
+            });
         }
         let overflow = work_queue.overflow.lock().unwrap_or_else(PoisonError::into_inner).take();
         level.extend(work_queue.into_chunks());
@@ -525,12 +589,24 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         others + 2 * self.frontier_bytes + parents
     }
 
+    /// The statistics for a report while some of a level is left. They include what the workers have counted and found in it.
+    fn stats_within_level(&mut self, rest: &[S::Chunk]) -> Stats {
+        let mut stats = self.stats();
+        let worlds = |chunks: &[S::Chunk]| chunks.iter().map(LevelChunk::unexpanded).sum::<u64>();
+        stats.queue = stats.queue - self.queue + worlds(rest) + self.disk.as_ref().map_or(0, Disk::queue);
+        for worker in &mut self.workers {
+            stats.transitions += worker.local().tally.transitions;
+            stats.queue += worlds(worker.new_worlds());
+        }
+        stats
+    }
+
     pub(super) fn stats(&self) -> Stats {
         let elsewhere = self.link.as_ref().map(|link| link.elsewhere).unwrap_or_default();
         let visited = self.shared.visited.load(Ordering::Relaxed) + elsewhere.visited;
         let queue = self.queue + elsewhere.queue;
         Stats {
-            distinct: self.plan.options.worlds_max.map_or(visited, |max| visited.min(max))
+            distinct: u128::from(self.plan.options.worlds_max.map_or(visited, |max| visited.min(max)))
                 + self.tally.omitted,
             transitions: self.tally.transitions,
             reduced: self.tally.reduced,

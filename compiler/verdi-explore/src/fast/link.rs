@@ -156,23 +156,26 @@ impl Results {
         } = &self.tally;
         let Elsewhere { visited, queue, bytes } = self.elsewhere;
         let interruption = self.interruption.map_or(0, |interruption| u64::from(number(interruption)) + 1);
-        let numbers = [*transitions, *reduced, *dead_packets, *omitted, visited, queue, bytes, interruption]
-            .into_iter();
+        let small = [*reduced, *dead_packets, visited, queue, bytes, interruption].map(u64::to_le_bytes);
+        let large = [*transitions, *omitted].map(u128::to_le_bytes);
         let flags = answers.iter().map(Option::is_some).chain(undecided.iter().copied());
         let flags = flags.chain([fault.is_some(), *packets, *depth, *constraint, self.saves]);
         let flags = flags.chain(held_back.iter().copied());
-        numbers.flat_map(u64::to_le_bytes).chain(flags.map(u8::from)).collect()
+        small.into_iter().flatten().chain(large.into_iter().flatten()).chain(flags.map(u8::from)).collect()
     }
 
     /// Reads what [`Self::to_bytes`] wrote and the kind of the message. Only the existence of findings is known.
     fn from_bytes(shape: &Shape, message: &[u8]) -> Option<Self> {
         let (&RESULTS, message) = message.split_last()? else { return None };
-        let (numbers, flags) = message.split_at_checked(64)?;
+        let (numbers, rest) = message.split_at_checked(6 * size_of::<u64>())?;
+        let (transitions, rest) = rest.split_first_chunk()?;
+        let (omitted, flags) = rest.split_first_chunk()?;
         let mut numbers = numbers.as_chunks().0.iter().map(|number| u64::from_le_bytes(*number));
         let mut next = || numbers.next();
         let mut tally = Tally::new(shape);
-        (tally.transitions, tally.reduced) = (next()?, next()?);
-        (tally.dead_packets, tally.omitted) = (next()?, next()?);
+        (tally.transitions, tally.omitted) =
+            (u128::from_le_bytes(*transitions), u128::from_le_bytes(*omitted));
+        (tally.reduced, tally.dead_packets) = (next()?, next()?);
         let elsewhere = Elsewhere { visited: next()?, queue: next()?, bytes: next()? };
         let interruption = next()?.checked_sub(1).map(|number| interruption(number as u8));
         let mut flags = flags.iter().map(|flag| *flag != 0);

@@ -9,6 +9,9 @@ use super::word::Word;
 use crate::progress::Progress;
 use crate::{Options, Stats};
 
+/// After so many keys were moved, the clock is read.
+const KEYS_PER_CHECK: usize = 1 << 14;
+
 /// Moves a search from words of 64 bits into words of 128. `None` if there is no room for both at once, or if the disk fails.
 pub(super) fn widen<'a>(
     search: PausedSearch<Packed<'_, u64>>,
@@ -47,11 +50,19 @@ fn convert<S: StateSpace, T: StateSpace>(
     memory_max: u64,
     progress: &mut Progress<'_>,
 ) -> Option<PausedSearch<T>> {
-    let PausedSearch { space, search, disk, worlds, parents, has_head_start } = search;
+    let PausedSearch { space, search, disk, worlds, parents, has_head_start, is_saved } = search;
     let (key, chunk) = (|old| key(&space, old), |old| chunk(&space, old));
     to.table_mut().reserve(space.table().keys().count() as u64)?;
-    let fits = space.table().bytes() + to.table().bytes() <= memory_max;
-    if !fits || !to.table().slots().insert_new(space.table().keys().map(key)) {
+    let bytes = to.table().bytes();
+    if space.table().bytes() + bytes > memory_max || progress.room_for(bytes) < bytes {
+        return None;
+    }
+    // A search that is out of time looks up no more worlds, so it needs the other keys only for a checkpoint.
+    let is_needed =
+        |at: usize| !at.is_multiple_of(KEYS_PER_CHECK) || is_saved || progress.check_time().is_none();
+    let keys =
+        space.table().keys().zip((1..).map(is_needed)).map_while(|(key, is_needed)| is_needed.then_some(key));
+    if !to.table().slots().insert_new(keys.fuse().map(key)) {
         return None;
     }
     let disk = match disk {
@@ -61,5 +72,7 @@ fn convert<S: StateSpace, T: StateSpace>(
             Some(disk.convert(memory_max / 16, chunk, key, &mut poll).ok()?)
         }
     };
-    Some(PausedSearch { search: search.map(chunk), space: to, disk, worlds, parents, has_head_start })
+    // Worlds may take several times as much memory as before.
+    let search = search.try_map(|old| (progress.room_for(1) > 0).then(|| chunk(old)))?;
+    Some(PausedSearch { search, space: to, disk, worlds, parents, has_head_start, is_saved })
 }

@@ -5,7 +5,7 @@ use super::checkpoint::{CheckpointError, Checkpoints};
 use super::run::{SearchPlan, SearchResult};
 use super::tally::Tally;
 use crate::progress::Progress;
-use crate::{DeadPacketUse, Options, Phase};
+use crate::{Coverage, DeadPacketUse, Options, Phase, StopReason};
 use std::sync::Arc;
 use verdi_core::PropertyId;
 use verdi_machine::{IndexedModel, Shape};
@@ -32,14 +32,33 @@ pub(super) fn retrace<'m>(
     options: &Options,
     progress: &mut Progress<'_>,
 ) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
-    let found = &first.tally;
-    let property = found.answers.iter().position(Option::is_some);
-    progress.set_phase(Phase::Retrace(property.map(|property| PropertyId::from_u32(property as u32))));
+    let property = first.tally.answers.iter().position(Option::is_some);
+    progress.begin_phase(Phase::Retrace(property.map(|property| PropertyId::from_u32(property as u32))));
     let dead_packets = match first.stats.dead_packets {
         0 => DeadPacketUse::Keep,
         _ => DeadPacketUse::TakeOut,
     };
-    let options = &Options { dead_packets, early_inputs: None, ..options.clone() };
+    let options = Options { dead_packets, early_inputs: None, ..options.clone() };
+    // A search on the disk can neither be led nor leave out interchangeable nodes, so it may come upon another run first.
+    let in_memory = search_again(first, make, shape, &Options { disk: None, ..options.clone() }, progress)?;
+    if options.disk.is_none()
+        || in_memory.1.coverage != Coverage::Stopped(StopReason::Memory)
+        || in_memory.1.tally.covers(&first.tally)
+    {
+        return Ok(in_memory);
+    }
+    drop(in_memory);
+    search_again(first, make, shape, &options, progress)
+}
+
+fn search_again<'m>(
+    first: &mut SearchResult,
+    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    shape: &Shape,
+    options: &Options,
+    progress: &mut Progress<'_>,
+) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
+    let found = &first.tally;
     let done = |tally: &Tally| tally.covers(found);
     let sequential =
         SearchPlan { shape, options, workers: 1, parents_max: u64::MAX, guide: None, done: &done };
@@ -48,7 +67,7 @@ pub(super) fn retrace<'m>(
         let result = search(&*model, plan, progress, &mut Checkpoints::new(Vec::new()), None)?;
         Ok::<_, CheckpointError>((model, result))
     };
-    if first.is_large && dead_packets == DeadPacketUse::Keep && may_be_led(shape, options) {
+    if first.is_large && options.dead_packets == DeadPacketUse::Keep && may_be_led(shape, options) {
         let guide = match first.guide.take() {
             Some(guide) => Some(guide),
             None => {

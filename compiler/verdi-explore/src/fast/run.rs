@@ -1,6 +1,8 @@
 //! How a search begins and ends.
 
-use super::checkpoint::{CheckpointError, Checkpoints, RestoredSearch, WordReader, restore};
+use super::checkpoint::{
+    CheckpointError, Checkpoints, RestoredSearch, WordReader, load_large_counts, restore,
+};
 use super::disk::{Disk, ParentLog};
 use super::guide::Guide;
 use super::levels::Levels;
@@ -64,6 +66,8 @@ pub(super) struct PausedSearch<S: StateSpace> {
     /// The parents in memory and the number of the first of these worlds, if parents are recorded.
     pub(super) parents: Option<(Vec<(u32, u32)>, u32)>,
     pub(super) has_head_start: bool,
+    /// Whether it writes a checkpoint when it is stopped.
+    pub(super) is_saved: bool,
 }
 
 /// How to run the levels.
@@ -148,9 +152,10 @@ pub(super) fn continued<S: StateSpace>(
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> UntilOutgrown<S> {
-    let PausedSearch { space, search, disk, worlds, parents, has_head_start } = paused;
+    let PausedSearch { space, search, disk, worlds, parents, has_head_start, .. } = paused;
     let mut levels = Levels::new(space, plan, progress, checkpoints, parents.is_some());
-    (levels.disk, levels.worlds, levels.has_head_start) = (disk, worlds, has_head_start);
+    (levels.worlds, levels.has_head_start) = (worlds, has_head_start);
+    disk.into_iter().for_each(|disk| levels.use_disk(disk));
     if let Some((parents, offset)) = parents {
         let local = levels.workers[0].local();
         (local.parents, local.parents_offset) = (Some(parents), offset);
@@ -172,7 +177,7 @@ fn begin<'a, 'w, S: StateSpace>(
     let restore = |mut from: WordReader| {
         let mut restored = restore(&mut space, plan.shape, &mut from)?;
         if peers.is_some() {
-            restored.tally.omitted = from.word()?;
+            load_large_counts(&mut restored.tally, &mut from)?;
         }
         Ok::<_, CheckpointError>(restored)
     };
@@ -187,7 +192,8 @@ fn begin<'a, 'w, S: StateSpace>(
         steps.begin(restored.is_none());
     }
     let mut levels = Levels::new(space, plan, progress, checkpoints, records_parents);
-    (levels.disk, levels.link) = (disk, link);
+    levels.link = link;
+    disk.into_iter().for_each(|disk| levels.use_disk(disk));
     Ok((levels, restored))
 }
 

@@ -27,7 +27,7 @@ pub fn explore_if_small<'m, M: IndexedModel + 'm>(
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Result<Outcome, Vec<u32>> {
     let (model, few) = (make(), Options { worlds_max: Some(options.large_from), ..options.clone() });
-    let mut progress = Progress::new(few.until, progress);
+    let mut progress = Progress::new(&few, progress);
     let mut checkpoints = Checkpoints::new(Vec::new());
     let done = |tally: &_| few.is_done(model.shape(), tally);
     let result =
@@ -37,7 +37,7 @@ pub fn explore_if_small<'m, M: IndexedModel + 'm>(
             Err(anchors(&model, options))
         }
         result => Ok(result
-            .and_then(|result| finish(&model, result, &|| Box::new(make()), &few, progress))
+            .and_then(|result| finish(Box::new(model), result, &|| Box::new(make()), &few, progress))
             .unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))),
     }
 }
@@ -72,7 +72,7 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Outcome {
     let is_first = peers.index() == 0;
-    let mut progress = Progress::new(options.until, progress);
+    let mut progress = Progress::new(options, progress);
     let saved = agree(files, &mut peers).and_then(|level| {
         let Some(level) = level else { return Ok(None) };
         let (search, ids) = files.open(level).ok_or(PeerLost)?;
@@ -80,6 +80,8 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
     });
     let (model, result) = match saved {
         Ok(None) => {
+            // Later levels of an earlier attempt would displace the new ones.
+            files.remove();
             let model = make();
             let result = search(&model, options, anchors, &mut peers, files, None, &mut progress);
             (model, result)
@@ -101,11 +103,17 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
         if !matches!(result.coverage, Coverage::Stopped(reason) if !matches!(reason, StopReason::Asymmetry(_))) {
             files.remove();
         }
+        // A search that has to stop does not wait for a process that does not answer.
+        if result.coverage == Coverage::Stopped(StopReason::PeerLost)
+            && let Some(reason) = progress.check_time()
+        {
+            result.coverage = Coverage::Stopped(reason);
+        }
         // A search that begins again finds them again.
         if !is_first || result.coverage == Coverage::Stopped(StopReason::PeerLost) {
             result.tally.forget_findings();
         }
-        finish(&model, result, &|| Box::new(make()), options, progress)
+        finish(Box::new(model), result, &|| Box::new(make()), options, progress)
     });
     outcome.unwrap_or_else(|error| unreachable!("its checksum was right: {error}"))
 }

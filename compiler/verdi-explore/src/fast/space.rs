@@ -2,12 +2,14 @@
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::crew::Crew;
+use super::link::Interruption;
 use super::memo::Memo;
 use super::packed::Overflow;
 use super::tally::Tally;
 use super::visited::VisitedSet;
 use super::word::Key;
 use super::worker::{SharedState, WorkerExit, WorkerState};
+use crate::progress::Progress;
 use std::io;
 use verdi_machine::IndexedWorld;
 
@@ -52,8 +54,14 @@ pub(super) trait StateSpace: Sync {
     /// Looks up all pending successors; `false` if the table is full.
     fn flush(&self, shared: &SharedState, worker: &mut Self::Worker) -> bool;
 
-    /// Called between two levels, with what all workers have found so far. An error if the search must begin again.
-    fn end_level(&mut self, _: &mut [Self::Worker], _: &Tally, _: LevelEnd) -> Result<(), Misfit> {
+    /// Called between two levels, with what all workers have found so far. An error if the search must begin again, or stop.
+    fn end_level(
+        &mut self,
+        _: &mut [Self::Worker],
+        _: &Tally,
+        _: LevelEnd,
+        _: &mut Progress<'_>,
+    ) -> Result<(), Interruption> {
         Ok(())
     }
 
@@ -71,7 +79,7 @@ pub(super) trait StateSpace: Sync {
     fn insert_arrival(&self, _: &SharedState, _: &mut Self::Worker, _: &Arrival) {}
 
     /// How many worlds some that are not expanded yet stand for, besides themselves.
-    fn omitted(&self, _: &SharedState, _: &mut Self::Worker, _: &[Self::Chunk]) -> u64 {
+    fn omitted(&self, _: &SharedState, _: &mut Self::Worker, _: &[Self::Chunk]) -> u128 {
         0
     }
 

@@ -18,13 +18,13 @@ pub(crate) struct Finding {
 #[derive(Clone, Debug)]
 pub(crate) struct Tally {
     /// Steps that led to a world.
-    pub(crate) transitions: u64,
+    pub(crate) transitions: u128,
     /// Worlds in which partial-order reduction postponed steps.
     pub(crate) reduced: u64,
     /// See [`Stats::dead_packets`](crate::Stats::dead_packets).
     pub(crate) dead_packets: u64,
     /// See [`Stats::omitted`](crate::Stats::omitted).
-    pub(crate) omitted: u64,
+    pub(crate) omitted: u128,
     /// For each property, the first finding that answers it.
     pub(crate) answers: Vec<Option<Finding>>,
     /// For each property, the worlds that answer it first, if they are noted.

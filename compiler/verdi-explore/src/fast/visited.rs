@@ -32,6 +32,9 @@ const SMALL_PAGES: u64 = 1 << 21;
 /// Fewer lines are not worth a thread when keys are moved.
 const MOVED_MIN: usize = 1 << 12;
 
+/// So many lines are moved in a few hundredths of a second.
+const MOVED_MAX: usize = 1 << 19;
+
 /// A set of keys: open addressing, lock-free for any number of threads. A key is in the cache line of its home, or if that was full, in the
 /// next one that was not. So most lookups wait for the memory once. A line fills from its first slot on.
 ///
@@ -240,7 +243,15 @@ impl<K: Key> VisitedSet<K> {
 
     /// Grows the table in place: moves its keys, in portions from the last line to the first. The keys of a portion have their new homes after
     /// it, so several threads can move them, each into lines of its own. The few that do not belong there wait until all others are moved.
-    pub(crate) fn grow(&mut self, homes: usize, crew: &mut Crew) {
+    ///
+    /// # Errors
+    /// Those of `poll`, which is called between portions. The table must not be used any more then.
+    pub(crate) fn grow<E>(
+        &mut self,
+        homes: usize,
+        crew: &mut Crew,
+        poll: &mut dyn FnMut() -> Result<(), E>,
+    ) -> Result<(), E> {
         assert!(homes >= self.homes && homes + TAIL <= self.slots_max, "there is room to grow");
         let mut end = self.slots().lines.len();
         let before = std::mem::replace(&mut self.homes, homes);
@@ -249,7 +260,10 @@ impl<K: Key> VisitedSet<K> {
         let scaled =
             |line: usize, by: usize, over: usize| (line as u128 * by as u128 / over as u128) as usize;
         while end > 0 {
-            let start = scaled(end, before, homes).min(end - 1);
+            let start = scaled(end, before, homes).min(end - 1).max(end.saturating_sub(MOVED_MAX));
+            if end - start >= MOVED_MIN {
+                poll()?;
+            }
             let parts = crew.threads_for(end - start, MOVED_MIN);
             let border = |part: usize| start + (end - start) * part / parts;
             let target = |part: usize| scaled(border(part), homes, before).clamp(end, slots.lines.len());
@@ -261,6 +275,7 @@ impl<K: Key> VisitedSet<K> {
             end = start;
         }
         assert!(slots.insert_new(waiting.into_iter()), "keys are distinct and there is room");
+        Ok(())
     }
 }
 

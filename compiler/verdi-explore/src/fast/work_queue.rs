@@ -1,5 +1,5 @@
 use super::packed::Overflow;
-use super::space::{LevelChunk, StateSpace};
+use super::space::{LevelChunk, LevelWorker, StateSpace};
 use super::worker::{SharedState, WorkerExit};
 use crate::vec_map::entry;
 use std::collections::VecDeque;
@@ -47,9 +47,14 @@ impl<C: LevelChunk> WorkQueue<C> {
         (lane, worker): (usize, &mut S::Worker),
         poll: &mut dyn FnMut() -> bool,
     ) {
+        let local = worker.local();
+        local.pace.start(local.tally.transitions);
         while !shared.halt.load(Ordering::Relaxed) {
             let Some(mut chunk) = self.take(lane) else { return };
+            worker.local().pace.begin_chunk();
+            let before = chunk.unexpanded();
             let result = space.expand(shared, worker, &mut chunk, poll);
+            worker.local().pace.end_chunk(before - chunk.unexpanded(), &shared.level);
             if let Err(exit) = result {
                 shared.halt.store(true, Ordering::Relaxed);
                 entry(&mut self.lanes(), chunk.lane()).push_front(chunk);

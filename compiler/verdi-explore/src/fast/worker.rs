@@ -2,6 +2,7 @@
 
 use super::guide::Compass;
 use super::observers::ObserverCache;
+use super::pace::{LevelProgress, Pace};
 use super::packed::Overflow;
 use super::predicates::{PredicateCache, WorldView};
 use super::tally::{Finding, Tally};
@@ -49,6 +50,7 @@ pub(super) struct WorkerState {
     pub(super) operations: OpenOperations,
     /// Given if the search is led to what another one has found.
     pub(super) compass: Option<Compass>,
+    pub(super) pace: Pace,
 }
 
 impl WorkerState {
@@ -71,6 +73,7 @@ impl WorkerState {
             held_back: 0,
             operations: OpenOperations::default(),
             compass: None,
+            pace: Pace::new(),
         }
     }
 
@@ -252,7 +255,7 @@ impl WorkerState {
     /// Sets how many worlds the current one stands for.
     pub(super) fn set_weight(&mut self, weight: u64) {
         self.weight = weight;
-        self.tally.omitted += weight - 1;
+        self.tally.omitted += u128::from(weight - 1);
     }
 
     /// Adds the results of an expanded world to the tally.
@@ -273,7 +276,7 @@ impl WorkerState {
         if shared.skips_successors {
             self.tally.depth |= self.transitions > 0;
         } else {
-            self.tally.transitions += self.transitions * self.weight;
+            self.tally.transitions += u128::from(self.transitions) * u128::from(self.weight);
         }
         if self.predicates.is_dead(model, view) {
             self.report_deadlock(shared, view.states(model.shape()));
@@ -304,6 +307,8 @@ pub(super) struct SharedState {
     pub(super) pause_at: AtomicU64,
     /// Whether all workers are to pause.
     pub(super) halt: AtomicBool,
+    /// Whether the search has reached a limit, or was interrupted.
+    pub(super) is_stopped: AtomicBool,
     /// The kinds of all properties.
     pub(super) properties: Vec<PropertyKind>,
     /// The number of workers.
@@ -314,6 +319,8 @@ pub(super) struct SharedState {
     pub(super) distance: u64,
     /// Whether steps are counted but not taken, because the level is at the bound on depth.
     pub(super) skips_successors: bool,
+    /// For progress reports.
+    pub(super) level: CachePadded<LevelProgress>,
 }
 
 /// After how many new worlds a worker adds them to the shared count.
@@ -325,8 +332,8 @@ const FULL_CHUNKS_FROM: u64 = 1 << 16;
 /// Chunks are at most so many times smaller.
 const CHUNK_DIVISOR_MAX: u64 = 16;
 
-/// After how many worlds of a chunk a worker polls.
-const POLL_BATCH: usize = 256;
+/// After how many worlds of a chunk a worker polls, at the latest.
+pub(super) const POLL_BATCH: usize = 256;
 
 impl SharedState {
     /// The size of the next level's chunks, given their full size. Those of small levels are smaller, so that all workers end together.
@@ -348,10 +355,35 @@ impl SharedState {
         if local.uncounted >= COUNT_BATCH {
             self.add_visited(local);
         }
-        !self.halt.load(Ordering::Relaxed) && (done % POLL_BATCH != POLL_BATCH - 1 || poll())
+        !self.halt.load(Ordering::Relaxed) && (done < local.pace.poll_at || self.poll(local, done, poll))
     }
 
-    /// The position in a chunk at which [`Self::may_continue`] polls next, after `done`.
+    /// Whether a worker has to end a batch of worlds early, after `done` of its chunk. A mere pause waits for the end of the batch, because ids
+    /// depend on where batches end, and must not depend on the clock.
+    #[inline]
+    pub(super) fn cuts_batch(
+        &self,
+        local: &mut WorkerState,
+        done: usize,
+        poll: &mut dyn FnMut() -> bool,
+    ) -> bool {
+        done >= local.pace.poll_at && {
+            self.poll(local, done, poll);
+            self.is_stopped.load(Ordering::Relaxed)
+        }
+    }
+
+    #[cold]
+    fn poll(&self, local: &mut WorkerState, done: usize, poll: &mut dyn FnMut() -> bool) -> bool {
+        local.pace.advance(done, local.tally.transitions, &self.level);
+        let goes_on = poll();
+        if !goes_on {
+            self.halt.store(true, Ordering::Relaxed);
+        }
+        goes_on
+    }
+
+    /// The position in a chunk at which [`Self::may_continue`] has to be called again at the latest, after `done`.
     #[inline]
     pub(super) fn next_poll(done: usize) -> usize {
         done + POLL_BATCH - (done + 1) % POLL_BATCH

@@ -151,7 +151,7 @@ impl Builder<'_> {
             let deep = self.shape.depth_max.is_some_and(|max| self.evaluated.stats.levels > max);
             let mut at = 0;
             while at < records.len() {
-                self.list(&records[at..], deep, &mut listed);
+                self.list(&records[at..], deep, &mut listed, progress)?;
                 // Meanwhile, the slots of the pending successors have come from memory.
                 self.number_pending(records);
                 if self.numbers.len() as u64 > options.worlds_max.unwrap_or(WORLDS_MAX) {
@@ -175,13 +175,28 @@ impl Builder<'_> {
     }
 
     /// Lists the steps of the first few of some records, except where a limit of the check forbids them.
-    fn list(&mut self, records: &[u32], deep: bool, listed: &mut ListedWorlds) {
+    fn list(
+        &mut self,
+        records: &[u32],
+        deep: bool,
+        listed: &mut ListedWorlds,
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason> {
         let (model, layout) = (self.model, self.layout);
-        let is_open =
-            |words: &[u32]| !deep && self.predicates.expandable(model, &Record { layout, words }) == Ok(true);
+        // To learn the steps of a world may take time and memory.
+        let (stats, mut flow) = (self.stats(), ControlFlow::Continue(()));
+        let is_open = |words: &[u32]| {
+            if flow.is_continue() {
+                flow = progress.tick(|| stats);
+            }
+            flow.is_continue()
+                && !deep
+                && self.predicates.expandable(model, &Record { layout, words }) == Ok(true)
+        };
         self.deltas.list(records, is_open, listed);
         self.simple.resize(self.deltas.len(), None);
         listed.ids().iter().for_each(|id| prefetch(self.simple.as_ptr().wrapping_add(*id as usize)));
+        flow
     }
 
     /// Adds the enabled steps of a world. The worlds that they lead to are pending.
@@ -211,7 +226,7 @@ impl Builder<'_> {
     #[inline(never)]
     fn take_simple(&mut self, current: &Current<'_>, steps: WorldSteps<'_>) {
         let from = self.evaluated.graph.len() as u32;
-        self.evaluated.stats.transitions += u64::from(steps.transitions);
+        self.evaluated.stats.transitions += u128::from(steps.transitions);
         for &step in steps.ids {
             let Some(SimpleStep { change, label, is_strong }) = self.simple[step as usize] else { continue };
             if change != Fingerprint::default() {
@@ -247,7 +262,7 @@ impl Builder<'_> {
                 unlisted -= 1;
             }
         }
-        self.evaluated.stats.transitions += u64::from(unlisted);
+        self.evaluated.stats.transitions += u128::from(unlisted);
     }
 
     /// Takes the steps of a world one by one.
@@ -354,7 +369,7 @@ impl Builder<'_> {
 
     fn stats(&self) -> Stats {
         Stats {
-            distinct: self.numbers.len() as u64,
+            distinct: self.numbers.len() as u128,
             queue: (self.numbers.len() - self.evaluated.graph.len()) as u64,
             bytes: self.bytes(),
             ..self.evaluated.stats

@@ -1,6 +1,9 @@
 //! The parts of the graph in which a fair run may stay forever.
 
 use super::graph::{Graph, UNKNOWN};
+use crate::StopReason;
+use crate::progress::Progress;
+use std::ops::ControlFlow;
 use verdi_core::Fairness;
 
 /// No component.
@@ -14,7 +17,11 @@ pub(super) struct FairComponents {
 
 impl FairComponents {
     /// The fair components among some worlds.
-    pub(super) fn of(graph: &Graph, worlds: &[u32]) -> Self {
+    pub(super) fn of(
+        graph: &Graph,
+        worlds: &[u32],
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, Self> {
         let knows = |world: &u32| graph.edges(*world).iter().all(|edge| edge.label != UNKNOWN);
         let mut search = Search {
             graph,
@@ -27,9 +34,9 @@ impl FairComponents {
         let (mut owner, mut found) = (0, 0);
         while let Some(among) = remaining.pop() {
             owner += 1;
-            let (worlds, ends) = search.components(&among, owner);
+            let (worlds, ends) = search.components(&among, owner, progress)?;
             for component in ends.windows(2).map(|ends| &worlds[ends[0] as usize..ends[1] as usize]) {
-                match search.judge_component(component) {
+                match search.judge_component(component, progress)? {
                     ComponentFairness::Fair => {
                         component.iter().for_each(|world| search.components[*world as usize] = found);
                         found += 1;
@@ -42,7 +49,7 @@ impl FairComponents {
                 }
             }
         }
-        Self { components: search.components }
+        ControlFlow::Continue(Self { components: search.components })
     }
 
     /// Whether there is none.
@@ -83,7 +90,12 @@ impl Search<'_> {
     /// The strongly connected components among some worlds: the algorithm of Tarjan ("Depth-first search and
     /// linear graph algorithms", 1972), without recursion. Returns their worlds, and the borders between them.
     /// Single worlds that a fair run has to leave are left out: most components are such.
-    fn components(&mut self, among: &[u32], owner: u32) -> (Vec<u32>, Vec<u32>) {
+    fn components(
+        &mut self,
+        among: &[u32],
+        owner: u32,
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, (Vec<u32>, Vec<u32>)> {
         for &world in among {
             self.owner[world as usize] = owner;
             self.index[world as usize] = 0;
@@ -99,6 +111,7 @@ impl Search<'_> {
             let mut enter = Some(root);
             loop {
                 if let Some(world) = enter.take() {
+                    progress.poll()?;
                     visits += 1;
                     self.index[world as usize] = visits;
                     stack.push(world);
@@ -133,14 +146,19 @@ impl Search<'_> {
                 }
             }
         }
-        (found, borders)
+        ControlFlow::Continue((found, borders))
     }
 
-    fn judge_component(&mut self, component: &[u32]) -> ComponentFairness {
+    fn judge_component(
+        &mut self,
+        component: &[u32],
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, ComponentFairness> {
         let inside = self.components.len() as u32;
         // Any number that is no owner will do.
         component.iter().for_each(|world| self.owner[*world as usize] = u32::MAX - inside);
         for &world in component {
+            progress.poll()?;
             for edge in self.graph.edges(world) {
                 let stays = self.owner.get(edge.to as usize) == Some(&(u32::MAX - inside));
                 self.labels.add(edge.label, world, stays);
@@ -154,16 +172,16 @@ impl Search<'_> {
                 && label_use.enabled as usize == component.len()
         };
         if uses.iter().filter(missed).any(unfair) {
-            return ComponentFairness::Unfair;
+            return ControlFlow::Continue(ComponentFairness::Unfair);
         }
         let strong = |label_use: &&LabelUse| self.graph.promises(label_use.label) == Fairness::Strong;
         let strong: Vec<u32> =
             uses.iter().filter(missed).filter(strong).map(|label_use| label_use.label).collect();
         if strong.is_empty() {
-            return ComponentFairness::Fair;
+            return ControlFlow::Continue(ComponentFairness::Fair);
         }
         let bad = |world: &u32| self.graph.edges(*world).iter().any(|edge| strong.contains(&edge.label));
-        ComponentFairness::FairWithout(component.iter().copied().filter(bad).collect())
+        ControlFlow::Continue(ComponentFairness::FairWithout(component.iter().copied().filter(bad).collect()))
     }
 }
 

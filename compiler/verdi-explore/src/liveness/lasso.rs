@@ -3,23 +3,30 @@
 use super::fair::FairComponents;
 use super::fairness_of;
 use super::graph::{Edge, Graph};
-use crate::{Sampler, StepOutcome};
+use crate::progress::Progress;
+use crate::{Sampler, StepOutcome, StopReason};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::ControlFlow;
 use verdi_core::Fairness;
 use verdi_machine::IndexedModel;
 
 /// The labels of a cycle through a world that stays in its fair component and is fair. It is empty if the run
 /// may stay in that world.
-pub(super) fn cycle(graph: &Graph, fair: &FairComponents, start: u32) -> Vec<u32> {
+pub(super) fn cycle(
+    graph: &Graph,
+    fair: &FairComponents,
+    start: u32,
+    progress: &mut Progress<'_>,
+) -> ControlFlow<StopReason, Vec<u32>> {
     let mut walk =
         Walk { graph, fair, start, worlds: BTreeSet::from([start]), labels: Vec::new(), at: start };
     loop {
         let open = walk.open();
         if open.is_empty() && walk.at == start {
-            return walk.labels;
+            return ControlFlow::Continue(walk.labels);
         }
         // In a fair component, every missing label can be served, and the start can be reached.
-        let Some(path) = walk.nearest(&open) else { return walk.labels };
+        let Some(path) = walk.nearest(&open, progress)? else { return ControlFlow::Continue(walk.labels) };
         for edge in path {
             walk.labels.push(edge.label);
             walk.worlds.insert(edge.to);
@@ -87,7 +94,11 @@ impl Walk<'_> {
     }
 
     /// The shortest path to a step that serves an open label; to the start if there is none.
-    fn nearest(&self, open: &BTreeSet<u32>) -> Option<Vec<Edge>> {
+    fn nearest(
+        &self,
+        open: &BTreeSet<u32>,
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, Option<Vec<Edge>>> {
         let component_of = self.fair.component_of(self.start);
         let meets = |edge: &Edge| {
             let weak = |label: &&u32| self.graph.promises(**label) == Fairness::Weak;
@@ -101,6 +112,7 @@ impl Walk<'_> {
         let mut parents: BTreeMap<u32, Option<(u32, Edge)>> = BTreeMap::from([(self.at, None)]);
         let mut queue = VecDeque::from([self.at]);
         while let Some(world) = queue.pop_front() {
+            progress.poll()?;
             for &edge in self.graph.edges(world) {
                 if self.fair.component_of(edge.to) != component_of {
                     continue;
@@ -113,7 +125,7 @@ impl Walk<'_> {
                         at = *from;
                     }
                     path.reverse();
-                    return Some(path);
+                    return ControlFlow::Continue(Some(path));
                 }
                 parents.entry(edge.to).or_insert_with(|| {
                     queue.push_back(edge.to);
@@ -121,6 +133,6 @@ impl Walk<'_> {
                 });
             }
         }
-        None
+        ControlFlow::Continue(None)
     }
 }

@@ -1,7 +1,10 @@
 //! Promises, and the paths on which they are pending.
 
 use super::graph::{Edge, Graph};
+use crate::StopReason;
+use crate::progress::Progress;
 use std::collections::VecDeque;
+use std::ops::ControlFlow;
 
 /// `trigger ~> goal`. Without a trigger, the promise is made in the initial world only.
 #[derive(Clone, Copy)]
@@ -36,18 +39,20 @@ enum Parent {
     Waiting(u32, u32),
 }
 
-/// The nearest of some worlds that is reached from one in which the promise is made, through worlds in which it is pending. Returns it, and
+/// The nearest of some suspects that is reached from one in which the promise is made, through worlds in which it is pending. Returns it, and
 /// the labels of the path to it.
 pub(super) fn nearest(
     graph: &Graph,
     promise: Promise<'_>,
     is_wanted: impl Fn(u32) -> bool,
-) -> Option<(u32, Vec<u32>)> {
+    progress: &mut Progress<'_>,
+) -> ControlFlow<StopReason, (u32, Vec<u32>)> {
     let (depths, mut parents) = (graph.depths(), vec![None; graph.len()]);
     // Both lists are ordered by depth, so the world that is taken first is the nearest.
     let mut triggered = (0..graph.len() as u32).filter(|world| promise.is_triggered(*world)).peekable();
     let mut reached: VecDeque<(u32, u32)> = VecDeque::new();
     loop {
+        progress.poll()?;
         let is_nearer =
             |world: &u32| reached.front().is_none_or(|(_, depth)| depths[*world as usize] <= *depth);
         let (world, depth) = match triggered.next_if(is_nearer) {
@@ -56,10 +61,12 @@ pub(super) fn nearest(
                 parents[world as usize] = Some(Parent::Triggered);
                 (world, depths[world as usize])
             }
-            None => reached.pop_front()?,
+            None => reached
+                .pop_front()
+                .unwrap_or_else(|| unreachable!("a run reaches each suspect while the promise is pending")),
         };
         if is_wanted(world) {
-            return Some((world, path_to(graph, &parents, world)));
+            return ControlFlow::Continue((world, path_to(graph, &parents, world)));
         }
         for &Edge { label, to } in graph.edges(world) {
             if promise.is_pending(to) && parents.get(to as usize).is_some_and(Option::is_none) {

@@ -5,7 +5,10 @@
 
 use super::graph::{Graph, OUTSIDE};
 use super::pending::Promise;
+use crate::StopReason;
+use crate::progress::Progress;
 use std::collections::VecDeque;
+use std::ops::ControlFlow;
 
 /// A bit for each promise.
 type Promises = u16;
@@ -28,12 +31,16 @@ pub(super) struct Suspects {
 
 impl Suspects {
     /// The suspects for at most [`PROMISES_MAX`] promises.
-    pub(super) fn of(graph: &Graph, promises: &[Promise<'_>]) -> Self {
-        let (promises, leaves) = pending(graph, promises);
+    pub(super) fn of(
+        graph: &Graph,
+        promises: &[Promise<'_>],
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, Self> {
+        let (promises, leaves) = pending(graph, promises, progress)?;
         let worlds = (0..graph.len() as u32).rev().filter(|world| promises[*world as usize] != 0).collect();
         let mut suspects = Self { worlds, promises, leaves };
-        while suspects.rule_out(graph) {}
-        suspects
+        while suspects.rule_out(graph, progress)? {}
+        ControlFlow::Continue(suspects)
     }
 
     /// The suspects for the promise at a position, in ascending order.
@@ -48,9 +55,10 @@ impl Suspects {
     }
 
     /// Rules out worlds that a fair run has to leave, and that lead to no other suspect. Returns whether it is worth another pass.
-    fn rule_out(&mut self, graph: &Graph) -> bool {
+    fn rule_out(&mut self, graph: &Graph, progress: &mut Progress<'_>) -> ControlFlow<StopReason, bool> {
         let (mut ruled_out, mut left) = (0, 0);
-        self.worlds.retain(|&world| {
+        for &world in &self.worlds {
+            progress.poll()?;
             // A self-loop does not count.
             let before = std::mem::take(&mut self.promises[world as usize]);
             let successors = graph.edges(world).iter().filter_map(|edge| self.promises.get(edge.to as usize));
@@ -59,17 +67,22 @@ impl Suspects {
             self.promises[world as usize] = after;
             ruled_out += u64::from((before ^ after).count_ones());
             left += u64::from(after.count_ones());
-            after != 0
-        });
-        ruled_out * WORTH_A_PASS > left
+        }
+        self.worlds.retain(|world| self.promises[*world as usize] != 0);
+        ControlFlow::Continue(ruled_out * WORTH_A_PASS > left)
     }
 }
 
 /// By world, the promises that are pending in it. Also those that are pending in a world with a step that is not explored.
-fn pending(graph: &Graph, promises: &[Promise<'_>]) -> (Vec<Promises>, Promises) {
+fn pending(
+    graph: &Graph,
+    promises: &[Promise<'_>],
+    progress: &mut Progress<'_>,
+) -> ControlFlow<StopReason, (Vec<Promises>, Promises)> {
     // By world: the promises whose goal is false, and those that are known to be pending.
     let mut worlds: Vec<(Promises, Promises)> = vec![(0, 0); graph.len()];
     for (at, promise) in promises.iter().enumerate() {
+        progress.check_time().map_or(ControlFlow::Continue(()), ControlFlow::Break)?;
         for (world, (waiting, pending)) in (0..).zip(&mut worlds) {
             *waiting |= Promises::from(promise.is_pending(world)) << at;
             *pending |= Promises::from(promise.is_triggered(world)) << at;
@@ -81,6 +94,7 @@ fn pending(graph: &Graph, promises: &[Promise<'_>]) -> (Vec<Promises>, Promises)
         if here == 0 {
             continue;
         }
+        progress.poll()?;
         for edge in graph.edges(world) {
             let Some((waiting, pending)) = worlds.get_mut(edge.to as usize) else {
                 leaves |= if edge.to == OUTSIDE { here } else { 0 };
@@ -93,5 +107,5 @@ fn pending(graph: &Graph, promises: &[Promise<'_>]) -> (Vec<Promises>, Promises)
             }
         }
     }
-    (worlds.into_iter().map(|(_, pending)| pending).collect(), leaves)
+    ControlFlow::Continue((worlds.into_iter().map(|(_, pending)| pending).collect(), leaves))
 }

@@ -1,10 +1,14 @@
 //! Compares the violations that are found in random graphs with the definition.
 
+use super::Finding;
 use super::graph::{Edge, Graph, OUTSIDE};
 use super::pending::Promise;
-use super::{Finding, find_violation};
+use crate::progress::Progress;
+use crate::{Go, Options, StopReason};
 use proptest::prelude::*;
 use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+use std::time::Instant;
 use verdi_core::Fairness::{self, None as Unfair, Strong, Weak};
 
 /// A graph of worlds with these steps: from, label, to.
@@ -257,4 +261,26 @@ proptest! {
             prop_assert!(case.is_violation(&labels, back), "{:?} back to {}", labels, back);
         }
     }
+}
+
+fn find_violation_within(
+    graph: &Graph,
+    promises: &[Promise<'_>],
+    options: &Options,
+) -> ControlFlow<StopReason, Finding> {
+    super::find_violation(graph, promises, &mut Progress::new(options, &mut |_| Go::On))
+}
+
+fn find_violation(graph: &Graph, promises: &[Promise<'_>]) -> Finding {
+    find_violation_within(graph, promises, &Options::default()).continue_value().expect("there is no limit")
+}
+
+#[test]
+fn the_analysis_ends_with_the_time() {
+    let options = Options { until: Some(Instant::now()), ..Options::default() };
+    let mut graph = Graph::default();
+    graph.push([]);
+    let promises = [Promise { trigger: None, goal: &[Some(false)] }];
+    assert!(matches!(find_violation(&graph, &promises), Finding::Violation { .. }));
+    assert_eq!(find_violation_within(&graph, &promises, &options), ControlFlow::Break(StopReason::Time));
 }

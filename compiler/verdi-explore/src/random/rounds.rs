@@ -128,7 +128,7 @@ impl<'a, 'w, S: Scheduler> Rounds<'a, 'w, S> {
 
     /// Adds the findings of a run to those of the runs before it.
     fn absorb(&mut self, run: RunFindings) {
-        self.stats.transitions += run.steps;
+        self.stats.transitions += u128::from(run.steps);
         self.stats.levels = self.stats.levels.max(run.steps + 1);
         for (property, run) in run.answers {
             self.findings.answers[property].get_or_insert(run);
@@ -193,7 +193,7 @@ impl<'a, 'w, S: Scheduler> Rounds<'a, 'w, S> {
                 finished.lock().unwrap_or_else(PoisonError::into_inner).push(run);
             }
         };
-        let report = |steps| Stats { transitions: stats.transitions + steps, ..*stats };
+        let report = |steps| Stats { transitions: stats.transitions + u128::from(steps), ..*stats };
         let stopped = jobs.run(runners.iter_mut(), make, progress, report);
         (finished.into_inner().unwrap_or_else(PoisonError::into_inner), stopped)
     }

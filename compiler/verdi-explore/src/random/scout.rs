@@ -1,16 +1,18 @@
 use super::rng::RunRng;
 use super::sampler::{Sampler, StepOutcome};
 use super::schedule::draw;
+use crate::progress::Progress;
 use verdi_machine::{IndexedModel, IndexedWorld};
 
 /// The maximum number of steps of a run.
 const STEPS_MAX: u64 = 80;
 
 /// Makes random runs, and shows the worlds before and after each step. The runs do not depend on ids. They end once `work` enabled steps
-/// were seen.
+/// were seen, or at a limit of the search.
 pub(crate) fn scout(
     model: &dyn IndexedModel,
     mut work: u64,
+    progress: &mut Progress<'_>,
     see: &mut dyn FnMut(&IndexedWorld, &IndexedWorld),
 ) {
     let shape = model.shape();
@@ -28,6 +30,9 @@ pub(crate) fn scout(
             // Each run costs something, even if it has no step.
             let Some(left) = work.checked_sub(sampler.enabled().len() as u64 + 1) else { return };
             work = left;
+            if progress.poll().is_break() {
+                return;
+            }
             if sampler.enabled().is_empty() || is_excluded(&before) {
                 break;
             }

@@ -110,7 +110,7 @@ impl<'a, M: Model, F: Frontier<M::World>, S: VisitedSet<M>> Search<'a, M, F, S> 
             self.tick()?;
             match self.model.fire(&entry.world, choice) {
                 Fired::World(world) => {
-                    self.stats.transitions += u64::from(!expanded_before);
+                    self.stats.transitions += u128::from(!expanded_before);
                     let link = ParentLink { parent: entry.id, ordinal: ordinal as u32 };
                     self.insert(world, Some(link), entry.depth + 1)?;
                 }
@@ -219,7 +219,7 @@ fn snapshot<M: Model, F: Frontier<M::World>, S: VisitedSet<M>>(
 ) -> Stats {
     Stats {
         // The world beyond the limit is in the set, but was not checked.
-        distinct: visited.len().min(worlds_max),
+        distinct: visited.len().min(worlds_max).into(),
         queue: frontier.len() as u64,
         bytes: bytes::<M, F, S>(visited, frontier),
         ..*stats

@@ -1,6 +1,7 @@
 //! Delta debugging on choices (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input").
 
 use super::evidence::Evidence;
+use crate::progress::Progress;
 use rustc_hash::FxHashMap;
 use verdi_machine::{Choice, Model};
 
@@ -8,9 +9,14 @@ use verdi_machine::{Choice, Model};
 const TRIES_MAX: u64 = 1 << 18;
 
 /// A run that shows the evidence, and from which no single choice can be removed; `None` if the given run
-/// does not show it.
-pub(super) fn reduce<M: Model>(model: &M, evidence: &Evidence, choices: &[Choice]) -> Option<Vec<Choice>> {
-    let mut reducer = Reducer::new(model, evidence)?;
+/// does not show it, or cannot be followed once within the limits.
+pub(super) fn reduce<M: Model>(
+    model: &M,
+    evidence: &Evidence,
+    choices: &[Choice],
+    progress: Progress<'_>,
+) -> Option<Vec<Choice>> {
+    let mut reducer = Reducer::new(model, evidence, progress)?;
     if !evidence.given_by(model, &reducer.worlds[0]) {
         let tail = reducer.follow(0, choices)?;
         reducer.splice(tail);
@@ -20,7 +26,7 @@ pub(super) fn reduce<M: Model>(model: &M, evidence: &Evidence, choices: &[Choice
 }
 
 /// A run without loops that shows the evidence only in its last world.
-struct Reducer<'a, M: Model> {
+struct Reducer<'a, 'p, M: Model> {
     model: &'a M,
     evidence: &'a Evidence,
     choices: Vec<Choice>,
@@ -29,6 +35,7 @@ struct Reducer<'a, M: Model> {
     /// The position of each world on the run.
     positions: FxHashMap<M::Key, usize>,
     tries: u64,
+    progress: Progress<'p>,
 }
 
 /// Another end of the run.
@@ -37,11 +44,19 @@ struct Tail<M: Model> {
     steps: Vec<(Choice, M::World)>,
 }
 
-impl<'a, M: Model> Reducer<'a, M> {
-    fn new(model: &'a M, evidence: &'a Evidence) -> Option<Self> {
+impl<'a, 'p, M: Model> Reducer<'a, 'p, M> {
+    fn new(model: &'a M, evidence: &'a Evidence, progress: Progress<'p>) -> Option<Self> {
         let initial = model.initial().ok()?;
         let positions = std::iter::once((model.key(&initial), 0)).collect();
-        Some(Self { model, evidence, choices: Vec::new(), worlds: vec![initial], positions, tries: 0 })
+        Some(Self {
+            model,
+            evidence,
+            choices: Vec::new(),
+            worlds: vec![initial],
+            positions,
+            tries: 0,
+            progress,
+        })
     }
 
     /// Removes pieces of half the run, then of a quarter, down to single choices. Single choices are tried
@@ -81,6 +96,10 @@ impl<'a, M: Model> Reducer<'a, M> {
         let mut visited: FxHashMap<M::Key, usize> = FxHashMap::default();
         let mut world = self.worlds[from].clone();
         for choice in rest {
+            if self.progress.poll().is_break() {
+                self.tries = TRIES_MAX;
+                return None;
+            }
             self.tries += 1;
             let Ok(next) = crate::step(self.model, &world, choice) else { continue };
             let key = self.model.key(&next);

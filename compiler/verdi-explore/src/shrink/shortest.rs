@@ -1,5 +1,5 @@
 use super::evidence::Evidence;
-use crate::{Answer, Go, Options};
+use crate::{Answer, Go, Options, Stats};
 use rustc_hash::FxHashSet;
 use verdi_core::{PropertyId, PropertyKind};
 use verdi_machine::{Choice, Choices, Fault, Fired, Model};
@@ -8,12 +8,23 @@ use verdi_machine::{Choice, Choices, Fault, Fired, Model};
 const WORLDS_MAX: u64 = 10_000;
 
 /// A shortest run that shows the evidence and uses only the given choices; `None` if these reach too many
-/// worlds.
-pub(super) fn shortest<M: Model>(model: &M, evidence: &Evidence, choices: &[Choice]) -> Option<Vec<Choice>> {
+/// worlds, or take too much time or memory.
+pub(super) fn shortest<M: Model>(
+    model: &M,
+    evidence: &Evidence,
+    choices: &[Choice],
+    limits: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Option<Vec<Choice>> {
     let allowed = choices.iter().cloned().collect();
     let restricted = Restricted { model, evidence, allowed, depth_max: choices.len() as u64 };
-    let options = Options { worlds_max: Some(WORLDS_MAX), ..Options::default() };
-    let outcome = crate::explore(&restricted, &options, &mut |_| Go::On);
+    let options = Options {
+        worlds_max: Some(WORLDS_MAX),
+        until: limits.until,
+        resident: limits.resident,
+        ..Options::default()
+    };
+    let outcome = crate::explore(&restricted, &options, progress);
     match outcome.answers.into_iter().next() {
         Some(Answer::Found(run)) => Some(run.choices),
         Some(Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_)) | None => None,

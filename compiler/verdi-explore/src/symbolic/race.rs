@@ -9,6 +9,7 @@ use crate::fast::renaming_count;
 use crate::fast::tally::Tally;
 use crate::progress::Progress;
 use crate::{Answer, Coverage, DeadPacketUse, Options, Outcome, StopReason, SymbolicUse};
+use std::ops::ControlFlow;
 use verdi_machine::{IndexedModel, Shape};
 
 /// The race begins when the fast search has taken so many steps.
@@ -22,7 +23,7 @@ const GIVEN_MAX: u64 = 4_000_000;
 const WORK_PER_WORLD: u64 = 3;
 /// A step of the fast search takes so many times as long if it recognizes interchangeable nodes.
 const SYMMETRIC_STEP: u64 = 3;
-/// After so much work it looks at the clock and at its memory.
+/// After so much work it estimates its memory.
 const WORK_PER_CHECK: u64 = 1 << 14;
 /// It may take up one in so many bytes of the memory.
 const SHARE_OF_MEMORY: u64 = 4;
@@ -63,7 +64,8 @@ impl<'a, 'm> Race<'a, 'm> {
     }
 
     /// Lets the symbolic search run as far as it may after the fast one has taken so many steps. Returns whether it has come to its end.
-    pub(crate) fn is_won(&mut self, steps: u64, progress: &mut Progress<'_>) -> bool {
+    pub(crate) fn is_won(&mut self, steps: u128, progress: &mut Progress<'_>) -> bool {
+        let steps = u64::try_from(steps).unwrap_or(u64::MAX);
         let is_due = steps / self.gain >= BEGINS_AFTER || self.options.symbolic == SymbolicUse::Always;
         self.state = match std::mem::replace(&mut self.state, State::Excluded) {
             State::NotBegun if is_due => match Search::new((self.make)()) {
@@ -83,10 +85,15 @@ impl<'a, 'm> Race<'a, 'm> {
                 (GIVEN_MIN + steps / self.gain / STEPS_PER_WORK).min(GIVEN_MAX)
             }
         };
+        // Reports are about the search that is ahead, unless the other one takes long.
+        if search.tally.transitions <= steps.into() {
+            progress.postpone_report();
+        }
         let mut next_check = (search.work() + 1).next_multiple_of(WORK_PER_CHECK);
         let coverage = loop {
-            if search.work()
-                > given.saturating_add(search.distinct.saturating_mul(WORK_PER_WORLD) / self.gain)
+            if !search.is_forming()
+                && search.work()
+                    > given.saturating_add(search.distinct.saturating_mul(WORK_PER_WORLD) / self.gain)
             {
                 return State::Running(search);
             }
@@ -95,17 +102,13 @@ impl<'a, 'm> Race<'a, 'm> {
                 Ok(Some(coverage)) => break coverage,
                 Err(_) => break Coverage::Stopped(StopReason::Interrupted),
             }
-            if search.work() >= next_check {
+            if let ControlFlow::Break(reason) = progress.tick(|| search.stats()) {
+                break Coverage::Stopped(reason);
+            }
+            if !search.is_forming() && search.work() >= next_check {
                 next_check = (search.work() + 1).next_multiple_of(WORK_PER_CHECK);
-                let stats = search.stats();
-                if self.options.memory_max.is_some_and(|max| stats.bytes > max / SHARE_OF_MEMORY) {
+                if self.options.memory_max.is_some_and(|max| search.stats().bytes > max / SHARE_OF_MEMORY) {
                     break Coverage::Stopped(StopReason::Memory);
-                }
-                // Reports are about the search that is ahead.
-                if stats.transitions > steps
-                    && let Some(reason) = progress.check(|| stats)
-                {
-                    break Coverage::Stopped(reason);
                 }
             }
         };

@@ -15,6 +15,8 @@ use verdi_machine::{IndexedModel, Shape};
 const HEIGHT_MAX: u32 = 2_000;
 /// After so many operations, a diagram no longer fits into the caches of a processor.
 const CACHED_WORK: u64 = 1 << 17;
+/// So many control states are added to a level between two looks at the clock.
+const FORMED_AT_ONCE: usize = 16;
 /// Nodes and control states have numbers of 32 bits.
 const IDS_MAX: u64 = 1 << 31;
 
@@ -62,6 +64,9 @@ pub(super) struct Search<'m> {
     reached: Vec<Reached>,
     /// The control states that the current level leads to.
     next: Vec<u32>,
+    /// The next level while it is made, and how many of `next` were looked at for it.
+    forming: Vec<Worlds>,
+    formed: usize,
     /// How many sets of the current level are expanded.
     done: usize,
     /// The number of worlds in all levels, and of those that are expanded.
@@ -101,6 +106,8 @@ impl<'m> Search<'m> {
             steps: Steps::default(),
             levels: Vec::new(),
             predicates,
+            forming: Vec::new(),
+            formed: 0,
             done: 0,
             distinct: 0,
             expanded: 0,
@@ -110,11 +117,11 @@ impl<'m> Search<'m> {
             listed: Vec::new(),
             after,
         };
-        search.begin_level()?;
+        search.form_level()?;
         Ok(search)
     }
 
-    /// Expands a set of worlds, or begins the next level. Returns what the search has covered, if it has ended.
+    /// Expands a set of worlds, or makes a part of the next level. Returns what the search has covered, if it has ended.
     pub(super) fn advance(&mut self, options: &Options) -> Result<Option<Coverage>, Unsupported> {
         if self.done == 0 && options.is_done(self.model.shape(), &self.tally) {
             return Ok(Some(Coverage::Decided));
@@ -125,17 +132,25 @@ impl<'m> Search<'m> {
         match self.levels.last().and_then(|level| level.get(self.done)) {
             Some(worlds) => self.expand(*worlds)?,
             None if self.done == 0 => return Ok(Some(Coverage::Complete(self.tally.limits()))),
-            None => self.begin_level()?,
+            None => self.form_level()?,
         }
         Ok(None)
     }
 
-    /// Makes a level of the new worlds, and evaluates the properties in new control states.
-    fn begin_level(&mut self) -> Result<(), Unsupported> {
+    /// Whether a level is made only in part.
+    pub(super) fn is_forming(&self) -> bool {
+        self.formed > 0
+    }
+
+    /// Adds some of the new worlds to the next level, and evaluates the properties in new control states. That level begins once it has all.
+    fn form_level(&mut self) -> Result<(), Unsupported> {
         let model = &*self.model;
-        let mut level = Vec::with_capacity(self.next.len());
-        self.next.sort_unstable();
-        for control in self.next.drain(..) {
+        if self.formed == 0 {
+            self.forming.reserve_exact(self.next.len());
+            self.next.sort_unstable();
+        }
+        for &control in self.next[self.formed..].iter().take(FORMED_AT_ONCE) {
+            self.formed += 1;
             let reached = &mut self.reached[control as usize];
             let bags = self.diagram.difference(std::mem::take(&mut reached.next), reached.visited);
             if reached.visited == Bags::NONE {
@@ -146,16 +161,19 @@ impl<'m> Search<'m> {
             if bags != Bags::NONE {
                 reached.visited = self.diagram.union(reached.visited, bags);
                 self.distinct = self.distinct.checked_add(self.diagram.count(bags)).ok_or(Unsupported)?;
-                level.push(Worlds { control, bags });
+                self.forming.push(Worlds { control, bags });
             }
         }
         if self.tally.fault.is_some() {
             return Err(Unsupported);
         }
-        self.predicates.sync_with(&self.tally);
-        self.sets += level.len() as u64;
-        self.levels.push(level);
-        self.done = 0;
+        if self.formed == self.next.len() {
+            self.predicates.sync_with(&self.tally);
+            self.sets += self.forming.len() as u64;
+            self.levels.push(std::mem::take(&mut self.forming));
+            self.next.clear();
+            (self.formed, self.done) = (0, 0);
+        }
         Ok(())
     }
 
@@ -180,8 +198,7 @@ impl<'m> Search<'m> {
                 self.targets[at] = (self.tried, self.target(control, hash, at)?);
             }
             let (_, Some(target)) = self.targets[at] else { continue };
-            self.tally.transitions =
-                self.tally.transitions.checked_add(self.diagram.count(bags)).ok_or(Unsupported)?;
+            self.tally.transitions += u128::from(self.diagram.count(bags));
             let bags = self.diagram.add_all(bags, &self.steps.all[step as usize].added);
             let reached = entry(&mut self.reached, target as usize);
             if reached.next == Bags::NONE {
@@ -239,7 +256,7 @@ impl<'m> Search<'m> {
         let tables =
             self.controls.bytes() + self.diagram.bytes() + self.steps.bytes() + self.predicates.bytes();
         Stats {
-            distinct: self.distinct,
+            distinct: self.distinct.into(),
             transitions: self.tally.transitions,
             levels: self.levels.len() as u64 - u64::from(self.levels.last().is_some_and(Vec::is_empty)),
             queue: self.distinct - self.expanded,

@@ -40,7 +40,7 @@ fn at_the_limit_of_memory() {
         assert_stopped(&outcome, StopReason::Memory);
         // A world takes at least its key, its number and its parent; the estimate is at most a few times
         // that.
-        let min = outcome.stats.distinct * (12 + size_of::<Vec<u32>>() as u64 + 4 + 8);
+        let min = outcome.stats.visited() * (12 + size_of::<Vec<u32>>() as u64 + 4 + 8);
         assert!(min <= outcome.stats.bytes, "{:?}", outcome.stats);
         assert!(outcome.stats.bytes < 3 << 20, "{:?}", outcome.stats);
     }

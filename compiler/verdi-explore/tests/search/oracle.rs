@@ -7,8 +7,8 @@ use verdi_machine::{Choices, Fired, Model};
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Expected {
-    pub(crate) distinct: u64,
-    pub(crate) transitions: u64,
+    pub(crate) distinct: u128,
+    pub(crate) transitions: u128,
     pub(crate) levels: u64,
     pub(crate) limits: Limits,
     /// For each property, the number of steps that the shortest run to an answer attempts.
@@ -88,7 +88,7 @@ pub(crate) fn oracle<M: Model<World: Ord>>(model: &M) -> Expected {
         level = next.into_iter().filter(|world| !visited.contains(world)).collect();
         depth += 1;
     }
-    all.distinct = visited.len() as u64;
+    all.distinct = visited.len() as u128;
     all.limits.held_back = held_back.into_iter().collect();
     all
 }

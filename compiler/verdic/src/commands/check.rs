@@ -221,7 +221,7 @@ fn finish(
     }
     if *json {
         let object = report_json(&session.files, &diagnostics, &report, exit);
-        console.out(&format!("{object}\n"));
+        console.out(&format!("{}\n", verdi_driver::render::json_text(&object)));
     } else if !report.checks.is_empty() || !report.tests.is_empty() {
         if let (Some(found), Some(None)) = (&report.coverage, coverage) {
             console.out(&format!("{}\n", coverage_text(&session.files, found, &console.style)));

@@ -3,12 +3,14 @@
 use crate::args::{SystemArgs, TraceArgs};
 use crate::console::{Console, write_file};
 use crate::loading::{Purpose, check_of, load};
-use crate::reporter::ConsoleReporter;
+use crate::reporter::{ConsoleReporter, is_interrupted};
 use anyhow::Context;
 use std::path::PathBuf;
+use std::time::Duration;
 use verdi_diagnostics::render::{Paint, Style};
 use verdi_driver::commands::test_all;
-use verdi_driver::options::{BoundFlag, CheckOptions, Layer, flag_value, quote};
+use verdi_driver::memory::parse_size;
+use verdi_driver::options::{BoundFlag, CheckOptions, Layer, flag_value, quote, seconds};
 use verdi_driver::render::{self, LiveChart, summary_line};
 use verdi_driver::report::{Exit, TestOutcome};
 use verdi_driver::run::{RunReport, run_random, run_script};
@@ -39,6 +41,12 @@ pub(crate) struct RunArgs {
     /// Maximum number of steps
     #[arg(long, value_name = "N", default_value_t = 50)]
     steps: u64,
+    /// Maximum memory of a random run [default: 70 % of what is available]
+    #[arg(long, value_name = "SIZE", value_parser = parse_size, conflicts_with_all = ["script", "tests"])]
+    memory: Option<u64>,
+    /// Maximum number of seconds of a random run
+    #[arg(long, value_name = "SECONDS", value_parser = seconds, conflicts_with_all = ["script", "tests"])]
+    time: Option<Duration>,
     /// Take the steps from a file, one per line
     ///
     /// The file has the form of the body of a test.
@@ -72,6 +80,8 @@ pub(crate) fn run(args: &RunArgs, console: &Console) -> anyhow::Result<Exit> {
         depth: args.depth,
         seed: args.seed,
         steps: args.steps,
+        memory: args.memory,
+        time: args.time,
         layer: args.trace.layer,
         ..CheckOptions::default()
     };
@@ -85,7 +95,7 @@ pub(crate) fn run(args: &RunArgs, console: &Console) -> anyhow::Result<Exit> {
     let shown = match &args.script {
         None => {
             let steps_max = usize::try_from(args.steps).unwrap_or(usize::MAX);
-            run_random(&session, &check, &options, &mut |shown, trace| {
+            run_random(&session, &check, &options, &is_interrupted, &mut |shown, trace| {
                 // A single layer is drawn at the end: until then, it is unknown how many steps of other layers to fold.
                 if options.layer != Layer::All {
                     return;
@@ -147,6 +157,13 @@ fn finish(
     live_chart: Option<LiveChart>,
 ) -> anyhow::Result<Exit> {
     let style = &console.style;
+    // To list all of its steps would take more time and memory.
+    if shown.is_cut_short {
+        print_result(console, session, shown);
+        let again = command(args, shown.trace.len() as u64);
+        console.out(&format!("  {} {again}\n", style.paint(Paint::Faint, "again:")));
+        return Ok(Exit::Inconclusive);
+    }
     let title = title(args, shown);
     match live_chart {
         Some(chart) => console.out(&chart.footer(&shown.trace)),
@@ -160,12 +177,12 @@ fn finish(
         write_file(path, &render::svg(&shown.trace, &title))?;
     }
     let exit = print_result(console, session, shown);
-    console.out(&format!("  {} {}\n", style.paint(Paint::Faint, "again:"), command(args)));
+    console.out(&format!("  {} {}\n", style.paint(Paint::Faint, "again:"), command(args, args.steps)));
     Ok(exit)
 }
 
-/// The command that repeats the run.
-fn command(args: &RunArgs) -> String {
+/// The command that repeats the run, for at most some steps.
+fn command(args: &RunArgs, steps: u64) -> String {
     let mut words = vec!["verdic run".to_owned(), quote(&args.system.file.display().to_string())];
     let mut flag = |name: &str, value: Option<String>| {
         words.extend(value.map(|value| format!("--{name} {}", quote(&value))));
@@ -180,7 +197,7 @@ fn command(args: &RunArgs) -> String {
     match &args.script {
         Some(path) => flag("script", Some(path.display().to_string())),
         None => {
-            flag("steps", Some(args.steps.to_string()));
+            flag("steps", Some(steps.to_string()));
             flag("seed", Some(args.seed.to_string()));
         }
     }

@@ -4,7 +4,7 @@ use crate::console::Console;
 use std::path::PathBuf;
 use std::thread::available_parallelism;
 use verdi_cluster::{Limits, Secret, Worker};
-use verdi_driver::memory::{default_limit, parse_size};
+use verdi_driver::memory::{default_limit, parse_size, resident_limit};
 use verdi_driver::report::Exit;
 
 #[derive(Debug, clap::Args)]
@@ -30,7 +30,8 @@ pub(crate) fn run(args: &WorkerArgs, console: &Console) -> anyhow::Result<Exit> 
     let cores = || available_parallelism().map_or(1, std::num::NonZero::get);
     let threads = args.workers.map_or_else(cores, usize::from);
     let memory = args.memory.unwrap_or_else(default_limit);
-    let limits = Limits { threads, memory, folder: args.checkpoints.clone() };
+    let resident = resident_limit(args.memory, threads);
+    let limits = Limits { threads, memory, resident, folder: args.checkpoints.clone() };
     let worker = Worker::bind(&args.listen, Secret::read(args.secret_file.as_deref())?, limits)?;
     console.err(&format!("waiting for searches at {}\n", worker.address()?));
     worker.serve(&|line| console.err(&format!("{line}\n")));

@@ -71,6 +71,22 @@ fn unusable_checkpoints_are_rejected() {
     assert_eq!(fs::read(&file).expect("it is still there"), bytes);
 }
 
+#[test]
+fn a_checkpoint_replaces_no_other_file() {
+    let folder = Folder::new();
+    let save = |file: &str| {
+        verdic(&["check", LOCKS, "--check", "lock(2, 2)", "--max-worlds", "100", "--checkpoint", file])
+    };
+    let refused = save(&folder.file("notes", "my notes"));
+    assert!(refused.code == 2 && refused.err.contains("exists and is not a checkpoint"), "{}", refused.err);
+    folder.file("search.tmp", "more notes");
+    // An empty file is replaced, and then the checkpoint.
+    let file = folder.file("search", "");
+    assert!([save(&file), save(&file)].iter().all(|ended| ended.out.contains("--resume")));
+    assert_eq!([folder.read("notes"), folder.read("search.tmp")], ["my notes", "more notes"]);
+    assert_eq!(fs::read_dir(folder.path(".")).expect("it exists").count(), 3);
+}
+
 /// A random number generator (xorshift).
 struct Random(u64);
 

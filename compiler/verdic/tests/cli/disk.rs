@@ -33,6 +33,20 @@ fn a_search_on_disk_needs_little_memory() {
 }
 
 #[test]
+fn the_counterexample_is_that_of_a_search_in_memory() {
+    let (_folder, kept) = disk_folder();
+    let runs = |flags: &[&str]| {
+        let file = "compiler/verdic/tests/cli/limits/two_runs.verdi";
+        let search = ["check", file, "--symmetry", "off", "--symbolic", "off", "--count-all", "--json"];
+        let json = verdic(&[&search, flags].concat()).json();
+        json["checks"].as_array().expect("a list").iter().map(|row| row["trace"].clone()).collect::<Vec<_>>()
+    };
+    let in_memory = runs(&[]);
+    assert!(in_memory.iter().any(|run| !run.is_null()));
+    assert_eq!(runs(&["--disk", &kept]), in_memory);
+}
+
+#[test]
 fn unsupported_options_and_folders_are_rejected() {
     let (folder, kept) = disk_folder();
     let (nowhere, file) = (folder.path("nowhere"), folder.file("file", "text"));

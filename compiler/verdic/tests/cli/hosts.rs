@@ -1,5 +1,7 @@
 //! `check --hosts` and `worker`.
 
+#[cfg(target_os = "linux")]
+use crate::limits::{Capped, DELAY_MAX};
 use crate::{Folder, verdic};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -117,6 +119,78 @@ fn a_search_continues_when_a_lost_worker_is_back() {
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("1,745,408 worlds"), "{}", ended.out);
     assert!(ended.out.contains("a worker was lost"), "{}", ended.out);
+}
+
+/// Starts a search that takes minutes.
+#[cfg(target_os = "linux")]
+fn start_long(flags: &[&str]) -> Capped {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/suite/peers/two_phase.verdi");
+    Capped::start(&[&["check", file, "--symmetry", "off", "--check", "2pc(10)"], flags].concat())
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_worker_that_does_not_answer_delays_no_limit() {
+    let folder = Folder::new();
+    let mut worker = start(&folder, 1).remove(0);
+    let file = hosts(&folder, &[&worker.address]);
+    let (mut search, begun) = (start_long(&["--hosts", &file]), std::time::Instant::now());
+    worker.line_with("searching");
+    let alone = begun.elapsed();
+    let stop =
+        Command::new("sh").args(["-c", "kill -STOP \"$0\"", &worker.process.id().to_string()]).status();
+    assert!(stop.expect("there is a shell").success());
+    search.interrupt();
+    let ended = search.end_within(DELAY_MAX);
+    assert!(ended.code == 3 && ended.out.contains("was interrupted"), "{}{}", ended.out, ended.err);
+    // The next search waits for it to accept the connection.
+    let time = alone * 3 / 2;
+    let ended = start_long(&["--hosts", &file, "--time", &time.as_secs_f64().to_string()])
+        .end_within(time + DELAY_MAX);
+    assert!(ended.code == 3 && ended.out.contains("time limit"), "{}{}", ended.out, ended.err);
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_search_is_resumed_only_from_its_own_files_and_removes_no_others() {
+    let folder = Folder::new();
+    let mut worker = start(&folder, 1).remove(0);
+    let (file, save) = (hosts(&folder, &[&worker.address]), folder.path("save"));
+    let files = |folder: &str, prefix: &str| {
+        let names = std::fs::read_dir(folder)
+            .expect("it exists")
+            .flatten()
+            .map(|entry| entry.file_name().to_string_lossy().into_owned());
+        names.filter(|name| name.starts_with(prefix)).collect::<std::collections::BTreeSet<_>>()
+    };
+    let parts = folder.path(&format!("parts-{}", worker.address.replace(':', "-")));
+    let all = || (files(&folder.path("."), "save."), files(&parts, ""));
+    let refused = |ended: crate::Ended, why: &str| {
+        assert!(ended.code == 2 && ended.err.contains(why), "{why}: {}{}", ended.out, ended.err)
+    };
+    folder.file("save.9.9", "notes");
+    refused(check("2pc(3)", &["--hosts", &file, "--resume", &save]), "no search with `--hosts` was saved");
+
+    let mut search = start_long(&["--hosts", &file, "--checkpoint", &save, "--checkpoint-every", "0.001"]);
+    worker.line_with("searching");
+    while all().1.is_empty() {
+        std::thread::sleep(std::time::Duration::from_millis(5));
+    }
+    search.interrupt();
+    assert!(search.end_within(10 * DELAY_MAX).out.contains("continues this search"));
+    worker.line_with("`2pc(10)`: ");
+    let saved = all();
+
+    refused(check("2pc(3)", &["--hosts", &file, "--resume", &save]), "belongs to another search");
+    refused(check("2pc(8)", &["--hosts", &file, "--checkpoint", &save]), "belongs to another search");
+    assert_eq!(check("2pc(8)", &["--hosts", &file]).code, 0);
+    worker.line_with("done");
+    assert_eq!(all(), saved);
+    assert_eq!(folder.read("save.9.9"), "notes");
+
+    std::fs::remove_dir_all(&parts).expect("it exists");
+    refused(check("2pc(10)", &["--hosts", &file, "--resume", &save]), "does not have its part");
+    assert_eq!(files(&folder.path("."), "save."), saved.0);
 }
 
 #[test]

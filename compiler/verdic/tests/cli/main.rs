@@ -21,6 +21,8 @@ mod hosts;
 #[cfg(unix)]
 mod interrupts;
 mod layer;
+#[cfg(target_os = "linux")]
+mod limits;
 mod liveness;
 mod malformed_input;
 mod prove;

@@ -30,7 +30,7 @@ pub(super) fn invariants(
     }
     let program = Arc::new(program.clone());
     let general = explore_options(options);
-    let most = general.worlds_max.unwrap_or(refined.distinct).min(refined.distinct);
+    let most = general.worlds_max.unwrap_or(u64::MAX).min(refined.visited());
     let options =
         Options { search: Search::BreadthFirst, worlds_max: Some(most), count_all: true, ..general };
     let outcome = verdi_search::fast(&program, &options, progress);

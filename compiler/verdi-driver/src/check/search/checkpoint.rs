@@ -9,13 +9,21 @@ use verdi_explore::{CheckpointError, Checkpoints, Options, digest};
 /// Checks that a command which saves or resumes a search has one search that supports it.
 ///
 /// # Errors
-/// The search does not support checkpoints, or the command has several checks.
+/// The search does not support checkpoints, the command has several checks, or the file is in the way.
 pub(crate) fn validate(options: &CheckOptions, checks: usize) -> anyhow::Result<()> {
     if options.checkpoint.is_none() && options.resume.is_none() {
         return Ok(());
     }
     if options.engine != EngineKind::Jit || options.search != SearchOrder::Bfs {
         bail!("checkpoints require a breadth-first search with `--engine jit`");
+    }
+    if let Some(file) =
+        options.checkpoint.as_ref().filter(|file| options.hosts.is_none() && !Checkpoints::may_save_to(file))
+    {
+        bail!(
+            "`{}` exists and is not a checkpoint: give `--checkpoint` another name, or remove the file",
+            file.display()
+        );
     }
     if checks != 1 {
         bail!(

@@ -54,7 +54,7 @@ pub(super) fn search(
         (saves, options.checkpoint_every),
         progress,
     )?;
-    let file = options.checkpoint.as_ref().or(options.resume.as_ref());
+    let file = options.resume.as_ref().or(options.checkpoint.as_ref());
     notes.extend(file.filter(|_| is_saved).map(|file| resume_note(file)));
     Ok(Some((outcome, notes)))
 }

@@ -33,7 +33,7 @@ pub(super) fn check(
     }
     let assumed: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
     let fairness = FairRules { assumed: &assumed, less: &fairness_without_inputs(program) };
-    let worlds = outcome.stats.distinct;
+    let worlds = outcome.stats.visited();
     let result = verdi_search::liveness(program, options.engine, fairness, worlds, explore_with, progress);
     let of_inputs = input_fairness_notes(program, &result);
     let mut notes = merge(program, outcome, result);

@@ -5,7 +5,7 @@ use super::stream::{WordReader, WordWriter};
 use std::ffi::OsString;
 use std::fmt;
 use std::fs::{self, File};
-use std::io::{self, Seek};
+use std::io::{self, Read, Seek};
 use std::path::{Path, PathBuf};
 
 /// The first word of every checkpoint.
@@ -92,6 +92,27 @@ pub(super) fn open(path: &Path, identity: &SearchIdentity) -> Result<WordReader,
     Ok(body)
 }
 
+/// Whether a file begins like a checkpoint.
+fn has_magic(path: &Path) -> bool {
+    let mut first = [0; 8];
+    path.is_file()
+        && File::open(path).and_then(|mut file| file.read_exact(&mut first)).is_ok()
+        && first == MAGIC.to_le_bytes()
+}
+
+/// Whether a checkpoint may be written to a path: there is nothing, an empty file, or another checkpoint.
+pub(super) fn may_replace(path: &Path) -> bool {
+    fs::metadata(path).map_or(true, |found| found.is_file() && found.len() == 0 || has_magic(path))
+}
+
+/// The search that a checkpoint belongs to. The file need not be whole.
+pub(super) fn identity_of(path: &Path) -> Option<SearchIdentity> {
+    let file = has_magic(path).then(|| File::open(path))?.ok()?;
+    let words = file.metadata().ok()?.len() / 8;
+    let mut from = WordReader::new(file, words);
+    (from.word().ok()? == MAGIC && from.word().ok()? == FORMAT).then(|| read_identity(&mut from).ok())?
+}
+
 fn read_identity(from: &mut WordReader) -> Result<SearchIdentity, CheckpointError> {
     (0..from.count(1)?).map(|_| Ok((from.text()?, from.text()?))).collect()
 }
@@ -117,8 +138,11 @@ pub(super) fn replace(
     identity: &SearchIdentity,
     body: impl FnOnce(&mut WordWriter) -> io::Result<()>,
 ) -> io::Result<()> {
-    let temporary = temporary(path);
-    let mut out = WordWriter::new(File::create(&temporary)?);
+    if !may_replace(path) {
+        return Err(io::Error::other(format!("`{}` is not a checkpoint", path.display())));
+    }
+    let (file, temporary) = create_temporary(path)?;
+    let mut out = WordWriter::new(file);
     let written = (|| {
         out.word(MAGIC)?;
         out.word(FORMAT)?;
@@ -141,10 +165,19 @@ pub(super) fn replace(
     Ok(())
 }
 
-fn temporary(path: &Path) -> PathBuf {
+/// Creates a file next to a checkpoint. It takes the place of an unfinished checkpoint, but of no other file.
+fn create_temporary(path: &Path) -> io::Result<(File, PathBuf)> {
     let mut name = OsString::from(path);
-    name.push(".tmp");
-    name.into()
+    loop {
+        name.push(".tmp");
+        if has_magic(name.as_ref()) {
+            fs::remove_file(&name)?;
+        }
+        match File::create_new(&name) {
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+            created => return Ok((created?, name.into())),
+        }
+    }
 }
 
 /// Writes the new name to the disk. If folders cannot be opened, that is left to the system.

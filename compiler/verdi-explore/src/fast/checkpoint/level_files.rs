@@ -17,7 +17,7 @@ pub struct LevelFiles {
 }
 
 /// A saved level: how the search recognizes worlds, as a number, and the level.
-pub(in crate::fast) type SavedLevel = (u8, u64);
+pub type SavedLevel = (u8, u64);
 
 impl LevelFiles {
     /// Files whose paths begin with `base`, for the search with this identity. The interval between two of them is at least `every`.
@@ -37,8 +37,8 @@ impl LevelFiles {
         name.into()
     }
 
-    /// The levels for which there is a file.
-    fn present(&self) -> Vec<SavedLevel> {
+    /// The levels for which there is a file, whatever it has.
+    fn named(&self) -> Vec<SavedLevel> {
         let folder =
             self.base.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
         let prefix = self.base.file_name().unwrap_or_default().to_string_lossy().into_owned();
@@ -47,14 +47,30 @@ impl LevelFiles {
             let (way, level) = name.strip_prefix(&prefix)?.strip_prefix('.')?.split_once('.')?;
             Some((way.parse().ok()?, level.parse().ok()?))
         };
-        let mut present: Vec<SavedLevel> =
+        let mut named: Vec<SavedLevel> =
             fs::read_dir(folder).into_iter().flatten().flatten().filter_map(level).collect();
-        present.sort_unstable();
-        present
+        named.sort_unstable();
+        named.dedup();
+        named
+    }
+
+    /// The levels that this search has saved, ascending. Their files may be damaged.
+    pub fn present(&self) -> Vec<SavedLevel> {
+        let mut named = self.named();
+        named.retain(|level| file::identity_of(&self.path(*level)).as_ref() == Some(&self.identity));
+        named
+    }
+
+    /// The files that other searches have saved under the same name.
+    pub fn of_other_searches(&self) -> Vec<PathBuf> {
+        let paths = self.named().into_iter().map(|level| self.path(level));
+        paths
+            .filter(|path| file::identity_of(path).is_some_and(|identity| identity != self.identity))
+            .collect()
     }
 
     /// The levels that can be resumed, ascending.
-    pub(in crate::fast) fn whole(&self) -> Vec<SavedLevel> {
+    pub fn whole(&self) -> Vec<SavedLevel> {
         let mut present = self.present();
         present.retain(|level| file::open(&self.path(*level), &self.identity).is_ok());
         present
@@ -65,7 +81,7 @@ impl LevelFiles {
         !self.present().is_empty()
     }
 
-    /// Removes all files.
+    /// Removes all files of this search.
     pub fn remove(&self) {
         self.remove_but(0);
     }

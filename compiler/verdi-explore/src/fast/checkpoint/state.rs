@@ -54,12 +54,15 @@ pub(in crate::fast) struct RestoredSearch<C> {
 }
 
 impl<C> RestoredSearch<C> {
-    /// The same search with other chunks.
-    pub(in crate::fast) fn map<D>(self, mut chunk: impl FnMut(C) -> D) -> RestoredSearch<D> {
+    /// The same search with other chunks, if there is one for each.
+    pub(in crate::fast) fn try_map<D>(
+        self,
+        mut chunk: impl FnMut(C) -> Option<D>,
+    ) -> Option<RestoredSearch<D>> {
         let Self { elapsed, levels, visited, tally, level, next } = self;
-        let level = level.into_iter().map(&mut chunk).collect();
-        let next = next.into_iter().map(chunk).collect();
-        RestoredSearch { elapsed, levels, visited, tally, level, next }
+        let level = level.into_iter().map(&mut chunk).collect::<Option<_>>()?;
+        let next = next.into_iter().map(chunk).collect::<Option<_>>()?;
+        Some(RestoredSearch { elapsed, levels, visited, tally, level, next })
     }
 }
 
@@ -80,7 +83,8 @@ pub(in crate::fast) fn restore<S: StateSpace>(
 
 /// Only the existence of findings is saved: the search that rebuilds counterexamples finds them again.
 fn save_tally(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
-    out.word(tally.transitions)?;
+    // The upper half is left to `save_large_counts`.
+    out.word(tally.transitions as u64)?;
     out.word(tally.reduced)?;
     out.flags(&tally.answers.iter().map(Option::is_some).collect::<Vec<_>>())?;
     out.flags(&tally.undecided)?;
@@ -92,7 +96,7 @@ fn save_tally(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
 fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointError> {
     let found = |saved: bool| saved.then_some(Finding { world: 0, choice: None, fault: None });
     let properties = shape.properties.len();
-    let (transitions, reduced) = (from.word()?, from.word()?);
+    let (transitions, reduced) = (from.word()?.into(), from.word()?);
     let answers = from.flags(properties)?.into_iter().map(found).collect();
     let undecided = from.flags(properties)?;
     let bounds = from.count(2)?;
@@ -113,4 +117,25 @@ fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointE
         depth: rest[2],
         constraint: rest[3],
     })
+}
+
+/// Ends the checkpoint of a search that counts worlds which it leaves out: with their number, and the upper halves of the counts that this
+/// makes large.
+pub(in crate::fast) fn save_large_counts(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
+    [tally.omitted, tally.omitted >> 64, tally.transitions >> 64]
+        .into_iter()
+        .try_for_each(|half| out.word(half as u64))
+}
+
+/// Reads what [`save_large_counts`] wrote. Checkpoints of version 0.1.0 have no upper halves.
+pub(in crate::fast) fn load_large_counts(
+    tally: &mut Tally,
+    from: &mut WordReader,
+) -> Result<(), CheckpointError> {
+    tally.omitted = from.word()?.into();
+    if from.remaining() > 0 {
+        tally.omitted |= u128::from(from.word()?) << 64;
+        tally.transitions |= u128::from(from.word()?) << 64;
+    }
+    Ok(())
 }

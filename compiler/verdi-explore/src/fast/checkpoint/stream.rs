@@ -119,7 +119,7 @@ impl WordReader {
         Self { file, buffer: Vec::new(), at: 0, unread: words, checksum: Checksum::new(0) }
     }
 
-    fn remaining(&self) -> u64 {
+    pub(super) fn remaining(&self) -> u64 {
         self.unread + ((self.buffer.len() - self.at) / 8) as u64
     }
 

@@ -1,5 +1,6 @@
 //! The folder of a search on the disk. One search uses it at a time, and no file is left behind.
 
+use crate::digest;
 use std::fmt;
 use std::fs::{self, File, OpenOptions, TryLockError};
 use std::io;
@@ -8,6 +9,16 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The prefix of all file names.
 const PREFIX: &str = "verdic-search-";
+
+/// The name of a file. It has a checksum of its other parts, so that no file of the user is mistaken for one of a search.
+fn file_name(number: &str, what: &str) -> String {
+    format!("{PREFIX}{number}-{}.{what}", &digest(&format!("{number}.{what}"))[..16])
+}
+
+fn is_file_name(name: &str) -> bool {
+    let parts = || Some((name.strip_prefix(PREFIX)?.split_once('-')?.0, name.rsplit_once('.')?.1));
+    parts().is_some_and(|(number, what)| name == file_name(number, what))
+}
 
 /// A folder in which one search at a time keeps worlds. Files are removed as soon as they are not needed.
 /// Files of a search that was killed are removed when the next one opens the folder.
@@ -75,7 +86,7 @@ impl DiskFolder {
     fn clear(&self) -> io::Result<()> {
         for entry in fs::read_dir(&self.path)? {
             let entry = entry?;
-            let ours = entry.file_name().to_str().is_some_and(|name| name.starts_with(PREFIX));
+            let ours = entry.file_name().to_str().is_some_and(is_file_name);
             if ours && entry.file_type()?.is_file() {
                 fs::remove_file(entry.path())?;
             }
@@ -86,7 +97,7 @@ impl DiskFolder {
     /// Creates a file that can be written and read.
     pub(super) fn create(&self, what: &str) -> io::Result<(File, TempFile)> {
         let number = self.files.fetch_add(1, Ordering::Relaxed);
-        let path = self.path.join(format!("{PREFIX}{number}.{what}"));
+        let path = self.path.join(file_name(&number.to_string(), what));
         let file = OpenOptions::new().read(true).write(true).create_new(true).open(&path)?;
         Ok((file, TempFile(path)))
     }

@@ -14,11 +14,23 @@ use std::sync::atomic::Ordering;
 /// Workers may always visit this many worlds before they pause.
 const VISITED_MIN: u64 = 1 << 12;
 
+/// The memory that is set aside for compiled code, threads and the buffers of files.
+const OVERHEAD: u64 = 8 << 20;
+
 impl<S: StateSpace> Levels<'_, '_, S> {
+    /// Lets the search continue on the disk. It plans with less than its limit if the process has not that much room: when all of its parts are
+    /// full at once, they take half as much again as planned.
+    pub(in crate::fast) fn use_disk(&mut self, mut disk: Disk<S>) {
+        let (memory, table) = (self.memory_max(), self.space.table().bytes());
+        let room = table + self.progress.room_for(memory + memory / 2 + OVERHEAD);
+        disk.memory = memory.min(room.saturating_sub(OVERHEAD) / 3 * 2);
+        self.disk = Some(disk);
+    }
+
     /// The memory for the table, the frontier and the parents together: what the caches of steps leave, but
     /// at least half of it.
     fn memory_share(&self) -> u64 {
-        let memory = self.memory_max();
+        let memory = self.disk.as_ref().map_or(0, |disk| disk.memory);
         memory.saturating_sub(self.space.cache_bytes(&self.workers)).max(memory / 2)
     }
 
@@ -109,9 +121,11 @@ impl<S: StateSpace> Levels<'_, '_, S> {
         let visited = self.visited();
         let Self { space, workers, disk, progress, .. } = self;
         let Some(disk) = disk else { return Ok(()) };
-        let mut poll = || progress.check(|| snapshot).map_or(Ok(()), Err);
         let mut writer = disk.runs.writer()?;
-        space.table_mut().drain_in_order(|key| writer.push(key))?;
+        space.table_mut().drain_in_order(|key| {
+            progress.tick(|| snapshot).break_value().map_or_else(|| Ok(writer.push(key)?), Err)
+        })?;
+        let mut poll = || progress.check(|| snapshot).map_or(Ok(()), Err);
         disk.runs.add(writer, &mut poll)?;
         (disk.evicted, disk.confirmed) = (visited, visited);
         Self::write_parents(disk, workers[0].local())
@@ -141,7 +155,7 @@ impl<S: StateSpace> Levels<'_, '_, S> {
             self.grow_or_spill(slack)?;
         }
         let evicted = self.disk.as_ref().map_or(0, Disk::evicted);
-        let more = (self.frontier_share() / 16).clamp(VISITED_MIN, VISITED_PER_CHECK);
+        let more = (self.frontier_share() / self.world_bytes()).clamp(VISITED_MIN, VISITED_PER_CHECK);
         self.set_pause((evicted + self.space.table().capacity() - slack).min(self.visited() + more));
         Ok(())
     }
@@ -153,9 +167,8 @@ impl<S: StateSpace> Levels<'_, '_, S> {
         // The table must have room for everything that workers add before they all notice a pause.
         let cramped = self.space.table().capacity() < 4 * slack;
         let max = if cramped { u64::MAX } else { self.memory_share() / parts };
-        if let Some(homes) = self.space.table().homes_within(max) {
-            self.space.table_mut().grow(homes, &mut self.crew);
-            return Ok(());
+        if let Some(homes) = self.homes_within(max) {
+            return self.grow(homes);
         }
         if cramped { Err(StopReason::Memory) } else { self.spill_table() }
     }

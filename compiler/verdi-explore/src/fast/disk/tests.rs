@@ -197,12 +197,14 @@ fn a_full_disk_is_an_error() {
 fn a_folder_belongs_to_one_search_and_is_cleared_when_opened() {
     let path = path_for("folder");
     assert!(matches!(DiskFolder::open(&path.join("nowhere")), Err(FolderError::Missing)));
-    let (mine, remaining) = (path.join("mine"), path.join("verdic-search-3.run"));
+    let mine = path.join("verdic-search-0.run");
     fs::write(&mine, "a file of somebody else").unwrap();
     assert!(matches!(DiskFolder::open(&mine), Err(FolderError::NotAFolder)));
-    fs::write(&remaining, "of a search that was killed").unwrap();
+    // A search that is killed does not remove its files.
+    std::mem::forget(DiskFolder::open(&path).unwrap().create("run").unwrap().1);
+    assert_eq!(fs::read_dir(&path).unwrap().count(), 2);
     let first = DiskFolder::open(&path).unwrap();
-    assert!(mine.exists() && !remaining.exists());
+    assert!(mine.exists() && fs::read_dir(&path).unwrap().count() == 1);
     assert!(matches!(DiskFolder::open(&path), Err(FolderError::InUse)));
     drop(first);
     drop(DiskFolder::open(&path).unwrap());

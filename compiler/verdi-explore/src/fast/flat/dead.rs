@@ -32,6 +32,7 @@ use crate::Options;
 use crate::fast::memo::Memo;
 use crate::fast::space::LevelEnd;
 use crate::fast::tally::Tally;
+use crate::progress::Progress;
 pub(super) use cache::DeadCache;
 use known::Known;
 pub(super) use known::changes_nothing;
@@ -40,11 +41,13 @@ pub(super) use restarts::Sequel;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+/// Whether a search that keeps all packets is much larger, given the number of worlds after each level.
+type Trial<'a> = &'a (dyn Fn(&[u64], &mut Progress<'_>) -> bool + Sync);
+
 /// What outlives a search that takes dead packets out of flight and begins again.
 pub(in crate::fast) struct DeadPackets<'a> {
     memo: &'a Memo<'a>,
-    /// Whether a search that keeps all packets is much larger, given the number of worlds after each level.
-    is_worthwhile: &'a (dyn Fn(&[u64]) -> bool + Sync),
+    is_worthwhile: Trial<'a>,
     /// Whether a node was seen to ignore a packet. It changes only between two searches.
     is_awake: AtomicBool,
     known: Mutex<Known>,
@@ -57,7 +60,7 @@ impl<'a> DeadPackets<'a> {
         memo: &'a Memo<'a>,
         groups: &[Vec<u32>],
         options: &Options,
-        is_worthwhile: &'a (dyn Fn(&[u64]) -> bool + Sync),
+        is_worthwhile: Trial<'a>,
     ) -> Self {
         Self {
             memo,
@@ -92,10 +95,16 @@ impl<'a> DeadPackets<'a> {
     }
 
     /// Learns from the steps that workers took in a level.
-    pub(super) fn end_level(&self, workers: &mut [Worker], tally: &Tally, end: LevelEnd) -> Sequel {
+    pub(super) fn end_level(
+        &self,
+        workers: &mut [Worker],
+        tally: &Tally,
+        end: LevelEnd,
+        progress: &mut Progress<'_>,
+    ) -> Sequel {
         let mut restarts = self.restarts();
         let sequel = if self.is_awake() {
-            restarts.after_level(self, workers, tally, end)
+            restarts.after_level(self, workers, tally, end, progress)
         } else if workers.iter().any(|worker| worker.steps.has_ignored_packet) {
             self.is_awake.store(true, Ordering::Relaxed);
             Sequel::BeginAgain

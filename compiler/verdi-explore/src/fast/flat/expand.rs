@@ -42,7 +42,7 @@ impl ExpansionContext<'_> {
             && self.symmetry.misfit(&worker.symmetry).is_none()
             && self.shared.may_continue(&mut worker.local, chunk.done as usize, poll)
         {
-            self.list_batch(worker, chunk, &mut batch);
+            self.list_batch(worker, chunk, &mut batch, poll);
             // Meanwhile, the slots of the last batch's successors have come from memory.
             self.insert_pending(worker, &chunk.words);
             self.prefetch_steps(worker, chunk, &batch);
@@ -55,7 +55,13 @@ impl ExpansionContext<'_> {
 
     /// Lists the steps of the next worlds of a chunk.
     #[inline(never)]
-    fn list_batch(&self, worker: &mut Worker, chunk: &Chunk, Batch { listing, worlds }: &mut Batch) {
+    fn list_batch(
+        &self,
+        worker: &mut Worker,
+        chunk: &Chunk,
+        Batch { listing, worlds }: &mut Batch,
+        poll: &mut dyn FnMut() -> bool,
+    ) {
         let (builder, done) = (self.step_builder(), chunk.done as usize);
         let mut ahead = listing.begin(self.layout, &worker.steps, &chunk.words[chunk.next..]);
         worlds.clear();
@@ -78,7 +84,7 @@ impl ExpansionContext<'_> {
                 self.influences.map_or(Ample::ALL, |influences| self.ample_set(worker, record, influences));
             worker.local.tally.reduced += u64::from(ample != Ample::ALL);
             worlds.push((admission, listing.add(&builder, &mut worker.steps, record, ample)));
-            if listing.is_full() {
+            if listing.is_full() || self.shared.cuts_batch(&mut worker.local, done + worlds.len(), poll) {
                 break;
             }
         }

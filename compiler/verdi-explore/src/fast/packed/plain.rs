@@ -93,7 +93,7 @@ impl<W: Word> ExpansionContext<'_, W> {
             }
             (end, transitions, at) = (end_after, transitions + u64::from(count), at + 1);
         }
-        sink.local.tally.transitions += transitions;
+        sink.local.tally.transitions += u128::from(transitions);
         sink.local.note_all_held_back(held_back);
         *saved_end = end;
         at

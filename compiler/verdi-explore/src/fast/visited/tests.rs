@@ -14,7 +14,7 @@ fn grows<W: Word>() {
         assert_eq!(fill::<W>(&mut table, 0..more), 0, "round {round}");
         known = more as usize;
         let homes = table.next_homes().unwrap();
-        table.grow(homes, &mut Crew::new(3));
+        table.grow(homes, &mut Crew::new(3), &mut || Ok::<_, ()>(())).unwrap();
         assert_eq!(table.keys().count(), known);
     }
     let mut found: Vec<u32> = table.keys().map(|key| W::unmix(key).low_u32()).collect();

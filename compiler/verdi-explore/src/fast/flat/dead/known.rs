@@ -2,6 +2,7 @@
 
 use super::local_steps::LocalSteps;
 use crate::fast::memo::Memo;
+use crate::progress::Progress;
 use crate::random::scout;
 use verdi_machine::{PacketOp, Update};
 
@@ -95,8 +96,8 @@ impl Known {
 
     /// Makes random runs that look at so many steps, to learn which states nodes may come to. Otherwise the search finds out too late, and
     /// has to begin again.
-    pub(super) fn scout(&mut self, memo: &Memo<'_>, work: u64) {
-        scout(memo.model, work, &mut |before, after| {
+    pub(super) fn scout(&mut self, memo: &Memo<'_>, work: u64, progress: &mut Progress<'_>) {
+        scout(memo.model, work, progress, &mut |before, after| {
             self.meet(memo, after.vars);
             for (node, (from, to)) in (0..).zip(before.nodes.iter().zip(&after.nodes)) {
                 if from != to {

@@ -5,8 +5,10 @@ use crate::fast::flat::context::Worker;
 use crate::fast::flat::steps::StepTable;
 use crate::fast::space::LevelEnd;
 use crate::fast::tally::Tally;
-use crate::{DeadPacketUse, Options};
+use crate::progress::Progress;
+use crate::{DeadPacketUse, Options, StopReason};
 use std::mem::take;
+use std::ops::ControlFlow;
 
 /// The trial is made when a search has visited this many times as many worlds as make it large.
 const TRIAL_FROM: u64 = 5;
@@ -27,6 +29,7 @@ pub(in crate::fast::flat) enum Sequel {
     /// It goes on, and takes no packets out of flight. It has taken out none so far.
     KeepAll,
     BeginAgain,
+    Stop(StopReason),
 }
 
 /// How far the searches so far have come.
@@ -87,24 +90,29 @@ impl Restarts {
         workers: &mut [Worker],
         tally: &Tally,
         LevelEnd { visited, is_over }: LevelEnd,
+        progress: &mut Progress<'_>,
     ) -> Sequel {
         let (memo, mut known) = (dead.memo, dead.known());
         workers
             .iter_mut()
             .flat_map(|worker| worker.dead.vars.drain())
             .for_each(|vars| known.meet(memo, vars));
-        let steps = workers.iter_mut().flat_map(|worker| worker.dead.steps.drain());
-        steps.for_each(|step| known.add_step(memo, step, visited));
+        for step in workers.iter_mut().flat_map(|worker| worker.dead.steps.drain()) {
+            if let ControlFlow::Break(reason) = progress.poll() {
+                return Sequel::Stop(reason);
+            }
+            known.add_step(memo, step, visited);
+        }
         if known.take_revived() {
             self.is_incomplete = true;
             workers.iter_mut().for_each(|worker| worker.dead.forget_dead());
         }
         self.worlds.push(visited);
         if self.is_on_trial && !is_over && visited > self.large_from {
-            let is_rare = tally.dead_packets * STEPS_PER_PACKET_MAX < tally.transitions;
+            let is_rare = u128::from(tally.dead_packets * STEPS_PER_PACKET_MAX) < tally.transitions;
             let ends = is_rare || visited > TRIAL_FROM * self.large_from;
             self.is_on_trial = !ends;
-            self.is_useless = ends && (is_rare || !(dead.is_worthwhile)(&self.worlds));
+            self.is_useless = ends && (is_rare || !(dead.is_worthwhile)(&self.worlds, progress));
         }
         let begins_again = self.is_incomplete && (is_over || visited >= self.begins_again_from);
         if !begins_again && !self.is_useless && !known.has_too_many_vars() {
@@ -115,8 +123,11 @@ impl Restarts {
         }
         (workers[0].dead.met, self.is_first) = (None, false);
         if !is_over && !self.is_useless && take(&mut self.may_scout) {
-            known.scout(memo, SCOUTING * visited.min(self.large_from));
+            known.scout(memo, SCOUTING * visited.min(self.large_from), progress);
             workers.iter_mut().for_each(|worker| worker.dead.forget_dead());
+        }
+        if let Some(reason) = progress.check_time() {
+            return Sequel::Stop(reason);
         }
         self.worlds.clear();
         self.is_incomplete = false;

@@ -1,0 +1,215 @@
+//! `--memory`, `--time` and Ctrl-C on systems with infinitely many worlds, and counts beyond 64 bits.
+
+use crate::{Ended, Folder, interrupt, verdic};
+use std::fs::{self, File};
+use std::process::{Child, Command};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+pub(crate) const ENDLESS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cli/limits/endless.verdi");
+
+/// A command has to end within a second. Other tests keep the machine busy, so it gets more.
+pub(crate) const DELAY_MAX: Duration = Duration::from_secs(5);
+
+/// A command that runs with 4 GiB of address space. It ends with the test.
+pub(crate) struct Capped {
+    process: Child,
+    folder: Folder,
+    args: String,
+    /// The largest resident size so far, in bytes.
+    peak: u64,
+}
+
+impl Capped {
+    pub(crate) fn start(args: &[&str]) -> Self {
+        let folder = Folder::new();
+        let output = |name| File::create(folder.path(name)).expect("the folder can be written to");
+        let process = Command::new("sh")
+            .args(["-c", "ulimit -v 4194304; exec \"$0\" \"$@\"", env!("CARGO_BIN_EXE_verdic")])
+            .args(args)
+            .stdout(output("out"))
+            .stderr(output("err"))
+            .spawn()
+            .expect("there is a shell");
+        Self { process, folder, args: args.join(" "), peak: 0 }
+    }
+
+    /// Waits until it has printed some text, to either stream.
+    pub(crate) fn wait_for(&mut self, text: &str) {
+        let begun = Instant::now();
+        while !["out", "err"].iter().any(|name| {
+            fs::read(self.folder.path(name)).is_ok_and(|all| String::from_utf8_lossy(&all).contains(text))
+        }) {
+            assert!(begun.elapsed() < Duration::from_secs(60), "no `{text}`: {}", self.folder.read("err"));
+            sleep(Duration::from_millis(10));
+        }
+    }
+
+    pub(crate) fn interrupt(&self) {
+        interrupt(&self.process);
+    }
+
+    /// Waits until it ends, which it must within some time.
+    pub(crate) fn end_within(&mut self, time: Duration) -> Ended {
+        let begun = Instant::now();
+        loop {
+            let status =
+                fs::read_to_string(format!("/proc/{}/status", self.process.id())).unwrap_or_default();
+            let kib = status
+                .lines()
+                .find_map(|line| line.strip_prefix("VmHWM:")?.strip_suffix("kB")?.trim().parse::<u64>().ok());
+            self.peak = self.peak.max(kib.unwrap_or(0) << 10);
+            if let Some(status) = self.process.try_wait().expect("it can be asked") {
+                let (out, err) = (self.folder.read("out"), self.folder.read("err"));
+                return Ended { code: status.code().unwrap_or_else(|| panic!("{status}: {err}")), out, err };
+            }
+            assert!(begun.elapsed() < time, "`{}` still runs after {time:?}", self.args);
+            sleep(Duration::from_millis(2));
+        }
+    }
+}
+
+impl Drop for Capped {
+    fn drop(&mut self) {
+        // It may have ended already.
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+/// The searches, each with a check that soon fills its memory. `DIR` stands for a folder.
+const SEARCHES: [&str; 15] = [
+    "lock",
+    "lock --reduce",
+    "lock --symbolic on",
+    "values --checkpoint DIR/saved",
+    "refined",
+    "ever",
+    "values",
+    "values --collapse dead",
+    "values --disk DIR",
+    "values --engine interp",
+    "values --search dfs",
+    "values --simulate --runs 1000000000 --steps 1000000000",
+    "values --swarm",
+    "values --coverage",
+    "values --ladder",
+];
+
+/// Starts `verdic check` for one of [`SEARCHES`], or `verdic run`.
+fn start(search: Option<&str>, folder: &Folder, limit: &[&str]) -> Capped {
+    let words = match search {
+        Some(search) => format!("check --workers 2 --check {search}"),
+        None => "run --check values --steps 1000000000".to_owned(),
+    };
+    let words: Vec<String> = words.split(' ').map(|word| word.replace("DIR", &folder.path("."))).collect();
+    Capped::start(
+        &words.iter().map(String::as_str).chain([ENDLESS]).chain(limit.iter().copied()).collect::<Vec<_>>(),
+    )
+}
+
+fn keep_to_memory(mib: u64) {
+    for search in SEARCHES.map(Some).into_iter().chain([None]) {
+        let folder = Folder::new();
+        let mut command = start(search, &folder, &["--memory", &format!("{mib}M")]);
+        let ended = command.end_within(Duration::from_secs(120));
+        assert!(
+            ended.out.contains("memory limit") || ended.out.contains("ladder"),
+            "{search:?}: {}",
+            ended.err
+        );
+        assert!((1..=(mib << 20) / 4 * 5).contains(&command.peak), "{search:?}: {} MiB", command.peak >> 20);
+    }
+}
+
+#[test]
+fn every_search_keeps_to_its_memory() {
+    keep_to_memory(48);
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn every_search_keeps_to_much_memory() {
+    [100, 230, 500].into_iter().for_each(keep_to_memory);
+}
+
+#[test]
+fn a_search_on_disk_goes_on_within_its_memory() {
+    let folder = Folder::new();
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/suite/peers/two_phase.verdi");
+    let limits = ["--memory", "48M", "--max-worlds", "1500000", "--disk", &folder.path(".")];
+    let mut command =
+        Capped::start(&[&["check", file, "--check", "2pc(10)", "--workers", "2"][..], &limits].concat());
+    let ended = command.end_within(Duration::from_secs(120));
+    assert!(ended.out.contains("limit on worlds") && ended.out.contains("stored on disk"), "{}", ended.out);
+    assert!(command.peak <= 60 << 20, "{} MiB", command.peak >> 20);
+}
+
+#[test]
+fn every_search_keeps_to_its_time() {
+    for search in SEARCHES.into_iter().chain(["slow", "served"]).map(Some).chain([None]) {
+        let folder = Folder::new();
+        let ended = start(search, &folder, &["--time", "0.1"]).end_within(DELAY_MAX);
+        assert!(
+            ended.out.contains("time limit") || ended.out.contains("ladder"),
+            "{search:?}: {}",
+            ended.err
+        );
+    }
+}
+
+#[test]
+fn the_first_interrupt_ends_a_search_or_a_run() {
+    for (search, begun) in [(Some("slow"), "worlds"), (None, "Writer")] {
+        let mut command = start(search, &Folder::new(), &[]);
+        command.wait_for(begun);
+        command.interrupt();
+        let ended = command.end_within(DELAY_MAX);
+        assert!(ended.code == 3 && ended.out.contains("was interrupted"), "{search:?}: {}", ended.err);
+    }
+}
+
+#[test]
+fn a_long_search_suggests_bounds_while_it_runs_and_its_counts_move() {
+    let ended =
+        start(Some("slow"), &Folder::new(), &["--time", "3"]).end_within(Duration::from_secs(3) + DELAY_MAX);
+    assert_eq!(ended.err.matches("there is no bound on `input`").count(), 1, "{}", ended.err);
+    let number = |text: &str| text.replace(',', "").parse::<u64>().expect("it is a number");
+    let lines: Vec<Vec<&str>> = ended
+        .err
+        .lines()
+        .filter(|line| line.contains("generated"))
+        .map(|line| line.split([' ', '(']).collect())
+        .collect();
+    let generated: Vec<u64> = lines.iter().map(|words| number(words[4])).collect();
+    assert!(generated.len() >= 2 && generated.is_sorted_by(|one, next| one < next), "{}", ended.err);
+}
+
+#[test]
+fn counts_beyond_64_bits_are_exact() {
+    let text = "system Many {
+      node Client[20] {
+        input Work | Idle(n: int)
+        state done: int = 0
+        on input Work when done < 5 { done := done + 1 }
+      }
+      invariant few: forall c in Client: c.done <= 5
+    }
+    check \"twenty\" Many { under async; domain Idle.n = 0..299; holds few }";
+    let folder = Folder::new();
+    let file = folder.file("many.verdi", text);
+    let ended = verdic(&["check", &file]);
+    assert!(
+        ended.out.contains("3,656,158,440,062,976 worlds · 21,936,950,640,377,856,000 steps"),
+        "{}",
+        ended.out
+    );
+    let ended = verdic(&["check", &file, "--json"]);
+    // 6 to the power of 20 worlds, each with 6,000 steps.
+    assert!(
+        ended.out.contains(r#""distinct":3656158440062976,"transitions":21936950640377856000,"#),
+        "{}",
+        ended.out
+    );
+    assert_eq!(ended.json()["checks"][0]["verdict"], "bounded");
+}
