@@ -37,6 +37,7 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     (codes::V0741, "compiler/verdic/tests/cli/histories.rs"),
     (codes::V0742, "compiler/verdic/tests/cli/codes.rs"),
     (codes::V0743, "compiler/verdic/tests/cli/trace_check.rs"),
+    (codes::V0744, "compiler/verdic/tests/cli/histories/doubts.rs"),
     // Emission.
     (codes::V0760, "compiler/verdic/tests/cli/codes.rs"),
     (codes::V0761, "compiler/verdic/tests/cli/extern_machines.rs"),

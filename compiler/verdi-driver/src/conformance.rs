@@ -63,10 +63,14 @@ pub struct ConformanceReport {
     pub invariants: usize,
     /// The number of worlds in which invariants were checked.
     pub worlds_checked: u64,
+    /// Whether they were not checked after every event.
+    pub is_sampled: bool,
     /// The number of events that the model repeated.
     pub events: u64,
     /// The number of events that a crash undid before they had a visible effect.
     pub undone: u64,
+    /// The number of events that a crash cut off while they were written, before they had any effect.
+    pub torn: u64,
     /// The number of events of nodes whose state is unknown, and of packets that such nodes are assumed to have sent.
     pub assumed: u64,
     /// The first event that the model cannot repeat.
@@ -140,7 +144,7 @@ pub fn check_logs(
     let mut survey = Survey::default();
     let mut cursors = Vec::new();
     for files in logs.iter().filter_map(|log| files_of(log, logs)) {
-        let summary = survey.read(Reader::new(program, &files))?;
+        let summary = survey.read(Reader::new(program, &files), reporter)?;
         let Some(node) = summary.node else {
             bail!(
                 "`{}` contains no events",
@@ -150,13 +154,14 @@ pub fn check_logs(
         if cursors.iter().any(|cursor: &Cursor<'_>| cursor.node == node) {
             bail!("there are two logs of {}", program.node_name(node));
         }
-        cursors.push(Cursor::new(Reader::new(program, &files), node, summary.remembered));
+        cursors.push(Cursor::new(Reader::new(program, &files), node, summary));
     }
     let report = ConformanceReport {
         system: program.name.to_string(),
         network: prepared.network,
         nodes: cursors.len(),
         unlogged: program.nodes.len() - cursors.len(),
+        torn: survey.torn,
         ..ConformanceReport::default()
     };
     ModelRun::new(session, &machine, survey, options.every, report)?.follow(cursors, reporter).map(Ok)

@@ -1,4 +1,9 @@
 //! `verdic check --history`: checks recorded histories of clients against a machine.
+//!
+//! A file is read into `entry`s, which become `calls` of the machine. `linearize` searches for an order of the calls,
+//! for each of the `readings` that the history allows. The `watchdog` keeps all of this within the limits.
+//!
+//! Nothing is passed on a guess: whatever an entry says is compared with the machine, or is an error.
 
 mod answer;
 mod calls;
@@ -6,21 +11,31 @@ mod edn;
 mod entry;
 mod linearize;
 mod load;
+mod readings;
 mod report;
 mod term;
+mod watchdog;
 
 pub use calls::Fail;
 pub use entry::HistoryFormat;
 pub use load::{file_of, load_machine};
 pub use report::{Candidate, Counterexample, HistoryReport, HistoryVerdict, Lane, OrderedOperation};
 
+use crate::decoded::Decoded;
+use crate::reporter::Reporter;
 use crate::session::Session;
-use anyhow::Context;
+use anyhow::{Context, anyhow};
+use readings::Readings;
+use std::fs::File;
+use std::io::BufRead;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
 use verdi_core::Program;
-use verdi_diagnostics::{Diagnostic, Span, codes};
+use verdi_diagnostics::Diagnostic;
 use verdi_interp::Interp;
 use verdi_machine::Sequential;
+use watchdog::{Budget, Limit, Stopped, watch};
 
 /// Options for checking histories.
 #[derive(Clone, Debug)]
@@ -29,16 +44,46 @@ pub struct HistoryOptions {
     pub files: Vec<PathBuf>,
     /// Their format. By default, it is detected for each file.
     pub format: Option<HistoryFormat>,
-    /// The meaning of `fail` without a reason. By default, it depends on the operation.
+    /// The meaning of `fail` without a reason. By default, it depends on the format and the operation.
     pub fail: Option<Fail>,
-    /// The limit on the memory of a search, in bytes.
+    /// The limit on the memory of the process, in bytes.
     pub memory: u64,
-    /// The limit on the time for each history, in seconds.
-    pub seconds: Option<f64>,
+    /// The limit on the time for each history.
+    pub time: Option<Duration>,
 }
 
 /// The maximum size of a file. Positions of diagnostics cannot represent more.
-const BYTES_MAX: u64 = 1 << 30;
+const BYTES_MAX: usize = 1 << 30;
+
+/// What is known about a history. Each finding replaces the one before.
+enum Finding {
+    /// It is read, and has no verdict yet.
+    Read(HistoryReport),
+    Decided(HistoryReport),
+    /// The diagnostics, and the text up to the last line that they mention.
+    Wrong(Vec<Diagnostic>, Arc<str>),
+    Unreadable(anyhow::Error),
+}
+
+/// Why a history gets no verdict.
+enum Failure {
+    /// The spans of the diagnostics have no file yet.
+    Wrong(Vec<Diagnostic>),
+    Unreadable(anyhow::Error),
+    Stopped,
+}
+
+impl From<Stopped> for Failure {
+    fn from(_: Stopped) -> Self {
+        Self::Stopped
+    }
+}
+
+impl From<anyhow::Error> for Failure {
+    fn from(error: anyhow::Error) -> Self {
+        Self::Unreadable(error)
+    }
+}
 
 /// Checks histories against a machine, in order. Also returns what is wrong with the histories.
 ///
@@ -48,54 +93,120 @@ pub fn check_histories(
     session: &mut Session,
     program: Program,
     options: &HistoryOptions,
+    reporter: &dyn Reporter,
 ) -> anyhow::Result<(Vec<HistoryReport>, Vec<Diagnostic>)> {
-    let machine = Sequential::new(Interp::new(program)).map_err(|fault| {
-        anyhow::anyhow!("the first state of the machine cannot be computed: {}", fault.kind)
-    })?;
+    let machine = Sequential::new(Interp::new(program))
+        .map_err(|fault| anyhow!("the first state of the machine cannot be computed: {}", fault.kind))?;
+    let machine = Arc::new(machine);
     let (mut all, mut wrong) = (Vec::new(), Vec::new());
     for path in &options.files {
-        let text = read(path)?;
-        let file = session.files.add(path.display().to_string(), text.as_str());
-        let found = entry::read(file, &text, options.format).and_then(|entries| {
-            let mut calls = calls::calls(machine.program(), &entries.all, options.fail)?;
-            calls.passed_over += entries.passed_over;
-            if calls.all.is_empty() && calls.failed == 0 {
-                let start = Span::new(file, 0, text.lines().next().unwrap_or_default().len() as u32);
-                let report = Diagnostic::error(codes::V0741, start, "this history has no operations")
-                    .label("no entry in this file begins an operation");
-                return Err(vec![report]);
+        let unread = HistoryReport::unread(path.display().to_string(), machine.program().name.to_string());
+        let check = HistoryCheck {
+            path: path.clone(),
+            machine: Arc::clone(&machine),
+            format: options.format,
+            fail: options.fail,
+            unread: unread.clone(),
+        };
+        let work = move |budget: &Budget, publish: &dyn Fn(Finding)| check.run(budget, publish);
+        let (finding, limit) = watch(options, reporter, work).context("cannot start a thread")?;
+        match finding {
+            None => all.push(stopped(unread, limit, false)),
+            Some(Finding::Read(report)) => all.push(stopped(report, limit, true)),
+            Some(Finding::Decided(report)) => all.push(report),
+            Some(Finding::Unreadable(error)) => return Err(error),
+            Some(Finding::Wrong(diagnostics, text)) => {
+                let file = session.files.add(unread.file, text);
+                for mut diagnostic in diagnostics {
+                    diagnostic.primary.span.file = file;
+                    diagnostic.secondary.iter_mut().for_each(|label| label.span.file = file);
+                    wrong.push(diagnostic);
+                }
             }
-            Ok(calls)
-        });
-        match found {
-            Ok(calls) => {
-                all.push(linearize::check_history(&path.display().to_string(), &machine, &calls, options));
-            }
-            Err(diagnostics) => wrong.extend(diagnostics),
         }
     }
     Ok((all, wrong))
 }
 
-fn read(path: &Path) -> anyhow::Result<String> {
-    let name = path.display();
-    let size = std::fs::metadata(path).with_context(|| format!("cannot read `{name}`"))?.len();
-    anyhow::ensure!(size <= BYTES_MAX, "`{name}` is larger than {BYTES_MAX} bytes");
-    let bytes = std::fs::read(path).with_context(|| format!("cannot read `{name}`"))?;
-    decode(bytes).with_context(|| format!("`{name}` is not text in UTF-8 or, with a byte-order mark, UTF-16"))
+/// The report of a history whose check has reached a limit.
+fn stopped(report: HistoryReport, limit: Option<Limit>, is_read: bool) -> HistoryReport {
+    let when = if is_read { "" } else { " while the history was read" };
+    let reason = match limit {
+        Some(Limit::Memory) if is_read => "there are more orders than fit into memory; see `--memory`".into(),
+        Some(Limit::Memory) => format!("the memory limit was reached{when}; see `--memory`"),
+        Some(Limit::Time) => format!("the time limit was reached{when}; see `--time`"),
+        Some(Limit::Interrupt) | None => format!("the check was interrupted{when}"),
+    };
+    HistoryReport { verdict: HistoryVerdict::Inconclusive(reason), ..report }
 }
 
-/// The text of a file, without a byte-order mark. The mark determines the encoding.
-fn decode(bytes: Vec<u8>) -> anyhow::Result<String> {
-    let wide = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> =
-            bytes.chunks(2).map(|pair| unit([pair[0], *pair.last().unwrap_or(&0)])).collect();
-        String::from_utf16(&units)
+/// The check of one file.
+struct HistoryCheck {
+    path: PathBuf,
+    machine: Arc<Sequential>,
+    format: Option<HistoryFormat>,
+    fail: Option<Fail>,
+    unread: HistoryReport,
+}
+
+impl HistoryCheck {
+    fn run(self, budget: &Budget, publish: &dyn Fn(Finding)) {
+        let mut text = String::new();
+        let checked = read(&self.path, budget).and_then(|read| {
+            text = read;
+            let calls = calls::calls(self.machine.program(), &text, self.format, self.fail, budget)?;
+            Readings::new(&self.machine, calls, &text, budget).decide(self.unread, publish)
+        });
+        match checked {
+            Ok(()) | Err(Failure::Stopped) => {}
+            Err(Failure::Unreadable(error)) => publish(Finding::Unreadable(error)),
+            Err(Failure::Wrong(diagnostics)) => {
+                let labels =
+                    diagnostics.iter().flat_map(|found| found.secondary.iter().chain([&found.primary]));
+                let last = labels.map(|label| label.span.end as usize).max().unwrap_or(0);
+                let end = text[last..].find('\n').map_or(text.len(), |rest| last + rest);
+                if budget.reserve(end).is_ok() {
+                    publish(Finding::Wrong(diagnostics, text[..end].into()));
+                }
+            }
+        }
+    }
+}
+
+/// The text of a file, which may be a pipe.
+fn read(path: &Path, budget: &Budget) -> Result<String, Failure> {
+    let name = path.display();
+    let cannot = || format!("cannot read `{name}`");
+    let not_text = |bytes: &[u8], at: usize| {
+        let line = bytes[..at].iter().filter(|byte| **byte == b'\n').count() + 1;
+        anyhow!("line {line} of `{name}` is not text in the encoding of the file: save all of it as UTF-8")
     };
-    Ok(match &bytes[..] {
-        [0xff, 0xfe, rest @ ..] => wide(rest, u16::from_le_bytes)?,
-        [0xfe, 0xff, rest @ ..] => wide(rest, u16::from_be_bytes)?,
-        [0xef, 0xbb, 0xbf, rest @ ..] => std::str::from_utf8(rest)?.into(),
-        _ => String::from_utf8(bytes)?,
-    })
+    let too_large = || anyhow!("`{name}` is larger than {BYTES_MAX} bytes").into();
+    let file = File::open(path).with_context(cannot)?;
+    let size = file.metadata().with_context(cannot)?.len() as usize;
+    if size > BYTES_MAX {
+        return Err(too_large());
+    }
+    budget.reserve(size)?;
+    let (mut from, mut bytes) = (Decoded::new(file), Vec::with_capacity(size));
+    loop {
+        let chunk = from.fill_buf().with_context(cannot)?;
+        let (before, more) = (bytes.len(), chunk.len());
+        if more == 0 {
+            let wrong = |error: std::string::FromUtf8Error| {
+                not_text(error.as_bytes(), error.utf8_error().valid_up_to())
+            };
+            return Ok(String::from_utf8(bytes).map_err(wrong)?);
+        }
+        if before + more > BYTES_MAX {
+            return Err(too_large());
+        }
+        budget.reserve(if before + more > bytes.capacity() { before } else { 0 })?;
+        bytes.extend_from_slice(chunk);
+        // Lines of UTF-16 in a log of UTF-8 would be skipped as noise.
+        if chunk.contains(&0) {
+            return Err(not_text(&bytes, before + chunk.iter().take_while(|byte| **byte != 0).count()).into());
+        }
+        from.consume(more);
+    }
 }

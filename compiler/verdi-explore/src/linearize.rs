@@ -28,7 +28,7 @@ use search::{Search, SearchEnd};
 use sources::sources;
 use timeline::{BEGIN, Moment, Timeline};
 
-/// A call. No two invocations or returns of a history happen at the same moment.
+/// A call. No two invocations or returns of a history happen at the same moment, but for calls that follow each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Call {
     /// When it was invoked.
@@ -38,6 +38,9 @@ pub struct Call {
     /// The input together with the recorded answer. The machine cannot distinguish calls of the same
     /// operation.
     pub operation: u32,
+    /// Whether it takes effect after the call before it, which has the same invocation and return. Such calls
+    /// have operations of their own, with the effect [`Effect::Changes`].
+    pub follows: bool,
 }
 
 /// What an operation does in every state in which the machine gives the recorded answer.
@@ -75,9 +78,7 @@ pub trait Specification {
 pub struct LinearizeBudget<'a> {
     /// The maximum number of remembered sets of calls.
     pub remembered_max: u64,
-    /// The maximum size of these sets in bytes.
-    pub bytes_max: u64,
-    /// Called now and then: whether to stop.
+    /// Whether to stop. It is called for every step.
     pub stop: &'a mut dyn FnMut() -> bool,
 }
 
@@ -122,7 +123,9 @@ pub fn linearize(
     budget: &mut LinearizeBudget<'_>,
 ) -> (Linearized, u64) {
     let mut remembered = 0;
-    let sources = sources(calls, spec);
+    let Some(sources) = sources(calls, spec, budget.stop) else {
+        return (Linearized::GivenUp(GivenUp::Stopped), 0);
+    };
     let mut search = |goal: Moment| {
         let mut search = Search::new(calls, spec, &sources, goal);
         let ended = search.run(budget);
@@ -133,12 +136,13 @@ pub fn linearize(
         (SearchEnd::Found, dead_end) => Linearized::Yes(dead_end.order),
         (SearchEnd::GivenUp(why), _) => Linearized::GivenUp(why),
         (SearchEnd::NoOrder(blamed), _) => {
-            // Binary search for the first return that no order gets past.
+            // Binary search for the first return that no order gets past. It is usually the one that was blamed.
             let returns = Timeline::new(calls).returns();
             let place = |blamed: Moment| returns.partition_point(|(place, _)| *place < blamed);
             let (mut passed, mut end) = (0, place(blamed));
+            let mut guess = end.checked_sub(1);
             while passed < end {
-                let middle = passed.midpoint(end);
+                let middle = guess.take().unwrap_or(passed.midpoint(end));
                 match search(returns[middle].0).0 {
                     SearchEnd::Found => passed = middle + 1,
                     SearchEnd::NoOrder(blamed) => end = place(blamed),

@@ -68,7 +68,7 @@ fn register(history: &[(Operation, Times)]) -> (Register, Vec<Call>) {
         if existing.is_none() {
             register.operations.push(operation);
         }
-        Call { invoked: *invoked, returned: *returned, operation: id as u32 }
+        Call { invoked: *invoked, returned: *returned, operation: id as u32, follows: false }
     });
     let calls = calls.collect();
     (register, calls)
@@ -76,7 +76,7 @@ fn register(history: &[(Operation, Times)]) -> (Register, Vec<Call>) {
 
 fn search(history: &[(Operation, Times)], remembered_max: u64) -> Linearized {
     let (mut register, calls) = register(history);
-    let mut budget = LinearizeBudget { remembered_max, bytes_max: u64::MAX, stop: &mut || false };
+    let mut budget = LinearizeBudget { remembered_max, stop: &mut || false };
     linearize(&calls, &mut register, &mut budget).0
 }
 
@@ -216,7 +216,7 @@ fn a_search_that_is_too_long_is_given_up() {
     assert_eq!(search(&hard(40), 20_000), Linearized::GivenUp(GivenUp::Memory));
     assert!(matches!(search(&hard(6), 20_000), Linearized::No(_)));
     let (mut register, calls) = register(&hard(40));
-    let mut budget = LinearizeBudget { remembered_max: u64::MAX, bytes_max: u64::MAX, stop: &mut || true };
+    let mut budget = LinearizeBudget { remembered_max: u64::MAX, stop: &mut || true };
     let found = linearize(&calls, &mut register, &mut budget).0;
     assert_eq!(found, Linearized::GivenUp(GivenUp::Stopped));
 }

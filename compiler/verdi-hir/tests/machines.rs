@@ -5,6 +5,7 @@
 mod common;
 
 use common::{Checked, check_text};
+use verdi_core::reduce::distinguishes_callers;
 use verdi_core::{FaultKind, FuncId, Program, Span, Value, verify};
 use verdi_diagnostics::{Diagnostic, render};
 use verdi_hir::lower::lower_machine;
@@ -57,15 +58,12 @@ fn input(tag: u32) -> Value {
 #[test]
 fn a_machine_is_a_function() {
     let counter = machine(COUNTER);
-    let first = counter.initial();
-    let add = counter.operation(3, input(0));
-    assert_eq!(add, counter.operation(0, input(0)), "callers make no difference");
-    let after = counter.apply(first, add).expect("an answer");
-    assert_eq!(*after.outputs, [Value::data(0, vec![Value::Int(4)])]);
-    let get = counter.apply(after.state, counter.operation(0, input(1))).expect("an answer");
-    assert_eq!((get.state, &*get.outputs), (after.state, &*after.outputs));
-    assert_eq!(counter.apply(first, add), Ok(after), "answers are remembered");
-    let fault = counter.apply(first, counter.operation(0, input(2))).expect_err("a fault");
+    assert!(!distinguishes_callers(counter.program()));
+    let after = counter.apply(counter.initial(), 3, input(0)).expect("an answer");
+    assert_eq!(after.outputs, [Value::data(0, vec![Value::Int(4)])]);
+    assert_eq!(counter.apply(after.state.clone(), 0, input(1)), Ok(after.clone()));
+    assert_eq!(counter.apply(counter.initial(), 0, input(0)), Ok(after), "the first state is not changed");
+    let fault = counter.apply(counter.initial(), 0, input(2)).expect_err("a fault");
     assert_eq!(fault.kind, FaultKind::Assert);
 }
 
@@ -88,12 +86,11 @@ check "it" Lock { under async }
 #[test]
 fn callers_that_make_a_difference_are_told_apart() {
     let lock = machine(LOCK);
-    let (take, give) = (lock.operation(1, input(0)), lock.operation(2, input(1)));
-    assert_ne!(take, lock.operation(2, input(0)));
-    let taken = lock.apply(lock.initial(), take).expect("an answer");
-    assert_eq!(*taken.outputs, [Value::unit(0)]);
-    let given = lock.apply(taken.state, give).expect("an answer");
-    assert_eq!((given.state, given.outputs.len()), (taken.state, 0), "no handler takes it");
-    let fault = lock.apply(taken.state, lock.operation(2, input(0))).expect_err("it answers another caller");
+    assert!(distinguishes_callers(lock.program()));
+    let taken = lock.apply(lock.initial(), 1, input(0)).expect("an answer");
+    assert_eq!(taken.outputs, [Value::unit(0)]);
+    let given = lock.apply(taken.state.clone(), 2, input(1)).expect("an answer");
+    assert_eq!((&given.state, given.outputs.len()), (&taken.state, 0), "no handler takes it");
+    let fault = lock.apply(taken.state, 2, input(0)).expect_err("it answers another caller");
     assert_eq!(fault.detail, "an input of caller 2 is answered to caller 1");
 }

@@ -47,5 +47,5 @@ pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Ste
 pub use por::{Influence, Influences};
 pub use refinement::{IndexedRefinement, Mismatch, RefinementMachine, RefinementWorld, StepRelation};
 pub use replay::{NotEnabled, Refusal};
-pub use sequential::{Applied, OperationId, Sequential, StateId};
+pub use sequential::{Applied, Sequential};
 pub use world::{NodeState, World};

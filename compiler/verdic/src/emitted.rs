@@ -9,6 +9,7 @@ use serde_json::Value as Json;
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::time::Duration;
 use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::render::{Style, human_styled};
 use verdi_driver::conformance::{ConformanceOptions, check_logs};
@@ -19,7 +20,7 @@ use verdi_driver::report::Exit;
 use verdi_driver::{Session, SilentReporter};
 
 /// The most seconds that the search for one history takes.
-const SECONDS_MAX: f64 = 60.0;
+const TIME_MAX: Duration = Duration::from_secs(60);
 /// The most memory that it takes, in bytes.
 const BYTES_MAX: u64 = 2 << 30;
 
@@ -146,14 +147,14 @@ impl<'a> Judge<'a> {
         })?;
         let files = runs.iter().map(|run| run.history.clone()).collect();
         let options =
-            HistoryOptions { files, format: None, fail: None, memory: BYTES_MAX, seconds: Some(SECONDS_MAX) };
-        let (results, diagnostics) = check_histories(&mut session, program, &options)?;
+            HistoryOptions { files, format: None, fail: None, memory: BYTES_MAX, time: Some(TIME_MAX) };
+        let (results, diagnostics) = check_histories(&mut session, program, &options, &SilentReporter)?;
         if !diagnostics.is_empty() {
             return Err(self.error("the history does not fit the machine", &session, &diagnostics));
         }
         let verdict = |result| Verdict {
             exit: histories_exit(std::slice::from_ref(result), false),
-            text: history_text(&session.files, result, self.style),
+            text: history_text(result, self.style),
         };
         Ok(results.iter().map(verdict).collect())
     }

@@ -67,4 +67,17 @@ such event; later ones may only follow from it. Possible causes:
   hand. `verdic replay` shows more about that.
 - The logs are from several clusters, or from data folders that were removed in between.
 "#;
+    V0744 "history in doubt" r#"
+The history can be read, but a verdict would rest on a guess. The report names the entry and what to change.
+
+- **An answer is not recorded.** The machine answers an operation with a value, but its `ok` has none, repeats
+  the input, or has the answer under an unknown key. Record the answer as `value` or `output`. If the clients
+  never see it, use a machine that does not give it.
+- **Something would be dropped.** An entry has a key, a value or a field for which the machine has no place.
+  To check independent objects, write each value as `[key value]`, or give each entry a `key`.
+- **The order is unclear.** The order of the entries is the order in which things happened. If their `index`
+  or `time` runs backwards, the logs of several clients were probably joined. Sort the entries by a clock that
+  all clients share.
+- **One value has two spellings**, such as `3` and `"3"` for a string. Use one of them.
+"#;
 }

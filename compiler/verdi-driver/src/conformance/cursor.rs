@@ -1,10 +1,10 @@
 //! The position in a node's log.
 
 use super::log::{HandlerResult, LogEntry, Reader};
-use super::survey::Survey;
+use super::survey::{LogSummary, Survey};
 use crate::trace::values::emitted::is_partly_unknown;
 use verdi_core::{Durability, Program};
-use verdi_machine::{Event, NodeState};
+use verdi_machine::{Event, NodeState, World};
 
 /// The next event in a node's log, and what is known about the node before it.
 #[derive(Debug)]
@@ -15,10 +15,16 @@ pub(super) struct Cursor<'a> {
     remembered: Vec<Option<u64>>,
     /// The number of restarts so far.
     restarts: usize,
+    /// Whether the node has restarted with data from its disk.
+    has_rebooted: bool,
     /// The position of the last event among all events of the node.
     at: u64,
     /// Whether the next restart undoes the events up to it.
     pub(super) undone: bool,
+    /// The world after the undone events so far, if the model could follow them.
+    pub(super) undone_world: Option<World>,
+    /// The number of events that the first pass found and that are not read yet.
+    left: u64,
     pub(super) next: Option<LogEntry>,
 }
 
@@ -28,52 +34,77 @@ pub(super) enum Gap {
     Nothing,
     /// Events are missing, so the state of the node is unknown. The text says why.
     StateUnknown(String),
-    /// The node restarted without durable state, so missing events do not matter.
-    StateReset,
+    /// The node restarted without durable state, so its state is known again. The text says which events are missing.
+    StateReset(Option<String>),
 }
 
 impl<'a> Cursor<'a> {
-    pub(super) fn new(log: Reader<'a>, node: u32, remembered: Vec<Option<u64>>) -> Self {
-        Self { node, log, remembered, restarts: 0, at: 0, undone: false, next: None }
+    pub(super) fn new(log: Reader<'a>, node: u32, summary: LogSummary) -> Self {
+        let LogSummary { remembered, events: left, .. } = summary;
+        Self {
+            node,
+            log,
+            remembered,
+            restarts: 0,
+            has_rebooted: false,
+            at: 0,
+            undone: false,
+            undone_world: None,
+            left,
+            next: None,
+        }
     }
 
     /// Reads the next event.
     pub(super) fn advance(&mut self, program: &Program, survey: &Survey) -> anyhow::Result<Gap> {
         let is_first = self.at == 0 && self.next.is_none();
+        let name = program.node_name(self.node);
+        if self.left == 0 {
+            self.next = None;
+            return Ok(Gap::Nothing);
+        }
+        self.left -= 1;
         self.next = self.log.next(&mut |caller| survey.caller(caller))?;
-        let Some(LogEntry { n, event, result, place, .. }) = &self.next else { return Ok(Gap::Nothing) };
+        let Some(LogEntry { n, event, result, place, .. }) = &self.next else {
+            anyhow::bail!("the log of {name} has become shorter while it was read: check a copy of it");
+        };
         let is_restart = matches!(event, Event::Start | Event::Reboot);
+        let has_lost_data = *event == Event::Start && self.has_rebooted;
+        self.has_rebooted |= *event == Event::Reboot;
         if is_restart && !is_first {
             self.restarts += 1;
         }
         if is_restart || is_first {
             self.undone = self.remembered.get(self.restarts) == Some(&None);
+            self.undone_world = None;
         }
         let expected = self.at + 1;
         let is_missing = match event {
-            Event::Start => false,
+            Event::Start => *n != 1,
             Event::Reboot => *n > expected || is_first,
             _ => *n != expected,
         };
         let failed = matches!(result, HandlerResult::Failed(_));
         self.at = if failed { n.saturating_sub(1) } else { *n };
+        let missing = is_missing.then(|| {
+            format!("{place}: events of {name} are missing before this one, which has the number {n}")
+        });
         let fields = || program.kind_of(self.node).fields.values();
         if *event == Event::Reboot && fields().all(|field| field.durability == Durability::Volatile) {
-            return Ok(Gap::StateReset);
+            return Ok(Gap::StateReset(missing));
         }
-        let name = program.node_name(self.node);
+        if has_lost_data {
+            return Ok(Gap::StateUnknown(format!(
+                "{place}: {name} starts without the data that it had at an earlier reboot, which no node of the model does"
+            )));
+        }
         if matches!(event, Event::Message { body, .. } if is_partly_unknown(body)) {
             return Ok(Gap::StateUnknown(format!(
                 "{place}: {name} receives the state of an extern machine, which the model does not know, so that \
                  {name} can no longer be followed"
             )));
         }
-        if !is_missing {
-            return Ok(Gap::Nothing);
-        }
-        Ok(Gap::StateUnknown(format!(
-            "{place}: events of {name} are missing before this one, which has the number {n}"
-        )))
+        Ok(missing.map_or(Gap::Nothing, Gap::StateUnknown))
     }
 
     /// Whether the node still remembered the last event after its next restart.

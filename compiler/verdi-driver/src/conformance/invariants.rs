@@ -40,6 +40,10 @@ pub(super) struct Invariants {
     next: u64,
     /// The number of worlds in which invariants were checked.
     pub(super) worlds: u64,
+    /// The number of events before the last check.
+    last: u64,
+    /// Whether some worlds between two checks were left out.
+    pub(super) is_sampled: bool,
     all: Vec<Invariant>,
     pub(super) violations: Vec<Violation>,
     /// What could not be checked, and why.
@@ -81,6 +85,8 @@ impl Invariants {
             every,
             next: 0,
             worlds: 0,
+            last: 0,
+            is_sampled: false,
             skipped: names.collect(),
             all,
             violations: Vec::new(),
@@ -127,6 +133,7 @@ impl Invariants {
     ) {
         self.next = events + self.every.unwrap_or((events.saturating_sub(EACH_EVENT_UNTIL) / 20).max(1));
         self.worlds += 1;
+        self.is_sampled |= events > std::mem::replace(&mut self.last, events) + 1;
         if self.engine.bytes() > CACHE_BYTES_MAX {
             self.engine = Arc::new(Jit::new(self.machine.program().clone()));
             self.machine = Machine::without_keys(Arc::clone(&self.engine));

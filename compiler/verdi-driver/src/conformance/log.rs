@@ -1,10 +1,11 @@
 //! Reads the event log of a node of an emitted program. `verdi_runtime::events` defines its format.
 
+use crate::decoded::Decoded;
 use crate::trace::values::emitted::{Renumber, from_plain};
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use serde_json::Value as Json;
 use std::fs::File;
-use std::io::{BufRead, BufReader};
+use std::io::BufRead;
 use std::path::{Path, PathBuf};
 use verdi_core::{Program, Value};
 use verdi_machine::Event;
@@ -35,34 +36,73 @@ pub(super) enum HandlerResult {
 pub(super) struct Reader<'a> {
     program: &'a Program,
     files: Vec<PathBuf>,
-    open: Option<(String, BufReader<File>)>,
+    open: Option<(String, Decoded<File>)>,
     next_file: usize,
     line: u64,
     text: Vec<u8>,
+    /// The number of bytes of the line that are read.
+    at: usize,
+    /// The number of events that a crash cut off while they were written.
+    pub(super) torn: u64,
 }
 
 impl<'a> Reader<'a> {
     pub(super) fn new(program: &'a Program, files: &[PathBuf]) -> Self {
-        Self { program, files: files.to_vec(), open: None, next_file: 0, line: 0, text: Vec::new() }
+        let files = files.to_vec();
+        Self { program, files, open: None, next_file: 0, line: 0, text: Vec::new(), at: 0, torn: 0 }
     }
 
-    /// The next event. Skips a line that a crash cut off: the positions show which events are missing.
+    /// The next event.
     pub(super) fn next(&mut self, callers: Renumber<'_>) -> anyhow::Result<Option<LogEntry>> {
-        while self.read_line()? {
-            let Some(json) = parse_line(&self.text) else { continue };
-            let place = match &self.open {
-                Some((file, _)) => format!("{file}:{}", self.line),
-                None => String::new(),
-            };
-            return match entry(self.program, &json, callers) {
-                Ok((node, n, event, result)) => Ok(Some(LogEntry { place, node, n, event, result })),
-                Err(why) => bail!(
-                    "{place} is not an event of {}: {why}; check that the program was emitted from this system",
-                    self.program.name
-                ),
-            };
+        let Some(json) = self.object()? else { return Ok(None) };
+        let place = self.place();
+        match entry(self.program, &json, callers) {
+            Ok((node, n, event, result)) => Ok(Some(LogEntry { place, node, n, event, result })),
+            Err(why) => bail!(
+                "{place} is not an event of {}: {why}; check that the program was emitted from this system",
+                self.program.name
+            ),
         }
-        Ok(None)
+    }
+
+    fn place(&self) -> String {
+        self.open.as_ref().map_or(String::new(), |(file, _)| format!("{file}:{}", self.line))
+    }
+
+    /// The next value of JSON. If a process is killed while it writes an event, the file ends there, or the next
+    /// process continues the line. Such an event has had no effect, and is skipped. Nothing else is.
+    fn object(&mut self) -> anyhow::Result<Option<Json>> {
+        loop {
+            let rest = without_space(&self.text[self.at..]);
+            self.at = self.text.len() - rest.len();
+            if rest.is_empty() {
+                if self.read_line()? {
+                    continue;
+                }
+                return Ok(None);
+            }
+            let error = match first_value(rest) {
+                Ok((json, len)) => {
+                    self.at += len;
+                    return Ok(Some(json));
+                }
+                Err(error) => error,
+            };
+            let is_event = |at: &usize| {
+                rest[*at..].starts_with(BEGIN)
+                    && first_value(&rest[*at..])
+                        .is_ok_and(|(json, _)| json["n"].is_u64() && !json["event"].is_null())
+            };
+            let is_cut = error.is_eof() && !rest.ends_with(b"\n");
+            let end = (1..rest.len()).find(is_event).or(is_cut.then_some(rest.len()));
+            let Some(end) = end.filter(|_| rest.starts_with(b"{")) else {
+                bail!(
+                    "{} is not JSON: each line of a log must be one event; repair or remove this line",
+                    self.place()
+                );
+            };
+            (self.at, self.torn) = (self.at + end, self.torn + 1);
+        }
     }
 
     /// Reads the next line of the log.
@@ -70,7 +110,7 @@ impl<'a> Reader<'a> {
         loop {
             if let Some((name, file)) = &mut self.open {
                 self.text.clear();
-                self.line += 1;
+                (self.line, self.at) = (self.line + 1, 0);
                 let read = file.read_until(b'\n', &mut self.text);
                 if read.with_context(|| format!("cannot read `{name}`"))? > 0 {
                     return Ok(true);
@@ -78,20 +118,36 @@ impl<'a> Reader<'a> {
             }
             let Some(path) = self.files.get(self.next_file) else { return Ok(false) };
             let name = path.display().to_string();
-            let file = File::open(path).with_context(|| format!("cannot read `{name}`"))?;
-            self.open = Some((name, BufReader::with_capacity(1 << 16, file)));
+            let cannot = || format!("cannot read `{name}`");
+            ensure!(
+                path.metadata().with_context(cannot)?.is_file(),
+                "`{name}` is not a regular file: a log is read twice, so save it to a file first"
+            );
+            let file = File::open(path).with_context(cannot)?;
+            self.open = Some((name, Decoded::new(file)));
             (self.next_file, self.line) = (self.next_file + 1, 0);
         }
     }
 }
 
-/// Parses a line. If a process was killed while it wrote a line, the next line continues that one.
-fn parse_line(line: &[u8]) -> Option<Json> {
-    let start = b"{\"node\":";
-    serde_json::from_slice(line).ok().or_else(|| {
-        let at = line.windows(start.len()).rposition(|part| part == start)?;
-        serde_json::from_slice(&line[at..]).ok()
-    })
+/// How every event begins.
+const BEGIN: &[u8] = b"{\"node\":";
+
+/// The value at the beginning of a text, and its length.
+fn first_value(text: &[u8]) -> serde_json::Result<(Json, usize)> {
+    let mut values = serde_json::Deserializer::from_slice(text).into_iter();
+    let json = values.next().unwrap_or_else(|| serde_json::from_slice(text))?;
+    Ok((json, values.byte_offset()))
+}
+
+/// A text without the space before it. Joined files have byte-order marks in between, and a power failure leaves zeros.
+fn without_space(mut text: &[u8]) -> &[u8] {
+    loop {
+        text = match text.trim_ascii_start() {
+            [0, rest @ ..] | [0xef, 0xbb, 0xbf, rest @ ..] | [0xc2, 0xa0, rest @ ..] => rest,
+            rest => return rest,
+        };
+    }
 }
 
 fn entry(

@@ -138,6 +138,7 @@ impl<'a> ModelRun<'a> {
         }
         reporter.done();
         self.check_invariants(&place);
+        self.report.is_sampled = self.invariants.is_sampled;
         self.report.worlds_checked = self.invariants.worlds;
         self.report.violations.append(&mut self.invariants.violations);
         self.report.undecided.append(&mut self.invariants.undecided);
@@ -154,7 +155,10 @@ impl<'a> ModelRun<'a> {
         let unknown = &mut self.unknown[cursor.node as usize];
         match cursor.advance(self.machine.program(), &self.survey)? {
             Gap::Nothing => {}
-            Gap::StateReset => *unknown = false,
+            Gap::StateReset(missing) => {
+                let was_unknown = std::mem::replace(unknown, false);
+                self.report.undecided.extend(missing.filter(|_| !was_unknown));
+            }
             Gap::StateUnknown(what) => {
                 if !std::mem::replace(unknown, true) {
                     self.report.undecided.push(what);
@@ -168,6 +172,11 @@ impl<'a> ModelRun<'a> {
     fn accept(&mut self, cursor: &mut Cursor<'_>, entry: &LogEntry) -> EventResult {
         let node = entry.node;
         if self.unknown[node as usize] || cursor.undone {
+            if !self.unknown[node as usize]
+                && let Some(why) = self.compare_undone(cursor, entry)
+            {
+                return EventResult::Unexplained(why);
+            }
             self.finish_event(entry);
             *(if cursor.undone { &mut self.report.undone } else { &mut self.report.assumed }) += 1;
             return EventResult::Accepted;
@@ -190,7 +199,7 @@ impl<'a> ModelRun<'a> {
         if let Some(before) = before.as_ref().filter(|_| !cursor.is_remembered())
             && cursor.undoes(self.program(), before.node(node), after)
         {
-            self.world = before.clone();
+            cursor.undone_world = Some(std::mem::replace(&mut self.world, before.clone()));
             self.finish_event(entry);
             self.report.undone += 1;
             return EventResult::Accepted;
@@ -204,6 +213,27 @@ impl<'a> ModelRun<'a> {
             }
         }
         EventResult::Accepted
+    }
+
+    /// Repeats an event that a crash undid, in a world of its own. Returns how the handlers differ. The network is not
+    /// checked: the message may come from an event that was undone too.
+    fn compare_undone(&self, cursor: &mut Cursor<'_>, entry: &LogEntry) -> Option<Vec<String>> {
+        let (world, ran) = match &entry.event {
+            Event::Start => {
+                (self.world.clone(), self.started.iter().find(|ran| ran.node == entry.node).cloned())
+            }
+            event => {
+                let mut world = cursor.undone_world.take()?;
+                if let Event::Message { src, body } = event {
+                    self.machine.add_packet(&mut world, LoggedEvent::packet(*src, entry.node, body.clone()));
+                }
+                let ran =
+                    fire(self.machine, &mut world, &LoggedEvent::Event(entry.node, event.clone())).ok()??;
+                (world, Some(ran))
+            }
+        };
+        cursor.undone_world = Some(world);
+        explain::difference(self.program(), ran.as_ref().map_or(&[], |ran| &ran.effects), &entry.result)
     }
 
     /// Performs an event in the model. `None` if no rule allows it yet.

@@ -1,12 +1,14 @@
 //! Recorded answers, and whether the machine gives them.
 
+use std::collections::BTreeSet;
+use verdi_core::reduce::outcomes;
 use verdi_core::{Ctor, Program, TyId, Value, show};
 
 /// The name of the output for an operation that changed nothing.
 pub(super) const FAILED: &str = "Failed";
 
 /// What a history records about the answer to a call.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Answer {
     /// Nothing, so any answer agrees.
     Any,
@@ -51,6 +53,42 @@ impl Answer {
             Self::Done => "ok".into(),
             Self::Failed => FAILED.into(),
         }
+    }
+}
+
+/// The outputs that can answer an input.
+#[derive(Clone, Debug)]
+pub(super) struct Possible {
+    /// Their constructors, but for `Failed`.
+    pub(super) done: Vec<u32>,
+    /// Whether `Failed` is among them.
+    pub(super) can_fail: bool,
+    /// Whether some of them have fields.
+    pub(super) has_fields: bool,
+    /// Whether the handlers show them. Otherwise all outputs of the machine are listed.
+    pub(super) is_known: bool,
+}
+
+impl Possible {
+    /// The outputs for each constructor of inputs.
+    pub(super) fn of(program: &Program) -> Vec<Self> {
+        let all = outputs(program);
+        let possible = outcomes(program, false).into_iter().map(|outcomes| {
+            let known: Option<BTreeSet<u32>> =
+                outcomes.and_then(|outcomes| outcomes.iter().map(|outcome| outcome.output).collect());
+            let is_known = known.is_some();
+            let tags = known.unwrap_or_else(|| (0..all.len() as u32).collect()).into_iter();
+            let (done, failed): (Vec<u32>, Vec<u32>) =
+                tags.partition(|tag| Answer::Done.may_be(program, *tag));
+            let has_fields = done.iter().any(|tag| !all[*tag as usize].fields.is_empty());
+            Self { done, can_fail: !failed.is_empty(), has_fields, is_known }
+        });
+        possible.collect()
+    }
+
+    /// Whether success says all about the answer.
+    pub(super) fn is_certain(&self) -> bool {
+        self.done.len() <= 1 && !self.has_fields
     }
 }
 

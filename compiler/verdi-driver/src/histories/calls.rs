@@ -1,15 +1,26 @@
 //! Turns the entries of a history into calls of a machine, each with an input and a recorded answer.
+//!
+//! This module pairs the entries of each process. `input` and `output` read what they say, and `losses` notices what
+//! would be lost on the way.
 
-use super::answer::{Answer, FAILED, ctors, outputs};
+mod input;
+mod losses;
+mod output;
+
+use super::Failure;
+use super::answer::{Answer, FAILED, Possible};
 use super::edn::Term;
-use super::entry::{Entry, Kind, Payload};
+use super::entry::{self, Entry, HistoryFormat, Kind, Payload, Time};
 use super::term::plain;
-use crate::trace::values::{emitted::from_plain, json_to_value};
+use super::watchdog::{Budget, Stopped};
 use clap::ValueEnum;
+use losses::Losses;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::reduce::outcomes;
-use verdi_core::{Ctor, Program, TyId, Value};
+use verdi_core::{Program, Value};
 use verdi_diagnostics::{Diagnostic, Span, codes};
+
+/// Reading ends after this number of errors.
+const ERRORS_MAX: usize = 20;
 
 /// The meaning of a `fail` entry without a reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -23,28 +34,37 @@ pub enum Fail {
 /// A call of the machine.
 #[derive(Clone, Debug)]
 pub(super) struct RecordedCall {
-    pub(super) process: String,
+    /// The process, by its position in [`Calls::processes`].
     pub(super) caller: u32,
-    /// The key of the machine, if the history has several independent ones.
-    pub(super) machine: Option<String>,
+    /// The machine, if the history has several independent ones.
+    pub(super) machine: u32,
     pub(super) input: Value,
     pub(super) answer: Answer,
     pub(super) invoked: u64,
     pub(super) returned: Option<u64>,
+    /// Whether it takes effect after the call before it, as a part of the same operation.
+    pub(super) follows: bool,
+    /// Whether the entry does not say which of the machine's answers it got.
+    pub(super) is_unrecorded: bool,
+    /// The meaning of its `fail`, if it has one that could also mean the other.
+    pub(super) fail: Option<Fail>,
     /// The entry of the invocation.
     pub(super) span: Span,
 }
 
-/// The calls in a history.
+/// The calls in a history, in the order of their invocations.
 #[derive(Debug, Default)]
 pub(super) struct Calls {
     pub(super) all: Vec<RecordedCall>,
-    /// The number of operations that did not happen.
+    pub(super) processes: Vec<String>,
+    /// The number of further operations that did not happen.
     pub(super) failed: usize,
     /// The number of entries that are not about operations.
     pub(super) passed_over: usize,
-    /// The number of answers that were not recorded or cannot be compared with those of the machine.
-    pub(super) not_compared: usize,
+    /// For constructors of inputs, the error that replaces a pass if unrecorded answers matter.
+    pub(super) unrecorded: BTreeMap<u32, Diagnostic>,
+    /// The time of each moment, and the error that the first step backwards would be; `None` if there is no such step.
+    pub(super) backwards: Option<(Vec<Time>, Diagnostic)>,
 }
 
 /// The representation of inputs and outputs. The first form that fits all entries of a history is used.
@@ -54,325 +74,260 @@ enum Form {
     Ours,
     /// That of emitted programs.
     Deployed,
-    /// That of `jepsen.independent`: each value is a pair of a machine's key and a value for that machine.
+    /// That of `jepsen.independent`: each entry has the key of a machine, on its own or in a pair with the value.
     Independent,
 }
 
-/// Turns entries into calls.
+/// Reads the calls of a history.
 ///
 /// # Errors
-/// The machine has no such input or output, an entry answers no open operation, or a process begins an operation before
-/// its last one has ended.
+/// An entry cannot be read, does not fit the machine or the entries before it, or leaves a doubt.
 pub(super) fn calls(
     program: &Program,
-    entries: &[Entry],
+    text: &str,
+    format: Option<HistoryFormat>,
     fail: Option<Fail>,
-) -> Result<Calls, Vec<Diagnostic>> {
-    let mut fewest: Option<Vec<Diagnostic>> = None;
+    budget: &Budget,
+) -> Result<Calls, Failure> {
+    let format =
+        format.map_or_else(|| entry::detect(text), Ok).map_err(|error| Failure::Wrong(vec![*error]))?;
+    let possible = Possible::of(program);
+    let mut failures: Vec<Vec<Diagnostic>> = Vec::new();
     for form in [Form::Ours, Form::Deployed, Form::Independent] {
-        match CallBuilder::new(program, form, fail).run(entries) {
+        if form == Form::Deployed && format != HistoryFormat::Json {
+            continue;
+        }
+        match CallBuilder::new(program, &possible, form, fail).run(text, format, budget)? {
             Ok(calls) => return Ok(calls),
-            Err(errors) if fewest.as_ref().is_none_or(|fewest| errors.len() < fewest.len()) => {
-                fewest = Some(errors)
+            // An entry that cannot be read is the cause of the other errors, in any form.
+            Err(mut errors) if errors.iter().any(|error| error.code == codes::V0741) => {
+                errors.retain(|error| error.code == codes::V0741);
+                return Err(Failure::Wrong(errors));
             }
-            Err(_) => {}
+            Err(errors) => failures.push(errors),
         }
     }
-    Err(fewest.unwrap_or_default())
+    let rank = |errors: &Vec<Diagnostic>| {
+        let last = errors.get(ERRORS_MAX - 1).map(|error| error.primary.span.start);
+        (errors.len(), std::cmp::Reverse(last))
+    };
+    Err(Failure::Wrong(failures.into_iter().min_by_key(rank).unwrap_or_default()))
+}
+
+/// An operation that has not ended yet.
+struct Open {
+    /// Its position among the calls; `None` if its input is wrong.
+    call: Option<usize>,
+    entry: Entry,
+    /// Whether its value is no part of the input, but may be the answer. Knossos copies answers to invocations.
+    has_answer: bool,
+    /// Whether it is a `drain`, which stands for several calls.
+    is_drain: bool,
 }
 
 struct CallBuilder<'a> {
     program: &'a Program,
+    /// For each constructor of inputs, the outputs that can answer it.
+    possible: &'a [Possible],
     form: Form,
     fail: Option<Fail>,
-    /// For each constructor of inputs, the constructors of outputs that can answer it.
-    answers: Vec<Vec<u32>>,
     calls: Calls,
-    /// The open call of each process, with the entry that began it.
-    open: BTreeMap<&'a str, (usize, &'a Entry)>,
-    callers: BTreeMap<&'a str, u32>,
-    /// Calls with a recorded answer, each with its first and last entry.
-    answered: Vec<(usize, &'a Entry, &'a Entry)>,
-    /// Calls that did not happen.
-    not_happened: BTreeSet<usize>,
+    /// The number of entries about operations so far.
+    moment: u64,
+    open: BTreeMap<String, Open>,
+    callers: BTreeMap<String, u32>,
+    machines: BTreeMap<Term, u32>,
+    losses: Losses,
+    /// The constructors of the inputs for which some entry records an answer.
+    answered: BTreeSet<u32>,
+    /// Calls that did not happen, or that others stand for.
+    removed: BTreeSet<usize>,
 }
 
 type CallResult<T> = Result<T, Box<Diagnostic>>;
 
 impl<'a> CallBuilder<'a> {
-    fn new(program: &'a Program, form: Form, fail: Option<Fail>) -> Self {
-        let answers = outcomes(program, false).into_iter().map(|outcomes| {
-            let possible = outcomes.and_then(|all| all.iter().map(|outcome| outcome.output).collect());
-            possible.unwrap_or_else(|| (0..outputs(program).len() as u32).collect())
-        });
+    fn new(program: &'a Program, possible: &'a [Possible], form: Form, fail: Option<Fail>) -> Self {
         Self {
             program,
+            possible,
             form,
             fail,
-            answers: answers.collect(),
             calls: Calls::default(),
+            moment: 0,
             open: BTreeMap::new(),
             callers: BTreeMap::new(),
-            answered: Vec::new(),
-            not_happened: BTreeSet::new(),
+            machines: BTreeMap::new(),
+            losses: Losses::default(),
+            answered: BTreeSet::new(),
+            removed: BTreeSet::new(),
         }
     }
 
-    fn run(mut self, entries: &'a [Entry]) -> Result<Calls, Vec<Diagnostic>> {
+    fn run(
+        mut self,
+        text: &str,
+        format: HistoryFormat,
+        budget: &Budget,
+    ) -> Result<Result<Calls, Vec<Diagnostic>>, Stopped> {
         let mut errors = Vec::new();
-        for (moment, entry) in entries.iter().enumerate() {
-            errors.extend(self.entry(moment as u64, entry).err());
-        }
-        // If the log records the answer of one call, an echo is the answer of another call with the same input
-        // constructor.
-        let answered_input = |(call, invoked, entry): &(usize, &Entry, &Entry)| {
-            (!is_echo(&invoked.payload, &entry.payload)).then_some(self.calls.all[*call].input.tag())
-        };
-        let answered_inputs: BTreeSet<u32> = self.answered.iter().filter_map(answered_input).collect();
-        for (call, invoked, entry) in std::mem::take(&mut self.answered) {
-            match self.answer(call, invoked, entry, &answered_inputs) {
-                Ok(answer) => self.calls.all[call].answer = answer,
-                Err(report) => errors.push(report),
+        for entry in entry::entries(text, format) {
+            budget.reserve_push(&self.calls.all)?;
+            budget.reserve_push(&self.losses.times)?;
+            match entry {
+                Ok(Some(entry)) => errors.extend(self.entry(entry).err().map(|error| *error)),
+                Ok(None) => self.calls.passed_over += 1,
+                Err(error) => errors.push(*error),
+            }
+            if errors.len() == ERRORS_MAX {
+                break;
             }
         }
-        if !errors.is_empty() {
-            return Err(errors.into_iter().map(|report| *report).collect());
+        if errors.is_empty() && self.calls.all.is_empty() {
+            let report = Diagnostic::error(
+                codes::V0741,
+                entry::rest_of_line(text, 0),
+                "this history has no operations",
+            );
+            errors.push(report.label("no entry in this file begins an operation"));
         }
-        let mut calls = self.calls;
-        let all = std::mem::take(&mut calls.all).into_iter().enumerate();
-        calls.all = all.filter(|(call, _)| !self.not_happened.contains(call)).map(|(_, call)| call).collect();
-        calls.failed = self.not_happened.len();
-        Ok(calls)
+        Ok(if errors.is_empty() { self.finish().map_err(|error| vec![*error]) } else { Err(errors) })
     }
 
-    fn entry(&mut self, moment: u64, entry: &'a Entry) -> CallResult<()> {
-        if entry.process == NEMESIS {
+    fn finish(mut self) -> CallResult<Calls> {
+        if let Some(drain) = self.open.values().find(|open| open.is_drain) {
+            return Err(output::unanswered_drain(&drain.entry));
+        }
+        self.calls.backwards = self.losses.backwards()?;
+        let mut positions = 0..;
+        self.calls.all.retain(|_| positions.next().is_some_and(|call| !self.removed.contains(&call)));
+        if !self.calls.all.is_sorted_by_key(|call| call.invoked) {
+            self.calls.all.sort_by_key(|call| call.invoked);
+        }
+        self.settle_silent_answers();
+        Ok(self.calls)
+    }
+
+    fn entry(&mut self, entry: Entry) -> CallResult<()> {
+        let open = self.open.remove(&entry.process);
+        if open.is_none() && entry.kind == Kind::Info {
             self.calls.passed_over += 1;
             return Ok(());
         }
-        if entry.kind == Kind::Invoke {
-            if let Some((_, invoked)) = self.open.get(&*entry.process) {
-                let label = format!("process {} still has an open operation", entry.process);
-                let report = Diagnostic::error(codes::V0742, entry.span, "this operation cannot begin here");
-                return Err(Box::new(report.label(label).also(invoked.span, "it began here")));
+        let (process, span) = (entry.process.clone(), entry.span);
+        let is_in_order = self.losses.order(&entry, open.as_ref().map(|open| &open.entry));
+        self.moment += 1;
+        let result = match (open, entry.kind) {
+            (None, Kind::Invoke) => self.invoke(entry),
+            (Some(open), Kind::Invoke) => {
+                let report = Diagnostic::error(codes::V0742, span, "this operation cannot begin here")
+                    .label(format!("process {process} still has an open operation"))
+                    .also(open.entry.span, "it began here");
+                self.open.insert(process, open);
+                Err(Box::new(report))
             }
-            return self.invoke(moment, entry);
-        }
-        let Some((call, invoked)) = self.open.remove(&*entry.process) else {
-            if entry.kind == Kind::Info {
-                self.calls.passed_over += 1;
-                return Ok(());
+            (Some(open), _) => open.call.map_or(Ok(()), |call| self.end(call, &open, &entry)),
+            (None, _) => {
+                let report =
+                    Diagnostic::error(codes::V0742, span, "this answer does not belong to an operation");
+                Err(Box::new(report.label(format!("process {process} has no open operation"))))
             }
-            let label = format!("process {} has no open operation", entry.process);
-            let report =
-                Diagnostic::error(codes::V0742, entry.span, "this answer does not belong to an operation");
-            return Err(Box::new(report.label(label)));
         };
-        match entry.kind {
-            Kind::Ok => self.answered.push((call, invoked, entry)),
-            Kind::Fail if self.is_refused(call, invoked, entry)? => {
-                self.calls.all[call].answer = Answer::Failed
-            }
-            Kind::Fail => {
-                self.not_happened.insert(call);
-            }
-            Kind::Info | Kind::Invoke => return Ok(()),
-        }
-        self.calls.all[call].returned = Some(moment);
-        Ok(())
+        result.and(is_in_order)
     }
 
-    /// Whether a `fail` entry is an answer of the machine, rather than an error that prevented the operation.
-    fn is_refused(&self, call: usize, invoked: &Entry, entry: &Entry) -> CallResult<bool> {
-        let is_swap = match (&invoked.payload, &entry.payload) {
-            (_, Payload::Term { value: Term::Keyword(_), .. }) => return Ok(false),
-            (Payload::Term { function, .. }, _) => plain(function) == "cas",
-            (Payload::Json(_), _) => false,
-        };
-        let means_answer = self.fail.map_or(is_swap, |fail| fail == Fail::Answer) && !entry.has_reason;
-        let tag = self.calls.all[call].input.tag() as usize;
-        let can_be = self.answers[tag].iter().any(|output| Answer::Failed.may_be(self.program, *output));
-        if means_answer && !can_be && self.fail.is_some() {
-            let label = format!("the machine never answers this with `{FAILED}`");
-            return Err(self.wrong("output", entry, label));
+    fn invoke(&mut self, entry: Entry) -> CallResult<()> {
+        let mut open = Open { call: None, entry, has_answer: false, is_drain: false };
+        let result = self.input(&mut open).map(|(machine, input)| {
+            let process = &open.entry.process;
+            let caller = *self.callers.entry(process.clone()).or_insert_with(|| {
+                self.calls.processes.push(process.clone());
+                self.calls.processes.len() as u32 - 1
+            });
+            open.call = Some(self.calls.all.len());
+            self.calls.all.push(RecordedCall {
+                caller,
+                machine,
+                input,
+                answer: Answer::Any,
+                invoked: self.moment - 1,
+                returned: None,
+                follows: false,
+                is_unrecorded: false,
+                fail: None,
+                span: open.entry.span,
+            });
+        });
+        self.open.insert(open.entry.process.clone(), open);
+        result
+    }
+
+    /// Ends an operation with an `ok`, a `fail` or an `info`.
+    fn end(&mut self, call: usize, open: &Open, entry: &Entry) -> CallResult<()> {
+        same_operation(&open.entry, entry)?;
+        if entry.kind == Kind::Info {
+            return if open.is_drain { Err(output::unanswered_drain(entry)) } else { Ok(()) };
         }
-        Ok(means_answer && can_be)
+        self.calls.all[call].returned = Some(self.moment - 1);
+        if entry.kind == Kind::Ok { self.answer(call, open, entry) } else { self.failure(call, open, entry) }
+    }
+
+    /// Reads a `fail`: an answer of the machine, or an error that prevented the operation.
+    fn failure(&mut self, call: usize, open: &Open, entry: &Entry) -> CallResult<()> {
+        let has_reason = entry.has_reason
+            || matches!(&entry.payload, Payload::Term { value: Some(value @ Term::Keyword(_)), .. }
+                if !matches!(&open.entry.payload, Payload::Term { value: Some(asked), .. } if asked == value));
+        let can_fail = self.possible[self.calls.all[call].input.tag() as usize].can_fail && !open.is_drain;
+        // With `input` and `output`, a history has a clear way to say `Failed`.
+        let (meaning, is_guess) = match (&open.entry.payload, self.fail) {
+            _ if has_reason => (Fail::Nothing, false),
+            (_, Some(Fail::Answer)) if !can_fail => {
+                return Err(self.wrong(
+                    "output",
+                    entry,
+                    format!("the machine never answers this with `{FAILED}`"),
+                ));
+            }
+            (_, Some(meaning)) => (meaning, false),
+            (Payload::Term { function, .. }, None) if can_fail => {
+                let is_answer = entry.is_of_porcupine && plain(function) == "cas";
+                (if is_answer { Fail::Answer } else { Fail::Nothing }, true)
+            }
+            (_, None) => (Fail::Nothing, false),
+        };
+        if meaning == Fail::Nothing && !is_guess {
+            self.removed.insert(call);
+            self.calls.failed += 1;
+        } else {
+            self.calls.all[call].answer = Answer::Failed;
+            self.calls.all[call].fail = is_guess.then_some(meaning);
+        }
+        Ok(())
     }
 
     fn wrong(&self, what: &str, entry: &Entry, label: String) -> Box<Diagnostic> {
         let message = format!("the machine `{}` has no such {what}", self.program.name);
         Box::new(Diagnostic::error(codes::V0742, entry.span, message).label(label))
     }
-
-    fn invoke(&mut self, moment: u64, entry: &'a Entry) -> CallResult<()> {
-        let input = self.input(entry)?;
-        let machine = match (&entry.payload, self.form) {
-            (Payload::Term { value: Term::List(pair), .. }, Form::Independent) => {
-                pair.first().map(Term::show)
-            }
-            _ => None,
-        };
-        let next = self.callers.len() as u32;
-        let caller = *self.callers.entry(&entry.process).or_insert(next);
-        self.open.insert(&entry.process, (self.calls.all.len(), entry));
-        self.calls.all.push(RecordedCall {
-            process: entry.process.clone(),
-            caller,
-            machine,
-            input,
-            answer: Answer::Any,
-            invoked: moment,
-            returned: None,
-            span: entry.span,
-        });
-        Ok(())
-    }
-
-    fn json(&self, ty: TyId, json: &serde_json::Value) -> Result<Value, String> {
-        match self.form {
-            Form::Deployed => {
-                from_plain(self.program, ty, json, &mut |caller| u32::try_from(caller).unwrap_or(u32::MAX))
-            }
-            _ => json_to_value(self.program, ty, json),
-        }
-    }
-
-    fn input(&self, entry: &Entry) -> CallResult<Value> {
-        let program = self.program;
-        let inputs = ctors(program, program.special.input);
-        let wrong = |label: String| {
-            let names: Vec<_> = inputs.iter().map(|ctor| format!("`{}`", ctor.name)).collect();
-            Box::new(self.wrong("input", entry, label).note(format!("its inputs are {}", names.join(", "))))
-        };
-        let (function, key, value) = match &entry.payload {
-            Payload::Json(Some(json)) => return self.json(program.special.input, json).map_err(wrong),
-            Payload::Json(None) => return Err(wrong("this entry has no `input`".into())),
-            Payload::Term { function, key, value } => (function, key, value),
-        };
-        let Some(tag) = inputs.iter().position(|ctor| plain(&ctor.name) == plain(function)) else {
-            return Err(wrong(format!("there is no input `{function}`")));
-        };
-        let value = match (self.form, value) {
-            (Form::Independent, Term::List(pair)) if pair.len() == 2 => &pair[1],
-            (Form::Independent, _) => return Err(wrong("this is not a pair of a key and a value".into())),
-            _ => value,
-        };
-        let fields = fields(program, &inputs[tag], key.as_ref(), value).map_err(wrong)?;
-        Ok(Value::data(tag as u32, fields))
-    }
-
-    fn answer(
-        &mut self,
-        call: usize,
-        invoked: &Entry,
-        entry: &Entry,
-        answered_inputs: &BTreeSet<u32>,
-    ) -> CallResult<Answer> {
-        let program = self.program;
-        let (input, payload) = match (&invoked.payload, &entry.payload) {
-            (_, Payload::Json(Some(json))) => {
-                let value = self.json(program.special.output, json);
-                let value = value.map_err(|label| self.wrong("output", entry, label))?;
-                return Ok(Answer::OneOf(vec![value]));
-            }
-            (Payload::Term { value: input, .. }, Payload::Term { value: payload, .. }) => (input, payload),
-            _ => {
-                self.calls.not_compared += 1;
-                return Ok(Answer::Any);
-            }
-        };
-        let tag = self.calls.all[call].input.tag();
-        let can_be = self.answers[tag as usize].iter().filter(|tag| Answer::Done.may_be(program, **tag));
-        let can_be: Vec<u32> = can_be.copied().collect::<BTreeSet<_>>().into_iter().collect();
-        let has_fields = can_be.iter().any(|tag| !outputs(program)[*tag as usize].fields.is_empty());
-        let is_echo = is_echo(&invoked.payload, &entry.payload);
-        if !has_fields || is_echo && !answered_inputs.contains(&tag) {
-            let says_more = !is_echo && *payload != Term::Nil;
-            self.calls.not_compared += usize::from(has_fields || says_more);
-            return Ok(Answer::Done);
-        }
-        let new_part = new_part(input, payload);
-        let possible: Vec<Value> = can_be.iter().filter_map(|tag| output(program, *tag, &new_part)).collect();
-        if possible.is_empty() {
-            let names: Vec<_> =
-                can_be.iter().map(|tag| format!("`{}`", outputs(program)[*tag as usize].name)).collect();
-            let label = format!("{} does not fit into {}", new_part.show(), names.join(" or "));
-            return Err(self.wrong("output", entry, label));
-        }
-        Ok(Answer::OneOf(possible))
-    }
 }
 
-/// The process that injects faults.
-const NEMESIS: &str = "nemesis";
-
-/// The fields of an input. They are the key, if the entry has one, followed by the value as a whole or by its parts. A
-/// part that is `nil` may stand for the answer, and the last part may be a list of further parts: `[key [from to]]`.
-fn fields(program: &Program, ctor: &Ctor, key: Option<&Term>, value: &Term) -> Result<Vec<Value>, String> {
-    let parts: Vec<&Term> = match value {
-        Term::Nil => Vec::new(),
-        Term::List(terms) => terms.iter().collect(),
-        term => vec![term],
-    };
-    let known: Vec<&Term> = parts.iter().copied().filter(|term| **term != Term::Nil).collect();
-    let flat = match parts.split_last() {
-        Some((Term::List(last), before)) => before.iter().copied().chain(last).collect(),
-        _ => Vec::new(),
-    };
-    let given = key.iter().len() + parts.len();
-    let mut wrong = None;
-    for terms in [parts, vec![value], known, flat] {
-        let terms: Vec<&Term> = key.into_iter().chain(terms).collect();
-        if terms.len() == ctor.fields.len() {
-            let fields = terms.iter().zip(&ctor.fields).map(|(term, (label, ty))| {
-                term.value(program, *ty).map_err(|text| format!("`{label}`: {text}"))
-            });
-            match fields.collect() {
-                Ok(fields) => return Ok(fields),
-                Err(text) => wrong = wrong.or(Some(text)),
-            }
-        }
-    }
-    let count = || format!("`{}` has {} fields, but this entry gives {given}", ctor.name, ctor.fields.len());
-    Err(wrong.unwrap_or_else(count))
-}
-
-/// The output that a term represents, if it fits the constructor.
-fn output(program: &Program, tag: u32, term: &Term) -> Option<Value> {
-    let ctor = &outputs(program)[tag as usize];
-    let fields = match &ctor.fields[..] {
-        [] if *term == Term::Nil => Vec::new(),
-        [] => return None,
-        [(_, ty)] => vec![term.value(program, *ty).ok()?],
-        _ => term.fields(program, ctor)?.ok()?,
-    };
-    Some(Value::data(tag, fields))
-}
-
-/// Whether an answer only repeats the input, as in logs that do not record answers.
-fn is_echo(input: &Payload, payload: &Payload) -> bool {
-    match (input, payload) {
-        (Payload::Term { value: input, .. }, Payload::Term { value: payload, .. }) => {
-            let has_place = matches!(input, Term::List(terms) if terms.contains(&Term::Nil));
-            *input != Term::Nil && !has_place && input == payload
-        }
-        _ => false,
-    }
-}
-
-/// The part of an answer that the input does not have: what replaces a `nil`, or what follows a copy of the input.
-fn new_part(input: &Term, payload: &Term) -> Term {
-    match (input, payload) {
-        (Term::List(input), Term::List(payload))
-            if input.len() == payload.len() && input.contains(&Term::Nil) =>
+/// Checks that an entry ends the operation that its process has begun.
+fn same_operation(invoked: &Entry, entry: &Entry) -> CallResult<()> {
+    let label = match (&invoked.payload, &entry.payload, &entry.key) {
+        (Payload::Term { function: begun, .. }, Payload::Term { function, .. }, _)
+            if begun != function && plain(begun) != plain(function) =>
         {
-            let new = input.iter().zip(payload).filter(|(input, _)| **input == Term::Nil);
-            let new: Vec<Term> = new.map(|(_, payload)| payload.clone()).collect();
-            if let [one] = &new[..] { one.clone() } else { Term::List(new) }
+            format!("this ends a `{function}`")
         }
-        (input, Term::List(payload)) if *input != Term::Nil && payload.len() == 2 && payload[0] == *input => {
-            payload[1].clone()
+        (.., Some(key)) if invoked.key.as_ref().is_some_and(|begun| begun != key) => {
+            format!("this has the key {}", key.show())
         }
-        _ => payload.clone(),
-    }
+        _ => return Ok(()),
+    };
+    Err(another_operation(invoked, entry, label))
+}
+
+fn another_operation(invoked: &Entry, entry: &Entry, label: String) -> Box<Diagnostic> {
+    let report = Diagnostic::error(codes::V0742, entry.span, "this answer belongs to another operation");
+    Box::new(report.label(label).also(invoked.span, format!("process {} has begun this one", entry.process)))
 }

@@ -7,7 +7,7 @@ use std::ops::Range;
 const DEPTH_MAX: usize = 200;
 
 /// A value.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Term {
     Nil,
     Bool(bool),
@@ -20,37 +20,88 @@ pub(super) enum Term {
     Keyword(String),
     /// A vector or a list.
     List(Vec<Term>),
+    /// The elements, sorted.
     Set(Vec<Term>),
+    /// The pairs, sorted by their keys, which are distinct.
     Map(Vec<(Term, Term)>),
 }
 
 /// A syntax error: its position and a message.
 pub(super) type SyntaxError = (usize, String);
 
-/// The top-level values of a text with their positions. Vectors and lists around them are ignored.
-pub(super) fn values(text: &str) -> Result<Vec<(Range<usize>, Term)>, SyntaxError> {
-    let mut reader = Reader { text, at: 0 };
-    let (mut found, mut open) = (Vec::new(), Vec::new());
-    loop {
-        reader.space(0)?;
-        let start = reader.at;
-        match reader.peek() {
-            None => break,
-            Some('[' | '(') => {
-                open.push(start);
-                reader.at += 1;
+/// Whether a character separates words. Files that were joined have byte-order marks in between.
+pub(super) fn is_space(c: char) -> bool {
+    c.is_whitespace() || matches!(c, '\u{feff}' | '\u{200b}' | '\u{1a}')
+}
+
+/// The top-level values of a text, one at a time, with their positions. Brackets around them are ignored. The first
+/// error is the last item.
+pub(super) struct TopLevel<'a, S, V> {
+    text: &'a str,
+    /// The end of the space at a position.
+    skip: S,
+    /// The value at a position, and its end.
+    value: V,
+    at: usize,
+    /// The positions of the open brackets.
+    open: Vec<usize>,
+}
+
+impl<'a, T, S, V> TopLevel<'a, S, V>
+where
+    S: Fn(usize) -> Result<usize, SyntaxError>,
+    V: Fn(usize) -> Result<(T, usize), SyntaxError>,
+{
+    pub(super) fn new(text: &'a str, skip: S, value: V) -> Self {
+        Self { text, skip, value, at: 0, open: Vec::new() }
+    }
+
+    fn read(&mut self) -> Result<Option<(Range<usize>, T)>, SyntaxError> {
+        loop {
+            let start = (self.skip)(self.at)?;
+            self.at = start;
+            match self.text.as_bytes().get(start) {
+                None => {
+                    return self.open.pop().map_or(Ok(None), |at| Err((at, "this is never closed".into())));
+                }
+                Some(b'[' | b'(') if self.open.len() == DEPTH_MAX => {
+                    return Err((start, "this is nested too deeply".into()));
+                }
+                Some(b'[' | b'(') => self.open.push(start),
+                Some(b']' | b')') if self.open.pop().is_some() => {}
+                Some(_) => {
+                    let (value, end) = (self.value)(start)?;
+                    self.at = end;
+                    return Ok(Some((start..end, value)));
+                }
             }
-            Some(']' | ')') if open.pop().is_some() => reader.at += 1,
-            Some(_) => {
-                let term = reader.term(0)?;
-                found.push((start..reader.at, term));
-            }
+            self.at += 1;
         }
     }
-    match open.pop() {
-        Some(start) => Err((start, "this is never closed".into())),
-        None => Ok(found),
+}
+
+impl<T, S, V> Iterator for TopLevel<'_, S, V>
+where
+    S: Fn(usize) -> Result<usize, SyntaxError>,
+    V: Fn(usize) -> Result<(T, usize), SyntaxError>,
+{
+    type Item = Result<(Range<usize>, T), SyntaxError>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        self.read().inspect_err(|_| (self.at, self.open) = (self.text.len(), Vec::new())).transpose()
     }
+}
+
+/// The top-level values of a text in EDN.
+pub(super) fn values(text: &str) -> impl Iterator<Item = Result<(Range<usize>, Term), SyntaxError>> {
+    let skip = move |at| {
+        let mut reader = Reader { text, at };
+        reader.space(0).map(|()| reader.at)
+    };
+    TopLevel::new(text, skip, move |at| {
+        let mut reader = Reader { text, at };
+        reader.term(0).map(|term| (term, reader.at))
+    })
 }
 
 /// The first value of a text, and the rest of the text.
@@ -85,9 +136,9 @@ impl<'a> Reader<'a> {
     /// Skips spaces, comments, and values that `#_` discards.
     fn space(&mut self, depth: usize) -> Result<(), SyntaxError> {
         loop {
-            self.pass(|c| !c.is_whitespace() && c != ',');
+            self.pass(|c| !is_space(c) && c != ',');
             if self.rest().starts_with(';') {
-                self.pass(|c| c == '\n');
+                self.pass(|c| matches!(c, '\n' | '\u{85}' | '\u{2028}' | '\u{2029}'));
             } else if self.rest().starts_with("#_") {
                 self.at += 2;
                 self.term(depth + 1)?;
@@ -98,11 +149,11 @@ impl<'a> Reader<'a> {
     }
 
     fn term(&mut self, depth: usize) -> Result<Term, SyntaxError> {
+        if depth > DEPTH_MAX {
+            return Err((self.at, "this is nested too deeply".into()));
+        }
         self.space(depth)?;
         let start = self.at;
-        if depth > DEPTH_MAX {
-            return Err((start, "this is nested too deeply".into()));
-        }
         match self.peek() {
             None => Err((start, "a value was expected here".into())),
             Some('"') => self.text().map(Term::Text),
@@ -116,7 +167,11 @@ impl<'a> Reader<'a> {
                     let value = items.next().ok_or((start, "a key of this map has no value".into()))?;
                     pairs.push((key, value));
                 }
-                Ok(Term::Map(pairs))
+                pairs.sort_unstable();
+                match pairs.windows(2).find(|two| two[0].0 == two[1].0) {
+                    Some(two) => Err((start, format!("this has the key {} twice", two[0].0.show()))),
+                    None => Ok(Term::Map(pairs)),
+                }
             }
             Some('#') => self.tagged(depth),
             Some(_) => self.word(),
@@ -128,7 +183,11 @@ impl<'a> Reader<'a> {
     fn tagged(&mut self, depth: usize) -> Result<Term, SyntaxError> {
         let start = self.at;
         match self.rest()[1..].chars().next() {
-            Some('{') => self.items(2, '}', depth).map(Term::Set),
+            Some('{') => {
+                let mut items = self.items(2, '}', depth)?;
+                items.sort_unstable();
+                Ok(Term::Set(items))
+            }
             Some('#') => Ok(Term::Number(self.pass(ends_word).into())),
             Some('<') => {
                 let mut open = 0;
@@ -234,8 +293,7 @@ impl<'a> Reader<'a> {
         char::from_u32(code)
     }
 
-    /// Reads `\a`, `
-    /// ewline` or `\u0041`.
+    /// Reads `\a`, `\newline` or `\u0041`.
     fn character(&mut self) -> Result<Term, SyntaxError> {
         let start = self.at;
         self.at += 1;
@@ -252,7 +310,7 @@ impl<'a> Reader<'a> {
             "backspace" => Some('\u{8}'),
             "formfeed" => Some('\u{c}'),
             _ if name.len() == first => name.chars().next(),
-            _ => match name.split_at(1) {
+            _ => match name.split_at(first) {
                 ("u", digits) => code(digits, 16),
                 ("o", digits) => code(digits, 8),
                 _ => None,
@@ -284,7 +342,7 @@ impl<'a> Reader<'a> {
 }
 
 fn ends_word(c: char) -> bool {
-    c.is_whitespace() || ",;\"()[]{}".contains(c)
+    is_space(c) || matches!(c, ',' | ';' | '"' | '(' | ')' | '[' | ']' | '{' | '}')
 }
 
 #[cfg(test)]
@@ -293,6 +351,10 @@ mod tests {
 
     fn text(text: &str) -> Term {
         Term::Text(text.into())
+    }
+
+    fn all(text: &str) -> Result<Vec<Term>, SyntaxError> {
+        values(text).map(|value| Ok(value?.1)).collect()
     }
 
     #[test]
@@ -320,7 +382,7 @@ mod tests {
             ("#_ {:a #_ 1 2} #_#_ 1 2 ; not this\n 3", Term::Int(3)),
         ] {
             assert_eq!(
-                values(written).map(|found| found.into_iter().map(|(_, term)| term).collect::<Vec<_>>()),
+                all(written),
                 Ok(match read {
                     Term::List(items) if written.starts_with(['[', '(']) => items,
                     read => vec![read],
@@ -342,10 +404,14 @@ mod tests {
             ("#inst", 5),
             ("#_", 2),
             (":", 0),
+            ("\\éa", 0),
+            ("1 {:a 1 :a 2}", 2),
         ] {
-            assert_eq!(values(written).map_err(|(at, _)| at), Err(at), "{written}");
+            assert_eq!(all(written).map_err(|(at, _)| at), Err(at), "{written}");
         }
-        assert!(values(&"#a ".repeat(100_000)).is_err());
-        assert!(values(&format!("1{}", "{".repeat(100_000))).is_err());
+        for deep in ["#a ", "#_", "["] {
+            assert!(all(&deep.repeat(100_000)).is_err());
+        }
+        assert!(all(&format!("1{}", "{".repeat(100_000))).is_err());
     }
 }

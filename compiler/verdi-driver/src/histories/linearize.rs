@@ -1,18 +1,26 @@
-//! Decides whether a history is linearizable.
+//! Decides whether the calls of a history are linearizable.
+//!
+//! The calls are divided into independent parts. In each, `steps` joins calls that overlap no others, and the `oracle`
+//! tells the search what the steps do to the `states` of the machine. An order that the search finds is a `witness`,
+//! which is checked without any of these. If there is none, `counterexample` explains why.
 
 mod counterexample;
+mod oracle;
+mod states;
+mod steps;
+mod witness;
 
-use super::HistoryOptions;
-use super::answer::Answer;
+pub(super) use witness::Answers;
+
 use super::calls::{Calls, RecordedCall};
-use super::report::{HistoryReport, HistoryVerdict};
+use super::report::HistoryVerdict;
+use super::watchdog::{Budget, Stopped};
 use counterexample::counterexample;
-use rustc_hash::FxHashMap;
-use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
-use verdi_core::reduce::{Keyed, Outcome, StateChange, keyed, outcomes};
-use verdi_core::{FaultKind, Program, Value};
-use verdi_explore::{Call, DeadEnd, Effect, GivenUp, LinearizeBudget, Linearized, Specification, linearize};
+use oracle::{Analysis, Oracle};
+use std::collections::{BTreeMap, BTreeSet};
+use verdi_core::reduce::{Keyed, keyed};
+use verdi_core::{Program, Value};
+use verdi_explore::{GivenUp, LinearizeBudget, Linearized, linearize};
 use verdi_machine::Sequential;
 
 /// The number of sets of operations that the search of a part may remember before the other parts are tried. Parts that
@@ -20,237 +28,131 @@ use verdi_machine::Sequential;
 const FIRST_BUDGET: u64 = 1024;
 const BUDGET_GROWTH: u64 = 16;
 
-/// Compares a history with a machine.
-pub(super) fn check_history(
-    file: &str,
-    machine: &Sequential,
-    calls: &Calls,
-    options: &HistoryOptions,
-) -> HistoryReport {
-    let (parts, is_keyed) = parts(machine.program(), &calls.all);
-    let mut oracle = Oracle::new(machine, &calls.all, is_keyed);
-    let (verdict, remembered) = search(&mut oracle, &parts, options);
-    HistoryReport {
-        file: file.to_owned(),
-        machine: machine.program().name.to_string(),
-        calls: calls.all.len(),
-        open: calls.all.iter().filter(|call| call.returned.is_none()).count(),
-        failed: calls.failed,
-        passed_over: calls.passed_over,
-        not_compared: calls.not_compared,
-        parts: parts.len(),
-        remembered,
-        verdict,
-    }
+/// The memory that a search allocates for each call before its first step.
+const BYTES_PER_CALL: usize = 320;
+
+/// Sets of calls that do not affect each other, each in the order of the invocations.
+pub(super) struct Parts {
+    all: Vec<Vec<usize>>,
+    /// Whether each part is about one key of the machine.
+    is_keyed: bool,
 }
 
-/// Divides the calls into independent parts: one for each machine and, if each input is about one key, for each key.
-/// Also returns whether there are keys.
-fn parts(program: &Program, calls: &[RecordedCall]) -> (Vec<Vec<usize>>, bool) {
-    let fields = keyed(program).map(|Keyed { fields }| fields);
-    let keys: Option<Vec<&Value>> = fields.and_then(|fields| {
-        let key = |call: &RecordedCall| fields[call.input.tag() as usize];
-        calls.iter().map(|call| key(call).map(|field| &call.input.fields()[field as usize])).collect()
-    });
-    let mut parts: Vec<Vec<usize>> = Vec::new();
-    let mut positions = BTreeMap::new();
-    for (index, call) in calls.iter().enumerate() {
-        let key = keys.as_ref().map(|keys| keys[index]);
-        let part = *positions.entry((&call.machine, key)).or_insert(parts.len());
-        if part == parts.len() {
-            parts.push(Vec::new());
-        }
-        parts[part].push(index);
-    }
-    if parts.is_empty() {
-        parts.push(Vec::new());
-    }
-    (parts, keys.is_some())
-}
-
-/// Searches the parts until one is not linearizable, the easy ones first. Also returns the number of sets that were
-/// remembered.
-fn search(oracle: &mut Oracle<'_>, parts: &[Vec<usize>], options: &HistoryOptions) -> (HistoryVerdict, u64) {
-    let start = Instant::now();
-    let limit = options.seconds.map(Duration::from_secs_f64);
-    let mut stop = || limit.is_some_and(|limit| start.elapsed() >= limit);
-    let (mut remembered, mut given_up) = (0, None);
-    let mut remaining: Vec<&Vec<usize>> = parts.iter().collect();
-    let mut remembered_max = FIRST_BUDGET;
-    while !remaining.is_empty() && given_up.is_none() {
-        let mut hard = Vec::new();
-        for part in remaining {
-            let mut budget = LinearizeBudget { remembered_max, bytes_max: options.memory, stop: &mut stop };
-            let calls: Vec<Call> = part.iter().map(|call| oracle.moments[*call]).collect();
-            let (result, more) = linearize(&calls, oracle, &mut budget);
-            remembered += more;
-            match result {
-                Linearized::Yes(_) => {}
-                Linearized::No(stuck) if oracle.limited.is_none() => {
-                    let of_part = |calls: Vec<usize>| calls.into_iter().map(|call| part[call]).collect();
-                    let stuck = DeadEnd {
-                        blocked: part[stuck.blocked],
-                        order: of_part(stuck.order),
-                        candidates: of_part(stuck.candidates),
-                        ..stuck
-                    };
-                    let counterexample = Box::new(counterexample(oracle, &stuck, part));
-                    return (HistoryVerdict::NotLinearizable(counterexample), remembered);
-                }
-                Linearized::No(_) => {}
-                Linearized::GivenUp(GivenUp::Memory) if more >= remembered_max => hard.push(part),
-                Linearized::GivenUp(why) => given_up = Some(why),
+impl Parts {
+    /// Divides the calls that are `wanted`: one part for each machine and, if each input is about one key, for each key.
+    pub(super) fn of(
+        program: &Program,
+        calls: &[RecordedCall],
+        wanted: impl Fn(&RecordedCall) -> bool,
+        budget: &Budget,
+    ) -> Result<Self, Stopped> {
+        let field = |fields: &[Option<u32>], call: &RecordedCall| fields[call.input.tag() as usize];
+        let fields = keyed(program).map(|Keyed { fields }| fields);
+        let fields = fields.filter(|fields| calls.iter().all(|call| field(fields, call).is_some()));
+        let mut all: Vec<Vec<usize>> = Vec::new();
+        let mut positions: BTreeMap<(u32, Option<&Value>), usize> = BTreeMap::new();
+        for (index, call) in calls.iter().enumerate().filter(|(_, call)| wanted(call)) {
+            budget.reserve_push(&all)?;
+            let key = fields.as_ref().and_then(|fields| field(fields, call));
+            let key = key.map(|field| &call.input.fields()[field as usize]);
+            let part = *positions.entry((call.machine, key)).or_insert(all.len());
+            if part == all.len() {
+                all.push(Vec::new());
             }
+            all[part].push(index);
         }
-        remaining = hard;
-        remembered_max *= BUDGET_GROWTH;
+        Ok(Self { all, is_keyed: fields.is_some() })
     }
-    let verdict = match (oracle.limited, given_up) {
-        (Some(kind), _) => HistoryVerdict::Inconclusive(format!("the machine was stopped: {kind}")),
-        (None, Some(GivenUp::Memory)) => {
-            HistoryVerdict::Inconclusive("there are more orders than fit into memory; see `--memory`".into())
-        }
-        (None, Some(GivenUp::Stopped)) => {
-            HistoryVerdict::Inconclusive("the time limit was reached; see `--time`".into())
-        }
-        (None, None) => HistoryVerdict::Linearizable,
-    };
-    (verdict, remembered)
+
+    pub(super) fn len(&self) -> usize {
+        self.all.len()
+    }
 }
 
-/// The machine as the specification of a history: an operation is possible in a state if the machine gives the recorded
-/// answer there.
-struct Oracle<'a> {
-    machine: &'a Sequential,
-    calls: &'a [RecordedCall],
-    /// For each call, when it began and ended, and its operation.
-    moments: Vec<Call>,
-    /// The distinct pairs of an input and an answer.
-    operations: Vec<Operation<'a>>,
-    /// What operations do to the state that neither only read it nor overwrite it.
-    changes: StateChange,
-    /// The state after each operation that is possible in a state.
-    successors: FxHashMap<(u32, u32), Option<u32>>,
-    /// The limit of the interpreter, such as its fuel, that the machine exceeded.
-    limited: Option<FaultKind>,
+/// The result of a search.
+pub(super) struct Decision {
+    pub(super) verdict: HistoryVerdict,
+    /// The number of sets of operations that were remembered.
+    pub(super) remembered: u64,
+    /// What the machine answered where the history does not say, by the constructor of the input.
+    pub(super) unrecorded: BTreeMap<u32, Answers>,
 }
 
-/// An input with the recorded answer.
+/// A history and a machine.
 #[derive(Clone, Copy)]
-struct Operation<'a> {
-    id: u32,
-    answer: &'a Answer,
-    effect: Effect,
-    /// Whether it only returns a part of the state.
-    shows: bool,
+pub(super) struct Problem<'a> {
+    pub(super) machine: &'a Sequential,
+    pub(super) calls: &'a Calls,
+    /// The text of the history.
+    pub(super) text: &'a str,
+    pub(super) budget: &'a Budget,
 }
 
-impl<'a> Oracle<'a> {
-    fn new(machine: &'a Sequential, calls: &'a [RecordedCall], is_keyed: bool) -> Self {
-        let program = machine.program();
-        let outcomes = outcomes(program, is_keyed);
-        let mut oracle = Self {
-            machine,
-            calls,
-            moments: Vec::new(),
-            operations: Vec::new(),
-            changes: StateChange::Kept,
-            successors: FxHashMap::default(),
-            limited: None,
-        };
-        let mut ids = FxHashMap::default();
-        for call in calls {
-            let id = machine.operation(call.caller, call.input.clone());
-            let operation = *ids.entry((id, &call.answer)).or_insert_with(|| {
-                let outcomes = outcomes[call.input.tag() as usize].as_ref();
-                let (effect, after, shows) = effect(program, outcomes, &call.answer);
-                if effect == Effect::Changes && oracle.changes != StateChange::Changed {
-                    oracle.changes = after;
+impl Problem<'_> {
+    /// Searches the parts until one is not linearizable, the easy ones first. The verdict is inconclusive if a part has
+    /// more than `remembered_max` sets of operations to remember.
+    pub(super) fn decide(self, parts: &Parts, remembered_max: u64) -> Result<Decision, Stopped> {
+        let analysis = Analysis::of(self.machine.program(), parts.is_keyed);
+        let mut decision =
+            Decision { verdict: HistoryVerdict::Linearizable, remembered: 0, unrecorded: BTreeMap::new() };
+        let mut remaining: Vec<&Vec<usize>> = parts.all.iter().collect();
+        let mut allowed = FIRST_BUDGET;
+        while !remaining.is_empty() {
+            allowed = if remaining.len() == 1 { remembered_max } else { allowed.min(remembered_max) };
+            let mut hard = Vec::new();
+            for part in remaining {
+                match self.search(part, &analysis, allowed, &mut decision)? {
+                    None if allowed < remembered_max => hard.push(part),
+                    None => {
+                        decision.verdict = HistoryVerdict::Inconclusive("there are too many orders".into())
+                    }
+                    Some(HistoryVerdict::Linearizable) => {}
+                    Some(verdict @ HistoryVerdict::Inconclusive(_)) => decision.verdict = verdict,
+                    Some(verdict) => return Ok(Decision { verdict, ..decision }),
                 }
-                oracle.operations.push(Operation { id, answer: &call.answer, effect, shows });
-                oracle.operations.len() as u32 - 1
-            });
-            oracle.moments.push(Call { invoked: call.invoked, returned: call.returned, operation });
+            }
+            (remaining, allowed) = (hard, allowed.saturating_mul(BUDGET_GROWTH));
         }
-        oracle
-    }
-}
-
-impl Specification for Oracle<'_> {
-    fn initial(&mut self) -> u32 {
-        self.machine.initial()
+        Ok(decision)
     }
 
-    fn effect(&self, operation: u32) -> Effect {
-        self.operations[operation as usize].effect
-    }
-
-    fn apply(&mut self, state: u32, operation: u32) -> Option<u32> {
-        if let Some(after) = self.successors.get(&(state, operation)) {
-            return *after;
-        }
-        let Operation { id, answer, .. } = &self.operations[operation as usize];
-        let after = match self.machine.apply(state, *id) {
-            Ok(applied) => answer.agrees(self.machine.program(), &applied.outputs).then_some(applied.state),
-            Err(fault) => {
-                if matches!(fault.kind, FaultKind::OutOfFuel | FaultKind::TooLarge) {
-                    self.limited.get_or_insert(fault.kind);
+    /// The verdict of a part; `None` if there is more to remember than is allowed.
+    fn search(
+        self,
+        part: &[usize],
+        analysis: &Analysis,
+        remembered_max: u64,
+        decision: &mut Decision,
+    ) -> Result<Option<HistoryVerdict>, Stopped> {
+        // Positions in the part of calls that are steps of their own, so that the explanation can name them.
+        let mut single = BTreeSet::new();
+        loop {
+            self.budget.reserve(part.len() * BYTES_PER_CALL)?;
+            let (mut oracle, steps) = Oracle::new(self, part, analysis, &single)?;
+            let mut budget = LinearizeBudget { remembered_max, stop: &mut || self.budget.check().is_err() };
+            let (result, remembered) = linearize(&steps.timed, &mut oracle, &mut budget);
+            decision.remembered += remembered;
+            self.budget.check()?;
+            let verdict = match (result, oracle.limited) {
+                (Linearized::GivenUp(GivenUp::Stopped), _) => return Err(Stopped),
+                (Linearized::GivenUp(GivenUp::Memory), _) => return Ok(None),
+                (Linearized::Yes(order), _) => {
+                    drop(oracle);
+                    self.confirm(part, &steps.calls_of(part, &order), &mut decision.unrecorded)?
                 }
-                None
-            }
-        };
-        self.successors.insert((state, operation), after);
-        after
-    }
-
-    fn can_agree(&mut self, state: u32, operation: u32) -> bool {
-        let Operation { id, answer, shows, .. } = self.operations[operation as usize];
-        match (self.changes, answer) {
-            (StateChange::Kept, _) => self.apply(state, operation).is_some(),
-            (StateChange::Grown, Answer::OneOf(recorded)) if shows => {
-                self.machine.apply(state, id).map_or(true, |applied| {
-                    let [shown] = &*applied.outputs else { return false };
-                    let can_grow_to = |recorded: &Value| {
-                        recorded.tag() == shown.tag()
-                            && starts_with(&recorded.fields()[0], &shown.fields()[0])
-                    };
-                    recorded.iter().any(can_grow_to)
-                })
-            }
-            _ => true,
+                (Linearized::No(_), Some(kind)) => {
+                    HistoryVerdict::Inconclusive(format!("the machine was stopped: {kind}"))
+                }
+                (Linearized::No(stuck), None) => {
+                    if let Some(failing) = oracle.failing_call(steps.timed[stuck.blocked].operation) {
+                        single.insert(failing);
+                        continue;
+                    }
+                    drop(oracle);
+                    HistoryVerdict::NotLinearizable(Box::new(counterexample(self, part, &steps, &stuck)?))
+                }
+            };
+            return Ok(Some(verdict));
         }
-    }
-}
-
-/// What an operation with this answer does to any state, and whether it only returns a part of the state. `outcomes`
-/// are those of its input.
-fn effect(
-    program: &Program,
-    outcomes: Option<&Vec<Outcome>>,
-    answer: &Answer,
-) -> (Effect, StateChange, bool) {
-    let Some(outcomes) = outcomes else { return (Effect::Changes, StateChange::Changed, false) };
-    let is_possible = |outcome: &&Outcome| outcome.output.is_none_or(|tag| answer.may_be(program, tag));
-    let possible: Vec<&Outcome> = outcomes.iter().filter(is_possible).collect();
-    let count = |after| possible.iter().filter(|outcome| outcome.state == after).count();
-    let (kept, anew, grown) = (count(StateChange::Kept), count(StateChange::Anew), count(StateChange::Grown));
-    if kept == possible.len() {
-        (Effect::Reads, StateChange::Kept, possible.iter().all(|outcome| outcome.returns_field))
-    } else if outcomes.iter().all(|outcome| outcome.state == StateChange::Anew && !outcome.reads_state) {
-        (Effect::Overwrites, StateChange::Anew, false)
-    } else if anew == 1 && (possible.len() == 1 || *answer == Answer::Any && kept + anew == possible.len()) {
-        (Effect::Sets, StateChange::Anew, false)
-    } else {
-        let after = if kept + grown == possible.len() { StateChange::Grown } else { StateChange::Changed };
-        (Effect::Changes, after, false)
-    }
-}
-
-/// Whether a string or list can grow to `whole` from `part`.
-fn starts_with(whole: &Value, part: &Value) -> bool {
-    match (whole, part) {
-        (Value::Str(whole), Value::Str(part)) => whole.starts_with(&**part),
-        (Value::List(whole), Value::List(part)) => whole.starts_with(part),
-        _ => whole == part,
     }
 }

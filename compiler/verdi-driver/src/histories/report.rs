@@ -1,7 +1,5 @@
 //! The results for histories, which the renderers show.
 
-use verdi_diagnostics::Span;
-
 /// The result for a history.
 #[derive(Clone, Debug)]
 pub struct HistoryReport {
@@ -17,7 +15,7 @@ pub struct HistoryReport {
     pub failed: usize,
     /// The number of entries that are not about operations.
     pub passed_over: usize,
-    /// The number of operations whose answer was not recorded or cannot be compared with that of the machine.
+    /// The number of operations whose answer was not recorded. Such a history is never linearizable.
     pub not_compared: usize,
     /// The number of independent parts that were searched, such as one for each key.
     pub parts: usize,
@@ -25,6 +23,27 @@ pub struct HistoryReport {
     pub remembered: u64,
     /// The verdict.
     pub verdict: HistoryVerdict,
+    /// What the verdict depends on, besides the entries.
+    pub notes: Vec<String>,
+}
+
+impl HistoryReport {
+    /// The report of a file that is not read yet.
+    pub(super) fn unread(file: String, machine: String) -> Self {
+        Self {
+            file,
+            machine,
+            calls: 0,
+            open: 0,
+            failed: 0,
+            passed_over: 0,
+            not_compared: 0,
+            parts: 0,
+            remembered: 0,
+            verdict: HistoryVerdict::Inconclusive("the history is not read yet".into()),
+            notes: Vec::new(),
+        }
+    }
 }
 
 /// Whether a history is linearizable.
@@ -56,8 +75,8 @@ pub struct Counterexample {
     pub next: Vec<Candidate>,
     /// The blocked operation: no order includes it before it returns.
     pub blocked: String,
-    /// The entry of its invocation.
-    pub line: Span,
+    /// The line of its invocation.
+    pub line: usize,
 }
 
 /// An operation in time.

@@ -2,27 +2,76 @@
 
 use super::edn::Term;
 use verdi_core::{Ctor, DataStyle, Program, Ty, TyId, Value};
+use verdi_diagnostics::render::clip;
+
+/// The most characters of a term that a message shows.
+const SHOWN_MAX: usize = 60;
+
+/// Up to this size, every whole number has a double of its own.
+const EXACT: u64 = 1 << 53;
 
 impl Term {
+    /// The number, if it is a whole one. Tools that store numbers as doubles write `1.0` for `1`.
+    pub(super) fn whole(&self) -> Option<i64> {
+        match self {
+            Self::Int(n) => Some(*n),
+            Self::Number(text) => {
+                let (whole, _) = text
+                    .split_once('.')
+                    .filter(|(_, fraction)| fraction.bytes().all(|digit| digit == b'0'))?;
+                whole.parse().ok().filter(|n: &i64| n.unsigned_abs() < EXACT)
+            }
+            _ => None,
+        }
+    }
+
+    /// The term as the name of a process, a function or a key.
+    pub(super) fn name(&self) -> Option<String> {
+        match self {
+            Self::Keyword(name) | Self::Text(name) => Some(name.clone()),
+            _ => self.whole().map(|n| n.to_string()),
+        }
+    }
+
+    /// The value of a field of an input or an output. Here, an int may also stand for its digits.
+    ///
+    /// # Errors
+    /// The term does not represent a value of this type.
+    pub(super) fn field(&self, program: &Program, ty: TyId) -> Result<Value, String> {
+        self.value(program, ty).or_else(|wrong| match self {
+            Self::Int(n) => Self::Text(n.to_string()).value(program, ty).map_err(|_| wrong),
+            _ => Err(wrong),
+        })
+    }
+
     /// The value of a type that the term represents. `nil` is `None`, and any other term may also be the content of a
     /// `Some`.
     ///
     /// # Errors
     /// The term does not represent a value of this type.
-    pub(super) fn value(&self, program: &Program, ty: TyId) -> Result<Value, String> {
+    fn value(&self, program: &Program, ty: TyId) -> Result<Value, String> {
         let wrong = || format!("{} is not a value of type `{}`", self.show(), program.ty_name(ty));
         let all = |terms: &[Term], ty: TyId| -> Result<Vec<Value>, String> {
             terms.iter().map(|term| term.value(program, ty)).collect()
         };
+        let distinct = |value: Value, len: usize| match &value {
+            Value::Set(items) if items.len() < len => {
+                Err(format!("{} has the same element twice", self.show()))
+            }
+            Value::Map(pairs) if pairs.len() < len => Err(format!("{} has the same key twice", self.show())),
+            _ => Ok(value),
+        };
         match (program.types.get(ty), self) {
             (Ty::Bool, Self::Bool(value)) => Ok(Value::Bool(*value)),
-            (Ty::Int, Self::Int(value)) => Ok(Value::Int(*value)),
+            (Ty::Int, term) => term.whole().map(Value::Int).ok_or_else(wrong),
             (Ty::Str, Self::Text(text) | Self::Keyword(text) | Self::Number(text)) => Ok(Value::text(text)),
             (Ty::List(ty), Self::List(terms)) => Ok(Value::list(all(terms, *ty)?)),
-            (Ty::Set(ty), Self::List(terms) | Self::Set(terms)) => Ok(Value::set(all(terms, *ty)?)),
+            (Ty::Set(ty), Self::List(terms) | Self::Set(terms)) => {
+                distinct(Value::set(all(terms, *ty)?), terms.len())
+            }
             (Ty::Map(key, ty), Self::Map(pairs)) => {
-                let pairs = pairs.iter().map(|(k, v)| Ok((k.value(program, *key)?, v.value(program, *ty)?)));
-                Ok(Value::map(pairs.collect::<Result<_, String>>()?))
+                let values = pairs.iter().map(|(k, v)| Ok((k.value(program, *key)?, v.value(program, *ty)?)));
+                distinct(Value::map(values.collect::<Result<_, String>>()?), pairs.len())
             }
             (Ty::Data(id), term) => {
                 let data = program.types.data(*id);
@@ -56,7 +105,7 @@ impl Term {
     pub(super) fn fields(&self, program: &Program, ctor: &Ctor) -> Option<Result<Vec<Value>, String>> {
         let terms: Vec<&Self> = match self {
             Self::List(terms) => terms.iter().collect(),
-            Self::Map(pairs) => {
+            Self::Map(pairs) if pairs.len() == ctor.fields.len() => {
                 let get = |label: &str| {
                     pairs.iter().find(|(key, _)| matches!(key, Self::Keyword(name) | Self::Text(name) if plain(name) == plain(label)))
                 };
@@ -71,10 +120,10 @@ impl Term {
         (terms.len() == ctor.fields.len()).then(|| fields.collect())
     }
 
-    /// The term as text.
+    /// The term as a short text.
     pub(super) fn show(&self) -> String {
-        let all = |terms: &[Self]| terms.iter().map(Self::show).collect::<Vec<_>>().join(" ");
-        match self {
+        let all = |terms: &[Self]| terms.iter().take(SHOWN_MAX).map(Self::show).collect::<Vec<_>>().join(" ");
+        let text = match self {
             Self::Nil => "nil".into(),
             Self::Bool(value) => value.to_string(),
             Self::Int(n) => n.to_string(),
@@ -83,8 +132,15 @@ impl Term {
             Self::Keyword(name) => format!(":{name}"),
             Self::List(terms) => format!("[{}]", all(terms)),
             Self::Set(terms) => format!("#{{{}}}", all(terms)),
-            Self::Map(_) => "{…}".into(),
-        }
+            Self::Map(pairs) => {
+                let pairs = pairs
+                    .iter()
+                    .take(SHOWN_MAX)
+                    .map(|(key, value)| format!("{} {}", key.show(), value.show()));
+                format!("{{{}}}", pairs.collect::<Vec<_>>().join(", "))
+            }
+        };
+        clip(&text, SHOWN_MAX, false)
     }
 }
 

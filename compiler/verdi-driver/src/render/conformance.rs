@@ -48,7 +48,10 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
             Paint::Good,
             "held",
             &format!("{invariants}, checked in {}", amount(report.worlds_checked, "world")),
-            &[],
+            report
+                .is_sampled
+                .then(|| "other worlds were left out; `--every 1` checks all".to_owned())
+                .as_slice(),
         );
     }
     if !report.skipped.is_empty() {
@@ -64,6 +67,9 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
         vec![format!("{} of {}", amount(report.events, "event"), amount(report.nodes as u64, "node"))];
     if report.undone > 0 {
         work.push(format!("{} undone by crashes", grouped(report.undone)));
+    }
+    if report.torn > 0 {
+        work.push(format!("{} cut off", grouped(report.torn)));
     }
     if report.assumed > 0 {
         work.push(format!("{} assumed", grouped(report.assumed)));

@@ -4,14 +4,17 @@ use crate::histories::{Counterexample, HistoryReport, HistoryVerdict, Lane};
 use crate::numbers::amount;
 use crate::report::Exit;
 use serde_json::{Value as Json, json};
-use verdi_diagnostics::render::{Paint, Style, json as diagnostics_json};
+use verdi_diagnostics::render::{Paint, Style, clip, json as diagnostics_json};
 use verdi_diagnostics::{Diagnostic, Files};
 
 /// The number of columns for each moment.
 const MOMENT: usize = 2;
 
+/// The most columns for a value or a state. JSON has all of it.
+const COLUMNS_MAX: usize = 400;
+
 /// One line for a history. If it is not linearizable, also a diagram that shows why.
-pub fn history_text(files: &Files, report: &HistoryReport, style: &Style) -> String {
+pub fn history_text(report: &HistoryReport, style: &Style) -> String {
     let (paint, verdict) = match &report.verdict {
         HistoryVerdict::Linearizable => (Paint::Good, "linearizable"),
         HistoryVerdict::NotLinearizable(_) => (Paint::Bad, "not linearizable"),
@@ -35,19 +38,22 @@ pub fn history_text(files: &Files, report: &HistoryReport, style: &Style) -> Str
             &format!("  {answers} not compared: the history does not record their values\n"),
         );
     }
+    for note in &report.notes {
+        text += &format!("  {}\n", style.paint(Paint::Doubt, note));
+    }
     match &report.verdict {
         HistoryVerdict::Linearizable => {}
         HistoryVerdict::NotLinearizable(counterexample) => {
-            text += &counterexample_text(files, counterexample, style)
+            text += &counterexample_text(&report.file, counterexample, style)
         }
         HistoryVerdict::Inconclusive(reason) => text += &format!("  {reason}\n"),
     }
     text
 }
 
-fn counterexample_text(files: &Files, counterexample: &Counterexample, style: &Style) -> String {
-    let (line, _) = files.position(counterexample.line.file, counterexample.line.start);
-    let place = format!("{}:{line}", files.name(counterexample.line.file));
+fn counterexample_text(file: &str, counterexample: &Counterexample, style: &Style) -> String {
+    let counterexample = &printable(counterexample, style);
+    let place = format!("{file}:{}", counterexample.line);
     let mut text = format!(
         "\n  no order explains the history up to the return of {} ({place})\n\n",
         counterexample.blocked
@@ -89,6 +95,28 @@ fn counterexample_text(files: &Files, counterexample: &Counterexample, style: &S
         text += &format!("    process {}: {}  {}\n", next.process, next.text, style.paint(Paint::Bad, &why));
     }
     text + "\n"
+}
+
+/// A counterexample whose texts from the history are short, and cannot control the terminal.
+fn printable(counterexample: &Counterexample, style: &Style) -> Counterexample {
+    let mut copy = counterexample.clone();
+    let texts = [&mut copy.state, &mut copy.blocked]
+        .into_iter()
+        .chain(copy.lanes.iter_mut().flat_map(|lane| [&mut lane.process, &mut lane.text]))
+        .chain(
+            copy.order
+                .iter_mut()
+                .flat_map(|placed| [&mut placed.process, &mut placed.text, &mut placed.state]),
+        )
+        .chain(
+            copy.next
+                .iter_mut()
+                .flat_map(|next| [&mut next.process, &mut next.text, &mut next.recorded, &mut next.machine]),
+        );
+    for text in texts {
+        *text = clip(&text.replace(char::is_control, "?"), COLUMNS_MAX, style.ascii);
+    }
+    copy
 }
 
 /// An operation as a bar. The right end is open if the operation never returned or returned later.
@@ -139,13 +167,13 @@ pub fn histories_exit(all: &[HistoryReport], wrong: bool) -> Exit {
 pub fn histories_json(files: &Files, diagnostics: &[Diagnostic], all: &[HistoryReport], exit: Exit) -> Json {
     json!({
         "version": 1,
-        "histories": all.iter().map(|report| history_json(files, report)).collect::<Vec<_>>(),
+        "histories": all.iter().map(history_json).collect::<Vec<_>>(),
         "diagnostics": diagnostics_json(files, diagnostics),
         "exit_code": exit.code(),
     })
 }
 
-fn history_json(files: &Files, report: &HistoryReport) -> Json {
+fn history_json(report: &HistoryReport) -> Json {
     let mut value = json!({
         "file": report.file,
         "machine": report.machine,
@@ -156,6 +184,7 @@ fn history_json(files: &Files, report: &HistoryReport) -> Json {
         "not_compared": report.not_compared,
         "parts": report.parts,
         "remembered": report.remembered,
+        "notes": report.notes,
     });
     match &report.verdict {
         HistoryVerdict::Linearizable => value["verdict"] = "linearizable".into(),
@@ -165,13 +194,13 @@ fn history_json(files: &Files, report: &HistoryReport) -> Json {
         }
         HistoryVerdict::NotLinearizable(counterexample) => {
             value["verdict"] = "not linearizable".into();
-            value["stuck"] = counterexample_json(files, counterexample);
+            value["stuck"] = counterexample_json(counterexample);
         }
     }
     value
 }
 
-fn counterexample_json(files: &Files, counterexample: &Counterexample) -> Json {
+fn counterexample_json(counterexample: &Counterexample) -> Json {
     let order = counterexample.order.iter().map(|placed| {
         json!({ "place": placed.place, "process": placed.process, "operation": placed.text, "state": placed.state })
     });
@@ -186,7 +215,7 @@ fn counterexample_json(files: &Files, counterexample: &Counterexample) -> Json {
     });
     json!({
         "operation": counterexample.blocked,
-        "line": files.position(counterexample.line.file, counterexample.line.start).0,
+        "line": counterexample.line,
         "order": order.collect::<Vec<_>>(),
         "order_length": counterexample.order_length,
         "state": counterexample.state,

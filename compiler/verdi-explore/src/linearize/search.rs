@@ -83,18 +83,16 @@ impl<'s, S: Specification> Search<'s, S> {
     }
 
     pub(super) fn run(&mut self, budget: &mut LinearizeBudget<'_>) -> SearchEnd {
-        let mut tries: u32 = 0;
         self.read();
         if self.is_hopeless(usize::MAX) {
             return SearchEnd::NoOrder(self.blamed);
         }
         self.choose();
         while let Some((end, _)) = self.timeline.first_return().filter(|(end, _)| *end <= self.goal) {
-            tries = tries.wrapping_add(1);
-            if tries.is_multiple_of(1024) && (budget.stop)() {
+            if (budget.stop)() {
                 return SearchEnd::GivenUp(GivenUp::Stopped);
             }
-            if self.visited.len() >= budget.remembered_max || self.visited.bytes() >= budget.bytes_max {
+            if self.visited.len() >= budget.remembered_max {
                 return SearchEnd::GivenUp(GivenUp::Memory);
             }
             if self.choices.len() > self.from {
@@ -117,6 +115,11 @@ impl<'s, S: Specification> Search<'s, S> {
 
     fn after(&mut self, state: u32, call: usize) -> Option<u32> {
         self.spec.apply(state, self.calls[call].operation)
+    }
+
+    /// Whether a call follows one that is not taken yet.
+    fn has_to_wait(&self, call: usize) -> bool {
+        self.calls[call].follows && !self.timeline.is_lifted(call - 1)
     }
 
     /// Takes all calls that only read and whose answers agree.
@@ -155,7 +158,8 @@ impl<'s, S: Specification> Search<'s, S> {
         let mut found = Vec::new();
         for call in self.timeline.returning().chain(self.timeline.open(end)).collect::<Vec<_>>() {
             let effect = self.effect(call);
-            if effect == Effect::Reads || is_unseen && effect == Effect::Overwrites {
+            if effect == Effect::Reads || is_unseen && effect == Effect::Overwrites || self.has_to_wait(call)
+            {
                 continue;
             }
             let Some(after) = self.after(self.state, call) else { continue };
@@ -270,6 +274,7 @@ impl<'s, S: Specification> Search<'s, S> {
     pub(super) fn dead_end(&self) -> DeadEnd {
         let (end, blocked) = self.timeline.first_return().unwrap_or_default();
         let mut candidates: Vec<usize> = self.timeline.returning().chain(self.timeline.open(end)).collect();
+        candidates.retain(|call| !self.has_to_wait(*call));
         candidates.sort_by_key(|call| self.calls[*call].invoked);
         DeadEnd { blocked, order: self.order(), state: self.state, candidates }
     }

@@ -5,7 +5,11 @@ use indexmap::{IndexMap, IndexSet};
 use rustc_hash::FxHashMap;
 
 /// The calls that always lead to the same state, and that state; `None` if it is unknown.
-fn writes(calls: &[Call], spec: &mut impl Specification) -> Vec<(usize, Option<u32>)> {
+fn writes(
+    calls: &[Call],
+    spec: &mut impl Specification,
+    stop: &mut dyn FnMut() -> bool,
+) -> Option<Vec<(usize, Option<u32>)>> {
     let writes = |spec: &mut _, call: &Call| {
         matches!(Specification::effect(spec, call.operation), Effect::Overwrites | Effect::Sets)
     };
@@ -14,11 +18,15 @@ fn writes(calls: &[Call], spec: &mut impl Specification) -> Vec<(usize, Option<u
         all.iter().map(|call| (calls[*call].operation, calls[*call].returned.is_some())).collect();
     let mut found = FxHashMap::default();
     let mut states = IndexSet::from([spec.initial()]);
-    let mut tried = 0;
+    let (mut tried, mut is_stopped) = (0, false);
     // Every reached state may make further operations possible.
     while let Some(&state) = states.get_index(tried) {
         tried += 1;
         remaining.retain(|operation, has_returned| {
+            is_stopped |= stop();
+            if is_stopped {
+                return false;
+            }
             let after = spec.apply(state, *operation).filter(|after| *after != state || *has_returned);
             if let Some(after) = after {
                 found.insert(*operation, after);
@@ -29,13 +37,17 @@ fn writes(calls: &[Call], spec: &mut impl Specification) -> Vec<(usize, Option<u
     }
     let is_all = calls.iter().all(|call| spec.effect(call.operation) != Effect::Changes);
     let writes = all.into_iter().map(|call| (call, found.get(&calls[call].operation).copied()));
-    writes.filter(|(_, after)| after.is_some() || !is_all).collect()
+    (!is_stopped).then(|| writes.filter(|(_, after)| after.is_some() || !is_all).collect())
 }
 
 /// For each call that reads, the writes that may be the last one before it: no other write lies completely
-/// between the two, and the read can give its answer after it.
-pub(super) fn sources(calls: &[Call], spec: &mut impl Specification) -> Vec<Vec<usize>> {
-    let mut writes = writes(calls, spec);
+/// between the two, and the read can give its answer after it. `None` if `stop` ends the work.
+pub(super) fn sources(
+    calls: &[Call],
+    spec: &mut impl Specification,
+    stop: &mut dyn FnMut() -> bool,
+) -> Option<Vec<Vec<usize>>> {
+    let mut writes = writes(calls, spec, stop)?;
     writes.sort_unstable_by_key(|(call, _)| calls[*call].invoked);
     // `ends`: for each write, the latest return among it and the earlier ones. `can_begin`: by return, the
     // latest invocation so far.
@@ -47,7 +59,10 @@ pub(super) fn sources(calls: &[Call], spec: &mut impl Specification) -> Vec<Vec<
     let can_begin = running_max(returns.iter().map(|(_, invoked)| *invoked));
     let mut sources = vec![Vec::new(); calls.len()];
     for (read, call) in calls.iter().enumerate() {
-        let Call { invoked, returned: Some(returned), operation } = *call else { continue };
+        let Call { invoked, returned: Some(returned), operation, .. } = *call else { continue };
+        if stop() {
+            return None;
+        }
         if spec.effect(operation) != Effect::Reads {
             continue;
         }
@@ -61,7 +76,7 @@ pub(super) fn sources(calls: &[Call], spec: &mut impl Specification) -> Vec<Vec<
             can_be_last.filter(|(_, after)| after.is_none_or(|after| spec.can_agree(after, operation)));
         sources[read] = can_agree.map(|(write, _)| write).collect();
     }
-    sources
+    Some(sources)
 }
 
 fn running_max(moments: impl Iterator<Item = u64>) -> Vec<u64> {

@@ -2,7 +2,11 @@
 
 use super::Call;
 use super::timeline::Moment;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxBuildHasher, FxHashMap};
+use std::hash::BuildHasher;
+
+/// The number of hash tables. A single one would need as much memory again at the moment when it grows.
+const SHARDS: usize = 61;
 
 /// See the module documentation. Calls are identified by their positions in the history.
 pub(super) struct VisitedSets {
@@ -15,10 +19,9 @@ pub(super) struct VisitedSets {
     first: u32,
     open: Vec<u64>,
     /// The taken calls that never returned, and what could be hidden; by the taken calls that returned, and
-    /// the state.
-    visited: FxHashMap<(Returned, u32), Vec<Besides>>,
+    /// the state. Keys are compared exactly.
+    visited: Vec<FxHashMap<(Returned, u32), Vec<Besides>>>,
     sets: u64,
-    bytes: u64,
 }
 
 #[derive(Clone, Copy)]
@@ -47,7 +50,8 @@ impl VisitedSets {
         }
         let words = |bits: u32| vec![0; bits.div_ceil(64) as usize];
         let (returned, open) = (words(returned), words(open));
-        Self { bits, returned, count: 0, first: 0, open, visited: FxHashMap::default(), sets: 0, bytes: 0 }
+        let visited = vec![FxHashMap::default(); SHARDS];
+        Self { bits, returned, count: 0, first: 0, open, visited, sets: 0 }
     }
 
     /// Takes a call, or undoes that.
@@ -82,28 +86,21 @@ impl VisitedSets {
             remaining -= word.count_ones().min(remaining);
             is_partial
         });
-        let returned: Returned = (first_word, words.copied().collect());
-        let size = returned.1.len() + self.open.len();
-        let sets = self.visited.entry((returned, state)).or_default();
+        let key: (Returned, u32) = ((first_word, words.copied().collect()), state);
+        let shard = FxBuildHasher.hash_one(&key) as usize % SHARDS;
+        let sets = self.visited[shard].entry(key).or_insert_with(|| Vec::with_capacity(1));
         let is_within = |set: &[u64]| set.iter().zip(&self.open).all(|(visited, now)| visited & !now == 0);
         if sets.iter().any(|(set, visited)| *visited >= hidden && is_within(set)) {
             return false;
         }
         sets.push((self.open.clone().into(), hidden));
         self.sets += 1;
-        // Includes the entry in the hash table.
-        self.bytes += (size * 8 + 104) as u64;
         true
     }
 
     /// The number of remembered sets.
     pub(super) fn len(&self) -> u64 {
         self.sets
-    }
-
-    /// The approximate size in bytes.
-    pub(super) fn bytes(&self) -> u64 {
-        self.bytes
     }
 }
 

@@ -1,5 +1,10 @@
 //! `check --history`.
 
+mod doubts;
+mod generated;
+#[cfg(target_os = "linux")]
+mod limits;
+
 use crate::{Folder, verdic};
 use std::collections::BTreeMap;
 
@@ -136,7 +141,11 @@ fn errors_in_histories_and_machines_are_reported() {
         "this answer does not belong to an operation",
     );
     assert_error(line, "Register", "there is no input `get`");
-    assert_error("{:process 0, :type :invoke, :f :get, :key 3}", "KV", "3 is not a value of type `string`");
+    assert_error(
+        "{:process 0, :type :invoke, :f :get, :key true}",
+        "KV",
+        "true is not a value of type `string`",
+    );
     assert_error(line, "Nothing", "V0209");
     assert_error(line, "examples/lock_server.verdi", "V0740");
 }
@@ -247,6 +256,8 @@ fn encodings_and_line_ends_are_detected() {
         for saved in [
             text.trim_end().as_bytes().to_vec(),
             text.replace('\n', "\r\n").into_bytes(),
+            text.replace('\n', "\r").into_bytes(),
+            text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
             format!("\u{feff}{text}\n\n").into_bytes(),
             wide(text, u16::to_le_bytes),
             wide(text, u16::to_be_bytes),
@@ -279,8 +290,9 @@ fn independent_keys_are_fields_or_separate_machines() {
 ",
     );
     for machine in ["Register", &keyed] {
-        assert_eq!(summary(text, &[machine]), (YES.into(), [3, 0, 0, 0]), "{machine}");
-        assert_eq!(summary(text.replace("[7 nil]", "[8 nil]").replace("[7 1]}", "[8 1]}"), &[machine]).0, NO);
+        assert_eq!(summary(text, &[machine]), (YES.into(), [2, 1, 0, 0]), "{machine}");
+        let other = text.replace("[7 nil]", "[8 nil]").replace(":read, :value [7 1]", ":read, :value [8 1]");
+        assert_eq!(summary(other, &[machine]).0, NO);
     }
 }
 
@@ -294,7 +306,8 @@ fn a_failed_operation_is_an_answer_or_had_no_effect() {
     };
     let reason = ", :error :connection-refused";
     assert_eq!(summary(cas(reason), &["Register"]), (YES.into(), [1, 1, 0, 0]));
-    assert_eq!(summary(cas(""), &["Register"]), (NO.into(), [2, 0, 0, 0]));
+    assert_eq!(summary(cas(""), &["Register"]), (YES.into(), [1, 1, 0, 0]));
+    assert_eq!(summary(cas(""), &["Register", "--history-fail", "answer"]), (NO.into(), [2, 0, 0, 0]));
     assert_eq!(summary(cas(""), &["Register", "--history-fail", "nothing"]), (YES.into(), [1, 1, 0, 0]));
     assert_eq!(summary(cas(reason), &["Register", "--history-fail", "answer"]), (YES.into(), [1, 1, 0, 0]));
     let acquire = "0 :invoke :acquire nil\n0 :fail :acquire nil\n";
@@ -303,7 +316,7 @@ fn a_failed_operation_is_an_answer_or_had_no_effect() {
 }
 
 #[test]
-fn answers_that_are_not_compared_are_counted() {
+fn a_history_can_be_wrong_whatever_its_unrecorded_answers_were() {
     let get = |answer: &str| {
         format!(
             "0 :invoke :put [\"a\" \"x\"]\n0 :ok :put [\"a\" \"x\"]\n0 :invoke :get \"a\"\n0 :ok :get {answer}\n"
@@ -312,10 +325,12 @@ fn answers_that_are_not_compared_are_counted() {
     assert_eq!(summary(get("\"x\""), &["KV"]), (YES.into(), [2, 0, 0, 0]));
     assert_eq!(summary(get("[\"a\" \"x\"]"), &["KV"]), (YES.into(), [2, 0, 0, 0]));
     assert_eq!(summary(get("\"never written\""), &["KV"]), (NO.into(), [2, 0, 0, 0]));
-    // The answer only repeats the input.
-    assert_eq!(summary(get("\"a\""), &["KV"]), (YES.into(), [2, 0, 0, 1]));
+    // The answer of the `get` only repeats its input.
+    let text = get("\"a\"") + "0 :invoke :put [\"a\" \"y\"]\n0 :ok :put :failed\n";
     let folder = Folder::new();
-    let ended = verdic(&["check", "--history", &folder.file("h", get("\"a\"")), "--as", "KV"]);
+    let machine = folder.file("kv.verdi", COUNTING.replace("| Stored", "| Stored | Failed"));
+    let ended = verdic(&["check", "--history", &folder.file("h", text), "--as", &machine]);
+    assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("1 answer not compared"), "{}", ended.out);
 }
 

@@ -112,3 +112,81 @@ fn invalid_logs_and_programs_are_rejected() {
     assert_eq!(ended.code, 2, "{}{}", ended.out, ended.err);
     assert!(ended.err.contains("not a program that `verdic emit` wrote"), "{}", ended.err);
 }
+
+#[test]
+fn logs_are_read_as_editors_and_shells_save_them() {
+    let folder = Folder::new();
+    let text = std::fs::read_to_string(format!("../../{FIRST}")).expect("the log is there");
+    let marked = format!("\u{feff}{text}");
+    for saved in [
+        text.replace('\n', "\r").into_bytes(),
+        text.replace('\n', "\r\n\r\n").into_bytes(),
+        text.replace('\n', "").into_bytes(),
+        text.replace('\n', "\n\u{feff}").into_bytes(),
+        marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        marked.into_bytes(),
+    ] {
+        let ended = trace_check(&[SERVER, &folder.file("saved.jsonl", saved), SECOND], &[]);
+        assert!(ended.code == 1 && ended.out.contains("12 events"), "{}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
+fn only_an_event_that_a_crash_has_cut_off_is_skipped() {
+    let folder = Folder::new();
+    let text = std::fs::read_to_string(format!("../../{FIRST}")).expect("the log is there");
+    let check = |text: &str| trace_check(&[SERVER, &folder.file("log.jsonl", text), SECOND], &[]);
+    let cut = &text[..text.len() - 20];
+    let reboot = r#"{"node":"Client[0]","n":5,"at":1,"event":"Reboot","sent":0,"outputs":[]}"#;
+    for text in [cut.to_owned(), format!("{cut}{reboot}\n")] {
+        let ended = check(&text);
+        assert!(ended.code == 0 && ended.out.contains("1 cut off"), "{}{}", ended.out, ended.err);
+    }
+    for text in
+        [format!("{cut}\n"), text.replace("\"n\":5,", "\"n\":5"), text.trim_end().replace("\"n\":5,", "n:5,")]
+    {
+        let ended = check(&text);
+        assert!(
+            ended.code == 2 && ended.err.contains("log.jsonl:5 is not JSON"),
+            "{}{}",
+            ended.out,
+            ended.err
+        );
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn a_log_in_a_pipe_is_refused() {
+    let log = std::fs::read(format!("../../{FIRST}")).expect("the log is there");
+    let args = ["trace", "check", FILE, "--system", "LockServ(clients: 2)", SERVER, "/dev/stdin", SECOND];
+    let ended = crate::verdic_with(&args, &log);
+    assert!(ended.code == 2 && ended.err.contains("not a regular file"), "{}{}", ended.out, ended.err);
+}
+
+#[test]
+fn a_restart_hides_nothing() {
+    let folder = Folder::new();
+    let first = std::fs::read_to_string(log_without_duplicate(&folder)).expect("it was written");
+    let reboot =
+        |n| format!("{{\"node\":\"Client[0]\",\"n\":{n},\"event\":\"Reboot\",\"sent\":0,\"outputs\":[]}}\n");
+    for (text, code, expected) in [
+        (format!("{first}{first}"), 0, "4 undone"),
+        (first.replacen("\"sent\":1", "\"sent\":2", 1) + &first, 1, "the model sends 1"),
+        (first.clone() + &reboot(9), 3, "events of Client[0] are missing"),
+        (first.clone() + &reboot(5) + &first, 3, "starts without the data"),
+    ] {
+        let ended = trace_check(&[SERVER, &folder.file("log.jsonl", text), SECOND], &[]);
+        assert!(ended.code == code && ended.out.contains(expected), "{expected}\n{}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
+fn invariants_say_if_worlds_were_left_out() {
+    let folder = Folder::new();
+    let first = log_without_duplicate(&folder);
+    for (every, is_sampled) in [("1", false), ("4", true)] {
+        let ended = trace_check(&[SERVER, &first, SECOND], &["--every", every]);
+        assert_eq!(ended.out.contains("other worlds were left out"), is_sampled, "{}", ended.out);
+    }
+}

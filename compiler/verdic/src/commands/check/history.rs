@@ -2,6 +2,7 @@
 
 use super::{CheckArgs, ReportArgs};
 use crate::console::Console;
+use crate::reporter::ConsoleReporter;
 use std::path::PathBuf;
 use verdi_diagnostics::Diagnostic;
 use verdi_driver::Session;
@@ -38,7 +39,7 @@ pub(super) struct HistoryArgs {
     /// Format of the histories [default: detected from the text]
     #[arg(long, value_enum, requires = "history", value_name = "FORMAT", hide_short_help = true)]
     history_format: Option<HistoryFormat>,
-    /// Meaning of a `fail` without a reason [default: `answer` for `cas`, `nothing` for all others]
+    /// Meaning of a `fail` without a reason [default: `nothing`, but `answer` for a `cas` in logs like Porcupine's]
     #[arg(long, value_enum, requires = "history", value_name = "MEANING", hide_short_help = true)]
     history_fail: Option<Fail>,
 }
@@ -51,7 +52,7 @@ pub(super) fn run(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         format: args.histories.history_format,
         fail: args.histories.history_fail,
         memory: args.options.memory.unwrap_or_else(default_limit),
-        seconds: args.options.time.map(|time| time.as_secs_f64()),
+        time: args.options.time,
     };
     let name = args.histories.machine.as_deref().unwrap_or_default();
     let (mut session, program) = load_machine(&Disk, &args.files, name);
@@ -59,9 +60,10 @@ pub(super) fn run(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         Ok(program) => program,
         Err(diagnostics) => return Ok(finish(args, console, &session, &diagnostics, &[])),
     };
-    let (results, diagnostics) = check_histories(&mut session, program, &options)?;
+    let (results, diagnostics) =
+        check_histories(&mut session, program, &options, &ConsoleReporter::new(console, false))?;
     for result in results.iter().filter(|_| !json) {
-        console.out(&history_text(&session.files, result, &console.style));
+        console.out(&history_text(result, &console.style));
     }
     Ok(finish(args, console, &session, &diagnostics, &results))
 }
