@@ -20,17 +20,20 @@ pub fn history_text(report: &HistoryReport, style: &Style) -> String {
         HistoryVerdict::NotLinearizable(_) => (Paint::Bad, "not linearizable"),
         HistoryVerdict::Inconclusive(_) => (Paint::Doubt, "inconclusive"),
     };
-    let operations = amount(report.calls as u64, "operation");
     let mut text = format!(
-        "{} {} as {}  {operations}, {} open, {} failed, {} skipped, {}\n",
+        "{} {} as {}",
         style.paint(paint, verdict),
         style.paint(Paint::Name, &report.file),
-        report.machine,
-        report.open,
-        report.failed,
-        report.passed_over,
-        amount(report.parts as u64, "part"),
+        report.machine
     );
+    // A history that is not read to its end has no parts.
+    if report.parts > 0 {
+        let (operations, parts) =
+            (amount(report.calls as u64, "operation"), amount(report.parts as u64, "part"));
+        let HistoryReport { open, failed, passed_over, .. } = report;
+        text += &format!("  {operations}, {open} open, {failed} failed, {passed_over} skipped, {parts}");
+    }
+    text += "\n";
     if report.not_compared > 0 {
         let answers = amount(report.not_compared as u64, "answer");
         text += &style.paint(

@@ -32,11 +32,11 @@ impl CallBuilder<'_> {
         }
         let has_value = value.is_some();
         let (asked, value) = self.without_key(open, entry, asked.as_ref(), value.as_ref())?;
-        if open.is_drain {
-            return self.drained(call, entry, value);
-        }
         if open.has_answer && asked != value {
             self.losses.unused(asked, &open.entry)?;
+        }
+        if open.is_drain {
+            return self.drained(call, entry, value);
         }
         let has_place =
             possible.has_fields && matches!(asked, Term::List(terms) if terms.contains(&Term::Nil));

@@ -29,17 +29,16 @@ fn operation(line: &str) -> Option<usize> {
     let mut words = line.split(is_space).filter(|word| !word.is_empty());
     let (mut process, mut kind) = (words.next()?, words.next()?);
     for function in words {
-        let is_process = is_process(process);
-        let is_operation = match kind.strip_prefix(':').map(Kind::of) {
-            Some(Some(_)) if is_process => true,
-            Some(Some(kind)) => kind != Kind::Info && !process.contains(':') && function.starts_with(':'),
-            Some(None) => {
-                is_process && is_logger(&line[..offset(line, process)]) && function.starts_with(':')
-            }
-            None => is_process && Kind::of(kind).is_some() && function.starts_with(':'),
+        let (before, is_keyword) = (&line[..offset(line, process)], function.starts_with(':'));
+        let is_operation = match (is_process(process), kind.strip_prefix(':').map(Kind::of)) {
+            (true, Some(Some(_))) => is_keyword || is_logger(before),
+            (true, Some(None)) => is_keyword && is_logger(before),
+            (true, None) => Kind::of(kind).is_some() && (is_keyword || before.is_empty()),
+            (false, Some(Some(kind))) => is_keyword && kind != Kind::Info && !process.contains(':'),
+            (false, _) => false,
         };
         if is_operation {
-            return Some(offset(line, process));
+            return Some(before.len());
         }
         (process, kind) = (kind, function);
     }

@@ -213,7 +213,6 @@ fn a_line_that_may_be_an_operation_is_not_skipped() {
     for rest in [
         "p1 :invoke :read nil\np1 :ok :read 9",
         "1 :invoke :read nil\n1 :OK :read 9",
-        "1 :invoke :read nil\n1 ok :read 9",
         "10:00 1 :invoke :read nil\n10:01 1 :ok :read 9",
         "1 :invoke :read nil 1 :ok :read 9",
         "1 :invoke :read nil\n1 :ok :read 1 000",
@@ -226,6 +225,8 @@ fn a_line_that_may_be_an_operation_is_not_skipped() {
         summary(format!("{write}INFO the disk is\u{a0}full :info follows"), &["Register"]),
         (YES.into(), [1, 0, 1, 0])
     );
+    assert_code(&format!("{write}1 :invoke :read nil\n1 ok read 9"), "Register", 1);
+    assert_code(&format!("{write}{{:count 5 :ok 3}}\n :process 3 :type :ok :f :read"), "Register", 0);
     let commented = "; jepsen 0 :invoke :write 1\n{:process 1 :type :invoke :f :read} {:process 1 :type :ok :f :read :value 9}";
     assert_code(commented, "Register", 1);
 }

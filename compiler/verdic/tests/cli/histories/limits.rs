@@ -106,3 +106,17 @@ fn operations_that_overlap_no_others_are_not_searched() {
     assert_eq!((&report["verdict"], &report["stuck"]["line"]), (&NO.into(), &1601.into()), "{report}");
     assert!(report["remembered"].as_u64() < Some(10), "{report}");
 }
+
+#[test]
+fn large_states_are_recognized_after_they_were_forgotten() {
+    let filled = (0..1000).map(|n| operation(0, "enqueue", &n.to_string(), &n.to_string()));
+    // Both orders of a pair lead to the same state. The search tries the second ones when it backtracks.
+    let pairs = (0..300).map(|n| {
+        format!("0 :invoke :enqueue 7\n1 :invoke :dequeue nil\n0 :ok :enqueue 7\n1 :ok :dequeue {n}\n")
+    });
+    let text = filled.chain(pairs).collect::<String>() + &operation(0, "dequeue", "nil", "7");
+    let folder = Folder::new();
+    let report = &json(&["--history", &folder.file("queue", text), "--as", "Queue"])["histories"][0];
+    assert_eq!((&report["verdict"], &report["stuck"]["line"]), (&NO.into(), &3201.into()));
+    assert!(report["remembered"].as_u64() < Some(2500), "{}", report["remembered"]);
+}

@@ -108,6 +108,7 @@ pub(super) fn history(random: &mut Random, machine: Machine, keys: u64, with_dra
         free[client] = ended + 100;
         match random.below(if is_sparse { 40 } else { 10 }) {
             0 => {}
+            3..6 if matches!(input, Input::Cas(..)) => {}
             fate @ (1 | 2) if input != Input::Drain => {
                 if fate == 1 {
                     apply(&mut state, &operation);
@@ -122,14 +123,12 @@ pub(super) fn history(random: &mut Random, machine: Machine, keys: u64, with_dra
     for _ in 0..random.below(4) {
         let at = random.below(operations.len() as u64) as usize;
         match &mut operations[at].end {
-            End::Answered(Output::Values(values)) if values.pop().is_none() => {}
+            End::Answered(Output::Values(values)) => {
+                values.pop();
+                values.extend(Some(random.below(4)).filter(|value| *value > 0));
+            }
             End::Answered(output @ Output::Failed) => *output = Output::Done,
             _ => {}
-        }
-        if let End::Answered(Output::Values(values)) = &mut operations[at].end
-            && random.below(2) == 0
-        {
-            values.push(1 + random.below(3));
         }
     }
     operations
