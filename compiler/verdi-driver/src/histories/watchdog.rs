@@ -7,7 +7,7 @@ use super::HistoryOptions;
 use crate::reporter::Reporter;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 use std::time::{Duration, Instant};
 use verdi_machine::resident_bytes;
 
@@ -17,9 +17,14 @@ const INTERVAL: Duration = Duration::from_millis(1);
 /// The time that a check has to end after it was asked to. Then it is left behind.
 const GRACE: Duration = Duration::from_millis(300);
 
-/// The memory that a check may use in any case. The process itself may exceed a small limit, and the allocator keeps
-/// the memory of earlier checks for a while.
+/// The memory that checks may use in any case: the process itself may exceed a small limit.
 const BYTES_MIN: u64 = 8 << 20;
+
+/// The size of the process before the first check.
+static RESIDENT_AT_FIRST: LazyLock<u64> = LazyLock::new(resident_bytes);
+
+/// The allocator takes memory from the system in pages of this size.
+const PAGE_BYTES: u64 = 2 << 20;
 
 /// Smaller allocations are left to the watchdog.
 const RESERVED_MIN: usize = 1 << 20;
@@ -44,6 +49,8 @@ pub(super) struct Stopped;
 pub(super) struct Budget {
     reached: OnceLock<Limit>,
     resident_max: AtomicU64,
+    /// The memory that earlier checks have freed, and that the allocator keeps for this one.
+    inherited: u64,
 }
 
 impl Budget {
@@ -54,9 +61,8 @@ impl Budget {
 
     /// Whether the check may go on and allocate so much at once.
     pub(super) fn reserve(&self, bytes: usize) -> Result<(), Stopped> {
-        if bytes >= RESERVED_MIN
-            && resident_bytes() + bytes as u64 > self.resident_max.load(Ordering::Relaxed)
-        {
+        let needed = || (resident_bytes() + bytes as u64).saturating_sub(self.inherited);
+        if bytes >= RESERVED_MIN && needed() > self.resident_max.load(Ordering::Relaxed) {
             self.reached.get_or_init(|| Limit::Memory);
         }
         self.check()
@@ -80,9 +86,12 @@ pub(super) fn watch<T: Send + 'static>(
     if reporter.stop() {
         return Ok((None, Some(Limit::Interrupt)));
     }
-    let allowed = |resident: u64| options.memory.max(resident + BYTES_MIN);
+    let (limit, resident) = (options.memory.max(*RESIDENT_AT_FIRST + BYTES_MIN), resident_bytes());
+    // An earlier check may have left the process at its limit.
+    let allowed = |resident: u64| limit.max(resident + PAGE_BYTES);
+    let inherited = resident.saturating_sub(*RESIDENT_AT_FIRST);
     let budget =
-        Arc::new(Budget { reached: OnceLock::new(), resident_max: allowed(resident_bytes()).into() });
+        Arc::new(Budget { reached: OnceLock::new(), resident_max: allowed(resident).into(), inherited });
     let (sender, published) = mpsc::channel();
     let worker = std::thread::Builder::new().stack_size(STACK_BYTES).spawn({
         let budget = Arc::clone(&budget);
