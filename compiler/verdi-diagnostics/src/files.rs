@@ -54,7 +54,11 @@ struct File {
 impl File {
     fn line_starts(&self) -> &[u32] {
         self.line_starts.get_or_init(|| {
-            std::iter::once(0).chain(self.text.match_indices('\n').map(|(at, _)| at as u32 + 1)).collect()
+            // A byte order mark is in no column.
+            let first = self.text.len() - self.text.strip_prefix('\u{feff}').unwrap_or(&self.text).len();
+            std::iter::once(first as u32)
+                .chain(self.text.match_indices('\n').map(|(at, _)| at as u32 + 1))
+                .collect()
         })
     }
 }
@@ -128,6 +132,14 @@ mod tests {
         assert_eq!(files.position(id, 3), (1, 3));
         assert_eq!(files.position(id, 5), (2, 1));
         assert_eq!(files.position(id, 999), (2, 1));
+    }
+
+    #[test]
+    fn a_byte_order_mark_is_not_part_of_the_first_line() {
+        let mut files = Files::new();
+        let id = files.add("a.verdi", "\u{feff}one two");
+        assert_eq!((files.position(id, 0), files.position(id, 7)), ((1, 1), (1, 5)));
+        assert_eq!(files.slice(files.line(id, 1)), "one two");
     }
 
     #[test]

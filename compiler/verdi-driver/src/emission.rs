@@ -84,7 +84,7 @@ fn doc_before(files: &Files, span: Span) -> Vec<String> {
     let mut lines: Vec<String> = text[..start]
         .lines()
         .rev()
-        .map_while(|line| line.trim_start().strip_prefix("///"))
+        .map_while(|line| line.trim_start_matches('\u{feff}').trim_start().strip_prefix("///"))
         .map(|line| line.strip_prefix(' ').unwrap_or(line).trim_end().to_owned())
         .collect();
     lines.reverse();

@@ -66,7 +66,7 @@ pub(crate) fn run_test(
     })
 }
 
-/// Runs a script on the system of a check. `name` is the file that `text` is from. The inner error is what is wrong
+/// Runs a script on the system of a check. `name` is the file that `script` is from. The inner error is what is wrong
 /// with the script.
 ///
 /// # Errors
@@ -76,12 +76,15 @@ pub fn run_script(
     check: &hir::Check,
     options: &CheckOptions,
     name: &str,
-    text: &str,
+    script: impl AsRef<[u8]>,
 ) -> anyhow::Result<Result<RunReport, Vec<Diagnostic>>> {
     let other_network = lowering_options(session, options).map_err(anyhow::Error::msg)?.network;
     let network = other_network.or(check.network);
-    let file = session.files.add(name, text);
-    let (steps, mut diagnostics) = verdi_syntax::parse_steps(file, text);
+    let file = match session.add_text(name, script.as_ref()) {
+        Ok(file) => file,
+        Err(error) => return Ok(Err(vec![*error])),
+    };
+    let (steps, mut diagnostics) = verdi_syntax::parse_steps(file, session.files.text(file));
     let (steps, more) = verdi_hir::check_steps(&session.program, &check.subject, network, &steps);
     diagnostics.extend(more);
     if diagnostics.iter().any(Diagnostic::is_error) {

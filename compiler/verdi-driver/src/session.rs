@@ -148,25 +148,20 @@ impl Session {
                 if meant != path && fs.read(&meant).is_ok() {
                     report = report.note(format!("did you mean `{}`?", meant.display()));
                 }
-                if error.kind() == ErrorKind::IsADirectory {
-                    report = report.note(format!("name its files: `{}`", path.join("*.verdi").display()));
-                }
                 self.diagnostics.push(report);
                 return None;
             }
         };
-        let file = FileId(self.files.ids().count() as u32);
-        let text = match verdi_syntax::decode(file, &bytes) {
-            Ok(text) => text,
-            Err(diagnostic) => {
-                self.files.add(&*name, "");
-                self.diagnostics.push(*diagnostic);
-                return None;
-            }
-        };
-        self.files.add(&*name, text);
+        let file = self.add_text(&name, &bytes).map_err(|error| self.diagnostics.push(*error)).ok()?;
         self.parse(file, Some(canonical), root);
         Some(file)
+    }
+
+    /// Adds the text of a program or script to the files.
+    pub(crate) fn add_text(&mut self, name: &str, bytes: &[u8]) -> Result<FileId, Box<Diagnostic>> {
+        let text = verdi_syntax::decode(FileId(self.files.ids().count() as u32), bytes);
+        let file = self.files.add(name, text.as_deref().unwrap_or(""));
+        text.map(|_| file)
     }
 
     fn parse(&mut self, file: FileId, path: Option<PathBuf>, root: bool) {
@@ -237,10 +232,14 @@ impl Session {
 
     /// What can be written at the place of a name of a file.
     pub fn complete(fs: &dyn FileSystem, path: &Path, name: Range<u32>) -> Completion {
-        let session = Self::open_all(fs, &[path.to_owned()], &[]);
-        let file = session.roots.first().copied();
-        let name = file.map(|file| Span::new(file, name.start, name.end));
-        name.map(|name| verdi_hir::complete(&session.sources(), name)).unwrap_or_default()
+        let with = |needed: &[&str]| {
+            let session = Self::open_all(fs, &[path.to_owned()], needed);
+            let name = session.roots.first().map(|file| Span::new(*file, name.start, name.end));
+            name.map(|name| verdi_hir::complete(&session.sources(), name)).unwrap_or_default()
+        };
+        let found = with(&[]);
+        // The library's transformers and their networks are loaded only if the text names them, which it does not yet.
+        if found.names_subject { with(&stdlib::transformers().collect::<Vec<_>>()) } else { found }
     }
 
     fn sources(&self) -> Vec<Source<'_>> {

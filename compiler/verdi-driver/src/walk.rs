@@ -4,12 +4,14 @@
 //! address, and is all that a client has to remember.
 
 mod growth;
+mod opening;
 mod refinement;
 mod step_text;
 mod test_text;
 mod view;
 
 pub use growth::growth;
+pub use opening::{Opening, opening, path_of_row};
 
 use crate::check::prepare::{Prepared, lowering_options, prepare};
 use crate::options::CheckOptions;

@@ -127,7 +127,7 @@ fn what_users_write_stays_text_in_a_junit_report() {
     assert_eq!(unfit_junit(&xml), Vec::<String>::new());
     let document = roxmltree::Document::parse(&xml).unwrap();
     let case = document.descendants().find(|node| node.has_tag_name("testcase")).unwrap();
-    assert_eq!(case.attribute("name"), Some("a <b> & ]]> \" \u{fffd} \t tab: mutual_exclusion"));
+    assert_eq!(case.attribute("name"), Some("a <b> & ]]> \" \\u{7} \t tab: mutual_exclusion"));
     assert!(case.children().any(|child| child.has_tag_name("failure")), "{xml}");
 }
 

@@ -33,6 +33,7 @@ use rustc_hash::FxHashMap;
 use succession::Succession;
 use upgrade::Upgrade;
 use verdi_core::{KindId, Value};
+use verdi_diagnostics::render::markdown::doc_comment;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_hir::hir::{self, Ty, TyParamId};
 use verdi_hir::lower::LoweredSystem;
@@ -223,10 +224,8 @@ impl<'a> Emitter<'a> {
 
     /// The doc comment for the declaration at a span. Without one in the source this is `otherwise`, if that is not empty.
     fn doc(&self, span: Span, otherwise: &str) -> String {
-        let mut lines = (self.doc_at)(span);
-        if lines.is_empty() && !otherwise.is_empty() {
-            lines.push(otherwise.to_owned());
-        }
-        lines.iter().map(|line| format!("///{}{line}\n", if line.is_empty() { "" } else { " " })).collect()
+        let written = (self.doc_at)(span);
+        let doc = if written.is_empty() { otherwise.to_owned() } else { doc_comment(&written.join("\n")) };
+        doc.lines().map(|line| format!("///{}{line}\n", if line.is_empty() { "" } else { " " })).collect()
     }
 }

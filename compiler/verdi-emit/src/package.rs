@@ -5,6 +5,7 @@ use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use rustc_hash::FxHashSet;
 use std::collections::BTreeMap;
 use verdi_diagnostics::Diagnostic;
+use verdi_diagnostics::render::printable;
 use verdi_hir::hir;
 use verdi_hir::lower::LoweredSystem;
 
@@ -48,11 +49,11 @@ impl Package {
         let system = &applied.core.name;
         let library = name.replace('-', "_");
         let path = if let Runtime::Path(path) = runtime { path } else { "runtime" };
-        let manifest = MANIFEST.replace("{name}", name).replace("{runtime}", path);
+        let manifest = MANIFEST.replace("{name}", name).replace("{runtime}", &toml_escaped(path));
         let main = format!(
             "//! Runs nodes of the system `{system}`, and sends them commands. See `{name} --help`.\n\nfn main() -> std::process::ExitCode {{ verdi_runtime::main::<{library}::Member>() }}\n"
         );
-        let mut readme = README.replace("{name}", name).replace("{system}", system);
+        let mut readme = README.replace("{name}", name).replace("{system}", &printable(system));
         if let Some(own) = &modules.own {
             readme.push_str(&OWN.replace("{own}", own));
         }
@@ -75,6 +76,16 @@ impl Package {
         }
         Ok(Self { files, own, notes: modules.notes })
     }
+}
+
+/// Text for the inside of a string of TOML.
+fn toml_escaped(text: &str) -> String {
+    let escaped = |c: char| match c {
+        '"' | '\\' => format!("\\{c}"),
+        c if c.is_control() => format!("\\u{:04x}", u32::from(c)),
+        c => c.to_string(),
+    };
+    text.chars().map(escaped).collect()
 }
 
 /// The content of a file of `verdi-runtime` for a copy, which needs no dependencies for tests.
@@ -290,7 +301,8 @@ pub(crate) fn format(text: &str) -> String {
         {
             spaced.push('\n');
         }
-        spaced.push_str(line);
+        // Literals are escaped already. This is for comments, in which rustc refuses a change of direction.
+        spaced.push_str(&printable(line));
         spaced.push('\n');
         before = line;
     }

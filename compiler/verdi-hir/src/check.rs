@@ -25,6 +25,7 @@ mod foreign_words;
 mod handlers;
 mod holes;
 mod imports;
+mod index;
 mod infer;
 mod lints;
 mod method;
@@ -148,6 +149,7 @@ struct Checker<'a> {
     owners: IndexMap<Owner, OwnerScope>,
     aliases: Aliases<'a>,
     declared: collect::Declarations<'a>,
+    index: index::NameIndex,
     used: UsedNames,
     uses: uses::Uses,
     /// Where an editor asks what can be written.
@@ -171,6 +173,7 @@ impl<'a> Checker<'a> {
             owners: IndexMap::new(),
             aliases: Aliases::default(),
             declared: collect::Declarations::default(),
+            index: index::NameIndex::default(),
             used: UsedNames::default(),
             uses: uses::Uses::default(),
             cursor: None,

@@ -33,6 +33,8 @@ pub struct Completion {
     pub offers: Vec<Offer>,
     /// The innermost call around the place.
     pub signature: Option<Signature>,
+    /// Whether the place is that of a system, a transformer or a network.
+    pub names_subject: bool,
 }
 
 /// A name that can be written at a place.

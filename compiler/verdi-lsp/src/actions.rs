@@ -2,15 +2,23 @@
 
 use crate::analysis::Analysis;
 use crate::problems::shown;
-use lsp_types::{CodeAction, CodeActionKind, CodeActionOrCommand, Range, TextEdit, Uri, WorkspaceEdit};
+use lsp_types::{CodeAction, CodeActionKind, Range, TextEdit, Uri, WorkspaceEdit};
 use verdi_diagnostics::{Diagnostic, FileId, Fix};
 use verdi_driver::commands::problems;
 
 /// The action that makes every correction of a file.
 pub(crate) const FIX_ALL: CodeActionKind = CodeActionKind::SOURCE_FIX_ALL;
 
-/// The corrections of problems in a range, and the one that makes them all.
-pub(crate) fn actions(analysis: &Analysis, uri: &Uri, range: Range) -> Vec<CodeActionOrCommand> {
+/// The command that makes the editor apply an edit, which is its argument.
+pub(crate) const APPLY: &str = "verdic.apply";
+
+/// The corrections of problems in a range, and the one that makes them all. The editor may want `only` some kinds.
+pub(crate) fn actions(
+    analysis: &Analysis,
+    uri: &Uri,
+    range: Range,
+    only: Option<&[CodeActionKind]>,
+) -> Vec<CodeAction> {
     let Some(file) = analysis.root() else { return Vec::new() };
     let (start, end) = (analysis.offset(file, range.start), analysis.offset(file, range.end));
     let diagnostics = problems(&analysis.session);
@@ -34,15 +42,24 @@ pub(crate) fn actions(analysis: &Analysis, uri: &Uri, range: Range) -> Vec<CodeA
         })
         .collect();
     let all = compatible(&diagnostics, file);
-    if all.len() > 1 {
+    // A single correction has its own action, unless the editor asks for this kind.
+    if all.len() > usize::from(only.is_none()) {
         actions.push(CodeAction {
-            title: format!("Make all {} corrections in this file", all.len()),
+            title: "Make all corrections in this file".to_owned(),
             kind: Some(FIX_ALL),
             edit: Some(edit(uri, all.into_iter().map(|fix| text_edit(analysis, fix)).collect())),
             ..CodeAction::default()
         });
     }
-    actions.into_iter().map(CodeActionOrCommand::CodeAction).collect()
+    let includes = |wanted: &CodeActionKind, kind: &CodeActionKind| {
+        kind.as_str()
+            .strip_prefix(wanted.as_str())
+            .is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    };
+    let is_wanted =
+        |kind: &CodeActionKind| only.is_none_or(|only| only.iter().any(|wanted| includes(wanted, kind)));
+    actions.retain(|action| action.kind.as_ref().is_some_and(is_wanted));
+    actions
 }
 
 /// The corrections of errors that do not change the same text.
@@ -53,7 +70,9 @@ fn compatible(diagnostics: &[Diagnostic], file: FileId) -> Vec<&Fix> {
     fixes.sort_by_key(|fix| fix.span);
     let mut end = None;
     fixes.retain(|fix| {
-        let free = end.is_none_or(|end| fix.span.start > end);
+        // Several clauses can be added at the same place.
+        let adds_line = fix.span.start == fix.span.end && fix.text.starts_with(['\n', ';']);
+        let free = end.is_none_or(|end| fix.span.start > end || (adds_line && fix.span.start == end));
         if free {
             end = Some(fix.span.end);
         }

@@ -6,12 +6,12 @@
 
 use crate::analysis::Analysis;
 use crate::documents::Documents;
-use crate::hover::declaration_text;
+use crate::hover::{Markup, declaration_text};
 use crate::snippets;
 use lsp_types::{
     CompletionItem, CompletionItemKind, CompletionItemLabelDetails, CompletionTextEdit, Documentation,
-    InsertTextFormat, MarkupContent, MarkupKind, ParameterInformation, ParameterLabel, Range, SignatureHelp,
-    SignatureInformation, TextEdit,
+    InsertTextFormat, ParameterInformation, ParameterLabel, Range, SignatureHelp, SignatureInformation,
+    TextEdit,
 };
 use smol_str::SmolStr;
 use std::path::Path;
@@ -22,6 +22,14 @@ use verdi_syntax::editor::{TokenClass, classes, first_words};
 
 /// The name that is written where there is none.
 const PLACEHOLDER: &str = "here__";
+
+/// What the editor can do with an item.
+#[derive(Clone, Copy)]
+pub(crate) struct Form {
+    /// Whether it can have gaps to fill in.
+    pub(crate) snippets: bool,
+    pub(crate) markup: Markup,
+}
 
 /// The name at the cursor.
 struct Cursor<'t> {
@@ -54,20 +62,28 @@ impl<'t> Cursor<'t> {
         (!quiet).then_some(Self { text, start, end, before: &text[line..start], after })
     }
 
-    /// The brackets that are open in this line and not closed in it.
-    fn missing_brackets(&self) -> String {
+    /// How many bytes after the name belong to the brackets around it, and which of those the line does not close.
+    fn enclosing(&self) -> (usize, String) {
         let mut open = Vec::new();
-        for c in self.before.chars().chain(self.after.chars()) {
-            match c {
-                '(' => open.push(')'),
-                '[' => open.push(']'),
-                ')' | ']' => {
-                    open.pop();
-                }
-                _ => {}
+        let step = |open: &mut Vec<char>, c: char| match c {
+            '(' => open.push(')'),
+            '[' => open.push(']'),
+            ')' | ']' => _ = open.pop(),
+            _ => {}
+        };
+        self.before.chars().for_each(|c| step(&mut open, c));
+        let mut closed = 0;
+        for (at, c) in self.after.char_indices() {
+            // The name may be that of a call.
+            if open.is_empty() && (at, c) != (0, '(') {
+                break;
+            }
+            step(&mut open, c);
+            if matches!(c, ')' | ']') {
+                closed = at + 1;
             }
         }
-        open.into_iter().rev().collect()
+        (closed, open.into_iter().rev().collect())
     }
 
     /// The statement or declaration before the name, if several are on the line.
@@ -99,8 +115,9 @@ impl<'t> Cursor<'t> {
     /// The text with the name and this ending, and the place of the name.
     fn completed(&self, ending: &str) -> (String, usize, usize) {
         let name = if self.start == self.end { PLACEHOLDER } else { &self.text[self.start..self.end] };
-        let brackets = self.missing_brackets();
-        let text = format!("{}{name}{brackets}{ending}{}", &self.text[..self.start], &self.text[self.end..]);
+        let (length, brackets) = self.enclosing();
+        let (inside, rest) = self.text[self.end..].split_at(length);
+        let text = format!("{}{name}{inside}{brackets}{ending}{rest}", &self.text[..self.start]);
         (text, self.start, self.start + name.len())
     }
 }
@@ -127,7 +144,7 @@ pub(crate) fn completion(
     analysis: &Analysis,
     path: &Path,
     offset: u32,
-    snippets: bool,
+    form: Form,
 ) -> Vec<CompletionItem> {
     let Some(file) = analysis.root() else { return Vec::new() };
     let text = analysis.session.files.text(file);
@@ -137,13 +154,19 @@ pub(crate) fn completion(
     if !required.is_empty() {
         return required.iter().map(|word| keyword(word, range)).collect();
     }
-    let mut items = words(&cursor, range, snippets);
+    let mut items = words(&cursor, range, form.snippets);
     let at_start = !items.is_empty();
     let offers = ask(documents, path, &cursor).offers;
     for (at, offer) in offers.iter().enumerate() {
         // At the start of a line of statements, a keyword is as likely as a name.
         let order = format!("{}{at:04}", if offer.fits { 'a' } else { 'c' });
-        items.push(item(analysis, offer, range, order, snippets && !at_start));
+        items.push(item(
+            analysis,
+            offer,
+            range,
+            order,
+            Form { snippets: form.snippets && !at_start, ..form },
+        ));
     }
     if offers.is_empty() && !at_start {
         let next = snippets::later_words(cursor.statement());
@@ -207,11 +230,11 @@ fn item_kind(kind: OfferKind) -> CompletionItemKind {
     }
 }
 
-fn item(analysis: &Analysis, offer: &Offer, range: Range, order: String, snippets: bool) -> CompletionItem {
+fn item(analysis: &Analysis, offer: &Offer, range: Range, order: String, form: Form) -> CompletionItem {
     let name = &offer.name;
     let text = match (&offer.arguments, offer.kind) {
         (_, OfferKind::Label) => format!("{name}: "),
-        (Some(arguments), _) if snippets => {
+        (Some(arguments), _) if form.snippets => {
             let labelled = matches!(
                 offer.kind,
                 OfferKind::Constructor | OfferKind::Message | OfferKind::Input | OfferKind::Output
@@ -228,8 +251,8 @@ fn item(analysis: &Analysis, offer: &Offer, range: Range, order: String, snippet
     // The declaration is that of the text before it was completed, which has the same places before the cursor.
     let known = offer.declaration.filter(|span| analysis.session.files.slice(*span) == *name);
     let documentation = known
-        .and_then(|span| declaration_text(analysis, span))
-        .map(|value| Documentation::MarkupContent(MarkupContent { kind: MarkupKind::Markdown, value }));
+        .and_then(|span| declaration_text(analysis, span, form.markup))
+        .map(|value| Documentation::MarkupContent(form.markup.content(value)));
     CompletionItem {
         label: name.to_string(),
         label_details: (!offer.detail.is_empty())

@@ -45,9 +45,13 @@ impl Documents {
             document.text = match change.range {
                 None => change.text.into(),
                 Some(range) => {
-                    let lines = Lines::new(Arc::clone(&document.text), encoding);
+                    let mut lines = Lines::new(Arc::clone(&document.text), encoding);
+                    for end in [range.start, range.end] {
+                        lines = lines.split_at(end);
+                    }
+                    let text = lines.text();
                     let (start, end) = (lines.offset(range.start) as usize, lines.offset(range.end) as usize);
-                    let (before, after) = (&document.text[..start], &document.text[end.max(start)..]);
+                    let (before, after) = (&text[..start], &text[end.max(start)..]);
                     format!("{before}{}{after}", change.text).into()
                 }
             };

@@ -5,13 +5,14 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
+//! | `transport` | messages on standard input and output |
 //! | `server` | the connection: notifications, requests, what the editor can do |
 //! | `documents`, `text`, `uri` | open files, positions in them, and their addresses |
 //! | `analysis`, `outline` | a checked file, and what it declares |
 //! | `problems`, `actions` | diagnostics, and their fixes |
 //! | `completion`, `snippets` | what can be written at the cursor, and the signature of the call around it |
 //! | `symbols`, `navigation`, `rename`, `flow` | declarations, their uses, and the ways of messages |
-//! | `hover`, `tokens`, `hints` | what is shown in the text |
+//! | `hover`, `keywords`, `tokens`, `hints` | what is shown in the text |
 //! | `lenses`, `runs` | checks, tests and proofs that are started from the text |
 //! | `shown` | files that are written only to be shown |
 
@@ -22,6 +23,7 @@ mod documents;
 mod flow;
 mod hints;
 mod hover;
+mod keywords;
 mod lenses;
 mod navigation;
 mod outline;
@@ -34,6 +36,8 @@ mod snippets;
 mod symbols;
 mod text;
 mod tokens;
+mod transport;
 mod uri;
 
-pub use server::{serve, serve_stdio};
+pub use server::{Ending, serve};
+pub use transport::serve_stdio;

@@ -9,6 +9,8 @@ use lsp_types::{TextEdit, Uri};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use verdi_diagnostics::{Diagnostic, FileId, Span};
+use verdi_driver::Session;
+use verdi_syntax::editor::{TokenClass, classes};
 
 /// The changes of a rename, by file.
 pub(crate) type Edits = Vec<(Uri, Vec<TextEdit>)>;
@@ -40,6 +42,7 @@ pub(crate) fn rename(
     let file = analysis.root().ok_or("the file cannot be read")?;
     let place = renamed(analysis, file, offset)?;
     valid_name(new_name, analysis.session.files.slice(place))?;
+    all_understood(analysis, [analysis.session.files.slice(place), new_name])?;
     let mut places: BTreeMap<FileId, Vec<Span>> = BTreeMap::new();
     for place in uses(analysis, file, offset, true) {
         places.entry(place.file).or_default().push(place);
@@ -53,6 +56,41 @@ pub(crate) fn rename(
         Some((analysis.uri(file)?, places.into_iter().map(edit).collect()))
     });
     Ok(edits.collect())
+}
+
+/// Refuses if errors may hide what one of these names refers to somewhere. A rename would then miss a use.
+fn all_understood(analysis: &Analysis, names: [&str; 2]) -> Result<(), String> {
+    let Session { files, names: known, .. } = &analysis.session;
+    if !analysis.session.has_errors() {
+        return Ok(());
+    }
+    let is_known = |place: Span| {
+        known.uses.binary_search_by_key(&place, |(used, _)| *used).is_ok()
+            || known.operations.binary_search_by_key(&place, |(used, _)| *used).is_ok()
+            || analysis.declaration(place).is_some()
+            || analysis.local(place).is_some()
+    };
+    let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    for file in files.ids().filter(|file| !analysis.is_library(*file)) {
+        // Words and not tokens, since a string or a comment without an end may have swallowed code.
+        let text = files.text(file);
+        let mut prose = classes(file, text);
+        prose.retain(|(class, _)| matches!(class, TokenClass::Comment | TokenClass::String));
+        for (start, name) in names.iter().flat_map(|name| text.match_indices(name)) {
+            let end = start + name.len();
+            let place = Span::new(file, start as u32, end as u32);
+            let is_word = !text[..start].ends_with(is_part) && !text[end..].starts_with(is_part);
+            let around = prose.get(prose.partition_point(|(_, span)| span.end <= place.start));
+            if is_word && around.is_none_or(|(_, span)| place.start < span.start) && !is_known(place) {
+                let (line, _) = files.position(file, place.start);
+                return Err(format!(
+                    "because of an error, it is not known what `{name}` means in line {line} of `{}`: fix the error first",
+                    files.name(file)
+                ));
+            }
+        }
+    }
+    Ok(())
 }
 
 fn valid_name(new: &str, old: &str) -> Result<(), String> {
@@ -103,10 +141,9 @@ fn same_meaning(
     let moved = |span: Span| {
         let Some(places) = places.get(&span.file) else { return span };
         let shift = |offset: u32| {
-            let before = places.iter().filter(|place| place.end <= offset);
-            before.fold(i64::from(offset), |at, place| {
-                at + new_name.len() as i64 - i64::from(place.end - place.start)
-            }) as u32
+            // All places have the old name.
+            let growth = new_name.len() as i64 - i64::from(places[0].end - places[0].start);
+            (i64::from(offset) + growth * places.partition_point(|place| place.end <= offset) as i64) as u32
         };
         Span { start: shift(span.start), end: shift(span.end), ..span }
     };

@@ -14,9 +14,9 @@ use verdi_driver::commands::{check_all, test_all};
 use verdi_driver::numbers::amount;
 use verdi_driver::options::{CheckOptions, Layer};
 use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, prove_all};
-use verdi_driver::render::{check_text, progress_text, proof_text, steps_json, svg, test_text};
+use verdi_driver::render::{check_text, progress_text, proof_text, svg, test_text};
 use verdi_driver::report::{CheckReport, Row, TestOutcome, Verdict};
-use verdi_driver::walk::Walkable;
+use verdi_driver::walk::path_of_row;
 use verdi_driver::{Reporter, Session};
 use verdi_explore::Stats;
 
@@ -143,16 +143,9 @@ fn check(session: &Arc<Session>, title: &str, reporter: &mut dyn Reporter) -> an
         summary: verdict(report),
         text: check_text(report, true, &Style::PLAIN),
         chart: row.and_then(|row| row.trace.as_ref().map(|trace| svg(trace, &title(row)))),
-        path: row.and_then(|row| path_of(session, report, row)).unwrap_or_default(),
+        path: row.and_then(|row| path_of_row(session, report, row)).unwrap_or_default(),
         version: 0,
     }))
-}
-
-/// The run of a property as a path through the worlds of its check.
-fn path_of(session: &Arc<Session>, report: &CheckReport, row: &Row) -> Option<Vec<usize>> {
-    let check = session.checks().position(|check| check.span == report.span)?;
-    let model = Walkable::new(Arc::clone(session), check).ok()?.ok()?;
-    Some(model.path_of(steps_json(row.trace.as_ref()?).as_array()?))
 }
 
 /// The verdict on a check in a few words.

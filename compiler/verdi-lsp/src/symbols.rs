@@ -52,7 +52,8 @@ fn symbol(analysis: &Analysis, declaration: &Declaration) -> DocumentSymbol {
         declaration.children.iter().filter(shown).map(|child| symbol(analysis, child)).collect();
     #[allow(deprecated, reason = "the protocol's type still has the field")]
     DocumentSymbol {
-        name: declaration.name.clone(),
+        // The protocol forbids a blank name, which a title can be.
+        name: if declaration.name.trim().is_empty() { "\"\"".to_owned() } else { declaration.name.clone() },
         detail: None,
         kind: symbol_kind(declaration.kind),
         tags: None,
@@ -112,7 +113,8 @@ fn matching(
     query: &str,
     encoding: Encoding,
 ) -> Option<Vec<WorkspaceSymbol>> {
-    let text = String::from_utf8(documents.read(path).ok()?).ok()?;
+    let bytes = documents.read(path).ok()?;
+    let text = verdi_syntax::decode(FileId::default(), &bytes).ok()?;
     let uri = uri::from_path(path)?;
     let parsed = verdi_syntax::parse(FileId::default(), &text);
     let declarations = outline::outline(&parsed.module, &text);

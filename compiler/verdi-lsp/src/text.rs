@@ -93,6 +93,18 @@ impl Lines {
         start + line.len() as u32
     }
 
+    /// The same text, in which a character begins at `position`. An editor that counts UTF-16 can change one half of a
+    /// surrogate pair; then each half becomes U+FFFD, so that the columns of both sides stay the same.
+    pub(crate) fn split_at(self, position: Position) -> Self {
+        let end = self.offset(position);
+        if self.encoding == Encoding::Utf8 || self.position(end) <= position {
+            return self;
+        }
+        let (before, after) = self.text.split_at(end as usize);
+        let before = &before[..before.floor_char_boundary(before.len() - 1)];
+        Self::new(format!("{before}\u{fffd}\u{fffd}{after}").into(), self.encoding)
+    }
+
     pub(crate) fn range(&self, span: Span) -> Range {
         Range { start: self.position(span.start), end: self.position(span.end) }
     }
@@ -116,6 +128,14 @@ mod tests {
         assert_eq!(at(Encoding::Utf16, 1, 99), 10);
         assert_eq!(at(Encoding::Utf16, 2, 1), 12);
         assert_eq!(at(Encoding::Utf16, 7, 0), 15);
+    }
+
+    #[test]
+    fn a_position_within_a_surrogate_pair_splits_it() {
+        let split =
+            |character| Lines::new("a𝄞b".into(), Encoding::Utf16).split_at(Position { line: 0, character });
+        assert_eq!(&**split(2).text(), "a\u{fffd}\u{fffd}b");
+        assert!([0, 1, 3, 4, 9].into_iter().all(|character| &**split(character).text() == "a𝄞b"));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use crate::program::Program;
 use anyhow::Context;
 use serde_json::{Value as Json, json};
 use std::path::PathBuf;
-use verdi_driver::walk::growth;
+use verdi_driver::walk::{Opening, growth};
 
 /// What all requests share.
 pub(crate) struct Api {
@@ -34,6 +34,13 @@ impl Api {
         let model = || version.model(check()?);
         Ok(Some(match name {
             "program" => version.json(),
+            "opening" => match version.opening(check().ok()) {
+                Opening::Found(check, path) => {
+                    json!({ "found": { "check": check, "path": path }, "decided": true })
+                }
+                Opening::Nothing => json!({ "found": null, "decided": true }),
+                Opening::Undecided => json!({ "found": null, "decided": false }),
+            },
             "walk" => model()?.view(&path()?)?,
             "path" => {
                 let steps = question["steps"].as_array().context("`steps` must be a list")?;

@@ -9,7 +9,7 @@ use verdi_diagnostics::render::human;
 use verdi_driver::Session;
 use verdi_driver::fs::Disk;
 use verdi_driver::session::stamps::Stamps;
-use verdi_driver::walk::Walkable;
+use verdi_driver::walk::{Opening, Walkable, opening};
 
 /// A version of the program.
 pub(crate) struct Version {
@@ -19,6 +19,8 @@ pub(crate) struct Version {
     stamps: Stamps,
     /// The models of its checks, made when they are asked for.
     models: Mutex<BTreeMap<usize, Arc<Walkable>>>,
+    /// Where the page opens, for one check or for all.
+    openings: Mutex<BTreeMap<Option<usize>, Opening>>,
 }
 
 /// The files of the page, and their last version.
@@ -44,6 +46,7 @@ impl Program {
             stamps: Stamps::new(&session, &self.files),
             session: Arc::new(session),
             models: Mutex::default(),
+            openings: Mutex::default(),
         });
         *known = Some(Arc::clone(&version));
         version
@@ -91,6 +94,15 @@ impl Version {
             Ok(model) => Ok(Arc::clone(models.entry(check).or_insert(Arc::new(model)))),
             Err(diagnostics) => bail!("{}", human(&self.session.files, &diagnostics, false)),
         }
+    }
+
+    /// The counterexample of one check, or of any, on which the page opens.
+    pub(crate) fn opening(&self, check: Option<usize>) -> Opening {
+        if self.session.has_errors() {
+            return Opening::Nothing;
+        }
+        let mut known = self.openings.lock().unwrap_or_else(PoisonError::into_inner);
+        known.entry(check).or_insert_with(|| opening(&self.session, check)).clone()
     }
 
     /// The title of a check.

@@ -84,6 +84,28 @@ fn a_search_finds_a_run_that_can_be_walked() {
 }
 
 #[test]
+fn the_page_opens_on_a_counterexample() {
+    let folder = tempfile::tempdir().expect("there is room");
+    let file = folder.path().join("a.verdi");
+    let text = std::fs::read_to_string(example("lock_server.verdi")).expect("it exists");
+    std::fs::write(&file, &text).expect("the folder can be written to");
+    let page = page(vec![file.clone()]);
+    let opening = |check: Value| ask(&page, "opening", &json!({ "check": check })).expect("it is there");
+    let found = opening(Value::Null)["found"].clone();
+    assert_eq!((&found["check"], found["path"].as_array().map(Vec::len)), (&json!(2), Some(10)));
+    let view = ask(&page, "walk", &found).expect("it is possible");
+    assert_eq!(view["properties"][0]["why"]["headline"], "mutual_exclusion fails");
+    assert_eq!(opening(json!(0)), json!({ "found": null, "decided": true }));
+    // A violation that nobody expects comes before those that the checks claim.
+    let wrong = "check \"wrong\" LockServ(clients: 2) {\n  under busy\n  bound input <= 3\n  bound duplicate <= 1\n  \
+                 holds mutual_exclusion\n}\n";
+    std::fs::write(&file, text + wrong).expect("it can be written to");
+    let checks =
+        ask(&page, "program", &json!({})).expect("it is there")["checks"].as_array().map_or(0, Vec::len);
+    assert_eq!(opening(Value::Null)["found"]["check"], checks - 1);
+}
+
+#[test]
 fn wrong_questions_get_a_reason() {
     let page = page(vec![example("lock_server.verdi")]);
     let wrong = [

@@ -155,6 +155,8 @@ struct Writer<'t> {
     tokens: &'t [FormatToken<'t>],
     frames: Vec<Frame>,
     lines: Vec<Line>,
+    /// The indentation of the last line that is not blank.
+    last_indent: usize,
     spacing: Spacing,
 }
 
@@ -168,7 +170,7 @@ impl<'t> Writer<'t> {
             head: None,
             line_indent: 0,
         };
-        Self { tokens, frames: vec![file], lines: Vec::new(), spacing: Spacing::new(tokens) }
+        Self { tokens, frames: vec![file], lines: Vec::new(), last_indent: 0, spacing: Spacing::new(tokens) }
     }
 
     fn write(mut self) -> String {
@@ -188,7 +190,10 @@ impl<'t> Writer<'t> {
         if first.newlines > 1 && before.is_some_and(|b| !b.is_open()) && !first.is_close() {
             self.lines.push(Line::default());
         }
-        let indent = self.indent(from);
+        // Adjacent lines of comments have the same indentation, which takes a search for the code after them.
+        let follows_comment = first.is_comment() && from > 0 && self.is_comment_line(from - 1);
+        let indent = if follows_comment { self.last_indent } else { self.indent(from) };
+        self.last_indent = indent;
         let mut line = Line { text: " ".repeat(indent), comment: None };
         for at in from..to {
             let token = self.tokens[at];
@@ -205,6 +210,10 @@ impl<'t> Writer<'t> {
             }
         }
         self.lines.push(line);
+    }
+
+    fn is_comment_line(&self, at: usize) -> bool {
+        self.tokens[at].is_comment() && (at == 0 || self.tokens[at].newlines > 0)
     }
 
     /// The indentation of the line that begins at `at`.
@@ -296,8 +305,8 @@ fn join(lines: &[Line]) -> String {
     let mut at = 0;
     while at < lines.len() {
         let column = lines[at].comment.as_ref().map(|c| c.1);
-        let run = lines[at..].iter().take_while(|l| l.comment.as_ref().map(|c| c.1) == column).count();
-        let group = if column.is_some() { &lines[at..at + run] } else { &lines[at..=at] };
+        let aligned = |l: &&Line| column.is_some() && l.comment.as_ref().map(|c| c.1) == column;
+        let group = &lines[at..at + lines[at..].iter().take_while(aligned).count().max(1)];
         let width = group.iter().map(|l| l.text.chars().count()).max().unwrap_or(0);
         for line in group {
             out.push_str(&line.text);

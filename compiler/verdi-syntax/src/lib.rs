@@ -18,6 +18,7 @@
 //!
 //! [`format()`] and [`editor`] use the tokens of steps 1 to 3.
 
+use std::borrow::Cow;
 use verdi_diagnostics::codes::{V0112, V0113};
 use verdi_diagnostics::{Diagnostic, FileId, Span};
 
@@ -97,22 +98,34 @@ pub fn names(text: &str) -> impl Iterator<Item = &str> {
         .map(|(_, start, end)| &text[start as usize..end as usize])
 }
 
-/// The text of a file. If it is not UTF-8, the error has the offset of the first wrong byte.
-pub fn decode(file: FileId, bytes: &[u8]) -> Result<&str, Box<Diagnostic>> {
+/// The text of a program or script, for all other functions of this crate. If it is not UTF-8, the error has the offset of
+/// the first wrong byte.
+///
+/// A line ends with LF, CR LF or CR, as in editors. A CR that stands alone is replaced by LF, which moves no other byte,
+/// so nothing after this function needs to know that it ends a line.
+pub fn decode(file: FileId, bytes: &[u8]) -> Result<Cow<'_, str>, Box<Diagnostic>> {
     if let Some(error) = too_large(file, bytes.len()) {
         return Err(Box::new(error));
     }
-    std::str::from_utf8(bytes).map_err(|error| {
-        let at = error.valid_up_to();
-        let line = bytes[..at].iter().filter(|&&b| b == b'\n').count() + 1;
-        let message =
-            format!("this file is not UTF-8: the byte at offset {at} (line {line}) is 0x{:02X}", bytes[at]);
-        Box::new(Diagnostic::error(V0113, Span::new(file, 0, 0), message).note("save the file as UTF-8"))
-    })
+    let valid = bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid());
+    let text = with_line_feeds(valid);
+    let Some(byte) = bytes.get(valid.len()) else { return Ok(text) };
+    let (at, line) = (valid.len(), text.matches('\n').count() + 1);
+    let message = format!("this file is not UTF-8: the byte at offset {at} (line {line}) is 0x{byte:02X}");
+    Err(Box::new(Diagnostic::error(V0113, Span::new(file, 0, 0), message).note("save the file as UTF-8")))
+}
+
+fn with_line_feeds(text: &str) -> Cow<'_, str> {
+    if !text.contains('\r') {
+        return Cow::Borrowed(text);
+    }
+    let parts: Vec<String> = text.split("\r\n").map(|part| part.replace('\r', "\n")).collect();
+    Cow::Owned(parts.join("\r\n"))
 }
 
 fn too_large(file: FileId, bytes: usize) -> Option<Diagnostic> {
-    let message = format!("this file has {bytes} bytes: at most {FILE_BYTES_MAX} are allowed");
+    let message =
+        format!("this file has more than {FILE_BYTES_MAX} bytes, which is the most that is allowed");
     (bytes > FILE_BYTES_MAX).then(|| Diagnostic::error(V0112, Span::new(file, 0, 0), message))
 }
 

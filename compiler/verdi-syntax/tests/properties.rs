@@ -276,7 +276,7 @@ proptest! {
     #[test]
     fn any_bytes(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         match verdi_syntax::decode(FileId(0), &bytes) {
-            Ok(text) => check(text),
+            Ok(text) => check(&text),
             Err(error) => {
                 prop_assert_eq!(error.code.name(), "V0113");
                 check(&String::from_utf8_lossy(&bytes));

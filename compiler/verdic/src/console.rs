@@ -4,7 +4,7 @@ use crate::args::{Color, OutputArgs};
 use anyhow::Context;
 use std::io::{IsTerminal, Write};
 use std::path::Path;
-use verdi_diagnostics::render::{Paint, Style, human_styled, summary};
+use verdi_diagnostics::render::{Paint, Style, human_styled, is_formatting, summary};
 use verdi_diagnostics::{Diagnostic, Files};
 
 /// Where text goes, and how it can be shown there.
@@ -38,14 +38,20 @@ impl Console {
         }
     }
 
-    /// Prints a result. It is no error if the reader has gone away, as `head` does.
+    /// Prints a result.
     pub(crate) fn out(&self, text: &str) {
+        self.out_unchanged(&guarded(text, &self.style, false));
+    }
+
+    /// Prints the text of a file, byte for byte. It is no error if the reader has gone away, as `head` does.
+    pub(crate) fn out_unchanged(&self, text: &str) {
         let mut stdout = std::io::stdout().lock();
         let _ = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
     }
 
     /// Prints something that is not a result.
     pub(crate) fn err(&self, text: &str) {
+        let text = guarded(text, &self.err_style, self.err_is_terminal);
         let _ = std::io::stderr().lock().write_all(text.as_bytes());
     }
 
@@ -61,6 +67,28 @@ impl Console {
             self.err(&format!("{}\n\n", summary(diagnostics)));
         }
     }
+}
+
+/// Makes a terminal remove the line of progress.
+const CLEAR_LINE: &str = "\r\x1b[2K";
+
+/// Escapes whatever a terminal would obey, except line breaks and the sequences of verdic itself. Reports escape the
+/// text that they quote; this is for what they miss, such as the names of files. JSON keeps its meaning, because the
+/// escapes are its own.
+fn guarded(text: &str, style: &Style, has_progress: bool) -> String {
+    let (mut out, mut rest) = (String::with_capacity(text.len()), text);
+    while let Some((at, c)) = rest.char_indices().find(|&(_, c)| c != '\n' && is_formatting(c)) {
+        out.push_str(&rest[..at]);
+        rest = &rest[at..];
+        let clears = (has_progress && rest.starts_with(CLEAR_LINE)).then_some(CLEAR_LINE.len());
+        let own = style.color_at(rest).or(clears);
+        match own {
+            Some(length) => out.push_str(&rest[..length]),
+            None => out.push_str(&format!("\\u{:04x}", u32::from(c))),
+        }
+        rest = &rest[own.unwrap_or(c.len_utf8())..];
+    }
+    out + rest
 }
 
 /// Writes a file that the command line names.
@@ -83,4 +111,20 @@ fn color(flag: Color, is_terminal: bool) -> bool {
 fn no_unicode() -> bool {
     let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().filter_map(|name| std::env::var(name).ok());
     locale.into_iter().find(|value| !value.is_empty()).is_some_and(|value| value == "C" || value == "POSIX")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_colours_and_progress_reach_a_terminal() {
+        let colors = Style { color: true, ..Style::PLAIN };
+        let own = format!("{CLEAR_LINE}{}\n", colors.paint(Paint::Bad, "é"));
+        assert_eq!(guarded(&own, &colors, true), own);
+        assert_eq!(guarded(&own, &Style::PLAIN, false), "\\u000d\\u001b[2K\\u001b[1;31mé\\u001b[0m\n");
+        // A title for the window, hidden text, and a change of direction.
+        let foreign = guarded("\x1b]0;x\x07\x1b[8m\u{202e}", &colors, true);
+        assert_eq!(foreign, "\\u001b]0;x\\u0007\\u001b[8m\\u202e");
+    }
 }

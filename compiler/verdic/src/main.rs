@@ -4,6 +4,7 @@ mod args;
 mod commands;
 mod console;
 mod emitted;
+mod files;
 mod loading;
 mod reporter;
 

@@ -152,11 +152,11 @@ fn window_start(line: &str, focus: usize, columns: usize) -> usize {
 fn shown(c: char, column: usize) -> String {
     match c {
         '\t' => " ".repeat(4 - column % 4),
-        c if c.is_control() || is_invisible(c) => c.escape_unicode().to_string(),
+        c if crate::render::is_formatting(c) || is_invisible(c) => c.escape_unicode().to_string(),
         c => c.to_string(),
     }
 }
 
 fn is_invisible(c: char) -> bool {
-    matches!(c, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
+    matches!(c, '\u{ad}' | '\u{200b}'..='\u{200d}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }

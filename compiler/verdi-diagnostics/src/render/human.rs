@@ -1,5 +1,5 @@
 use super::excerpt::Excerpt;
-use super::{Paint, Style, wrap};
+use super::{Paint, Style, printable, wrap};
 use crate::{Diagnostic, FileId, Files, Label, Severity, Span};
 use ariadne::{CharSet, Color, Config, IndexType, ReportKind, Source};
 
@@ -53,7 +53,7 @@ fn one(out: &mut String, files: &Files, diagnostic: &Diagnostic, style: &Style) 
         Severity::Note => ("note", Paint::Help),
     };
     let head = format!("{word}[{}]", diagnostic.code);
-    let message = printable(&diagnostic.message);
+    let message = &diagnostic.message;
     for (i, line) in wrap(&format!("{head}: {message}"), style.width).iter().enumerate() {
         let line = match line.strip_prefix(&head) {
             Some(rest) if i == 0 => style.paint(paint, &head) + &style.paint(Paint::Strong, rest),
@@ -70,7 +70,7 @@ fn one(out: &mut String, files: &Files, diagnostic: &Diagnostic, style: &Style) 
 fn plain_place(files: &Files, diagnostic: &Diagnostic) -> String {
     let span = diagnostic.primary.span;
     let (line, column) = files.position(span.file, span.start);
-    let name = printable(files.name(span.file));
+    let name = printable(files.name(span.file)).into_owned();
     let place = if files.text(span.file).is_empty() { name } else { format!("{name}:{line}:{column}") };
     let label = printable(&diagnostic.primary.text);
     format!("  --> {place}\n{}", if label.is_empty() { String::new() } else { format!("      {label}\n") })
@@ -94,7 +94,7 @@ fn excerpt(files: &Files, diagnostic: &Diagnostic, style: &Style) -> Option<Stri
         let here: Vec<&(&Label, bool)> = labels.iter().filter(|(label, _)| label.span.file == file).collect();
         let spans: Vec<Span> = here.iter().map(|(label, _)| label.span).collect();
         let shown = Excerpt::new(files, file, &spans, style.width.saturating_sub(10))?;
-        let name = printable(files.name(file));
+        let name = printable(files.name(file)).into_owned();
         for (place, (label, is_primary)) in shown.places.iter().zip(&here) {
             renames.push((
                 format!("{name}:{}:{} ", place.line, place.shown_column),
@@ -158,7 +158,7 @@ fn label_of(
         drawn = drawn.with_color(color);
     }
     // Ariadne underlines only labels with a message.
-    drawn.with_message(if label.text.is_empty() { "here".to_owned() } else { printable(&label.text) })
+    drawn.with_message(printable(if label.text.is_empty() { "here" } else { &label.text }))
 }
 
 struct Cache(Vec<(String, Source<String>)>);
@@ -203,7 +203,7 @@ fn with_notes(out: &mut String, body: &str, diagnostic: &Diagnostic, style: &Sty
             out.push_str(margin.trim_end());
             out.push('\n');
         }
-        for (i, line) in wrap(&printable(text), style.width.saturating_sub(indent + 8)).iter().enumerate() {
+        for (i, line) in wrap(text, style.width.saturating_sub(indent + 8)).iter().enumerate() {
             let head =
                 if i == 0 { style.paint(Paint::Help, &format!("{word}:")) } else { "     ".to_owned() };
             out.push_str(&format!("{margin}{head} {line}\n"));
@@ -213,16 +213,4 @@ fn with_notes(out: &mut String, body: &str, diagnostic: &Diagnostic, style: &Sty
         out.push_str(tail);
         out.push('\n');
     }
-}
-
-/// Replaces control characters in quoted text, so that it cannot move the cursor or change colours.
-fn printable(text: &str) -> String {
-    text.chars()
-        .map(|c| match c {
-            '\n' => '\n',
-            c if c.is_control() => '\u{fffd}',
-            '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => '\u{fffd}',
-            c => c,
-        })
-        .collect()
 }

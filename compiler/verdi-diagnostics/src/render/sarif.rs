@@ -1,4 +1,5 @@
 use super::fingerprint::Fingerprints;
+use super::printable;
 use crate::{Code, Diagnostic, FileId, Files, Fix, Label, Severity, Span};
 use serde_json::{Value, json as object};
 use std::path::Path;
@@ -86,6 +87,17 @@ fn rule(id: &str, title: &str, help: &str) -> Value {
 
 const DESCRIPTION_CHARS_MAX: usize = 1000;
 
+/// A message of plain text. Even there, SARIF reads `{0}` as a placeholder (section 3.11.5) and `[a](b)` as a link (3.11.6).
+/// Brackets are escaped only if they could be misread: not every viewer removes the backslashes from `Client\[0\]`.
+fn message(text: &str) -> Value {
+    let lines: Vec<_> = text.split('\n').map(printable).collect();
+    let mut text = lines.join("\n").replace('{', "{{").replace('}', "}}");
+    if ["](", "\\[", "\\]"].iter().any(|markup| text.contains(markup)) {
+        text = text.replace('\\', "\\\\").replace('[', "\\[").replace(']', "\\]");
+    }
+    object!({ "text": text })
+}
+
 fn level(severity: Severity) -> &'static str {
     match severity {
         Severity::Note => "note",
@@ -107,7 +119,7 @@ impl Log<'_> {
         let mut result = object!({
             "ruleId": id,
             "level": level,
-            "message": { "text": text },
+            "message": message(text),
             "locations": [self.location(at)],
             "partialFingerprints": {
                 "primaryLocationLineHash": self.fingerprints.of_line(self.files, at.span.file, line),
@@ -164,14 +176,14 @@ impl Log<'_> {
             }
         });
         if !label.text.is_empty() {
-            value["message"] = object!({ "text": label.text });
+            value["message"] = message(&label.text);
         }
         value
     }
 
     fn fix(&self, fix: &Fix) -> Value {
         object!({
-            "description": { "text": fix.help },
+            "description": message(&fix.help),
             "artifactChanges": [{
                 "artifactLocation": { "uri": self.uri(fix.span.file) },
                 "replacements": [{

@@ -20,6 +20,18 @@ impl Style {
         }
         format!("\x1b[{}m{text}\x1b[0m", paint.ansi())
     }
+
+    /// The length of the escape sequence that `text` begins with, if it sets a colour and this style has colours.
+    pub fn color_at(&self, text: &str) -> Option<usize> {
+        let parameters = text.strip_prefix("\x1b[").filter(|_| self.color)?;
+        let length = parameters.find(|c: char| !c.is_ascii_digit() && c != ';')?;
+        // A colour of the palette of 256, which the excerpts of diagnostics have, or one of `Paint`.
+        let is_color = |code: &str| matches!(code.parse(), Ok(0..=2 | 31..=39_u8));
+        let codes = &parameters[..length];
+        let from_palette = codes.strip_prefix("38;5;").is_some_and(|color| color.parse::<u8>().is_ok());
+        (parameters[length..].starts_with('m') && (from_palette || codes.split(';').all(is_color)))
+            .then_some(length + 3)
+    }
 }
 
 impl Default for Style {

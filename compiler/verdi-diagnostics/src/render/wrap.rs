@@ -1,3 +1,4 @@
+use super::printable;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 /// The width of `text` in columns.
@@ -6,13 +7,13 @@ pub fn width(text: &str) -> usize {
 }
 
 /// Splits `text` into lines of at most `columns` at spaces and line breaks. Longer words are split too. Returns at least one
-/// line.
+/// line. The lines are [`printable`].
 pub fn wrap(text: &str, columns: usize) -> Vec<String> {
     let columns = columns.max(8);
     let mut lines = Vec::new();
     for paragraph in text.split('\n') {
         let mut line = String::new();
-        for word in paragraph.split(' ') {
+        for word in printable(paragraph).split(' ') {
             push_word(&mut lines, &mut line, word, columns);
         }
         lines.push(line);
@@ -38,8 +39,9 @@ fn push_word(lines: &mut Vec<String>, line: &mut String, word: &str, columns: us
     }
 }
 
-/// Shortens `text` to at most `columns`. A shortened text ends in `…`, or in `~` in ASCII.
+/// Shortens `text` to at most `columns`. A shortened text ends in `…`, or in `~` in ASCII. The result is [`printable`].
 pub fn clip(text: &str, columns: usize, ascii: bool) -> String {
+    let text = &*printable(text);
     if text.len() <= columns || width(text) <= columns {
         return text.to_owned();
     }

@@ -8,6 +8,7 @@ use crate::trace::values::emitted::EXTERNAL;
 use anyhow::bail;
 use std::fmt::Write;
 use verdi_diagnostics::Diagnostic;
+use verdi_diagnostics::render::printable;
 use verdi_hir::hir;
 
 /// The maximum length of a test's name, in characters.
@@ -82,6 +83,7 @@ pub fn regressions(package: &str, target: &str, doc: &str, all: &[Regression]) -
         return Vec::new();
     }
     let (library, target) = (package.replace('-', "_"), name_of(target));
+    let doc = printable(doc);
     let mut text = format!("//! {doc}\n\nuse {library}::Member;\n");
     text.push_str(REPEAT);
     let mut files = Vec::new();
@@ -90,6 +92,7 @@ pub fn regressions(package: &str, target: &str, doc: &str, all: &[Regression]) -
         // The title becomes a comment of one line.
         let title = title.replace(char::is_control, " ");
         let mut name = name_of(&title);
+        let title = printable(title.trim());
         while names.contains(&name) {
             name.push_str("_too");
         }

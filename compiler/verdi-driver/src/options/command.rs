@@ -3,6 +3,7 @@
 use super::{CheckOptions, SearchOrder, flag_value};
 use clap::ValueEnum;
 use std::fmt::Display;
+use verdi_diagnostics::render::is_formatting;
 
 impl CheckOptions {
     /// The command that runs one check of a file with these options.
@@ -108,6 +109,14 @@ pub fn quote(word: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:@%+,".contains(c);
     if !word.is_empty() && word.chars().all(plain) {
         word.to_owned()
+    } else if word.contains(is_formatting) {
+        // A terminal would obey these characters, so the command must not contain them.
+        let escaped = |c: char| match c {
+            '\'' | '\\' => format!("\\{c}"),
+            c if is_formatting(c) => c.to_string().bytes().map(|byte| format!("\\{byte:03o}")).collect(),
+            c => c.to_string(),
+        };
+        format!("$'{}'", word.chars().map(escaped).collect::<String>())
     } else if !word.contains(['"', '$', '`', '\\', '!']) {
         format!("\"{word}\"")
     } else {

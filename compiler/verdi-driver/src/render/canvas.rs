@@ -1,6 +1,6 @@
 //! A row of character cells to draw on.
 
-use verdi_diagnostics::render::{Paint, Style, width};
+use verdi_diagnostics::render::{Paint, Style, printable, width};
 
 /// One row of a terminal.
 pub(super) struct Canvas {
@@ -27,7 +27,7 @@ impl Canvas {
     /// Writes a text from a column on. What does not fit is cut off.
     pub(super) fn text(&mut self, column: usize, text: &str, paint: Paint) {
         let mut at = column;
-        for c in text.chars() {
+        for c in printable(text).chars() {
             let wide = width(c.encode_utf8(&mut [0; 4]));
             if at + wide > self.cells.len() {
                 break;

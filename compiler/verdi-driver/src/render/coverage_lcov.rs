@@ -2,6 +2,7 @@
 
 use crate::coverage::{CoverageReport, FileCoverage};
 use std::fmt::Write;
+use verdi_diagnostics::render::printable;
 use verdi_diagnostics::{Files, Span};
 
 /// The tracefile, with the functions, branches and lines of each source file.
@@ -16,7 +17,7 @@ pub fn lcov(files: &Files, report: &CoverageReport) -> String {
 
 fn record(out: &mut String, files: &Files, report: &CoverageReport, file: &FileCoverage) -> std::fmt::Result {
     let line = |span: Span| files.position(span.file, span.start).0;
-    writeln!(out, "TN:\nSF:{}", files.name(file.file))?;
+    writeln!(out, "TN:\nSF:{}", printable(files.name(file.file)))?;
     let functions: Vec<_> =
         report.functions.iter().filter(|function| function.span.file == file.file).collect();
     // Tools merge counts by name, and two handlers for the same event may differ only in their guards.

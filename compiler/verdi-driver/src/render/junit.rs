@@ -4,7 +4,7 @@ use super::trace_text::trace_text;
 use crate::report::{CheckReport, Report, Row, TestOutcome, TestReport, Verdict};
 use std::fmt::Write;
 use std::time::Duration;
-use verdi_diagnostics::render::{Style, human};
+use verdi_diagnostics::render::{Style, human, is_formatting};
 use verdi_diagnostics::{Diagnostic, Files};
 
 /// The whole document. An error in a file becomes a case: a file without cases would count as passed.
@@ -182,7 +182,7 @@ fn attribute(text: &str) -> String {
     escape(text).replace('\n', "&#10;").replace('\t', "&#9;")
 }
 
-/// Escapes text for XML. Characters that XML cannot represent are replaced.
+/// Escapes text for XML. Characters that XML cannot represent, or that a viewer would obey, are written as in Verdi.
 pub(super) fn escape(text: &str) -> String {
     let mut out = String::new();
     for c in text.chars() {
@@ -192,7 +192,7 @@ pub(super) fn escape(text: &str) -> String {
             '>' => out.push_str("&gt;"),
             '"' => out.push_str("&quot;"),
             '\n' | '\t' => out.push(c),
-            c if c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}') => out.push('\u{fffd}'),
+            c if is_formatting(c) || matches!(c, '\u{fffe}' | '\u{ffff}') => out.extend(c.escape_unicode()),
             c => out.push(c),
         }
     }

@@ -12,7 +12,7 @@ pub fn ladder_text(ladder: &Ladder, style: &Style) -> String {
     let mut out = format!(
         "{} {}  {}\n\n",
         style.paint(Paint::Faint, "ladder"),
-        style.paint(Paint::Strong, &format!("\"{}\"", ladder.check)),
+        style.paint(Paint::Strong, &format!("\"{}\"", verdi_diagnostics::render::printable(&ladder.check))),
         style.paint(Paint::Faint, &ladder.system)
     );
     if rows.is_empty() {

@@ -2,6 +2,7 @@
 
 use crate::trace::{Act, Event, Step, Trace};
 use std::fmt::Write;
+use verdi_diagnostics::render::printable;
 
 /// The diagram, without the Markdown code fence.
 pub fn mermaid(trace: &Trace) -> String {
@@ -85,17 +86,16 @@ fn acts(out: &mut String, step: &Step) {
     }
 }
 
-/// Escapes text. In Mermaid, `;` and a line break end a statement, and `#` starts an entity.
+/// Escapes text. In Mermaid, `;` and a line break end a statement, `#` starts an entity, `$$` a formula and a backquote
+/// Markdown. `°` and `¶` are part of the marks that it replaces entities with.
 fn escape(text: &str) -> String {
     let mut out = String::new();
-    for c in text.chars() {
-        match c {
-            ';' | '#' | '<' | '>' | '&' | '%' | '{' | '}' | '"' => {
-                let _ = write!(out, "#{};", u32::from(c));
-            }
-            ':' => out.push_str("#58;"),
-            c if c.is_control() => out.push(' '),
-            c => out.push(c),
+    for c in printable(text).chars() {
+        // The diagram may be read as Markdown, in which `[a](b)` is a link.
+        if ";#<>&%{}\":$`\\°¶".contains(c) || (c == '(' && out.ends_with(']')) {
+            let _ = write!(out, "#{};", u32::from(c));
+        } else {
+            out.push(c);
         }
     }
     // A participant or note named `end` would end a block.

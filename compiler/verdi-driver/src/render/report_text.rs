@@ -8,19 +8,16 @@ use crate::report::{CheckReport, Report, Row, TestOutcome, TestReport, Verdict, 
 use std::time::Duration;
 use verdi_core::{Expect, PropertyKind};
 use verdi_diagnostics::Files;
-use verdi_diagnostics::render::{Paint, Style, width, wrap};
+use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 
 /// The verdict on each property, and the counterexamples as lists and charts. Includes the elapsed time only if
 /// `timed`: without it, the same seed gives the same text.
 pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
     let mut out = String::new();
-    let title = format!(
-        "{} {}",
-        style.paint(Paint::Faint, "check"),
-        style.paint(Paint::Strong, &format!("\"{}\"", report.name))
-    );
-    let plain = format!("check \"{}\"", report.name);
-    let subject = format!("{} under {}", report.system, report.network);
+    let name = format!("\"{}\"", printable(&report.name));
+    let title = format!("{} {}", style.paint(Paint::Faint, "check"), style.paint(Paint::Strong, &name));
+    let plain = format!("check {name}");
+    let subject = format!("{} under {}", printable(&report.system), report.network);
     if width(&plain) + width(&subject) + 2 <= style.width {
         out.push_str(&format!("{title}  {}\n", style.paint(Paint::Faint, &subject)));
     } else {
@@ -170,7 +167,7 @@ fn seconds(elapsed: Duration) -> String {
 
 /// One line for a test. If it failed, also the failure and the steps before it.
 pub fn test_text(files: &Files, report: &TestReport, style: &Style) -> String {
-    let name = style.paint(Paint::Strong, &format!("\"{}\"", report.name));
+    let name = style.paint(Paint::Strong, &format!("\"{}\"", printable(&report.name)));
     let head = |sign: &str, paint, word: &str| {
         format!(
             "{} {name}  {}\n",

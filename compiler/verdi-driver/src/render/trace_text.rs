@@ -1,7 +1,7 @@
 //! Runs as numbered lists: the event of each step, and what it changed.
 
 use crate::trace::{Event, Step, Trace};
-use verdi_diagnostics::render::{Paint, Style, width, wrap};
+use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 
 /// From this width on, the effects of a step are beside its headline instead of below.
 const BESIDE_FROM: usize = 72;
@@ -165,8 +165,9 @@ fn grouped(trace: &Trace) -> Vec<String> {
         .collect()
 }
 
-/// Replaces the symbols that verdic itself writes if only ASCII can be shown. The user's text stays as it is.
+/// Makes a line printable, and replaces the symbols that verdic itself writes if only ASCII can be shown.
 pub(crate) fn ascii_symbols(text: String, style: &Style) -> String {
+    let text = printable(&text).into_owned();
     if !style.ascii {
         return text;
     }

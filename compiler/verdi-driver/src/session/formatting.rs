@@ -26,8 +26,8 @@ pub fn format_text(name: &str, bytes: &[u8]) -> Formatted {
             return Formatted::Refused(files, vec![*diagnostic]);
         }
     };
-    match verdi_syntax::format(text) {
-        Ok(formatted) if formatted == text => Formatted::Same,
+    match verdi_syntax::format(&text) {
+        Ok(formatted) if formatted.as_bytes() == bytes => Formatted::Same,
         Ok(formatted) => Formatted::Different(formatted),
         Err(diagnostics) => {
             files.add(name, text);

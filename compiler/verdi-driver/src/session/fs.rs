@@ -1,7 +1,7 @@
 //! File systems: the disk, and files in memory for tests, fuzzing and editors.
 
 use std::collections::BTreeMap;
-use std::io;
+use std::io::{self, Read};
 use std::path::{Component, Path, PathBuf};
 
 /// A source of files.
@@ -24,20 +24,25 @@ pub struct Disk;
 
 impl FileSystem for Disk {
     fn read(&self, path: &Path) -> io::Result<Vec<u8>> {
-        // A pipe or a device may have no end.
-        let meta = std::fs::metadata(path)?;
-        if meta.is_dir() {
+        if std::fs::metadata(path)?.is_dir() {
             return Err(io::Error::new(io::ErrorKind::IsADirectory, "it is a directory"));
         }
-        let limit = verdi_syntax::FILE_BYTES_MAX as u64 + 1;
-        let mut bytes = Vec::with_capacity(meta.len().min(limit) as usize + 1);
-        io::Read::read_to_end(&mut io::Read::take(std::fs::File::open(path)?, limit), &mut bytes)?;
-        Ok(bytes)
+        read_source(std::fs::File::open(path)?)
     }
 
     fn canonical(&self, path: &Path) -> PathBuf {
         std::fs::canonicalize(path).unwrap_or_else(|_| lexical(path))
     }
+}
+
+/// Reads a program or script. A pipe or a device may have no end, so this stops once the text is too large.
+///
+/// # Errors
+/// It cannot be read.
+pub fn read_source(source: impl Read) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::with_capacity(1 << 14);
+    source.take(verdi_syntax::FILE_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
+    Ok(bytes)
 }
 
 /// Files in memory.

@@ -7,9 +7,10 @@ use verdi_core::{Ctor, Data, DataStyle, PacketStore, Program, Ty, TyId, Value};
 use verdi_machine::World;
 
 /// A run in the Informal Trace Format (Apalache's ADR 015). Each state has a variable `step` that describes the step
-/// before it.
+/// before it. If the network has a variable of that name, it is called `step taken`.
 pub fn trace_itf(trace: &Trace, description: &str) -> Json {
-    let mut vars: Vec<Json> = vec!["step".into()];
+    let step_var = if trace.vars.iter().any(|var| var == "step") { "step taken" } else { "step" };
+    let mut vars: Vec<Json> = vec![step_var.into()];
     vars.extend(trace.vars.iter().map(|var| Json::from(var.as_str())));
     let states: Vec<Json> = trace
         .states
@@ -17,7 +18,7 @@ pub fn trace_itf(trace: &Trace, description: &str) -> Json {
         .zip(&trace.steps)
         .enumerate()
         .map(|(index, (state, step))| {
-            let mut value = json!({ "#meta": { "index": index }, "step": trace.headline(step) });
+            let mut value = json!({ "#meta": { "index": index }, step_var: trace.headline(step) });
             for var in &trace.vars {
                 value[var] = state[var].clone();
             }
@@ -43,7 +44,16 @@ pub fn trace_itf(trace: &Trace, description: &str) -> Json {
 pub(super) fn variables(program: &Program) -> Vec<String> {
     let kinds = program.kinds.values().map(|kind| kind.name.to_string());
     let network = program.network.vars.values().map(|var| var.name.to_string());
-    kinds.chain(["packets".to_owned()]).chain(network).collect()
+    kinds.chain([packets_var(program).to_owned()]).chain(network).collect()
+}
+
+/// The variable for the packets. No name in a program has a space.
+fn packets_var(program: &Program) -> &'static str {
+    if program.network.vars.values().any(|var| var.name == "packets") {
+        "packets in flight"
+    } else {
+        "packets"
+    }
 }
 
 /// A world in the Informal Trace Format. Its variables are the node kinds (a record, or a map from nodes to records),
@@ -78,7 +88,7 @@ pub(super) fn world(program: &Program, world: &World) -> Json {
     let packets: Vec<Json> =
         world.packets().iter().map(|packet| value_to_itf(program, program.special.packet, packet)).collect();
     let is_set = program.network.packets == PacketStore::Set;
-    out.insert("packets".into(), if is_set { json!({ "#set": packets }) } else { packets.into() });
+    out.insert(packets_var(program).into(), if is_set { json!({ "#set": packets }) } else { packets.into() });
     for (id, var) in &program.network.vars {
         out.insert(var.name.to_string(), value_to_itf(program, var.ty, world.var(id)));
     }

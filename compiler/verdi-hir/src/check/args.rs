@@ -29,6 +29,8 @@ impl BodyChecker<'_, '_> {
         let args: Vec<&ast::Arg> = args.into_iter().collect();
         self.offer_labels(what, fields, &args);
         let mut position = 0;
+        // Labels are mostly written in the order of the fields, so the search begins after the last one.
+        let mut next = 0;
         let mut given = 0;
         for arg in args {
             given += 1;
@@ -37,17 +39,20 @@ impl BodyChecker<'_, '_> {
                     position += 1;
                     position - 1
                 }
-                Some(label) => match fields.iter().position(|(name, _)| *name == label.text) {
-                    Some(slot) => {
-                        self.checker.refer_to_label(label.span, callee, &label.text);
-                        slot
+                Some(label) => {
+                    match (next..fields.len()).chain(0..next).find(|&at| fields[at].0 == label.text) {
+                        Some(slot) => {
+                            next = slot + 1;
+                            self.checker.refer_to_label(label.span, callee, &label.text);
+                            slot
+                        }
+                        None => {
+                            self.unknown_label(what, fields, label);
+                            matched.failed = true;
+                            continue;
+                        }
                     }
-                    None => {
-                        self.unknown_label(what, fields, label);
-                        matched.failed = true;
-                        continue;
-                    }
-                },
+                }
             };
             match matched.slots.get_mut(slot) {
                 None => matched.failed = true,

@@ -14,6 +14,8 @@ use crate::hir::{
 };
 use crate::visit::{Visitor, VisitorMut};
 use cranelift_entity::{PrimaryMap, SecondaryMap};
+use indexmap::IndexMap;
+use rustc_hash::FxBuildHasher;
 use smol_str::SmolStr;
 use std::fmt;
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -112,6 +114,9 @@ pub(super) enum DeferredCheck {
     Compared(Ty, Ty, Span),
 }
 
+/// The variables of a block by name.
+pub(super) type Scope = IndexMap<SmolStr, LocalId, FxBuildHasher>;
+
 /// The state of checking one body.
 pub(super) struct BodyChecker<'c, 'a> {
     pub(super) checker: &'c mut Checker<'a>,
@@ -119,7 +124,7 @@ pub(super) struct BodyChecker<'c, 'a> {
     pub(super) infer: Infer,
     pub(super) locals: PrimaryMap<LocalId, Local>,
     pub(super) info: SecondaryMap<LocalId, LocalInfo>,
-    pub(super) scopes: Vec<Vec<(SmolStr, LocalId)>>,
+    pub(super) scopes: Vec<Scope>,
     /// The type of the value that `return` takes, if it takes one.
     pub(super) result: Option<Ty>,
     pub(super) effects: Effects,
@@ -154,7 +159,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             infer: Infer::default(),
             locals: PrimaryMap::new(),
             info: SecondaryMap::new(),
-            scopes: vec![Vec::new()],
+            scopes: vec![Scope::default()],
             result: None,
             effects: Effects::default(),
             taint: None,
@@ -183,7 +188,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
 
     /// Runs `f` in a new scope.
     pub(super) fn scoped<R>(&mut self, f: impl FnOnce(&mut Self) -> R) -> R {
-        self.scopes.push(Vec::new());
+        self.scopes.push(Scope::default());
         let result = f(self);
         self.scopes.pop();
         result
@@ -207,7 +212,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         if let Some(scope) = self.scopes.last_mut()
             && name != "_"
         {
-            scope.push((name.clone(), id));
+            scope.insert(name.clone(), id);
         }
     }
 
@@ -226,11 +231,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
     }
 
     pub(super) fn find_local(&self, name: &str) -> Option<LocalId> {
-        self.scopes
-            .iter()
-            .rev()
-            .find_map(|scope| scope.iter().rev().find(|(known, _)| known == name))
-            .map(|(_, id)| *id)
+        self.scopes.iter().rev().find_map(|scope| scope.get(name).copied())
     }
 
     // ---- expectations ----

@@ -2,6 +2,7 @@
 
 use super::Checker;
 use super::body::{Context, Env};
+use super::index::List;
 use super::infer::subst;
 use super::network::acts_on;
 use super::scope::Owner;
@@ -11,7 +12,9 @@ use crate::hir::{
     Subject, SystemId, Ty, TyParamId, declared_name,
 };
 use indexmap::IndexMap;
+use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
+use std::collections::hash_map::Entry;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, ClauseKind};
 
@@ -130,10 +133,10 @@ impl<'a> Checker<'a> {
             Some(name) => self.network_named(module, name),
             None => {
                 if !decl.clauses.iter().any(|clause| matches!(clause.kind, ClauseKind::Error)) {
-                    self.report(
+                    let report =
                         Diagnostic::error(codes::V0503, decl.title.1, "this check does not name a network")
-                            .note("add `under async`, for example; `sync`, `async`, `flaky`, `busy` and `crash` are in the library"),
-                    );
+                            .note("`sync`, `async`, `flaky`, `busy` and `crash` are in the library");
+                    self.report(self.with_under(report, decl));
                 }
                 None
             }
@@ -426,25 +429,18 @@ impl<'a> Checker<'a> {
                     _ => false,
                 });
                 if !given && !written && !self.is_enumerable(&ty) {
-                    found.push((input.name.clone(), name.clone(), input.span, self.show(&ty)));
+                    found.push((input.name.clone(), name.clone(), input.span, ty));
                 }
             }
         }
         for (input, field, span, ty) in found {
-            let example = match ty.as_str() {
-                "int" => "[0, 1]",
-                "string" => "[\"a\", \"b\"]",
-                _ => "[…]",
-            };
             let message = format!("this check needs a `domain` with the values of `{input}.{field}` to try");
-            self.report(
-                Diagnostic::error(codes::V0506, decl.title.1, message)
-                    .also(
-                        span,
-                        format!("its `{field}` is of type `{ty}`, which has too many values to try all"),
-                    )
-                    .note(format!("add a clause such as `domain {input}.{field} = {example}`")),
+            let why = format!(
+                "its `{field}` is of type `{}`, which has too many values to try all",
+                self.show(&ty)
             );
+            let report = Diagnostic::error(codes::V0506, decl.title.1, message).also(span, why);
+            self.report(self.with_domain(report, decl, &format!("{input}.{field}"), &ty));
         }
     }
 
@@ -483,10 +479,12 @@ impl<'a> Checker<'a> {
         let Some(system) = scope.system else { return Vec::new() };
         let members = &self.program.systems[system].members;
         let declared = |known: &str| declared_name(known) == name.text;
-        let properties = (0..).zip(&members.properties).filter(|(_, property)| declared(&property.name));
+        let properties =
+            self.index.all(List::Properties(Owner::System(system)), &members.properties, &name.text);
         let monitors = (0..).zip(&members.monitors).filter(|(_, monitor)| declared(&monitor.name));
         let found: Vec<PropertyRef> = properties
-            .map(|(at, _)| PropertyRef::Property(at))
+            .into_iter()
+            .map(|at| PropertyRef::Property(at as u32))
             .chain(monitors.map(|(at, _)| PropertyRef::Monitor(at)))
             .collect();
         if !found.is_empty() {
@@ -512,7 +510,7 @@ impl<'a> Checker<'a> {
 
     /// Reports a property that is expected both to hold and to be violated, or that is named twice.
     fn contradictions(&mut self, check: &Check) {
-        let mut said: Vec<(&PropertyRef, bool, Span)> = Vec::new();
+        let mut said: FxHashMap<&PropertyRef, (bool, Span)> = FxHashMap::default();
         let mut found = Vec::new();
         for claim in &check.claims {
             let (property, holds) = match &claim.kind {
@@ -523,9 +521,9 @@ impl<'a> Checker<'a> {
                 | ClaimKind::Refines(..)
                 | ClaimKind::Linearizable(_) => continue,
             };
-            match said.iter().find(|(known, ..)| *known == property) {
-                Some((_, before, first)) => found.push((claim.span, *first, *before != holds)),
-                None => said.push((property, holds, claim.span)),
+            match said.entry(property) {
+                Entry::Occupied(known) => found.push((claim.span, known.get().1, known.get().0 != holds)),
+                Entry::Vacant(new) => _ = new.insert((holds, claim.span)),
             }
         }
         // One name may refer to several properties.
@@ -542,6 +540,7 @@ impl<'a> Checker<'a> {
 
     /// Reports properties that read a variable which the network of the check does not have.
     pub(super) fn net_vars_of_claims(&mut self) {
+        let reads = self.net_vars_of_properties();
         let mut found = Vec::new();
         for check in &self.program.checks {
             let (Some((system, _)), Some(network)) =
@@ -549,23 +548,17 @@ impl<'a> Checker<'a> {
             else {
                 continue;
             };
-            let owner = Owner::System(system);
-            let count = self.members(owner).map_or(0, |members| members.properties.len()) as u32;
-            let claimed = |at: u32| {
-                check.claims.iter().find_map(|claim| match &claim.kind {
-                    ClaimKind::Holds(property) | ClaimKind::Violates(property) => {
-                        (*property == PropertyRef::Property(at)).then_some(claim.span)
-                    }
-                    _ => None,
-                })
-            };
+            // The first claim about each property.
+            let claims = check.claims.iter().rev().filter_map(|claim| match &claim.kind {
+                ClaimKind::Holds(property) | ClaimKind::Violates(property) => Some((property, claim.span)),
+                _ => None,
+            });
+            let claims: FxHashMap<&PropertyRef, Span> = claims.collect();
             // A check that names no property checks all of them.
-            let names_property =
-                |claim: &Claim| matches!(claim.kind, ClaimKind::Holds(_) | ClaimKind::Violates(_));
-            let all = (!check.claims.iter().any(names_property)).then_some(check.span);
-            for at in 0..count {
-                let Some(span) = claimed(at).or(all) else { continue };
-                found.extend(self.net_vars_read(owner, at).into_iter().map(|read| (span, network, read)));
+            let all = claims.is_empty().then_some(check.span);
+            for (at, read) in reads.get(&Owner::System(system)).into_iter().flatten() {
+                let span = claims.get(&PropertyRef::Property(*at)).copied().or(all);
+                found.extend(span.map(|span| (span, network, read.clone())));
             }
         }
         for (span, network, read) in found {

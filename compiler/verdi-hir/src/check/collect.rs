@@ -21,7 +21,7 @@ pub(super) struct Declarations<'a> {
     pub(super) systems: Vec<DeclaredSystem<'a>>,
     pub(super) networks: Vec<DeclaredNetwork<'a>>,
     pub(super) transformers: Vec<DeclaredTransformer<'a>>,
-    pub(super) nodes: Vec<DeclaredNode<'a>>,
+    pub(super) nodes: IndexMap<(Owner, KindId), DeclaredNode<'a>>,
     pub(super) checks: Vec<(usize, &'a ast::CheckDecl)>,
     pub(super) tests: Vec<(usize, &'a ast::TestDecl)>,
     pub(super) uses: Vec<(usize, &'a ast::Use)>,
@@ -377,7 +377,7 @@ impl<'a> Checker<'a> {
         if is_new && let Some(scope) = self.owner_mut(owner) {
             scope.kinds.insert(name.text.clone(), id);
         }
-        self.declared.nodes.push(DeclaredNode { owner, kind: id, decl, module });
+        self.declared.nodes.insert((owner, id), DeclaredNode { owner, kind: id, decl, module });
         let mut known: IndexMap<SmolStr, Span> = IndexMap::new();
         for item in &decl.items {
             let NodeItem::Fn(decl) = item else { continue };
@@ -385,7 +385,7 @@ impl<'a> Checker<'a> {
             if self.is_new(known.get(&decl.name.text).copied(), &decl.name, "function") {
                 known.insert(decl.name.text.clone(), decl.name.span);
                 if let Some(scope) = self.owner_mut(owner) {
-                    scope.node_fns.push((id, decl.name.text.clone(), fn_id));
+                    scope.node_fns.insert((id, decl.name.text.clone()), fn_id);
                 }
             }
         }

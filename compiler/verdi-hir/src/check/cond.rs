@@ -1,7 +1,7 @@
 //! Conditions. What `is` binds on the left of `&&` and `==>` is in scope on the right, and in the block that the
 //! condition guards.
 
-use super::body::BodyChecker;
+use super::body::{BodyChecker, Scope};
 use super::expr::make;
 use crate::hir::{Expr, ExprKind, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -51,11 +51,11 @@ impl BodyChecker<'_, '_> {
         a: &ast::Expr,
         b: &ast::Expr,
     ) -> Expr {
-        self.scopes.push(Vec::new());
+        self.scopes.push(Scope::default());
         let left = Box::new(self.operand(a, op));
         if op == BinaryOp::Or {
             self.scopes.pop();
-            self.scopes.push(Vec::new());
+            self.scopes.push(Scope::default());
         }
         let right = Box::new(self.operand(b, op));
         self.scopes.pop();

@@ -33,11 +33,10 @@ impl BodyChecker<'_, '_> {
                 found.push(candidate);
             }
         };
-        if let Some(Ty::Data(id, _)) = hint {
-            let ctors = &self.checker.program.types[*id].ctors;
-            if let Some(at) = ctors.iter().position(|ctor| ctor.name == name) {
-                add(CtorOrKind::Ctor(CtorRef::Data(*id, at as u32)));
-            }
+        if let Some(Ty::Data(id, _)) = hint
+            && let Some(at) = self.checker.ctor_named(*id, name)
+        {
+            add(CtorOrKind::Ctor(CtorRef::Data(*id, at)));
         }
         let own = self.checker.owner(self.env.owner);
         for (id, at) in own.and_then(|owner| owner.ctors.get(name)).into_iter().flatten() {
@@ -49,20 +48,12 @@ impl BodyChecker<'_, '_> {
             }
         }
         if let Some(option) = self.checker.program.builtin.option
-            && let Some(at) =
-                self.checker.program.types[option].ctors.iter().position(|ctor| ctor.name == name)
+            && let Some(at) = self.checker.ctor_named(option, name)
         {
-            add(CtorOrKind::Ctor(CtorRef::Data(option, at as u32)));
+            add(CtorOrKind::Ctor(CtorRef::Data(option, at)));
         }
-        if let Some(members) = self.checker.members(self.env.owner) {
-            let at =
-                |list: &[crate::hir::Variant]| list.iter().position(|v| v.name == name).map(|at| at as u32);
-            let unions = [
-                at(&members.messages).map(CtorRef::Message),
-                at(&members.inputs).map(CtorRef::Input),
-                at(&members.outputs).map(CtorRef::Output),
-            ];
-            unions.into_iter().flatten().for_each(|ctor| add(CtorOrKind::Ctor(ctor)));
+        for ctor in self.checker.events_named(self.env.owner, name).into_iter().flatten() {
+            add(CtorOrKind::Ctor(ctor));
         }
         if let Some(kind) = own.and_then(|owner| owner.kinds.get(name)) {
             add(CtorOrKind::Kind(*kind));
@@ -264,10 +255,10 @@ impl BodyChecker<'_, '_> {
     fn ctor_of(&mut self, id: TypeId, name: &ast::Name) -> Option<CtorRef> {
         self.checker.used.types.insert(id);
         let ctors = &self.checker.program.types[id].ctors;
-        if let Some(at) = ctors.iter().position(|ctor| ctor.name == name.text) {
-            let declaration = ctors[at].span;
+        if let Some(at) = self.checker.ctor_named(id, &name.text) {
+            let declaration = ctors[at as usize].span;
             self.checker.refer(name.span, declaration);
-            return Some(CtorRef::Data(id, at as u32));
+            return Some(CtorRef::Data(id, at));
         }
         let names: Vec<SmolStr> = ctors.iter().map(|ctor| ctor.name.clone()).collect();
         let message = format!("`{}` has no constructor `{}`", self.checker.program.types[id].name, name.text);
@@ -481,7 +472,8 @@ impl BodyChecker<'_, '_> {
             | CtorRef::Packet
             | CtorRef::SubjectPacket => return,
         };
-        if list.contains(&at) {
+        // The list is sorted unless the kind shares some with an earlier one.
+        if list.binary_search(&at).is_ok() || list.contains(&at) {
             return;
         }
         let own: Vec<SmolStr> = list.iter().map(|&at| direction[at as usize].name.clone()).collect();

@@ -1,6 +1,6 @@
 //! Expressions: one function for each form, the larger ones in files of their own.
 
-use super::body::BodyChecker;
+use super::body::{BodyChecker, Scope};
 use super::cond;
 use crate::hir::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -94,7 +94,7 @@ impl BodyChecker<'_, '_> {
         value_use: ValueUse<'_>,
     ) -> Expr {
         let control = self.ghost_control;
-        self.scopes.push(Vec::new());
+        self.scopes.push(Scope::default());
         let condition = self.condition(c);
         let then = self.block(then, value_use);
         self.scopes.pop();
@@ -189,7 +189,7 @@ impl BodyChecker<'_, '_> {
         let mut ty: Option<Ty> = None;
         let mut hir_arms = Vec::new();
         for arm in arms {
-            self.scopes.push(Vec::new());
+            self.scopes.push(Scope::default());
             let pattern = self.bind_pattern(&arm.pattern, &subject.ty, ghost);
             let body = match &arm.body {
                 ast::ArmBody::Expr(e) => self.branch_value(e, value_use),
@@ -332,7 +332,7 @@ impl BodyChecker<'_, '_> {
                 let clauses = b.clauses(clauses);
                 // `count(x in xs)` does not use its names.
                 let names: Vec<_> =
-                    b.scopes.last().map(|s| s.iter().map(|(_, id)| *id).collect()).unwrap_or_default();
+                    b.scopes.last().map(|s| s.values().copied().collect()).unwrap_or_default();
                 names.into_iter().for_each(|id| b.info[id].exempt = true);
                 clauses
             })

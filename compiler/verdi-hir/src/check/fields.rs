@@ -5,6 +5,7 @@ use super::cond::is_capital;
 use super::expr::{error, make};
 use super::foreign::Correction;
 use super::foreign_words::{self, Operands};
+use super::index::List;
 use super::infer::subst;
 use super::scope::Owner;
 use super::signatures::index_of;
@@ -232,7 +233,7 @@ impl BodyChecker<'_, '_> {
     pub(super) fn record_field_at(&mut self, id: TypeId, args: &[Ty], name: &ast::Name) -> Option<(u32, Ty)> {
         let def = &self.checker.program.types[id];
         if let [ctor] = def.ctors.as_slice() {
-            if let Some(at) = ctor.fields.iter().position(|(field, _)| *field == name.text) {
+            if let Some(at) = self.checker.index.first(List::RecordFields(id), &ctor.fields, &name.text) {
                 let map: Vec<_> = def.params.iter().copied().zip(args.iter().cloned()).collect();
                 let (ty, of) = (self.env.here(subst(&ctor.fields[at].1, &map)), ctor.span);
                 self.checker.refer_to_label(name.span, of, &name.text);

@@ -1,6 +1,6 @@
 //! Blocks: their value, `return`, and unreachable code.
 
-use super::body::{BodyChecker, Context};
+use super::body::{BodyChecker, Context, Scope};
 use super::expr::{ValueUse, make, unit};
 use crate::hir::{Condition, Expr, ExprKind, Stmt, StmtKind, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -9,7 +9,7 @@ use verdi_syntax::ast;
 impl BodyChecker<'_, '_> {
     #[inline(never)]
     pub(super) fn block(&mut self, block: &ast::Block, value_use: ValueUse<'_>) -> Expr {
-        self.scopes.push(Vec::new());
+        self.scopes.push(Scope::default());
         let mut stmts = Vec::new();
         let mut ended: Option<Span> = None;
         for stmt in &block.stmts {

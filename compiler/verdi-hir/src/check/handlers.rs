@@ -4,8 +4,9 @@ use super::Checker;
 use super::body::{BodyChecker, Context, Env};
 use super::effects::BodyId;
 use super::scope::Owner;
-use super::usefulness::is_shadowed;
-use crate::hir::{Event, Expr, Handler, KindId, LocalId, Pattern, PatternKind, SubjectTy, Ty};
+use super::usefulness::{Earlier, shadowing};
+use crate::hir::{CtorRef, Event, Expr, Handler, KindId, LocalId, Pattern, PatternKind, SubjectTy, Ty};
+use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
@@ -41,34 +42,33 @@ impl<'a> Checker<'a> {
     /// Warns about handlers that never run, because earlier ones take all their events.
     pub(super) fn shadowed_handlers(&mut self, owner: Owner, handlers: &[Handler]) {
         self.pattern_owner = owner;
+        // The handlers without a guard so far.
+        let mut inputs = Earlier::default();
+        let mut messages: FxHashMap<Option<KindId>, Earlier> = FxHashMap::default();
+        let mut timeouts: FxHashMap<Option<u32>, usize> = FxHashMap::default();
+        let (mut start, mut reboot) = (None, None);
         let mut found: Vec<(Span, Span)> = Vec::new();
-        for (i, handler) in handlers.iter().enumerate() {
-            let before = || handlers[..i].iter().filter(|earlier| earlier.guard.is_none());
+        for (at, handler) in handlers.iter().enumerate() {
             let first = match &handler.event {
-                Event::Input(pattern) => {
-                    let taken: Vec<&Pattern> = before()
-                        .filter_map(|h| if let Event::Input(p) = &h.event { Some(p) } else { None })
-                        .collect();
-                    let covered = is_shadowed(self, &pattern.ty, &taken, pattern);
-                    covered.then(|| before().find(|h| matches!(h.event, Event::Input(_)))).flatten()
-                }
+                Event::Input(pattern) => shadowing(self, &pattern.ty, &[&inputs], pattern),
                 Event::Message(pattern, source) => {
-                    let wide = |other: &Option<KindId>| other.is_none() || other == source;
-                    let takes = |h: &&Handler| matches!(&h.event, Event::Message(_, other) if wide(other));
-                    let taken: Vec<&Pattern> = before()
-                        .filter(takes)
-                        .filter_map(|h| if let Event::Message(p, _) = &h.event { Some(p) } else { None })
-                        .collect();
-                    let covered = is_shadowed(self, &pattern.ty, &taken, pattern);
-                    covered.then(|| before().find(takes)).flatten()
+                    let sources = std::iter::once(None).chain(source.map(Some));
+                    let earlier: Vec<&Earlier> = sources.filter_map(|source| messages.get(&source)).collect();
+                    shadowing(self, &pattern.ty, &earlier, pattern)
                 }
-                Event::Start => before().find(|h| matches!(h.event, Event::Start)),
-                Event::Reboot => before().find(|h| matches!(h.event, Event::Reboot)),
-                Event::Timeout(timer) => {
-                    before().find(|h| matches!(&h.event, Event::Timeout(t) if t == timer))
-                }
+                Event::Start => start,
+                Event::Reboot => reboot,
+                Event::Timeout(timer) => timeouts.get(timer).copied(),
             };
-            found.extend(first.map(|first| (handler.span, first.span)));
+            match (first, &handler.event) {
+                (Some(first), _) => found.push((handler.span, handlers[first].span)),
+                _ if handler.guard.is_some() => {}
+                (_, Event::Input(pattern)) => inputs.add(at, pattern),
+                (_, Event::Message(pattern, source)) => messages.entry(*source).or_default().add(at, pattern),
+                (_, Event::Start) => start = Some(at),
+                (_, Event::Reboot) => reboot = Some(at),
+                (_, Event::Timeout(timer)) => _ = timeouts.insert(*timer, at),
+            }
         }
         for (span, first) in found {
             self.report(
@@ -112,11 +112,13 @@ impl BodyChecker<'_, '_> {
     /// The type of the input. In a transformer, `on input` handles the inputs of the subject unless it names one of
     /// its own.
     fn input_ty(&self, kind: KindId, pattern: &ast::Pattern) -> Ty {
-        let own = self.checker.members(self.env.owner).is_some_and(|members| {
-            let mut inputs = members.kinds[kind].inputs.iter().map(|at| &members.inputs[*at as usize]);
-            inputs.any(|input| names(pattern, &input.name))
-        });
-        if self.in_transformer() && !own { Ty::Subject(SubjectTy::Input) } else { Ty::Input }
+        let is_own = || {
+            self.checker.members(self.env.owner).is_some_and(|members| {
+                let mut inputs = members.kinds[kind].inputs.iter().map(|at| &members.inputs[*at as usize]);
+                inputs.any(|input| names(pattern, &input.name))
+            })
+        };
+        if self.in_transformer() && !is_own() { Ty::Subject(SubjectTy::Input) } else { Ty::Input }
     }
 
     fn event_pattern(&mut self, pattern: &ast::Pattern, ty: &Ty, params: &mut Vec<LocalId>) -> Pattern {
@@ -205,18 +207,57 @@ fn pattern_name(pattern: &ast::Pattern) -> String {
     }
 }
 
-/// Whether a pattern may match a value of a constructor for which `is_it` holds.
-pub(super) fn may_take(pattern: &Pattern, is_it: &dyn Fn(crate::hir::CtorRef) -> bool) -> bool {
-    match &pattern.kind {
-        PatternKind::Ctor(ctor, _) => is_it(*ctor),
-        PatternKind::Or(alternatives) => alternatives.iter().any(|p| may_take(p, is_it)),
-        PatternKind::Wildcard
-        | PatternKind::Bind(_)
-        | PatternKind::Int(_)
-        | PatternKind::Bool(_)
-        | PatternKind::Str(_)
-        | PatternKind::Tuple(_)
-        | PatternKind::List(..)
-        | PatternKind::Error => true,
+/// The events for which some nodes may have a handler.
+#[derive(Default)]
+pub(super) struct Handled {
+    ctors: FxHashSet<CtorRef>,
+    every_message: bool,
+    every_input: bool,
+    timers: FxHashSet<u32>,
+}
+
+impl Handled {
+    pub(super) fn by<'h>(handlers: impl IntoIterator<Item = &'h Handler>) -> Self {
+        let mut handled = Self::default();
+        for handler in handlers {
+            match &handler.event {
+                Event::Message(pattern, _) => handled.every_message |= handled.add(pattern),
+                Event::Input(pattern) => handled.every_input |= handled.add(pattern),
+                Event::Timeout(timer) => handled.timers.extend(timer),
+                Event::Start | Event::Reboot => {}
+            }
+        }
+        handled
+    }
+
+    /// Adds the constructors that a pattern names. Returns whether it may match others too.
+    fn add(&mut self, pattern: &Pattern) -> bool {
+        match &pattern.kind {
+            PatternKind::Ctor(ctor, _) => {
+                self.ctors.insert(*ctor);
+                false
+            }
+            PatternKind::Or(alternatives) => alternatives.iter().any(|pattern| self.add(pattern)),
+            PatternKind::Wildcard
+            | PatternKind::Bind(_)
+            | PatternKind::Int(_)
+            | PatternKind::Bool(_)
+            | PatternKind::Str(_)
+            | PatternKind::Tuple(_)
+            | PatternKind::List(..)
+            | PatternKind::Error => true,
+        }
+    }
+
+    pub(super) fn message(&self, message: u32) -> bool {
+        self.every_message || self.ctors.contains(&CtorRef::Message(message))
+    }
+
+    pub(super) fn input(&self, input: u32) -> bool {
+        self.every_input || self.ctors.contains(&CtorRef::Input(input))
+    }
+
+    pub(super) fn timer(&self, timer: u32) -> bool {
+        self.timers.contains(&timer)
     }
 }

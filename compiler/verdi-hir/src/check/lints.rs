@@ -2,11 +2,12 @@
 //! library for others, so its functions may be unused.
 
 use super::Checker;
-use super::handlers::may_take;
+use super::handlers::Handled;
 use super::missing::any_of;
 use super::scope::{Owner, TypeName};
 use super::signatures::index_of;
-use crate::hir::{CtorRef, Durability, Event, KindId, Members};
+use crate::hir::{Durability, KindId, Members};
+use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 
@@ -47,14 +48,15 @@ impl Checker<'_> {
         }
         // Warnings within an unused function are left out.
         let unused_fns = self.declared.fns.iter().filter(|def| !self.used.fns.contains(&def.id));
-        let whole: Vec<Span> = unused_fns.map(|def| def.decl.span).collect();
-        let reported: Vec<Span> = found.iter().map(|warning| warning.primary.span).collect();
+        let reported: FxHashSet<Span> = found.iter().map(|warning| warning.primary.span).collect();
+        let unused_fns = unused_fns.filter(|def| reported.contains(&def.decl.name.span));
+        let mut whole: Vec<Span> = unused_fns.map(|def| def.decl.span).collect();
+        whole.sort_unstable();
         let goes_without = |warning: &Diagnostic| {
             let at = warning.primary.span;
-            let within = |span: &Span| span.file == at.file && span.start <= at.start && at.end <= span.end;
-            let around = whole.iter().find(|span| within(span));
-            around
-                .is_some_and(|around| reported.iter().any(|r| around.start <= r.start && r.end <= around.end))
+            let before =
+                &whole[..whole.partition_point(|span| (span.file, span.start) <= (at.file, at.start))];
+            before.last().is_some_and(|span| span.file == at.file && at.end <= span.end)
         };
         self.diagnostics.retain(|warning| warning.code != codes::V0601 || !goes_without(warning));
         self.diagnostics.extend(found);
@@ -89,10 +91,7 @@ impl Checker<'_> {
     /// Functions, types and parameters of a system.
     fn unused_owned(&self, owner: Owner, found: &mut Vec<Diagnostic>) {
         let Some(scope) = self.owner(owner) else { return };
-        self.unused_fns(
-            scope.fns.values().copied().chain(scope.node_fns.iter().map(|(_, _, id)| *id)),
-            found,
-        );
+        self.unused_fns(scope.fns.values().copied().chain(scope.node_fns.values().copied()), found);
         for (name, ty) in &scope.types {
             let used = match ty {
                 TypeName::Data(id) => self.used.types.contains(id),
@@ -140,17 +139,19 @@ impl Checker<'_> {
 
     /// Messages that are sent but not handled, or never sent.
     fn messages(&self, owner: Owner, members: &Members, found: &mut Vec<Diagnostic>) {
-        let mut said: Vec<(u32, Option<KindId>)> = Vec::new();
-        for sent in self.used.sent.iter().filter(|sent| sent.owner == owner) {
+        let sends = self.used.sent.get(&owner).map_or(&[][..], Vec::as_slice);
+        let by_any = Handled::by(members.kinds.values().flat_map(|kind| &kind.handlers));
+        let by_kind: FxHashMap<KindId, Handled> =
+            members.kinds.iter().map(|(id, kind)| (id, Handled::by(&kind.handlers))).collect();
+        let mut said: FxHashSet<(u32, Option<KindId>)> = FxHashSet::default();
+        for sent in sends {
             let Some(message) = sent.message else { continue };
-            let handled = |kind: KindId| takes_message(members, kind, message);
-            let anywhere = members.kinds.keys().any(handled);
+            let anywhere = by_any.message(message);
             let to = sent.to.filter(|_| anywhere);
-            let lost = to.map_or(!anywhere, |kind| !handled(kind));
-            if !lost || said.contains(&(message, to)) {
+            let lost = to.map_or(!anywhere, |kind| !by_kind[&kind].message(message));
+            if !lost || !said.insert((message, to)) {
                 continue;
             }
-            said.push((message, to));
             let variant = &members.messages[message as usize];
             let (name, kind) = (&variant.name, to.map(|kind| &members.kinds[kind].name));
             let text = match kind {
@@ -166,11 +167,10 @@ impl Checker<'_> {
                 None => warning.note(format!("handle it with `on message {name}`")),
             });
         }
-        let any_sent = self.used.sent.iter().any(|sent| sent.owner == owner && sent.message.is_none());
-        for (at, message) in members.messages.iter().enumerate() {
-            let sent =
-                self.used.sent.iter().any(|sent| sent.owner == owner && sent.message == Some(at as u32));
-            if !sent && !any_sent && !message.name.starts_with('_') {
+        // `None` may be any message.
+        let sent: FxHashSet<Option<u32>> = sends.iter().map(|sent| sent.message).collect();
+        for (at, message) in (0..).zip(&members.messages) {
+            if !sent.contains(&Some(at)) && !sent.contains(&None) && !message.name.starts_with('_') {
                 found.push(Diagnostic::warning(
                     codes::V0603,
                     message.span,
@@ -182,12 +182,10 @@ impl Checker<'_> {
 
     fn inputs_and_timers(&self, owner: Owner, members: &Members, found: &mut Vec<Diagnostic>) {
         for (kind_id, kind) in &members.kinds {
+            let handled = Handled::by(&kind.handlers);
             for &input in &kind.inputs {
-                let is_it = |ctor: CtorRef| ctor == CtorRef::Input(input);
-                let handled =
-                    kind.handlers.iter().any(|h| matches!(&h.event, Event::Input(p) if may_take(p, &is_it)));
                 let variant = &members.inputs[input as usize];
-                if !handled && !variant.name.starts_with('_') {
+                if !handled.input(input) && !variant.name.starts_with('_') {
                     let message = format!("`{}` never handles its input `{}`", kind.name, variant.name);
                     let warning = Diagnostic::warning(codes::V0608, variant.span, message)
                         .note("such an input still counts against a bound on inputs");
@@ -201,19 +199,24 @@ impl Checker<'_> {
                     found.push(unused(&variant.name, variant.span, "output"));
                 }
             }
-            self.timers(owner, members, kind_id, found);
+            self.timers(owner, members, kind_id, &handled, found);
         }
     }
 
-    fn timers(&self, owner: Owner, members: &Members, kind_id: KindId, found: &mut Vec<Diagnostic>) {
+    fn timers(
+        &self,
+        owner: Owner,
+        members: &Members,
+        kind_id: KindId,
+        handled: &Handled,
+        found: &mut Vec<Diagnostic>,
+    ) {
         let kind = &members.kinds[kind_id];
         for &at in &kind.timers {
             let timer = &members.timers[at as usize];
             let span = self.timer_span(owner, None, &timer.name).unwrap_or(kind.span);
-            let handled =
-                kind.handlers.iter().any(|h| matches!(&h.event, Event::Timeout(t) if *t == Some(at)));
             let started = timer.every || self.used.started.contains(&(owner, at));
-            let what: SmolStr = match (started, handled) {
+            let what: SmolStr = match (started, handled.timer(at)) {
                 _ if timer.name.starts_with('_') => continue,
                 (true, true) => continue,
                 (false, _) => format!("the timer `{}` is never started", timer.name).into(),
@@ -227,13 +230,4 @@ impl Checker<'_> {
             });
         }
     }
-}
-
-/// Whether a kind has a handler for a message.
-fn takes_message(members: &Members, kind: KindId, message: u32) -> bool {
-    let is_it = |ctor: CtorRef| ctor == CtorRef::Message(message);
-    members.kinds[kind]
-        .handlers
-        .iter()
-        .any(|handler| matches!(&handler.event, Event::Message(p, _) if may_take(p, &is_it)))
 }

@@ -160,10 +160,8 @@ impl BodyChecker<'_, '_> {
         if !sees {
             return None;
         }
-        let var_of = |id: NetworkId| {
-            let mut vars = self.checker.program.networks[id].vars.iter();
-            vars.find(|var| var.name == name.text).map(|var| (var.ty.clone(), var.span))
-        };
+        let var_of =
+            |id: NetworkId| self.checker.net_var_named(id, &name.text).map(|var| (var.ty.clone(), var.span));
         let (ty, declaration) = match self.env.network {
             Some(id) => var_of(id)?,
             None => {
@@ -352,7 +350,7 @@ impl BodyChecker<'_, '_> {
         let own = self.checker.owner(self.env.owner);
         let of_node = own.and_then(|owner| {
             let kind = self.env.kind?;
-            owner.node_fns.iter().find(|(k, n, _)| *k == kind && n == name).map(|(_, _, id)| *id)
+            owner.node_fns.get(&(kind, SmolStr::new(name))).copied()
         });
         of_node.or_else(|| own.and_then(|owner| owner.fns.get(name).copied())).or_else(|| {
             self.checker.visible(self.env.module).find_map(|module| module.fns.get(name).copied())
@@ -361,17 +359,15 @@ impl BodyChecker<'_, '_> {
 
     /// A proc of the current kind of node.
     pub(super) fn find_proc(&self, name: &str) -> Option<ProcId> {
-        let kind = self.env.kind?;
-        let procs = &self.checker.members(self.env.owner)?.kinds[kind].procs;
-        procs.iter().find(|(_, proc)| proc.name == name).map(|(id, _)| id)
+        self.checker.proc_named(self.env.owner, self.env.kind?, name)
     }
 
     /// All names of functions and procs that are in scope.
     pub(super) fn callable_names(&self) -> Vec<SmolStr> {
         let mut names = Vec::new();
         if let Some(owner) = self.checker.owner(self.env.owner) {
-            let of_node = owner.node_fns.iter().filter(|(kind, ..)| Some(*kind) == self.env.kind);
-            names.extend(of_node.map(|(_, name, _)| name.clone()));
+            let of_node = owner.node_fns.keys().filter(|(kind, _)| Some(*kind) == self.env.kind);
+            names.extend(of_node.map(|(_, name)| name.clone()));
             names.extend(owner.fns.keys().cloned());
         }
         if let (Some(kind), Some(members)) = (self.env.kind, self.checker.members(self.env.owner)) {

@@ -141,8 +141,7 @@ impl<'a> Checker<'a> {
         self.capital(&state.name, "variable", false);
         let scope = Env::new(module, Owner::Network(id), Context::Const).types();
         let field = self.state_field(&scope, state);
-        let known = self.program.networks[id].vars.iter().any(|var| var.name == state.name.text);
-        if known {
+        if self.net_var_named(id, &state.name.text).is_some() {
             let message = format!("the network already has a variable `{}`", state.name.text);
             self.report(Diagnostic::error(codes::V0205, state.name.span, message));
             return;
@@ -167,11 +166,8 @@ impl<'a> Checker<'a> {
 
     fn rule(&mut self, id: NetworkId, module: usize, decl: &'a ast::RuleDecl) {
         self.capital(&decl.name, "rule", false);
-        let known = self.program.networks[id]
-            .rules
-            .iter()
-            .find(|rule| rule.name == decl.name.text)
-            .map(|rule| rule.span);
+        let known =
+            self.rule_position(id, &decl.name.text).map(|at| self.program.networks[id].rules[at].span);
         if let Some(known) = known {
             let message = format!("the network already has a rule `{}`", decl.name.text);
             self.report(
@@ -314,7 +310,7 @@ impl<'a> Checker<'a> {
     fn restrict(&mut self, id: NetworkId, module: usize, decl: &'a ast::RestrictDecl) {
         self.offer_rules(&decl.rule, id, &[]);
         let rules = &self.program.networks[id].rules;
-        let Some(at) = rules.iter().position(|rule| rule.name == decl.rule.text) else {
+        let Some(at) = self.rule_position(id, &decl.rule.text) else {
             let known: Vec<SmolStr> = rules.iter().map(|rule| rule.name.clone()).collect();
             let message = format!("the network has no rule `{}` to restrict", decl.rule.text);
             let report = Diagnostic::error(codes::V0502, decl.rule.span, message);

@@ -10,6 +10,7 @@ use super::signatures::param_tys;
 use crate::hir::{Code, FieldId, KindId, LocalId, ProcId, Ty};
 use cranelift_entity::EntityRef;
 use indexmap::IndexMap;
+use rustc_hash::FxHashSet;
 use smol_str::SmolStr;
 use verdi_diagnostics::Span;
 use verdi_syntax::ast::{self, NodeHead, NodeItem, SystemBody};
@@ -116,15 +117,14 @@ impl<'a> Checker<'a> {
             }
         }
         self.proc_bodies(module, owner, kind, decl);
-        let mut fields: Vec<SmolStr> = Vec::new();
+        let mut fields: FxHashSet<&str> = FxHashSet::default();
         let mut handlers = Vec::new();
         for item in &decl.items {
             match item {
                 // A second field of the same name was reported, and has no id.
                 NodeItem::State(state) => {
-                    if !fields.contains(&state.name.text) {
-                        let field = FieldId::new(fields.len());
-                        fields.push(state.name.text.clone());
+                    let field = FieldId::new(fields.len());
+                    if fields.insert(&state.name.text) {
                         self.initial_value(module, owner, kind, field, state);
                     }
                 }
@@ -183,7 +183,7 @@ impl<'a> Checker<'a> {
     /// call it.
     fn callees_first(&self, procs: &IndexMap<SmolStr, &'a ast::ProcDecl>) -> Vec<SmolStr> {
         let mut order: Vec<SmolStr> = Vec::new();
-        let mut entered: Vec<SmolStr> = Vec::new();
+        let mut entered: FxHashSet<SmolStr> = FxHashSet::default();
         for first in procs.keys() {
             let mut stack = vec![(first.clone(), false)];
             while let Some((name, done)) = stack.pop() {
@@ -191,10 +191,9 @@ impl<'a> Checker<'a> {
                     order.push(name);
                     continue;
                 }
-                if entered.contains(&name) {
+                if !entered.insert(name.clone()) {
                     continue;
                 }
-                entered.push(name.clone());
                 stack.push((name.clone(), true));
                 let text = self.text_of(procs[&name].body.span);
                 let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
@@ -208,10 +207,8 @@ impl<'a> Checker<'a> {
 
     fn proc_body(&mut self, module: usize, owner: Owner, kind: KindId, decl: &'a ast::ProcDecl) {
         let Some(members) = self.members(owner) else { return };
-        let Some((id, proc)) = members.kinds[kind].procs.iter().find(|(_, proc)| proc.name == decl.name.text)
-        else {
-            return;
-        };
+        let Some(id) = self.proc_named(owner, kind, &decl.name.text) else { return };
+        let proc = &members.kinds[kind].procs[id];
         let (params, result): (_, Option<Ty>) = (param_tys(&proc.code), proc.result.clone());
         let mut body = BodyChecker::new(self, Env::new(module, owner, Context::Proc(id)).at_kind(kind));
         let ids = body.parameters(&params, &decl.params);
@@ -234,8 +231,7 @@ impl<'a> Checker<'a> {
 
     /// Whether a kind is declared without a count.
     pub(super) fn is_single(&self, owner: Owner, kind: KindId) -> bool {
-        let written = self.declared.nodes.iter().find(|node| node.owner == owner && node.kind == kind);
-        match written {
+        match self.declared_node(owner, kind) {
             Some(node) => matches!(node.decl.head, NodeHead::Kind(_, None)),
             None => self
                 .members(owner)

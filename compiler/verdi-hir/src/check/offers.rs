@@ -20,11 +20,12 @@ pub(super) struct Cursor {
     offers: Vec<Offer>,
     /// The innermost call so far, with its source.
     signature: Option<(Span, Signature)>,
+    names_subject: bool,
 }
 
 impl Cursor {
     pub(super) fn new(name: Span) -> Self {
-        Self { name, offers: Vec::new(), signature: None }
+        Self { name, offers: Vec::new(), signature: None, names_subject: false }
     }
 
     pub(super) fn finish(self) -> Completion {
@@ -32,7 +33,8 @@ impl Cursor {
         let mut offers = self.offers;
         offers.sort_by_key(|offer| !offer.fits);
         offers.retain(|offer| !offer.name.is_empty() && known.insert((offer.name.clone(), offer.kind)));
-        Completion { offers, signature: self.signature.map(|(_, signature)| signature) }
+        let signature = self.signature.map(|(_, signature)| signature);
+        Completion { offers, signature, names_subject: self.names_subject }
     }
 }
 
@@ -56,6 +58,12 @@ const TYPES: [&str; 15] = [
 impl Checker<'_> {
     fn is_cursor(&self, place: Span) -> bool {
         self.cursor.as_ref().is_some_and(|cursor| cursor.name == place)
+    }
+
+    /// The same for the place of a system, a transformer or a network, which it records.
+    fn is_cursor_at_subject(&mut self, place: Span) -> bool {
+        let cursor = self.cursor.as_mut().filter(|cursor| cursor.name == place);
+        cursor.map(|cursor| cursor.names_subject = true).is_some()
     }
 
     fn offer(&mut self, offers: impl IntoIterator<Item = Offer>) {
@@ -135,7 +143,7 @@ impl Checker<'_> {
     }
 
     pub(super) fn offer_networks(&mut self, name: &ast::Name, module: usize) {
-        if self.is_cursor(name.span) {
+        if self.is_cursor_at_subject(name.span) {
             self.offer_networks_of(self.visible_modules(module));
         }
     }
@@ -157,7 +165,7 @@ impl Checker<'_> {
     }
 
     pub(super) fn offer_systems(&mut self, name: &ast::Name, module: usize) {
-        if self.is_cursor(name.span) {
+        if self.is_cursor_at_subject(name.span) {
             self.offer_systems_of(self.visible_modules(module));
         }
     }

@@ -112,16 +112,15 @@ impl BodyChecker<'_, '_> {
             self.checker.refer_to_field(name.span, self.env.owner, kind, id);
             return Some(target(PlaceRoot::Field(id), ty, durability == Durability::Ghost));
         }
-        if let (Context::Rule, Some(network)) = (self.env.context, self.env.network) {
-            let vars = &self.checker.program.networks[network].vars;
-            if let Some(var) = vars.iter().find(|var| var.name == name.text) {
-                let (ty, declaration) = (var.ty.clone(), var.span);
-                self.checker.refer(name.span, declaration);
-                if !self.rule_statement(name.span, "changing a variable of the network") {
-                    return None;
-                }
-                return Some(target(PlaceRoot::NetVar(name.text.clone()), ty, false));
+        if let (Context::Rule, Some(network)) = (self.env.context, self.env.network)
+            && let Some(var) = self.checker.net_var_named(network, &name.text)
+        {
+            let (ty, declaration) = (var.ty.clone(), var.span);
+            self.checker.refer(name.span, declaration);
+            if !self.rule_statement(name.span, "changing a variable of the network") {
+                return None;
             }
+            return Some(target(PlaceRoot::NetVar(name.text.clone()), ty, false));
         }
         self.no_such_place(name);
         None

@@ -5,7 +5,7 @@ use super::effects::{BodyId, ContextClass, Effects, NetVarRead, REQUIREMENT_NOTE
 use super::scope::Owner;
 use crate::hir::{FnId, KindId, NetworkId, ProcId, Subject};
 use cranelift_entity::SecondaryMap;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 
@@ -138,24 +138,37 @@ impl Checker<'_> {
         }
     }
 
-    /// The network variables that a property reads, directly or through functions.
-    pub(super) fn net_vars_read(&self, owner: Owner, property: u32) -> Vec<NetVarRead> {
-        let bodies =
-            self.effects.bodies.iter().filter(|(body_id, _)| *body_id == BodyId::Property(owner, property));
-        bodies.flat_map(|(_, effects)| self.net_vars_of(effects)).collect()
+    /// The network variables that properties read, directly or through functions, with the position of the property.
+    pub(super) fn net_vars_of_properties(&self) -> FxHashMap<Owner, Vec<(u32, NetVarRead)>> {
+        let fns = self.fn_effects();
+        let mut found: FxHashMap<Owner, Vec<(u32, NetVarRead)>> = FxHashMap::default();
+        for (body_id, effects) in &self.effects.bodies {
+            if let BodyId::Property(owner, at) = *body_id {
+                let reads = self.net_vars_of(effects, &fns).into_iter().map(|read| (at, read));
+                found.entry(owner).or_default().extend(reads);
+            }
+        }
+        found
+    }
+
+    /// The effects of each function.
+    fn fn_effects(&self) -> FxHashMap<FnId, &Effects> {
+        let bodies = self.effects.bodies.iter();
+        bodies
+            .filter_map(|(id, effects)| if let BodyId::Fn(id) = id { Some((*id, effects)) } else { None })
+            .collect()
     }
 
     /// The network variables that a body reads, directly or through functions. Each is listed once.
-    fn net_vars_of(&self, effects: &Effects) -> Vec<NetVarRead> {
+    fn net_vars_of(&self, effects: &Effects, fns: &FxHashMap<FnId, &Effects>) -> Vec<NetVarRead> {
         let mut found: Vec<NetVarRead> = effects.net_vars.clone();
-        let mut seen: Vec<FnId> = Vec::new();
+        let mut seen: FxHashSet<FnId> = FxHashSet::default();
         let mut todo: Vec<FnId> = effects.calls.iter().map(|call| call.callee).collect();
         while let Some(id) = todo.pop() {
-            if seen.contains(&id) || !self.program.fns[id].reads_world {
-                continue;
-            }
-            seen.push(id);
-            for (_, effects) in self.effects.bodies.iter().filter(|(body_id, _)| *body_id == BodyId::Fn(id)) {
+            if self.program.fns[id].reads_world
+                && seen.insert(id)
+                && let Some(effects) = fns.get(&id)
+            {
                 found.extend(effects.net_vars.iter().cloned());
                 todo.extend(effects.calls.iter().map(|call| call.callee));
             }
@@ -167,11 +180,12 @@ impl Checker<'_> {
 
     /// Reports functions, called by checks and tests, that read a variable which the network does not have.
     fn net_vars_of_checks(&mut self) {
+        let fns = self.fn_effects();
         let mut found = Vec::new();
         for (body_id, effects) in &self.effects.bodies {
             let BodyId::CheckCode(network) = body_id else { continue };
             let Some(call) = effects.calls.first() else { continue };
-            found.extend(self.net_vars_of(effects).into_iter().map(|read| (call.span, *network, read)));
+            found.extend(self.net_vars_of(effects, &fns).into_iter().map(|read| (call.span, *network, read)));
         }
         for (span, network, read) in found {
             self.net_var_is_there(span, network, &read, "the function that is called here");

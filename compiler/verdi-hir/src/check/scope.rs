@@ -1,12 +1,13 @@
 //! Scopes of modules, systems, transformers and networks, and lookup in them.
 
 use super::Checker;
+use super::index::List;
 use crate::hir::{
     CtorRef, FnId, KindId, Members, NetworkId, ProcId, SystemId, TransformerId, Ty, TyParamId, TypeDef,
     TypeId, Variant,
 };
 use indexmap::IndexMap;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::SmolStr;
 use verdi_diagnostics::Span;
 use verdi_syntax::ast;
@@ -62,7 +63,7 @@ pub(super) struct OwnerScope {
     pub(super) types: IndexMap<SmolStr, TypeName>,
     pub(super) kinds: IndexMap<SmolStr, KindId>,
     pub(super) fns: IndexMap<SmolStr, FnId>,
-    pub(super) node_fns: Vec<(KindId, SmolStr, FnId)>,
+    pub(super) node_fns: IndexMap<(KindId, SmolStr), FnId>,
     pub(super) ctors: IndexMap<SmolStr, Vec<(TypeId, u32)>>,
     pub(super) ty_params: Vec<(SmolStr, TyParamId)>,
 }
@@ -94,12 +95,11 @@ pub(super) struct UsedNames {
     pub(super) params: FxHashSet<(Owner, u32)>,
     pub(super) outputs: FxHashSet<(Owner, u32)>,
     pub(super) started: FxHashSet<(Owner, u32)>,
-    pub(super) sent: Vec<SentMessage>,
+    pub(super) sent: FxHashMap<Owner, Vec<SentMessage>>,
 }
 
 /// A `send` or `broadcast`, for the lint on messages that nobody handles.
 pub(super) struct SentMessage {
-    pub(super) owner: Owner,
     /// The message, if known.
     pub(super) message: Option<u32>,
     /// The kind of the receiver, if known.
@@ -186,6 +186,48 @@ impl<'a> Checker<'a> {
             CtorRef::Output(index) => self.members(owner)?.outputs.get(index as usize),
             CtorRef::Event(_) | CtorRef::Timer(_) | CtorRef::Packet | CtorRef::SubjectPacket => None,
         }
+    }
+
+    /// The position of a type's constructor.
+    pub(super) fn ctor_named(&self, id: TypeId, name: &str) -> Option<u32> {
+        self.index.first(List::Ctors(id), &self.program.types[id].ctors, name).map(|at| at as u32)
+    }
+
+    /// The message, the input and the output of a name, as far as they exist.
+    pub(super) fn events_named(&self, owner: Owner, name: &str) -> [Option<CtorRef>; 3] {
+        let Some(members) = self.members(owner) else { return [None; 3] };
+        let at = |list, items: &[Variant]| self.index.first(list, items, name).map(|at| at as u32);
+        [
+            at(List::Messages(owner), &members.messages).map(CtorRef::Message),
+            at(List::Inputs(owner), &members.inputs).map(CtorRef::Input),
+            at(List::Outputs(owner), &members.outputs).map(CtorRef::Output),
+        ]
+    }
+
+    /// The proc of a kind by name.
+    pub(super) fn proc_named(&self, owner: Owner, kind: KindId, name: &str) -> Option<ProcId> {
+        let procs = self.members(owner)?.kinds[kind].procs.values().as_slice();
+        self.index.first(List::Procs(owner, kind), procs, name).map(|at| ProcId::from_u32(at as u32))
+    }
+
+    /// The position of a network's rule.
+    pub(super) fn rule_position(&self, id: NetworkId, name: &str) -> Option<usize> {
+        self.index.first(List::Rules(id), &self.program.networks[id].rules, name)
+    }
+
+    /// The variable of a network by name.
+    pub(super) fn net_var_named(&self, id: NetworkId, name: &str) -> Option<&crate::hir::NetVar> {
+        let vars = &self.program.networks[id].vars;
+        self.index.first(List::NetVars(id), vars, name).map(|at| &vars[at])
+    }
+
+    /// The declaration of a kind. A transformed system has none.
+    pub(super) fn declared_node(
+        &self,
+        owner: Owner,
+        kind: KindId,
+    ) -> Option<&super::collect::DeclaredNode<'a>> {
+        self.declared.nodes.get(&(owner, kind))
     }
 
     /// The library's modules.

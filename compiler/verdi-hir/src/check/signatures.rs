@@ -2,13 +2,14 @@
 
 use super::Checker;
 use super::collect::{DeclaredNode, DeclaredSystem, DeclaredTransformer, no_code};
+use super::index::List;
 use super::recursion::cycles;
 use super::scope::Owner;
 use super::types::TypeScope;
 use crate::hir::{
     Code, Durability, Field, FieldId, KindId, Local, Members, Param, Proc, Timer, Ty, TypeId, Variant,
 };
-use cranelift_entity::{EntityRef, PrimaryMap};
+use cranelift_entity::EntityRef;
 use indexmap::IndexMap;
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -26,6 +27,13 @@ impl Direction {
         match self {
             Self::Input => "input",
             Self::Output => "output",
+        }
+    }
+
+    fn list(self, owner: Owner) -> List {
+        match self {
+            Self::Input => List::Inputs(owner),
+            Self::Output => List::Outputs(owner),
         }
     }
 
@@ -172,9 +180,8 @@ impl<'a> Checker<'a> {
         for item in items {
             let SystemItem::Message(variants) = item else { continue };
             for decl in variants {
-                let known =
-                    self.members(owner).and_then(|m| m.messages.iter().find(|v| v.name == decl.name.text));
-                let known = known.map(|variant| variant.span);
+                let [known, ..] = self.events_named(owner, &decl.name.text);
+                let known = known.and_then(|known| self.variant(owner, known)).map(|variant| variant.span);
                 if self.is_new(known, &decl.name, "message") {
                     let variant = self.variant_decl(&scope, decl);
                     if let Some(members) = self.members_mut(owner) {
@@ -212,8 +219,11 @@ impl<'a> Checker<'a> {
     ) {
         for decl in variants {
             let variant = self.variant_decl(scope, decl);
+            let Some(members) = self.members(scope.owner) else { return };
+            let all = if direction == Direction::Input { &members.inputs } else { &members.outputs };
+            let known = self.index.first(direction.list(scope.owner), all, &variant.name);
+            let is_shared = known.is_some();
             let Some(members) = self.members_mut(scope.owner) else { return };
-            let known = direction.of(members).iter().position(|known| known.name == variant.name);
             let at = match known {
                 Some(at) => at,
                 None => {
@@ -224,7 +234,7 @@ impl<'a> Checker<'a> {
             let known = direction.of(members)[at].clone();
             let kind = &mut members.kinds[kind];
             let own = if direction == Direction::Input { &mut kind.inputs } else { &mut kind.outputs };
-            if own.contains(&(at as u32)) {
+            if is_shared && own.contains(&(at as u32)) {
                 self.is_new(Some(known.span), &decl.name, direction.noun());
                 continue;
             }
@@ -251,13 +261,8 @@ impl<'a> Checker<'a> {
     fn field_signature(&mut self, scope: &TypeScope, kind: KindId, state: &'a ast::StateDecl) {
         self.capital(&state.name, "field", false);
         let field = self.state_field(scope, state);
-        let known = self.members(scope.owner).and_then(|members| {
-            members.kinds[kind]
-                .fields
-                .values()
-                .find(|field| field.name == state.name.text)
-                .map(|field| field.span)
-        });
+        let known = self.field_named(scope.owner, kind, &state.name.text);
+        let known = known.and_then(|(id, ..)| Some(self.members(scope.owner)?.kinds[kind].fields[id].span));
         if self.is_new(known, &state.name, "field")
             && let Some(members) = self.members_mut(scope.owner)
         {
@@ -290,21 +295,23 @@ impl<'a> Checker<'a> {
             self.report(Diagnostic::error(codes::V0324, decl.span, message));
         }
         let timer = Timer { name: decl.name.text.clone(), every, from_us, to_us };
+        let Some(members) = self.members(owner) else { return };
+        let namesakes = self.index.all(List::Timers(owner), &members.timers, &timer.name);
+        let at = namesakes.into_iter().find(|&at| members.timers[at] == timer);
+        let is_known = self.uses.timer(owner, kind, &timer.name).is_some();
         let Some(members) = self.members_mut(owner) else { return };
-        let at = members.timers.iter().position(|known| *known == timer);
         let at = at.unwrap_or_else(|| {
             members.timers.push(timer);
             members.timers.len() - 1
         }) as u32;
-        let names: Vec<SmolStr> =
-            members.kinds[kind].timers.iter().map(|&at| members.timers[at as usize].name.clone()).collect();
-        if names.contains(&decl.name.text) {
+        if is_known {
             let message = format!("the timer `{}` is declared twice", decl.name.text);
             self.report(
                 Diagnostic::error(codes::V0205, decl.name.span, message).label("declared again here"),
             );
         } else {
             members.kinds[kind].timers.push(at);
+            self.uses.declare_timer(owner, kind, &decl.name, at);
         }
     }
 
@@ -314,9 +321,8 @@ impl<'a> Checker<'a> {
         let result = decl.result.as_ref().map(|ty| self.resolve_type(scope, ty));
         let proc =
             Proc { name: decl.name.text.clone(), span: decl.name.span, result, inner_handlers: None, code };
-        let known = self.members(scope.owner).and_then(|members| {
-            members.kinds[kind].procs.values().find(|proc| proc.name == decl.name.text).map(|proc| proc.span)
-        });
+        let known = self.proc_named(scope.owner, kind, &decl.name.text);
+        let known = known.and_then(|id| Some(self.members(scope.owner)?.kinds[kind].procs[id].span));
         if self.is_new(known, &decl.name, "proc")
             && let Some(members) = self.members_mut(scope.owner)
         {
@@ -386,19 +392,12 @@ impl<'a> Checker<'a> {
         kind: KindId,
         name: &str,
     ) -> Option<(FieldId, Ty, Durability)> {
-        let fields: &PrimaryMap<FieldId, Field> = &self.members(owner)?.kinds[kind].fields;
+        let fields = self.members(owner)?.kinds[kind].fields.values().as_slice();
         // In a transformed system, fields of the wrapped node are found without the prefix `inner.`. The outermost
         // one takes precedence.
-        let behind = |field: &Field| {
-            let bare = field.name.trim_start_matches("inner.");
-            (bare == name).then_some(field.name.len())
-        };
-        fields
-            .iter()
-            .filter_map(|(id, field)| Some((behind(field)?, id, field)))
-            .min_by_key(|(depth, ..)| *depth)
-            .map(|(_, id, field)| (id, field))
-            .map(|(id, field)| (id, field.ty.clone(), field.durability))
+        let namesakes = self.index.all(List::Fields(owner, kind), fields, name);
+        let at = namesakes.into_iter().min_by_key(|&at| fields[at].name.len())?;
+        Some((FieldId::new(at), fields[at].ty.clone(), fields[at].durability))
     }
 }
 

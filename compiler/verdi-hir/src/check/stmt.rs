@@ -1,6 +1,6 @@
 //! Statements.
 
-use super::body::{BodyChecker, Context};
+use super::body::{BodyChecker, Context, Scope};
 use super::cond::is_capital;
 use super::expr::{ValueUse, make, unit};
 use super::place::error_stmt;
@@ -216,7 +216,11 @@ impl BodyChecker<'_, '_> {
             ty => self.checker.kind_of(owner, &ty),
         };
         let to = to.filter(|(of, _)| *of == owner).map(|(_, kind)| kind);
-        self.checker.used.sent.push(SentMessage { owner, message: which, to, span: message.span });
+        self.checker.used.sent.entry(owner).or_default().push(SentMessage {
+            message: which,
+            to,
+            span: message.span,
+        });
     }
 
     fn broadcast(&mut self, span: Span, e: &ast::Expr, to: &ast::Expr) -> StmtKind {
@@ -295,7 +299,7 @@ impl BodyChecker<'_, '_> {
         self.checker.refer_to_timer(name.span, self.env.owner, Some(kind), &name.text);
         let members = self.checker.members(self.env.owner)?;
         let own = &members.kinds[kind].timers;
-        let found = own.iter().copied().find(|&at| members.timers[at as usize].name == name.text);
+        let found = self.checker.uses.timer(self.env.owner, kind, &name.text);
         if found.is_some() {
             return found;
         }
@@ -330,7 +334,7 @@ impl BodyChecker<'_, '_> {
         let element = self.element_ty(&domain, "loop over");
         let control = self.ghost_control;
         self.ghost_control = control.or(ghost);
-        self.scopes.push(Vec::new());
+        self.scopes.push(Scope::default());
         let pattern = self.bind_inferred(pattern, &element, ghost, true);
         let body = self.block(body, ValueUse::Discarded);
         self.scopes.pop();

@@ -7,7 +7,9 @@ pub(super) fn closest<'n>(name: &str, among: impl IntoIterator<Item = &'n str>) 
     let length = name.chars().count();
     let limit = length.div_ceil(3).min(length.saturating_sub(1));
     let mut best: Option<(usize, &str)> = None;
-    for candidate in among {
+    // The distance is at least the difference of the lengths, which is much cheaper.
+    for candidate in among.into_iter().filter(|candidate| candidate.chars().count().abs_diff(length) <= limit)
+    {
         let distance = if candidate.eq_ignore_ascii_case(name) {
             0
         } else {

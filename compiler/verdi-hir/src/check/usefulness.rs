@@ -1,10 +1,15 @@
 //! Exhaustiveness and reachability of patterns, with the algorithm of L. Maranget, "Warnings for pattern matching"
 //! (JFP 2007).
 
+mod earlier;
+
+pub(super) use earlier::Earlier;
+
 use super::Checker;
 use super::infer::subst;
 use super::suggest::listed;
 use crate::hir::{CtorRef, Expr, Pattern, PatternKind, Ty};
+use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -17,7 +22,7 @@ enum Pat {
 }
 
 /// The outermost constructor of a value. A list is `Nil` or `Cons`.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Con {
     Bool(bool),
     Int(i64),
@@ -37,40 +42,40 @@ struct Matrix<'m, 'a> {
     work: u32,
 }
 
-/// The constructors of a type with the types of their fields; `None` if there are too many to list.
-type Forms = Option<Vec<(Con, Vec<Ty>)>>;
-
 impl Matrix<'_, '_> {
-    fn forms(&self, ty: &Ty) -> Forms {
-        let variants = |list: &[crate::hir::Variant], make: fn(u32) -> CtorRef| {
-            let form = |(i, v): (usize, &crate::hir::Variant)| {
-                (Con::Ctor(make(i as u32)), v.fields.iter().map(|(_, ty)| ty.clone()).collect())
-            };
-            list.iter().enumerate().map(form).collect::<Vec<_>>()
-        };
+    /// The number of constructors of a type; `None` if there are too many to list.
+    fn form_count(&self, ty: &Ty) -> Option<usize> {
         let members = self.checker.members(self.owner);
         Some(match ty {
-            Ty::Bool => vec![(Con::Bool(false), vec![]), (Con::Bool(true), vec![])],
-            Ty::Tuple(parts) => vec![(Con::Tuple, parts.clone())],
-            Ty::List(t) => vec![(Con::Nil, vec![]), (Con::Cons, vec![t.as_ref().clone(), ty.clone()])],
-            Ty::Data(id, args) => {
-                let def = &self.checker.program.types[*id];
-                let map: Vec<_> = def.params.iter().copied().zip(args.iter().cloned()).collect();
-                let form = |(i, ctor): (usize, &crate::hir::Variant)| {
-                    let fields = ctor.fields.iter().map(|(_, ty)| subst(ty, &map)).collect();
-                    (Con::Ctor(CtorRef::Data(*id, i as u32)), fields)
-                };
-                def.ctors.iter().enumerate().map(form).collect()
-            }
-            Ty::Message => variants(&members?.messages, CtorRef::Message),
-            Ty::Input => variants(&members?.inputs, CtorRef::Input),
-            Ty::Output => variants(&members?.outputs, CtorRef::Output),
-            Ty::Event => vec![
-                (Con::Ctor(CtorRef::Event(0)), vec![Ty::Node, Ty::Caller, Ty::Input]),
-                (Con::Ctor(CtorRef::Event(1)), vec![Ty::Node, Ty::Caller, Ty::Output]),
-            ],
+            Ty::Tuple(_) => 1,
+            Ty::Bool | Ty::List(_) | Ty::Event => 2,
+            Ty::Data(id, _) => self.checker.program.types[*id].ctors.len(),
+            Ty::Message => members?.messages.len(),
+            Ty::Input => members?.inputs.len(),
+            Ty::Output => members?.outputs.len(),
             _ => return None,
         })
+    }
+
+    /// The types of the fields of a constructor of a type.
+    fn fields_of(&self, con: &Con, ty: &Ty) -> Vec<Ty> {
+        let declared = |ctor: &CtorRef| {
+            let variant = self.checker.variant(self.owner, *ctor);
+            variant.into_iter().flat_map(|variant| &variant.fields).map(|(_, ty)| ty)
+        };
+        match (con, ty) {
+            (Con::Tuple, Ty::Tuple(parts)) => parts.clone(),
+            (Con::Cons, Ty::List(t)) => vec![t.as_ref().clone(), ty.clone()],
+            (Con::Ctor(CtorRef::Event(0)), Ty::Event) => vec![Ty::Node, Ty::Caller, Ty::Input],
+            (Con::Ctor(CtorRef::Event(_)), Ty::Event) => vec![Ty::Node, Ty::Caller, Ty::Output],
+            (Con::Ctor(ctor), Ty::Data(id, args)) => {
+                let params = &self.checker.program.types[*id].params;
+                let map: Vec<_> = params.iter().copied().zip(args.iter().cloned()).collect();
+                declared(ctor).map(|ty| subst(ty, &map)).collect()
+            }
+            (Con::Ctor(ctor), Ty::Message | Ty::Input | Ty::Output) => declared(ctor).cloned().collect(),
+            _ => Vec::new(),
+        }
     }
 
     /// A witness that `row` is useful: values of these types that it matches and no row of `rows` does.
@@ -96,20 +101,16 @@ impl Matrix<'_, '_> {
         }
     }
 
-    fn fields_of(&self, con: &Con, ty: &Ty) -> Vec<Ty> {
-        let forms = self.forms(ty).unwrap_or_default();
-        forms.into_iter().find(|(known, _)| known == con).map(|(_, fields)| fields).unwrap_or_default()
-    }
-
-    fn useful_with(
+    fn useful_with<'r>(
         &mut self,
-        rows: &[Vec<Pat>],
+        rows: impl IntoIterator<Item = &'r Vec<Pat>>,
         row: &[Pat],
         types: &[Ty],
         con: &Con,
         fields: &[Ty],
     ) -> Option<Vec<Pat>> {
-        let rows: Vec<Vec<Pat>> = rows.iter().flat_map(|row| specialise(row, con, fields.len())).collect();
+        let rows: Vec<Vec<Pat>> =
+            rows.into_iter().flat_map(|row| specialise(row, con, fields.len())).collect();
         let row = specialise(row, con, fields.len()).into_iter().next()?;
         let mut inner = fields.to_vec();
         inner.extend_from_slice(&types[1..]);
@@ -121,19 +122,25 @@ impl Matrix<'_, '_> {
     }
 
     fn useful_any(&mut self, rows: &[Vec<Pat>], row: &[Pat], types: &[Ty], ty: &Ty) -> Option<Vec<Pat>> {
-        let mut used: Vec<Con> = Vec::new();
-        rows.iter().for_each(|row| heads(&row[0], &mut used));
-        let forms = self.forms(ty);
-        let complete = forms.as_ref().is_some_and(|forms| forms.iter().all(|(con, _)| used.contains(con)));
-        if complete {
-            let forms = forms.unwrap_or_default();
-            return forms.iter().find_map(|(con, fields)| self.useful_with(rows, row, types, con, fields));
+        let mut used = Heads::default();
+        rows.iter().for_each(|row| heads(&row[0], row, &mut used));
+        let count = self.form_count(ty);
+        let forms = || (0..count.unwrap_or(0)).map(|at| form(ty, at as u32));
+        let missing = forms().find(|con| !used.contains_key(con));
+        if count.is_some() && missing.is_none() {
+            let open: Vec<&Vec<Pat>> = rows.iter().filter(|row| !default_rows(row).is_empty()).collect();
+            return forms().find_map(|con| {
+                let rows = used[&con].iter().chain(&open).copied();
+                self.useful_with(rows, row, types, &con, &self.fields_of(&con, ty))
+            });
         }
         let defaults: Vec<Vec<Pat>> = rows.iter().flat_map(|row| default_rows(row)).collect();
         let rest = self.useful(&defaults, &row[1..], &types[1..])?;
-        let missing = forms.and_then(|forms| forms.into_iter().find(|(con, _)| !used.contains(con)));
         let head = match missing {
-            Some((con, fields)) if !used.is_empty() => Pat::Con(con, vec![Pat::Any; fields.len()]),
+            Some(con) if !used.is_empty() => {
+                let fields = vec![Pat::Any; self.fields_of(&con, ty).len()];
+                Pat::Con(con, fields)
+            }
             _ if *ty == Ty::Int && !used.is_empty() => Pat::Con(unused_int(&used), vec![]),
             _ => Pat::Any,
         };
@@ -191,9 +198,24 @@ impl Matrix<'_, '_> {
     }
 }
 
+/// The constructor at a position of a type that has a [`Matrix::form_count`].
+fn form(ty: &Ty, at: u32) -> Con {
+    match ty {
+        Ty::Bool => Con::Bool(at == 1),
+        Ty::List(_) if at == 0 => Con::Nil,
+        Ty::List(_) => Con::Cons,
+        Ty::Data(id, _) => Con::Ctor(CtorRef::Data(*id, at)),
+        Ty::Message => Con::Ctor(CtorRef::Message(at)),
+        Ty::Input => Con::Ctor(CtorRef::Input(at)),
+        Ty::Output => Con::Ctor(CtorRef::Output(at)),
+        Ty::Event => Con::Ctor(CtorRef::Event(at)),
+        _ => Con::Tuple,
+    }
+}
+
 /// The least natural number that is not among these constructors.
-fn unused_int(used: &[Con]) -> Con {
-    let free = (0..).map(Con::Int).find(|con| !used.contains(con));
+fn unused_int(used: &Heads<'_>) -> Con {
+    let free = (0..).map(Con::Int).find(|con| !used.contains_key(con));
     free.unwrap_or(Con::Int(0))
 }
 
@@ -206,16 +228,20 @@ fn any_int(pat: Pat) -> Pat {
     }
 }
 
-/// Adds the outermost constructors of a pattern.
-fn heads(pat: &Pat, into: &mut Vec<Con>) {
+/// Rows by the outermost constructors that their first patterns name.
+type Heads<'r> = FxHashMap<Con, Vec<&'r Vec<Pat>>>;
+
+/// Adds a row under the outermost constructors of its first pattern.
+fn heads<'r>(pat: &Pat, row: &'r Vec<Pat>, into: &mut Heads<'r>) {
     match pat {
         Pat::Any => {}
         Pat::Con(con, _) => {
-            if !into.contains(con) {
-                into.push(con.clone());
+            let rows = into.entry(con.clone()).or_default();
+            if !rows.last().is_some_and(|last| std::ptr::eq(*last, row)) {
+                rows.push(row);
             }
         }
-        Pat::Or(alternatives) => alternatives.iter().for_each(|pat| heads(pat, into)),
+        Pat::Or(alternatives) => alternatives.iter().for_each(|pat| heads(pat, row, into)),
     }
 }
 
@@ -331,8 +357,11 @@ pub(super) fn check_match(checker: &mut Checker<'_>, whole: &Expr, subject: &Exp
         let patterns: Vec<String> = missing.into_iter().map(|missing| missing.pattern).collect();
         checker.report(checker.with_arms(report, whole.span, &whole.ty, &patterns));
     }
-    for (i, (pattern, pat)) in patterns.iter().zip(&pats).enumerate() {
-        if is_covered(checker, ty, &pats[..i], pat) {
+    let mut earlier = Earlier::default();
+    for (at, pattern) in patterns.iter().enumerate() {
+        if shadowing(checker, ty, &[&earlier], pattern).is_none() {
+            earlier.add(at, pattern);
+        } else {
             checker.report(
                 Diagnostic::warning(codes::V0605, pattern.span, "this arm is never reached")
                     .label("the arms before this one match every such value"),
@@ -341,18 +370,30 @@ pub(super) fn check_match(checker: &mut Checker<'_>, whole: &Expr, subject: &Exp
     }
 }
 
-fn is_covered(checker: &Checker<'_>, ty: &Ty, before: &[Pat], pat: &Pat) -> bool {
-    let rows: Vec<Vec<Pat>> = before.iter().map(|pat| vec![pat.clone()]).collect();
-    let mut matrix = Matrix { checker, owner: owner_of(checker), work: WORK_MAX };
-    matrix.useful(&rows, std::slice::from_ref(pat), std::slice::from_ref(ty)).is_none() && matrix.work > 0
+/// If earlier patterns match everything that `pattern` does: the position of the first that may match some of it.
+pub(super) fn shadowing(
+    checker: &Checker<'_>,
+    ty: &Ty,
+    earlier: &[&Earlier],
+    pattern: &Pattern,
+) -> Option<usize> {
+    let first_over = |pat: Pat| {
+        let near: Vec<&(usize, Pat)> = earlier.iter().flat_map(|earlier| earlier.near(&pat)).collect();
+        let first = near.iter().map(|(at, _)| *at).min()?;
+        let rows: Vec<Vec<Pat>> = near.iter().map(|(_, pat)| vec![pat.clone()]).collect();
+        let mut matrix = Matrix { checker, owner: owner_of(checker), work: WORK_MAX };
+        (matrix.useful(&rows, &[pat], std::slice::from_ref(ty)).is_none() && matrix.work > 0).then_some(first)
+    };
+    let firsts: Option<Vec<usize>> = alternatives(strip(pattern)?).into_iter().map(first_over).collect();
+    firsts?.into_iter().min()
 }
 
-/// Whether earlier patterns match everything that `pattern` does.
-pub(super) fn is_shadowed(checker: &Checker<'_>, ty: &Ty, before: &[&Pattern], pattern: &Pattern) -> bool {
-    let Some(before) = before.iter().map(|pattern| strip(pattern)).collect::<Option<Vec<Pat>>>() else {
-        return false;
-    };
-    strip(pattern).is_some_and(|pat| is_covered(checker, ty, &before, &pat))
+/// The outermost alternatives of a pattern.
+fn alternatives(pat: Pat) -> Vec<Pat> {
+    match pat {
+        Pat::Or(all) => all.into_iter().flat_map(alternatives).collect(),
+        pat => vec![pat],
+    }
 }
 
 /// Warns about an `if let` whose pattern matches every value.

@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
 use verdi_core::Op;
 use verdi_diagnostics::Span;
-use verdi_syntax::ast::{self, NodeItem};
+use verdi_syntax::ast;
 
 /// The uses of names so far, and the places of names that HIR does not keep.
 #[derive(Default)]
@@ -18,7 +18,12 @@ pub(super) struct Uses {
     /// Fields and parameters, by the name of what declares them and their own.
     labels: FxHashMap<(Span, SmolStr), Span>,
     ty_params: FxHashMap<TyParamId, Span>,
+    /// Timers by their owner and name, in order.
+    timers: FxHashMap<(Owner, SmolStr), Vec<DeclaredTimer>>,
 }
+
+/// The kind that declares a timer, its position among the timers of the owner, and the place of its name.
+type DeclaredTimer = (KindId, u32, Span);
 
 impl Uses {
     /// The result, without repetitions: some code is checked more than once.
@@ -31,6 +36,16 @@ impl Uses {
         locals.sort_by_key(|known| known.local.span);
         locals.dedup_by_key(|known| known.local.span);
         Names { uses, operations, locals }
+    }
+
+    pub(super) fn declare_timer(&mut self, owner: Owner, kind: KindId, name: &ast::Name, at: u32) {
+        self.timers.entry((owner, name.text.clone())).or_default().push((kind, at, name.span));
+    }
+
+    /// The position of the timer that a kind declares with a name.
+    pub(super) fn timer(&self, owner: Owner, kind: KindId, name: &SmolStr) -> Option<u32> {
+        let namesakes = self.timers.get(&(owner, name.clone()))?;
+        namesakes.iter().find(|(of, ..)| *of == kind).map(|(_, at, _)| *at)
     }
 
     pub(super) fn locals(&mut self, locals: impl Iterator<Item = KnownLocal>) {
@@ -97,12 +112,8 @@ impl Checker<'_> {
             let of_transformer = self.timer_span(Owner::Transformer(transformer), None, name);
             return of_transformer.or_else(|| self.timer_span(Owner::System(subject), None, name));
         }
-        let nodes = self.declared.nodes.iter().filter(|node| node.owner == owner);
-        let nodes = nodes.filter(|node| kind.is_none_or(|kind| kind == node.kind));
-        nodes.flat_map(|node| &node.decl.items).find_map(|item| match item {
-            NodeItem::Timer(timer) if timer.name.text == name => Some(timer.name.span),
-            _ => None,
-        })
+        let namesakes = self.uses.timers.get(&(owner, name.into()))?;
+        namesakes.iter().find(|(of, ..)| kind.is_none_or(|kind| kind == *of)).map(|(.., span)| *span)
     }
 
     pub(super) fn refer_to_timer(&mut self, place: Span, owner: Owner, kind: Option<KindId>, name: &str) {

@@ -103,7 +103,7 @@ pub enum ClaimKind {
 }
 
 /// A property that a claim names.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum PropertyRef {
     /// A property of the system, by position in [`Members::properties`](super::Members::properties).
     Property(u32),

@@ -1,15 +1,17 @@
 //! What the editor can do, and what the server can.
 
 use super::Server;
+use crate::hover::Markup;
 use crate::lenses::{EXPLORE, RUN, SHOW};
 use crate::{actions, tokens, uri};
 use lsp_types::{
     CallHierarchyServerCapability, CodeActionKind, CodeActionOptions, CodeActionProviderCapability,
     CodeLensOptions, CompletionOptions, ExecuteCommandOptions, FoldingRangeProviderCapability,
-    HoverProviderCapability, InitializeParams, OneOf, RenameOptions, SaveOptions, SemanticTokensFullOptions,
+    HoverProviderCapability, OneOf, RenameOptions, SaveOptions, SemanticTokensFullOptions,
     SemanticTokensOptions, ServerCapabilities, SignatureHelpOptions, TextDocumentSyncCapability,
     TextDocumentSyncKind, TextDocumentSyncOptions, TextDocumentSyncSaveOptions,
 };
+use serde_json::Value;
 use std::path::PathBuf;
 
 /// What the editor can do.
@@ -22,36 +24,64 @@ pub(super) struct Abilities {
     pub(super) watches_files: bool,
     /// Whether it draws the reports of runs itself.
     pub(super) draws: bool,
+    pub(super) versions_edits: bool,
+    pub(super) applies_edits: bool,
+    pub(super) prepares_renames: bool,
+    pub(super) has_code_actions: bool,
+    pub(super) nests_symbols: bool,
+    /// Whether it copes with the kinds that the protocol's first version does not have.
+    pub(super) any_document_symbol: bool,
+    pub(super) any_workspace_symbol: bool,
+    pub(super) any_completion: bool,
+    pub(super) details_labels: bool,
+    pub(super) relates_diagnostics: bool,
+    pub(super) tags_diagnostics: bool,
+    pub(super) hover_markup: Markup,
+    pub(super) completion_markup: Markup,
 }
 
 impl Abilities {
-    pub(super) fn of(params: &InitializeParams) -> Self {
-        let (text, window) = (&params.capabilities.text_document, &params.capabilities.window);
-        let workspace = &params.capabilities.workspace;
-        let completion = text.as_ref().and_then(|text| text.completion.as_ref());
-        let item = completion.and_then(|completion| completion.completion_item.as_ref());
-        let lens = workspace.as_ref().and_then(|workspace| workspace.code_lens.as_ref());
-        let watched = workspace.as_ref().and_then(|workspace| workspace.did_change_watched_files.as_ref());
-        let document = window.as_ref().and_then(|window| window.show_document.as_ref());
-        let options = params.initialization_options.as_ref();
+    /// Reads the parameters of `initialize`. What is missing there or cannot be read is not offered.
+    pub(super) fn of(params: &Value) -> Self {
+        let at = |path: &str| params["capabilities"].pointer(path).unwrap_or(&Value::Null);
+        let has = |path: &str| *at(path) == true;
+        let lists = |path: &str| at(path).is_array();
+        let markup = |path: &str| match at(path).as_array() {
+            Some(kinds) if kinds.iter().any(|kind| kind == "markdown") => Markup::Markdown,
+            _ => Markup::Plain,
+        };
         Self {
-            snippets: item.and_then(|item| item.snippet_support).unwrap_or(false),
-            shows_documents: document.is_some_and(|document| document.support),
-            refreshes_lenses: lens.and_then(|lens| lens.refresh_support).unwrap_or(false),
-            shows_progress: window.as_ref().and_then(|window| window.work_done_progress).unwrap_or(false),
-            watches_files: watched.and_then(|watched| watched.dynamic_registration).unwrap_or(false),
-            draws: options.is_some_and(|options| options["drawsReports"] == true),
+            snippets: has("/textDocument/completion/completionItem/snippetSupport"),
+            shows_documents: has("/window/showDocument/support"),
+            refreshes_lenses: has("/workspace/codeLens/refreshSupport"),
+            shows_progress: has("/window/workDoneProgress"),
+            watches_files: has("/workspace/didChangeWatchedFiles/dynamicRegistration"),
+            draws: params["initializationOptions"]["drawsReports"] == true,
+            versions_edits: has("/workspace/workspaceEdit/documentChanges"),
+            applies_edits: has("/workspace/applyEdit"),
+            prepares_renames: has("/textDocument/rename/prepareSupport"),
+            has_code_actions: at("/textDocument/codeAction/codeActionLiteralSupport").is_object(),
+            nests_symbols: has("/textDocument/documentSymbol/hierarchicalDocumentSymbolSupport"),
+            any_document_symbol: lists("/textDocument/documentSymbol/symbolKind/valueSet"),
+            any_workspace_symbol: lists("/workspace/symbol/symbolKind/valueSet"),
+            any_completion: lists("/textDocument/completion/completionItemKind/valueSet"),
+            details_labels: has("/textDocument/completion/completionItem/labelDetailsSupport"),
+            relates_diagnostics: has("/textDocument/publishDiagnostics/relatedInformation"),
+            tags_diagnostics: lists("/textDocument/publishDiagnostics/tagSupport/valueSet"),
+            hover_markup: markup("/textDocument/hover/contentFormat"),
+            completion_markup: markup("/textDocument/completion/completionItem/documentationFormat"),
         }
     }
 }
 
 /// The folders that the editor has open.
-pub(super) fn folders_of(params: &InitializeParams) -> Vec<PathBuf> {
-    let folders = params.workspace_folders.iter().flatten().map(|folder| uri::to_path(&folder.uri));
-    let folders: Vec<PathBuf> = folders.collect();
-    #[allow(deprecated, reason = "older editors send nothing else")]
-    let root = params.root_uri.iter().map(uri::to_path);
-    if folders.is_empty() { root.collect() } else { folders }
+pub(super) fn folders_of(params: &Value) -> Vec<PathBuf> {
+    let path = |address: &Value| Some(uri::to_path(&uri::normal(address.as_str()?)?));
+    let folders = params["workspaceFolders"].as_array().into_iter().flatten();
+    let folders: Vec<PathBuf> = folders.filter_map(|folder| path(&folder["uri"])).collect();
+    // Older editors send nothing else.
+    let root = path(&params["rootUri"]).or_else(|| params["rootPath"].as_str().map(PathBuf::from));
+    if folders.is_empty() { root.into_iter().collect() } else { folders }
 }
 
 impl Server {
@@ -81,19 +111,25 @@ impl Server {
             document_highlight_provider: Some(OneOf::Left(true)),
             document_symbol_provider: Some(OneOf::Left(true)),
             workspace_symbol_provider: Some(OneOf::Left(true)),
-            code_action_provider: Some(CodeActionProviderCapability::Options(CodeActionOptions {
-                code_action_kinds: Some(vec![CodeActionKind::QUICKFIX, actions::FIX_ALL]),
-                ..CodeActionOptions::default()
-            })),
+            code_action_provider: Some(match self.abilities.has_code_actions {
+                true => CodeActionProviderCapability::Options(CodeActionOptions {
+                    code_action_kinds: Some(vec![CodeActionKind::QUICKFIX, actions::FIX_ALL]),
+                    ..CodeActionOptions::default()
+                }),
+                false => CodeActionProviderCapability::Simple(true),
+            }),
             code_lens_provider: Some(CodeLensOptions { resolve_provider: Some(false) }),
             document_formatting_provider: Some(OneOf::Left(true)),
-            rename_provider: Some(OneOf::Right(RenameOptions {
-                prepare_provider: Some(true),
-                work_done_progress_options: Default::default(),
-            })),
+            rename_provider: Some(match self.abilities.prepares_renames {
+                true => OneOf::Right(RenameOptions {
+                    prepare_provider: Some(true),
+                    work_done_progress_options: Default::default(),
+                }),
+                false => OneOf::Left(true),
+            }),
             folding_range_provider: Some(FoldingRangeProviderCapability::Simple(true)),
             execute_command_provider: Some(ExecuteCommandOptions {
-                commands: vec![RUN.to_owned(), SHOW.to_owned(), EXPLORE.to_owned()],
+                commands: [RUN, SHOW, EXPLORE, actions::APPLY].map(str::to_owned).into(),
                 ..ExecuteCommandOptions::default()
             }),
             call_hierarchy_provider: Some(CallHierarchyServerCapability::Simple(true)),

@@ -1,6 +1,7 @@
 //! The commands of lenses: they run something, show its report, or open a page.
 
 use super::{Answer, Server};
+use crate::actions::APPLY;
 use crate::lenses::{EXPLORE, RUN, SHOW};
 use crate::runs::Subject;
 use crate::{runs, shown, uri};
@@ -26,10 +27,16 @@ impl Server {
     pub(super) fn try_execute(&mut self, request: Request) -> Answer<()> {
         let params: ExecuteCommandParams =
             serde_json::from_value(request.params).map_err(|e| e.to_string())?;
+        if params.command == APPLY {
+            let edit = params.arguments.first().ok_or("there is no edit to apply")?;
+            self.ask(r::ApplyWorkspaceEdit::METHOD, json!({ "edit": edit }));
+            self.send(Response::new_ok(request.id, ()));
+            return Ok(());
+        }
         let (Some(uri), Some(subject)) = (params.arguments.first(), params.arguments.get(1)) else {
             return Err(format!("`{}` needs the address of a file and what to run", params.command));
         };
-        let uri: Uri = serde_json::from_value(uri.clone()).map_err(|e| e.to_string())?;
+        let uri = uri.as_str().and_then(uri::normal).ok_or("the first argument is not an address")?;
         let subject: Subject = serde_json::from_value(subject.clone()).map_err(|e| e.to_string())?;
         match params.command.as_str() {
             RUN => self.run(request.id, uri, subject),
@@ -126,9 +133,5 @@ impl Server {
     pub(super) fn stop(&self, is_it: impl Fn(&RequestId, &str) -> bool) {
         let found = self.running.iter().filter(|(id, token, _)| is_it(id, token));
         found.for_each(|(.., stop)| stop.store(true, Ordering::Relaxed));
-    }
-
-    pub(super) fn stop_runs(&self) {
-        self.stop(|_, _| true);
     }
 }

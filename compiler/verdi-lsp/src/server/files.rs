@@ -2,11 +2,12 @@
 
 use super::Server;
 use crate::analysis::Analysis;
-use crate::{rename, symbols, uri};
+use crate::{rename, shown, symbols, uri};
 use lsp_types::{
     CallHierarchyItem, DocumentChanges, OneOf, OptionalVersionedTextDocumentIdentifier, TextDocumentEdit,
     TextDocumentPositionParams, TextEdit, Uri, WorkspaceEdit,
 };
+use rustc_hash::FxHashSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use verdi_diagnostics::{FileId, Span};
@@ -47,39 +48,60 @@ impl Server {
         Some(Place { path, analysis, file, offset })
     }
 
-    /// The file of a place together with all other files that may use the name there.
+    /// The file of a place together with all other files that may use the name there: those that have the name, and
+    /// are or use a file that declares it, directly or through others. Checks and tests are resolved only in these.
     pub(super) fn everywhere(&mut self, at: &Place) -> Rc<Analysis> {
         let Some(symbol) = at.analysis.symbol(at.file, at.offset) else { return Rc::clone(&at.analysis) };
-        let name = at.analysis.session.files.slice(symbol.place).to_owned();
-        let own = self.documents.canonical(&at.path);
-        let declared_in = symbol.declarations.iter().map(|place| at.analysis.session.files.name(place.file));
-        let stems: Vec<String> = declared_in
-            .filter_map(|path| Some(Path::new(path).file_name()?.to_string_lossy().into_owned()))
+        let files = &at.analysis.session.files;
+        let path_of = |file: FileId| PathBuf::from(files.name(file));
+        let used = files.ids().filter(|file| !at.analysis.is_library(*file)).map(path_of);
+        let open = self.documents.iter().map(|(_, document)| uri::to_path(&document.uri));
+        let mut seen = FxHashSet::default();
+        let mut others: Vec<(PathBuf, String)> = used
+            .chain(open)
+            .chain(symbols::files(&self.folders))
+            .filter(|path| !shown::is_library(path) && seen.insert(self.documents.canonical(path)))
+            .filter_map(|path| {
+                self.documents.read(&path).ok().map(|text| (path, String::from_utf8_lossy(&text).into()))
+            })
             .collect();
-        let users = symbols::files(&self.folders).into_iter().filter(|path| {
-            let text = self.documents.read(path).map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-            text.is_ok_and(|text| text.contains(&name) && stems.iter().any(|stem| text.contains(stem)))
-        });
-        let users: Vec<PathBuf> = users.filter(|path| self.documents.canonical(path) != own).collect();
-        if users.is_empty() {
+        let own = self.documents.canonical(&at.path);
+        let mut paths = vec![at.path.clone()];
+        let mut reached: Vec<PathBuf> = symbol.declarations.iter().map(|place| path_of(place.file)).collect();
+        while let Some(file) = reached.pop() {
+            let file_name = file.file_name().unwrap_or_default().to_string_lossy();
+            for (path, text) in
+                others.extract_if(.., |(path, text)| *path == file || text.contains(&*file_name))
+            {
+                if text.contains(files.slice(symbol.place)) && self.documents.canonical(&path) != own {
+                    paths.push(path.clone());
+                }
+                reached.push(path);
+            }
+        }
+        if paths.len() == 1 {
             return Rc::clone(&at.analysis);
         }
-        let paths: Vec<PathBuf> = std::iter::once(at.path.clone()).chain(users).collect();
         Rc::new(Analysis::new(&self.documents, &paths, self.encoding))
     }
 
     pub(super) fn workspace_edit(&self, edits: rename::Edits) -> WorkspaceEdit {
         let edit = |(uri, edits): (Uri, Vec<TextEdit>)| {
             let document = self.documents.get(&uri::to_path(&uri));
-            let uri = document.map_or(uri, |document| document.uri.clone());
-            let version = document.map(|document| document.version);
-            TextDocumentEdit {
-                text_document: OptionalVersionedTextDocumentIdentifier { uri, version },
-                edits: edits.into_iter().map(OneOf::Left).collect(),
-            }
+            (document.map_or(uri, |open| open.uri.clone()), document.map(|open| open.version), edits)
         };
-        let changes = edits.into_iter().map(edit).collect();
-        WorkspaceEdit { document_changes: Some(DocumentChanges::Edits(changes)), ..WorkspaceEdit::default() }
+        let edits = edits.into_iter().map(edit);
+        if !self.abilities.versions_edits {
+            return WorkspaceEdit::new(edits.map(|(uri, _, edits)| (uri, edits)).collect());
+        }
+        let versioned = edits.map(|(uri, version, edits)| TextDocumentEdit {
+            text_document: OptionalVersionedTextDocumentIdentifier { uri, version },
+            edits: edits.into_iter().map(OneOf::Left).collect(),
+        });
+        WorkspaceEdit {
+            document_changes: Some(DocumentChanges::Edits(versioned.collect())),
+            ..WorkspaceEdit::default()
+        }
     }
 
     /// The declaration that an item of a call hierarchy stands for.

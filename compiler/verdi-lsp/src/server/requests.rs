@@ -6,20 +6,22 @@ use crate::{actions, completion, flow, hints, hover, lenses, navigation, rename,
 use lsp_server::{ErrorCode, Request, Response};
 use lsp_types::request::{self as r, Request as _};
 use lsp_types::{
-    CompletionResponse, DocumentSymbolResponse, GotoDefinitionResponse, PrepareRenameResponse,
-    SemanticTokens, SemanticTokensResult, TextEdit, WorkspaceSymbolResponse,
+    CompletionResponse, GotoDefinitionResponse, PrepareRenameResponse, SemanticTokens, SemanticTokensResult,
+    TextEdit, WorkspaceSymbolResponse,
 };
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
 use verdi_diagnostics::{FileId, Span};
 
 impl Server {
-    pub(super) fn request(&mut self, request: Request) {
+    pub(super) fn request(&mut self, mut request: Request) {
+        self.spellings.incoming(&mut request.params);
+        let abilities = self.abilities;
         match request.method.as_str() {
             r::HoverRequest::METHOD => self.answer::<r::HoverRequest>(request, |server, params| {
                 Ok(server
                     .place(&params.text_document_position_params)
-                    .and_then(|at| hover::hover(&at.analysis, at.file, at.offset)))
+                    .and_then(|at| hover::hover(&at.analysis, at.file, at.offset, abilities.hover_markup)))
             }),
             r::GotoDefinition::METHOD => self.answer::<r::GotoDefinition>(request, |server, params| {
                 let at = server.place(&params.text_document_position_params);
@@ -56,9 +58,11 @@ impl Server {
             }),
             r::Completion::METHOD => self.answer::<r::Completion>(request, |server, params| {
                 let Some(at) = server.place(&params.text_document_position) else { return Ok(None) };
-                let snippets = server.abilities.snippets;
-                let items =
-                    completion::completion(&server.documents, &at.analysis, &at.path, at.offset, snippets);
+                let form =
+                    completion::Form { snippets: abilities.snippets, markup: abilities.completion_markup };
+                let mut items =
+                    completion::completion(&server.documents, &at.analysis, &at.path, at.offset, form);
+                items.iter_mut().for_each(|item| abilities.completion(item));
                 Ok(Some(CompletionResponse::Array(items)))
             }),
             r::SignatureHelpRequest::METHOD => {
@@ -73,18 +77,20 @@ impl Server {
                 self.answer::<r::DocumentSymbolRequest>(request, |server, params| {
                     let file = server.file(&params.text_document.uri);
                     Ok(file.map(|(analysis, file)| {
-                        DocumentSymbolResponse::Nested(symbols::of_file(&analysis, file))
+                        abilities
+                            .document_symbols(&params.text_document.uri, symbols::of_file(&analysis, file))
                     }))
                 })
             }
             r::WorkspaceSymbolRequest::METHOD => {
                 self.answer::<r::WorkspaceSymbolRequest>(request, |server, params| {
-                    let found = symbols::of_folders(
+                    let mut found = symbols::of_folders(
                         &server.documents,
                         &server.folders,
                         &params.query,
                         server.encoding,
                     );
+                    found.iter_mut().for_each(|symbol| abilities.workspace_symbol(symbol));
                     Ok(Some(WorkspaceSymbolResponse::Nested(found)))
                 })
             }
@@ -111,7 +117,9 @@ impl Server {
             }),
             r::CodeActionRequest::METHOD => self.answer::<r::CodeActionRequest>(request, |server, params| {
                 let uri = params.text_document.uri;
-                Ok(server.file(&uri).map(|(analysis, _)| actions::actions(&analysis, &uri, params.range)))
+                let Some((analysis, _)) = server.file(&uri) else { return Ok(None) };
+                let found = actions::actions(&analysis, &uri, params.range, params.context.only.as_deref());
+                Ok(Some(found.into_iter().map(|action| abilities.action(action)).collect()))
             }),
             r::CodeLensRequest::METHOD => self.answer::<r::CodeLensRequest>(request, |server, params| {
                 let uri = params.text_document.uri;
@@ -122,9 +130,10 @@ impl Server {
                     .map(|(analysis, file)| lenses::lenses(&analysis, file, &uri, version, &server.results)))
             }),
             r::Formatting::METHOD => self.answer::<r::Formatting>(request, |server, params| {
-                Ok(server
-                    .file(&params.text_document.uri)
-                    .and_then(|(analysis, file)| formatted(&analysis, file)))
+                let uri = params.text_document.uri;
+                let line_end =
+                    server.documents.get(&uri::to_path(&uri)).map_or("\n", |open| line_end(&open.text));
+                Ok(server.file(&uri).and_then(|(analysis, file)| formatted(&analysis, file, line_end)))
             }),
             r::CallHierarchyPrepare::METHOD => {
                 self.answer::<r::CallHierarchyPrepare>(request, |server, params| {
@@ -176,12 +185,18 @@ impl Server {
     }
 }
 
+/// How the first line of a text ends.
+fn line_end(text: &str) -> &'static str {
+    let rest = text.trim_start_matches(|c| c != '\r' && c != '\n');
+    ["\r\n", "\r"].into_iter().find(|end| rest.starts_with(end)).unwrap_or("\n")
+}
+
 /// The changes that format a file: one edit from the first line that differs to the last. `None` if it has errors.
-fn formatted(analysis: &Analysis, file: FileId) -> Option<Vec<TextEdit>> {
+fn formatted(analysis: &Analysis, file: FileId, line_end: &str) -> Option<Vec<TextEdit>> {
     let text = analysis.session.files.text(file);
     let mut new = verdi_syntax::format(text).ok()?;
     // The lines of a document end as the editor wants them to.
-    if text.split_once('\n').is_some_and(|(first, _)| first.ends_with('\r')) && !new.contains('\r') {
+    if line_end == "\r\n" && !new.contains('\r') {
         new = new.replace('\n', "\r\n");
     }
     if new == text {
@@ -194,6 +209,8 @@ fn formatted(analysis: &Analysis, file: FileId) -> Option<Vec<TextEdit>> {
     let (old_rest, new_rest) = (&text[start..], &new[start..]);
     let end = common(&mut old_rest.split_inclusive('\n').rev(), &mut new_rest.split_inclusive('\n').rev());
     let place = Span::new(file, start as u32, (text.len() - end) as u32);
-    let new_text = new[start..new.len() - end].to_owned();
+    let changed = &new[start..new.len() - end];
+    // In the text of an analysis, a CR that stands alone has become LF.
+    let new_text = if line_end == "\r" { changed.replace('\n', "\r") } else { changed.to_owned() };
     Some(vec![TextEdit { range: analysis.range(place), new_text }])
 }

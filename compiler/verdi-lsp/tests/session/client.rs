@@ -1,18 +1,18 @@
 //! An editor: it sends what a user does, and keeps its copy of each text.
 
 use lsp_server::{Connection, Message, Notification, Request, RequestId, Response};
-use lsp_types::{Position, TextEdit, Uri};
+use lsp_types::{Position, TextEdit};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::str::FromStr;
 use std::thread::JoinHandle;
+use verdi_lsp::Ending;
 
 pub(crate) struct Client {
     connection: Connection,
-    server: Option<JoinHandle<()>>,
+    server: Option<JoinHandle<Ending>>,
     requests: i32,
     version: i32,
-    pub(crate) uri: Uri,
+    pub(crate) uri: String,
     pub(crate) text: String,
     /// The last diagnostics of each file, with the version that they are about.
     pub(crate) problems: BTreeMap<String, Value>,
@@ -23,13 +23,27 @@ pub(crate) struct Client {
 impl Client {
     /// Starts a server, and opens a file with this text.
     pub(crate) fn open(uri: &str, text: &str) -> Self {
+        let capabilities = json!({
+            "textDocument": {
+                "completion": { "completionItem": { "snippetSupport": true } },
+                "documentSymbol": { "hierarchicalDocumentSymbolSupport": true },
+                "hover": { "contentFormat": ["markdown"] },
+            },
+            "window": { "workDoneProgress": true, "showDocument": { "support": true } },
+            "workspace": { "codeLens": { "refreshSupport": true }, "workspaceEdit": { "documentChanges": true } },
+        });
+        Self::with(&capabilities, uri, text)
+    }
+
+    /// The same for an editor with these capabilities.
+    pub(crate) fn with(capabilities: &Value, uri: &str, text: &str) -> Self {
         let folder = uri.rsplit_once('/').map_or(uri, |(folder, _)| folder);
         let (server, connection) = Connection::memory();
         let server = std::thread::Builder::new()
             .stack_size(64 << 20)
-            .spawn(|| verdi_lsp::serve(server).expect("the client follows the protocol"))
+            .spawn(|| verdi_lsp::serve(server))
             .expect("there is a thread");
-        let uri = Uri::from_str(uri).expect("it is an address");
+        let uri = uri.to_owned();
         let mut client = Self {
             connection,
             server: Some(server),
@@ -40,12 +54,6 @@ impl Client {
             problems: BTreeMap::new(),
             heard: Vec::new(),
         };
-        let item = json!({ "snippetSupport": true });
-        let capabilities = json!({
-            "textDocument": { "completion": { "completionItem": item } },
-            "window": { "workDoneProgress": true, "showDocument": { "support": true } },
-            "workspace": { "codeLens": { "refreshSupport": true } },
-        });
         let folders = json!([{ "uri": folder, "name": "test" }]);
         let params = json!({ "processId": null, "capabilities": capabilities, "workspaceFolders": folders });
         client.request("initialize", params);
@@ -131,6 +139,29 @@ impl Client {
         found.iter().map(|problem| problem["message"].as_str().unwrap_or_default().to_owned()).collect()
     }
 
+    /// How many diagnostics the editor shows for a file, once the server has published all that it has.
+    pub(crate) fn problems_in(&mut self, uri: &str) -> Option<usize> {
+        self.messages();
+        self.request("textDocument/foldingRange", self.document());
+        self.problems.get(uri)?["diagnostics"].as_array().map(Vec::len)
+    }
+
+    /// The corrections for the whole text.
+    pub(crate) fn actions(&mut self, context: &Value) -> Value {
+        let all = json!({ "start": self.position(0), "end": self.position(self.text.len()) });
+        self.request(
+            "textDocument/codeAction",
+            json!({ "textDocument": { "uri": self.uri }, "range": all, "context": context }),
+        )
+    }
+
+    /// Asks to rename what is at a place.
+    pub(crate) fn rename(&mut self, place: &str, name: &str) -> Result<Value, String> {
+        let mut params = self.at(place);
+        params["newName"] = name.into();
+        self.try_request("textDocument/rename", params)
+    }
+
     pub(crate) fn position(&self, offset: usize) -> Position {
         let before = &self.text[..offset];
         let line = before.matches('\n').count() as u32;
@@ -152,9 +183,9 @@ impl Client {
     /// Makes edits to the text, as an editor does: all refer to the text before.
     pub(crate) fn apply(&mut self, edits: &Value) {
         let mut edits: Vec<TextEdit> = serde_json::from_value(edits.clone()).expect("they are edits");
-        edits.sort_by_key(|edit| std::cmp::Reverse(edit.range.start));
+        edits.sort_by_key(|edit| edit.range.start);
         let mut text = self.text.clone();
-        for edit in edits {
+        for edit in edits.into_iter().rev() {
             text.replace_range(self.offset(edit.range.start)..self.offset(edit.range.end), &edit.new_text);
         }
         self.set(&text);
@@ -179,6 +210,7 @@ impl Drop for Client {
         }
         self.request("shutdown", Value::Null);
         self.notify("exit", Value::Null);
-        self.server.take().map(JoinHandle::join).transpose().expect("the server ends").unwrap_or_default();
+        let ending = self.server.take().map(JoinHandle::join).transpose().expect("the server ends");
+        assert_eq!(ending, Some(Ending::Orderly));
     }
 }

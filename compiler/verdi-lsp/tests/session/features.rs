@@ -3,7 +3,7 @@
 use crate::client::Client;
 use serde_json::{Value, json};
 
-const LOCK: &str = r#"/// Clients queue for a lock.
+pub(crate) const LOCK: &str = r#"/// Clients queue for a lock.
 system Lock {
   message Acquire | Granted(turn: int) | Release
 
@@ -76,10 +76,7 @@ fn mistakes_are_reported_and_corrected_while_typing() {
     client.replace("queue.push(c)", "queue.psuh(c)");
     let found = client.messages();
     assert!(found[0].contains("has no method `psuh`"), "{found:?}");
-    let all = json!({ "start": { "line": 0, "character": 0 }, "end": { "line": 99, "character": 0 } });
-    let params =
-        json!({ "textDocument": { "uri": client.uri }, "range": all, "context": { "diagnostics": [] } });
-    let actions = client.request("textDocument/codeAction", params);
+    let actions = client.actions(&json!({ "diagnostics": [] }));
     assert_eq!(actions[0]["title"], "did you mean `push`?");
     let edits = actions[0]["edit"]["changes"][client.uri.as_str()].clone();
     client.apply(&edits);
@@ -96,10 +93,7 @@ fn missing_arms_and_handlers_are_added() {
     client.replace("queue.push(c)", "match queue.first() {\n        None => queue.push(c)\n      }");
     for _ in 0..2 {
         client.messages();
-        let all = json!({ "start": { "line": 0, "character": 0 }, "end": { "line": 99, "character": 0 } });
-        let params =
-            json!({ "textDocument": { "uri": client.uri }, "range": all, "context": { "diagnostics": [] } });
-        let actions = client.request("textDocument/codeAction", params);
+        let actions = client.actions(&json!({ "diagnostics": [] }));
         let edits = actions[0]["edit"]["changes"][client.uri.as_str()].clone();
         client.apply(&edits);
     }
@@ -155,21 +149,16 @@ fn a_name_leads_to_its_declaration_and_uses() {
 #[test]
 fn a_rename_keeps_the_meaning_or_is_refused() {
     let mut client = lock();
-    let rename = |client: &mut Client, place: &str, name: &str| {
-        let mut params = client.at(place);
-        params["newName"] = name.into();
-        client.try_request("textDocument/rename", params)
-    };
-    let changed = rename(&mut client, "Gran¦ted(0)", "Yours").expect("it is free");
+    let changed = client.rename("Gran¦ted(0)", "Yours").expect("it is free");
     client.apply(&changed["documentChanges"][0]["edits"]);
     assert_eq!(client.text, LOCK.replace("Granted", "Yours"));
     assert_eq!(client.messages(), Vec::<String>::new());
-    let taken = rename(&mut client, "Yo¦urs(0)", "Release").expect_err("it is taken");
+    let taken = client.rename("Yo¦urs(0)", "Release").expect_err("it is taken");
     assert!(taken.contains("declared twice"), "{taken}");
-    let captured = rename(&mut client, "queue.push(¦c)", "queue").expect_err("a field has this name");
+    let captured = client.rename("queue.push(¦c)", "queue").expect_err("a field has this name");
     assert!(captured.starts_with("with this name"), "{captured}");
-    assert!(rename(&mut client, "under as¦ync", "other").is_err());
-    assert!(rename(&mut client, "queue.push(¦c)", "match").is_err());
+    assert!(client.rename("under as¦ync", "other").is_err());
+    assert!(client.rename("queue.push(¦c)", "match").is_err());
 }
 
 #[test]
@@ -284,4 +273,79 @@ fn wrong_requests_get_errors_and_end_nothing() {
     let result = client.request("workspace/executeCommand", command);
     assert_eq!(result["expected"], false);
     assert_eq!(client.messages(), Vec::<String>::new());
+}
+
+#[test]
+fn lines_that_are_not_finished_are_completed() {
+    let mut client = lock();
+    for line in ["send Granted(¦)", "broadcast Granted(¦", "broadcast Granted(tu¦)"] {
+        assert_eq!(offers(&mut client, "queue.push(c)", line)[0], "turn", "{line}");
+    }
+    let nested = offers(&mut client, "queue.push(c)", "send Granted(turn: max(1, queue.¦))");
+    assert!(nested.contains(&"len".to_owned()), "{nested:?}");
+    // The text does not name these parts of the library yet.
+    for line in ["check \"c\" rel¦\n", "system R = seq_num(rel¦)\n", "test \"t\" for rel¦\n"] {
+        let subjects = offers(&mut client, "/// Clients queue for a lock.\n", line);
+        assert!(
+            ["reliable", "raft", "Lock"].iter().all(|name| subjects.contains(&(*name).to_owned())),
+            "{line}: {subjects:?}"
+        );
+    }
+    assert!(offers(&mut client, "under busy", "under dup¦").contains(&"duplicating".to_owned()));
+}
+
+#[test]
+fn keywords_are_explained_and_comments_stay_text() {
+    let mut client = lock();
+    client.replace("Clients queue for a lock.", "![a](http://x.invalid) <b>");
+    client.replace("state held: bool = false", "state held: bool = \"```\" == \"\"");
+    let mut hover = |place: &str| {
+        let hover = client.request("textDocument/hover", client.at(place));
+        hover["contents"]["value"].as_str().unwrap_or_default().to_owned()
+    };
+    assert!(hover("inv¦ariant").contains("every reachable world"));
+    assert!(hover("¦under busy").contains("`flaky`"));
+    assert!(hover("system L¦ock").ends_with("```text\n![a](http://x.invalid) <b>\n```"));
+    assert!(hover("state h¦eld").starts_with("````verdi\n"));
+}
+
+#[test]
+fn missing_networks_and_domains_are_added() {
+    let system = "type Key(name: string, rest: List<int>)\n\
+                  system S { node N { input Put(n: int, key: Key); on input Put(..) {} } }\n";
+    let domains = ["domain Put.key = [Key(\"\", [])]", "domain Put.n = [0, 1]"];
+    for (check, fixed) in [
+        ("{}", format!("{{ under async; {}}}", domains.join("; "))),
+        ("{ clients 1 }", format!("{{ under async; clients 1; {} }}", domains.join("; "))),
+        (
+            "{\n  clients 1 // one\n}",
+            format!("{{\n  under async\n  clients 1 // one\n  {}\n}}", domains.join("\n  ")),
+        ),
+    ] {
+        let mut client = Client::open("untitled:a", &format!("{system}check \"c\" S {check}\n"));
+        for _ in ["under", "domains"] {
+            let actions = client.actions(&json!({ "diagnostics": [], "only": ["source"] }));
+            assert_eq!(actions.as_array().map(Vec::len), Some(1), "{actions}");
+            client.apply(&actions[0]["edit"]["changes"]["untitled:a"]);
+        }
+        assert_eq!(client.text, format!("{system}check \"c\" S {fixed}\n"));
+        assert_eq!(client.messages(), Vec::<String>::new());
+    }
+}
+
+#[test]
+fn a_rename_is_refused_if_an_error_may_hide_a_use() {
+    let mut client = lock();
+    for broken in ["{ held := := true }", "{ let s = \"a; held := true\n}", "{ nobody.held := true }"] {
+        client.set(&LOCK.replace("{ held := true }", broken));
+        let refusal = client.rename("state h¦eld", "mine").expect_err(broken);
+        assert!(refusal.contains("fix the error first"), "{refusal}");
+    }
+    // An error elsewhere hides nothing.
+    client.set(&LOCK.replace("queue.push(c)", "queue.push(c c) // held"));
+    let changed = client.rename("state h¦eld", "mine").expect("all uses are known");
+    assert_eq!(
+        changed["documentChanges"][0]["edits"].as_array().map(Vec::len),
+        Some(LOCK.matches("held").count())
+    );
 }

@@ -4,4 +4,6 @@
 
 mod client;
 mod features;
+mod files;
 mod programs;
+mod protocol;

@@ -21,8 +21,13 @@ export function parse(hash: string): Address {
   return { check: number(fields.get('check') ?? '') ?? 0, path, tab };
 }
 
+/** An address without steps names no world, and asks for a counterexample: of its check, or of any if it has none. */
+export function wanted(hash: string): { check: number | null } | null {
+  const fields = new URLSearchParams(hash.replace(/^#/, ''));
+  return fields.has('steps') ? null : { check: number(fields.get('check') ?? '') };
+}
+
 export function format({ check, path, tab }: Address): string {
-  const steps = path.length > 0 ? `&steps=${path.join('.')}` : '';
   const shown = tab === 'explore' ? '' : `&tab=${tab}`;
-  return `#check=${check}${steps}${shown}`;
+  return `#check=${check}&steps=${path.join('.')}${shown}`;
 }

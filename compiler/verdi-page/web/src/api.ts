@@ -184,6 +184,7 @@ export interface Questions {
   program: [Record<string, never>, Program];
   state: [Record<string, never>, { version: number; job: Job | null }];
   stop: [Record<string, never>, Job | null];
+  opening: [{ check: number | null }, { found: { check: number; path: number[] } | null; decided: boolean }];
   walk: [{ check: number; path: Path }, View];
   path: [{ check: number; steps: Step[] }, { path: number[] }];
   growth: [{ check: number }, Growth];

@@ -5,6 +5,7 @@ import { type Address, TABS, type Tab, format, parse } from './address.ts';
 import { type Job, type JobKind, type Path, type Program, type Step, ask } from './api.ts';
 import { Chart } from './chart.tsx';
 import { Exports } from './exports.tsx';
+import { useOpening } from './opening.ts';
 import { Properties } from './properties.tsx';
 import { LadderPanel, ProofsPanel, Results } from './results.tsx';
 import { Source } from './source.tsx';
@@ -74,6 +75,7 @@ export function App() {
   const search = useRef<HTMLInputElement>(null);
   // The view may be about another world than the address while the next answer is under way.
   const { view, lost } = useWalk(program, address, move, setError);
+  const opening = useOpening(move, setError);
 
   const wanted = useCallback((text: string) => text.toLowerCase().includes(filter.trim().toLowerCase()), [filter]);
   const possible = useMemo(() => shown(view?.possible?.steps ?? [], wanted, idle), [view, wanted, idle]);
@@ -144,6 +146,11 @@ export function App() {
           <pre>{error.message}</pre>
           <ImpossibleStep message={error.message} path={path} visit={visit} />
         </div>
+      ) : null}
+      {opening ? (
+        <p class="notice" role="status">
+          {opening}
+        </p>
       ) : null}
       {lost !== null && !program.errors ? (
         <p class="notice" role="status">

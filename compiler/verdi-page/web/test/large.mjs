@@ -42,7 +42,7 @@ check "a long run" Large {
 await explored(file, async (browser, url) => {
   const page = await browser.newPage();
   page.setDefaultTimeout(10_000);
-  await page.goto(url);
+  await page.goto(`${url}#check=0&steps=`);
   await page.getByRole('region', { name: 'Possible steps' }).waitFor();
   const run = page.getByRole('region', { name: 'Run', exact: true });
   for (const step of [1, 2, 3]) {

@@ -47,12 +47,20 @@ await explored(file, async (browser, url) => {
   page.on('pageerror', (error) => problems.push(String(error)));
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
   await page.goto(url);
-  await page.getByLabel('Check', { exact: true }).selectOption({ label: 'a duplicated Locked breaks it' });
+
+  // The page opens at the end of the counterexample. The first world has an address of its own.
+  const properties = page.getByRole('region', { name: 'Properties' });
+  await properties.getByText('mutual_exclusion fails').waitFor();
+  assert.equal(await page.getByLabel('Check', { exact: true }).locator(':checked').innerText(), 'a duplicated Locked breaks it');
+  await page.getByRole('button', { name: 'Start again' }).click();
+  await page.reload();
+  await page.getByRole('region', { name: 'Possible steps' }).waitFor();
+  assert.match(page.url(), /&steps=$/);
+
   for (const [at, step] of RUN.entries()) {
     await page.getByRole('region', { name: 'Possible steps' }).getByRole('button', { name: step }).click();
     await page.getByRole('region', { name: 'Run', exact: true }).getByRole('button', { name: `Step ${at + 1}:` }).waitFor();
   }
-  const properties = page.getByRole('region', { name: 'Properties' });
   await properties.getByText('mutual_exclusion fails').waitFor();
   assert.match(await properties.innerText(), /Client\[0\]\.held = true/);
 
@@ -76,7 +84,7 @@ await explored(file, async (browser, url) => {
 
   // Keys that come before the answer to the last one take no wrong step.
   const hasty = await browser.newPage();
-  await hasty.goto(url);
+  await hasty.goto(`${url}#check=0&steps=`);
   await hasty.getByRole('region', { name: 'Possible steps' }).waitFor();
   for (const key of '131212311213') await hasty.keyboard.press(key);
   await hasty.waitForTimeout(500);

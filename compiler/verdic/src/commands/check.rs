@@ -6,8 +6,8 @@ mod history;
 
 use crate::args::{EXIT_CODES, OUTPUT, TraceArgs};
 use crate::console::{Console, write_file};
+use crate::files::{programs, protect, read_trace};
 use crate::reporter::ConsoleReporter;
-use anyhow::Context;
 use files::Format;
 use forms::Form;
 use history::HistoryArgs;
@@ -24,7 +24,7 @@ use verdi_driver::{CommandResult, Session, generic};
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
 pub(crate) struct CheckArgs {
-    /// Files to check
+    /// Files to check, or folders with them
     #[arg(required_unless_present_any = ["history", "generic"], value_name = "FILE")]
     files: Vec<PathBuf>,
     #[command(flatten)]
@@ -144,9 +144,15 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     if !args.histories.history.is_empty() {
         return history::run(args, console);
     }
+    let files = programs(&args.files)?;
+    let ReportArgs { out, coverage, junit, sarif, .. } = &args.reports;
+    let reports = [junit, sarif, &args.trace.chart].into_iter().chain(coverage).flatten();
+    protect(&[&files, args.subject.replay.as_slice()].concat(), reports)?;
+    // A trace that was replayed may be written again.
+    protect(&files, out)?;
     let session = match &args.subject.generic {
-        Some(transformer) => generic::load(&args.files, transformer)?,
-        None => Session::load(&Disk, &args.files),
+        Some(transformer) => generic::load(&files, transformer)?,
+        None => Session::load(&Disk, &files),
     };
     if let Some(form) = args.reports.print {
         return forms::print(&session, form, &args.options, console);
@@ -160,7 +166,7 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     console.diagnostics(&session.files, &session.diagnostics);
     let mut reporter = ConsoleReporter::new(console, !args.reports.json);
     let options = CheckOptions {
-        generic: args.subject.generic.clone().map(|name| (name, args.files.clone())),
+        generic: args.subject.generic.clone().map(|name| (name, files)),
         coverage: args.reports.coverage.is_some(),
         layer: args.trace.layer,
         ..args.options.clone()
@@ -168,9 +174,7 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     let CommandResult { report, diagnostics } = if args.subject.ladder {
         ladder_all(&session, &options, args.subject.faults, &mut reporter)?
     } else if let Some(path) = &args.subject.replay {
-        let text =
-            std::fs::read_to_string(path).with_context(|| format!("cannot read `{}`", path.display()))?;
-        replay_trace(&session, &text, &options, &mut reporter)?
+        replay_trace(&session, &read_trace(path)?, &options, &mut reporter)?
     } else {
         check_all(&session, &options, &mut reporter)?
     };

@@ -1,7 +1,10 @@
 //! `verdic emit`.
 
+mod record;
+
 use crate::args::SystemArgs;
 use crate::console::Console;
+use crate::files::read_trace;
 use crate::loading::{Purpose, check_of, load};
 use anyhow::Context;
 use std::fs;
@@ -21,7 +24,7 @@ pub(crate) struct EmitArgs {
     system: SystemArgs,
     /// Folder to write the crate to
     ///
-    /// Files that an earlier `emit` wrote there are replaced. Your own files are kept.
+    /// Files that an earlier `emit` wrote there are replaced. Your own files are kept: if one is in the way, nothing is written.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
     /// Name of the crate and its program [default: name of the folder]
@@ -71,10 +74,16 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     };
     let is_kept = |path: &String| package.own.contains(path) && args.out.join(path).exists();
     let (kept, written): (Files, Files) = package.files.into_iter().partition(|(path, _)| is_kept(path));
-    for (path, text) in &written {
+    let formatted = |(path, text): (String, String)| {
         let is_generated = path.ends_with(".rs") && !path.starts_with("runtime/");
-        let formatted = if is_generated { rustfmt(text) } else { None };
-        write(&args.out.join(path), formatted.as_ref().unwrap_or(text))?;
+        let formatted = if is_generated { rustfmt(&text) } else { None };
+        (path, formatted.unwrap_or(text))
+    };
+    let written: Files = written.into_iter().map(formatted).collect();
+    // The record comes first, so that an `emit` that was interrupted can be repeated.
+    write(&args.out.join(record::NAME), &record::updated(&args.out, &written, &package.own)?)?;
+    for (path, text) in &written {
+        write(&args.out.join(path), text)?;
     }
     let out = args.out.display();
     console.out(&format!("wrote {} to {out}; {out}/README.md says how to run it\n", check.subject_text));
@@ -129,7 +138,7 @@ fn tests(
     };
     for path in &args.tests {
         let trace = path.display();
-        let text = fs::read_to_string(path).with_context(|| format!("cannot read `{trace}`"))?;
+        let text = read_trace(path)?;
         let test = Regression::of_trace(session, check, &text);
         match test.with_context(|| format!("cannot write a test of `{trace}`"))? {
             Ok(test) => {

@@ -1,6 +1,7 @@
 //! `verdic explore`.
 
 use crate::console::Console;
+use crate::files::programs;
 use crate::reporter::is_interrupted;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -12,7 +13,7 @@ use verdi_page::Page;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct ExploreArgs {
-    /// Files with checks
+    /// Files with checks, or folders with them
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// Begin with the first check whose name contains this text
@@ -24,9 +25,10 @@ pub(crate) struct ExploreArgs {
 }
 
 pub(crate) fn run(args: &ExploreArgs, console: &Console) -> anyhow::Result<Exit> {
-    let session = Session::load(&Disk, &args.files);
+    let files = programs(&args.files)?;
+    let session = Session::load(&Disk, &files);
     // The page shows all errors but this one.
-    if session.roots.len() < args.files.len() {
+    if session.roots.len() < files.len() {
         console.diagnostics(&session.files, &session.diagnostics);
         return Ok(Exit::BadInput);
     }
@@ -38,7 +40,7 @@ pub(crate) fn run(args: &ExploreArgs, console: &Console) -> anyhow::Result<Exit>
         }
         None => String::new(),
     };
-    let page = Page::new(args.files.clone(), args.port)?;
+    let page = Page::new(files, args.port)?;
     console.out(&format!("{}{first}\n", page.url()));
     console.err("open this address in a browser; Ctrl-C ends\n");
     while !is_interrupted() {

@@ -1,16 +1,16 @@
 //! `verdic fmt`.
 
 use crate::console::Console;
+use crate::files::programs;
 use anyhow::Context;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 use verdi_driver::formatting::{Formatted, format_text, replace};
-use verdi_driver::fs::{Disk, FileSystem};
+use verdi_driver::fs::{Disk, FileSystem, read_source};
 use verdi_driver::report::Exit;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct FmtArgs {
-    /// Files to format, or `-` for standard input
+    /// Files to format, folders with them, or `-` for standard input
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// List the files that are not formatted, and change nothing
@@ -22,7 +22,7 @@ pub(crate) struct FmtArgs {
 
 pub(crate) fn run(args: &FmtArgs, console: &Console) -> anyhow::Result<Exit> {
     let mut exit = Exit::AsExpected;
-    for path in &args.files {
+    for path in &programs(&args.files)? {
         let result = if path == Path::new("-") {
             format_stdin(args, console)
         } else {
@@ -39,12 +39,11 @@ pub(crate) fn run(args: &FmtArgs, console: &Console) -> anyhow::Result<Exit> {
 }
 
 fn format_stdin(args: &FmtArgs, console: &Console) -> anyhow::Result<Exit> {
-    let mut bytes = Vec::new();
-    std::io::stdin().lock().read_to_end(&mut bytes).context("cannot read standard input")?;
+    let bytes = read_source(std::io::stdin().lock()).context("cannot read standard input")?;
     Ok(match format_text("<stdin>", &bytes) {
         Formatted::Same if args.check => Exit::AsExpected,
         Formatted::Same => {
-            console.out(&String::from_utf8_lossy(&bytes));
+            console.out_unchanged(&String::from_utf8_lossy(&bytes));
             Exit::AsExpected
         }
         Formatted::Different(_) if args.check => {
@@ -52,7 +51,7 @@ fn format_stdin(args: &FmtArgs, console: &Console) -> anyhow::Result<Exit> {
             Exit::Failed
         }
         Formatted::Different(text) => {
-            console.out(&text);
+            console.out_unchanged(&text);
             Exit::AsExpected
         }
         Formatted::Refused(files, diagnostics) => {

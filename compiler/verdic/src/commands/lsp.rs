@@ -3,6 +3,7 @@
 use crate::console::Console;
 use std::io::IsTerminal;
 use verdi_driver::report::Exit;
+use verdi_lsp::Ending;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct LspArgs {
@@ -15,6 +16,8 @@ pub(crate) fn run(_: &LspArgs, console: &Console) -> anyhow::Result<Exit> {
     if std::io::stdin().is_terminal() {
         console.err("this is the language server, which editors start; Ctrl-D ends it\n");
     }
-    verdi_lsp::serve_stdio()?;
-    Ok(Exit::AsExpected)
+    Ok(match verdi_lsp::serve_stdio()? {
+        Ending::Orderly | Ending::Disconnected => Exit::AsExpected,
+        Ending::WithoutShutdown => Exit::Failed,
+    })
 }

@@ -3,11 +3,12 @@
 use crate::args::EXIT_CODES;
 use crate::console::Console;
 use crate::emitted::ask;
+use crate::files::read_trace;
 use crate::loading::{Purpose, load};
 use anyhow::{Context, bail};
 use serde_json::Value as Json;
 use std::path::{Path, PathBuf};
-use verdi_diagnostics::render::{Paint, clip};
+use verdi_diagnostics::render::{Paint, clip, printable};
 use verdi_driver::emission::Regression;
 use verdi_driver::report::Exit;
 
@@ -30,11 +31,7 @@ pub(crate) struct ReplayArgs {
 pub(crate) fn run(args: &ReplayArgs, console: &Console) -> anyhow::Result<Exit> {
     let name = args.trace.display();
     let is_source = args.trace.extension().is_some_and(|extension| extension == "verdi");
-    let trace = if is_source {
-        None
-    } else {
-        Some(std::fs::read_to_string(&args.trace).with_context(|| format!("cannot read `{name}`"))?)
-    };
+    let trace = if is_source { None } else { Some(read_trace(&args.trace)?) };
     let file = match (&args.file, &trace) {
         (Some(file), _) => file.clone(),
         (None, None) => args.trace.clone(),
@@ -83,7 +80,11 @@ fn repeat(program: &Path, run: &Regression, console: &Console) -> anyhow::Result
     std::fs::write(script.path(), &run.script).context("cannot write the run to a temporary file")?;
     let result = ask(program, Some(script.path()))?;
     let print_verdict = |paint, verdict: &str, details: &str| {
-        console.out(&format!("{} \"{}\"{details}\n", console.style.paint(paint, verdict), run.title));
+        console.out(&format!(
+            "{} \"{}\"{details}\n",
+            console.style.paint(paint, verdict),
+            printable(&run.title)
+        ));
     };
     if let Some(events) = result["events"].as_u64() {
         print_verdict(Paint::Good, "the same", &format!("  {events} events"));

@@ -2,13 +2,15 @@
 
 use crate::args::{SystemArgs, TraceArgs};
 use crate::console::{Console, write_file};
+use crate::files::protect;
 use crate::loading::{Purpose, check_of, load};
 use crate::reporter::{ConsoleReporter, is_interrupted};
 use anyhow::Context;
 use std::path::PathBuf;
 use std::time::Duration;
-use verdi_diagnostics::render::{Paint, Style};
+use verdi_diagnostics::render::{Paint, Style, printable};
 use verdi_driver::commands::test_all;
+use verdi_driver::fs::{Disk, FileSystem};
 use verdi_driver::memory::parse_size;
 use verdi_driver::options::{BoundFlag, CheckOptions, Layer, flag_value, quote, seconds};
 use verdi_driver::render::{self, LiveChart, summary_line};
@@ -66,6 +68,8 @@ pub(crate) fn run(args: &RunArgs, console: &Console) -> anyhow::Result<Exit> {
         (false, Some(_)) => Purpose::GivenRun,
     };
     let SystemArgs { file, system } = &args.system;
+    let inputs: Vec<PathBuf> = std::iter::once(file).chain(&args.script).cloned().collect();
+    protect(&inputs, &args.trace.chart)?;
     let mut session = load(file, system.as_deref(), args.under.as_deref(), purpose);
     console.diagnostics(&session.files, &session.diagnostics);
     if session.has_errors() {
@@ -114,8 +118,8 @@ pub(crate) fn run(args: &RunArgs, console: &Console) -> anyhow::Result<Exit> {
         }
         Some(path) => {
             let name = path.display().to_string();
-            let text = std::fs::read_to_string(path).with_context(|| format!("cannot read `{name}`"))?;
-            run_script(&mut session, &check, &options, &name, &text)?
+            let script = Disk.read(path).with_context(|| format!("cannot read `{name}`"))?;
+            run_script(&mut session, &check, &options, &name, script)?
         }
     };
     match shown {
@@ -145,7 +149,7 @@ fn title(args: &RunArgs, shown: &RunReport) -> String {
 }
 
 fn heading(title: &str, style: &Style) -> String {
-    format!("{} {}\n\n", style.paint(Paint::Faint, "run"), style.paint(Paint::Strong, title))
+    format!("{} {}\n\n", style.paint(Paint::Faint, "run"), style.paint(Paint::Strong, &printable(title)))
 }
 
 /// Prints the chart, or the end of one that was drawn during the run, and then the steps and the result.
@@ -216,15 +220,18 @@ fn print_result(console: &Console, session: &Session, shown: &RunReport) -> Exit
         Some(TestOutcome::Failed { span, message, details }) => {
             let (line, _) = session.files.position(span.file, span.start);
             let place = format!("{}:{line}", session.files.name(span.file));
-            console.out(&format!("\n  {}\n", style.paint(Paint::Bad, &format!("{place}: {message}"))));
+            console.out(&format!(
+                "\n  {}\n",
+                style.paint(Paint::Bad, &printable(&format!("{place}: {message}")))
+            ));
             for detail in details {
-                console.out(&format!("    {detail}\n"));
+                console.out(&format!("    {}\n", printable(detail)));
             }
             Exit::Failed
         }
         Some(TestOutcome::Passed) => Exit::AsExpected,
         None => {
-            console.out(&format!("  {}\n", style.paint(Paint::Faint, &shown.stop_reason)));
+            console.out(&format!("  {}\n", style.paint(Paint::Faint, &printable(&shown.stop_reason))));
             if shown.violated.is_empty() { Exit::AsExpected } else { Exit::Failed }
         }
     }

@@ -2,13 +2,14 @@
 
 use crate::args::EXIT_CODES;
 use crate::console::Console;
+use crate::files::{folders, programs};
 use crate::reporter::{ConsoleReporter, is_interrupted};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use verdi_diagnostics::render::{Paint, Style};
+use verdi_diagnostics::render::{Paint, Style, printable};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::commands::check_all;
 use verdi_driver::fs::Disk;
@@ -25,7 +26,7 @@ const INTERVAL: Duration = Duration::from_millis(100);
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
 pub(crate) struct WatchArgs {
-    /// Files to check
+    /// Files to check, or folders with them
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     #[command(flatten)]
@@ -37,8 +38,11 @@ pub(crate) fn run(args: &WatchArgs, console: &Console) -> anyhow::Result<Exit> {
     let mut known = Known::default();
     let mut exit = Exit::AsExpected;
     loop {
-        let session = Session::load(&Disk, &args.files);
-        let watcher = Watcher::new(&session, &args.files);
+        let mut files = programs(&args.files)?;
+        let session = Session::load(&Disk, &files);
+        // A folder changes when a file is added to it.
+        files.extend(folders(&args.files));
+        let watcher = Watcher::new(&session, &files);
         let result = check(&session, &args.options, console, &watcher);
         if !watcher.has_changed() {
             match result {
@@ -121,7 +125,7 @@ impl Known {
             console.out("\n");
         }
         let gone = self.0.keys().filter(|title| !now.iter().any(|(known, ..)| known == *title));
-        gone.for_each(|title| console.out(&format!("  gone: {title}\n")));
+        gone.for_each(|title| console.out(&format!("  gone: {}\n", printable(title))));
         if same > 0 {
             console.out(&format!("{same} as before\n"));
         }

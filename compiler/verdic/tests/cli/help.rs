@@ -90,7 +90,6 @@ fn wrong_commands_lead_to_the_right_ones() {
         (vec!["a.verdi"], "`verdic check a.verdi`"),
         (vec!["test", "a.verdi"], "`verdic check FILE`"),
         (vec!["typecheck", "a.verdi"], "`verdic check --only-types FILE`"),
-        (vec!["check", "examples"], "`examples/*.verdi`"),
     ];
     for (args, tip) in meant {
         let ended = verdic(&args);

@@ -14,16 +14,19 @@ mod early_inputs;
 mod emit;
 mod explain;
 mod extern_machines;
+mod files;
 mod fmt;
 mod help;
 mod histories;
 mod hosts;
 #[cfg(unix)]
 mod interrupts;
+mod large_programs;
 mod layer;
 #[cfg(target_os = "linux")]
 mod limits;
 mod liveness;
+mod lsp;
 mod malformed_input;
 mod prove;
 mod readme;
@@ -38,6 +41,7 @@ mod symmetry;
 mod trace_check;
 mod traces;
 mod upgrades;
+mod users_text;
 mod verdicts;
 mod workbench;
 

@@ -156,7 +156,7 @@ impl Line<'_> {
     fn shown(c: char) -> String {
         match c {
             '\t' => "    ".to_owned(),
-            c if c.is_control() => "?".to_owned(),
+            c if verdi_diagnostics::render::is_formatting(c) => "?".to_owned(),
             c => c.to_string(),
         }
     }

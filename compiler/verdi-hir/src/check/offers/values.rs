@@ -107,7 +107,7 @@ impl BodyChecker<'_, '_> {
         let mut found = Vec::new();
         let owner = self.checker.owner(self.env.owner);
         let of_node = owner.into_iter().flat_map(|owner| &owner.node_fns);
-        let of_node = of_node.filter(|(kind, ..)| Some(*kind) == self.env.kind).map(|(_, _, id)| *id);
+        let of_node = of_node.filter(|((kind, _), _)| Some(*kind) == self.env.kind).map(|(_, id)| *id);
         let of_owner = owner.into_iter().flat_map(|owner| owner.fns.values().copied());
         let of_files = self.checker.visible(self.env.module).flat_map(|module| module.fns.values().copied());
         for id in of_node.chain(of_owner).chain(of_files) {
@@ -320,8 +320,10 @@ impl BodyChecker<'_, '_> {
             |name: &str| args.iter().any(|arg| arg.label.as_ref().is_some_and(|label| label.text == name));
         let free: Vec<(SmolStr, Ty)> =
             fields.iter().filter(|(name, _)| !name.is_empty() && !given(name)).cloned().collect();
-        let offers: Vec<Offer> =
-            free.iter().map(|(name, ty)| plain(name, OfferKind::Label, self.show(ty))).collect();
+        let offers: Vec<Offer> = free
+            .iter()
+            .map(|(name, ty)| Offer { fits: true, ..plain(name, OfferKind::Label, self.show(ty)) })
+            .collect();
         self.checker.offer(offers);
     }
 
@@ -371,10 +373,7 @@ impl BodyChecker<'_, '_> {
             ty => ty,
         };
         let Some((owner, kind)) = self.checker.kind_of(self.env.owner, &to) else { return };
-        let Some(node) = self.checker.declared.nodes.iter().find(|n| n.owner == owner && n.kind == kind)
-        else {
-            return;
-        };
+        let Some(node) = self.checker.declared_node(owner, kind) else { return };
         let patterns: Vec<&ast::Pattern> = node
             .decl
             .items

@@ -4,7 +4,7 @@ use super::CheckArgs;
 use crate::console::{Console, write_file};
 use clap::ValueEnum;
 use std::path::Path;
-use verdi_diagnostics::render::Style;
+use verdi_diagnostics::render::{Style, printable};
 use verdi_driver::report::{CheckReport, Report, Row};
 use verdi_driver::{render, replay};
 
@@ -53,6 +53,7 @@ pub(super) fn write_trace(args: &CheckArgs, console: &Console, report: &Report) 
         let text = match args.reports.format.unwrap_or_else(|| Format::of(path)) {
             Format::Text => {
                 let plain = &Style::PLAIN;
+                let title = printable(&title);
                 format!("{title}\n\n{}\n{}", render::trace_text(trace, plain), render::chart(trace, plain))
             }
             Format::Json => format!("{:#}\n", replay::trace_file(check, row)),

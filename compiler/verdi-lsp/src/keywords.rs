@@ -1,0 +1,264 @@
+//! What the keywords mean.
+
+/// Keywords that are explained together, how they are written, and what that means.
+const KEYWORDS: &[(&str, &str, &str)] = &[
+    (
+        "use",
+        "use \"file.verdi\".{Name, …}",
+        "Imports names from another file, or from a module of the library.",
+    ),
+    ("type", "type Name = …", "Declares a type: variants, a record, or another name for a type."),
+    (
+        "fn",
+        "fn name(…): Type { … }",
+        "Declares a function. It only computes a value, and cannot be recursive.",
+    ),
+    (
+        "system",
+        "system Name(…) { … }",
+        "Declares a system: its messages, its kinds of nodes and its properties.",
+    ),
+    (
+        "extern",
+        "extern system Name { … }",
+        "Declares a machine whose deployed code you write yourself. The declaration is its model.",
+    ),
+    (
+        "transformer",
+        "transformer name(S: system) from a to b { … }",
+        "Declares a transformer, which makes a system for one network into a system for another.",
+    ),
+    (
+        "lift",
+        "lift { … }",
+        "Defines which world of the subject a world of the transformed system stands for.",
+    ),
+    ("inner", "inner", "The wrapped node, in the handlers of a transformer."),
+    (
+        "requires",
+        "requires condition",
+        "States a condition on the parameters, which is checked before the first world.",
+    ),
+    (
+        "message",
+        "message Name(…) | …\non message Name(…) { … }",
+        "A message between nodes: its declaration, or its handler.",
+    ),
+    (
+        "node",
+        "node Name[count] { … }",
+        "Declares a kind of node with its state and handlers. Without a count, there is one such node.",
+    ),
+    (
+        "input",
+        "input Name(…) | …\non input Name(…) { … }\ninput Name(…) at node",
+        "A request of a client: its declaration, its handler, or the event in a rule or a test.",
+    ),
+    (
+        "output",
+        "output Name(…) | …\noutput Name(…) to caller",
+        "An answer to a client: its declaration, or the statement that gives it.",
+    ),
+    ("state", "state name: Type = value", "Declares a field. A crash resets an ordinary one."),
+    ("durable", "durable state name: Type = value", "Declares a field that survives a crash."),
+    (
+        "ghost",
+        "ghost state name: Type = value",
+        "Declares a field for properties only. Nothing that a deployed node does can depend on it.",
+    ),
+    (
+        "timer every after",
+        "timer name every 50ms\ntimer name after 150ms..300ms",
+        "Declares a timer. With `every` it fires repeatedly; with `after`, once after each `start`.",
+    ),
+    (
+        "on",
+        "on event when guard { … }",
+        "Declares a handler. The first one whose pattern and guard accept an event runs.",
+    ),
+    (
+        "when",
+        "on event when guard { … }\nrule name(…) when guard { … }",
+        "A guard: the handler or rule applies only if it is true.",
+    ),
+    (
+        "proc",
+        "proc name(…) { … }",
+        "Declares a procedure of a node. Like a handler, it can change state and send.",
+    ),
+    (
+        "start",
+        "on start { … }\nstart timer",
+        "The event with which a node begins, or the statement that arms a timer.",
+    ),
+    ("stop", "stop timer", "Disarms a timer."),
+    ("timeout", "on timeout timer { … }\ntimeout timer at node", "The event of a timer that fires."),
+    ("crash", "crash node", "The event of a node that loses all its state but the durable one."),
+    ("reboot", "on reboot { … }\nreboot node", "The event of a node that comes back after a crash."),
+    (
+        "send",
+        "send message to node",
+        "Puts a packet in flight. The network decides whether and when it arrives.",
+    ),
+    ("broadcast", "broadcast message to nodes", "Sends a message to each of some nodes."),
+    (
+        "assert",
+        "assert condition, \"message\"",
+        "Faults if the condition is false. A check reports the run that leads there.",
+    ),
+    (
+        "from",
+        "on message Name from source { … }\ntransformer name(…) from a to b",
+        "Names the source of an event, or the network that the subject of a transformer assumes.",
+    ),
+    (
+        "to",
+        "send message to node\ntransformer name(…) from a to b",
+        "Names a destination, or the network that a transformed system tolerates.",
+    ),
+    ("at", "input Name(…) at node", "Names the node where an event happens."),
+    ("self", "self", "The node that runs this code."),
+    ("let", "let pattern = value", "Gives a name to a value that does not change."),
+    ("var", "var name = value", "Declares a variable, which `:=` changes."),
+    (
+        "if else",
+        "if condition { … } else { … }",
+        "Chooses by a condition. With `let`, the condition is that a value matches a pattern.",
+    ),
+    (
+        "match",
+        "match value { pattern => …, … }",
+        "Chooses the first arm whose pattern matches. The arms must cover every value.",
+    ),
+    (
+        "for",
+        "for x in xs { … }\n[f(x) for x in xs]\ntest \"title\" for System under network { … }",
+        "Goes through a collection, or names the system of a test.",
+    ),
+    ("in", "x in xs", "Whether a collection contains a value, or the collection that a name draws from."),
+    ("not", "x not in xs", "Whether a collection does not contain a value."),
+    ("is", "value is pattern", "Whether a value matches a pattern."),
+    ("return", "return value", "Ends a function, a proc or a handler."),
+    ("true false", "bool", "A truth value."),
+    ("forall", "forall x in xs: condition", "Whether the condition is true for every element."),
+    ("exists", "exists x in xs: condition", "Whether the condition is true for some element."),
+    ("count", "count(x in xs if condition)", "The number of elements for which the condition is true."),
+    ("set", "set[a, b]\nset[f(x) for x in xs]", "Makes a set."),
+    ("map", "map[key: value]\nmap[x: f(x) for x in xs]", "Makes a map."),
+    (
+        "invariant",
+        "invariant name: condition",
+        "Declares a property that must be true in every reachable world.",
+    ),
+    (
+        "inductive",
+        "inductive invariant name: condition",
+        "Declares an invariant that every step preserves, from any world in which the inductive invariants hold.",
+    ),
+    (
+        "liveness eventually",
+        "liveness name: p ~> q\nliveness name: eventually q",
+        "Declares that on every fair run `q` becomes true: after each world with `p`, or at some time.",
+    ),
+    (
+        "monitor",
+        "monitor Name { … }",
+        "Declares an observer of inputs, outputs and steps. It has its own state, and is violated if an `assert` in it fails.",
+    ),
+    ("step", "on step { … }", "The handler of a monitor that runs after every step."),
+    ("trace", "trace", "The inputs and outputs of the run so far."),
+    (
+        "network extends",
+        "network name extends other { … }",
+        "Declares a network: the rules for what can happen next. It inherits those of the network that it extends.",
+    ),
+    (
+        "packets",
+        "packets\npackets: bag",
+        "The packets in flight, or how a network stores them: as a `bag`, `fifo` or `set`.",
+    ),
+    (
+        "rule",
+        "rule name(x in xs) when guard { … }",
+        "Declares a kind of step of a network. It can happen for every value that it can draw.",
+    ),
+    (
+        "fair strong",
+        "fair rule name(…) { … }\nstrong fair rule name(…) { … }",
+        "Liveness assumes that such a rule fires if it stays possible; with `strong`, also if it is possible again and again.",
+    ),
+    ("restrict", "restrict rule(…) when guard", "Adds a guard to an inherited rule."),
+    ("deliver", "deliver packet", "The event of a packet that arrives at its destination."),
+    (
+        "check",
+        "check \"title\" System { … }",
+        "Declares a search through all worlds of a system under a network, and the expected verdicts.",
+    ),
+    (
+        "under",
+        "under network",
+        "Names the network that is assumed. The library has `sync`, `async`, `flaky`, `busy` and `crash`.",
+    ),
+    (
+        "bound per",
+        "bound rule <= n\nbound rule <= n per node",
+        "Limits how often a rule fires in a run, in all or at each node. `depth` and `packets` can be bounded too.",
+    ),
+    ("domain", "domain Input.field = [a, b]", "Lists the values that are tried for a field of an input."),
+    ("clients", "clients n", "Sets the number of callers that inputs can come from."),
+    (
+        "constraint",
+        "constraint condition",
+        "Worlds in which the condition is false are checked, but not explored further.",
+    ),
+    (
+        "symmetric",
+        "symmetric Kind",
+        "Claims that the nodes of a kind are interchangeable, so that the search visits fewer worlds.",
+    ),
+    ("holds", "holds property", "Claims that no run of the check violates the property."),
+    (
+        "proves",
+        "proves invariant",
+        "Claims that the invariant holds, and that it can be proved for any number of nodes.",
+    ),
+    ("violates", "violates property", "Claims that some run of the check violates the property."),
+    ("reaches", "reaches name: condition", "Claims that the condition is true in some reachable world."),
+    (
+        "deadlock free",
+        "deadlock free",
+        "Claims that in every reachable world, some step can change something.",
+    ),
+    (
+        "refines",
+        "refines System under network",
+        "Claims that every run of the transformed system stands for a run of this one.",
+    ),
+    (
+        "linearizable as",
+        "linearizable as Machine",
+        "Claims that clients see the system as this machine, which applies one input at a time.",
+    ),
+    (
+        "test",
+        "test \"title\" for System under network { … }",
+        "Declares one run, step by step, with what is expected on the way.",
+    ),
+    ("expect", "expect condition", "Fails the test if the condition is false in the current world."),
+];
+
+/// How a keyword is written, and what that means.
+pub(crate) fn explanation(word: &str) -> Option<(&'static str, &'static str)> {
+    let row = KEYWORDS.iter().find(|(words, ..)| words.split(' ').any(|known| known == word));
+    row.map(|(_, form, meaning)| (*form, *meaning))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_keyword_is_explained() {
+        let mut keywords = verdi_syntax::keywords();
+        keywords.retain(|word| super::explanation(word).is_none());
+        assert_eq!(keywords, [""; 0]);
+    }
+}
