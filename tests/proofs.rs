@@ -14,6 +14,7 @@ use verdi_driver::{
     report::Exit,
 };
 use verdi_hir::hir::{Claim, ClaimKind, PropertyRef};
+use verdi_prove::{Arguments, Claimed, Tested, self_test};
 use verdi_tests::{on_all_cores, programs, shown};
 
 /// Protocols of which every invariant is proved within a few seconds, with nothing written by hand.
@@ -135,6 +136,7 @@ fn nothing_wrong_is_proved(paths: impl Iterator<Item = PathBuf>) {
                 let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
                 let mut rows = reports.iter().flat_map(|report| &report.properties);
                 let is_proved = rows.any(|row| matches!(row.verdict, ProofVerdict::Proved));
+                let is_proved = is_proved || reports.iter().any(|report| report.is_refuted);
                 assert!(!is_proved, "{}: `{name}` is violated, and proved", shown(path));
             }
         }
@@ -147,6 +149,7 @@ fn protocols_with_a_bug_are_not_proved() {
         "assumptions",
         "chain",
         "client_server",
+        "computed",
         "consequences",
         "consumers",
         "corner_cases",
@@ -273,6 +276,114 @@ system Faulting(peers: int = 2) {{
 check \"faulting\" Faulting {{ under async }}"
             ));
             assert_eq!(reports[0].properties[0].verdict.name(), verdict, "{invariant} with {table}");
+        }
+    }
+}
+
+#[test]
+fn no_kind_of_fault_in_an_invariant_is_overlooked() {
+    for invariant in [
+        "7 % H.slots == 0 || true",
+        "count(p in P if 7 % H.slots > 9) >= 0",
+        "forall p in packets, b in H.table[true] if p.body == Never: b",
+        "count(p in P if writes(p.index)) >= 0",
+    ] {
+        let reports = prove_text(&format!(
+            "
+system Faulting(peers: int = 2) {{
+  message Never | Sent
+  node H {{
+    input Cut
+    state slots: int = 9
+    state table: Map<bool, Set<bool>> = map[]
+    on input Cut {{ slots := slots - 1; send Sent to H }}
+  }}
+  node P[peers] {{}}
+  fn writes(at: int): bool {{ var four = [0, 0, 0, 0]; four[at] := 1; true }}
+  inductive invariant defined: {invariant}
+}}
+check \"faulting\" Faulting {{ under async }}"
+        ));
+        assert_eq!(reports[0].properties[0].verdict.name(), "inconclusive", "{invariant}");
+    }
+}
+
+#[test]
+fn a_guard_that_faults_hides_no_other_rule() {
+    let reports = prove_text(
+        "
+fn is_new(seen: bool): bool { if !seen { return true }; false }
+network odd extends async {
+  var seen: bool = false
+  var table: Map<bool, bool> = map[]
+  rule broken() when table[true] { seen := seen }
+  rule see() when is_new(seen) { seen := true }
+}
+system S {
+  node A {}
+  inductive invariant unseen: !seen
+  inductive invariant empty: table.is_empty()
+}
+check \"odd\" S { under odd }",
+    );
+    assert_eq!(with_verdict(&reports[0], "proved"), ["empty"]);
+}
+
+#[test]
+fn selections_and_quantifiers_over_comprehensions_are_proved() {
+    let reports = prove_text(
+        "
+system S(n: int = 2) {
+  message Wake
+  node Boss {
+    input Go
+    on input Go { broadcast Wake to set[w for w in W if w.index < 4] }
+  }
+  node W[n] {
+    state woken: int = 0
+    on message Wake { woken := woken + 1 }
+  }
+  invariant first_four: forall p in packets: p.dst.index < 4
+  invariant counts: forall k in [w.woken for w in W]: k >= 0
+}
+check \"c\" S { under async }",
+    );
+    assert_eq!(with_verdict(&reports[0], "proved"), ["first_four", "counts"], "{reports:?}");
+}
+
+#[test]
+fn a_machine_that_has_nodes_is_not_proved_by_itself() {
+    for (input, owner) in [("who: Node", "who"), ("who: Option<Node>", "who.or(first)")] {
+        for applied in ["raft(Owner, replicas: 1)", "primary_backup(Owner)"] {
+            let reports = prove_text(&format!(
+                "
+system Owner {{
+  node Cell {{
+    input Give(first: Node, {input})
+    state is_same: bool = true
+    on input Give(first, who) {{ is_same := first == {owner} }}
+  }}
+  invariant same: Cell.is_same
+}}
+check \"c\" {applied} {{ under async; holds same }}"
+            ));
+            assert!(with_verdict(&reports[0], "proved").is_empty(), "{applied}: {reports:?}");
+        }
+    }
+}
+
+/// The test that follows each proof finds these violations without any help from the translation.
+#[test]
+fn random_runs_refute_what_a_wrong_translation_would_prove() {
+    let session = load(&verdi_tests::root().join("tests/proofs/computed_bug.verdi"));
+    for check in session.checks() {
+        for claim in &check.claims {
+            let name = session.files.slice(claim.span).trim_start_matches("violates").trim();
+            let (program, network, arguments) =
+                (&session.program, check.network.unwrap(), &Arguments::default());
+            let tested =
+                self_test(Claimed { program, check, network, arguments, invariants: &[name] }, &|| false);
+            assert!(matches!(tested, Tested::Refuted(_)), "{name}");
         }
     }
 }
@@ -405,7 +516,9 @@ fn prove_text(text: &str) -> Vec<ProofReport> {
     let session = Session::load(&Memory::new().with("program.verdi", text), &["program.verdi".into()]);
     assert!(!session.has_errors(), "{:?}", session.diagnostics);
     let options = ProveOptions { skips_search: true, ..ProveOptions::default() };
-    prove_all(&session, &options, &mut SilentReporter).unwrap()
+    let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
+    assert!(reports.iter().all(|report| !report.is_refuted), "{reports:?}");
+    reports
 }
 
 #[test]

@@ -1,6 +1,5 @@
 //! The formulas of proofs agree with the engine, on the programs of the repository and on generated ones.
 
-use std::cell::Cell;
 use std::ops::Range;
 use std::path::PathBuf;
 use verdi_driver::Session;
@@ -9,7 +8,9 @@ use verdi_hir::hir::{Check, ClaimKind, NetworkId, PropertyRef, Subject as Applie
 use verdi_prove::agreement::{
     Compared, compare, compare_verdicts, compare_with_any_number, with_part_of_work,
 };
-use verdi_prove::{ExternalSolvers, Outcome, Refusal, Subject, prove};
+use verdi_prove::{
+    Arguments, Claimed, ExternalSolvers, Outcome, Refusal, Subject, Tested, Work, prove, self_test,
+};
 use verdi_tests::{on_all_cores, programs, provable, shown, systems};
 
 /// Compares the system of a check with its translation: in an instance with so many nodes of each kind, and in so many worlds.
@@ -36,7 +37,8 @@ impl Guard {
                 program: &session.program,
                 system: &session.program.systems[system],
                 network: &session.program.networks[network],
-                work: &Cell::new(0),
+                arguments: &Arguments::default(),
+                work: &Work::default(),
                 certifies: false,
                 external: &ExternalSolvers::default(),
             };
@@ -119,6 +121,28 @@ fn prove_violated(
     })
 }
 
+/// Proves the invariants of a system without others, and looks for a violation of these in large instances. Unlike `verdic prove`, it
+/// does not withdraw a wrong proof.
+fn prove_and_run(
+    subject: Subject<'_>,
+    check: &Check,
+    network: NetworkId,
+    _: u32,
+    _: usize,
+) -> Result<Result<Compared, String>, Refusal> {
+    let tried = prove(subject, &|_| true, None, None)?.properties;
+    let proved = tried.iter().filter(|it| matches!(it.outcome, Outcome::Proved));
+    let invariants: Vec<&str> = proved.map(|it| it.name.as_str()).collect();
+    let Subject { program, arguments, .. } = subject;
+    let claimed = Claimed { program, check, network, arguments, invariants: &invariants };
+    Ok(match (!invariants.is_empty()).then(|| self_test(claimed, &|| false)) {
+        Some(Tested::Refuted(it)) => {
+            Err(format!("`{}` is proved, and violated", it.machine.program().properties[it.property].name))
+        }
+        _ => Ok(Compared { proofs: invariants.len(), ..Compared::default() }),
+    })
+}
+
 fn any_system(seed: u64) -> String {
     systems::write(seed).text
 }
@@ -141,13 +165,14 @@ fn proofs_allow_steps_that_depend_on_what_they_do_not_consider() {
 
 #[test]
 fn every_construct_is_translated_as_the_engine_runs_it() {
-    Guard(compare, &[2], 40).on_files(&named(&["constructs"]), 500);
+    Guard(compare, &[2], 40).on_files(&named(&["constructs", "computed_bug"]), 500);
 }
 
 #[test]
 fn false_invariants_are_not_proved() {
     let kinds = [
         "assumptions",
+        "computed",
         "consequences",
         "corner_cases",
         "counts",
@@ -173,6 +198,18 @@ fn proofs_allow_the_steps_of_generated_systems() {
 #[test]
 fn what_is_proved_of_generated_systems_holds() {
     Guard(compare_verdicts, &[4], 20).on_generated(provable::write, 0..100, 100);
+}
+
+#[test]
+fn what_is_proved_of_collections_holds_for_many_nodes() {
+    Guard(prove_and_run, &[0], 0).on_generated(provable::write_collections, 0..120, 100);
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn much_more_that_is_proved_holds_for_many_nodes() {
+    Guard(prove_and_run, &[0], 0).on_generated(provable::write_collections, 120..5_000, 2_000);
+    Guard(prove_and_run, &[0], 0).on_generated(provable::write, 0..1_000, 500);
 }
 
 #[test]

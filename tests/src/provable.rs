@@ -3,7 +3,11 @@
 //! A system has a hub `H` and peers `P`, which have the same few fields. Code is derived from a grammar: `$int` stands for an expression
 //! of this sort, `@n` for a field of some node, and `%n` for a field of the node that runs the handler. `#` is a new variable.
 
+mod collections;
+
 use crate::mutate::Random;
+
+pub use collections::write_collections;
 
 /// The fields that nodes may have: name, type and first value.
 const FIELDS: [(&str, &str, &str); 8] = [
@@ -63,7 +67,8 @@ pub fn write(seed: u64) -> String {
     let mut random = Random::new(seed);
     let chosen = [(); 2].map(|()| random.below(FIELDS.len()));
     let fields = chosen.iter().map(|at| FIELDS[*at].0).collect();
-    let mut writer = Writer { random, fields, variables: Vec::new(), is_property: false, names: 0 };
+    let mut writer =
+        Writer { grammar: GRAMMAR, random, fields, variables: Vec::new(), is_property: false, names: 0 };
     let (hub, peer) = (writer.node("H"), writer.node("P"));
     let invariants = writer.invariants();
     let network = ["async", "async", "busy", "crash"][writer.random.below(4)];
@@ -75,6 +80,7 @@ pub fn write(seed: u64) -> String {
 }
 
 struct Writer {
+    grammar: &'static str,
     random: Random,
     fields: Vec<&'static str>,
     /// The variables in scope, after their sorts.
@@ -141,7 +147,7 @@ impl Writer {
         if let Some(variable) = self.variable(sort).filter(|_| self.random.below(3) > 0) {
             return variable;
         }
-        let lines = GRAMMAR.lines().filter_map(|line| line.strip_prefix(sort)?.strip_prefix(": "));
+        let lines = self.grammar.lines().filter_map(|line| line.strip_prefix(sort)?.strip_prefix(": "));
         let mut productions: Vec<&str> = lines.flat_map(|line| line.split(" ¦ ")).collect();
         productions.retain(|production| self.has_fields(production));
         if depth == 0 {

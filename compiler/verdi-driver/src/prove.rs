@@ -2,32 +2,37 @@
 
 mod cache;
 mod certificates;
+mod instances;
+mod report;
 mod solvers;
 mod subject;
 mod text;
 mod transformed;
+mod watch;
 
-use crate::check;
 use crate::options::CheckOptions;
-use crate::reporter::{Reporter, SilentReporter};
-use crate::results::{CheckReport, Exit, Row, Verdict};
+use crate::reporter::Reporter;
+use crate::results::Exit;
 use crate::session::Session;
 use cache::Cache;
 use certificates::with_certificates;
+use instances::{LONG, QUICK, find_violations, test_proofs};
 use smol_str::SmolStr;
 use solvers::with_solvers;
-use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use subject::{Target, target_of, targets};
-use text::SystemText;
+use std::time::{Duration, Instant};
+use subject::{Goal, Target, goal_of, goals};
+use text::{SystemText, arguments_text, one_line};
 use transformed::prove_transformed;
-use verdi_core::{PacketStore, Span};
-use verdi_hir::hir::{Check, Claim, ClaimKind, Members, NetworkId, PropertyKind, PropertyRef};
-use verdi_hir::lower;
-use verdi_prove::{ExternalSolvers, Outcome, Search, SearchEnd, Subject, Violation, is_within, small_check};
+use verdi_core::PacketStore;
+use verdi_hir::hir::{Check, Members, NetworkId};
+use verdi_prove::{ExternalSolvers, Search, Subject, Work, is_within, sizes};
+use watch::Watch;
 
 pub use certificates::Certified;
+pub(crate) use report::listed;
+pub use report::{Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict};
 pub use solvers::SolverChoice;
 pub use transformed::prove_generic;
 
@@ -50,128 +55,14 @@ pub struct ProveOptions {
     pub check_with: Option<String>,
     /// The folder for invariants that are found, with which the next proof begins.
     pub cache: Option<PathBuf>,
+    /// The most time for all proofs together.
+    pub time: Option<Duration>,
+    /// The most bytes of the process. By default, the limit is that of searches.
+    pub memory: Option<u64>,
 }
-
-/// The results for a system under a network.
-#[derive(Clone, Debug)]
-pub struct ProofReport {
-    /// The system.
-    pub system: SmolStr,
-    /// Where it is declared.
-    pub span: Span,
-    /// The network.
-    pub network: SmolStr,
-    /// Its properties, in source order. If the system cannot be translated, only those of which that does not matter.
-    pub properties: Vec<ProofRow>,
-    /// How the search for more invariants ended.
-    pub search: SearchEnd,
-    /// The invariants that the proofs need besides those of the system.
-    pub found: Vec<String>,
-    /// What cannot be translated in the system or the network, and where it is.
-    pub refused: Option<(Span, String)>,
-    /// The result for an invariant that a small instance violates, with its run.
-    pub counterexample: Option<Box<Row>>,
-    /// What became of the certificates, if there are any.
-    pub certified: Option<Certified>,
-    /// Whether a step of that instance can fault. Proofs are about runs without faults.
-    pub faults: bool,
-    /// What the system requires of its parameters, as it is written. Proofs take it for granted.
-    pub assumptions: Vec<String>,
-    /// The solvers that the proofs rest on besides the built-in one.
-    pub solvers: Vec<&'static str>,
-    /// What else is to be known about the results.
-    pub notes: Vec<String>,
-}
-
-impl ProofReport {
-    /// A report without results.
-    fn new(system: &SmolStr, span: Span, network: &SmolStr) -> Self {
-        Self {
-            system: system.clone(),
-            span,
-            network: network.clone(),
-            properties: Vec::new(),
-            search: SearchEnd::Complete,
-            found: Vec::new(),
-            refused: None,
-            counterexample: None,
-            certified: None,
-            faults: false,
-            assumptions: Vec::new(),
-            solvers: Vec::new(),
-            notes: Vec::new(),
-        }
-    }
-
-    /// What its proofs cover and rest on, as the rest of a sentence about them. `None` if nothing is proved.
-    pub fn basis(&self) -> Option<String> {
-        self.properties.iter().find(|row| matches!(row.verdict, ProofVerdict::Proved))?;
-        let assumed: String = self.assumptions.iter().map(|it| format!(", assume `{it}`")).collect();
-        let solvers: String = self.solvers.iter().map(|it| format!(" and `{it}`")).collect();
-        Some(format!(
-            "cover runs without a fault{assumed}, and trust the translation and solver of `verdic`{solvers}"
-        ))
-    }
-}
-
-/// The result for an invariant.
-#[derive(Clone, Debug)]
-pub struct ProofRow {
-    /// Its name.
-    pub name: SmolStr,
-    /// What was found.
-    pub verdict: ProofVerdict,
-}
-
-/// See [`ProofRow`].
-#[derive(Clone, Debug)]
-pub enum ProofVerdict {
-    /// It holds in every world of every run without faults, for any number of nodes.
-    Proved,
-    /// A small instance violates it.
-    Violated,
-    /// There is neither a proof nor a run that violates it. If known, a step that would violate it, from a world that may
-    /// not be reachable.
-    Inconclusive(Option<Box<Violation>>),
-    /// It uses something that cannot be translated, at this place.
-    Refused(Span, String),
-}
-
-impl ProofVerdict {
-    /// The word for it in reports.
-    pub fn name(&self) -> &'static str {
-        match self {
-            Self::Proved => "proved",
-            Self::Violated => "violated",
-            Self::Inconclusive(_) => "inconclusive",
-            Self::Refused(..) => "refused",
-        }
-    }
-}
-
-impl From<Outcome> for ProofVerdict {
-    fn from(outcome: Outcome) -> Self {
-        match outcome {
-            Outcome::Proved => Self::Proved,
-            Outcome::Open(violation) => Self::Inconclusive(violation),
-            Outcome::Refused(refusal) => Self::Refused(refusal.span, refusal.what),
-        }
-    }
-}
-
-/// How far a small instance is searched.
-struct Effort {
-    inputs_per_node: u64,
-    worlds_max: u64,
-}
-
-/// Before a proof is tried.
-const QUICK: Effort = Effort { inputs_per_node: 2, worlds_max: 50_000 };
-/// If no proof was found.
-const LONG: Effort = Effort { inputs_per_node: 4, worlds_max: 1_000_000 };
 
 /// Proves the invariants of all systems that the checks of a session name, each under the networks of the checks that expect
-/// no violation.
+/// no violation. If that fails for all arguments together, it is tried for those of each check.
 ///
 /// # Errors
 /// There is no such network or invariant, or no system to prove anything of.
@@ -180,20 +71,49 @@ pub fn prove_all(
     options: &ProveOptions,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<Vec<ProofReport>> {
-    let networks = &session.program.networks;
-    let mut done: Vec<(Target<'_>, ProofReport)> = Vec::new();
-    for mut target in targets(session, options)? {
-        let wider = done.iter().find(|(other, report)| {
-            other.system == target.system
-                && !report.found.is_empty()
-                && is_within(&networks[target.network], &networks[other.network])
+    let (networks, watch) = (&session.program.networks, Watch::new(options, reporter));
+    let mut done: Vec<(Target<'_>, Vec<ProofReport>)> = Vec::new();
+    for goal in goals(session, options)? {
+        let Target { system, network, .. } = goal.general;
+        let wider = done.iter().filter(|(other, _)| {
+            other.system == system && is_within(&networks[network], &networks[other.network])
         });
-        target.hints = wider.map(|(_, report)| report.found.clone()).unwrap_or_default();
-        let report =
-            with_solvers(options.solver, |external| prove(session, &target, options, external, reporter))?;
-        done.push((target, report));
+        let hints = wider.flat_map(|(_, reports)| reports).map(|it| &it.found).find(|it| !it.is_empty());
+        let reports = prove_goal(session, &goal, hints.cloned().unwrap_or_default(), options, &watch)?;
+        done.push((goal.general, reports));
     }
-    Ok(done.into_iter().map(|(_, report)| report).collect())
+    Ok(done.into_iter().flat_map(|(_, reports)| reports).collect())
+}
+
+/// One report for all arguments, or one for those of each check if these say more.
+fn prove_goal(
+    session: &Session,
+    goal: &Goal<'_>,
+    hints: Vec<String>,
+    options: &ProveOptions,
+    watch: &Watch<'_>,
+) -> anyhow::Result<Vec<ProofReport>> {
+    let attempt = |target: &Target<'_>, hints: &[String]| {
+        let mut target = target.clone();
+        target.hints = hints.to_vec();
+        with_solvers(options, watch, |external| prove(session, &target, options, external, watch))
+    };
+    if goal.is_switched {
+        return goal.variants.iter().map(|variant| attempt(variant, &hints)).collect();
+    }
+    let mut general = attempt(&goal.general, &hints)?;
+    let is_done = general.properties.iter().all(|row| row.is_proved() || !goal.general.wants(&row.name));
+    if is_done || general.is_refuted || general.stopped.is_some() {
+        return Ok(vec![general]);
+    }
+    let hints = if general.found.is_empty() { &hints } else { &general.found };
+    let reports: Vec<ProofReport> =
+        goal.variants.iter().map(|variant| attempt(variant, hints)).collect::<anyhow::Result<_>>()?;
+    if reports.iter().any(|report| report.decides_more_than(&general)) {
+        return Ok(reports);
+    }
+    general.stopped = watch.stopped();
+    Ok(vec![general])
 }
 
 /// The exit code for some reports.
@@ -246,25 +166,22 @@ pub fn with_found(session: &Session, reports: &[ProofReport]) -> anyhow::Result<
     Ok(files)
 }
 
-/// Proves those invariants that are `wanted` of what a check claims with `proves`. `None` if there are none.
+/// Proves those invariants that are `wanted` of what a check claims with `proves`, within its limits. `None` if there are none.
 ///
 /// # Errors
 /// None: only certificates can fail, and there are none.
 pub(crate) fn prove_claims(
     session: &Session,
-    check: &Check,
+    (check, limits): (&Check, &CheckOptions),
     network: NetworkId,
     wanted: &dyn Fn(&str) -> bool,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<Option<ProofReport>> {
+    let time = limits.until.map(|until| until.saturating_duration_since(Instant::now())).or(limits.time);
     // The check has searched already.
-    let options = ProveOptions { skips_search: true, ..ProveOptions::default() };
-    let target = target_of(&session.program, check, network, wanted);
-    target
-        .map(|target| {
-            with_solvers(options.solver, |external| prove(session, &target, &options, external, reporter))
-        })
-        .transpose()
+    let options = ProveOptions { skips_search: true, time, memory: limits.memory, ..ProveOptions::default() };
+    let Some(goal) = goal_of(session, check, network, wanted) else { return Ok(None) };
+    Ok(prove_goal(session, &goal, Vec::new(), &options, &Watch::new(&options, reporter))?.pop())
 }
 
 fn prove(
@@ -272,22 +189,28 @@ fn prove(
     target: &Target<'_>,
     options: &ProveOptions,
     external: &ExternalSolvers,
-    reporter: &mut dyn Reporter,
+    watch: &Watch<'_>,
 ) -> anyhow::Result<ProofReport> {
-    let report = match prove_transformed(session, target, options, external, reporter)? {
+    let mut report = match prove_transformed(session, target, options, external, watch)? {
         Ok(report) => report,
-        Err(why) => prove_directly(session, target, options, external, why.into_iter().collect(), reporter)?,
+        Err(why) => prove_directly(session, target, options, external, why.into_iter().collect(), watch)?,
     };
+    test_proofs(session, target, watch, &mut report);
+    let system = &session.program.systems[target.system];
+    let sizes = sizes(&session.program, system);
+    let is_open = |position: &usize| !sizes.contains(position) && target.arguments.get(*position).is_none();
     Ok(ProofReport {
-        assumptions: assumptions(session, &session.program.systems[target.system].members),
+        arguments: arguments_text(session, target.system, &target.arguments),
+        open: (0..system.params.len()).filter(is_open).map(|at| system.params[at].name.clone()).collect(),
+        has_any_size: !sizes.is_empty(),
+        assumptions: assumptions(session, &system.members),
         ..report
     })
 }
 
 /// What a system or transformer requires of its parameters, each on one line.
 fn assumptions(session: &Session, members: &Members) -> Vec<String> {
-    let texts = members.requires.iter().map(|required| session.files.slice(required.body.span));
-    texts.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
+    members.requires.iter().map(|required| one_line(session, required.body.span)).collect()
 }
 
 /// Proves invariants of a system, whether or not it is transformed. There are some notes already.
@@ -297,23 +220,23 @@ fn prove_directly(
     options: &ProveOptions,
     external: &ExternalSolvers,
     notes: Vec<String>,
-    reporter: &mut dyn Reporter,
+    watch: &Watch<'_>,
 ) -> anyhow::Result<ProofReport> {
     let network = &session.program.networks[target.network];
     let system = &session.program.systems[target.system];
     let mut report = ProofReport { notes, ..ProofReport::new(&system.name, system.span, &network.name) };
-    reporter.working(&format!("proving {} under {}", system.name, network.name));
     let violated = if options.skips_search {
         BTreeSet::new()
     } else {
-        find_violations(session, target, &QUICK, &mut report)
+        find_violations(session, target, &QUICK, watch, &mut report)
     };
-    let work = Cell::new(0);
-    let subject =
-        Subject { program: &session.program, system, network, work: &work, certifies: false, external };
+    let stop = || watch.poll();
+    let (program, arguments, work) = (&session.program, &target.arguments, &Work::new(&stop));
+    let subject = Subject { program, system, network, arguments, work, certifies: false, external };
     let text = SystemText::of(session, system.span);
     let extend = |added: &[String]| text.as_ref()?.reload(session, added);
-    let cache = options.cache.as_ref().map(|folder| Cache::new(folder, &system.name, &network.name));
+    let name = target.file_name(program);
+    let cache = options.cache.as_ref().map(|folder| Cache::new(folder, &name));
     let remembered = cache
         .as_ref()
         .map(Cache::read)
@@ -323,9 +246,10 @@ fn prove_directly(
     let search =
         Search { check: target.check, network: target.network, extend: &extend, remembered: &remembered };
     let wanted = |name: &str| target.wants(name) && !violated.contains(name);
-    let (proof, certified) = with_certificates(options, &system.name, &network.name, |certify| {
-        let proof = verdi_prove::prove(subject, &wanted, text.is_some().then_some(search), certify);
-        reporter.done();
+    let (proof, certified) = with_certificates(options, &name, watch, |certify| {
+        let task = format!("proving {} under {}", system.name, network.name);
+        let search = text.is_some().then_some(search);
+        let proof = watch.during(task, || verdi_prove::prove(subject, &wanted, search, certify));
         let is_incomplete = proof.as_ref().is_ok_and(|proof| !proof.certified);
         (proof, !is_incomplete)
     })?;
@@ -337,14 +261,21 @@ fn prove_directly(
         .properties
         .extend(others.map(|(name, span, what)| row(name, ProofVerdict::Refused(span, what.to_owned()))));
     match proof {
-        Err(refusal) => report.refused = Some((refusal.span, refusal.what)),
+        Err(refusal) => {
+            let names = system.members.properties.iter().map(|property| &property.name);
+            let verdict = ProofVerdict::Refused(refusal.span, refusal.what.clone());
+            report
+                .properties
+                .extend(names.filter(|name| wanted(name)).map(|name| row(name, verdict.clone())));
+            report.refused = Some((refusal.span, refusal.what));
+        }
         Ok(proof) => {
             (report.found, report.search) = (proof.found, proof.search);
             let properties = proof.properties.into_iter();
             report.properties.extend(properties.map(|property| row(&property.name, property.outcome.into())));
         }
     }
-    let is_open = |row: &ProofRow| matches!(row.verdict, ProofVerdict::Inconclusive(_));
+    let is_open = ProofRow::is_open;
     // A program that is being changed may have a mistake for a while.
     if let Some(cache) = cache.filter(|_| !report.found.is_empty() && !report.properties.iter().any(is_open))
     {
@@ -356,9 +287,7 @@ fn prove_directly(
             .push(format!("A proof does not rely on the order in which `{}` keeps packets.", network.name));
     }
     if !options.skips_search && violated.is_empty() && report.properties.iter().any(is_open) {
-        reporter.working(&format!("searching a small {} for a violation", system.name));
-        let violated = find_violations(session, target, &LONG, &mut report);
-        reporter.done();
+        let violated = find_violations(session, target, &LONG, watch, &mut report);
         for row in report.properties.iter_mut().filter(|row| is_open(row) && violated.contains(&row.name)) {
             row.verdict = ProofVerdict::Violated;
         }
@@ -367,62 +296,4 @@ fn prove_directly(
     let position = |row: &ProofRow| declared.iter().position(|property| property.name == row.name);
     report.properties.sort_by_key(|row| position(row).unwrap_or(declared.len()));
     Ok(report)
-}
-
-/// The invariants that an instance with two nodes of each kind violates, or that of a check which expects a violation. Adds what
-/// was found to the report.
-fn find_violations(
-    session: &Session,
-    target: &Target<'_>,
-    effort: &Effort,
-    report: &mut ProofReport,
-) -> BTreeSet<SmolStr> {
-    let small = small_check(&session.program, &session.program.systems[target.system], target.check, 2);
-    let violating = session.checks().filter(|check| {
-        session.program.system_of(&check.subject) == Some(target.system)
-            && check.network == Some(target.network)
-            && check.claims.iter().any(|claim| matches!(claim.kind, ClaimKind::Violates(_)))
-    });
-    let instances = std::iter::once(small).chain(violating.cloned());
-    let searched = instances.filter_map(|check| search_instance(session, target, check, effort));
-    let found = searched.flat_map(|report| report.rows).filter(|row| row.verdict == Verdict::Violated);
-    let (faults, violations): (Vec<Row>, Vec<Row>) =
-        found.partition(|row| row.property == verdi_core::PropertyKind::NO_FAULT);
-    let violated = violations.iter().map(|row| SmolStr::from(row.property.as_str())).collect();
-    report.faults |= !faults.is_empty();
-    if let Some(row) = violations.into_iter().chain(faults).next() {
-        report.counterexample = Some(Box::new(row));
-    }
-    violated
-}
-
-/// Searches the instance of a check for violations. An instance that cannot be searched shows nothing; the proof does not depend
-/// on it.
-fn search_instance(
-    session: &Session,
-    target: &Target<'_>,
-    mut check: Check,
-    effort: &Effort,
-) -> Option<CheckReport> {
-    let system = &session.program.systems[target.system];
-    check.network = Some(target.network);
-    let invariants = system.members.properties.iter().enumerate().filter(|(_, property)| {
-        matches!(property.kind, PropertyKind::Invariant { .. }) && target.wants(&property.name)
-    });
-    let claim = |(position, _): (usize, _)| Claim {
-        span: check.span,
-        kind: ClaimKind::Holds(PropertyRef::Property(position as u32)),
-    };
-    check.claims = invariants.map(claim).collect();
-    let input = lower::ExtraBound { rule: "input".into(), limit: effort.inputs_per_node, per_node: true };
-    let lowering = lower::Options {
-        network: Some(target.network),
-        bounds: vec![input],
-        faults_max: Some(1),
-        packets_max: None,
-        depth_max: None,
-    };
-    let options = CheckOptions { worlds_max: Some(effort.worlds_max), ..CheckOptions::default() };
-    let (report, _) = check::run(session, &check, &options, &lowering, &mut SilentReporter).ok()?.ok()?;
-    Some(report)
 }

@@ -21,6 +21,11 @@ pub trait Reporter {
         let _ = on;
     }
 
+    /// It goes on, and has come so far. Called once a second.
+    fn still_working(&mut self, progress: &str) {
+        let _ = progress;
+    }
+
     /// A search has ended.
     fn done(&mut self) {}
 

@@ -6,7 +6,7 @@ mod any_number;
 
 pub use any_number::compare_with_any_number;
 
-use crate::circuit::{Answer, Bit, with_share};
+use crate::circuit::{Answer, Bit};
 use crate::evaluator::{Evaluator, Refusal, Size};
 use crate::induction::Subject;
 use crate::instance::{Instance, Reader};
@@ -40,7 +40,7 @@ const GENERAL_WORLDS_MAX: usize = 10;
 
 /// Compares with a part of the work that a proof may do. What is not compared by then is left out.
 pub fn with_part_of_work<T>(subject: Subject<'_>, part: f64, compare: impl FnOnce(Subject<'_>) -> T) -> T {
-    with_share(subject.work, part, |work| compare(Subject { work, ..subject }))
+    subject.work.with_share(part, |work| compare(Subject { work, ..subject }))
 }
 
 /// Compares the steps of an instance of a check's system with `count` nodes of each kind. The error says what differs.
@@ -71,7 +71,7 @@ pub fn compare(
     {
         return Ok(Err("the initial world differs".to_owned()));
     }
-    let worlds = instance.worlds(worlds_max);
+    let worlds = instance.worlds(worlds_max, subject.work);
     // The first worlds, and some of those that random runs reach.
     let every = worlds.len() / worlds_max.max(1) + 1;
     let random = worlds.iter().skip(worlds_max).step_by(every);
@@ -121,7 +121,7 @@ pub fn compare_verdicts(
     for count in 1..=count {
         let instance = Instance::new(subject.program, subject.system, check, network, count, 0);
         let Some(instance) = instance.filter(|_| !proved.is_empty()) else { continue };
-        for world in instance.worlds(worlds_max) {
+        for world in instance.worlds(worlds_max, subject.work) {
             compared.worlds += 1;
             for (id, property) in &instance.machine.program().properties {
                 let is_proved = proved.iter().any(|it| it.name == property.name);

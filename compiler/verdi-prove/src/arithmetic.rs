@@ -511,8 +511,8 @@ fn plus(a: &Sum, b: &Sum, factor: Fraction) -> Sum {
 mod tests {
     use super::*;
     use crate::circuit::{Answer, Circuit};
+    use crate::work::Work;
     use proptest::prelude::*;
-    use std::cell::Cell;
 
     /// `a * x + b * y + c * z + constant <= 0`.
     type Inequality = ([i64; 3], i64);
@@ -538,7 +538,7 @@ mod tests {
             let solves = |values: &[i64; 3]| clauses.iter().all(|any| any.iter().any(|it| holds(it, *values)));
             let expected = all.into_iter().any(|values| solves(&values));
 
-            let work = Cell::new(0);
+            let work = Work::default();
             let mut circuit = Circuit::new(&work);
             let ints = [(); 3].map(|()| circuit.fresh_int());
             for int in &ints {
@@ -575,7 +575,7 @@ mod tests {
 
     #[test]
     fn orders_have_no_cycles() {
-        let work = Cell::new(0);
+        let work = Work::default();
         let mut circuit = Circuit::new(&work);
         let [a, b, c] = [(); 3].map(|()| circuit.fresh_int());
         let [ab, bc, ca] = [(&a, &b), (&b, &c), (&c, &a)].map(|(x, y)| less(&mut circuit, x, y, false));
@@ -587,7 +587,7 @@ mod tests {
 
     #[test]
     fn even_numbers_are_not_odd() {
-        let work = Cell::new(0);
+        let work = Work::default();
         let mut circuit = Circuit::new(&work);
         let [a, b, c] = [(); 3].map(|()| circuit.fresh_int());
         let sum = |parts: [(&Linear, i64); 3], constant| {
@@ -608,7 +608,7 @@ mod tests {
 
     #[test]
     fn two_majorities_overlap() {
-        let work = Cell::new(0);
+        let work = Work::default();
         let mut circuit = Circuit::new(&work);
         let [n, one, other] = [(); 3].map(|()| circuit.fresh_int());
         let more = |circuit: &mut Circuit<'_>, set: &Linear| less(circuit, &n, &set.times(2).unwrap(), true);

@@ -40,7 +40,7 @@ pub(crate) fn bounds(subject: Subject<'_>, search: Search<'_>) -> Result<Vec<Str
             let world = reader.world(&mut evaluator, &blank, world);
             world.map_or(Ok(None), |world| numbers.in_world(&mut evaluator, &world))
         };
-        for (position, world) in instance.worlds(WORLDS_MAX).iter().enumerate() {
+        for (position, world) in instance.worlds(WORLDS_MAX, subject.work).iter().enumerate() {
             let Some(before) = values(world)? else { continue };
             if position == 0 {
                 first.push(before.clone());

@@ -6,6 +6,7 @@
 use crate::arithmetic::{Arithmetic, Linear, Values};
 use crate::certificate::{Requirement, formula};
 use crate::external::ExternalSolvers;
+use crate::work::{POLL_EVERY, Work};
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
@@ -51,19 +52,25 @@ impl Not for Bit {
 }
 
 /// Stops the solver after a number of conflicts, so that the result does not depend on the speed of the machine.
-#[derive(Debug, Default)]
-struct Budget {
+#[derive(Debug)]
+struct Budget<'w> {
     conflicts: Cell<u64>,
     most: u64,
+    /// How often the solver has asked whether to stop.
+    polls: Cell<u64>,
+    work: &'w Work<'w>,
 }
 
-impl Callbacks for Budget {
+impl Callbacks for Budget<'_> {
     fn on_new_clause(&mut self, _clause: &[Lit], _source: batsat::ClauseKind) {
         self.conflicts.set(self.conflicts.get() + 1);
     }
 
     fn stop(&self) -> bool {
-        self.conflicts.get() > self.most
+        // The count stays where the proof was stopped: the solver asks again, and would restart if the answer changed.
+        let is_stopped = self.polls.get().is_multiple_of(POLL_EVERY) && self.work.is_stopped();
+        self.polls.set(self.polls.get() + u64::from(!is_stopped));
+        is_stopped || self.conflicts.get() > self.most
     }
 }
 
@@ -91,10 +98,6 @@ impl Solution {
     }
 }
 
-/// What a proof may do: propagations of the solver, and expressions that are evaluated. That is two to three minutes.
-const WORK_MAX: u64 = 180_000_000;
-/// What a question to an external solver counts as.
-const WORK_OF_QUESTION: u64 = 1_000_000;
 /// The conflicts that one query may take.
 const CONFLICTS_MAX: u64 = 200_000;
 /// How often the arithmetic of a solution may be refuted in one query.
@@ -116,9 +119,9 @@ enum Meaning {
 }
 
 pub(crate) struct Circuit<'w> {
-    /// What the whole proof has done so far: a measure of time that does not depend on the machine.
-    pub(crate) work: &'w Cell<u64>,
-    solver: Option<Solver<Budget>>,
+    /// What the whole proof has done so far.
+    pub(crate) work: &'w Work<'w>,
+    solver: Option<Solver<Budget<'w>>>,
     /// Who is asked about what `solver` leaves undecided.
     pub(crate) external: Option<&'w ExternalSolvers>,
     meanings: Vec<Meaning>,
@@ -135,7 +138,7 @@ pub(crate) struct Circuit<'w> {
 }
 
 impl<'w> Circuit<'w> {
-    pub(crate) fn new(work: &'w Cell<u64>) -> Self {
+    pub(crate) fn new(work: &'w Work<'w>) -> Self {
         Self {
             work,
             solver: None,
@@ -164,7 +167,7 @@ impl<'w> Circuit<'w> {
 
     /// A part of what is required that excludes all these combinations. It is found by adding what a solution of the part violates.
     fn sufficient(&self, record: &[Requirement], combinations: &[Vec<Bit>]) -> Vec<Requirement> {
-        let work = Cell::new(0);
+        let work = self.work.afresh();
         let mut part = Circuit::new(&work);
         part.meanings.clone_from(&self.meanings);
         part.arithmetic = self.arithmetic.clone();
@@ -215,7 +218,7 @@ impl<'w> Circuit<'w> {
 
     /// Whether the whole proof has done as much as it may.
     pub(crate) fn is_exhausted(&self) -> bool {
-        is_exhausted(self.work)
+        self.work.is_exhausted()
     }
 
     /// A new variable.
@@ -335,8 +338,12 @@ impl<'w> Circuit<'w> {
         if assumptions.contains(&Bit::FALSE) {
             return Answer::Unsatisfiable(vec![Bit::FALSE]);
         }
+        if self.work.is_stopped() {
+            return Answer::Unknown;
+        }
         let mut solver = self.solver.take().unwrap_or_else(|| {
-            let mut solver = Solver::new(SolverOpts::default(), Budget::default());
+            let budget = Budget { conflicts: Cell::new(0), most: 0, polls: Cell::new(0), work: self.work };
+            let mut solver = Solver::new(SolverOpts::default(), budget);
             let always = solver.var_of_int(0);
             solver.add_clause_reuse(&mut vec![Lit::new(always, true)]);
             solver
@@ -345,8 +352,7 @@ impl<'w> Circuit<'w> {
         self.solver = Some(solver);
         match (answer, self.external) {
             (Answer::Unknown, Some(external)) if !self.is_exhausted() => {
-                let asked = || self.work.set(self.work.get() + WORK_OF_QUESTION);
-                let core = external.refute(&self.requirements(assumptions), assumptions, asked);
+                let core = external.refute(&self.requirements(assumptions), assumptions, self.work);
                 core.map_or(Answer::Unknown, Answer::Unsatisfiable)
             }
             (answer, _) => answer,
@@ -389,7 +395,7 @@ impl<'w> Circuit<'w> {
         (needed, core)
     }
 
-    fn solve_with(&mut self, solver: &mut Solver<Budget>, assumptions: &[Bit]) -> Answer {
+    fn solve_with(&mut self, solver: &mut Solver<Budget<'_>>, assumptions: &[Bit]) -> Answer {
         let conflicts = solver.cb().conflicts.get();
         solver.cb_mut().most = conflicts + CONFLICTS_MAX;
         let assumed: Vec<Lit> = assumptions.iter().map(|bit| literal(solver, *bit)).collect();
@@ -398,7 +404,11 @@ impl<'w> Circuit<'w> {
         for _ in 0..REFUTATIONS_MAX {
             let required = self.required[self.known..].iter().map(Vec::as_slice);
             let mut literals = Vec::new();
-            for clause in required.chain(self.clauses.iter().map(SmallVec::as_slice)) {
+            for (added, clause) in (1_u64..).zip(required.chain(self.clauses.iter().map(SmallVec::as_slice)))
+            {
+                if added.is_multiple_of(POLL_EVERY) && self.work.is_stopped() {
+                    return Answer::Unknown;
+                }
                 literals.clear();
                 literals.extend(clause.iter().map(|bit| literal(solver, *bit)));
                 solver.add_clause_reuse(&mut literals);
@@ -407,7 +417,7 @@ impl<'w> Circuit<'w> {
             self.clauses.clear();
             let done = solver.num_propagations() + solver.num_decisions();
             let result = solver.solve_limited(&assumed);
-            self.work.set(self.work.get() + solver.num_propagations() + solver.num_decisions() - done);
+            self.work.add(solver.num_propagations() + solver.num_decisions() - done);
             if self.is_exhausted() {
                 return Answer::Unknown;
             }
@@ -520,21 +530,7 @@ fn with_definitions(
     record.iter().zip(used).filter(|(_, used)| *used).map(|(requirement, _)| requirement.clone()).collect()
 }
 
-/// Does something that may take a part of the work that is left.
-pub(crate) fn with_share<T>(work: &Cell<u64>, part: f64, f: impl FnOnce(&Cell<u64>) -> T) -> T {
-    let share = (WORK_MAX.saturating_sub(work.get()) as f64 * part) as u64;
-    let own = Cell::new(WORK_MAX - share);
-    let result = f(&own);
-    work.set(work.get() + own.get() - (WORK_MAX - share));
-    result
-}
-
-/// Whether this is as much as a proof may do.
-pub(crate) fn is_exhausted(work: &Cell<u64>) -> bool {
-    work.get() > WORK_MAX
-}
-
-fn literal(solver: &mut Solver<Budget>, bit: Bit) -> Lit {
+fn literal(solver: &mut Solver<Budget<'_>>, bit: Bit) -> Lit {
     Lit::new(solver.var_of_int(bit.variable()), !bit.is_negated())
 }
 
@@ -544,7 +540,7 @@ mod tests {
 
     #[test]
     fn only_the_assumptions_that_were_needed_are_named() {
-        let work = Cell::new(0);
+        let work = Work::default();
         let mut circuit = Circuit::new(&work);
         let [a, b, c] = [(); 3].map(|()| circuit.fresh());
         circuit.require_any(&[!a, !b]);

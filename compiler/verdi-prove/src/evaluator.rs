@@ -11,6 +11,7 @@ mod unknown;
 pub(crate) use node_lists::NodeList;
 pub(crate) use types::combinations;
 
+use crate::arguments::Arguments;
 use crate::arithmetic::Linear;
 use crate::circuit::{Bit, Circuit};
 use crate::induction::Subject;
@@ -38,6 +39,9 @@ pub struct Refusal {
 }
 
 pub(crate) type Result<T> = std::result::Result<T, Refusal>;
+
+/// What is refused when the work is used up.
+pub const TOO_MUCH_WORK: &str = "a system that takes as much work as this one";
 
 /// The nodes of a kind.
 #[derive(Clone, Debug)]
@@ -258,7 +262,7 @@ pub(crate) struct Evaluator<'a> {
 
 impl<'a> Evaluator<'a> {
     pub(crate) fn new(subject: Subject<'a>, size: &Size) -> Result<Self> {
-        let Subject { program, system, network, work, certifies, external } = subject;
+        let Subject { program, system, network, arguments, work, certifies, external } = subject;
         let mut evaluator = Self {
             circuit: Circuit::new(work),
             program,
@@ -335,7 +339,7 @@ impl<'a> Evaluator<'a> {
         }
         evaluator.consider(size);
         let args = if let Size::Exactly(_, args) = size { args.as_slice() } else { &[] };
-        evaluator.set_params(args)?;
+        evaluator.set_params(args, arguments)?;
         if evaluator.exact && evaluator.fault != Bit::FALSE {
             return evaluator.refuse(system.span, "a small instance of this system");
         }
@@ -448,25 +452,27 @@ impl<'a> Evaluator<'a> {
         value
     }
 
-    /// The values of the parameters. A parameter that is the number of nodes of a kind is that number. Another int may
-    /// be any in a proof, and is the default in a small instance.
-    fn set_params(&mut self, args: &[Option<Code>]) -> Result<()> {
+    /// The values of the parameters. A parameter that is the number of nodes of a kind is that number. Another one that is not
+    /// `fixed` may be any in a proof, and is the default in a small instance.
+    fn set_params(&mut self, args: &[Option<Code>], fixed: &Arguments) -> Result<()> {
         for (position, param) in self.system.params.iter().enumerate() {
             let kinds = self.system.members.kinds.values().zip(&self.kinds);
             let counted = kinds.into_iter().find(|(kind, _)| {
                 let count = kind.count.as_ref().map(|code| &code.body.kind);
                 matches!(count, Some(hir::ExprKind::Param(it)) if *it as usize == position)
             });
-            let given = args.get(position).and_then(Option::as_ref);
+            let given = args.get(position).and_then(Option::as_ref).or(fixed.get(position));
             if let (Some(kind), Ty::List(element)) =
                 (listed_kind(&self.system.members, position as u32), &param.ty)
             {
                 self.node_lists[position] = Some(self.any_node_list(kind, element, given, param.span)?);
+                self.world.lists = self.lists();
                 continue;
             }
             let value = match (counted, given.or(param.default.as_ref())) {
                 (Some((_, space)), _) => Value::Int(OneOf::only(space.count.clone())),
                 (None, Some(default)) if self.exact => self.code(default, Vec::new())?,
+                (None, Some(argument)) if given.is_some() => self.code(argument, Vec::new())?,
                 (None, _) => self.any(&param.ty, param.span, 0)?,
             };
             self.params[position] = Some(value);
@@ -499,6 +505,11 @@ impl<'a> Evaluator<'a> {
 
     pub(crate) fn refuse<T>(&self, span: Span, what: impl Into<String>) -> Result<T> {
         Err(Refusal { span, what: what.into() })
+    }
+
+    /// Refuses to go on if the caller has stopped the proof. It is for loops that evaluate no expression.
+    pub(crate) fn poll(&self) -> Result<()> {
+        if self.circuit.work.is_stopped() { self.refuse(self.system.span, TOO_MUCH_WORK) } else { Ok(()) }
     }
 
     /// Notes a fault of what is reached now. Nothing after it is reached.

@@ -2,7 +2,7 @@
 
 use crate::arithmetic::Linear;
 use crate::circuit::Bit;
-use crate::evaluator::{Evaluator, Result};
+use crate::evaluator::{Evaluator, Result, TOO_MUCH_WORK};
 use crate::value::{Key, Node, OneOf, Rest, Set, Value};
 use verdi_core::Span;
 use verdi_hir::hir::{Code, Condition, CtorRef, Expr, ExprKind, FoldKind, LocalId, Pattern, PatternKind, Ty};
@@ -47,9 +47,8 @@ impl Evaluator<'_> {
 
     pub(crate) fn expr(&mut self, expr: &Expr) -> Result<Value> {
         let span = expr.span;
-        self.circuit.work.set(self.circuit.work.get() + 1);
-        if self.circuit.is_exhausted() {
-            return self.refuse(span, "a system that takes as much work as this one");
+        if !self.circuit.work.step() {
+            return self.refuse(span, TOO_MUCH_WORK);
         }
         self.note_collections(&expr.ty, span)?;
         self.at = span;

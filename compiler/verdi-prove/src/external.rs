@@ -2,12 +2,20 @@
 
 use crate::certificate::{Requirement, query};
 use crate::circuit::Bit;
+use crate::work::Work;
 use std::cell::{Cell, RefCell};
 use std::io::{self, BufRead, BufReader, Write};
 use std::process::{Child, Command, Stdio};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
 
 /// What a solver prints after each answer.
 const END: &str = "end of the answer";
+
+/// The work that a question counts as.
+const WORK_OF_QUESTION: u64 = 1_000_000;
+/// How often a proof that waits for an answer asks whether to stop.
+const POLL: Duration = Duration::from_millis(20);
 
 /// An SMT solver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,24 +57,38 @@ impl SmtSolver {
 struct Process(Child);
 
 impl Process {
-    /// What it prints for a script.
-    fn answer(&mut self, script: &str) -> io::Result<String> {
-        let (Some(input), Some(output)) = (&mut self.0.stdin, &mut self.0.stdout) else {
+    /// What it prints for a script. It is killed if the proof is stopped first.
+    fn answer(&mut self, script: &str, work: &Work<'_>) -> io::Result<String> {
+        let (Some(mut input), Some(mut output)) = (self.0.stdin.take(), self.0.stdout.take()) else {
             return Err(io::ErrorKind::BrokenPipe.into());
         };
-        std::thread::scope(|scope| {
+        let (sender, receiver) = mpsc::channel();
+        let answer = std::thread::scope(|scope| {
             // It may print more than a pipe holds before it has read everything.
             scope.spawn(|| input.write_all(format!("(reset)\n{script}(echo \"{END}\")\n").as_bytes()));
-            let mut answer = String::new();
-            for line in BufReader::new(output).lines() {
-                match line? {
-                    line if line.trim().trim_matches('"') == END => return Ok(answer),
-                    line => answer.extend([line.as_str(), "\n"]),
+            scope.spawn(|| sender.send(read_answer(&mut output)));
+            loop {
+                match receiver.recv_timeout(POLL) {
+                    Ok(answer) => return answer,
+                    Err(RecvTimeoutError::Timeout) if !work.is_stopped() => {}
+                    Err(_) => return self.0.kill().and(Err(io::ErrorKind::Interrupted.into())),
                 }
             }
-            Err(io::ErrorKind::UnexpectedEof.into())
-        })
+        });
+        (self.0.stdin, self.0.stdout) = (Some(input), Some(output));
+        answer
     }
+}
+
+fn read_answer(output: impl io::Read) -> io::Result<String> {
+    let mut answer = String::new();
+    for line in BufReader::new(output).lines() {
+        match line? {
+            line if line.trim().trim_matches('"') == END => return Ok(answer),
+            line => answer.extend([line.as_str(), "\n"]),
+        }
+    }
+    Err(io::ErrorKind::UnexpectedEof.into())
 }
 
 impl Drop for Process {
@@ -109,20 +131,20 @@ impl ExternalSolvers {
         self.has_undecided.get()
     }
 
-    /// Some assumptions that contradict the requirements, if a solver finds any. `asked` is called for each solver that works on it.
+    /// Some assumptions that contradict the requirements, if a solver finds any.
     pub(crate) fn refute(
         &self,
         requirements: &[Requirement],
         assumptions: &[Bit],
-        asked: impl Fn(),
+        work: &Work<'_>,
     ) -> Option<Vec<Bit>> {
         for connection in self.solvers.borrow_mut().iter_mut() {
             let Some(mut process) = connection.process.take().or_else(|| connection.solver.start().ok())
             else {
                 continue;
             };
-            asked();
-            let Ok(answer) = process.answer(&query(requirements, assumptions)) else { continue };
+            work.add(WORK_OF_QUESTION);
+            let Ok(answer) = process.answer(&query(requirements, assumptions), work) else { continue };
             connection.process = Some(process);
             if answer.lines().next() == Some("sat") {
                 return None;

@@ -1,5 +1,6 @@
 //! Whether a step preserves an invariant, for any number of nodes.
 
+use crate::arguments::Arguments;
 use crate::arithmetic::Linear;
 use crate::certificate::Certificate;
 use crate::circuit::{Answer, Bit};
@@ -9,10 +10,10 @@ use crate::step::{Step, Used, reads_caller};
 use crate::structure::{compares_positions, names_positions, occurrences};
 use crate::value::{Node, Value};
 use crate::violation::Violation;
+use crate::work::Work;
 use crate::world::{Route, World, routes};
 use rustc_hash::FxHashSet;
 use smol_str::SmolStr;
-use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::KindId;
 use verdi_hir::hir::{self, Code, ExprKind, FoldKind, Ty};
@@ -26,8 +27,10 @@ pub struct Subject<'a> {
     pub system: &'a hir::System,
     /// The network.
     pub network: &'a hir::Network,
+    /// The arguments that the proof is for.
+    pub arguments: &'a Arguments,
     /// How much was done to prove it: a proof ends at a limit that does not depend on the speed of the machine.
-    pub work: &'a Cell<u64>,
+    pub work: &'a Work<'a>,
     /// Whether formulas are recorded for certificates.
     pub certifies: bool,
     /// Who is asked about what the built-in solver leaves undecided.
@@ -157,6 +160,7 @@ impl Evaluator<'_> {
         self.world.clone_from(world);
         (self.path, self.fault) = (Bit::TRUE, Bit::FALSE);
         self.examples.clear();
+        self.drawn.clear();
         self.positive = true;
         self.counted.clear();
         self.is_goal = is_goal;
@@ -166,7 +170,13 @@ impl Evaluator<'_> {
         let fault = std::mem::replace(&mut self.fault, Bit::FALSE);
         let others = std::mem::take(&mut self.outermost);
         let examples = std::mem::take(&mut self.examples);
-        let is_universal = matches!(code.body.kind, ExprKind::Quantifier(true, ..)) && fault == Bit::FALSE;
+        // Each counterexample is examined where only the nodes exist that its values name, so it must come from no others.
+        let is_universal = match &code.body.kind {
+            ExprKind::Quantifier(true, clauses, _) if fault == Bit::FALSE => {
+                clauses.binders.iter().all(|(_, domain)| self.names_its_elements(domain))
+            }
+            _ => false,
+        };
         let holds = self.circuit.and(holds, !fault);
         Ok(Truth { holds, others, counterexamples: is_universal.then_some(examples) })
     }

@@ -2,12 +2,14 @@
 
 mod likeness;
 
+use crate::arguments::{constant, set_argument};
 use crate::arithmetic::Linear;
 use crate::circuit::Bit;
 use crate::evaluator::{Evaluator, Size};
 use crate::step::reads_caller;
 use crate::structure::listed_kind;
 use crate::value::{Key, List, Map, Node, OneOf, Rest, Set, Value};
+use crate::work::Work;
 use crate::world::{Copies, NodeState, World};
 use likeness::Likeness;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -87,7 +89,7 @@ impl Instance {
 
     /// Worlds that it reaches: up to `most` of those after the fewest steps, and some of twice as many random runs, which come further.
     /// Of worlds that differ only in the names of nodes, there is one. Those of random runs have a node or packet that is like none before.
-    pub(crate) fn worlds(&self, most: usize) -> Vec<verdi_machine::World> {
+    pub(crate) fn worlds(&self, most: usize, work: &Work<'_>) -> Vec<verdi_machine::World> {
         let mut worlds = Vec::new();
         let mut seen = FxHashSet::default();
         let likeness = Likeness::new(self.machine.program());
@@ -95,7 +97,7 @@ impl Instance {
         let Ok(first) = self.machine.initial() else { return worlds };
         seen.insert(likeness.key(&first));
         queue.push_back(first.clone());
-        while let Some(world) = queue.pop_front() {
+        while let Some(world) = queue.pop_front().filter(|_| !work.is_stopped()) {
             for choice in self.machine.choices(&world).enabled {
                 if let Fired::World(after) = self.machine.fire(&world, &choice)
                     && seen.len() < most
@@ -110,7 +112,7 @@ impl Instance {
             return worlds;
         }
         let mut random = 1;
-        for run in 0..RUNS_MAX.min(most * 2) {
+        for run in (0..RUNS_MAX.min(most * 2)).take_while(|_| !work.is_stopped()) {
             let mut world = first.clone();
             // Half of the runs prefer what has just become possible, so that they come far while old packets are still in flight.
             let mut known = (run % 2 == 1).then(Vec::new);
@@ -191,7 +193,7 @@ fn ordered_check(
     let int = |value: u32| expr(Ty::Int, ExprKind::Int(value.into()));
     for kind in system.members.kinds.values() {
         if let Some(ExprKind::Param(position)) = kind.count.as_ref().map(|code| &code.body.kind) {
-            set_argument(program, &mut check.subject, *position as usize, &int(count));
+            set_argument(program, &mut check.subject, *position as usize, int(count));
         }
     }
     for (position, param) in system.params.iter().enumerate() {
@@ -199,7 +201,7 @@ fn ordered_check(
         {
             let numbers = numbers(count, order).into_iter().map(int).collect();
             let list = expr(param.ty.clone(), ExprKind::List(numbers));
-            set_argument(program, &mut check.subject, position, &list);
+            set_argument(program, &mut check.subject, position, list);
         }
     }
     check
@@ -211,7 +213,7 @@ fn numbered_inputs(system: &hir::System) -> Vec<hir::Domain> {
     let expr = |ty: &Ty, kind| Expr { span: system.span, ty: ty.clone(), kind };
     let numbers = (0..INPUT_NUMBERS).map(|number| expr(&Ty::Int, ExprKind::Int(number))).collect();
     let body = expr(&ty, ExprKind::List(numbers));
-    let values = Code { params: Vec::new(), locals: Default::default(), body };
+    let values = constant(body);
     let inputs = (0..).zip(&system.members.inputs);
     let fields = inputs.flat_map(|(input, variant)| {
         let numbers = (0..).zip(&variant.fields).filter(|(_, (_, ty))| *ty == Ty::Int);
@@ -223,7 +225,7 @@ fn numbered_inputs(system: &hir::System) -> Vec<hir::Domain> {
 }
 
 /// A check without claims and bounds.
-fn unbounded(check: &hir::Check) -> hir::Check {
+pub(crate) fn unbounded(check: &hir::Check) -> hir::Check {
     hir::Check {
         bounds: Vec::new(),
         packets_max: None,
@@ -252,21 +254,7 @@ pub(crate) fn next(state: &mut u64, below: usize) -> usize {
     (*state >> 33) as usize % below.max(1)
 }
 
-/// Sets an argument of a system, which may be inside transformers.
-fn set_argument(program: &hir::Program, subject: &mut Subject, position: usize, value: &Expr) {
-    match subject {
-        Subject::System(system, _, args) => {
-            args.resize(program.systems[*system].params.len(), None);
-            if let Some(arg) = args.get_mut(position) {
-                *arg = Some(Code { params: Vec::new(), locals: Default::default(), body: value.clone() });
-            }
-        }
-        Subject::Transformed(_, inner, _) => set_argument(program, inner, position, value),
-        Subject::Error => {}
-    }
-}
-
-fn evaluate(
+pub(crate) fn evaluate(
     program: &Program,
     func: FuncId,
 ) -> Result<CoreValue, (FaultKind, verdi_core::Span, smol_str::SmolStr)> {

@@ -1,6 +1,7 @@
 //! Proofs of invariants for any number of nodes, packets and steps.
 
 pub mod agreement;
+mod arguments;
 mod arithmetic;
 mod bounds;
 mod certificate;
@@ -18,6 +19,7 @@ mod operations;
 mod proof;
 mod quantifier;
 mod search;
+mod self_test;
 mod show;
 mod statement;
 mod step;
@@ -28,14 +30,18 @@ mod transformer;
 mod value;
 mod violation;
 mod vocabulary;
+mod work;
 mod world;
 
+pub use arguments::{Arguments, sizes, without_aliases};
 pub use certificate::Certificate;
-pub use evaluator::Refusal;
+pub use evaluator::{Refusal, TOO_MUCH_WORK};
 pub use external::{ExternalSolvers, SmtSolver};
 pub use induction::Subject;
 pub use instance::small_check;
 pub use proof::{Certify, Outcome, Proof, PropertyProof, Search, SearchEnd, prove};
 pub use search::Extend;
-pub use transformer::{TransformerProof, is_within, prove_transformer};
+pub use self_test::{Claimed, Refutation, Tested, self_test};
+pub use transformer::{TransformerProof, is_within, prove_transformer, speaks_of_nodes};
 pub use violation::{ShownEvent, ShownPacket, ShownWorld, Violation};
+pub use work::Work;

@@ -8,7 +8,6 @@ use crate::search::{Extend, Found};
 use crate::support::support;
 use crate::violation::Violation;
 use smol_str::SmolStr;
-use std::cell::Cell;
 use std::collections::BTreeSet;
 use verdi_core::Span;
 use verdi_hir::hir::{self, Code, PropertyKind};
@@ -137,7 +136,7 @@ pub(crate) fn keep_inductive(
     if positions.iter().all(|position| !result.proved[*position]) {
         return Ok(());
     }
-    let work = Cell::new(0);
+    let work = subject.work.afresh();
     let goals: Vec<Goal<'_>> = positions.iter().map(|position| own[*position].clone()).collect();
     let alone = inductive(Subject { work: &work, ..subject }, &goals, &mut |_| {})?;
     for ((position, proved), violation) in positions.iter().zip(alone.proved).zip(alone.violations) {
@@ -156,7 +155,7 @@ fn certify_again(
     search: Option<Search<'_>>,
     certify: Certify<'_>,
 ) -> bool {
-    let work = Cell::new(0);
+    let work = subject.work.afresh();
     let subject = Subject { work: &work, certifies: true, ..subject };
     let names = invariants(&subject.system.members);
     let mut certify = |certificate: Certificate| match names.get(certificate.invariant) {

@@ -180,7 +180,7 @@ impl Evaluator<'_> {
             let here = self.circuit.and(here, holds);
             return if here == Bit::FALSE { Ok(()) } else { self.when(holds, |this| f(this, here)) };
         };
-        let drawn = self.draw(domain)?;
+        let drawn = self.draw_choices(domain)?;
         let others = self.circuit.and(here, drawn.others);
         if others != Bit::FALSE {
             elsewhere.push(others);
@@ -219,6 +219,23 @@ impl Evaluator<'_> {
 
     /// The elements of the collection that an expression stands for.
     pub(crate) fn draw(&mut self, expr: &Expr) -> Result<Drawn> {
+        if self.is_computed(expr) {
+            return self.refuse(
+                expr.span,
+                "this use of a comprehension that does more than to select from a set or nodes",
+            );
+        }
+        self.draw_choices(expr)
+    }
+
+    /// Whether each element of a collection is there without any node but those that its value names.
+    pub(crate) fn names_its_elements(&self, collection: &Expr) -> bool {
+        !self.is_computed(collection) && self.node_list(collection).is_none()
+    }
+
+    /// The same as [`Self::draw`] for quantifiers, `min` and `max`, which also take computed elements. To them it does not matter how often
+    /// a value is there, in which order, and whether one of the others is equal to one that is considered.
+    fn draw_choices(&mut self, expr: &Expr) -> Result<Drawn> {
         if let Some(drawn) = self.draw_node_list(expr) {
             return Ok(drawn);
         }

@@ -128,8 +128,8 @@ impl Evaluator<'_> {
                 self.event(node, EventClass::Input, None, vec![caller, body])?;
             }
             StmtKind::FireDeliver(packet) => {
-                self.position_of(packet)?;
-                let packet = self.expr(packet)?;
+                let position = self.position_of(packet)?;
+                let packet = self.world.packets[position].value();
                 let parts = [0, 1, 2].map(|field| self.field(&packet, 0, field));
                 let [Some(src), Some(Value::Node(dst)), Some(body)] = parts else {
                     return self.refuse(span, "this packet");
@@ -314,7 +314,7 @@ impl Evaluator<'_> {
 }
 
 /// The keys and positions in a place.
-fn keys(place: &Place) -> impl Iterator<Item = &Expr> {
+pub(crate) fn keys(place: &Place) -> impl Iterator<Item = &Expr> {
     place.path.iter().filter_map(|step| match &step.kind {
         PlaceStepKind::MapKey(key) | PlaceStepKind::ListIndex(key) => Some(key),
         PlaceStepKind::Field(..) => None,
@@ -341,7 +341,7 @@ fn sends_about(variables: &[LocalId], body: &Expr) -> bool {
                 let mut parts = fields.iter().chain([to]);
                 parts.any(|part| matches!(&part.kind, ExprKind::Local(local) if local == variable))
             };
-            !has_effects(message) && variables.iter().all(names)
+            !has_effects(message) && !has_effects(to) && variables.iter().all(names)
         }
         StmtKind::Expr(Expr { kind: ExprKind::If(condition, yes, no), .. }) => {
             let (Condition::Expr(value) | Condition::Let(_, value)) = condition;

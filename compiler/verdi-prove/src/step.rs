@@ -4,6 +4,7 @@ use crate::arithmetic::Linear;
 use crate::circuit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::quantifier::Drawn;
+use crate::statement::has_effects;
 use crate::transformer::SubjectUse;
 use crate::value::{Key, Node, Value};
 use crate::world::World;
@@ -73,7 +74,10 @@ impl Evaluator<'_> {
             return self.fire(before, rule, args, possible, steps);
         };
         self.world.clone_from(before);
-        for (value, there) in self.when(possible, |this| this.draw_binder(domain, &args))?.elements {
+        // A fault of one firing leaves the others possible.
+        let drawn =
+            self.without_faults(|this| this.when(possible, |this| this.draw_binder(domain, &args)))?;
+        for (value, there) in drawn.elements {
             let possible = self.circuit.and(possible, there);
             if possible == Bit::FALSE {
                 continue;
@@ -102,7 +106,9 @@ impl Evaluator<'_> {
         self.world.clone_from(before);
         let mut possible = possible;
         for guard in &rule.guards {
-            let holds = self.when(possible, |this| this.code(guard, args.clone()))?.as_bool();
+            let holds =
+                self.without_faults(|this| this.when(possible, |this| this.code(guard, args.clone())));
+            let holds = holds?.as_bool();
             possible = self.circuit.and(possible, holds);
         }
         if possible == Bit::FALSE {
@@ -259,8 +265,10 @@ pub(crate) fn reads_caller(kind: &hir::Kind) -> bool {
         }
 
         fn visit_stmt(&mut self, stmt: &Stmt) {
-            if !matches!(stmt.kind, StmtKind::Output(..)) {
-                self.walk_stmt(stmt);
+            match &stmt.kind {
+                StmtKind::Output(body, to) if !has_effects(body) && !to.as_ref().is_some_and(has_effects) => {
+                }
+                _ => self.walk_stmt(stmt),
             }
         }
     }

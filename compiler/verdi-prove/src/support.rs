@@ -1,7 +1,6 @@
 //! Looks for the invariants that a proof needs besides those of the system: those of votes and conservation laws first, then others.
 
 use crate::bounds::bounds;
-use crate::circuit::{is_exhausted, with_share};
 use crate::evaluator;
 use crate::houdini::{Goal, Inductive, inductive};
 use crate::induction::Subject;
@@ -10,7 +9,6 @@ use crate::proof::{Search, SearchEnd, confirm, extended, texts_of};
 use crate::search::{Found, Properties, Scope, find};
 use crate::structure::{has_quorums, shape};
 use crate::vocabulary::{signs, votes};
-use std::cell::Cell;
 
 /// The part of the work that finds out which conservation law would help, and the part that then tries to prove it.
 const SHARE_OF_LAWS: f64 = 0.02;
@@ -119,9 +117,9 @@ impl Support<'_> {
     /// Proves what it can of the goals that are `open` with the invariants of votes.
     fn count_votes(&mut self, open: &[usize], result: &mut Inductive) {
         let Subject { program, system, network, work, .. } = self.subject;
-        with_share(work, SHARE_OF_VOTES, |work| {
+        work.with_share(SHARE_OF_VOTES, |work| {
             for group in votes(program, system, network) {
-                if is_exhausted(work) || !self.is_open(open) {
+                if work.is_exhausted() || !self.is_open(open) {
                     break;
                 }
                 let group: Vec<Found> = group.into_iter().map(|text| Found { text, needs: None }).collect();
@@ -136,7 +134,7 @@ impl Support<'_> {
                 }
                 self.take(better, needed, result);
             }
-            self.is_cut_short |= is_exhausted(work);
+            self.is_cut_short |= work.is_exhausted();
         });
     }
 
@@ -164,10 +162,10 @@ impl Support<'_> {
         let open: Vec<usize> = open.iter().copied().filter(|position| !self.proved[*position]).collect();
         self.guesses = others.into_iter().map(|(law, _)| law).take(HELPFUL_MAX).collect();
         let others = self.guesses.clone().into_iter();
-        let (law, is_cut_short) = with_share(self.subject.work, SHARE_OF_LAWS, |work| {
+        let (law, is_cut_short) = self.subject.work.with_share(SHARE_OF_LAWS, |work| {
             let subject = Subject { work, ..self.subject };
             let law = others.into_iter().find(|law| !open.is_empty() && self.helps(subject, law, &open));
-            (law, is_exhausted(work))
+            (law, work.is_exhausted())
         });
         self.is_cut_short |= law.is_none() && is_cut_short;
         law
@@ -196,14 +194,14 @@ impl Support<'_> {
             ends.push(self.attempt(&Attempt { goals: open.to_vec(), law: None }, 1.0, result));
         }
         let is_cut_short =
-            is_exhausted(self.subject.work) || ends.iter().any(|end| *end != SearchEnd::Complete);
+            self.subject.work.is_exhausted() || ends.iter().any(|end| *end != SearchEnd::Complete);
         let is_proved = open.iter().all(|position| self.proved[*position]);
         if is_cut_short && !is_proved { SearchEnd::Limit } else { SearchEnd::Complete }
     }
 
     /// Whether some of these goals are not proved, and there is still work that may be done.
     fn is_open(&self, goals: &[usize]) -> bool {
-        goals.iter().any(|position| !self.proved[*position]) && !is_exhausted(self.subject.work)
+        goals.iter().any(|position| !self.proved[*position]) && !self.subject.work.is_exhausted()
     }
 
     /// Proves sums that never increase. Returns whether there are any.
@@ -257,7 +255,7 @@ impl Support<'_> {
         known.extend(self.laws.iter().filter(is_new).cloned());
         let mut scope = Scope::default();
         loop {
-            let searched = with_share(self.subject.work, part, |work| {
+            let searched = self.subject.work.with_share(part, |work| {
                 let subject = Subject { work, ..self.subject };
                 self.find(subject, &goals, &known, attempt, &scope)
             });
@@ -266,7 +264,7 @@ impl Support<'_> {
             let together: Vec<Found> =
                 known.iter().cloned().chain(attempt.law.clone()).chain(new).chain(self.signs()).collect();
             // What the search did does not count: it has succeeded.
-            let work = Cell::new(0);
+            let work = self.subject.work.afresh();
             let subject = Subject { work: &work, ..self.subject };
             let Some((better, needed)) = confirm(subject, &together, self.declared, self.search) else {
                 return SearchEnd::Limit;
@@ -281,7 +279,7 @@ impl Support<'_> {
                 Some(position) if position < self.declared => self.unsupported(subject, &together),
                 other => other,
             };
-            if is_exhausted(&work) {
+            if work.is_exhausted() {
                 return SearchEnd::Limit;
             }
             let refuted = unsupported.and_then(|position| position.checked_sub(self.declared));

@@ -185,7 +185,6 @@ impl Evaluator<'_> {
                 None => self.refuse(expr.span, "this `sum` over packets"),
             };
         }
-        self.refuse_merged(domain)?;
         let drawn = self.draw(domain)?;
         self.fault_elsewhere(drawn.others, &drawn.needs, filter);
         let mut summands = Vec::new();

@@ -17,21 +17,22 @@ mod signs;
 mod subject_use;
 mod unsupported;
 
+use crate::arguments::Arguments;
 use crate::certificate::Certificate;
-use crate::circuit::is_exhausted;
 use crate::evaluator::{Refusal, Result};
 use crate::external::ExternalSolvers;
 use crate::houdini::{Goal, inductive};
 use crate::induction::Subject;
 use crate::proof::{Certify, Declared, Outcome, invariants, keep_inductive};
+use crate::work::Work;
 use any_subject::{AnySubject, Input};
 use machine::{has_only_reached_states, refines_machine};
 use networks::{Allowed, event_class};
 use refinement::{Refines, refines};
 use smol_str::SmolStr;
-use std::cell::Cell;
 use verdi_hir::hir::{Code, EventClass, NetworkId, Program, Transformer, TransformerId};
 
+pub use machine::speaks_of_nodes;
 pub use networks::is_within;
 pub(crate) use networks::repeats_packets;
 pub(crate) use subject_use::{SubjectUse, changes_world};
@@ -70,6 +71,7 @@ pub fn prove_transformer(
     program: &Program,
     transformer: TransformerId,
     external: &ExternalSolvers,
+    work: &Work<'_>,
     certify: Option<Certify<'_>>,
 ) -> Result<TransformerProof> {
     let declared = &program.transformers[transformer];
@@ -79,7 +81,7 @@ pub fn prove_transformer(
     };
     match declared.machine {
         true => Ok(around_machine(program, declared, [from, to])),
-        false => around_system(program, transformer, [from, to], external, certify),
+        false => around_system(program, transformer, [from, to], external, work, certify),
     }
 }
 
@@ -109,16 +111,17 @@ fn around_system(
     transformer: TransformerId,
     [from, to]: [NetworkId; 2],
     external: &ExternalSolvers,
+    work: &Work<'_>,
     certify: Option<Certify<'_>>,
 ) -> Result<TransformerProof> {
     let allowed = Allowed::between(&program.networks[from], &program.networks[to])?;
     let any = AnySubject::new(program, transformer, to)?;
-    let work = Cell::new(0);
     let subject = Subject {
         program: &any.program,
         system: &any.program.systems[any.system],
         network: &any.program.networks[any.network],
-        work: &work,
+        arguments: &Arguments::default(),
+        work,
         certifies: false,
         external,
     };
@@ -139,20 +142,20 @@ fn around_system(
     };
     let mut certified = true;
     if certifies {
-        let work = Cell::new(0);
+        let work = work.afresh();
         let subject = Subject { work: &work, certifies, ..subject };
         let mut certify = |it: Certificate| certify(proved[it.invariant].name, it);
         let again = inductive(subject, &goals(&proved), &mut certify)?;
         certified = again.proved.iter().all(|proved| *proved);
     }
     let codes: Vec<&Code> = proved.iter().map(|invariant| invariant.code).collect();
-    let refinement_work = Cell::new(0);
+    let refinement_work = work.afresh();
     let subject = Subject { work: &refinement_work, certifies, ..subject };
     let refines = match refines(&any, subject, &allowed, &codes, &mut |it| certify(REFINES, it))? {
         Refines::Proved => Outcome::Proved,
         Refines::Open(violation) => Outcome::Open(violation),
     };
-    let reached_limit = is_exhausted(&work) || is_exhausted(&refinement_work);
+    let reached_limit = work.is_exhausted() || refinement_work.is_exhausted();
     let names = invariants.iter().map(|invariant| invariant.name.clone());
     let invariants = names.zip(result.outcomes()).take(any.declared).collect();
     let carries = matches!(refines, Outcome::Proved);

@@ -9,7 +9,7 @@ use smol_str::SmolStr;
 use verdi_hir::hir::{Effect, FiredEvent, Rule, Ty};
 use verdi_hir::visit::{TreeNode, preorder};
 
-/// A step that violates a property. Nothing is known of the first world but that all invariants hold in it.
+/// A step that violates a property. Nothing is known of the world before it but that all invariants hold in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     /// The names of the nodes that exist. Everything else refers to them by position.

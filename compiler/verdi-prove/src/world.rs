@@ -5,6 +5,7 @@ use crate::circuit::{Bit, Solution};
 use crate::evaluator::{Evaluator, Result, combinations};
 use crate::totals::Change;
 use crate::value::{Key, Node, Value};
+use crate::work::POLL_EVERY;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -127,6 +128,7 @@ impl Evaluator<'_> {
             let rows = self.field_values(variant)?;
             for (src, _) in self.nodes(*from) {
                 for (dst, _) in self.nodes(*to) {
+                    self.poll()?;
                     let packet =
                         |fields: &Vec<Key>| Packet { src, dst, message: *message, fields: fields.clone() };
                     packets.extend(rows.iter().map(packet));
@@ -166,7 +168,10 @@ impl Evaluator<'_> {
             }
             world.nodes.push(states.into());
         }
-        for packet in packets.iter() {
+        for (position, packet) in (0_u64..).zip(packets.iter()) {
+            if position.is_multiple_of(POLL_EVERY) {
+                self.poll()?;
+            }
             let any = self.circuit.fresh();
             let mut nodes = vec![packet.src, packet.dst];
             packet.fields.iter().for_each(|field| field.nodes(&mut |node| nodes.push(node)));

@@ -61,6 +61,13 @@ impl<'a> ConsoleReporter<'a> {
 }
 
 impl Reporter for ConsoleReporter<'_> {
+    fn still_working(&mut self, progress: &str) {
+        match self.console.err_is_terminal {
+            true => self.working(progress),
+            false => self.console.err(&format!("{progress}\n")),
+        }
+    }
+
     fn working(&mut self, on: &str) {
         if self.console.err_is_terminal {
             self.show(&[format!("{on}…")]);

@@ -32,13 +32,13 @@ pub(super) fn prove_claims(
     // Proofs are about one node of each kind or more.
     let has_nodes = program.kinds.values().all(|kind| !kind.nodes.is_empty());
     let proof = match network.filter(|_| !is_interrupted && has_nodes) {
-        Some(network) => prove(session, check, network, &wanted, reporter)?,
+        Some(network) => prove(session, (check, &report.options), network, &wanted, reporter)?,
         None => None,
     };
     for row in report.rows.iter_mut().filter(|row| open(row)) {
         let properties = proof.iter().flat_map(|proof| &proof.properties);
         let found = properties.into_iter().find(|property| row.property == *property.name);
-        if found.is_some_and(|property| matches!(property.verdict, ProofVerdict::Proved)) {
+        if found.is_some_and(ProofRow::is_proved) {
             (row.verdict, row.expected, row.reason) = (Verdict::Proved, true, None);
         } else {
             row.reason = Some(match (is_interrupted, has_nodes) {
@@ -58,7 +58,7 @@ pub(super) fn prove_claims(
             report.file
         ));
     }
-    report.notes.extend(proof.basis().map(|basis| format!("proofs {basis}")));
+    report.notes.extend(proof.basis().map(|basis| format!("proofs hold {}, {basis}", proof.scope())));
     Ok(())
 }
 
@@ -76,6 +76,10 @@ fn why_open(
     };
     let why = match (proof, refused) {
         (None, _) => "proofs do not support this system".to_owned(),
+        (Some(proof), _) if proof.is_refuted => format!(
+            "a random run in a larger instance refutes a proof. This is a bug in verdic: please report it. `verdic prove {file}` shows the run"
+        ),
+        (Some(proof), None) if proof.stopped.is_some() => proof.why_stopped().unwrap_or_default().to_owned(),
         (_, Some((span, what))) => {
             let (line, _) = session.files.position(span.file, span.start);
             // In other reports, "cannot be proved yet" follows.

@@ -4,12 +4,13 @@ use anyhow::Context;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-/// The file for a system under a network: an invariant on each line.
+/// The file for a system under a network: an invariant on each line. They are only candidates, which the next proof proves again,
+/// so a file that is old, wrong or of another program cannot change what is true.
 pub(super) struct Cache(PathBuf);
 
 impl Cache {
-    pub(super) fn new(folder: &Path, system: &str, network: &str) -> Self {
-        Self(folder.join(format!("{system}.{network}.txt")))
+    pub(super) fn new(folder: &Path, name: &str) -> Self {
+        Self(folder.join(format!("{name}.txt")))
     }
 
     /// The invariants of the last proof: none if there was none.

@@ -1,10 +1,13 @@
 //! Files with the conditions of a proof, and the SMT solver that checks them.
 
 use super::ProveOptions;
+use super::watch::Watch;
 use anyhow::{Context, bail, ensure};
 use std::collections::BTreeSet;
-use std::path::PathBuf;
-use std::process::Command;
+use std::io::{Read, Seek};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::time::Duration;
 use verdi_prove::{Certificate, Certify};
 
 /// What became of the certificates of a proof.
@@ -16,25 +19,35 @@ pub struct Certified {
     pub solver: Option<String>,
 }
 
-/// Proves something, and keeps its certificates if they are wanted. `prove` also returns whether they are complete.
+/// Proves something, and keeps its certificates if they are wanted. `prove` also returns whether they are complete. They
+/// are left incomplete if the proof is stopped.
 ///
 /// # Errors
 /// They are not, they cannot be written, or the solver does not agree.
 pub(super) fn with_certificates<T>(
     options: &ProveOptions,
-    system: &str,
-    network: &str,
+    name: &str,
+    watch: &Watch<'_>,
     prove: impl FnOnce(Option<Certify<'_>>) -> (T, bool),
 ) -> anyhow::Result<(T, Option<Certified>)> {
-    let mut certificates = Certificates::new(options, system, network)?;
+    let mut certificates = Certificates::new(options, name)?;
     let (proof, is_complete) = match &mut certificates {
         None => prove(None),
         Some(certificates) => {
             prove(Some(&mut |invariant: &str, certificate| certificates.add(invariant, &certificate)))
         }
     };
-    ensure!(is_complete, "the certificates of `{system}` are incomplete: its proof reached a limit");
-    Ok((proof, certificates.map(Certificates::finish).transpose()?.flatten()))
+    if watch.stopped().is_some() {
+        return Ok((proof, None));
+    }
+    ensure!(is_complete, "the certificates of `{name}` are incomplete: its proof reached a limit");
+    Ok((
+        proof,
+        certificates
+            .map(|it| watch.during(format!("checking the certificates of {name}"), || it.finish(watch)))
+            .transpose()?
+            .flatten(),
+    ))
 }
 
 /// The files of a proof.
@@ -49,14 +62,14 @@ struct Certificates {
 
 impl Certificates {
     /// `None` if none were asked for.
-    fn new(options: &ProveOptions, system: &str, network: &str) -> anyhow::Result<Option<Self>> {
+    fn new(options: &ProveOptions, name: &str) -> anyhow::Result<Option<Self>> {
         let temporary = match (&options.certificates, &options.check_with) {
             (None, None) => return Ok(None),
             (None, Some(_)) => Some(tempfile::tempdir()?),
             (Some(_), _) => None,
         };
         let folder = options.certificates.clone().or(temporary.as_ref().map(|it| it.path().to_owned()));
-        let folder = folder.unwrap_or_default().join(format!("{system}.{network}"));
+        let folder = folder.unwrap_or_default().join(name);
         std::fs::create_dir_all(&folder).with_context(|| format!("cannot create `{}`", folder.display()))?;
         let solver = options.check_with.clone();
         Ok(Some(Self { folder, temporary, solver, files: BTreeSet::new(), error: None }))
@@ -74,16 +87,17 @@ impl Certificates {
         }
     }
 
-    /// Lets the solver check all files. `None` if nothing was proved.
-    fn finish(self) -> anyhow::Result<Option<Certified>> {
+    /// Lets the solver check all files. `None` if nothing was proved, or if it is stopped.
+    fn finish(self, watch: &Watch<'_>) -> anyhow::Result<Option<Certified>> {
         if let Some(error) = self.error {
             return Err(error).with_context(|| format!("cannot write to `{}`", self.folder.display()));
         }
         if let Some(solver) = &self.solver {
             for file in &self.files {
-                let out = Command::new(solver).arg(self.folder.join(file)).output();
-                let out = out.with_context(|| format!("cannot run `{solver}`"))?;
-                let answer = String::from_utf8_lossy(&out.stdout);
+                let answer = ask(solver, &self.folder.join(file), watch);
+                let Some(answer) = answer.with_context(|| format!("cannot run `{solver}`"))? else {
+                    return Ok(None);
+                };
                 if answer.trim() != "unsat" {
                     let answer = answer.lines().next().unwrap_or("nothing").to_owned();
                     let keep = if self.temporary.is_some() {
@@ -98,4 +112,23 @@ impl Certificates {
         let files = self.files.len();
         Ok((files > 0).then_some(Certified { files, solver: self.solver }))
     }
+}
+
+/// What a solver prints for a file. `None` if the proof is stopped first.
+fn ask(solver: &str, file: &Path, watch: &Watch<'_>) -> std::io::Result<Option<String>> {
+    let mut out = tempfile::tempfile()?;
+    let mut command = Command::new(solver);
+    let mut child =
+        command.arg(file).stdin(Stdio::null()).stdout(out.try_clone()?).stderr(Stdio::null()).spawn()?;
+    while child.try_wait()?.is_none() && !watch.poll() {
+        std::thread::sleep(Duration::from_millis(1));
+    }
+    // Ctrl-C also reaches the solver, which then has no answer.
+    if watch.poll_now() {
+        child.kill()?;
+        return child.wait().map(|_| None);
+    }
+    let mut answer = Vec::new();
+    out.rewind().and_then(|()| out.read_to_end(&mut answer))?;
+    Ok(Some(String::from_utf8_lossy(&answer).into_owned()))
 }

@@ -1,6 +1,7 @@
 //! Which solvers a proof may use, and what a report says of them.
 
-use super::{ProofReport, ProofVerdict};
+use super::watch::Watch;
+use super::{ProofReport, ProofRow, ProveOptions};
 use anyhow::ensure;
 use verdi_prove::{ExternalSolvers, SmtSolver};
 
@@ -18,15 +19,16 @@ pub enum SolverChoice {
     Cvc5,
 }
 
-/// Proves something with the solvers that were chosen, and adds to its report what they did.
+/// Proves something with the solvers that were chosen, and adds to its report what they did and whether it was stopped.
 ///
 /// # Errors
 /// A solver that was asked for is not installed, or `prove` fails.
 pub(super) fn with_solvers(
-    choice: SolverChoice,
+    options: &ProveOptions,
+    watch: &Watch<'_>,
     prove: impl FnOnce(&ExternalSolvers) -> anyhow::Result<ProofReport>,
 ) -> anyhow::Result<ProofReport> {
-    let solvers: &[SmtSolver] = match choice {
+    let solvers: &[SmtSolver] = match options.solver {
         SolverChoice::Auto => &[SmtSolver::Z3, SmtSolver::Cvc5],
         SolverChoice::Builtin => &[],
         SolverChoice::Z3 => &[SmtSolver::Z3],
@@ -42,8 +44,13 @@ pub(super) fn with_solvers(
     let external = ExternalSolvers::new(solvers);
     let mut report = prove(&external)?;
     report.solvers = external.trusted().into_iter().map(SmtSolver::name).collect();
-    let is_open = report.properties.iter().any(|row| matches!(row.verdict, ProofVerdict::Inconclusive(_)));
-    if is_open && external.has_undecided() {
+    if let Some(reason) = watch.stopped() {
+        report.stop(reason);
+        // The proofs that were asked for are those with certificates.
+        if options.certificates.is_some() || options.check_with.is_some() {
+            report.withdraw_proofs();
+        }
+    } else if report.properties.iter().any(ProofRow::is_open) && external.has_undecided() {
         let note = match solvers.iter().any(|solver| solver.is_installed()) {
             true => "There is a condition that no solver decided within its limit.",
             false => {

@@ -1,4 +1,4 @@
-//! Which systems are proved, under which networks.
+//! Which systems are proved, under which networks and for which arguments.
 
 use super::ProveOptions;
 use crate::check::prepare::{find_network, network_for};
@@ -8,13 +8,29 @@ use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use verdi_core::Span;
 use verdi_hir::hir::{self, Check, ClaimKind, NetworkId, PropertyKind, PropertyRef, SystemId};
+use verdi_prove::Arguments;
 
-/// A system under a network.
+/// What is to be proved of a system under a network.
+pub(super) struct Goal<'a> {
+    /// For all arguments.
+    pub(super) general: Target<'a>,
+    /// For those of each check. There are none if all parameters are numbers of nodes.
+    pub(super) variants: Vec<Target<'a>>,
+    /// Whether a check expects a violation with other arguments, so that there is no proof for all.
+    pub(super) is_switched: bool,
+}
+
+/// A system under a network, with some arguments.
+#[derive(Clone)]
 pub(super) struct Target<'a> {
     pub(super) system: SystemId,
     pub(super) network: NetworkId,
     /// A check of the system, which says how to make instances of it.
     pub(super) check: &'a Check,
+    /// Those arguments of the check that the proof is for.
+    pub(super) arguments: Arguments,
+    /// Which of the variants of its goal it is, from 1 on.
+    variant: Option<usize>,
     /// Invariants that were found under networks which allow all steps of this one.
     pub(super) hints: Vec<String>,
     /// The properties to prove.
@@ -39,11 +55,39 @@ impl<'a> Target<'a> {
         invariants: impl Iterator<Item = &'n SmolStr>,
     ) -> Self {
         let properties = invariants.map(|name| (name.clone(), Provable::Yes)).collect();
-        Self { system, network, check, properties, hints: Vec::new() }
+        Self {
+            system,
+            network,
+            check,
+            arguments: Arguments::default(),
+            variant: None,
+            properties,
+            hints: Vec::new(),
+        }
+    }
+
+    /// The same as a part of the proof of an `outer` target: for the arguments of its check if that one is.
+    pub(super) fn within(self, program: &hir::Program, outer: &Target<'_>) -> Self {
+        let arguments = outer.variant.map(|_| Arguments::of(program, &self.check.subject));
+        Self { arguments: arguments.unwrap_or_default(), variant: outer.variant, ..self }
+    }
+
+    /// What its cache and its certificates are called.
+    pub(super) fn file_name(&self, program: &hir::Program) -> String {
+        let variant = self.variant.map(|number| format!(".{number}")).unwrap_or_default();
+        format!("{}.{}{variant}", program.systems[self.system].name, program.networks[self.network].name)
     }
 
     pub(super) fn wants(&self, invariant: &str) -> bool {
         matches!(self.properties.get(invariant), Some(Provable::Yes))
+    }
+
+    /// Whether a check of its system and network expects a violation of one of its invariants.
+    fn is_violated_by(&self, program: &hir::Program, check: &Check) -> bool {
+        let properties = &program.systems[self.system].members.properties;
+        let is_wanted = |kind: &ClaimKind| matches!(kind, ClaimKind::Violates(PropertyRef::Property(at)) if self.wants(&properties[*at as usize].name));
+        (program.system_of(&check.subject), check.network) == (Some(self.system), Some(self.network))
+            && check.claims.iter().any(|claim| is_wanted(&claim.kind))
     }
 
     /// The properties that are no invariants: where each is declared, and what it is.
@@ -55,25 +99,61 @@ impl<'a> Target<'a> {
     }
 }
 
+impl<'a> Goal<'a> {
+    /// The goal of some checks, given by a target for each. They have the same system and network.
+    fn of(session: &Session, checks: &[Target<'a>]) -> Option<Self> {
+        let program = &session.program;
+        // A check that expects a violation does not say for which arguments the system is meant to be right.
+        let has_right = checks.iter().any(|target| !expects_violation(target.check));
+        let is_meant = |target: &&Target<'_>| !has_right || !expects_violation(target.check);
+        let mut general = checks.iter().find(is_meant)?.clone();
+        general.properties = checks.iter().flat_map(|target| target.properties.clone()).collect();
+        let mut variants: Vec<Target<'a>> = Vec::new();
+        for target in checks.iter().filter(is_meant) {
+            let (arguments, variant) =
+                (Arguments::of(program, &target.check.subject), Some(variants.len() + 1));
+            match variants.iter_mut().find(|known| known.arguments == arguments) {
+                Some(known) => known.properties.extend(target.properties.clone()),
+                None => variants.push(Target { arguments, variant, ..target.clone() }),
+            }
+        }
+        if variants.iter().all(|variant| variant.arguments.is_empty()) {
+            variants.clear();
+        }
+        let is_switched = variants.first().is_some_and(|first| {
+            let mut checks = session.checks();
+            checks.any(|check| {
+                general.is_violated_by(program, check)
+                    && Arguments::of(program, &check.subject) != first.arguments
+            })
+        });
+        Some(Self { general, variants, is_switched })
+    }
+}
+
+pub(super) fn expects_violation(check: &Check) -> bool {
+    check.claims.iter().any(|claim| matches!(claim.kind, ClaimKind::Violates(_)))
+}
+
 /// Those invariants that are `wanted` of what a check claims with `proves`. `None` if there are none.
-pub(super) fn target_of<'a>(
-    program: &hir::Program,
+pub(super) fn goal_of<'a>(
+    session: &Session,
     check: &'a Check,
     network: NetworkId,
     wanted: &dyn Fn(&str) -> bool,
-) -> Option<Target<'a>> {
-    let system = program.system_of(&check.subject)?;
+) -> Option<Goal<'a>> {
+    let system = session.program.system_of(&check.subject)?;
     let target = Target::of(system, network, check, check.proves.iter().filter(|name| wanted(name)));
-    (!target.properties.is_empty()).then_some(target)
+    Goal::of(session, &[target]).filter(|goal| !goal.general.properties.is_empty())
 }
 
 /// The systems that the checks of a session name. Checks that expect a violation count only if there is nothing else to prove.
-pub(super) fn targets<'a>(session: &'a Session, options: &ProveOptions) -> anyhow::Result<Vec<Target<'a>>> {
+pub(super) fn goals<'a>(session: &'a Session, options: &ProveOptions) -> anyhow::Result<Vec<Goal<'a>>> {
     let under = options.under.as_deref().map(|name| find_network(session, name)).transpose();
     let under = under.map_err(anyhow::Error::msg)?;
     let mut attempts = [false, true].into_iter().map(|all| of_checks(session, options, under, all));
     match (attempts.find(|targets| !targets.is_empty()), &options.only) {
-        (Some(targets), _) => Ok(targets),
+        (Some(targets), _) => Ok(targets.iter().filter_map(|checks| Goal::of(session, checks)).collect()),
         (None, Some(only)) => bail!("no system that is checked has a property `{only}`"),
         (None, None) => {
             bail!("there is nothing to prove: `prove` takes the invariants of systems that a check names")
@@ -81,24 +161,23 @@ pub(super) fn targets<'a>(session: &'a Session, options: &ProveOptions) -> anyho
     }
 }
 
-/// The systems of `all` checks, or of those that expect no violation.
+/// A target for each of `all` checks, or for those that expect no violation, grouped by system and network.
 fn of_checks<'a>(
     session: &'a Session,
     options: &ProveOptions,
     under: Option<NetworkId>,
     all: bool,
-) -> Vec<Target<'a>> {
-    let mut targets: Vec<Target<'a>> = Vec::new();
+) -> Vec<Vec<Target<'a>>> {
+    let mut targets: Vec<Vec<Target<'a>>> = Vec::new();
     for check in session.checks() {
         let Some(system) = session.program.system_of(&check.subject) else { continue };
         if options.system.as_ref().is_some_and(|name| *name != session.program.systems[system].name.as_str())
         {
             continue;
         }
-        let expects_violation = check.claims.iter().any(|claim| matches!(claim.kind, ClaimKind::Violates(_)));
         let network = match (under, check.network) {
             (Some(network), _) => network_for(session, check, network),
-            (None, Some(network)) if all || !expects_violation => network,
+            (None, Some(network)) if all || !expects_violation(check) => network,
             (None, _) => continue,
         };
         let claims = |wanted: PropertyRef| {
@@ -121,9 +200,10 @@ fn of_checks<'a>(
         if properties.is_empty() {
             continue;
         }
-        match targets.iter_mut().find(|target| (target.system, target.network) == (system, network)) {
-            Some(target) => target.properties.extend(properties),
-            None => targets.push(Target { system, network, check, properties, hints: Vec::new() }),
+        let target = Target { properties, ..Target::of(system, network, check, std::iter::empty()) };
+        match targets.iter_mut().find(|known| (known[0].system, known[0].network) == (system, network)) {
+            Some(known) => known.push(target),
+            None => targets.push(vec![target]),
         }
     }
     targets

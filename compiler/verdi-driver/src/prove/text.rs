@@ -1,11 +1,13 @@
-//! The text of a system, and the same with more invariants.
+//! The text of a system and of its arguments, and the system with more invariants.
 
+use super::NamedArguments;
 use crate::session::Session;
 use crate::session::fs::{Disk, FileSystem};
 use std::io;
 use std::path::{Path, PathBuf};
 use verdi_core::{FileId, Span};
-use verdi_hir::hir;
+use verdi_hir::hir::{self, Expr, ExprKind, SystemId};
+use verdi_prove::Arguments;
 use verdi_syntax::ast::{Item, SystemBody};
 
 /// Where a system ends in its file.
@@ -15,19 +17,21 @@ pub(super) struct SystemText {
     pub(super) end: usize,
 }
 
-/// The disk, on which one file has another text.
-struct Changed {
+/// The files of a session, of which one has another text. The disk may have changed since, or lack what an editor has.
+struct Changed<'s> {
+    session: &'s Session,
     path: PathBuf,
     text: String,
 }
 
-impl FileSystem for Changed {
+impl FileSystem for Changed<'_> {
     fn read(&self, path: &Path) -> io::Result<Vec<u8>> {
-        if self.canonical(path) == self.canonical(&self.path) {
-            Ok(self.text.clone().into_bytes())
-        } else {
-            Disk.read(path)
+        let (files, path) = (&self.session.files, self.canonical(path));
+        if path == self.canonical(&self.path) {
+            return Ok(self.text.clone().into_bytes());
         }
+        let file = files.ids().find(|file| self.canonical(Path::new(files.name(*file))) == path);
+        file.map(|file| files.text(file).into()).ok_or_else(|| io::ErrorKind::NotFound.into())
     }
 
     fn canonical(&self, path: &Path) -> PathBuf {
@@ -64,12 +68,54 @@ impl SystemText {
         result
     }
 
-    /// The program with more invariants at the end of the system.
+    /// The program with more invariants at the end of the system. `None` unless each text is just one invariant: a line of a cache could
+    /// also declare something else, such as a requirement.
     pub(super) fn reload(&self, session: &Session, added: &[String]) -> Option<hir::Program> {
         let text = self.with(session.files.text(self.file), added);
         let path = PathBuf::from(session.files.name(self.file));
         let paths: Vec<PathBuf> = session.roots.iter().map(|file| session.files.name(*file).into()).collect();
-        let changed = Session::load(&Changed { path, text }, &paths);
-        (!changed.has_errors()).then_some(changed.program)
+        let changed = Session::load(&Changed { session, path, text }, &paths);
+        let (items, members) = declarations(session);
+        (!changed.has_errors() && declarations(&changed) == (items, members + added.len()))
+            .then_some(changed.program)
     }
+}
+
+/// How many items the files that were named have, and how many members their systems have.
+fn declarations(session: &Session) -> (usize, usize) {
+    let items =
+        || session.roots.iter().filter_map(|file| session.module(*file)).flat_map(|module| &module.items);
+    let members = |item: &Item| match item {
+        Item::System(declared) => match &declared.body {
+            SystemBody::Members(members) => members.len(),
+            SystemBody::Application(_) => 0,
+        },
+        _ => 0,
+    };
+    (items().count(), items().map(members).sum())
+}
+
+/// Some arguments of a system, in the order of its parameters.
+pub(super) fn arguments_text(session: &Session, system: SystemId, arguments: &Arguments) -> NamedArguments {
+    let params = session.program.systems[system].params.iter().enumerate();
+    params
+        .filter_map(|(at, param)| Some((param.name.clone(), value_text(session, &arguments.get(at)?.body))))
+        .collect()
+}
+
+/// The source of an expression, on one line. The arguments of instances that a proof makes have no source.
+fn value_text(session: &Session, expr: &Expr) -> String {
+    match &expr.kind {
+        ExprKind::Int(value) => value.to_string(),
+        ExprKind::Bool(value) => value.to_string(),
+        ExprKind::List(parts) => {
+            format!("[{}]", parts.iter().map(|part| value_text(session, part)).collect::<Vec<_>>().join(", "))
+        }
+        _ => one_line(session, expr.span),
+    }
+}
+
+/// A piece of the source, on one line.
+pub(super) fn one_line(session: &Session, span: Span) -> String {
+    session.files.slice(span).split_whitespace().collect::<Vec<_>>().join(" ")
 }

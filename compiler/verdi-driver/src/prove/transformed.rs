@@ -1,8 +1,10 @@
 //! Transformed systems: what is proved of the subject holds for them, too, if the transformer is proved for any subject.
 
 use super::certificates::{Certified, with_certificates};
+use super::instances::test_proofs;
 use super::solvers::with_solvers;
 use super::subject::Target;
+use super::watch::Watch;
 use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
 use crate::check::refinement::claim_name;
 use crate::reporter::Reporter;
@@ -13,7 +15,8 @@ use verdi_hir::hir::{
     Check, Program, Property, PropertyKind, Subject, System, SystemId, Transformer, TransformerId,
 };
 use verdi_prove::{
-    ExternalSolvers, Outcome, Refusal, SearchEnd, TransformerProof, is_within, prove_transformer, small_check,
+    ExternalSolvers, Outcome, Refusal, SearchEnd, TransformerProof, Work, is_within, prove_transformer,
+    small_check, speaks_of_nodes, without_aliases,
 };
 
 /// The proof of a transformed system, from those of its transformer and its subject. The inner error says why there is none, if the
@@ -23,7 +26,7 @@ pub(super) fn prove_transformed(
     target: &Target<'_>,
     options: &ProveOptions,
     external: &ExternalSolvers,
-    reporter: &mut dyn Reporter,
+    watch: &Watch<'_>,
 ) -> anyhow::Result<Result<ProofReport, Option<String>>> {
     let program = &session.program;
     let system = &program.systems[target.system];
@@ -36,10 +39,16 @@ pub(super) fn prove_transformed(
         });
         return Ok(Err(for_others));
     }
-    let (proof, certified) = prove_for_any(program, transformer, options, external, reporter)?;
+    if declared.machine && speaks_of_nodes(program, inner) {
+        let name = &inner.name;
+        return Ok(Err(Some(format!(
+            "{name} has values that are nodes, so what holds for it alone may not hold here."
+        ))));
+    }
+    let (proof, certified) = prove_for_any(program, transformer, options, external, watch)?;
     let proof = match carries(proof, &declared.name, inner) {
         Ok(proof) => proof,
-        Err(why) => return Ok(Err(Some(why))),
+        Err(why) => return Ok(Err(Some(why).filter(|_| watch.stopped().is_none()))),
     };
     // The transformer's properties come first, then those of the subject.
     let (own, lifted) = system.members.properties.split_at(declared.members.properties.len());
@@ -48,20 +57,21 @@ pub(super) fn prove_transformed(
         lifted.iter().zip(&inner.members.properties).filter(|(outer, _)| target.wants(&outer.name)).collect();
     let of_transformer = match (declared.machine, own.is_empty()) {
         (true, _) if lifted.is_empty() => return Ok(Err(None)),
-        (true, false) => Some(prove_own(session, target, &own, options, external, reporter)?),
+        (true, false) => Some(prove_own(session, target, &own, options, external, watch)?),
         _ => None,
     };
-    let check = Check { subject: inner_subject(&target.check.subject, subject), ..target.check.clone() };
+    let check =
+        Check { subject: inner_subject(program, &target.check.subject, subject), ..target.check.clone() };
     let check = small_check(program, inner, &check, 2);
     let names = lifted.iter().map(|(_, property)| &property.name);
     let of_subject = match lifted.is_empty() {
         true => None,
         false => Some(super::prove(
             session,
-            &Target::of(subject, proof.from, &check, names),
+            &Target::of(subject, proof.from, &check, names).within(program, target),
             options,
             external,
-            reporter,
+            watch,
         )?),
     };
     let lifted = lifted.iter().map(|(outer, inner)| ProofRow {
@@ -110,20 +120,18 @@ fn prove_own(
     own: &[&Property],
     options: &ProveOptions,
     external: &ExternalSolvers,
-    reporter: &mut dyn Reporter,
+    watch: &Watch<'_>,
 ) -> anyhow::Result<ProofReport> {
     let names = own.iter().map(|property| &property.name);
-    let target = Target::of(target.system, target.network, target.check, names);
-    super::prove_directly(session, &target, options, external, Vec::new(), reporter)
+    let target =
+        Target::of(target.system, target.network, target.check, names).within(&session.program, target);
+    super::prove_directly(session, &target, options, external, Vec::new(), watch)
 }
 
 /// The verdict on an invariant of a transformer: the one for this system, if there is one.
 fn own_verdict(proof: &TransformerProof, report: Option<&ProofReport>, name: &SmolStr) -> ProofVerdict {
     let found = match report {
-        Some(report) => {
-            let row = report.properties.iter().find(|row| row.name == *name).map(|row| row.verdict.clone());
-            row.or_else(|| report.refused.clone().map(|(span, what)| ProofVerdict::Refused(span, what)))
-        }
+        Some(report) => report.properties.iter().find(|row| row.name == *name).map(|row| row.verdict.clone()),
         None => proof.invariants.iter().find(|(known, _)| known == name).map(|(_, it)| it.clone().into()),
     };
     found.unwrap_or(ProofVerdict::Inconclusive(None))
@@ -192,7 +200,8 @@ pub fn prove_generic(
     options: &ProveOptions,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<ProofReport> {
-    with_solvers(options.solver, |external| generic_report(session, name, options, external, reporter))
+    let watch = &Watch::new(options, reporter);
+    with_solvers(options, watch, |external| generic_report(session, name, options, external, watch))
 }
 
 fn generic_report(
@@ -200,7 +209,7 @@ fn generic_report(
     name: &str,
     options: &ProveOptions,
     external: &ExternalSolvers,
-    reporter: &mut dyn Reporter,
+    watch: &Watch<'_>,
 ) -> anyhow::Result<ProofReport> {
     let program = &session.program;
     let found = program.transformers.iter().rfind(|(_, transformer)| transformer.name == name);
@@ -210,11 +219,17 @@ fn generic_report(
     let mut report = ProofReport::new(&system, transformer.span, &network);
     report.search = SearchEnd::NotTried;
     report.assumptions = super::assumptions(session, &transformer.members);
-    let (proof, certified) = prove_for_any(program, id, options, external, reporter)?;
+    let (proof, certified) = prove_for_any(program, id, options, external, watch)?;
     report.certified = certified;
     let proof = match proof {
         Ok(proof) => proof,
         Err(refusal) => {
+            let invariants = transformer.members.properties.iter().map(|property| property.name.clone());
+            let refines =
+                transformer.from.map(|from| claim_name(&transformer.subject, &program.networks[from].name));
+            let verdict = ProofVerdict::Refused(refusal.span, refusal.what.clone());
+            let rows = invariants.chain(refines).map(|name| ProofRow { name, verdict: verdict.clone() });
+            report.properties = rows.collect();
             report.refused = Some((refusal.span, refusal.what));
             return Ok(report);
         }
@@ -222,6 +237,17 @@ fn generic_report(
     let row = |(name, outcome): (SmolStr, Outcome)| ProofRow { name, verdict: outcome.into() };
     report.properties = proof.invariants.into_iter().map(row).collect();
     let from = &program.networks[proof.from].name;
+    report.properties.push(row((claim_name(&transformer.subject, from), proof.refines)));
+    // The session has one check: that of the transformer around the most general system.
+    if let Some(check) = session.checks().next()
+        && let Some(system) = program.system_of(&check.subject)
+    {
+        let names = transformer.members.properties.iter().map(|property| &property.name);
+        test_proofs(session, &Target::of(system, proof.to, check, names), watch, &mut report);
+    }
+    if watch.stopped().is_some() || report.is_refuted {
+        return Ok(report);
+    }
     if proof.reached_limit {
         report.notes.push("The proof reached its limit.".to_owned());
     }
@@ -236,7 +262,6 @@ fn generic_report(
             report.network
         ));
     }
-    report.properties.push(row((claim_name(&transformer.subject, from), proof.refines)));
     Ok(report)
 }
 
@@ -246,23 +271,25 @@ fn prove_for_any(
     id: TransformerId,
     options: &ProveOptions,
     external: &ExternalSolvers,
-    reporter: &mut dyn Reporter,
+    watch: &Watch<'_>,
 ) -> anyhow::Result<(Result<TransformerProof, Refusal>, Option<Certified>)> {
     let transformer = &program.transformers[id];
     let network = transformer.to.map(|to| program.networks[to].name.as_str()).unwrap_or_default();
-    reporter.working(&format!("proving {} for any system", transformer.name));
-    with_certificates(options, &transformer.name, network, |certify| {
-        let proof = prove_transformer(program, id, external, certify);
-        reporter.done();
+    with_certificates(options, &format!("{}.{network}", transformer.name), watch, |certify| {
+        let (task, stop) = (format!("proving {} for any system", transformer.name), || watch.poll());
+        let proof =
+            watch.during(task, || prove_transformer(program, id, external, &Work::new(&stop), certify));
         let is_incomplete = proof.as_ref().is_ok_and(|proof| !proof.certified);
         (proof, !is_incomplete)
     })
 }
 
 /// The subject of a transformed one, as a check would name it.
-fn inner_subject(subject: &Subject, system: SystemId) -> Subject {
-    match subject {
-        Subject::Transformed(_, inner, _) => (**inner).clone(),
-        Subject::System(..) | Subject::Error => Subject::System(system, Vec::new(), Vec::new()),
+fn inner_subject(program: &Program, subject: &Subject, system: SystemId) -> Subject {
+    match without_aliases(program, subject) {
+        Subject::Transformed(_, inner, _) => *inner,
+        Subject::System(..) | Subject::Error => {
+            Subject::System(system, Vec::new(), vec![None; program.systems[system].params.len()])
+        }
     }
 }

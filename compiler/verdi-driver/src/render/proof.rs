@@ -4,12 +4,13 @@ use super::chart::{chart, step_chart};
 use super::report_json::add_run;
 use super::trace_text::{ascii_symbols, trace_text};
 use crate::options::Layer;
-use crate::prove::{ProofReport, ProofRow, ProofVerdict};
+use crate::prove::{Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict, listed};
 use crate::report::Exit;
 use serde_json::{Value, json};
 use verdi_core::Span;
 use verdi_diagnostics::Files;
 use verdi_diagnostics::render::{Paint, Style, width, wrap};
+use verdi_explore::StopReason;
 use verdi_prove::SearchEnd;
 
 /// The most invariants that were found which the text lists.
@@ -18,8 +19,8 @@ const FOUND_MAX: usize = 12;
 /// The results for a system, with what the proofs need and what is in their way.
 pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String {
     let mut out = String::new();
-    let title = format!("{} under {}", report.system, report.network);
-    out.push_str(&format!("{}, for any number of nodes\n", style.paint(Paint::Strong, &title)));
+    let title = format!("{} under {}", report.subject(), report.network);
+    out.push_str(&format!("{}, {}\n", style.paint(Paint::Strong, &title), report.scope()));
     if let Some((span, what)) = &report.refused {
         out.push_str(&format!("  {}\n", refusal(files, *span, what)));
     }
@@ -34,12 +35,14 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
         let verdict = style.paint(paint, row.verdict.name());
         out.push_str(&format!("  {} {}{space}  {verdict}\n", style.paint(paint, mark), row.name));
         match &row.verdict {
+            // It stands above.
+            ProofVerdict::Refused(span, _) if report.refused.as_ref().is_some_and(|(at, _)| at == span) => {}
             ProofVerdict::Refused(span, what) => {
                 out.push_str(&format!("      {}\n", refusal(files, *span, what)))
             }
             ProofVerdict::Inconclusive(Some(violation)) => {
                 out.push_str(&step_chart(violation, 6, style));
-                let note = "No run to the first world is known. If there is none, an invariant that excludes it helps.";
+                let note = "No run to the world before this step is known. If there is none, an invariant that excludes it helps.";
                 lines(&mut out, note, "      ", style);
             }
             ProofVerdict::Proved | ProofVerdict::Violated | ProofVerdict::Inconclusive(None) => {}
@@ -70,7 +73,6 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
         };
         lines(&mut out, &note, "  ", style);
     }
-    let is_open = |row: &ProofRow| matches!(row.verdict, ProofVerdict::Inconclusive(_));
     let end = match report.search {
         SearchEnd::Complete => None,
         SearchEnd::Limit => Some("The search for invariants that help reached its limit."),
@@ -79,17 +81,24 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
             Some("Invariants that help are only searched for in systems that a file declares.")
         }
     };
-    if let Some(end) = end.filter(|_| report.properties.iter().any(is_open)) {
+    if report.is_refuted {
+        let note = "A proof was found, but a random run violates its invariant, so no proof of this system counts. This is a bug in \
+                    verdic. Please report this program.";
+        lines(&mut out, note, "  ", style);
+    } else if let Some(why) = report.why_stopped() {
+        lines(&mut out, &format!("Stopped early: {why}."), "  ", style);
+    } else if let Some(end) = end.filter(|_| report.properties.iter().any(ProofRow::is_open)) {
         lines(&mut out, end, "  ", style);
     }
     if report.faults {
         let note = "A step faults in a small instance. The proofs are about runs without faults.";
         lines(&mut out, note, "  ", style);
     }
-    if let Some(row) = &report.counterexample
+    if let Some(Counterexample { row, arguments }) = report.counterexample.as_deref()
         && let Some(trace) = &row.trace
     {
-        out.push_str(&format!("\n  `{}` in a small instance:\n\n", row.property));
+        let with = if arguments.is_empty() { String::new() } else { format!(" with {}", listed(arguments)) };
+        out.push_str(&format!("\n  `{}` in a small instance{with}:\n\n", row.property));
         out.push_str(&trace_text(trace, style));
         out.push('\n');
         out.push_str(&chart(trace, style));
@@ -130,10 +139,14 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
         }
         object
     };
+    let named = |arguments: &NamedArguments| -> Value {
+        arguments.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect()
+    };
     let proof = |report: &ProofReport| {
         let mut object = json!({
             "system": report.system.as_str(),
             "network": report.network.as_str(),
+            "arguments": named(&report.arguments),
             "properties": report.properties.iter().map(property).collect::<Vec<_>>(),
             "found": report.found,
             "search": match report.search {
@@ -142,6 +155,12 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
                 SearchEnd::Failed => "failed",
                 SearchEnd::NotTried => "not tried",
             },
+            "stopped": report.stopped.map(|reason| match reason {
+                StopReason::Time => "time",
+                StopReason::Memory => "memory",
+                _ => "interrupted",
+            }),
+            "refuted": report.is_refuted,
             "faults": report.faults,
             "assumptions": report.assumptions,
             "solvers": report.solvers,
@@ -151,10 +170,10 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
         if let Some(certified) = &report.certified {
             object["certificates"] = json!({ "files": certified.files, "solver": certified.solver });
         }
-        if let Some(row) = &report.counterexample
+        if let Some(Counterexample { row, arguments }) = report.counterexample.as_deref()
             && let Some(trace) = &row.trace
         {
-            let mut run = json!({ "property": row.property });
+            let mut run = json!({ "property": row.property, "arguments": named(arguments) });
             add_run(&mut run, trace, Layer::default());
             object["counterexample"] = run;
         }

@@ -105,7 +105,7 @@ fn meaning(row: &Row, report: &CheckReport) -> Option<String> {
     Some(match (row.verdict, row.expect, row.expected) {
         (Verdict::Inconclusive, ..) | (Verdict::Reached, _, true) => return None,
         (_, _, _) if row.kind.is_none() => return None,
-        (Verdict::Proved, ..) => "holds for any number of nodes".into(),
+        (Verdict::Proved, ..) => "holds for any number of nodes from 1 on".into(),
         (Verdict::Violated, _, true) => "as expected".into(),
         (Verdict::Violated, _, false) => "but the check claims that it holds".into(),
         (Verdict::Reached, _, false) => "but the check claims that it is never reached".into(),

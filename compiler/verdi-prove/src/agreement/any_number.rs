@@ -2,7 +2,7 @@
 
 use super::Compared;
 use super::abstraction::Names;
-use crate::circuit::{Answer, Bit, is_exhausted};
+use crate::circuit::{Answer, Bit};
 use crate::evaluator::{Considered, Evaluator, Refusal, Size};
 use crate::induction::{Induction, Subject};
 use crate::instance::{Instance, next};
@@ -36,7 +36,7 @@ pub fn compare_with_any_number(
         return Ok(Err(difference));
     }
     let mut steps = comparison.steps()?;
-    let worlds = instance.worlds(worlds_max);
+    let worlds = instance.worlds(worlds_max, subject.work);
     for world in worlds.iter().step_by(worlds.len().div_ceil(worlds_max).max(1)) {
         compared.worlds += 1;
         let mut choices = instance.machine.choices(world).enabled;
@@ -46,7 +46,7 @@ pub fn compare_with_any_number(
             if let Some(difference) = comparison.excluded_step(&mut steps, choice, [world, &after])? {
                 return Ok(Err(difference));
             }
-            if is_exhausted(subject.work) {
+            if subject.work.is_exhausted() {
                 return Ok(Ok(compared));
             }
             compared.steps += 1;

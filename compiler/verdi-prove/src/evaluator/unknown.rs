@@ -33,6 +33,9 @@ impl Evaluator<'_> {
     /// Any value of a type.
     pub(crate) fn any(&mut self, ty: &Ty, span: Span, depth: usize) -> Result<Value> {
         let ty = self.resolve(ty);
+        if matches!(ty, Ty::Set(_) | Ty::Map(..) | Ty::List(_)) {
+            self.poll()?;
+        }
         if depth > DEPTH_MAX {
             return self.refuse(span, "a recursive data type");
         }

@@ -84,6 +84,9 @@ impl Evaluator<'_> {
     /// Adds `a % b` to some alternatives, for an unknown `b`.
     fn reduced(&mut self, a: &Linear, b: &Linear, when: Bit, result: &mut OneOf<Linear>) {
         let zero = Linear::constant(0);
+        let is_zero = self.equal_ints(b, &zero);
+        let by_zero = self.circuit.and(when, is_zero);
+        self.fault_if(by_zero);
         let (negative, below) = (self.less(a, &zero), self.less(a, b));
         let plain = self.circuit.and(!negative, below);
         let reduced = a.plus(b, -1).unwrap_or_else(|| self.circuit.fresh_int());

@@ -57,18 +57,15 @@ impl Evaluator<'_> {
         Ok(Drawn { elements, others, repeated: Bit::FALSE, needs })
     }
 
-    /// Refuses to count or add up the elements of a set if different choices of its variables may give the same one.
-    pub(crate) fn refuse_merged(&self, domain: &Expr) -> Result<()> {
-        let ExprKind::Comprehension(element, clauses) = &domain.kind else { return Ok(()) };
-        let has_each_once = |(_, of): (LocalId, &Expr)| {
-            matches!(of.kind, ExprKind::Nodes(_)) || matches!(self.resolve(&of.ty), Ty::Set(_))
-        };
-        match self.resolve(&domain.ty) {
-            Ty::Set(_) if !selects(element, clauses).is_some_and(has_each_once) => {
-                self.refuse(domain.span, "a number of elements of which some may be equal")
-            }
-            _ => Ok(()),
-        }
+    /// Whether a collection is a comprehension that does more than to select from a set or from nodes. It may then have an element several
+    /// times, in any order, and because of a node or number that is not considered.
+    pub(super) fn is_computed(&self, collection: &Expr) -> bool {
+        let ExprKind::Comprehension(element, clauses) = &collection.kind else { return false };
+        selects(element, clauses).is_none_or(|(_, of)| {
+            let has_each_once =
+                matches!(of.kind, ExprKind::Nodes(_)) || matches!(self.resolve(&of.ty), Ty::Set(_));
+            !has_each_once || self.is_computed(of)
+        })
     }
 
     /// What has to be considered for one more combination of elements.

@@ -1,6 +1,7 @@
 //! What the conditions of a quantifier say about its variables.
 
 use crate::evaluator::{Evaluator, Needs, Result};
+use crate::statement::keys;
 use crate::structure::preorder_with_calls;
 use crate::value::Value;
 use std::collections::BTreeMap;
@@ -64,9 +65,21 @@ struct Pinned<'a> {
 impl Evaluator<'_> {
     /// What has to hold for an example, or for a counterexample if `all`, in the order of evaluation.
     ///
-    /// If the property has to hold, a fault counts, too. Then conditions after one that can fault exclude nothing.
+    /// If the property has to hold, a fault counts, too. Then conditions exclude nothing after a collection or condition that can fault.
     pub(super) fn necessary<'e>(&self, all: bool, clauses: &'e Clauses, body: &'e Expr) -> Vec<&'e Expr> {
+        if self.is_goal && clauses.binders.iter().skip(1).any(|(_, domain)| self.collection_can_fault(domain))
+        {
+            return Vec::new();
+        }
         self.conjuncts(clauses.filter.as_deref().into_iter().chain(premise(all, body)))
+    }
+
+    /// Whether the evaluation of a collection can fault. In a proof, a range is never too large.
+    fn collection_can_fault(&self, collection: &Expr) -> bool {
+        match &collection.kind {
+            ExprKind::Op(Op::Range | Op::RangeInclusive, ends) => ends.iter().any(|end| self.can_fault(end)),
+            _ => self.can_fault(collection),
+        }
     }
 
     fn conjuncts<'e>(&self, conditions: impl IntoIterator<Item = &'e Expr>) -> Vec<&'e Expr> {
@@ -95,6 +108,7 @@ impl Evaluator<'_> {
                 found = true;
             }
             TreeNode::Stmt(stmt) => found |= matches!(stmt.kind, StmtKind::Assert(..)),
+            TreeNode::Place(place) => found |= keys(place).next().is_some(),
             _ => {}
         });
         found

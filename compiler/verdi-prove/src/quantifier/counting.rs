@@ -28,7 +28,6 @@ impl Evaluator<'_> {
         condition: Option<(&Pattern, Option<&Expr>)>,
         expr: &Expr,
     ) -> Result<OneOf<Linear>> {
-        self.refuse_merged(domain)?;
         let mut drawn = self.draw(domain)?;
         self.fault_elsewhere(drawn.others, &drawn.needs, condition.and_then(|(_, filter)| filter));
         drawn.others = self.circuit.or(drawn.others, drawn.repeated);

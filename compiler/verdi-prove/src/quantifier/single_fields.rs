@@ -50,6 +50,7 @@ pub(crate) fn single_fields_of<'e>(
             ExprKind::Local(local) => own &= bound.contains(local),
             ExprKind::NetVar(_)
             | ExprKind::Packets
+            | ExprKind::DistinctPackets
             | ExprKind::Nodes(_)
             | ExprKind::SelfNode
             | ExprKind::Field(_)

@@ -52,7 +52,7 @@ impl<'a> Observation<'a> {
         let mut evaluator = Evaluator::new(subject, &instance.size())?;
         let blank = evaluator.initial_world(&routes(&subject.system.members))?;
         let reader = Reader::new(instance.machine.program(), &blank);
-        let worlds = instance.worlds(worlds).into_iter();
+        let worlds = instance.worlds(worlds, subject.work).into_iter();
         let worlds = worlds
             .filter_map(|world| Some((reader.world(&mut evaluator, &blank, &world)?, reader.states(&world))));
         let worlds = worlds.collect();

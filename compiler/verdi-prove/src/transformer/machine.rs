@@ -8,10 +8,11 @@
 
 use super::networks::{crashes, gives_all_inputs};
 use crate::evaluator::{Refusal, Result};
+use crate::structure::{handler_parts, preorder_with_calls};
 use verdi_core::{Durability, Span};
 use verdi_hir::hir::{
     Code, Expr, ExprKind, FieldId, Kind, LocalId, MachineOp, Network, PatternKind, Place, PlaceRoot, Program,
-    Stmt, StmtKind, SubjectTy, Transformer, Ty, TypeId,
+    Stmt, StmtKind, SubjectTy, System, Transformer, Ty, TypeId,
 };
 use verdi_hir::visit::{TreeNode, preorder};
 
@@ -27,24 +28,40 @@ pub(super) fn has_only_reached_states(
     let inputs = transformer.members.inputs.iter();
     let given = inputs.flat_map(|input| input.fields.iter().map(|(_, ty)| (input.span, ty)));
     let mut given = given.chain(transformer.params.iter().map(|param| (param.span, &param.ty)));
-    match given.find(|(_, ty)| has_state(program, ty, &mut Vec::new())) {
+    match given
+        .find(|(_, ty)| has_part(program, ty, &|ty| *ty == Ty::Subject(SubjectTy::State), &mut Vec::new()))
+    {
         Some((span, _)) => refuse(span, "a state of the machine from outside"),
         None => Ok(()),
     }
 }
 
-/// Whether values of a type can have a state of the machine in them.
-fn has_state(program: &Program, ty: &Ty, seen: &mut Vec<TypeId>) -> bool {
+/// Whether a machine has values that are nodes. Alone it knows one node, so its proof says nothing of a system that has more.
+pub fn speaks_of_nodes(program: &Program, machine: &System) -> bool {
+    let has_node =
+        |ty: &Ty| has_part(program, ty, &|ty| matches!(ty, Ty::Node | Ty::Kind(..)), &mut Vec::new());
+    let fields = || machine.members.kinds.values().flat_map(|kind| kind.fields.values());
+    let inputs = machine.members.inputs.iter().flat_map(|input| &input.fields).map(|(_, ty)| ty);
+    let mut found = inputs.chain(fields().map(|field| &field.ty)).any(has_node);
+    let code = handler_parts(machine).chain(fields().map(|field| &field.init.body));
+    preorder_with_calls(program, code, |it| {
+        found |= matches!(it, TreeNode::Expr(expr) if has_node(&expr.ty))
+    });
+    found
+}
+
+/// Whether values of a type can have one of a `wanted` type in them.
+fn has_part(program: &Program, ty: &Ty, wanted: &dyn Fn(&Ty) -> bool, seen: &mut Vec<TypeId>) -> bool {
     if let Ty::Data(id, _) = ty
         && !seen.contains(id)
     {
         seen.push(*id);
         let fields = program.types[*id].ctors.iter().flat_map(|ctor| &ctor.fields);
-        if fields.into_iter().any(|(_, ty)| has_state(program, ty, seen)) {
+        if fields.into_iter().any(|(_, ty)| has_part(program, ty, wanted, seen)) {
             return true;
         }
     }
-    *ty == Ty::Subject(SubjectTy::State) || ty.parts().any(|part| has_state(program, part, seen))
+    wanted(ty) || ty.parts().any(|part| has_part(program, part, wanted, seen))
 }
 
 /// Checks that a transformer refines its machine. The refusal names what may not correspond to steps of the machine.

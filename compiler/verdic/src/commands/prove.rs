@@ -4,7 +4,10 @@ use crate::args::EXIT_CODES;
 use crate::console::{Console, write_file};
 use crate::reporter::ConsoleReporter;
 use std::path::PathBuf;
+use std::time::Duration;
 use verdi_driver::fs::Disk;
+use verdi_driver::memory::parse_size;
+use verdi_driver::options::seconds;
 use verdi_driver::prove::{ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic, with_found};
 use verdi_driver::render::{proof_text, proofs_json};
 use verdi_driver::report::Exit;
@@ -42,6 +45,14 @@ pub(crate) struct ProveArgs {
     /// Let this SMT solver, such as `z3` or `cvc5`, check each condition
     #[arg(long, value_name = "SOLVER")]
     check_with: Option<String>,
+    /// Maximum number of seconds for all proofs together
+    #[arg(long, value_name = "SECONDS", value_parser = seconds)]
+    time: Option<Duration>,
+    /// Maximum memory [default: 70 % of what is available]
+    ///
+    /// SIZE is written as `512M`, `4G` or a number of bytes. SMT solvers are other processes, and do not count.
+    #[arg(long, value_name = "SIZE", value_parser = parse_size)]
+    memory: Option<u64>,
     /// Print one JSON object instead of text
     #[arg(long)]
     json: bool,
@@ -65,6 +76,8 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
         certificates: args.certificates.clone(),
         check_with: args.check_with.clone(),
         cache: args.cache.clone(),
+        time: args.time,
+        memory: args.memory,
     };
     let mut reporter = ConsoleReporter::new(console, false);
     let reports = match &args.generic {

@@ -29,6 +29,9 @@ mod liveness;
 mod lsp;
 mod malformed_input;
 mod prove;
+mod prove_arguments;
+#[cfg(unix)]
+mod prove_limits;
 mod readme;
 mod requirements;
 mod run;

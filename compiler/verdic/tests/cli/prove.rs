@@ -31,7 +31,7 @@ fn prove(server: &str, properties: &str) -> Ended {
 }
 
 /// The names and verdicts of the properties.
-fn verdicts(report: &Value) -> Vec<String> {
+pub(crate) fn verdicts(report: &Value) -> Vec<String> {
     let properties = report["proofs"][0]["properties"].as_array().expect("a list of properties");
     let text = |value: &Value| value.as_str().expect("a text").to_owned();
     properties.iter().map(|row| format!("{} {}", text(&row["name"]), text(&row["verdict"]))).collect()
@@ -54,6 +54,22 @@ fn a_violation_is_reported_even_if_nothing_can_be_proved() {
     assert!(report["proofs"][0]["refused"].is_object(), "{report}");
     assert_eq!(verdicts(&report), ["low violated"]);
     assert_eq!(ended.code, 1);
+}
+
+#[test]
+fn each_invariant_of_a_system_that_is_refused_has_a_verdict() {
+    let ended = prove("state names: List<string> = []", "invariant positive: Server.n >= 0");
+    assert_eq!((verdicts(&ended.json()), ended.code), (vec!["positive refused".to_owned()], 3));
+}
+
+#[test]
+fn no_line_of_a_cache_is_believed() {
+    let folder = Folder::new();
+    let file = folder.file("counter.verdi", counter("", "invariant small: Server.n < 1000", ""));
+    let lines = "Server.n < 1000\nfalse\nServer.n == 0\ntrue; requires false\ntrue; invariant more: true\n";
+    folder.file("Counter.async.txt", lines);
+    let ended = verdic(&["prove", &file, "--cache", &folder.path(""), "--json"]);
+    assert_eq!(verdicts(&ended.json()), ["small inconclusive"], "{}", ended.err);
 }
 
 #[test]

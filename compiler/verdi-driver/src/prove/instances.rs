@@ -1,0 +1,178 @@
+//! Runs that violate invariants: in small instances before a proof, and in larger ones after it.
+
+use super::subject::{Target, expects_violation};
+use super::text::arguments_text;
+use super::watch::Watch;
+use super::{Counterexample, ProofReport, ProofRow, ProofVerdict};
+use crate::check::{self, evidence::trace_for, prepare::prepare};
+use crate::options::{CheckOptions, Layer};
+use crate::results::{CheckReport, Row, Verdict};
+use crate::session::Session;
+use smol_str::SmolStr;
+use std::collections::BTreeSet;
+use std::time::Duration;
+use verdi_explore::{FaultSite, Run};
+use verdi_hir::hir::{Check, Claim, ClaimKind, PropertyRef};
+use verdi_hir::lower;
+use verdi_prove::{Arguments, Claimed, Refutation, Tested, self_test, small_check};
+
+/// How far a small instance is searched.
+pub(super) struct Effort {
+    inputs_per_node: u64,
+    worlds_max: u64,
+}
+
+/// Before a proof is tried.
+pub(super) const QUICK: Effort = Effort { inputs_per_node: 2, worlds_max: 50_000 };
+/// If no proof was found.
+pub(super) const LONG: Effort = Effort { inputs_per_node: 4, worlds_max: 1_000_000 };
+
+/// How long the test of a proof goes on after the command is stopped, so that what was proved until then is not lost.
+const GRACE: Duration = Duration::from_millis(300);
+
+/// The invariants that an instance with two nodes of each kind violates, or that of a check with the same arguments which expects a
+/// violation or lacks a kind of nodes. Adds what was found to the report.
+pub(super) fn find_violations(
+    session: &Session,
+    target: &Target<'_>,
+    effort: &Effort,
+    watch: &Watch<'_>,
+    report: &mut ProofReport,
+) -> BTreeSet<SmolStr> {
+    let program = &session.program;
+    let small = small_check(program, &program.systems[target.system], target.check, 2);
+    let arguments = Arguments::of(program, &target.check.subject);
+    let others = session.checks().filter(|check| {
+        program.system_of(&check.subject) == Some(target.system)
+            && check.network == Some(target.network)
+            && Arguments::of(program, &check.subject) == arguments
+            && (expects_violation(check) || lacks_nodes(session, check))
+    });
+    let (mut violations, mut faults) = (Vec::new(), Vec::new());
+    for check in std::iter::once(&small).chain(others).take_while(|_| !watch.poll()) {
+        let task = format!("searching a small {} for a violation", report.system);
+        let searched = watch.during(task, || search_instance(session, target, check.clone(), effort, watch));
+        for row in searched.into_iter().flat_map(|it| it.rows).filter(|row| row.verdict == Verdict::Violated)
+        {
+            let is_fault = row.property == verdi_core::PropertyKind::NO_FAULT;
+            if is_fault { &mut faults } else { &mut violations }.push(counterexample(session, check, row));
+        }
+    }
+    let violated = violations.iter().map(|it| SmolStr::from(it.row.property.as_str())).collect();
+    report.faults |= !faults.is_empty();
+    if let Some(first) = violations.into_iter().chain(faults).next() {
+        report.counterexample = Some(first);
+    }
+    violated
+}
+
+/// Whether the instance of a check has no node of some kind, so that a proof says nothing of it.
+fn lacks_nodes(session: &Session, check: &Check) -> bool {
+    let prepared = prepare(session, check, &lower::Options::default());
+    prepared.is_ok_and(|it| it.lowered.program.kinds.values().any(|kind| kind.nodes.is_empty()))
+}
+
+fn counterexample(session: &Session, check: &Check, row: Row) -> Box<Counterexample> {
+    let program = &session.program;
+    let arguments = Arguments::all(program, &check.subject);
+    let named = program.system_of(&check.subject).map(|system| arguments_text(session, system, &arguments));
+    Box::new(Counterexample { row, arguments: named.unwrap_or_default() })
+}
+
+/// Searches the instance of a check for violations. An instance that cannot be searched shows nothing; the proof does not depend
+/// on it.
+fn search_instance(
+    session: &Session,
+    target: &Target<'_>,
+    mut check: Check,
+    effort: &Effort,
+    mut watch: &Watch<'_>,
+) -> Option<CheckReport> {
+    let properties = (0..).zip(&session.program.systems[target.system].members.properties);
+    let invariants = properties.filter(|(_, property)| target.wants(&property.name));
+    let claim = |(at, _)| Claim { span: check.span, kind: ClaimKind::Holds(PropertyRef::Property(at)) };
+    check.claims = invariants.map(claim).collect();
+    // A check without claims would claim all properties.
+    check.claims.first()?;
+    check.network = Some(target.network);
+    check.proves.clear();
+    let input = lower::ExtraBound { rule: "input".into(), limit: effort.inputs_per_node, per_node: true };
+    let lowering = lower::Options {
+        network: Some(target.network),
+        bounds: vec![input],
+        faults_max: Some(1),
+        packets_max: None,
+        depth_max: None,
+    };
+    let options = CheckOptions { worlds_max: Some(effort.worlds_max), ..watch.limits() };
+    let (report, _) = check::run(session, &check, &options, &lowering, &mut watch).ok()?.ok()?;
+    Some(report)
+}
+
+/// Tests what a report calls `proved` with random runs. Nothing stays proved unless all of it passes, because one proof may rest on another.
+pub(super) fn test_proofs(
+    session: &Session,
+    target: &Target<'_>,
+    watch: &Watch<'_>,
+    report: &mut ProofReport,
+) {
+    let proved = report.properties.iter().filter(|row| row.is_proved() && target.wants(&row.name));
+    let invariants: Vec<&str> = proved.map(|row| row.name.as_str()).collect();
+    if invariants.is_empty() {
+        return;
+    }
+    let Target { check, network, arguments, .. } = target;
+    let claimed =
+        Claimed { program: &session.program, check, network: *network, arguments, invariants: &invariants };
+    let task = format!("testing the proofs of {} with random runs", report.system);
+    let refutation = match watch.during(task, || self_test(claimed, &|| watch.is_overdue(GRACE))) {
+        Tested::Passed => return,
+        Tested::Refuted(refutation) => Some(*refutation),
+        Tested::Stopped => None,
+    };
+    report.withdraw_proofs();
+    let Some(Refutation { check, machine, property, choices, fault }) = refutation else { return };
+    let run = Run { choices, fault: fault.map(|fault| (fault, FaultSite::Property(property))) };
+    let trace = Some(trace_for(&machine, &session.files, property, &run, Layer::default()));
+    let row = Row { trace, ..Row::new(&machine.program().properties[property], Verdict::Violated, false) };
+    for ProofRow { verdict, .. } in report.properties.iter_mut().filter(|it| row.property == *it.name) {
+        *verdict = ProofVerdict::Violated;
+    }
+    report.is_refuted = true;
+    report.counterexample = Some(counterexample(session, &check, row));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::subject::goals;
+    use super::super::{ProveOptions, proofs_exit};
+    use super::*;
+    use crate::fs::Memory;
+    use crate::render::{proof_text, proofs_json};
+    use crate::{SilentReporter, report::Exit};
+    use verdi_diagnostics::render::Style;
+
+    #[test]
+    fn a_wrong_proof_is_withdrawn_with_all_others() {
+        let text = "system S(n: int = 2) {
+              node P[n] {}
+              invariant few: P.len() < 5
+              invariant some: P.len() > 0
+            }
+            check \"c\" S { under async }";
+        let session = Session::load(&Memory::new().with("s.verdi", text), &["s.verdi".into()]);
+        let (options, mut reporter) = (ProveOptions::default(), SilentReporter);
+        let target = goals(&session, &options).unwrap().remove(0).general;
+        let mut report = ProofReport::new(&"S".into(), target.check.span, &"async".into());
+        report.properties =
+            ["few", "some"].map(|it| ProofRow { name: it.into(), verdict: ProofVerdict::Proved }).into();
+        test_proofs(&session, &target, &Watch::new(&options, &mut reporter), &mut report);
+        let verdicts: Vec<&str> = report.properties.iter().map(|row| row.verdict.name()).collect();
+        assert_eq!(verdicts, ["violated", "inconclusive"]);
+        let text = proof_text(&session.files, &report, &Style::PLAIN);
+        assert!(text.contains("Please report") && text.contains("with n: 8"), "{text}");
+        let reports = [report];
+        assert_eq!(proofs_exit(&reports), Exit::Failed);
+        assert_eq!(proofs_json(&session.files, &reports, Exit::Failed)["proofs"][0]["refuted"], true);
+    }
+}

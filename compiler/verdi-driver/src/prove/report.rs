@@ -1,0 +1,220 @@
+//! The results of proofs.
+
+use super::Certified;
+use crate::results::Row;
+use smol_str::SmolStr;
+use verdi_core::Span;
+use verdi_explore::StopReason;
+use verdi_prove::{Outcome, SearchEnd, TOO_MUCH_WORK, Violation};
+
+/// Names of parameters, each with the text of its argument.
+pub type NamedArguments = Vec<(SmolStr, String)>;
+
+/// The results for a system under a network.
+#[derive(Clone, Debug)]
+pub struct ProofReport {
+    /// The system.
+    pub system: SmolStr,
+    /// Where it is declared.
+    pub span: Span,
+    /// The network.
+    pub network: SmolStr,
+    /// The arguments that the results are for.
+    pub arguments: NamedArguments,
+    /// The other parameters that no number of nodes depends on. A proof covers all their values.
+    pub open: Vec<SmolStr>,
+    /// Whether a number of nodes depends on a parameter. If not, the results are for the nodes that the system declares.
+    pub has_any_size: bool,
+    /// Its properties, in source order.
+    pub properties: Vec<ProofRow>,
+    /// How the search for more invariants ended.
+    pub search: SearchEnd,
+    /// The invariants that the proofs need besides those of the system.
+    pub found: Vec<String>,
+    /// What cannot be translated in the system or the network, and where it is.
+    pub refused: Option<(Span, String)>,
+    /// The first run that was found.
+    pub counterexample: Option<Box<Counterexample>>,
+    /// Whether this run violates an invariant that had a proof, which is a bug of the prover.
+    pub is_refuted: bool,
+    /// Why the work ended early, if it did.
+    pub stopped: Option<StopReason>,
+    /// What became of the certificates, if there are any.
+    pub certified: Option<Certified>,
+    /// Whether a step of a small instance can fault. Proofs are about runs without faults.
+    pub faults: bool,
+    /// What the system requires of its parameters, as it is written. Proofs take it for granted.
+    pub assumptions: Vec<String>,
+    /// The solvers that the proofs rest on besides the built-in one.
+    pub solvers: Vec<&'static str>,
+    /// What else is to be known about the results.
+    pub notes: Vec<String>,
+}
+
+impl ProofReport {
+    /// A report without results.
+    pub(super) fn new(system: &SmolStr, span: Span, network: &SmolStr) -> Self {
+        Self {
+            system: system.clone(),
+            span,
+            network: network.clone(),
+            arguments: Vec::new(),
+            open: Vec::new(),
+            has_any_size: true,
+            properties: Vec::new(),
+            search: SearchEnd::Complete,
+            found: Vec::new(),
+            refused: None,
+            counterexample: None,
+            is_refuted: false,
+            stopped: None,
+            certified: None,
+            faults: false,
+            assumptions: Vec::new(),
+            solvers: Vec::new(),
+            notes: Vec::new(),
+        }
+    }
+
+    /// The system with the arguments that the results are for.
+    pub fn subject(&self) -> String {
+        match (self.arguments.is_empty(), self.system.ends_with(')')) {
+            (true, _) => self.system.to_string(),
+            (false, false) => format!("{}({})", self.system, listed(&self.arguments)),
+            (false, true) => format!("{} with {}", self.system, listed(&self.arguments)),
+        }
+    }
+
+    /// The instances that its proofs cover.
+    pub fn scope(&self) -> &'static str {
+        if self.has_any_size {
+            "for any number of nodes from 1 on"
+        } else {
+            "for any number of packets and steps"
+        }
+    }
+
+    /// What its proofs cover and rest on, as the rest of a sentence about them. `None` if nothing is proved.
+    pub fn basis(&self) -> Option<String> {
+        self.properties.iter().find(|row| row.is_proved())?;
+        let values = match self.open.as_slice() {
+            _ if !self.arguments.is_empty() => format!(" with `{}`", listed(&self.arguments)),
+            [] => String::new(),
+            [only] => format!(" for all values of `{only}`"),
+            _ => " for all arguments".to_owned(),
+        };
+        let assumed: String = self.assumptions.iter().map(|it| format!(", assume `{it}`")).collect();
+        let solvers: String = self.solvers.iter().map(|it| format!(" and `{it}`")).collect();
+        Some(format!(
+            "cover runs without a fault{values}{assumed}, ignore the overflow of ints, and trust the translation and solver of \
+             `verdic`{solvers}"
+        ))
+    }
+
+    /// Why it is incomplete, as a sentence without its full stop.
+    pub fn why_stopped(&self) -> Option<&'static str> {
+        Some(match self.stopped? {
+            StopReason::Time => "the proof reached the time limit",
+            StopReason::Memory => "the proof reached the memory limit",
+            _ => "the proof was interrupted",
+        })
+    }
+
+    /// Makes everything inconclusive that is proved.
+    pub(super) fn withdraw_proofs(&mut self) {
+        let proved = self.properties.iter_mut().filter(|row| row.is_proved());
+        proved.for_each(|row| row.verdict = ProofVerdict::Inconclusive(None));
+        self.found.clear();
+        self.certified = None;
+    }
+
+    /// Notes that the work ended early. What was refused for lack of work is inconclusive.
+    pub(super) fn stop(&mut self, reason: StopReason) {
+        self.stopped = Some(reason);
+        self.refused.take_if(|(_, what)| what == TOO_MUCH_WORK);
+        for row in &mut self.properties {
+            if matches!(&row.verdict, ProofVerdict::Refused(_, what) if what == TOO_MUCH_WORK) {
+                row.verdict = ProofVerdict::Inconclusive(None);
+            }
+        }
+    }
+
+    /// Whether it proves or refutes something that another report of the same system does not.
+    pub(super) fn decides_more_than(&self, other: &Self) -> bool {
+        let is_decided =
+            |row: &&ProofRow| matches!(row.verdict, ProofVerdict::Proved | ProofVerdict::Violated);
+        let is_known = |row: &ProofRow| {
+            other.properties.iter().any(|it| it.name == row.name && it.verdict.name() == row.verdict.name())
+        };
+        !self.properties.iter().filter(is_decided).all(is_known)
+    }
+}
+
+/// The result for an invariant.
+#[derive(Clone, Debug)]
+pub struct ProofRow {
+    /// Its name.
+    pub name: SmolStr,
+    /// What was found.
+    pub verdict: ProofVerdict,
+}
+
+impl ProofRow {
+    pub(crate) fn is_proved(&self) -> bool {
+        matches!(self.verdict, ProofVerdict::Proved)
+    }
+
+    pub(crate) fn is_open(&self) -> bool {
+        matches!(self.verdict, ProofVerdict::Inconclusive(_))
+    }
+}
+
+/// See [`ProofRow`].
+#[derive(Clone, Debug)]
+pub enum ProofVerdict {
+    /// It holds in every world of every run without faults, for any number of nodes from 1 on.
+    Proved,
+    /// A run violates it.
+    Violated,
+    /// There is neither a proof nor a run that violates it. If known, a step that would violate it, from a world that may
+    /// not be reachable.
+    Inconclusive(Option<Box<Violation>>),
+    /// It uses something that cannot be translated, at this place.
+    Refused(Span, String),
+}
+
+impl ProofVerdict {
+    /// The word for it in reports.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::Proved => "proved",
+            Self::Violated => "violated",
+            Self::Inconclusive(_) => "inconclusive",
+            Self::Refused(..) => "refused",
+        }
+    }
+}
+
+impl From<Outcome> for ProofVerdict {
+    fn from(outcome: Outcome) -> Self {
+        match outcome {
+            Outcome::Proved => Self::Proved,
+            Outcome::Open(violation) => Self::Inconclusive(violation),
+            Outcome::Refused(refusal) => Self::Refused(refusal.span, refusal.what),
+        }
+    }
+}
+
+/// A run that violates an invariant, or that faults.
+#[derive(Clone, Debug)]
+pub struct Counterexample {
+    /// The result for the invariant, with the run.
+    pub row: Row,
+    /// The arguments of the instance.
+    pub arguments: NamedArguments,
+}
+
+/// Arguments as a check writes them.
+pub(crate) fn listed(arguments: &NamedArguments) -> String {
+    arguments.iter().map(|(name, value)| format!("{name}: {value}")).collect::<Vec<_>>().join(", ")
+}
