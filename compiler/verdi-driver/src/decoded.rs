@@ -1,4 +1,4 @@
-//! Reads logs as UTF-8 with line feeds, whichever editor or shell has saved them.
+//! Reads logs and traces as UTF-8 with line feeds, whichever editor or shell has saved them.
 
 use std::io::{self, BufRead, Read};
 
@@ -8,7 +8,7 @@ const CHUNK: usize = 1 << 16;
 /// Decodes a stream. UTF-16 is recognized by its byte-order mark, or by a first character in ASCII. The mark is
 /// removed, and CR and CRLF become LF. Bytes that are not UTF-8 are passed on: a crash may have cut a character.
 #[derive(Debug)]
-pub(crate) struct Decoded<R> {
+pub struct Decoded<R> {
     from: R,
     encoding: Option<Encoding>,
     /// Bytes that are read but not decoded yet.
@@ -39,7 +39,8 @@ impl Encoding {
 }
 
 impl<R: Read> Decoded<R> {
-    pub(crate) fn new(from: R) -> Self {
+    /// Decodes what a reader gives.
+    pub fn new(from: R) -> Self {
         Self { from, encoding: None, raw: Vec::new(), text: Vec::new(), consumed: 0, is_after_cr: false }
     }
 

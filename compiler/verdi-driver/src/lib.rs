@@ -26,7 +26,7 @@ mod check;
 pub mod commands;
 pub mod conformance;
 pub mod coverage;
-mod decoded;
+pub mod decoded;
 pub mod emission;
 pub mod histories;
 pub mod internal;

@@ -2,8 +2,9 @@
 
 use anyhow::{Context, bail};
 use std::fs::{self, File};
-use std::io::Read;
+use std::io::{ErrorKind, Read};
 use std::path::{Path, PathBuf};
+use verdi_driver::decoded::Decoded;
 use walkdir::{DirEntry, WalkDir};
 
 /// The most bytes of a trace from a pipe or a device, which may have no end.
@@ -88,21 +89,16 @@ pub(crate) fn protect<'p>(
 pub(crate) fn read_trace(path: &Path) -> anyhow::Result<String> {
     let name = path.display();
     let limit = if path.is_file() { u64::MAX } else { STREAM_BYTES_MAX };
-    let mut bytes = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(limit).read_to_end(&mut bytes));
-    if read.with_context(|| format!("cannot read `{name}`"))? as u64 == limit {
+    let mut file = File::open(path).with_context(|| format!("cannot read `{name}`"))?.take(limit);
+    let mut text = String::new();
+    let read = Decoded::new(&mut file).read_to_string(&mut text);
+    if file.limit() == 0 {
         bail!("`{name}` has not ended after {} MiB: write the trace to a file first", limit >> 20);
     }
-    let utf16 = |unit: fn([u8; 2]) -> u16| {
-        let (units, rest) = bytes.as_chunks();
-        let units: Vec<u16> = units.iter().copied().map(unit).collect();
-        String::from_utf16(&units).ok().filter(|_| rest.is_empty())
-    };
-    let text = match bytes.as_slice() {
-        [0xff, 0xfe, ..] => utf16(u16::from_le_bytes),
-        [0xfe, 0xff, ..] => utf16(u16::from_be_bytes),
-        _ => String::from_utf8(bytes).ok(),
-    };
-    let text = text.with_context(|| format!("`{name}` is not text in UTF-8 or UTF-16: save it as UTF-8"))?;
-    Ok(text.trim_start_matches('\u{feff}').to_owned())
+    match read {
+        Err(error) if error.kind() == ErrorKind::InvalidData => {
+            bail!("`{name}` is not text in UTF-8 or UTF-16: save it as UTF-8")
+        }
+        read => read.map(|_| text).with_context(|| format!("cannot read `{name}`")),
+    }
 }

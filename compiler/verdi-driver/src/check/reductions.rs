@@ -124,7 +124,8 @@ impl Reductions {
     /// Whether a search has left out worlds or steps, or has explored them in sets.
     pub(crate) fn were_used(&self, stats: &Stats) -> bool {
         let counts = [stats.dead_packets, stats.reduced, stats.sets];
-        counts != [0; 3] || stats.omitted > 0
+        counts != [0; 3]
+            || stats.omitted > 0
             || stats.skipped_futile
             || stats.had_head_start
             || self.collapse.leaves_out_rules()

@@ -16,7 +16,7 @@ use verdi_driver::{Session, generic};
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
 pub(crate) struct ProveArgs {
-    /// Files with systems and checks
+    /// Files with systems and checks, or folders of such files
     #[arg(required_unless_present = "generic", value_name = "FILE")]
     files: Vec<PathBuf>,
     /// Network to prove them under [default: those of the checks that expect no violation]
@@ -59,9 +59,10 @@ pub(crate) struct ProveArgs {
 }
 
 pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
+    let files = crate::files::programs(&args.files)?;
     let session = match &args.generic {
-        Some(transformer) => generic::load(&args.files, transformer)?,
-        None => Session::load(&Disk, &args.files),
+        Some(transformer) => generic::load(&files, transformer)?,
+        None => Session::load(&Disk, &files),
     };
     console.diagnostics(&session.files, &session.diagnostics);
     if session.has_errors() {
