@@ -243,7 +243,7 @@ export function ProofsPanel({ job, start, stop }: Pick<ResultsProps, 'job' | 'st
                 {property.violation ? (
                   <div class="induction">
                     <p class="quiet">
-                      This step would break it. No run to the first world is known. If there is none, an invariant that excludes it helps.
+                      This step would break it. No run to the world before it is known. If there is none, an invariant that excludes it helps.
                     </p>
                     <WorldLines title="Before" lines={property.violation.before} other={property.violation.after} />
                     <p class="arrow">{property.violation.step}</p>

@@ -51,7 +51,7 @@ fn a_proof_ends_at_its_memory_under_a_cap() {
 #[cfg(target_os = "linux")]
 #[ignore = "takes a while: tests/long runs it"]
 fn the_default_limit_of_a_proof_is_below_a_cap() {
-    ends_at_its_memory(1_200_000, "");
+    ends_at_its_memory(1_000_000, "");
 }
 
 #[test]
