@@ -5,7 +5,7 @@ mod step;
 pub(super) use step::step_chart;
 
 use super::canvas::{Canvas, Symbols};
-use super::trace_text::ascii_symbols;
+use super::trace_text::shown_line;
 use crate::trace::{Act, Event, Packet, Step, Trace};
 use std::collections::BTreeSet;
 use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
@@ -198,7 +198,7 @@ impl Chart<'_> {
         }
         let legend = self.legend();
         if !legend.is_empty() {
-            let line = ascii_symbols(legend.join(" · "), &self.style);
+            let line = shown_line(&legend.join(" · "), &self.style);
             for line in wrap(&line, self.style.width.saturating_sub(self.layout.gutter)) {
                 out.push_str(&format!("{blank}{}\n", self.style.paint(Paint::Faint, &line)));
             }
@@ -286,8 +286,7 @@ impl Chart<'_> {
             };
             let mut line = format!("{}{}", self.style.paint(Paint::Faint, &gutter), row.render(&self.style));
             if let Some(change) = changes.get(i).filter(|_| self.layout.margin > 0) {
-                let change =
-                    clip(&ascii_symbols(change.clone(), &self.style), self.layout.margin, self.style.ascii);
+                let change = clip(&shown_line(change, &self.style), self.layout.margin, self.style.ascii);
                 line.push_str(&format!("  {}", self.style.paint(Paint::Faint, &change)));
             }
             out.push_str(line.trim_end());

@@ -1,6 +1,6 @@
 //! Fault ladders as text and JSON.
 
-use super::trace_text::ascii_symbols;
+use super::trace_text::shown_line;
 use crate::check::ladder::RUNGS;
 use crate::report::{Cell, Ladder, LadderRow, Verdict};
 use serde_json::{Value as Json, json};
@@ -23,7 +23,7 @@ pub fn ladder_text(ladder: &Ladder, style: &Style) -> String {
     let bounded = bounded_text(ladder);
     let findings = rows.iter().filter(|row| !row.cells.is_empty()).map(finding);
     for line in bounded.into_iter().chain(findings).chain(ladder.notes.iter().cloned()) {
-        for (i, text) in wrap(&ascii_symbols(line, style), style.width.saturating_sub(6)).iter().enumerate() {
+        for (i, text) in wrap(&shown_line(&line, style), style.width.saturating_sub(6)).iter().enumerate() {
             out.push_str(&format!("  {}{text}\n", if i == 0 { "" } else { "    " }));
         }
     }

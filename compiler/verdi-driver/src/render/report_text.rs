@@ -1,7 +1,7 @@
 //! Results of checks and tests as text.
 
 use super::chart::chart;
-use super::trace_text::{ascii_symbols, trace_text};
+use super::trace_text::{shown_line, trace_text};
 use crate::numbers::grouped;
 use crate::options::SearchOrder;
 use crate::report::{CheckReport, Report, Row, TestOutcome, TestReport, Verdict, Work};
@@ -33,7 +33,7 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
         row_text(&mut out, report, row, longest, style);
     }
     let was_run = report.rows.iter().any(|row| row.kind.is_some()) || report.work.transitions > 0;
-    let work = if was_run { ascii_symbols(work_text(report, timed), style) } else { String::new() };
+    let work = if was_run { shown_line(&work_text(report, timed), style) } else { String::new() };
     for line in wrap(&work, style.width.saturating_sub(2)) {
         out.push_str(format!("  {}", style.paint(Paint::Faint, &line)).trim_end());
         out.push_str(if line.is_empty() { "" } else { "\n" });

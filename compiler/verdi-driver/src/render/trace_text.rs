@@ -14,7 +14,7 @@ pub fn trace_text(trace: &Trace, style: &Style) -> String {
     let trace = &*trace.visible();
     let mut out = String::new();
     let digits = trace.len().to_string().len().max(2);
-    let widths = trace.steps.iter().map(|step| width(&ascii_symbols(trace.headline(step), style)));
+    let widths = trace.steps.iter().map(|step| width(&shown_line(&trace.headline(step), style)));
     let longest = widths.filter(|&columns| columns <= style.width / 2).max().unwrap_or(0);
     let beside = (style.width >= BESIDE_FROM).then_some(longest);
     for (at, step) in trace.steps.iter().enumerate() {
@@ -39,7 +39,7 @@ fn step_text(
     beside: Option<usize>,
     style: &Style,
 ) {
-    let headline = ascii_symbols(trace.headline(step), style);
+    let headline = shown_line(&trace.headline(step), style);
     let room = style.width.saturating_sub(indent + beside.unwrap_or(0) + 5).max(16);
     let effects = effects(trace, step, room, style);
     let paint = headline_paint(step);
@@ -84,7 +84,7 @@ struct Effect {
 
 /// The effects of a step. Short ones are joined into one line.
 fn effects(trace: &Trace, step: &Step, room: usize, style: &Style) -> Vec<Effect> {
-    let all = trace.effects(step).into_iter().map(|text| ascii_symbols(text, style));
+    let all = trace.effects(step).into_iter().map(|text| shown_line(&text, style));
     let changes = step.changes.len();
     let mut out: Vec<Effect> = Vec::new();
     for (i, text) in all.enumerate() {
@@ -142,7 +142,7 @@ fn ending(out: &mut String, trace: &Trace, style: &Style) {
     let packets: Vec<String> = grouped(trace);
     let what = if packets.is_empty() { "nothing".to_owned() } else { packets.join("; ") };
     for (i, line) in
-        limited(wrap(&ascii_symbols(format!("in flight: {what}"), style), room.saturating_sub(2)), style)
+        limited(wrap(&shown_line(&format!("in flight: {what}"), style), room.saturating_sub(2)), style)
             .iter()
             .enumerate()
     {
@@ -165,9 +165,13 @@ fn grouped(trace: &Trace) -> Vec<String> {
         .collect()
 }
 
-/// Makes a line printable, and replaces the symbols that verdic itself writes if only ASCII can be shown.
+/// A line without colours, as the terminal can show it.
+pub(crate) fn shown_line(text: &str, style: &Style) -> String {
+    ascii_symbols(printable(text).into_owned(), style)
+}
+
+/// Replaces the symbols that verdic itself writes if only ASCII can be shown.
 pub(crate) fn ascii_symbols(text: String, style: &Style) -> String {
-    let text = printable(&text).into_owned();
     if !style.ascii {
         return text;
     }
