@@ -133,11 +133,21 @@ pub fn proofs_exit(reports: &[ProofReport]) -> Exit {
 /// The text of a file with the invariants that were found added to their systems.
 ///
 /// # Errors
-/// An invariant belongs to a system that has no text of its own.
+/// An invariant belongs to a system that has no text of its own, or holds for only some of its arguments.
 pub fn with_found(session: &Session, reports: &[ProofReport]) -> anyhow::Result<Vec<(String, String)>> {
     let mut files: Vec<(String, String)> = Vec::new();
     let mut systems: Vec<(&ProofReport, Vec<String>)> = Vec::new();
     for report in reports {
+        let has_other_arguments =
+            |other: &ProofReport| other.span == report.span && other.arguments != report.arguments;
+        if !report.found.is_empty() && !report.arguments.is_empty() && reports.iter().any(has_other_arguments)
+        {
+            anyhow::bail!(
+                "nothing was written, because the invariants that were found for `{}` may be false with its other arguments: \
+                 add them by hand, each after a condition on the parameters and `==>`",
+                report.subject()
+            );
+        }
         let new = || report.found.iter().cloned();
         match systems.iter_mut().find(|(known, _)| known.span == report.span) {
             Some((_, found)) => found.extend(new().filter(|text| !found.contains(text)).collect::<Vec<_>>()),

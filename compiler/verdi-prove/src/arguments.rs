@@ -21,12 +21,32 @@ impl Arguments {
         Self(params.map(|(param, given)| given.take().or_else(|| param.default.clone())).collect())
     }
 
-    /// The same without those that numbers of nodes depend on.
+    /// The same without those that numbers of nodes depend on, and without those that an alias computes from the same value as one of these.
     pub fn of(program: &Program, subject: &Subject) -> Self {
         let Self(all) = Self::all(program, subject);
         let sizes = program.system_of(subject).map(|system| sizes(program, &program.systems[system]));
-        let is_size = |position| sizes.as_ref().is_some_and(|sizes| sizes.contains(&position));
-        Self(all.into_iter().enumerate().map(|(position, it)| it.filter(|_| !is_size(position))).collect())
+        let sizes = sizes.unwrap_or_default();
+        // The arguments of an alias are copied with their places.
+        let places = |code: &Code| {
+            let mut places = Vec::new();
+            preorder_with_calls(program, [&code.body], |it| {
+                if let TreeNode::Expr(expr) = it {
+                    places.push(expr.span);
+                }
+            });
+            places
+        };
+        let of_sizes: Vec<_> =
+            sizes.iter().filter_map(|at| all.get(*at)?.as_ref()).flat_map(places).collect();
+        let is_fixed = |position, code: &Code| {
+            !sizes.contains(&position) && !places(code).iter().any(|place| of_sizes.contains(place))
+        };
+        Self(
+            all.into_iter()
+                .enumerate()
+                .map(|(position, it)| it.filter(|code| is_fixed(position, code)))
+                .collect(),
+        )
     }
 
     /// The argument for a parameter.

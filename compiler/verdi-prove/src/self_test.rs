@@ -19,6 +19,8 @@ const TRIES: usize = 24;
 /// The runs of an instance, and their length.
 const RUNS: usize = 6;
 const STEPS: usize = 48;
+/// The runs of an instance end once they have listed so many choices. An input with many fields has thousands in every world.
+const CHOICES_MAX: usize = 200_000;
 const PACKETS_MAX: u64 = 64;
 /// How likely a rule is in a run, compared with the others. One run floods the network, and another delivers everything at once.
 const WEIGHTS: [usize; 3] = [1, 6, 36];
@@ -66,8 +68,12 @@ pub struct Refutation {
 pub fn self_test(claimed: Claimed<'_>, stop: &dyn Fn() -> bool) -> Tested {
     let mut random = 1;
     for (check, machine) in claimed.instances(&mut random) {
+        let mut listed = 0;
         for _ in 0..RUNS {
-            let (choices, violated) = run(&machine, &mut random, stop);
+            if listed > CHOICES_MAX {
+                break;
+            }
+            let (choices, violated) = run(&machine, &mut random, &mut listed, stop);
             if let Some((property, fault)) = violated {
                 return Tested::Refuted(Box::new(Refutation { check, machine, property, choices, fault }));
             }
@@ -164,8 +170,13 @@ fn ints(system: &hir::System, values: &[i64]) -> Expr {
 /// An invariant that is false, or that faults.
 type Violated = (PropertyId, Option<Fault>);
 
-/// The steps of a random run, and the invariant that ends it.
-fn run(machine: &Machine, random: &mut u64, stop: &dyn Fn() -> bool) -> (Vec<Choice>, Option<Violated>) {
+/// The steps of a random run, and the invariant that ends it. `listed` counts the choices that were enabled.
+fn run(
+    machine: &Machine,
+    random: &mut u64,
+    listed: &mut usize,
+    stop: &dyn Fn() -> bool,
+) -> (Vec<Choice>, Option<Violated>) {
     let mut taken: Vec<Choice> = Vec::new();
     let Ok(mut world) = machine.initial() else { return (taken, None) };
     let rules = machine.program().network.rules.keys();
@@ -175,7 +186,8 @@ fn run(machine: &Machine, random: &mut u64, stop: &dyn Fn() -> bool) -> (Vec<Cho
     let mut enabled = machine.choices(&world).enabled;
     let mut found = violated(machine, &world);
     for _ in 0..STEPS {
-        if found.is_some() || stop() {
+        *listed += enabled.len();
+        if found.is_some() || *listed > CHOICES_MAX || stop() {
             break;
         }
         let again = taken.last().filter(|last| repeats && next(random, 6) > 0 && enabled.contains(last));

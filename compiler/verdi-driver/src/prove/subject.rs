@@ -68,7 +68,7 @@ impl<'a> Target<'a> {
 
     /// The same as a part of the proof of an `outer` target: for the arguments of its check if that one is.
     pub(super) fn within(self, program: &hir::Program, outer: &Target<'_>) -> Self {
-        let arguments = outer.variant.map(|_| Arguments::of(program, &self.check.subject));
+        let arguments = (!outer.arguments.is_empty()).then(|| Arguments::of(program, &self.check.subject));
         Self { arguments: arguments.unwrap_or_default(), variant: outer.variant, ..self }
     }
 

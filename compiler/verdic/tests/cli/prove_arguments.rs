@@ -93,3 +93,55 @@ fn a_proof_does_not_speak_for_a_check_without_nodes() {
         ended.out
     );
 }
+
+#[test]
+fn an_argument_that_an_alias_computes_from_a_number_of_nodes_stays_open() {
+    let program = "system T(n: int, last: int) {
+          node W[n] { state leads: bool = self.index < last }
+          invariant one: forall a in W, b in W: a.leads && b.leads ==> a == b
+        }
+        system AllButOne(n: int) = T(n: n, last: n - 1)
+        check \"two\" AllButOne(n: 2) { under async; holds one }";
+    let ended = run("prove", program, &["--json"]);
+    assert!(ended.code != 0 && verdicts(&ended.json()) != ["one proved"], "{}", ended.out);
+}
+
+#[test]
+fn an_alias_with_type_parameters_is_not_proved_for_the_defaults_of_its_subject() {
+    let program = "system T(fixed: bool = true) {
+          node A { input Go; state x: int = 0; on input Go when !fixed { x := x + 1 } }
+          invariant low: A.x < 60
+        }
+        system Broken<K>(k: K) = seq_num(T(fixed: false))
+        check \"broken\" Broken(1) { under busy; bound input <= 61; holds low }
+        check \"fixed\" seq_num(T(fixed: true)) { under busy; bound input <= 1; holds low }";
+    let ended = run("prove", program, &["--json", "--time", "20"]);
+    let is_proved_for_all = |proof: &serde_json::Value| {
+        proof["arguments"] == json!({}) && proof["properties"][0]["verdict"] == "proved"
+    };
+    assert!(
+        ended.code != 0
+            && !ended.json()["proofs"].as_array().expect("it is a list").iter().any(is_proved_for_all),
+        "{}",
+        ended.out
+    );
+}
+
+#[test]
+fn invariants_for_some_arguments_are_not_written_for_all() {
+    let text = "system T(mode: int) {
+          node A {
+            input Go
+            state x: bool = false
+            state y: bool = false
+            state bad: bool = false
+            on input Go { x := x || mode == 1; y := y || mode == 2; bad := bad || mode == 3 || x && y }
+          }
+          invariant good: !A.bad
+        }
+        check \"one\" T(mode: 1) { under async }
+        check \"two\" T(mode: 2) { under async }";
+    let folder = Folder::new();
+    let ended = verdic(&["prove", &folder.file("t.verdi", text), "--write"]);
+    assert_eq!((ended.code, folder.read("t.verdi").as_str()), (2, text), "{}{}", ended.out, ended.err);
+}
