@@ -269,7 +269,25 @@ impl<'a> CallBuilder<'a> {
             return if open.is_drain { Err(output::unanswered_drain(entry)) } else { Ok(()) };
         }
         self.calls.all[call].returned = Some(self.moment - 1);
-        if entry.kind == Kind::Ok { self.answer(call, open, entry) } else { self.failure(call, open, entry) }
+        self.late_key(call, open, entry)?;
+        let has_answer =
+            entry.kind == Kind::Ok || !entry.has_reason && matches!(entry.payload, Payload::Json(Some(_)));
+        if has_answer { self.answer(call, open, entry) } else { self.failure(call, open, entry) }
+    }
+
+    /// Drops a key that only the end of an operation has, unless it repeats a part of the invocation.
+    fn late_key(&mut self, call: usize, open: &Open, entry: &Entry) -> CallResult<()> {
+        match (&entry.key, &open.entry.payload) {
+            (Some(key), Payload::Term { value: Some(Term::List(parts)), .. }) if parts.contains(key) => {
+                Ok(())
+            }
+            (Some(key), _)
+                if open.entry.key.is_none() && !self.is_field_of(key, &self.calls.all[call].input) =>
+            {
+                self.losses.unused(key, entry)
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Reads a `fail`: an answer of the machine, or an error that prevented the operation.

@@ -46,7 +46,7 @@ impl CallBuilder<'_> {
             }
         }
         let value = if is_unused { &Term::Nil } else { value };
-        let fields = fields(program, &inputs[tag], key, value);
+        let fields = fields(program, &inputs[tag], self.possible[tag].has_fields, key, value);
         let fields = fields.map_err(|label| self.no_such_input(entry, label))?;
         for ((term, value), (label, _)) in fields.iter().zip(&inputs[tag].fields) {
             self.note_spelling(label, term, value, entry)?;
@@ -83,14 +83,17 @@ impl CallBuilder<'_> {
         let input = json.ok_or_else(|| "this entry has neither an `input` nor an `f`".to_owned());
         let input = input.and_then(|json| self.json(self.program.special.input, json));
         let input = input.map_err(|label| self.no_such_input(entry, label))?;
-        if let Some(key) = &entry.key {
-            let ctor = &ctors(self.program, self.program.special.input)[input.tag() as usize];
-            let mut fields = ctor.fields.iter().zip(input.fields());
-            if !fields.any(|((_, ty), field)| key.field(self.program, *ty).as_ref() == Ok(field)) {
-                self.losses.unused(key, entry)?;
-            }
+        if let Some(key) = entry.key.as_ref().filter(|key| !self.is_field_of(key, &input)) {
+            self.losses.unused(key, entry)?;
         }
         Ok(input)
+    }
+
+    /// Whether a term represents one of the fields of an input.
+    pub(super) fn is_field_of(&self, term: &Term, input: &Value) -> bool {
+        let ctor = &ctors(self.program, self.program.special.input)[input.tag() as usize];
+        let mut fields = ctor.fields.iter().zip(input.fields());
+        fields.any(|((_, ty), field)| term.field(self.program, *ty).as_ref() == Ok(field))
     }
 
     /// The input or output that JSON represents, with all of its keys.
@@ -148,11 +151,12 @@ impl<'a> Shape<'a> {
 }
 
 /// The fields of an input, with their terms. They are the key, if the entry has one, followed by the value as a whole or
-/// by its parts. The last part may be a list of further parts: `[key [from to]]`. A part that is `nil` may stand for the
-/// answer, or for no value.
+/// by its parts. The last part may be a list of further parts: `[key [from to]]`. A part that is `nil` may stand for no
+/// value, or for the answer if that `has_fields`.
 fn fields<'t>(
     program: &Program,
     ctor: &Ctor,
+    has_fields: bool,
     key: Option<&'t Term>,
     value: &'t Term,
 ) -> Result<Vec<(&'t Term, Value)>, String> {
@@ -161,7 +165,7 @@ fn fields<'t>(
         Term::List(terms) => terms.iter().collect(),
         term => vec![term],
     };
-    let known = Some(parts.iter().copied().filter(|term| **term != Term::Nil).collect());
+    let known = has_fields.then(|| parts.iter().copied().filter(|term| **term != Term::Nil).collect());
     let flat = match parts.split_last() {
         Some((Term::List(last), before)) => Some(before.iter().copied().chain(last).collect()),
         _ => None,

@@ -24,6 +24,15 @@ impl CallBuilder<'_> {
             _ => return self.without_output(call, open, entry, &strays),
         };
         let possible = &self.possible[tag as usize];
+        let may_deny = |(_, value): &(String, Term)| possible.can_fail && *value == Term::Bool(false);
+        if strays.iter().any(|stray| is_output(self.program, stray) || may_deny(stray)) {
+            return Err(Box::new(self.unrecorded(
+                tag,
+                entry,
+                &strays,
+                "this may have its answer beside its `value`",
+            )));
+        }
         if value.is_none()
             && possible.has_fields
             && (possible.is_known && !strays.is_empty() || open.is_drain)
@@ -41,7 +50,9 @@ impl CallBuilder<'_> {
         let has_place =
             possible.has_fields && matches!(asked, Term::List(terms) if terms.contains(&Term::Nil));
         let is_echo = *asked != Term::Nil && asked == value && !has_place && !open.has_answer;
-        let is_blank = *value == Term::Nil && (!has_value || !possible.has_fields || !strays.is_empty());
+        let may_answer = |(_, value): &&(String, Term)| !self.outputs_for(tag, value).is_empty();
+        let is_blank =
+            *value == Term::Nil && (!has_value || !possible.has_fields || strays.iter().any(may_answer));
         if possible.is_certain() && (is_echo || is_blank || only_confirms(asked, value)) {
             self.calls.all[call].answer = Answer::Done;
             return Ok(());
@@ -51,9 +62,14 @@ impl CallBuilder<'_> {
         if is_echo || is_blank {
             let label =
                 if is_echo { "this only repeats the input" } else { "this has no answer as its `value`" };
+            let may_be_empty =
+                is_blank && has_value && possible.done.iter().any(|tag| empty(self.program, *tag).is_some());
             self.silent(call, entry, &strays, label);
-            self.calls.all[call].answer =
-                if fitting.len() == 1 { Answer::OneOf(fitting) } else { Answer::Done };
+            self.calls.all[call].answer = match fitting.len() {
+                0 if may_be_empty => self.one_of(tag, fitting, &new, entry)?,
+                1 => Answer::OneOf(fitting),
+                _ => Answer::Done,
+            };
             return Ok(());
         }
         self.answered.insert(tag);
@@ -96,13 +112,9 @@ impl CallBuilder<'_> {
             Payload::Json(_) => "this has no `output`",
             Payload::Term { .. } => "this has no `f` for its `value`",
         };
-        let is_output = |(_, value): &&(String, Term)| match value {
-            Term::Map(pairs) => pairs.iter().any(|(name, _)| named(self.program, name).is_some()),
-            name => named(self.program, name).is_some(),
-        };
         let has_value =
             matches!(&entry.payload, Payload::Term { value: Some(value), .. } if *value != Term::Nil);
-        if open.is_drain || has_value || strays.iter().any(is_output) {
+        if open.is_drain || has_value || strays.iter().any(|stray| is_output(self.program, stray)) {
             return Err(Box::new(self.unrecorded(tag, entry, strays, label)));
         }
         if is_certain {
@@ -233,6 +245,15 @@ pub(super) fn unanswered_drain(entry: &Entry) -> Box<Diagnostic> {
 /// The unknown keys of an `ok` that its invocation does not have with the same value. One of them may hold the answer.
 fn strays<'e>(invoked: &Entry, entry: &'e Entry) -> Vec<&'e (String, Term)> {
     entry.unknown.iter().filter(|pair| !invoked.unknown.contains(pair)).collect()
+}
+
+/// Whether an unknown key is called `output`, or has the name of one.
+fn is_output(program: &Program, (key, value): &(String, Term)) -> bool {
+    key == "output"
+        || match value {
+            Term::Map(pairs) => pairs.iter().any(|(name, _)| named(program, name).is_some()),
+            name => named(program, name).is_some(),
+        }
 }
 
 /// Whether a value only says that the operation succeeded, or repeats a part of its input.

@@ -43,7 +43,7 @@ pub(super) fn entry(term: Term, payload: Option<Payload>, span: Span) -> Result<
         None => Payload::Term { function: pairs.name("f")?, value: pairs.take("value") },
     };
     let (key, has_reason) = (pairs.given("key"), pairs.given("error").is_some());
-    let index = pairs.given("index").and_then(|index| index.whole());
+    let index = pairs.given("index").and_then(|index| index.whole().or_else(|| index.name()?.parse().ok()));
     let time = TIMES.iter().find_map(|field| Time::of(&pairs.given(field)?));
     let unknown = pairs.0.into_iter().filter(|(_, value)| *value != Term::Nil);
     let unknown = unknown.map(|(key, value)| (key.name().unwrap_or_else(|| key.show()), value)).collect();

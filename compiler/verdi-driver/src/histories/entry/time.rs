@@ -9,7 +9,7 @@ pub(in crate::histories) struct Time(i128);
 const BILLION: i128 = 1_000_000_000;
 
 impl Time {
-    /// The time that a number or a date stands for.
+    /// The time that a number, a date or a time of day stands for.
     pub(super) fn of(term: &Term) -> Option<Self> {
         let whole = |n: i64| Self(i128::from(n) * BILLION);
         let fraction = |n: f64| Self((n * BILLION as f64) as i128);
@@ -17,7 +17,7 @@ impl Time {
             Term::Int(n) => Some(whole(*n)),
             Term::Number(text) | Term::Text(text) => {
                 let number = text.parse().ok().map(whole).or_else(|| text.parse().ok().map(fraction));
-                number.or_else(|| Self::in_text(text))
+                number.or_else(|| Self::in_text(text)).or_else(|| Self::date(&format!("2000-01-01 {text}")))
             }
             _ => None,
         }

@@ -244,3 +244,47 @@ fn a_drain_is_a_row_of_dequeues() {
     assert_code(&drains("[1]", "[2]"), "Queue", 1);
     assert_refused(&format!("{filled}0 :invoke :drain nil\n0 :info :drain nil\n"), "Queue", &["V0744"]);
 }
+
+/// Operations of one process, each as its `f` and the further pairs of its invocation and of its `ok`.
+fn edn(operations: &[(&str, &str, &str)]) -> String {
+    let entries = operations.iter().map(|(f, asked, answer)| {
+        format!("{{:process 0 :type :invoke :f :{f} {asked}}}\n{{:process 0 :type :ok :f :{f} {answer}}}\n")
+    });
+    entries.collect()
+}
+
+#[test]
+fn nothing_beside_the_value_of_an_ok_is_lost() {
+    let write = ("write", ":value 1", ":value 1");
+    for beside in [":output :Failed", ":result :failed", ":result false"] {
+        let cas = ("cas", ":value [1 2]", &*format!(":value [1 2] {beside}"));
+        assert_refused(&edn(&[write, cas]), "Register", &["V0744"]);
+    }
+    let reads = [("read", "", ":value nil :output 5"), write, ("read", "", ":value 1")];
+    assert_refused(&edn(&reads), "Register", &["V0744", "`output`"]);
+    assert_refused(&edn(&[("acquire", "", ":key :a"), ("release", "", ":key :b")]), "Lock", &["V0744"]);
+    assert_refused(&log(&[":write [1 nil]", ":read [2 nil] -> [2 1]"]), "Register", &[]);
+    let failed = r#"{"process": 0, "type": "invoke", "input": {"Write": {"value": 1}}} {"process": 0, "type": "ok"}
+        {"process": 0, "type": "invoke", "input": {"Cas": {"from": 1, "to": 2}}}
+        {"process": 0, "type": "fail", "output": "Failed"}"#;
+    assert_code(failed, "Register", 1);
+}
+
+#[test]
+fn the_node_of_an_ok_is_no_answer() {
+    assert_code(&edn(&[("read", "", r#":value nil :node "n1""#)]), "Register", 0);
+    let (missing, found) = (r#":value nil :node "n1""#, r#":value "x" :node "n1""#);
+    let (get, put) = (r#":key "a""#, ("put", r#":key "a" :value "x""#, found));
+    assert_code(&edn(&[("get", get, missing), put, ("get", get, found)]), "KV", 0);
+    assert_code(&edn(&[put, ("get", get, found), ("get", get, missing)]), "KV", 1);
+}
+
+#[test]
+fn times_of_day_and_indexes_in_quotes_show_that_logs_were_joined() {
+    for before in [":time \"10:00:0", ":index \""] {
+        let [first, second, third, fourth] = [(1, "1"), (2, "1"), (3, "nil"), (4, "nil")]
+            .map(|(at, value)| format!(":value {value} {before}{at}\""));
+        let joined = edn(&[("read", &third, &fourth), ("write", &first, &second)]);
+        assert_refused(&joined, "Register", &["runs backwards"]);
+    }
+}
