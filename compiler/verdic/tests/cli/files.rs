@@ -150,3 +150,19 @@ fn emit_replaces_only_what_it_wrote() {
     assert_eq!(emit().code, 0);
     assert!(folder.read("door/src/lib.rs").contains("mod motor"));
 }
+
+#[test]
+fn emit_adopts_the_recorded_runs_of_a_crate_without_a_list() {
+    let folder = Folder::new();
+    let (file, out) = (folder.file("door.verdi", DOOR), folder.path("door"));
+    let emit = || verdic(&["emit", &file, "--out", &out, "--runtime", "."]).code;
+    assert_eq!(emit(), 0);
+    std::fs::remove_file(folder.path("door/.verdic-emit")).expect("it was written");
+    std::fs::create_dir_all(folder.path("door/tests/bug")).expect("the folder can be written to");
+    for name in ["bug/door.jsonl", "bug.rs", "mine.rs"] {
+        folder.file(&format!("door/tests/{name}"), "");
+    }
+    assert_eq!(emit(), 0);
+    let list = folder.read("door/.verdic-emit");
+    assert!(list.contains("tests/bug.rs\ntests/bug/door.jsonl\n") && !list.contains("mine"), "{list}");
+}

@@ -5,6 +5,7 @@ use anyhow::bail;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
+use walkdir::WalkDir;
 
 /// The name of the list within the crate.
 pub(super) const NAME: &str = ".verdic-emit";
@@ -38,9 +39,28 @@ pub(super) fn updated(folder: &Path, files: &Files, own: &[String]) -> anyhow::R
             foreign[..foreign.len().min(NAMED_MAX)].join(", ")
         );
     }
+    let adopted = if list.is_none() && is_emitted(folder) { recorded_runs(folder) } else { Vec::new() };
+    ours.extend(adopted.iter().map(String::as_str));
     ours.extend(files.iter().map(|(name, _)| name.as_str()));
     ours.retain(|name| !own.iter().any(|own| own == name));
     Ok(std::iter::once(HEAD).chain(ours).map(|line| format!("{line}\n")).collect())
+}
+
+/// The files that `--test` has written to a crate without a list: `tests/RUN/NODE.jsonl`, and `tests/RUN.rs` for these.
+fn recorded_runs(folder: &Path) -> Vec<String> {
+    let files = |script: walkdir::DirEntry| {
+        let node = script.file_name().to_str().filter(|name| name.ends_with(".jsonl"))?;
+        let run = script.path().parent()?.file_name()?.to_str()?;
+        Some([format!("tests/{run}/{node}"), format!("tests/{run}.rs")])
+    };
+    WalkDir::new(folder.join("tests"))
+        .min_depth(2)
+        .max_depth(2)
+        .into_iter()
+        .flatten()
+        .filter_map(files)
+        .flatten()
+        .collect()
 }
 
 /// Whether a folder without a list has an emitted crate. Earlier versions of verdic wrote no list.
