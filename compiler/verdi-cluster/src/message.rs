@@ -106,6 +106,7 @@ impl SharedOptions {
         Options {
             count_all: self.count_all,
             background: self.background.into_iter().map(PropertyId::from_u32).collect(),
+            has_provisos: !self.symmetric.is_empty(),
             symmetric: self.symmetric,
             interchangeable: self.interchangeable,
             ..limits

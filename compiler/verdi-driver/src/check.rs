@@ -31,11 +31,13 @@ use prepare::{Prepared, prepare};
 use reductions::Reductions;
 use search::{SearchResult, SearchTarget};
 use std::sync::Arc;
+use std::time::Instant;
 use unbounded::endless_rules;
 use verdi_core::{Expect, Program, PropertyId, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Coverage, StopReason};
 use verdi_hir::{hir, lower};
+use verdi_machine::resident_bytes;
 use verdict::{PropertyVerdict, limits, stop_reason, verdict_of};
 
 /// The report of a check, and the program that was searched.
@@ -78,7 +80,12 @@ pub(crate) fn run(
         Ok(reductions) => reductions,
         Err(unsound) => return Ok(Err(unsound)),
     };
-    for rule in endless_rules(reductions.searched(&program)) {
+    let is_at_limit = || {
+        options.until.is_some_and(|until| Instant::now() > until)
+            || options.memory.is_some_and(|memory| resident_bytes() > memory / 2)
+            || reporter.stop()
+    };
+    for rule in endless_rules(reductions.searched(&program), &is_at_limit) {
         reporter.warn(&session.files, unbounded_warning(&program, rule, check));
     }
     let refinements: Vec<_> = lowered

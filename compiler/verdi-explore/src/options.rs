@@ -61,6 +61,8 @@ pub struct Options {
     /// Groups of interchangeable nodes: the fast search treats worlds that differ only by swapping them as one. If it
     /// notices that they are not, it stops with [`StopReason::Asymmetry`](crate::StopReason::Asymmetry).
     pub symmetric: Vec<Vec<u32>>,
+    /// Whether a property may fault in only some orders of these nodes. Then each of its evaluations is repeated under renamings.
+    pub has_provisos: bool,
     /// Groups of interchangeable nodes that a large search may use in this way without being asked. It counts all worlds and steps, also
     /// those that it leaves out.
     pub interchangeable: Vec<Vec<u32>>,
@@ -106,6 +108,7 @@ impl Default for Options {
             report_interval: REPORT_INTERVAL,
             workers: 1,
             symmetric: Vec::new(),
+            has_provisos: false,
             interchangeable: Vec::new(),
             small_groups: Vec::new(),
             large_from: 20_000,

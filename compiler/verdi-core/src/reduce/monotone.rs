@@ -329,6 +329,8 @@ impl<'a> Walk<'_, 'a> {
         let first = all.first().map_or(Change::Equal, |known| known.change);
         let equal = if same { Change::Equal } else { Change::Unknown };
         let change = match value {
+            // That mark also says that a local was not assigned.
+            Rvalue::Use(_) if first == Change::OtherRounds => Change::Unknown,
             Rvalue::Use(_) => return all[0],
             Rvalue::Packets | Rvalue::DistinctPackets => Change::MorePackets,
             Rvalue::Heads => Change::Unknown,

@@ -36,6 +36,12 @@ pub(crate) fn case(network: &str, rules: &str, clauses: &str, invariant: &str) -
              }}
              true
            }}
+           fn has_two(): bool {{
+             var one = false
+             var two = false
+             for _ in packets {{ two := one; one := true }}
+             two
+           }}
            fn all_calm(): bool {{
              for n in N {{
                for p in packets {{
@@ -127,6 +133,7 @@ fn properties_that_count_packets_are_refused() {
         "packets.len() != 1",
         "begins_calm()",
         "last_is_calm()",
+        "has_two() || N[0].x > 0",
         "count(p in packets if p.body == B) != 1",
         "exists p in packets: p.body == A",
         "packets.is_empty() ==> N[0].x == 0",

@@ -46,6 +46,7 @@ impl Text<'_> {
                  on message Tell(who) {{ n := if who == self {{ 1 }} else {{ 2 }} }}
                }}
                fn among(c: Client, all: List<Client>): bool {{ exists x in all: x == c }}
+               fn pair(a: Client, b: Client): (int, Client, Client) {{ (0, a, b) }}
                fn leading(all: List<Client>): Option<Client> {{ all.first() }}
                invariant p: {invariant}
              }}
@@ -116,6 +117,7 @@ fn handlers_that_are_symmetric() {
         "if among(c, Client) { total := 1 }",
         "for x in Client { note(x) }",
         "for x in seen { total := 1 }",
+        "total := map[pair(x, c): 1 for x in Client].len()",
         "let xs = [x for x in Client if x in seen]; for x in xs ++ xs { send Tell(x) to x }",
         "seen := set[x for x in Client, y in seen if x != y]",
         "for x in seen { for y in Client { seen.remove(y) } }",
@@ -173,6 +175,11 @@ fn handlers_that_distinguish_nodes() {
             "var m = votes; for x in seen { m := map[x: 1] }; for x in seen { if x in m { send Tell(x) to x }; m[x] := 2 }",
             "seen",
             "sees what others did",
+        ),
+        (
+            "let m = map[(if x in seen { pair(x, c) } else { pair(c, x) }): x for x in Client]; one := m.get(pair(c, c))",
+            "map[(",
+            "the last wins",
         ),
         ("for x in Client { remember(x) }", "Client", "the order is kept"),
         ("for x in Client { assert x in seen; if x == c { return } }", "assert", "may fail"),

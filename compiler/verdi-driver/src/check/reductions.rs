@@ -106,6 +106,11 @@ impl Reductions {
         self.symmetry.groups()
     }
 
+    /// Whether a property may fault in only some orders of these nodes.
+    pub(crate) fn has_provisos(&self) -> bool {
+        self.symmetry.has_provisos()
+    }
+
     /// The groups of interchangeable nodes that a large search uses without being asked.
     pub(crate) fn interchangeable(&self) -> Vec<Vec<u32>> {
         self.symmetry.interchangeable()

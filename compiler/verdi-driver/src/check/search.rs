@@ -64,6 +64,7 @@ pub(crate) fn run(
         // The search ends when all properties that the check names are decided.
         background: implicit.into_iter().collect(),
         symmetric: reductions.symmetric(),
+        has_provisos: reductions.has_provisos(),
         interchangeable: reductions.interchangeable(),
         small_groups: reductions.small_groups(),
         influences: reductions.influences(),

@@ -54,6 +54,16 @@ impl Doubt {
         }
     }
 
+    /// Which flags a command needs to resume the next search.
+    fn resume_note(self, options: &CheckOptions) -> String {
+        let others = match self {
+            Self::Symmetry(_) if options.reduce => ", and `--collapse auto` in place of `--reduce`",
+            Self::Symmetry(_) => "",
+            Self::Missed => ", and no other reduction",
+        };
+        format!("to resume it, use `--symmetry off`{others}")
+    }
+
     fn note(self) -> String {
         let again = "so the search began again with `--symmetry off`";
         match self {
@@ -87,15 +97,17 @@ pub(crate) fn search(
     let doubt = match result.outcome.coverage {
         Coverage::Stopped(StopReason::Asymmetry(asymmetry)) => Doubt::Symmetry(asymmetry),
         Coverage::Complete(_) if is_reduced && has_missed(&program, &result.outcome, options) => {
-            Doubt::Missed
+            if reductions.has_provisos() { Doubt::Symmetry(Asymmetry::Faults) } else { Doubt::Missed }
         }
         _ => return Ok(result),
     };
+    let resume_note = options.checkpoint.is_some().then(|| doubt.resume_note(options));
     let options = &doubt.fallback(options);
     let fewer = Reductions::of(&program, options, target.check.span)
         .unwrap_or_else(|_| unreachable!("the first search had all of these reductions"));
     let mut result = search(program, &fewer, target, options, reporter)?;
     result.notes.insert(0, doubt.note());
+    result.notes.extend(resume_note.filter(|_| matches!(result.outcome.coverage, Coverage::Stopped(_))));
     Ok(result)
 }
 
@@ -164,7 +176,7 @@ mod tests {
 
     #[test]
     fn a_search_that_misses_what_a_random_run_finds_begins_again() {
-        // The first property reads packets that the search takes out of flight.
+        // Leaving out drops replaces the program, here by one with another property.
         let result = with_wrong_reductions(
             "system Pings {
                message Ping
@@ -177,8 +189,8 @@ mod tests {
                invariant quiet: packets.is_empty()
                invariant few: Sender.sent < 3
              }
-             check \"reads packets\" Pings { under async; holds quiet }
-             check \"does not\" Pings { under async; holds few }",
+             check \"reads packets\" Pings { under flaky; holds quiet }
+             check \"does not\" Pings { under flaky; holds few }",
         );
         assert_eq!(steps_to_violation(&result), 1);
         assert_eq!(result.notes[0], Doubt::Missed.note());

@@ -2,18 +2,19 @@
 //! memory.
 
 use super::rules::fires;
+use crate::coverage::RecordingEngine;
 use indexmap::IndexMap;
 use std::sync::Arc;
 use verdi_core::{Block, Fire, PacketStore, Program, Rule, RuleId, StmtKind};
-use verdi_interp::Interp;
 use verdi_machine::{Choice, Fired, Footprint, Machine, Model, PacketMove, World};
 
-/// In so many worlds near the first one, a firing is looked for that can be repeated for ever.
+/// In so many worlds near the first one, a firing is looked for that can be repeated for ever, by running so many statements.
 const WORLDS_MAX: usize = 1_000;
+const STATEMENTS_MAX: u64 = 400_000;
 
 /// Rules that certainly make the number of worlds infinite: in some world, they only add packets, and nothing that counts packets can
-/// stop them.
-pub(super) fn endless_rules(program: &Arc<Program>) -> Vec<RuleId> {
+/// stop them. Others may have been missed, above all if `stop` became true.
+pub(super) fn endless_rules(program: &Arc<Program>, stop: &dyn Fn() -> bool) -> Vec<RuleId> {
     let reads_packets = |func| Footprint::of(program, func).reads_packets;
     let mut candidates = unbounded_rules(program);
     candidates.retain(|id| {
@@ -25,17 +26,21 @@ pub(super) fn endless_rules(program: &Arc<Program>) -> Vec<RuleId> {
     if candidates.is_empty() {
         return candidates;
     }
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
+    let engine = Arc::new(RecordingEngine::brief(Arc::clone(program), STATEMENTS_MAX));
+    let machine = Machine::new(Arc::clone(&engine));
     let mut worlds: IndexMap<_, World> =
         machine.initial().into_iter().map(|world| (machine.key(&world), world)).collect();
     let mut endless = Vec::new();
-    for at in 0..WORLDS_MAX {
+    'worlds: for at in 0..WORLDS_MAX {
         let Some((_, world)) = worlds.get_index(at).filter(|_| !candidates.is_empty()) else { break };
         let world = world.clone();
         if machine.expandable(&world) != Ok(true) {
             continue;
         }
         for choice in machine.choices(&world).enabled {
+            if engine.statements_left().is_none() || stop() {
+                break 'worlds;
+            }
             if candidates.contains(&choice.rule) && only_adds_packets(&machine, &world, &choice) {
                 candidates.retain(|rule| *rule != choice.rule);
                 endless.push(choice.rule);

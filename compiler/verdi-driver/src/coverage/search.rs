@@ -72,7 +72,7 @@ pub fn record(
         if engine.statements_left().is_none() || asks && is_enough(&engine.counts()) {
             Go::Stop
         } else {
-            Go::On
+            progress(stats)
         }
     });
     let (counts, left) = (engine.counts(), engine.statements_left());
@@ -121,13 +121,14 @@ pub(crate) fn record_checks(
         let time = options.time.map(|time| time.saturating_sub(work.elapsed).max(GRACE));
         let search_options = Options {
             background: implicit_no_fault(&program, check).into_iter().collect(),
-            // Without `--coverage`, the search is short, and warnings must not depend on the time.
-            until: time.filter(|_| is_requested).map(|time| Instant::now() + time),
+            until: time.map(|time| Instant::now() + time),
             ..explore_options(options)
         };
-        let is_interrupted = is_requested && reporter.stop();
+        let is_interrupted = reporter.stop();
         let mut progress = |stats: &Stats| {
-            reporter.progress(&format!("{}: coverage", check.title), stats);
+            if is_requested {
+                reporter.progress(&format!("{}: coverage", check.title), stats);
+            }
             if reporter.stop() { Go::Stop } else { Go::On }
         };
         let is_enough = &|counts: &Counts| rules_out_warnings(&collector, &program, counts);

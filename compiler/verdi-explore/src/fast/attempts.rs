@@ -73,7 +73,7 @@ fn search_without_dead_packets(
     };
     let options = &Options { interchangeable, ..given.clone() };
     let groups = options.groups();
-    let guard = SymmetryGuard::new(model, groups);
+    let guard = SymmetryGuard::new(model, groups, options);
     let memo = Memo::guarded(&guard, options);
     let all_packets = Options {
         symmetric: groups.to_vec(),
@@ -137,7 +137,7 @@ fn search_interchangeable(
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> Result<SearchResult, CheckpointError> {
-    let guard = SymmetryGuard::new(model, plan.options.groups());
+    let guard = SymmetryGuard::new(model, plan.options.groups(), plan.options);
     let memo = Memo::guarded(&guard, plan.options);
     if let Some(result) = search_columns(&memo, plan, progress, checkpoints)? {
         return Ok(result);
@@ -181,7 +181,7 @@ fn search_as_requested(
     checkpoints: &mut Checkpoints,
     mut saved: Option<SavedSearch>,
 ) -> Result<SearchResult, CheckpointError> {
-    let (shape, guard) = (model.shape(), SymmetryGuard::new(model, &plan.options.symmetric));
+    let (shape, guard) = (model.shape(), SymmetryGuard::new(model, &plan.options.symmetric, plan.options));
     let memo = match may_be_led(shape, plan.options) {
         true => Memo::with_local_steps(model, plan.options),
         false => Memo::guarded(&guard, plan.options),

@@ -153,7 +153,7 @@ fn search(
         ..options.with_all_steps()
     };
     let done = |tally: &_| options.is_done(model.shape(), tally);
-    let guard = SymmetryGuard::new(model, options.groups());
+    let guard = SymmetryGuard::new(model, options.groups(), options);
     let (memo, plan) = (Memo::guarded(&guard, options), plan_of(model, options, &done));
     let place = (peers.index(), peers.count());
     let mut ways = flat::ways(options, options.groups());

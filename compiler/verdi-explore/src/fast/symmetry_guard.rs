@@ -9,7 +9,7 @@
 mod compare;
 mod renamings;
 
-use crate::Asymmetry;
+use crate::{Asymmetry, Options};
 use compare::Comparison;
 use renamings::{Renaming, renamings};
 use std::sync::OnceLock;
@@ -37,6 +37,8 @@ const KINDS: usize = 1 << 16;
 pub(super) struct SymmetryGuard<'m> {
     model: &'m dyn IndexedModel,
     renamings: Vec<Renaming>,
+    /// See [`Options::has_provisos`].
+    has_provisos: bool,
     /// How many questions were asked: for enabled firings, for their effects, for traces, for world rules, and for each predicate.
     firings: AtomicU64,
     updates: AtomicU64,
@@ -50,10 +52,11 @@ pub(super) struct SymmetryGuard<'m> {
 
 impl<'m> SymmetryGuard<'m> {
     /// A guard for groups of nodes that are said to be interchangeable.
-    pub(super) fn new(model: &'m dyn IndexedModel, groups: &[Vec<u32>]) -> Self {
+    pub(super) fn new(model: &'m dyn IndexedModel, groups: &[Vec<u32>], options: &Options) -> Self {
         Self {
             model,
             renamings: renamings(model.shape().kinds.len(), groups),
+            has_provisos: options.has_provisos,
             firings: AtomicU64::new(0),
             updates: AtomicU64::new(0),
             traces: AtomicU64::new(0),
@@ -166,9 +169,10 @@ impl IndexedModel for SymmetryGuard<'_> {
 
     fn evaluate(&self, predicate: u32, world: &IndexedWorld) -> Result<bool, Fault> {
         let answer = self.model.evaluate(predicate, world);
-        self.under(self.sample(&self.predicates[predicate as usize]), |renamed| {
-            renamed.evaluate(predicate, world, &answer)
-        });
+        let is_in_doubt = self.has_provisos && self.shape().predicates[predicate as usize].faults;
+        let renamings =
+            if is_in_doubt { &self.renamings } else { self.sample(&self.predicates[predicate as usize]) };
+        self.under(renamings, |renamed| renamed.evaluate(predicate, world, &answer));
         answer
     }
 

@@ -41,8 +41,14 @@ impl<'a> Analysis<'a> {
             Rvalue::Call(func, args) => {
                 let args = args.iter().map(|arg| self.operand(span, *arg, state));
                 let args = args.collect::<Result<_, _>>()?;
-                let known = self.call(span, *func, args, state)?;
-                Ok(known.unwrap_or(AbstractValue::UNSET))
+                let known = self.call(span, *func, args, state)?.unwrap_or(AbstractValue::UNSET);
+                // Two calls may make the same value of different draws.
+                Ok(match known.dependence {
+                    Dependence::MadeOfDraws(whole, key, _) => {
+                        known.with(Dependence::MadeOfDraws(whole, key, span))
+                    }
+                    _ => known,
+                })
             }
             Rvalue::SelfNode => {
                 let Context::Node(kind) = self.frame().function.context else {

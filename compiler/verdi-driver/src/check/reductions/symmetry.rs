@@ -93,6 +93,10 @@ impl SymmetryReduction {
         nodes_of(&self.used)
     }
 
+    pub(super) fn has_provisos(&self) -> bool {
+        self.used.iter().any(|group| !group.provisos.is_empty())
+    }
+
     /// Notes about the kinds that were used, or could be.
     pub(super) fn notes(&self, program: &Program, stats: &Stats) -> Vec<String> {
         let mut notes = Vec::new();
@@ -100,6 +104,8 @@ impl SymmetryReduction {
         if !used.is_empty() {
             let of = describe(program, &self.used);
             notes.push(format!("worlds that differ only by swapping {of} are counted as one"));
+            let proviso = "whether a property faults was tested in several orders of these nodes, not in all";
+            notes.extend(self.has_provisos().then(|| proviso.to_owned()));
         } else if !self.is_supported && !program.symmetric.is_empty() {
             notes.push("`symmetric` has no effect on this search: every world is counted".to_owned());
         }

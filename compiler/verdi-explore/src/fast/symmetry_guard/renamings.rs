@@ -4,6 +4,9 @@ use rustc_hash::FxHashMap;
 use std::hash::Hash;
 use std::sync::{PoisonError, RwLock};
 
+/// The node at which a firing causes an event, if it does.
+type Target = Option<u32>;
+
 /// A permutation of the nodes, with the renamed ids that take long to compute.
 pub(super) struct Renaming {
     /// By node: its new name.
@@ -14,7 +17,7 @@ pub(super) struct Renaming {
     pub(super) states: Cache<(u32, u32), u32>,
     pub(super) choices: Cache<u32, u32>,
     /// By firing: its own target, and the renamed firing with its target.
-    pub(super) firings: Cache<u32, (Option<u32>, (u32, Option<u32>))>,
+    pub(super) firings: Cache<u32, (Target, (u32, Target))>,
 }
 
 impl Renaming {
