@@ -132,7 +132,10 @@ fn nothing_wrong_is_proved(paths: impl Iterator<Item = PathBuf>) {
                 let name = session.files.slice(claim.span).trim_start_matches("violates").trim();
                 let under = Some(session.program.networks[network].name.to_string());
                 let only = Some(name.to_string());
-                let options = ProveOptions { under, only, skips_search: true, ..ProveOptions::default() };
+                let system = session.program.system_of(&check.subject);
+                let system = system.map(|system| session.program.systems[system].name.to_string());
+                let options =
+                    ProveOptions { system, under, only, skips_search: true, ..ProveOptions::default() };
                 let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
                 let mut rows = reports.iter().flat_map(|report| &report.properties);
                 let is_proved = rows.any(|row| matches!(row.verdict, ProofVerdict::Proved));
