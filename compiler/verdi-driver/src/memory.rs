@@ -5,7 +5,7 @@ use verdi_explore::ResidentLimit;
 use verdi_machine::resident_bytes;
 
 /// The process needs about so much before it searches, and so much more for each thread. A smaller limit applies only to the tables of a search.
-const PROCESS_BYTES: u64 = 48 << 20;
+const PROCESS_BYTES: u64 = 64 << 20;
 const THREAD_BYTES: u64 = 4 << 20;
 
 /// What [`own_process`] was given.

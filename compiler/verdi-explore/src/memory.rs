@@ -13,6 +13,9 @@ const BYTES_PER_MICROSECOND: u64 = 4096;
 const INTERVAL_MIN: Duration = Duration::from_micros(500);
 const INTERVAL_MAX: Duration = Duration::from_millis(100);
 
+/// The least room that is kept free: a batch of worlds, and the huge pages that it touches, may take so much between two readings.
+const RESERVE_MIN: u64 = 18 << 20;
+
 /// A limit on the resident size of a process that runs one search at a time.
 #[derive(Clone, Copy, Debug)]
 pub struct ResidentLimit {
@@ -79,6 +82,6 @@ impl MemoryGauge {
         // A hash table that doubles needs twice its size in addition, and hardly any has more than a third of the bytes that are not steady.
         let growing = (self.resident - base).saturating_sub(self.steady);
         let reserve = if self.is_saved { growing / 2 * 3 } else { growing / 3 * 2 };
-        self.limit.bytes.saturating_sub(self.resident + reserve.max(self.limit.bytes / 10))
+        self.limit.bytes.saturating_sub(self.resident + reserve.max(self.limit.bytes / 10).max(RESERVE_MIN))
     }
 }

@@ -23,7 +23,7 @@ fn violations_are_found_that_depend_on_the_order_of_nodes_or_on_large_numbers() 
         for more in [&[][..], &["--reduce"]] {
             let row = first_row(name, more);
             assert_eq!(row["verdict"], "violated", "{name} {more:?}");
-            assert_eq!(row["trace"]["steps"].as_array().map(Vec::len), Some(steps), "{name} {more:?}");
+            assert_eq!(row["length"], steps, "{name} {more:?}");
         }
     }
 }

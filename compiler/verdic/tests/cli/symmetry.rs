@@ -37,7 +37,7 @@ fn check(file: &str, more: &[&str]) -> (String, Vec<String>) {
     let (text, json) = (verdic(&args), verdic(&[&args[..], &["--json"]].concat()).json());
     assert_eq!(text.code, 0, "{}{}", text.out, text.err);
     let result = |row: &serde_json::Value| {
-        let steps = row["trace"]["steps"].as_array().map(Vec::len);
+        let steps = row["length"].as_u64();
         format!("{} {} {} {steps:?}", row["verdict"], row["distinct"], row["transitions"])
     };
     let words: Vec<&str> = text.out.split_whitespace().collect();
