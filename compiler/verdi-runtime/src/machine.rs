@@ -2,9 +2,13 @@
 //!
 //! `verdic emit` writes a trait for a machine that is declared `extern`. Implementing it does not require this module.
 
+mod applied;
 mod drawn;
 #[cfg(test)]
 mod tests;
+
+pub(crate) use applied::{Applied, record};
+pub use applied::{applying, attempting};
 
 use crate::process::{Caller, Process, Wire};
 use crate::{Fault, List, Random};

@@ -8,6 +8,7 @@
 mod tests;
 mod timers;
 
+use crate::machine::{Applied, record};
 use crate::process::{Caller, Effects, Handled, Process, Wire};
 use crate::{Fault, Set};
 use serde::{Deserialize, Serialize};
@@ -82,6 +83,8 @@ pub struct Node<P: Process> {
     /// The events since the last batch.
     records: Vec<u8>,
     pending: VecDeque<Pending<P>>,
+    /// The inputs that the last event applied to the machine.
+    applied: Vec<Applied>,
 }
 
 /// The effects of an event, before they are released.
@@ -116,6 +119,7 @@ impl<P: Process> Node<P> {
             on_disk: at,
             records: Vec::new(),
             pending: VecDeque::new(),
+            applied: Vec::new(),
         }
     }
 
@@ -164,7 +168,7 @@ impl<P: Process> Node<P> {
     }
 
     fn run(&mut self, event: Event<P>, fx: &mut Effects<P>) -> Handled {
-        match event {
+        record(&mut self.applied, || match event {
             Event::Start => self.process.start(fx),
             Event::Input { caller, input } => self.process.input(input, caller, fx),
             Event::Message { source, message } => self.process.message(message, source, fx),
@@ -173,7 +177,12 @@ impl<P: Process> Node<P> {
                 self.process.crash()?;
                 self.process.reboot(fx)
             }
-        }
+        })
+    }
+
+    /// The inputs that the last event applied to the machine.
+    pub(crate) fn applied(&self) -> &[Applied] {
+        &self.applied
     }
 
     /// Whether it is time to write a batch: durable state has changed, or there are many events.

@@ -174,6 +174,10 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// differently would disagree.
     const LOGIC: &'static [u64] = &[];
 
+    /// A fingerprint of the handlers of nodes and their parameters, without the machine; 0 if it is unknown. A log of events can only be
+    /// replayed by the handlers that wrote it.
+    const HANDLERS: u64 = 0;
+
     /// How to understand the program that this one takes over from, if its types differ.
     const BEFORE: Option<Translation> = None;
 
@@ -245,6 +249,37 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     fn relies_on(&self, _node: Self::Node) -> bool {
         true
     }
+
+    /// How far the log of this node goes, if the system replicates one.
+    fn replicated_log(&self) -> Option<LogEnd> {
+        None
+    }
+
+    /// The term of an entry of the replicated log: 0 beyond its end, and `None` if a snapshot has replaced the entry.
+    fn term_at(&self, _index: i64) -> Option<i64> {
+        None
+    }
+
+    /// The state with which a node of a restored cluster begins, if all of them can begin with the replicated log of this one.
+    fn copy_for(&self, _node: Self::Node) -> Option<Self> {
+        None
+    }
+
+    /// The file and line of the `.verdi` source from which the code at a location was emitted, such as `locks.verdi:29`.
+    fn source_of(_location: &std::panic::Location<'_>) -> Option<&'static str> {
+        None
+    }
+}
+
+/// How far a replicated log goes. Of two logs, the greater one is more up to date.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct LogEnd {
+    /// The term of the last entry.
+    pub term: i64,
+    /// Its index.
+    pub index: i64,
+    /// The last index that the node knows to be committed.
+    pub commit: i64,
 }
 
 /// The actions that a handler requests, in order.

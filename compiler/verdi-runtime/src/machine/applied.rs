@@ -1,0 +1,51 @@
+//! Emitted handlers apply inputs to their machine through these functions, so that the runtime learns what came of each.
+
+use crate::{Caller, Fault, FaultKind, List, data::Data};
+use std::cell::RefCell;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+/// An input that was applied to the machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Applied {
+    pub(crate) caller: Caller,
+    /// The fault of the machine. Then the input had no effect.
+    pub(crate) fault: Option<Fault>,
+}
+
+thread_local! {
+    /// The inputs that the current event has applied. `None` outside of [`record`].
+    static APPLIED: RefCell<Option<Vec<Applied>>> = const { RefCell::new(None) };
+}
+
+/// Runs a handler, and replaces the contents of `applied` with the inputs that it applies.
+pub(crate) fn record<T>(applied: &mut Vec<Applied>, handler: impl FnOnce() -> T) -> T {
+    applied.clear();
+    APPLIED.set(Some(std::mem::take(applied)));
+    let result = handler();
+    *applied = APPLIED.take().unwrap_or_default();
+    result
+}
+
+fn note(caller: Caller, fault: Option<Fault>) {
+    APPLIED.with_borrow_mut(|all| all.iter_mut().for_each(|all| all.push(Applied { caller, fault: fault.clone() })));
+}
+
+/// Applies an input to a machine that cannot fault. Returns the result of `apply`.
+pub fn applying<T>(caller: Caller, apply: impl FnOnce() -> T) -> T {
+    note(caller, None);
+    apply()
+}
+
+/// Applies an input to a machine that may fault or panic. Then the state stays as it was, there are no outputs, and the caller is told.
+/// Handlers are deterministic, so all replicas do the same.
+#[track_caller]
+pub fn attempting<S: Clone, O: Data>(
+    state: S,
+    caller: Caller,
+    apply: impl FnOnce(S) -> Result<(S, List<O>), Fault>,
+) -> (S, List<O>) {
+    let panicked = FaultKind::Assert("the code of the machine does not panic").here();
+    let result = catch_unwind(AssertUnwindSafe(|| apply(state.clone()))).unwrap_or(Err(panicked));
+    note(caller, result.as_ref().err().cloned());
+    result.unwrap_or((state, List::new()))
+}
