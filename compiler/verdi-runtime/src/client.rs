@@ -1,15 +1,17 @@
 //! A client of a system. It keeps a connection to one of the nodes, with many inputs in progress. If the connection is lost, or the
 //! node is silent or declines an input, the client switches to the next node.
 
-mod conversation;
+pub(crate) mod conversation;
+mod driver;
 
 use crate::cluster::Cluster;
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
 use crate::net::trust::Trust;
 use crate::process::Process;
-use crate::service::Service;
+use crate::service::{Number, Service};
 use anyhow::Result;
-use conversation::{Conversation, Payload, Request};
+use conversation::Payload;
+use driver::{Driver, Request};
 use std::fmt;
 use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot};
@@ -44,10 +46,9 @@ impl Default for Options {
 /// Why a call has no output.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CallError {
-    /// No node accepted the input, for this reason. It had no effect.
+    /// The input had no effect: each attempt was declined, or the machine faulted at it. The text says why.
     Declined(String),
-    /// It is unknown whether the input took effect: there was no answer in time, or the connection was lost and the system has no
-    /// sessions.
+    /// It is unknown whether the input took effect: an attempt was not answered, and no later one had an output.
     Unknown(String),
 }
 
@@ -77,7 +78,7 @@ impl<S: Service> Client<S> {
         let introduction = introduction::<S>(cluster, false)?;
         let (requests, queue) = mpsc::channel(QUEUE);
         let nodes = cluster.nodes.iter().map(|place| place.clients.clone()).collect();
-        tokio::spawn(Conversation::new(nodes, introduction, options, queue).run());
+        tokio::spawn(Driver::new(nodes, introduction, options, queue).run());
         Ok(Self { requests, patience: options.patience })
     }
 
@@ -87,7 +88,14 @@ impl<S: Service> Client<S> {
     /// # Errors
     /// If there is no output in time.
     pub async fn call(&self, command: S::Command) -> Result<S::Output, CallError> {
-        self.request(Payload::Command(command)).await
+        let payload = if S::SESSIONS && S::is_numbered(&command) {
+            Payload::Numbered(Box::new(move |number| S::numbered(command.clone(), number)))
+        } else {
+            // The number is ignored.
+            let input = S::numbered(command, Number { client: 0, number: 0, done: 0 });
+            if S::SESSIONS { Payload::Repeatable(input) } else { Payload::Once(input) }
+        };
+        self.request(payload).await
     }
 
     /// Sends an input as it is, and only once.
@@ -95,10 +103,10 @@ impl<S: Service> Client<S> {
     /// # Errors
     /// If there is no output in time.
     pub async fn input(&self, input: S::Input) -> Result<S::Output, CallError> {
-        self.request(Payload::Input(input)).await
+        self.request(Payload::Once(input)).await
     }
 
-    async fn request(&self, payload: Payload<S>) -> Result<S::Output, CallError> {
+    async fn request(&self, payload: Payload<S::Input>) -> Result<S::Output, CallError> {
         let (answer, answered) = oneshot::channel();
         let request = Request { payload, answer, until: Instant::now() + self.patience };
         // Both steps fail only if the runtime of the client has stopped.

@@ -1,178 +1,234 @@
-use super::{AnswerSender, CallError, Options};
-use crate::net::frame::{self, decode};
-use crate::net::handshake::{Greeted, Incoming, Introduction, Party, UNKNOWN};
+//! The calls of a client, without clock and network. Calls and answers go in; inputs to send and results come out. The caller provides
+//! the connections, which can be real or simulated.
+
+#[cfg(test)]
+mod tests;
+
+use super::CallError;
+use crate::net::handshake::UNKNOWN;
 use crate::serve::Answer;
-use crate::service::{Number, Service, Told};
-use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
-use tokio::io::AsyncWriteExt;
-use tokio::sync::mpsc;
+use crate::service::{Number, Told};
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
 
-/// The pause before the next node is tried.
-const BACK_OFF: Duration = Duration::from_millis(20);
-/// The interval at which calls that have waited for too long are removed.
-const SWEEP: Duration = Duration::from_millis(50);
+const LATE: &str = "there was no output in time";
 
-/// A call that a user of the client makes.
-pub(super) struct Request<S: Service> {
-    pub(super) payload: Payload<S>,
-    pub(super) answer: AnswerSender<S>,
-    pub(super) until: Instant,
+/// How a system keeps sessions.
+pub(crate) struct Sessions<I, O> {
+    /// The input that opens one.
+    pub(crate) register: I,
+    /// The information about a session in an output.
+    pub(crate) told: fn(&O) -> Option<Told>,
 }
 
 /// What a call sends.
-pub(super) enum Payload<S: Service> {
-    /// A command: it gets a number, and is repeated if the system has sessions.
-    Command(S::Command),
-    /// An input, which is sent as it is, and only once.
-    Input(S::Input),
+pub(crate) enum Payload<I> {
+    /// An input that is made from its number in the session. It takes effect once, however often it is sent.
+    Numbered(Box<dyn Fn(Number) -> I + Send>),
+    /// An input that does no harm if it arrives twice.
+    Repeatable(I),
+    /// An input that is only sent again if it was declined.
+    Once(I),
+}
+
+/// A call as it was made.
+struct Request<I, T> {
+    payload: Payload<I>,
+    /// `None` for the call that registers the client itself.
+    ticket: Option<T>,
+    until: Duration,
 }
 
 /// A call that waits for its output.
-struct Call<S: Service> {
-    /// Receives its output. `None` for the call that registers the client itself.
-    answer: Option<AnswerSender<S>>,
-    until: Instant,
-    frame: Vec<u8>,
-    /// Whether it has a number in the session.
-    is_numbered: bool,
-    /// Whether it can be sent again.
-    repeats: bool,
-    /// Whether it may have taken effect: it was sent, and not declined.
-    sent: bool,
+struct Call<I, T> {
+    request: Request<I, T>,
+    number: Number,
+    /// Whether it was sent on the current connection, and has no answer.
+    is_open: bool,
+    /// Whether an attempt has ended that was not declined. It may take effect at any time.
+    is_in_doubt: bool,
 }
 
-/// The calls of a client, and its connection.
-pub(super) struct Conversation<S: Service> {
-    nodes: Vec<String>,
-    node: usize,
-    introduction: Introduction,
-    options: Options,
-    queue: mpsc::Receiver<Request<S>>,
-    /// Whether there will be no more requests.
-    closed: bool,
+impl<I, T> Call<I, T> {
+    fn repeats(&self) -> bool {
+        !matches!(self.request.payload, Payload::Once(_))
+    }
+
+    fn may_have_effect(&self) -> bool {
+        self.is_open || self.is_in_doubt
+    }
+}
+
+/// The calls of a client, with inputs `I` and outputs `O`. Each has a ticket `T`, which comes back with its result.
+pub(crate) struct Conversation<I, O, T> {
+    sessions: Option<Sessions<I, O>>,
     /// The number of this client, once it has registered.
     client: Option<i64>,
-    /// The number of the backup that the cluster was restored from, once a node has said it.
-    backup: Option<u64>,
+    /// The number by which nodes tell a restored cluster from the one before, once a node has said it.
+    cluster: Option<u64>,
     /// The call that registers the client, while it waits for its number, and the requests that wait for it.
     registering: Option<u64>,
-    postponed: Vec<Request<S>>,
+    postponed: Vec<Request<I, T>>,
     next: u64,
-    calls: BTreeMap<u64, Call<S>>,
-    /// Bytes to be written, and how many of them have been.
-    unsent: Vec<u8>,
-    written: usize,
-    /// When the node last showed that it is there, and how long it may take for the next sign.
-    last_heard: Instant,
+    calls: BTreeMap<u64, Call<I, T>>,
+    /// The first call that was not sent on the current connection. `None` without a connection.
+    unsent: Option<u64>,
+    /// Whether the current node has left a call to the others.
+    is_turned_away: bool,
+    /// When the node last showed that it is there, and how long it may take for the next sign: now, and after an answer.
+    last_heard: Duration,
     silence: Duration,
+    least_silence: Duration,
+    results: VecDeque<(T, Result<O, CallError>)>,
 }
 
-impl<S: Service> Conversation<S> {
-    pub(super) fn new(
-        nodes: Vec<String>,
-        introduction: Introduction,
-        options: Options,
-        queue: mpsc::Receiver<Request<S>>,
-    ) -> Self {
+impl<I: Clone, O, T> Conversation<I, O, T> {
+    /// A client without a connection. See [`Options::silence`](super::Options::silence).
+    pub(crate) fn new(sessions: Option<Sessions<I, O>>, silence: Duration) -> Self {
         Self {
-            node: options.node,
-            silence: options.silence,
-            nodes,
-            introduction,
-            options,
-            queue,
-            closed: false,
+            sessions,
             client: None,
-            backup: None,
+            cluster: None,
             registering: None,
             postponed: Vec::new(),
             next: 1,
             calls: BTreeMap::new(),
-            unsent: Vec::new(),
-            written: 0,
-            last_heard: Instant::now(),
+            unsent: None,
+            is_turned_away: false,
+            last_heard: Duration::ZERO,
+            silence,
+            least_silence: silence,
+            results: VecDeque::new(),
         }
     }
 
-    /// Runs until the last call is answered and there can be no more requests.
-    pub(super) async fn run(mut self) {
-        while !self.closed || !self.calls.is_empty() {
-            if self.calls.is_empty() {
-                let request = self.queue.recv().await;
-                self.accept(request, false);
-                continue;
-            }
-            let Some(address) = self.nodes.get(self.node % self.nodes.len().max(1)) else { return };
-            let node = |party| matches!(party, Party::Node(_));
-            let greeting = self.introduction.greet(address, node);
-            let left = match tokio::time::timeout(self.options.silence, greeting).await {
-                Ok(Ok(greeted)) => self.converse(greeted).await,
-                Ok(Err(error)) => Err(format!("{error:#}")),
-                Err(_) => Err("the node does not respond".into()),
-            };
-            if let Err(reason) = left {
-                tracing::debug!("on to the next node: {reason}");
-                self.node += 1;
-                self.disconnected(&reason);
-                tokio::time::sleep(BACK_OFF).await;
-            }
-        }
+    /// Whether no call waits.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.calls.is_empty()
     }
 
-    /// Makes calls on a connection, until there is nothing left to do, or a reason to switch to another node.
-    async fn converse(&mut self, greeted: Greeted) -> Result<(), String> {
-        let Greeted { mut frames, mut writer, backup, .. } = greeted;
-        frames.accept(u32::MAX as usize);
-        if backup != UNKNOWN && self.backup.replace(backup).is_some_and(|before| before != backup) {
+    /// Makes a call, which fails if it has no output by `until`.
+    pub(crate) fn call(&mut self, payload: Payload<I>, ticket: T, until: Duration, now: Duration) {
+        if self.is_idle() {
+            self.heard(now);
+        }
+        self.accept(Request { payload, ticket: Some(ticket), until });
+    }
+
+    /// Reports a new connection, and the number of the cluster in the greeting of its node.
+    ///
+    /// # Errors
+    /// Why this node cannot be used. The caller must [disconnect](Self::disconnected), and try the next one.
+    pub(crate) fn connected(&mut self, cluster: u64, now: Duration) -> Result<(), &'static str> {
+        if cluster == UNKNOWN {
+            // It may be about to join a restored cluster, in which the number of this client belongs to another.
+            return Err("the node does not take part in the cluster yet");
+        }
+        self.expire(LATE, now);
+        if self.cluster.replace(cluster).is_some_and(|before| before != cluster) {
             self.leave_session();
         }
-        self.last_heard = Instant::now();
-        (self.unsent, self.written) = (Vec::new(), 0);
-        for call in self.calls.values_mut() {
-            call.sent = true;
-            self.unsent.extend_from_slice(&call.frame);
+        self.unsent = Some(0);
+        self.heard(now);
+        Ok(())
+    }
+
+    /// The next input to send on the connection, with the number that its answer will have. From now on, it may take effect.
+    pub(crate) fn next_input(&mut self) -> Option<(u64, I)> {
+        let (id, call) = self.calls.range_mut(self.unsent?..).next()?;
+        self.unsent = Some(id + 1);
+        call.is_open = true;
+        let input = match &call.request.payload {
+            Payload::Numbered(input) => input(call.number),
+            Payload::Repeatable(input) | Payload::Once(input) => input.clone(),
+        };
+        Some((*id, input))
+    }
+
+    /// The next call that has ended.
+    pub(crate) fn next_result(&mut self) -> Option<(T, Result<O, CallError>)> {
+        self.results.pop_front()
+    }
+
+    /// Reports that the node has shown that it is there.
+    pub(crate) fn heard(&mut self, now: Duration) {
+        self.last_heard = now;
+    }
+
+    /// Reports an answer. After those that have arrived together, ask whether the client [may stay](Self::may_stay).
+    pub(crate) fn answered(&mut self, id: u64, answer: Answer<O>, now: Duration) {
+        self.heard(now);
+        self.silence = self.least_silence;
+        let Some(call) = self.calls.get_mut(&id) else { return };
+        call.is_open = false;
+        call.is_in_doubt |= matches!(answer, Answer::TimedOut | Answer::Accepted);
+        match answer {
+            Answer::Output(output) => self.finish(id, output),
+            Answer::Declined => self.is_turned_away = true,
+            Answer::TimedOut if call.repeats() => self.is_turned_away = true,
+            Answer::TimedOut | Answer::Accepted => self.fail(id, LATE),
+            Answer::Failed(fault) => self.fail(id, &fault),
         }
-        let mut sweep = tokio::time::interval(SWEEP);
-        while !self.closed || !self.calls.is_empty() {
-            let rest = self.unsent.get(self.written..).unwrap_or_default();
-            tokio::select! {
-                arrived = frames.more() => {
-                    arrived.map_err(|error| format!("the connection was lost: {error}"))?;
-                    self.read_answers(&mut frames)?;
-                }
-                sent = writer.write(rest), if !rest.is_empty() => {
-                    self.written += sent.map_err(|error| format!("the connection was lost: {error}"))?;
-                    // The node reads, and may have to read much before it can answer.
-                    self.last_heard = Instant::now();
-                    // TLS only sends what is flushed.
-                    writer.flush().await.map_err(|error| format!("the connection was lost: {error}"))?;
-                }
-                request = self.queue.recv(), if !self.closed => self.accept(request, true),
-                _ = sweep.tick() => self.check_timeouts()?,
-            }
+    }
+
+    /// Checks that the node takes inputs.
+    ///
+    /// # Errors
+    /// As [`Self::connected`].
+    pub(crate) fn may_stay(&self) -> Result<(), &'static str> {
+        // Calls that cannot be repeated would be lost by switching to another node.
+        if self.is_turned_away && self.calls.values().all(|call| call.repeats() || !call.is_open) {
+            return Err("the node does not accept inputs at the moment");
         }
         Ok(())
     }
 
-    /// Makes the call that a request asks for; `sent` is whether there is a connection. A command that needs a session waits until the
-    /// client has registered.
-    fn accept(&mut self, request: Option<Request<S>>, sent: bool) {
-        let Some(request) = request else {
-            self.closed = true;
+    /// Ends the calls whose time is up. Call it regularly while there is a connection.
+    ///
+    /// # Errors
+    /// As [`Self::connected`].
+    pub(crate) fn tick(&mut self, now: Duration) -> Result<(), &'static str> {
+        self.expire(LATE, now);
+        if self.sessions.is_some() && !self.is_idle() && now.saturating_sub(self.last_heard) > self.silence {
+            // All inputs are sent again. If nodes are silent because they are busy, that must not be what keeps them so.
+            self.silence = self.silence.saturating_mul(2);
+            return Err("the node does not respond");
+        }
+        self.may_stay()
+    }
+
+    /// Reports that the connection has ended, or could not be made. Calls fail if their time is up, or if they may have taken effect and
+    /// cannot be repeated.
+    pub(crate) fn disconnected(&mut self, reason: &str, now: Duration) {
+        (self.unsent, self.is_turned_away) = (None, false);
+        for call in self.calls.values_mut() {
+            call.is_in_doubt |= std::mem::take(&mut call.is_open);
+        }
+        self.fail_if(reason, |call| call.is_in_doubt && !call.repeats());
+        self.expire(reason, now);
+    }
+
+    /// Gives a request its number. One that needs a session waits until the client has registered.
+    fn accept(&mut self, request: Request<I, T>) {
+        if let (Payload::Numbered(_), None, Some(sessions)) = (&request.payload, self.client, &self.sessions)
+        {
+            let until = request.until;
+            self.postponed.push(request);
+            if let Some(call) = self.registering.and_then(|id| self.calls.get_mut(&id)) {
+                call.request.until = call.request.until.max(until);
+            } else {
+                // A second session that is never used does no harm.
+                let payload = Payload::Repeatable(sessions.register.clone());
+                self.registering = Some(self.next);
+                self.accept(Request { payload, ticket: None, until });
+            }
             return;
-        };
-        let numbered = matches!(&request.payload, Payload::Command(command) if S::is_numbered(command));
-        if !numbered || self.client.is_some() {
-            let Request { payload, answer, until } = request;
-            return self.call(payload, Some(answer), until, sent);
         }
-        let until = request.until;
-        self.postponed.push(request);
-        if let (None, Some(input)) = (self.registering, S::register()) {
-            self.registering = Some(self.next);
-            self.call(Payload::Input(input), None, until, sent);
-        }
+        let id = self.next;
+        self.next += 1;
+        let done = self.calls.keys().next().copied().unwrap_or(id);
+        let number = Number { client: self.client.unwrap_or_default(), number: id as i64, done: done as i64 };
+        self.calls.insert(id, Call { request, number, is_open: false, is_in_doubt: false });
     }
 
     /// Handles the result of the registration: the postponed requests are made, or fail.
@@ -181,126 +237,68 @@ impl<S: Service> Conversation<S> {
         self.client = client.ok();
         for request in std::mem::take(&mut self.postponed) {
             match client {
-                Ok(_) => self.accept(Some(request), true),
-                // The caller may have given up.
-                Err(reason) => drop(request.answer.send(Err(CallError::Declined(reason.into())))),
+                Ok(_) => self.accept(request),
+                Err(reason) => self.decline(request, reason),
             }
         }
     }
 
-    fn call(&mut self, payload: Payload<S>, answer: Option<AnswerSender<S>>, until: Instant, sent: bool) {
-        if self.calls.is_empty() {
-            self.last_heard = Instant::now();
+    /// A restored cluster does not know the session, or gives its number to another client. Calls that cannot have taken effect move to a
+    /// new session, and the others fail.
+    fn leave_session(&mut self) {
+        self.client = None;
+        let is_numbered = |call: &Call<I, T>| matches!(call.request.payload, Payload::Numbered(_));
+        self.fail_if("the cluster was restored from a backup", |call| {
+            is_numbered(call) && call.may_have_effect()
+        });
+        let moved: Vec<_> = self.calls.extract_if(.., |_, call| is_numbered(call)).collect();
+        for (_, call) in moved {
+            self.accept(call.request);
         }
-        let id = self.next;
-        self.next += 1;
-        let done = self.calls.keys().next().copied().unwrap_or(id);
-        let number = Number { client: self.client.unwrap_or_default(), number: id as i64, done: done as i64 };
-        let (is_numbered, input, repeats) = match payload {
-            Payload::Command(command) => {
-                (S::is_numbered(&command), S::numbered(command, number), S::SESSIONS)
-            }
-            // The registration may be repeated: a second session that is never used does no harm.
-            Payload::Input(input) => (false, input, answer.is_none()),
-        };
-        let mut frame = Vec::new();
-        frame::encode(&mut frame, &(id, input));
-        if self.written == self.unsent.len() {
-            self.unsent.clear();
-            self.written = 0;
-        }
-        self.unsent.extend_from_slice(&frame);
-        self.calls.insert(id, Call { answer, until, frame, is_numbered, repeats, sent });
     }
 
-    /// Reads the answers that have arrived.
-    fn read_answers(&mut self, frames: &mut Incoming) -> Result<(), String> {
-        self.last_heard = Instant::now();
-        self.silence = self.options.silence;
-        let senseless = |error| format!("the node's answer is invalid: {error}");
-        let mut declined = false;
-        while let Some(frame) = frames.next().map_err(senseless)? {
-            let (id, answer) = decode::<(u64, Answer<S::Output>)>(frame).map_err(senseless)?;
-            match answer {
-                Answer::Output(output) => self.answered(id, output),
-                Answer::Declined => {
-                    declined = true;
-                    if let Some(call) = self.calls.get_mut(&id) {
-                        call.sent = false;
-                    }
-                }
-                Answer::TimedOut if S::SESSIONS => declined = true,
-                Answer::TimedOut | Answer::Accepted => self.fail(id, "there was no output in time"),
-            }
-        }
-        // Calls that cannot be repeated would be lost by switching to another node.
-        if declined && self.calls.values().all(|call| call.repeats || !call.sent) {
-            return Err("the node does not accept inputs at the moment".into());
-        }
-        Ok(())
-    }
-
-    fn answered(&mut self, id: u64, output: S::Output) {
+    fn finish(&mut self, id: u64, output: O) {
         let Some(call) = self.calls.remove(&id) else { return };
-        match (S::told(&output), call.answer) {
+        let told = self.sessions.as_ref().and_then(|sessions| (sessions.told)(&output));
+        let repeats = call.repeats();
+        match (told, call.request.ticket) {
             (Some(Told::Registered(client)), None) => self.registered(Ok(client)),
             (_, None) => self.registered(Err("the system does not give this client a number")),
-            (Some(Told::Expired), Some(answer)) if call.repeats => {
-                self.client = None;
+            (Some(Told::Expired), Some(ticket)) if repeats => {
+                self.client.take_if(|client| *client == call.number.client);
                 let reason = "the session has expired, because too many others are open";
-                // The caller may have given up, here and below.
-                let _ = answer.send(Err(CallError::Unknown(reason.into())));
+                self.results.push_back((ticket, Err(CallError::Unknown(reason.into()))));
             }
-            (_, Some(answer)) => drop(answer.send(Ok(output))),
+            (_, Some(ticket)) => self.results.push_back((ticket, Ok(output))),
         }
     }
 
-    fn check_timeouts(&mut self) -> Result<(), String> {
-        let now = Instant::now();
-        let late: Vec<u64> =
-            self.calls.iter().filter(|(_, call)| call.until <= now).map(|(id, _)| *id).collect();
-        for id in late {
-            self.fail(id, "there was no output in time");
+    fn expire(&mut self, reason: &str, now: Duration) {
+        let late: Vec<_> = self.postponed.extract_if(.., |request| request.until <= now).collect();
+        for request in late {
+            self.decline(request, reason);
         }
-        let silent = now.duration_since(self.last_heard) > self.silence;
-        if S::SESSIONS && silent && !self.calls.is_empty() {
-            // All inputs are sent again. If nodes are silent because they are busy, that must not be what keeps them so.
-            self.silence *= 2;
-            return Err("the node does not respond".into());
-        }
-        Ok(())
+        self.fail_if(reason, |call| call.request.until <= now);
     }
 
-    /// Handles the end of a connection: calls fail if their time is up, or if they may have taken effect and cannot be repeated.
-    fn disconnected(&mut self, reason: &str) {
-        let now = Instant::now();
-        let lost = self.calls.iter().filter(|(_, call)| call.until <= now || call.sent && !call.repeats);
-        let lost: Vec<u64> = lost.map(|(id, _)| *id).collect();
+    fn fail_if(&mut self, reason: &str, fails: impl Fn(&Call<I, T>) -> bool) {
+        let lost: Vec<u64> = self.calls.iter().filter(|(_, call)| fails(call)).map(|(id, _)| *id).collect();
         for id in lost {
             self.fail(id, reason);
         }
     }
 
-    /// Fails all calls that belong to the session. A restored cluster does not know it, or gives its number to another client.
-    fn leave_session(&mut self) {
-        self.client = None;
-        let lost: Vec<u64> =
-            self.calls.iter().filter(|(_, call)| call.is_numbered).map(|(id, _)| *id).collect();
-        for id in lost {
-            self.fail(id, "the cluster was restored from a backup");
+    fn fail(&mut self, id: u64, reason: &str) {
+        let Some(call) = self.calls.remove(&id) else { return };
+        let error = if call.may_have_effect() { CallError::Unknown } else { CallError::Declined };
+        match call.request.ticket {
+            Some(ticket) => self.results.push_back((ticket, Err(error(reason.into())))),
+            None => self.registered(Err(reason)),
         }
     }
 
-    fn fail(&mut self, id: u64, reason: &str) {
-        if let Some(call) = self.calls.remove(&id) {
-            let Some(answer) = call.answer else { return self.registered(Err(reason)) };
-            let error = if call.sent {
-                CallError::Unknown(reason.into())
-            } else {
-                CallError::Declined(reason.into())
-            };
-            // The caller may have given up.
-            let _ = answer.send(Err(error));
-        }
+    /// Ends a request that was not sent.
+    fn decline(&mut self, request: Request<I, T>, reason: &str) {
+        self.results.extend(request.ticket.map(|ticket| (ticket, Err(CallError::Declined(reason.into())))));
     }
 }

@@ -169,6 +169,7 @@ async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>) -> Reply 
             "this node does not take the input now: try another\n".into(),
         ),
         Ok(Answer::Accepted) => text(StatusCode::ACCEPTED, "accepted; this input has no output\n".into()),
+        Ok(Answer::Failed(fault)) => text(StatusCode::UNPROCESSABLE_ENTITY, format!("{fault}\n")),
         Ok(Answer::TimedOut) => text(
             StatusCode::GATEWAY_TIMEOUT,
             "there was no output in time; whether the input took effect is unknown\n".into(),

@@ -9,7 +9,7 @@ use std::time::{Duration, SystemTime};
 use tokio::sync::{Notify, oneshot};
 
 /// The answer to an input.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer<O> {
     /// The first output for the sender of the input.
     Output(O),
@@ -19,6 +19,8 @@ pub enum Answer<O> {
     TimedOut,
     /// A handler accepted the input, which never has an output. Clients that speak the binary protocol do not get this answer.
     Accepted,
+    /// The machine faulted at the input, as the text says. This attempt had no effect.
+    Failed(String),
 }
 
 /// A connection of a client that speaks the binary protocol.
@@ -50,6 +52,7 @@ impl Connection {
             Answer::Declined => Answer::Declined,
             Answer::TimedOut => Answer::TimedOut,
             Answer::Accepted => Answer::Accepted,
+            Answer::Failed(fault) => Answer::Failed(fault.clone()),
         };
         self.outbox.push(&(number, translated));
     }

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
-use verdi_runtime::client::{CallError, Client, Options};
+use verdi_runtime::client::{Client, Options};
 use verdi_runtime::cluster::Cluster;
 
 /// How long a busy machine may take for something.
@@ -174,7 +174,7 @@ fn clients_of_a_restored_store_begin_again() {
     let mut store = Store::start();
     run(async {
         assert_eq!(store.client().call(put("a", "1")).await, Ok(Output::Stored));
-        // The restored cluster begins without its first node, which clients ask first.
+        // The backup lacks the first node, which clients ask first.
         store.kill(0);
         store.succeeds(&["backup", "copy", "--without", "0"]);
         // This session is lost. Its number will be that of the next client.
@@ -189,11 +189,8 @@ fn clients_of_a_restored_store_begin_again() {
         let after = store.client();
         assert_eq!(after.call(Input::Get { key: "a".into() }).await, Ok(Output::Found { value: "1".into() }));
         assert_eq!(after.call(put("b", "1")).await, Ok(Output::Stored));
-        let told = before.call(put("c", "1")).await;
-        assert!(
-            matches!(&told, Err(CallError::Declined(why)) if why.contains("restored from a backup")),
-            "{told:?}"
-        );
+        assert_eq!(before.call(put("c", "1")).await, Ok(Output::Stored));
+        assert_eq!(after.call(Input::Get { key: "c".into() }).await, Ok(Output::Found { value: "1".into() }));
         assert_eq!(before.call(put("c", "2")).await, Ok(Output::Stored));
         assert_eq!(after.call(put("c", "3")).await, Ok(Output::Stored));
         assert_eq!(after.call(Input::Get { key: "c".into() }).await, Ok(Output::Found { value: "3".into() }));
