@@ -3,27 +3,31 @@
 //! Handlers are deterministic, so it is enough to store the events of a node. They are in a *log*, which is divided into segments. From
 //! time to time, a *snapshot* of the whole state is written, so that older segments can be removed. The folder contains
 //!
-//! - `identity`: which node the folder belongs to, whether the node has ever run, and the newest part of its log. So a lost log is not
-//!   mistaken for a fresh start, nor for the end of the log;
+//! - `identity`: which node and which handlers the folder belongs to, whether the node has ever run, and the newest part of its log. So
+//!   a lost log is not mistaken for a fresh start, nor for the end of the log;
 //! - `log-N`: the events from position N on;
 //! - `snapshot-N`: the state after the event at position N;
-//! - `successor.new`: the state with which a program took over from one with other types, until there is a snapshot.
+//! - `successor.new`: the state with which a program took over from one with other types, until there is a snapshot;
+//! - `restoring`, while a backup is being restored, and `restored-N.new` from then until the node starts.
 //!
 //! A file is written under a temporary name, synced, and renamed. Only then are the files that it replaces removed. Each frame of the
 //! log records which events were on the disk when it was written. So recovery can distinguish a write that a crash interrupted from
 //! damage: in the second case, a later frame shows that the damaged part had been synced. For the very last frame this is impossible,
-//! as for any log on a single disk.
+//! as for any log on a single disk, unless it is the first of its segment.
 
 mod error;
 mod frame;
 mod identity;
 mod recovery;
+#[cfg_attr(not(feature = "net"), expect(dead_code, reason = "only nodes on real machines have backups"))]
+pub(crate) mod restoring;
 mod snapshot;
 mod successor;
 #[cfg(test)]
 mod tests;
 
 pub use error::JournalError;
+pub(crate) use snapshot::state_in;
 pub use snapshot::{Snapshot, Written};
 pub(crate) use successor::take_over;
 
@@ -91,7 +95,8 @@ impl<D: Disk> Journal<D> {
     /// Opens the journal of a node of a cluster, and restores the node. The delays of its timers are drawn from `seed`.
     ///
     /// # Errors
-    /// If the files belong to another cluster, node or protocol; if a log or snapshot is missing or damaged; and errors of the disk.
+    /// If the files belong to another cluster, node or protocol, or to other handlers; if a log or snapshot is missing or damaged; if a
+    /// restore was interrupted; and errors of the disk.
     pub fn open<P: Process>(
         disk: D,
         cluster: &str,
@@ -112,6 +117,7 @@ impl<D: Disk> Journal<D> {
         seed: u64,
         sizes: Sizes,
     ) -> Result<Opened<P, D>, JournalError> {
+        restoring::check(&disk)?;
         let identity = identity::take::<P, D>(&disk, cluster, me)?;
         let fresh = !identity.begun;
         let mut journal = Self::new(disk, sizes, identity);
@@ -165,10 +171,32 @@ impl<D: Disk> Journal<D> {
         written.doing("write", &disk, || new.clone())?;
         identity::settle(&disk, &new, &snapshot::name(at))?;
         let (_, snapshot) = snapshot::read::<P, D>(&disk, at, snapshot::name(at))?;
-        let mut journal = Self::new(disk, sizes, Identity::new::<P>(cluster, me));
-        (journal.at, journal.snapshot) = (at, Some(snapshot));
+        Self::begin_after(disk, Identity::new::<P>(cluster, me), snapshot, sizes)
+    }
+
+    /// Writes the journal of a node that begins with the state after the event at a position, into a folder without one.
+    ///
+    /// # Errors
+    /// Those of the disk. Then the folder cannot be used.
+    #[cfg(feature = "net")]
+    pub(crate) fn begin_with<P: Process>(
+        disk: D,
+        cluster: &str,
+        me: P::Node,
+        at: Position,
+        process: P,
+        sizes: Sizes,
+    ) -> Result<(), JournalError> {
+        let snapshot = Snapshot { at, process }.write(&disk)?;
+        identity::settle(&disk, &snapshot::new_name(at), &snapshot::name(at))?;
+        Self::begin_after(disk, Identity::new::<P>(cluster, me), snapshot, sizes)
+    }
+
+    fn begin_after(disk: D, identity: Identity, snapshot: Written, sizes: Sizes) -> Result<(), JournalError> {
+        let mut journal = Self::new(disk, sizes, identity);
+        journal.at = snapshot.at;
         // The identity is written last. Without it, the folder is not taken for that of a new node.
-        journal.next_segment(&[], at)
+        journal.next_segment(&[], snapshot.at)
     }
 
     /// Restores the node and continues its log. Events that are not known to be synced are written again: that they can be read does not
@@ -257,6 +285,10 @@ impl<D: Disk> Journal<D> {
         {
             segment.sync().doing("sync", &self.disk, || log_name(self.segments.last().copied()))?;
             self.synced = self.at;
+            if let Some(newest) = self.identity.newest.as_mut().filter(|newest| !newest.filled) {
+                newest.filled = true;
+                identity::write(&self.disk, &self.identity)?;
+            }
         }
         Ok(())
     }
@@ -279,19 +311,9 @@ impl<D: Disk> Journal<D> {
         self.synced = up_to;
         identity::settle(&self.disk, new, &log_name(Some(first)))?;
         self.identity.begun = true;
-        self.identity.newest = Some(Segment { first, bytes: size });
+        self.identity.newest = Some(Segment { first, bytes: size, filled: !events.is_empty() });
         identity::write(&self.disk, &self.identity)?;
-        // A later segment has no readable events. Recovery would stop reading this segment where the later one begins.
-        while let Some(later) = self.segments.pop_if(|segment| *segment >= first) {
-            if later > first {
-                let name = log_name(Some(later));
-                self.disk.remove(&name).and_then(|()| self.disk.sync()).doing(
-                    "remove",
-                    &self.disk,
-                    || name,
-                )?;
-            }
-        }
+        self.segments.retain(|segment| *segment < first);
         self.segments.push(first);
         Ok(())
     }

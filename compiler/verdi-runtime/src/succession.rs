@@ -1,7 +1,8 @@
 //! Programs that take over from an earlier one whose types differ.
 //!
-//! The new program contains the earlier one. So it can read a data folder that the earlier one wrote, and understands nodes and clients
-//! that still run it. Inputs that both know can be sent from the start. All others are declined until every node runs the new program.
+//! The new program contains the earlier one. So it can read a data folder or a backup that the earlier one wrote, and understands nodes and
+//! clients that still run it. Inputs that both know can be sent from the start. All others are declined until every node runs the new
+//! program.
 
 #![cfg_attr(
     not(feature = "net"),
@@ -17,6 +18,7 @@ use crate::journal::{self, JournalError, Sizes};
 use crate::process::{Caller, Identity, Process, Wire};
 use serde::ser::SerializeTuple;
 use serde::{Serialize, Serializer};
+use std::any::Any;
 
 /// A program that takes over from an earlier one. Each function returns `None` if the other program does not have such a value.
 pub trait Successor: Process {
@@ -51,6 +53,19 @@ pub trait Successor: Process {
 /// Turns a value of one program into that of another, both in postcard's format.
 type Translate = fn(&[u8]) -> Option<Vec<u8>>;
 
+/// Does what [`read_state`] does, for a program whose type is not known.
+type ReadState = fn(u64, Vec<u8>) -> Result<Box<dyn Any>, Unreadable>;
+
+/// Why a snapshot gives no state.
+pub(crate) enum Unreadable {
+    /// Its bytes have changed.
+    Damaged,
+    /// The program cannot express the state.
+    NoPlace,
+    /// An initial value faults.
+    Fault(crate::Fault),
+}
+
 /// What a node needs to know of an earlier program, whatever its types are.
 #[derive(Clone, Copy, Debug)]
 pub struct Translation {
@@ -65,6 +80,10 @@ pub struct Translation {
     pub(crate) output_before: Translate,
     /// Takes over the data folder of the node with this index. Returns whether it was one of an earlier program.
     pub(crate) take_over: fn(&Folder, &str, usize) -> Result<bool, JournalError>,
+    /// Whether a protocol is that of the earlier program, or of one before it.
+    knows: fn(u64) -> bool,
+    /// Reads a snapshot of one of these programs as a state of the new one.
+    state: ReadState,
 }
 
 impl Translation {
@@ -80,6 +99,11 @@ impl Translation {
             output: |bytes| translate(bytes, S::output_now),
             output_before: |bytes| translate(bytes, S::output_before),
             take_over: take_over::<S>,
+            knows: knows::<S::Before>,
+            state: |protocol, snapshot| {
+                let state = S::state(&read_state(protocol, snapshot)?).map_err(Unreadable::Fault)?;
+                Ok(Box::new(state.ok_or(Unreadable::NoPlace)?))
+            },
         }
     }
 
@@ -92,6 +116,20 @@ impl Translation {
     pub(crate) fn caller_before(&self, caller: Caller) -> Option<Caller> {
         caller.renumbered(self.nodes.1, self.nodes.0)
     }
+}
+
+/// Whether a protocol is that of a program, or of one that it takes over from, directly or through others.
+pub(crate) fn knows<P: Process>(protocol: u64) -> bool {
+    protocol == P::PROTOCOL || P::BEFORE.is_some_and(|before| (before.knows)(protocol))
+}
+
+/// The state in a snapshot of the program with a protocol that this one [`knows`].
+pub(crate) fn read_state<P: Process>(protocol: u64, snapshot: Vec<u8>) -> Result<P, Unreadable> {
+    if protocol == P::PROTOCOL {
+        return journal::state_in(snapshot).ok_or(Unreadable::Damaged);
+    }
+    let state = (P::BEFORE.ok_or(Unreadable::NoPlace)?.state)(protocol, snapshot)?;
+    state.downcast().map(|state| *state).map_err(|_| Unreadable::NoPlace)
 }
 
 fn translate<A: Wire, B: Wire>(bytes: &[u8], translated: impl Fn(&A) -> Option<B>) -> Option<Vec<u8>> {

@@ -106,6 +106,7 @@ impl<const KEEPS: bool, const VERSION: u64> Process for Numbers<KEEPS, VERSION> 
 
     const SYSTEM: &'static str = "Numbers";
     const PROTOCOL: u64 = VERSION;
+    const HANDLERS: u64 = VERSION;
     const DURABLE: bool = true;
 
     fn new(me: Server) -> Result<Self, Fault> {

@@ -38,10 +38,13 @@ pub(super) fn backup<P: Process>(cluster: &Cluster, options: &Backup) -> Result<
 
 pub(super) fn restore<P: Process>(cluster: &Cluster, options: &Restore) -> Result<()> {
     let nodes = options.node.iter().map(|name| super::find::<P>(name)).collect::<Result<Vec<_>>>()?;
-    let missing = backup::restore::<P>(cluster, &options.file, &nodes)?;
+    let beginning = backup::restore_folders::<P>(cluster, &options.file, &nodes)?;
     let mut out = std::io::stdout();
     writeln!(out, "The new cluster can be started.")?;
-    for node in missing {
+    if beginning.is_of_minority {
+        writeln!(out, "The backup is of a minority of the members, so it may lack the latest writes.")?;
+    }
+    for node in beginning.missing {
         writeln!(out, "{node} is not in the backup: treat it as a node that has lost its disk.")?;
     }
     Ok(())

@@ -24,6 +24,16 @@ pub enum JournalError {
         /// Whom it was opened for.
         wanted: String,
     },
+    /// The log was written by a program with the same types and other handlers.
+    OtherHandlers {
+        /// The folder.
+        folder: String,
+    },
+    /// A restore has begun to write the folder, and has not finished.
+    PartlyRestored {
+        /// The folder.
+        folder: String,
+    },
     /// A required file is missing.
     Missing {
         /// The folder.
@@ -68,6 +78,14 @@ impl fmt::Display for JournalError {
                 "`{folder}` belongs to {found}, and not to {wanted}: each node needs a folder of its own, and a node \
                  with another protocol needs a new one"
             ),
+            Self::OtherHandlers { folder } => write!(
+                f,
+                "`{folder}` was written by a program with other handlers, so this one would replay its log differently: \
+                 emit this program with `--upgrade-from` and the crate of that one"
+            ),
+            Self::PartlyRestored { folder } => {
+                write!(f, "the restore of a backup into `{folder}` was interrupted: run `restore` again")
+            }
             Self::Missing { folder, what } => write!(
                 f,
                 "`{folder}` has no {what}, although its node has run before. Starting from scratch would break the \

@@ -13,6 +13,9 @@ pub(super) struct Identity {
     node: String,
     system: String,
     pub(super) protocol: u64,
+    /// The [`HANDLERS`](Process::HANDLERS) of the program that wrote the log; 0 if they are unknown.
+    #[serde(default)]
+    pub(super) handlers: u64,
     /// Whether the node has run. If so, there must be a log.
     pub(super) begun: bool,
     /// The newest segment of the log. A folder that an older version wrote does not say.
@@ -30,6 +33,9 @@ pub(super) struct Segment {
     pub(super) first: Position,
     /// The size of its file.
     pub(super) bytes: u64,
+    /// Whether events in it are known to have been synced.
+    #[serde(default)]
+    pub(super) filled: bool,
 }
 
 impl Identity {
@@ -40,10 +46,16 @@ impl Identity {
             node: me.to_string(),
             system: P::SYSTEM.to_owned(),
             protocol: P::PROTOCOL,
+            handlers: P::HANDLERS,
             begun: false,
             newest: None,
             taken_over: None,
         }
+    }
+
+    /// Whether the folder is known to have a log that the handlers of a program did not write.
+    pub(super) fn has_other_handlers<P: Process>(&self) -> bool {
+        P::DURABLE && self.begun && self.handlers != 0 && P::HANDLERS != 0 && self.handlers != P::HANDLERS
     }
 }
 
@@ -77,11 +89,16 @@ pub(super) fn take<P: Process, D: Disk>(
         write(disk, &wanted)?;
         return Ok(wanted);
     };
-    if (Identity { begun: false, newest: None, taken_over: None, ..found.clone() }) != wanted {
+    if (Identity { handlers: P::HANDLERS, begun: false, newest: None, taken_over: None, ..found.clone() })
+        != wanted
+    {
         let (found, wanted) = (found.to_string(), wanted.to_string());
         return Err(JournalError::Foreign { folder: disk.to_string(), found, wanted });
     }
-    Ok(found)
+    if found.has_other_handlers::<P>() {
+        return Err(JournalError::OtherHandlers { folder: disk.to_string() });
+    }
+    Ok(Identity { handlers: P::HANDLERS, ..found })
 }
 
 pub(super) fn read<D: Disk>(disk: &D) -> Result<Option<Identity>, JournalError> {

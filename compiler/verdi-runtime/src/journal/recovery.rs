@@ -65,6 +65,14 @@ pub(super) fn recover<P: Process, D: Disk>(
         let what = "event in its log".to_owned();
         return Err(JournalError::Missing { folder: disk.to_string(), what });
     }
+    // Only a segment that begins right after a snapshot is created without events. Any other has its name once they are synced.
+    if let Some(&last) = segments.last()
+        && next == last
+        && (snapshot.as_ref().is_none_or(|snapshot| snapshot.at + 1 != last)
+            || newest.is_some_and(|newest| newest.first == last && newest.filled))
+    {
+        return Err(JournalError::Damaged { file: path(disk, &log_name(Some(last))), offset: 0 });
+    }
     if next <= node.at() {
         // The snapshot is newer than the end of the log.
         (tail, tail_from) = (Vec::new(), node.at() + 1);

@@ -88,24 +88,39 @@ pub(super) fn read<P: Process, D: Disk>(
     name: String,
 ) -> Result<(P, Written), JournalError> {
     let file = disk.open(&name).doing("open", disk, || name.clone())?;
+    match parse(file) {
+        Ok((process, bytes)) => Ok((process, Written { at, bytes })),
+        Err((source, offset)) => match source.kind() {
+            io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof => {
+                Err(JournalError::Damaged { file: path(disk, &name), offset })
+            }
+            _ => Err(source).doing("read", disk, || name),
+        },
+    }
+}
+
+/// The state in the bytes of a snapshot. `None` if they are damaged.
+pub(crate) fn state_in<P: Process>(bytes: Vec<u8>) -> Option<P> {
+    parse(io::Cursor::new(bytes)).ok().map(|(process, _)| process)
+}
+
+/// Returns the state in a snapshot and the size of its parts, or an error and its offset.
+fn parse<P: Process>(file: impl Read + Seek + 'static) -> Result<(P, u64), (Error, u64)> {
     let parts = Rc::new(RefCell::new(PartsFile { file, at: 0 }));
-    let read = || -> io::Result<(P, u64, u64)> {
+    let read = || -> io::Result<(P, u64)> {
         let mut rest = Vec::new();
         let rest_at = parts.borrow_mut().seek_rest()?;
         parts.borrow_mut().read_part(&mut rest)?;
         let bytes = parts.borrow().at;
         parts.borrow_mut().seek(0)?;
-        Ok((apart::from_bytes(&rest, Box::new(Rc::clone(&parts)))?, rest_at, bytes))
-    };
-    match read() {
-        Ok((process, rest_at, bytes)) if parts.borrow().at == rest_at => Ok((process, Written { at, bytes })),
-        Err(source)
-            if !matches!(source.kind(), io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof) =>
-        {
-            Err(source).doing("read", disk, || name)
+        let process = apart::from_bytes(&rest, Box::new(Rc::clone(&parts)))?;
+        if parts.borrow().at == rest_at {
+            Ok((process, bytes))
+        } else {
+            Err(io::ErrorKind::InvalidData.into())
         }
-        _ => Err(JournalError::Damaged { file: path(disk, &name), offset: parts.borrow().at }),
-    }
+    };
+    read().map_err(|error| (error, parts.borrow().at))
 }
 
 #[derive(Debug)]

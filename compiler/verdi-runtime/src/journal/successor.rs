@@ -31,6 +31,12 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
     if found.protocol != S::Before::PROTOCOL {
         return Ok(false);
     }
+    // If both programs have the same types, only the handlers tell whose folder it is.
+    if found.protocol == S::PROTOCOL
+        && (found.handlers == S::HANDLERS || found.has_other_handlers::<S::Before>())
+    {
+        return Ok(false);
+    }
     let Opened { node, fresh, .. } =
         Journal::open_sized::<S::Before>(disk.clone(), cluster, before, 0, sizes)?;
     let mut identity = Identity::new::<S>(cluster, me);

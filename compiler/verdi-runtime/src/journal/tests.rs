@@ -234,15 +234,69 @@ fn settled_damage_is_refused() {
     }
 }
 
-#[test]
-fn a_last_segment_that_was_lost_hides_nothing_that_comes_after() {
-    let mut run = Run::new(8);
-    let last = run.fill_segments(2);
-    run.disk.change(&last, |bytes| bytes.fill(0)).unwrap();
-    run.promised = 0;
-    for _ in 0..5 {
-        run.go_on(10).unwrap();
+fn change_identity(disk: &Simulated, change: impl FnOnce(&mut serde_json::Map<String, serde_json::Value>)) {
+    let rewrite = |bytes: &mut Vec<u8>| {
+        let mut identity = serde_json::from_slice(bytes).unwrap();
+        change(&mut identity);
+        *bytes = serde_json::to_vec(&identity).unwrap();
+    };
+    disk.change("identity", rewrite).unwrap();
+}
+
+/// Whether a copy of a folder is refused as damaged if its newest segment is all zeros.
+fn refuses_zeros(disk: &Simulated) -> bool {
+    let disk = disk.fork();
+    let last = disk.list().unwrap().into_iter().rfind(|name| name.starts_with("log-")).unwrap();
+    disk.change(&last, |bytes| bytes.fill(0)).unwrap();
+    match Journal::open_sized::<Numbers>(disk, "test", Server(0), 1, SIZES) {
+        Ok(_) => false,
+        Err(JournalError::Damaged { file, offset: 0 }) if file.ends_with(&last) => true,
+        Err(error) => panic!("{error}"),
     }
+}
+
+#[test]
+fn a_newest_segment_of_zeros_is_damage() {
+    let mut run = Run::new(8);
+    run.fill_segments(2);
+    assert!(refuses_zeros(&run.disk));
+    // Older versions say less about it, or nothing.
+    change_identity(&run.disk, |it| drop(it["newest"].as_object_mut().unwrap().remove("filled").unwrap()));
+    assert!(refuses_zeros(&run.disk));
+    change_identity(&run.disk, |identity| drop(identity.remove("newest")));
+    assert!(refuses_zeros(&run.disk));
+}
+
+#[test]
+fn a_segment_after_a_snapshot_may_be_empty_until_it_is_synced() {
+    let mut run = Run::new(8);
+    run.go_on(3).unwrap();
+    let (node, scratch) = (run.open().unwrap().node, Simulated::new(1));
+    Snapshot::of(&node).write_to(&scratch, "state").unwrap();
+    run.disk = Simulated::new(2);
+    let state = &mut scratch.open("state").unwrap();
+    Journal::restore::<Numbers>(run.disk.clone(), "test", Server(0), node.at(), state, SIZES).unwrap();
+    let Opened { mut node, mut journal, .. } = run.open().unwrap();
+    assert!(!refuses_zeros(&run.disk));
+    run.handle(&mut node, Event::Input { caller: Caller(1), input: Add(1) });
+    journal.append(&node.take_batch().unwrap()).unwrap();
+    assert!(refuses_zeros(&run.disk));
+}
+
+#[test]
+fn a_log_is_only_replayed_by_the_handlers_that_wrote_it() {
+    let mut run = Run::new(8);
+    run.go_on(3).unwrap();
+    let handlers = |disk: &Simulated| super::identity::read(disk).unwrap().unwrap().handlers;
+    change_identity(&run.disk, |identity| identity["handlers"] = 9.into());
+    let error = run.open().unwrap_err().to_string();
+    assert!(error.contains("other handlers") && error.contains("`--upgrade-from`"), "{error}");
+    // A folder that an older version wrote does not say.
+    change_identity(&run.disk, |identity| drop(identity.remove("handlers")));
+    run.open().unwrap();
+    assert_eq!(handlers(&run.disk), 1);
+    super::take_over::<Numbers<true, 2>, _>(&run.disk, "test", Server(0), Server(0), SIZES).unwrap();
+    assert_eq!(handlers(&run.disk), 2);
 }
 
 #[test]
@@ -266,14 +320,10 @@ fn the_newest_segment_is_missed() {
 
     // A folder that an older version wrote does not say which segment is the newest. Opening it adds that.
     let old = run.disk.fork();
-    let forget = |bytes: &mut Vec<u8>| {
-        let mut identity: serde_json::Value = serde_json::from_slice(bytes).unwrap();
-        assert!(identity.as_object_mut().unwrap().remove("newest").is_some());
-        *bytes = identity.to_string().into_bytes();
-    };
-    old.change("identity", forget).unwrap();
+    let forget = || change_identity(&old, |identity| assert!(identity.remove("newest").is_some()));
+    forget();
     assert_eq!(open(old.clone()).unwrap(), open(run.disk).unwrap());
-    old.change("identity", forget).unwrap();
+    forget();
 }
 
 #[test]

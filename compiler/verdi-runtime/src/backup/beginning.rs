@@ -1,0 +1,114 @@
+//! The states with which a restored cluster begins, and how they get from a backup into data folders.
+
+use super::format::{self, Head, VERSION};
+use crate::disk::Disk;
+use crate::folders::Folders;
+use crate::journal::{Journal, Sizes, restoring};
+use crate::node::Position;
+use crate::process::{Identity, Process};
+use crate::succession::{self, Unreadable};
+use anyhow::{Context, Result, bail, ensure};
+use std::collections::BTreeMap;
+use std::io::BufRead;
+
+/// The states with which nodes of a restored cluster begin.
+pub(crate) struct Beginning<P: Process> {
+    head: Head,
+    /// The states, with the number of events before them.
+    states: BTreeMap<P::Node, (Position, P)>,
+    /// The wanted nodes that have no state.
+    pub(crate) missing: Vec<P::Node>,
+    /// Whether the members that were left out could commit entries of a replicated log without the others.
+    pub(crate) is_of_minority: bool,
+}
+
+impl<P: Process> Beginning<P> {
+    /// Reads the states of the `wanted` nodes from a backup, which is called `name` in messages. If the system replicates a log, each
+    /// node gets the one that is most up to date: it has every committed entry that any other has.
+    ///
+    /// # Errors
+    /// If the file is damaged, or is no backup of this program or of one that it takes over from.
+    pub(crate) fn read(file: &mut impl BufRead, name: &str, wanted: &[P::Node]) -> Result<Self> {
+        let head: Head = format::read_line(file).with_context(|| format!("`{name}` is not a backup"))?;
+        check::<P>(&head, name)?;
+        let damaged = || format!("`{name}` is damaged or cut short");
+        let mut states = BTreeMap::new();
+        let mut latest: Option<(Position, P)> = None;
+        for expected in &head.nodes {
+            let (section, bytes) = format::read_section(file).with_context(damaged)?;
+            ensure!(section.node == *expected, damaged());
+            let state = match succession::read_state::<P>(head.protocol, bytes) {
+                Ok(state) => state,
+                Err(Unreadable::Damaged) => bail!(damaged()),
+                Err(Unreadable::NoPlace) => {
+                    bail!("this program has no place for the state of {expected} in `{name}`")
+                }
+                Err(Unreadable::Fault(fault)) => {
+                    bail!("cannot take over the state of {expected} in `{name}`: {fault}")
+                }
+            };
+            let log = state.replicated_log();
+            if let Some(node) = wanted.iter().find(|node| node.name() == expected)
+                && (log.is_none() || state.copy_for(*node).is_none())
+            {
+                states.insert(*node, (section.at, state.clone()));
+            }
+            if log > latest.as_ref().and_then(|(_, latest)| latest.replicated_log()) {
+                latest = Some((section.at, state));
+            }
+        }
+        let mut is_of_minority = false;
+        if let Some((at, latest)) = latest {
+            states.extend(wanted.iter().filter_map(|node| Some((*node, (at, latest.copy_for(*node)?)))));
+            let members = super::all::<P>().filter(|node| latest.relies_on(*node));
+            let (copied, left_out): (Vec<_>, Vec<_>) =
+                members.partition(|node| head.nodes.iter().any(|name| name == node.name()));
+            is_of_minority = left_out.len() > copied.len();
+        }
+        let missing = wanted.iter().copied().filter(|node| !states.contains_key(node)).collect();
+        Ok(Self { head, states, missing, is_of_minority })
+    }
+
+    /// Writes the folder of each node that has a state. `open` provides it. If this is interrupted, it can be done again.
+    ///
+    /// # Errors
+    /// If a folder has other data, and errors of the disks.
+    pub(crate) fn write<D: Disk>(
+        &self,
+        cluster: &str,
+        sizes: Sizes,
+        mut open: impl FnMut(P::Node) -> Result<D>,
+    ) -> Result<()> {
+        let number = self.head.number;
+        let disks = self.states.keys().map(|node| open(*node)).collect::<Result<Vec<D>>>()?;
+        for disk in &disks {
+            ensure!(
+                restoring::is_free(disk, number)?,
+                "`{disk}` has data already: a backup is the beginning of a new cluster, in new folders"
+            );
+        }
+        // No folder can be used before all are complete. An empty one would be taken for that of a new node.
+        disks.iter().try_for_each(restoring::begin)?;
+        for (disk, (me, (at, state))) in disks.iter().zip(&self.states) {
+            Folders::restore(disk.clone(), number, me.name(), P::Node::NAMES)?;
+            Journal::begin_with(disk.clone(), cluster, *me, *at, state.clone(), sizes)?;
+        }
+        Ok(disks.iter().try_for_each(|disk| restoring::finish(disk, number))?)
+    }
+}
+
+/// Checks that this program can go on from a backup.
+fn check<P: Process>(head: &Head, name: &str) -> Result<()> {
+    let advice = "restore it with the program that made it, or with one that was emitted with `--upgrade-from` that one";
+    ensure!(head.backup <= VERSION, "`{name}` was written by a later version: use that one to restore it");
+    ensure!(
+        succession::knows::<P>(head.protocol),
+        "`{name}` is a backup of {}, whose types differ from those of this program: {advice}",
+        head.system
+    );
+    ensure!(
+        P::LOGIC.starts_with(&head.logic),
+        "`{name}` is a backup of a program that applies inputs differently: {advice}"
+    );
+    Ok(())
+}

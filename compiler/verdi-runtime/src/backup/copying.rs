@@ -1,0 +1,128 @@
+//! Fetches the states of running nodes over the network.
+
+use super::format::{Head, Section, write_line};
+use crate::client;
+use crate::cluster::Cluster;
+use crate::net::handshake::{Greeted, Introduction, send};
+use crate::node::Position;
+use crate::process::{Identity, Process};
+use crate::serve::operator::{CHUNK, Copied, Request};
+use anyhow::{Context, Result, ensure};
+use futures_util::future::join_all;
+use std::fs::File;
+use std::io::{BufWriter, Write};
+use std::path::Path;
+use std::time::Duration;
+
+/// How often the nodes are asked to stand still. On a busy machine, one may go on before all do.
+const ATTEMPTS: usize = 20;
+
+/// The pause between two attempts. Nodes that still stand still go on meanwhile.
+const PAUSE: Duration = Duration::from_millis(300);
+
+/// Writes the states of all nodes of a running cluster to a file, except those in `without`. Calls `report` with the name and the size of
+/// each state.
+///
+/// # Errors
+/// If a node cannot be reached, or the file cannot be written.
+pub fn backup<P: Process>(
+    cluster: &Cluster,
+    path: &Path,
+    without: &[P::Node],
+    report: impl FnMut(&str, u64),
+) -> Result<()> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    runtime.block_on(async {
+        // The states in a backup are all of one program.
+        let operator = Introduction { before: None, ..client::operator::<P>(cluster)? };
+        let nodes: Vec<P::Node> = super::all::<P>().filter(|node| !without.contains(node)).collect();
+        ensure!(!nodes.is_empty(), "there is no node left to copy");
+        let mut last = None;
+        for _ in 0..ATTEMPTS {
+            let connections = connect(cluster, &operator, &nodes).await?;
+            match copy_at_once(connections).await {
+                Ok(copies) => return write::<P>(cluster, path, &nodes, copies, report).await,
+                Err(error) => last = Some(error),
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+        Err(last.unwrap_or_else(|| anyhow::anyhow!("no node answered"))).context("the nodes cannot be copied")
+    })
+}
+
+async fn connect<N: Identity>(
+    cluster: &Cluster,
+    operator: &Introduction,
+    nodes: &[N],
+) -> Result<Vec<Greeted>> {
+    let connections = nodes.iter().map(|node| async move {
+        operator.greet_node(cluster, node.index()).await.with_context(|| {
+            format!(
+                "{node} cannot be copied. `--without '{node}'` leaves it out; then the backup lacks what only this \
+                 node has"
+            )
+        })
+    });
+    join_all(connections).await.into_iter().collect()
+}
+
+/// The state of a node that is about to arrive on a connection.
+struct Copy {
+    at: Position,
+    bytes: u64,
+    from: Greeted,
+}
+
+/// Lets all nodes stand still, and asks for their states when all of them do.
+async fn copy_at_once(mut connections: Vec<Greeted>) -> Result<Vec<Copy>> {
+    let holds = join_all(connections.iter_mut().map(async |node| -> Result<bool> {
+        send(&mut node.writer, &Request::Hold).await?;
+        Ok(node.frames.read().await?)
+    }));
+    for stands_still in holds.await {
+        ensure!(stands_still?, "a node has not started yet, or another backup is being made");
+    }
+    let copies = connections.into_iter().map(async |mut node| -> Result<Copy> {
+        send(&mut node.writer, &Request::Copy).await?;
+        let (at, bytes) = node.frames.read::<Copied>().await?.map_err(anyhow::Error::msg)?;
+        Ok(Copy { at, bytes, from: node })
+    });
+    join_all(copies).await.into_iter().collect()
+}
+
+async fn write<P: Process>(
+    cluster: &Cluster,
+    path: &Path,
+    nodes: &[P::Node],
+    copies: Vec<Copy>,
+    mut report: impl FnMut(&str, u64),
+) -> Result<()> {
+    let mut number = [0; 8];
+    ring::rand::SecureRandom::fill(&ring::rand::SystemRandom::new(), &mut number)
+        .ok()
+        .context("the operating system provides no random bytes")?;
+    let head = Head::new::<P>(&cluster.name, u64::from_le_bytes(number), nodes);
+    let unfinished = path.with_added_extension("new");
+    let cannot = || format!("cannot write `{}`", unfinished.display());
+    let mut file = BufWriter::new(File::create(&unfinished).with_context(cannot)?);
+    write_line(&mut file, &head).with_context(cannot)?;
+    for (node, Copy { at, bytes, mut from }) in nodes.iter().zip(copies) {
+        let section = Section { node: node.name().to_owned(), at, bytes };
+        write_line(&mut file, &section).with_context(cannot)?;
+        from.frames.accept(CHUNK);
+        let mut left = bytes;
+        while left > 0 {
+            while let Some(chunk) = from.frames.next()? {
+                file.write_all(chunk).with_context(cannot)?;
+                left = left.saturating_sub(chunk.len() as u64);
+            }
+            if left > 0 {
+                from.frames.more().await.with_context(|| format!("{node} broke off"))?;
+            }
+        }
+        report(node.name(), bytes);
+    }
+    let file = file.into_inner().map_err(|error| error.into_error()).with_context(cannot)?;
+    file.sync_all().with_context(cannot)?;
+    std::fs::rename(&unfinished, path).with_context(|| format!("cannot write `{}`", path.display()))
+}
