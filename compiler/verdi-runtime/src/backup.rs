@@ -13,6 +13,7 @@ use crate::disk::{Disk, Folder};
 use crate::folders::Folders;
 use crate::journal::{Journal, Sizes};
 use crate::net::handshake::{Greeted, Introduction, send};
+use crate::net::operators::Credentials;
 use crate::node::Position;
 use crate::process::{Identity, Process};
 use crate::serve::operator::{CHUNK, Copied, Request};
@@ -91,13 +92,16 @@ async fn connect<N: Identity>(
     operator: &Introduction,
     nodes: &[N],
 ) -> Result<Vec<Greeted>> {
+    let credentials = &Credentials::new(&cluster.security)?;
     let connections = nodes.iter().map(|node| async move {
-        operator.greet_node(cluster, node.index()).await.with_context(|| {
+        let mut greeted = operator.greet_node(cluster, node.index()).await.with_context(|| {
             format!(
                 "{node} cannot be copied. `--without '{node}'` leaves it out; then a restored cluster begins without its \
                  data"
             )
-        })
+        })?;
+        credentials.show(&mut greeted).await?;
+        Ok(greeted)
     });
     join_all(connections).await.into_iter().collect()
 }
@@ -116,7 +120,10 @@ async fn copy_at_once(mut connections: Vec<Greeted>) -> Result<Vec<Copy>> {
         Ok(node.frames.read().await?)
     }));
     for stands_still in holds.await {
-        ensure!(stands_still?, "a node has not started yet, or another backup is being made");
+        ensure!(
+            stands_still?,
+            "a node has not started yet, another backup is being made, or only operators may make one"
+        );
     }
     let copies = connections.into_iter().map(async |mut node| -> Result<Copy> {
         send(&mut node.writer, &Request::Copy).await?;

@@ -62,7 +62,8 @@ pub enum Transport {
     Udp,
 }
 
-/// Who may connect. If neither field is set, anyone who knows the name of the cluster can.
+/// Who may connect, and who may give operators' commands. Without a secret and certificates, anyone who knows the name of the cluster
+/// can.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Security {
@@ -70,9 +71,20 @@ pub struct Security {
     pub secret: Option<Secret>,
     /// Certificates, which nodes and clients require of each other.
     pub tls: Option<Tls>,
+    /// A secret that only nodes and operators know.
+    pub operator_secret: Option<Secret>,
+    /// Files in PEM format, each of which begins with the certificate of an operator.
+    pub operator_certificates: Option<Vec<PathBuf>>,
 }
 
-/// A secret that nodes and clients share.
+impl Security {
+    /// Whether changes of members, changes of the leader and backups need the secret or the certificate of an operator.
+    pub fn has_operators(&self) -> bool {
+        self.operator_secret.is_some() || self.operator_certificates.is_some()
+    }
+}
+
+/// A secret that nodes share with clients or with operators.
 #[derive(Clone, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Secret {
@@ -216,6 +228,9 @@ impl Cluster {
         if transport == Transport::Udp && security.tls.is_some() {
             bail!("`transport = \"udp\"` does not support TLS: use a secret, or `transport = \"tcp\"`");
         }
+        if security.operator_certificates.is_some() && security.tls.is_none() {
+            bail!("`operator_certificates` needs TLS: add `tls` to [security], or use `operator_secret`");
+        }
         Ok(Self { name, nodes, transport, security, limits, log })
     }
 
@@ -223,7 +238,12 @@ impl Cluster {
         for place in &mut self.nodes {
             place.data = folder.join(&place.data);
         }
-        if let Some(Secret::File(path)) = &mut self.security.secret {
+        for secret in [&mut self.security.secret, &mut self.security.operator_secret] {
+            if let Some(Secret::File(path)) = secret {
+                *path = folder.join(&*path);
+            }
+        }
+        for path in self.security.operator_certificates.iter_mut().flatten() {
             *path = folder.join(&*path);
         }
         if let Some(tls) = &mut self.security.tls {

@@ -29,11 +29,16 @@ impl<N: Identity> Change<N> {
         serde_json::from_value(value).ok().filter(|_| P::HAS_MEMBERS)
     }
 
+    /// All that the system has inputs for, with these inputs.
+    pub(crate) fn all<P: Process<Node = N>>() -> impl Iterator<Item = (Self, P::Input)> {
+        let nodes = (0..N::NAMES.len()).filter_map(N::from_index);
+        let all = nodes.flat_map(|node| [Self::Add(node), Self::Remove(node), Self::Lead(node)]);
+        all.filter_map(|change| Some((change, change.input::<P>()?)))
+    }
+
     /// What an input asks for, if it is one of these.
     pub(crate) fn of<P: Process<Node = N>>(input: &P::Input) -> Option<Self> {
-        let nodes = (0..N::NAMES.len()).filter_map(N::from_index);
-        let mut all = nodes.flat_map(|node| [Self::Add(node), Self::Remove(node), Self::Lead(node)]);
-        all.find(|change| change.input::<P>().as_ref() == Some(input))
+        Self::all::<P>().find(|(_, asks)| asks == input).map(|(change, _)| change)
     }
 
     /// Whether it is done, by what the nodes say that answer. A majority must know of a change of members.

@@ -3,9 +3,11 @@
 //! Everything that arrives on a connection is handled as soon as it is read. Its effects are sent in the next turn, after everything
 //! available has been read. So the effects of many events share one write to the log, and one write to each connection.
 
+mod blocking;
 mod clients;
 mod datagrams;
 mod engine;
+mod handle;
 mod http;
 mod log;
 mod meeting;
@@ -22,13 +24,14 @@ use crate::events::{EventLog, Rotated};
 use crate::folders::Folders;
 use crate::journal::{Journal, Opened};
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
+use crate::net::operators::Operators;
 use crate::net::trust::{Trust, check_uses};
 use crate::node::Event;
 use crate::process::{Identity, Process};
 use anyhow::{Context, Result};
 use engine::Engine;
 use log::{Done, Log};
-use metrics::Counters;
+use metrics::{Counters, Latencies};
 use peers::Peers;
 use standstill::Standstill;
 use std::cell::{Cell, RefCell};
@@ -39,6 +42,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
+pub use handle::{Handle, spawn};
 pub use requests::Answer;
 
 /// How long a node that stops waits until its last effects are sent.
@@ -53,6 +57,8 @@ struct Host<P: Process> {
     cluster: Cluster,
     peers: Rc<Peers>,
     counters: Rc<Counters>,
+    latencies: Latencies,
+    operators: Operators<P>,
     engine: RefCell<Engine<P>>,
     /// Notified when a turn is due.
     wake: Notify,
@@ -89,15 +95,36 @@ pub fn serve<P: Process>(cluster: Cluster, me: P::Node) -> Result<()> {
 
 /// Runs a node until a future completes.
 ///
+/// This blocks the calling thread. Inside tokio, prefer [`spawn`]: `stop` must not wait for a runtime that needs this thread. Timers and
+/// signals that `stop` creates while it runs do not.
+///
 /// # Errors
 /// As [`serve`].
 pub fn serve_until<P: Process>(cluster: Cluster, me: P::Node, stop: impl Future<Output = ()>) -> Result<()> {
-    let runtime =
-        tokio::runtime::Builder::new_current_thread().enable_all().build_local(Default::default())?;
-    runtime.block_on(run::<P>(cluster, me, stop))
+    if tokio::runtime::Handle::try_current().is_ok() {
+        return blocking::serve_until::<P>(cluster, me, stop);
+    }
+    run_here::<P>(cluster, me, stop, |_| {})
 }
 
-async fn run<P: Process>(cluster: Cluster, me: P::Node, stop: impl Future<Output = ()>) -> Result<()> {
+/// Runs a node on this thread. Calls `opened` when its ports and its data are open.
+fn run_here<P: Process>(
+    cluster: Cluster,
+    me: P::Node,
+    stop: impl Future<Output = ()>,
+    opened: impl FnOnce(Rc<Host<P>>),
+) -> Result<()> {
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_all().build_local(Default::default())?;
+    runtime.block_on(run::<P>(cluster, me, stop, opened))
+}
+
+async fn run<P: Process>(
+    cluster: Cluster,
+    me: P::Node,
+    stop: impl Future<Output = ()>,
+    opened: impl FnOnce(Rc<Host<P>>),
+) -> Result<()> {
     let place = cluster.nodes.get(me.index()).context("the cluster file has no such node")?.clone();
     if let Some(tls) = &cluster.security.tls {
         check_uses(tls)?;
@@ -110,6 +137,7 @@ async fn run<P: Process>(cluster: Cluster, me: P::Node, stop: impl Future<Output
         trust: Trust::new(&cluster.security)?,
         backup: UNKNOWN,
     };
+    let operators = Operators::new(&cluster.security, &introduction.trust)?;
     // The ports are opened before the data: if they are in use, it may be by this very node, which uses the same data.
     let clients = listen(&place, &place.clients).await?;
     let http = match &place.http {
@@ -130,7 +158,8 @@ async fn run<P: Process>(cluster: Cluster, me: P::Node, stop: impl Future<Output
     }
     let Opened { node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
     let folders = Folders::open(folder.clone(), seed()?)?;
-    let mut log = Log::new(journal)?;
+    let latencies = Latencies::new()?;
+    let mut log = Log::new(journal, latencies.clone())?;
     let (peers, counters) = (Rc::new(peers), Rc::new(Counters::default()));
     let events = if cluster.log.events { Some(events(&place)?) } else { None };
     let engine = Engine::new(node, peers.clone(), counters.clone(), cluster.limits.clone(), events);
@@ -139,6 +168,8 @@ async fn run<P: Process>(cluster: Cluster, me: P::Node, stop: impl Future<Output
         cluster,
         peers,
         counters,
+        latencies,
+        operators,
         engine: RefCell::new(engine),
         wake: Notify::new(),
         introduction: introduction.clone(),
@@ -151,6 +182,7 @@ async fn run<P: Process>(cluster: Cluster, me: P::Node, stop: impl Future<Output
         shows_state: tokio::sync::Mutex::default(),
         decided: Notify::new(),
     });
+    opened(host.clone());
     // Other nodes show their folders at the port for clients.
     tokio::task::spawn_local(clients::accept(host.clone(), clients, introduction.clone()));
     if let Some(http) = http {

@@ -8,8 +8,12 @@ mod bench;
 mod cluster;
 #[path = "nodes/commands.rs"]
 mod commands;
+#[path = "nodes/embedded.rs"]
+mod embedded;
 #[path = "nodes/folders.rs"]
 mod folders;
+#[path = "nodes/http.rs"]
+mod http;
 #[path = "nodes/slow.rs"]
 mod slow;
 #[allow(dead_code, reason = "the program is for people as well")]

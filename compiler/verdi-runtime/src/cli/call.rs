@@ -2,6 +2,7 @@ use crate::client::{self, CallError, Client};
 use crate::cluster::Cluster;
 use crate::members::Change;
 use crate::net::handshake::{Introduction, send};
+use crate::net::operators::{Credentials, NoOperator};
 use crate::process::{Identity, Process};
 use crate::serve::operator::{Request, conditions};
 use crate::service::{Constructor, JSON, Kind, Number, Service};
@@ -98,6 +99,7 @@ fn instruct<S: Service>(cluster: &Cluster, input: &S::Input, asking: &Asking) ->
     let operator = &client::operator::<S>(cluster)?;
     let only = asking.node.as_ref().map(|name| super::find::<S>(name)).transpose()?;
     let change = Change::of::<S>(input);
+    let credentials = &change.map(|_| Credentials::new(&cluster.security)).transpose()?.unwrap_or_default();
     let input = &postcard::to_stdvec(input)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let patience = asking.patience()?;
@@ -107,13 +109,13 @@ fn instruct<S: Service>(cluster: &Cluster, input: &S::Input, asking: &Asking) ->
             if let Some(change) = change
                 && change.is_done(&conditions(operator, cluster, PATIENCE).await)
             {
-                return change.to_string();
+                return anyhow::Ok(change.to_string());
             }
             // A leader may have accepted it at a moment when it could not follow it. While it does, it declines it.
-            if let Some(name) = first_to_accept::<S>(cluster, operator, only, input).await {
+            if let Some(name) = first_to_accept::<S>(cluster, operator, credentials, only, input).await? {
                 accepted_by = Some(name);
                 if change.is_none() {
-                    return format!("accepted by {name}; `status` shows what changes");
+                    return Ok(format!("accepted by {name}; `status` shows what changes"));
                 }
             }
             tokio::time::sleep(PAUSE).await;
@@ -123,7 +125,7 @@ fn instruct<S: Service>(cluster: &Cluster, input: &S::Input, asking: &Asking) ->
     let instructed = runtime.block_on(async { tokio::time::timeout(patience, instructed).await });
     match (instructed, accepted_by, change) {
         (Ok(done), ..) => {
-            writeln!(std::io::stdout(), "{done}")?;
+            writeln!(std::io::stdout(), "{}", done?)?;
             Ok(())
         }
         (Err(_), Some(name), Some(change)) => bail!(
@@ -139,24 +141,28 @@ fn instruct<S: Service>(cluster: &Cluster, input: &S::Input, asking: &Asking) ->
 async fn first_to_accept<S: Service>(
     cluster: &Cluster,
     operator: &Introduction,
+    credentials: &Credentials,
     only: Option<S::Node>,
     input: &[u8],
-) -> Option<&'static str> {
+) -> Result<Option<&'static str>> {
     let nodes = S::Node::NAMES.iter().enumerate();
     for (index, name) in nodes.filter(|(index, _)| only.is_none_or(|only| only.index() == *index)) {
         let asked = async {
             let mut greeted = operator.greet_node(cluster, index).await?;
+            credentials.show(&mut greeted).await?;
             let translated = greeted.before.map(|before| (before.input_before)(input));
             let input = translated.unwrap_or_else(|| Some(input.to_vec()));
             let input = input.context("its program does not have this input")?;
             send(&mut greeted.writer, &Request::Input(input)).await?;
             anyhow::Ok(greeted.frames.read::<bool>().await?)
         };
-        if let Ok(true) = asked.await {
-            return Some(name);
+        match asked.await {
+            Ok(true) => return Ok(Some(name)),
+            Err(error) if error.is::<NoOperator>() => return Err(error.context(format!("{name} refuses"))),
+            _ => {}
         }
     }
-    None
+    Ok(None)
 }
 
 /// Sends an input as it is, and prints the output.

@@ -16,6 +16,9 @@ name = {name:?}
 # [security]
 # secret = {{ file = \"secret\" }}
 # tls = {{ authority = \"ca.pem\", certificate = \"node.pem\", key = \"node.key\" }}
+# Who may change the members and make backups: whoever has one of these, or (without either) whoever may connect.
+# operator_secret = {{ file = \"operator-secret\" }}
+# operator_certificates = [\"admin.pem\"]
 
 [log]
 level = \"info\"

@@ -47,3 +47,9 @@ fn datagrams_carry_no_tls() {
     let error = refused(&format!("transport = \"udp\"\n{}{tls}", written()));
     assert!(error.contains("use a secret"), "{error}");
 }
+
+#[test]
+fn certificates_of_operators_need_tls() {
+    let error = refused(&format!("{}[security]\noperator_certificates = [\"admin.pem\"]", written()));
+    assert!(error.contains("needs TLS"), "{error}");
+}

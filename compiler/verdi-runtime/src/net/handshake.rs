@@ -6,6 +6,7 @@
 
 use super::Stream;
 use super::frame::{self, Frames};
+use super::operators::Evidence;
 use super::trust::Trust;
 use crate::cluster::Cluster;
 use crate::succession::Translation;
@@ -74,6 +75,8 @@ pub(crate) struct Greeted {
     pub(crate) before: Option<Translation>,
     /// See [`Introduction::backup`].
     pub(crate) backup: u64,
+    /// What shows whether the end that connected is an operator.
+    pub(crate) evidence: Evidence,
 }
 
 /// How an end of a connection introduces itself.
@@ -142,15 +145,20 @@ impl Introduction {
         expected: impl Fn(Party) -> bool,
     ) -> Result<Greeted> {
         let greeting = async {
-            let (reader, writer) = tokio::io::split(self.trust.accept(stream).await?);
+            let (stream, certificate) = self.trust.accept(stream).await?;
+            let (reader, writer) = tokio::io::split(stream);
             let mut frames = Frames::new(reader, GREETING_MAX);
-            let Some(before) = self.before else {
-                return self.exchange(frames, writer, None, None, expected).await;
-            };
+            let (mut greeting, mut before) = (None, None);
             // The answer depends on the program of the other end.
-            let greeting: Vec<u8> = frames.read().await.context("no greeting")?;
-            let is_earlier = hello(&greeting).is_ok_and(|hello| hello.protocol == before.protocol);
-            self.exchange(frames, writer, Some(greeting), is_earlier.then_some(before), expected).await
+            if let Some(earlier) = self.before {
+                let bytes: Vec<u8> = frames.read().await.context("no greeting")?;
+                before =
+                    hello(&bytes).is_ok_and(|hello| hello.protocol == earlier.protocol).then_some(earlier);
+                greeting = Some(bytes);
+            }
+            let mut greeted = self.exchange(frames, writer, greeting, before, expected).await?;
+            greeted.evidence.certificate = certificate;
+            Ok(greeted)
         };
         tokio::time::timeout(PATIENCE, greeting).await.context("no greeting within five seconds")?
     }
@@ -211,7 +219,8 @@ impl Introduction {
             ensure!(proves(key, &their_bytes, &mine_bytes, &proof), "it does not know the cluster's secret");
         }
         let backup = u64::from_le_bytes(theirs.backup);
-        Ok(Greeted { party: theirs.party, frames, writer, before, backup })
+        let evidence = Evidence { certificate: None, own: mine_bytes, other: their_bytes };
+        Ok(Greeted { party: theirs.party, frames, writer, before, backup, evidence })
     }
 
     /// Accepts or rejects the sender of a greeting.
@@ -258,10 +267,10 @@ pub(crate) async fn send<T: Serialize>(writer: &mut (impl AsyncWrite + Unpin), v
 }
 
 /// The proof of an end. Its own greeting comes first, so that the other end's proof cannot be sent back to it.
-fn proof(key: &hmac::Key, own: &[u8], other: &[u8]) -> hmac::Tag {
+pub(super) fn proof(key: &hmac::Key, own: &[u8], other: &[u8]) -> hmac::Tag {
     hmac::sign(key, &postcard::to_stdvec(&(own, other)).unwrap_or_default())
 }
 
-fn proves(key: &hmac::Key, own: &[u8], other: &[u8], proof: &[u8]) -> bool {
+pub(super) fn proves(key: &hmac::Key, own: &[u8], other: &[u8], proof: &[u8]) -> bool {
     hmac::verify(key, &postcard::to_stdvec(&(own, other)).unwrap_or_default(), proof).is_ok()
 }

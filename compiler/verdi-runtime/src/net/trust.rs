@@ -13,6 +13,9 @@ use std::sync::Arc;
 use tokio::net::TcpStream;
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
+/// A certificate for TLS.
+pub(crate) type Certificate = CertificateDer<'static>;
+
 /// The secret and the certificates that show that the other end of a connection belongs to the cluster.
 #[derive(Clone)]
 pub(crate) struct Trust {
@@ -26,18 +29,8 @@ impl Trust {
     /// # Errors
     /// If one of them cannot be used.
     pub(crate) fn new(security: &Security) -> Result<Self> {
-        let secret = match &security.secret {
-            None => None,
-            Some(Secret::Text(text)) => Some(text.clone()),
-            Some(Secret::File(path)) => Some(
-                std::fs::read_to_string(path)
-                    .with_context(|| format!("cannot read the cluster's secret from `{}`", path.display()))?,
-            ),
-        };
-        if secret.as_ref().is_some_and(|secret| secret.trim().len() < 16) {
-            bail!("the cluster's secret is too short: use at least 16 characters, or better 32 random ones");
-        }
-        let secret = secret.map(|secret| hmac::Key::new(hmac::HMAC_SHA256, secret.trim().as_bytes()));
+        let secret =
+            security.secret.as_ref().map(|secret| key(secret, "the cluster's secret")).transpose()?;
         Ok(Self { secret, tls: security.tls.as_ref().map(tls).transpose()? })
     }
 
@@ -51,12 +44,32 @@ impl Trust {
         Ok(Box::new(stream.with_context(|| format!("the TLS handshake with {address} failed"))?))
     }
 
-    /// Accepts an incoming connection.
-    pub(crate) async fn accept(&self, stream: TcpStream) -> Result<Box<dyn Stream>> {
+    /// Accepts an incoming connection. With TLS, also returns the certificate of the other end.
+    pub(crate) async fn accept(&self, stream: TcpStream) -> Result<(Box<dyn Stream>, Option<Certificate>)> {
         super::tune(&stream)?;
-        let Some((acceptor, _)) = &self.tls else { return Ok(Box::new(stream)) };
-        Ok(Box::new(acceptor.accept(stream).await.context("the TLS handshake failed")?))
+        let Some((acceptor, _)) = &self.tls else { return Ok((Box::new(stream), None)) };
+        let stream = acceptor.accept(stream).await.context("the TLS handshake failed")?;
+        let certificate = stream.get_ref().1.peer_certificates().and_then(<[_]>::first).cloned();
+        Ok((Box::new(stream), certificate))
     }
+}
+
+/// Reads a secret. `name` is what errors call it.
+pub(super) fn key(secret: &Secret, name: &str) -> Result<hmac::Key> {
+    let text = match secret {
+        Secret::Text(text) => text.clone(),
+        Secret::File(path) => std::fs::read_to_string(path)
+            .with_context(|| format!("cannot read {name} from `{}`", path.display()))?,
+    };
+    if text.trim().len() < 16 {
+        bail!("{name} is too short: use at least 16 characters, or better 32 random ones");
+    }
+    Ok(hmac::Key::new(hmac::HMAC_SHA256, text.trim().as_bytes()))
+}
+
+/// Whether two keys are made of the same secret. The time for this does not depend on their contents.
+pub(crate) fn is_same(one: &hmac::Key, other: &hmac::Key) -> bool {
+    hmac::verify(one, b"same", hmac::sign(other, b"same").as_ref()).is_ok()
 }
 
 /// TLS in which both ends need a certificate signed by the authority of the cluster.
@@ -123,7 +136,7 @@ fn authority(files: &Tls) -> Result<Arc<RootCertStore>> {
     Ok(Arc::new(roots))
 }
 
-fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>> {
+pub(super) fn certificates(path: &Path) -> Result<Vec<Certificate>> {
     let certificates = CertificateDer::pem_file_iter(path).with_context(|| unusable(path))?;
     let certificates = certificates.collect::<Result<Vec<_>, _>>().with_context(|| unusable(path))?;
     if certificates.is_empty() {

@@ -1,4 +1,4 @@
-use super::requests::{Asker, Connection};
+use super::requests::{Answer, Asker, Connection};
 use super::{Host, operator};
 use crate::net::frame::{decode, malformed};
 use crate::net::handshake::{Greeted, Incoming, Introduction, Party, UNKNOWN};
@@ -41,7 +41,8 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
 /// Reads inputs and sends outputs until the client disconnects. No more inputs are read while the client does not read its outputs, or
 /// has too many unanswered inputs.
 async fn serve<P: Process>(host: &Host<P>, greeted: Greeted) {
-    let connection = Rc::new(Connection { before: greeted.before, ..Connection::default() });
+    let is_operator = host.operators.admit(greeted.evidence.certificate.as_ref());
+    let connection = Rc::new(Connection { before: greeted.before, is_operator, ..Connection::default() });
     if greeted.party == (Party::Client { listens: true }) {
         host.engine.borrow_mut().listen(&connection);
     }
@@ -89,8 +90,12 @@ fn take_some<P: Process>(
     while connection.open.get() < host.cluster.limits.open_requests {
         let Some(frame) = frames.next()? else { return Ok(true) };
         let (number, input) = request(frame, connection.before)?;
+        if !connection.is_operator && host.operators.is_command(&input) {
+            connection.answer(number, &Answer::<P::Output>::Declined);
+            continue;
+        }
         connection.open.set(connection.open.get() + 1);
-        engine.input(input, Asker::Connection(connection.clone(), number));
+        engine.input(input, Asker::Connection(connection.clone(), number, host.latencies.input()));
     }
     Ok(false)
 }

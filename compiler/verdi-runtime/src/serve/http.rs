@@ -1,13 +1,17 @@
 use super::Host;
 use super::metrics;
 use super::requests::{Answer, Asker};
-use crate::net::trust::Trust;
+use crate::net::operators::NoOperator;
+use crate::net::trust::{Trust, is_same};
 use crate::process::Process;
-use http_body_util::{BodyExt, Full, Limited};
+use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper::body::{Bytes, Incoming};
-use hyper::header::{AUTHORIZATION, CONTENT_TYPE};
+use hyper::header::{
+    ALLOW, AUTHORIZATION, CONNECTION, CONTENT_TYPE, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE,
+};
 use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioIo, TokioTimer};
+use ring::hmac;
 use serde::Serialize;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -27,6 +31,21 @@ const BODY: Duration = Duration::from_secs(30);
 /// see what is wrong.
 const SPARE: usize = 16;
 
+/// The methods of RFC 9110, and PATCH.
+const METHODS: [Method; 9] = [
+    Method::GET,
+    Method::HEAD,
+    Method::POST,
+    Method::PUT,
+    Method::DELETE,
+    Method::CONNECT,
+    Method::OPTIONS,
+    Method::TRACE,
+    Method::PATCH,
+];
+
+const ROUTES: &str = "there are POST /input, GET /health, GET /ready, GET /metrics and GET /state\n";
+
 /// Serves HTTP requests: `POST /input`, `GET /health`, `GET /ready`, `GET /metrics` and, if the cluster file allows it, `GET /state`.
 pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener, trust: Trust) {
     let free = Arc::new(Semaphore::new(host.cluster.limits.connections));
@@ -41,8 +60,8 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
         };
         let (host, trust) = (host.clone(), trust.clone());
         tokio::task::spawn_local(async move {
-            let stream = match tokio::time::timeout(PATIENCE, trust.accept(stream)).await {
-                Ok(Ok(stream)) => stream,
+            let (stream, certificate) = match tokio::time::timeout(PATIENCE, trust.accept(stream)).await {
+                Ok(Ok(accepted)) => accepted,
                 refused => {
                     host.counters.strangers.add(1);
                     let reason = refused.map_or("it was too slow".into(), |error| {
@@ -52,7 +71,9 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
                     return;
                 }
             };
-            let answer = hyper::service::service_fn(|request| answer(&host, &trust, request, is_full));
+            let visitor =
+                Visitor { is_surplus: is_full, is_operator: host.operators.admit(certificate.as_ref()) };
+            let answer = hyper::service::service_fn(|request| answer(&host, &trust, request, &visitor));
             let mut server = hyper::server::conn::http1::Builder::new();
             server.timer(TokioTimer::new()).header_read_timeout(PATIENCE).keep_alive(!is_full);
             if let Err(error) = server.serve_connection(TokioIo::new(stream), answer).await {
@@ -63,51 +84,74 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
     }
 }
 
+/// What is known of a connection.
+struct Visitor {
+    /// Whether it is beyond the limit of the cluster file.
+    is_surplus: bool,
+    /// Whether it may give operators' commands without their secret.
+    is_operator: bool,
+}
+
 async fn answer<P: Process>(
     host: &Host<P>,
     trust: &Trust,
     request: Request<Incoming>,
-    is_full: bool,
+    visitor: &Visitor,
 ) -> hyper::Result<Reply> {
-    let reply = match (request.method(), request.uri().path()) {
-        (&Method::GET, "/health") => health(host),
-        (&Method::GET, "/ready") => ready(host),
-        (&Method::GET, "/metrics") => {
-            let is_allowed = allowed(trust, &request);
-            let state = if is_allowed { host.engine.borrow().node.process().summary() } else { Vec::new() };
-            text(StatusCode::OK, metrics::render(&host.counters, &host.gauges(), &state))
-        }
-        _ if is_full => text(
+    let token = token(&request);
+    let has_operators_secret = token.as_ref().is_some_and(|token| host.operators.is_secret(token));
+    let is_allowed = has_operators_secret
+        || trust.secret.as_ref().is_none_or(|secret| token.is_some_and(|token| is_same(secret, &token)));
+    // hyper leaves out the body of the answer to HEAD.
+    let reads = matches!(*request.method(), Method::GET | Method::HEAD);
+    let reply = match request.uri().path() {
+        _ if !METHODS.contains(request.method()) => text(StatusCode::NOT_IMPLEMENTED, ROUTES.into()),
+        "/health" | "/ready" | "/metrics" | "/state" if !reads => other_method("GET, HEAD"),
+        "/input" if request.method() != Method::POST => other_method("POST"),
+        "/health" => health(host),
+        "/ready" => ready(host),
+        "/metrics" => metrics(host, is_allowed),
+        _ if visitor.is_surplus => text(
             StatusCode::SERVICE_UNAVAILABLE,
             "this node has as many connections as it takes: try another\n".into(),
         ),
-        _ if !allowed(trust, &request) => {
+        _ if !is_allowed => {
             let reason = "this cluster has a secret: send `Authorization: Bearer SECRET`\n";
             text(StatusCode::UNAUTHORIZED, reason.into())
         }
-        (&Method::POST, "/input") => input(host, request).await,
-        (&Method::GET, "/state") if host.cluster.log.state => state(host).await,
-        (&Method::GET, "/state") => {
+        "/input" => input(host, request, visitor.is_operator || has_operators_secret).await,
+        "/state" if host.cluster.log.state => state(host).await,
+        "/state" => {
             text(StatusCode::NOT_FOUND, "the state is not shown: set `state = true` in [log]\n".into())
         }
-        _ => text(
-            StatusCode::NOT_FOUND,
-            "there are POST /input, GET /health, GET /ready, GET /metrics and GET /state\n".into(),
-        ),
+        _ => text(StatusCode::NOT_FOUND, ROUTES.into()),
     };
     Ok(reply)
 }
 
-/// Whether a request is authorized. Health, readiness and metrics need no authorization, except for metrics of the state.
-fn allowed(trust: &Trust, request: &Request<Incoming>) -> bool {
-    let Some(secret) = &trust.secret else { return true };
-    let shown =
-        request.headers().get(AUTHORIZATION).and_then(|value| value.to_str().ok()?.strip_prefix("Bearer "));
-    // The secrets are compared as keys, so that the time does not depend on their contents.
-    shown.is_some_and(|shown| {
-        let shown = ring::hmac::Key::new(ring::hmac::HMAC_SHA256, shown.trim().as_bytes());
-        ring::hmac::verify(secret, b"http", ring::hmac::sign(&shown, b"http").as_ref()).is_ok()
-    })
+/// The secret that a request shows, as a key.
+fn token(request: &Request<Incoming>) -> Option<hmac::Key> {
+    let (scheme, token) =
+        str::from_utf8(request.headers().get(AUTHORIZATION)?.as_bytes()).ok()?.split_once(' ')?;
+    scheme.eq_ignore_ascii_case("Bearer").then(|| hmac::Key::new(hmac::HMAC_SHA256, token.trim().as_bytes()))
+}
+
+/// The answer to a method that a route does not have.
+fn other_method(allowed: &'static str) -> Reply {
+    let mut reply = text(StatusCode::METHOD_NOT_ALLOWED, ROUTES.into());
+    reply.headers_mut().insert(ALLOW, HeaderValue::from_static(allowed));
+    reply
+}
+
+/// The metrics. Only those of the state need authorization.
+fn metrics<P: Process>(host: &Host<P>, is_allowed: bool) -> Reply {
+    let state = if is_allowed { host.engine.borrow().node.process().summary() } else { Vec::new() };
+    match metrics::render(&host.counters, &host.latencies, &host.gauges(), &state) {
+        Ok(body) => reply(StatusCode::OK, metrics::FORMAT, body.into_bytes()),
+        Err(error) => {
+            text(StatusCode::INTERNAL_SERVER_ERROR, format!("the metrics cannot be shown: {error}\n"))
+        }
+    }
 }
 
 /// Whether the node takes part.
@@ -140,12 +184,14 @@ fn health<P: Process>(host: &Host<P>) -> Reply {
     json(StatusCode::OK, &Health { system: P::SYSTEM, node, events, connected: host.peers.connected() })
 }
 
-async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>) -> Reply {
+async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>, is_operator: bool) -> Reply {
     let body = Limited::new(request.into_body(), host.cluster.limits.input_bytes).collect();
     let body = match tokio::time::timeout(BODY, body).await {
         Ok(Ok(body)) => body.to_bytes(),
         Ok(Err(error)) => {
-            return text(StatusCode::PAYLOAD_TOO_LARGE, format!("cannot read the input: {error}\n"));
+            let is_long = error.is::<LengthLimitError>();
+            let status = if is_long { StatusCode::PAYLOAD_TOO_LARGE } else { StatusCode::BAD_REQUEST };
+            return text(status, format!("cannot read the input: {error}\n"));
         }
         Err(_) => {
             let reason = format!("the input did not arrive within {} seconds\n", BODY.as_secs());
@@ -158,9 +204,12 @@ async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>) -> Reply 
             return text(StatusCode::BAD_REQUEST, format!("this is no input of the system: {error}\n"));
         }
     };
+    if !is_operator && host.operators.is_command(&input) {
+        return text(StatusCode::FORBIDDEN, format!("{NoOperator}\n"));
+    }
     host.can_answer().await;
     let (asker, answer) = oneshot::channel();
-    host.engine.borrow_mut().input(input, Asker::Http(asker));
+    host.engine.borrow_mut().input(input, Asker::Http(asker, host.latencies.input()));
     host.wake.notify_one();
     match answer.await {
         Ok(Answer::Output(output)) => json(StatusCode::OK, &output),
@@ -173,7 +222,10 @@ async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>) -> Reply 
             StatusCode::GATEWAY_TIMEOUT,
             "there was no output in time; whether the input took effect is unknown\n".into(),
         ),
-        Err(_) => text(StatusCode::SERVICE_UNAVAILABLE, "the node stops\n".into()),
+        Err(_) => text(
+            StatusCode::GATEWAY_TIMEOUT,
+            "the node stops; whether the input took effect is unknown\n".into(),
+        ),
     }
 }
 
@@ -191,9 +243,18 @@ fn text(status: StatusCode, body: String) -> Reply {
     reply(status, "text/plain; charset=utf-8", body.into_bytes())
 }
 
+/// An answer, with the header that its status calls for.
 fn reply(status: StatusCode, kind: &'static str, body: Vec<u8>) -> Reply {
     let mut reply = Response::new(Full::new(Bytes::from(body)));
     *reply.status_mut() = status;
-    reply.headers_mut().insert(CONTENT_TYPE, hyper::header::HeaderValue::from_static(kind));
+    reply.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(kind));
+    let (name, value) = match status {
+        StatusCode::UNAUTHORIZED => (WWW_AUTHENTICATE, "Bearer realm=\"verdi\""),
+        StatusCode::SERVICE_UNAVAILABLE => (RETRY_AFTER, "1"),
+        // The rest of the request is not read.
+        StatusCode::REQUEST_TIMEOUT | StatusCode::PAYLOAD_TOO_LARGE => (CONNECTION, "close"),
+        _ => return reply,
+    };
+    reply.headers_mut().insert(name, HeaderValue::from_static(value));
     reply
 }

@@ -1,4 +1,4 @@
-use super::metrics::Counters;
+use super::metrics::{Counters, Latencies};
 use crate::disk::Folder;
 use crate::journal::{Journal, JournalError, Snapshot, Written};
 use crate::node::{Batch, Node, Position};
@@ -14,6 +14,7 @@ pub(super) struct Log {
     done: UnboundedReceiver<Result<Done, JournalError>>,
     disk: Folder,
     writing: bool,
+    latencies: Latencies,
     thread: Option<JoinHandle<()>>,
 }
 
@@ -42,13 +43,13 @@ pub(super) enum Done {
 }
 
 impl Log {
-    pub(super) fn new(journal: Journal<Folder>) -> std::io::Result<Self> {
+    pub(super) fn new(journal: Journal<Folder>, latencies: Latencies) -> std::io::Result<Self> {
         let disk = journal.disk().clone();
         let (jobs, queue) = mpsc::channel();
         let (results, done) = unbounded_channel();
         let thread =
             std::thread::Builder::new().name("log".into()).spawn(move || work(journal, &queue, &results))?;
-        Ok(Self { jobs, done, disk, writing: false, thread: Some(thread) })
+        Ok(Self { jobs, done, disk, writing: false, latencies, thread: Some(thread) })
     }
 
     /// Gives the thread the next batch of the node, if there is one and the thread is idle.
@@ -83,6 +84,7 @@ impl Log {
                 counters.log_writes.add(1);
                 counters.log_bytes.add(*bytes as u64);
                 counters.log_us.add(took.as_micros() as u64);
+                self.latencies.log_write(*took);
                 if *snapshot_due {
                     self.take_snapshot(node);
                 }

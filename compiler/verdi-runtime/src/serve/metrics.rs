@@ -1,5 +1,8 @@
+use super::requests::Answer;
+use prometheus::core::Collector;
+use prometheus::{Gauge, Histogram, HistogramOpts, IntCounter, Opts, TextEncoder};
 use std::cell::Cell;
-use std::fmt::Write;
+use std::time::{Duration, Instant};
 
 /// A number that only grows.
 #[derive(Debug, Default)]
@@ -56,25 +59,110 @@ counters! {
     snapshots,
 }
 
+/// The upper bounds of the buckets of histograms, in seconds.
+const BUCKETS: [f64; 16] =
+    [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0];
+
+/// The latency histograms of a node since its start. Clones share them.
+#[derive(Clone)]
+pub(crate) struct Latencies {
+    inputs: Histogram,
+    log_writes: Histogram,
+}
+
+impl Latencies {
+    pub(crate) fn new() -> prometheus::Result<Self> {
+        let histogram =
+            |name, help| Histogram::with_opts(HistogramOpts::new(name, help).buckets(BUCKETS.into()));
+        Ok(Self {
+            inputs: histogram(
+                "verdi_input_duration_seconds",
+                "Time until an input was answered, unless it was declined.",
+            )?,
+            log_writes: histogram(
+                "verdi_log_write_duration_seconds",
+                "Time that a write to the log took, with its sync.",
+            )?,
+        })
+    }
+
+    /// Begins to measure an input.
+    pub(crate) fn input(&self) -> Stopwatch {
+        Stopwatch { histogram: self.inputs.clone(), since: Instant::now() }
+    }
+
+    pub(crate) fn log_write(&self, took: Duration) {
+        self.log_writes.observe(took.as_secs_f64());
+    }
+}
+
+/// Measures how long an input waits for its answer.
+pub(crate) struct Stopwatch {
+    histogram: Histogram,
+    since: Instant,
+}
+
+impl Stopwatch {
+    /// Records the time. Inputs that are declined take none, and would make a node that does no work look fast.
+    pub(crate) fn stop<O>(&self, answer: &Answer<O>) {
+        if !matches!(answer, Answer::Declined) {
+            self.histogram.observe(self.since.elapsed().as_secs_f64());
+        }
+    }
+}
+
+/// The media type of what [`render`] returns.
+pub(crate) const FORMAT: &str = "text/plain; version=0.0.4; charset=utf-8";
+
 /// All metrics in the text format of Prometheus. `state` has short fields of the node's state; numbers become values, others labels.
-pub(crate) fn render(counters: &Counters, gauges: &[(&str, &str, u64)], state: &[(&str, String)]) -> String {
-    let mut text = String::new();
-    let counters =
-        counters.all().map(|(name, help, value)| (format!("verdi_{name}_total"), "counter", help, value));
-    let gauges = gauges.iter().map(|(name, help, value)| (format!("verdi_{name}"), "gauge", *help, *value));
-    for (name, kind, help, value) in counters.chain(gauges) {
-        let help = help.trim();
-        // Writing into a string cannot fail.
-        let _ = write!(text, "# HELP {name} {help}\n# TYPE {name} {kind}\n{name} {value}\n");
+pub(crate) fn render(
+    counters: &Counters,
+    latencies: &Latencies,
+    gauges: &[(&str, &str, u64)],
+    state: &[(&str, String)],
+) -> prometheus::Result<String> {
+    let mut families = Vec::new();
+    for (name, help, value) in counters.all() {
+        let counter = IntCounter::new(format!("verdi_{name}_total"), help.trim())?;
+        counter.inc_by(value);
+        families.extend(counter.collect());
     }
-    if !state.is_empty() {
-        text.push_str("# HELP verdi_state Fields of the node's state.\n# TYPE verdi_state gauge\n");
+    for (name, help, value) in gauges {
+        let gauge = Gauge::new(format!("verdi_{name}"), *help)?;
+        gauge.set(*value as f64);
+        families.extend(gauge.collect());
     }
+    families.extend(latencies.inputs.collect());
+    families.extend(latencies.log_writes.collect());
+    let mut fields = Vec::new();
     for (field, value) in state {
-        let _ = match value.parse::<i64>() {
-            Ok(number) => writeln!(text, "verdi_state{{field={field:?}}} {number}"),
-            Err(_) => writeln!(text, "verdi_state{{field={field:?},value={value:?}}} 1"),
+        let options = Opts::new("verdi_state", "Fields of the node's state.").const_label("field", *field);
+        let (options, number) = match value.parse::<i64>() {
+            Ok(number) => (options, number),
+            Err(_) => (options.const_label("value", value), 1),
         };
+        let gauge = Gauge::with_opts(options)?;
+        gauge.set(number as f64);
+        fields.extend(gauge.collect());
     }
-    text
+    // They are one family, although their labels differ.
+    families.extend(fields.into_iter().reduce(|mut all, mut field| {
+        all.mut_metric().extend(field.take_metric());
+        all
+    }));
+    TextEncoder::new().encode_to_string(&families)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn fields_of_the_state_are_one_family() {
+        let state = [("term", "-7".to_owned()), ("name", "\"a\"\n\t".to_owned())];
+        let text = render(&Counters::default(), &Latencies::new().unwrap(), &[], &state).unwrap();
+        let family = "# TYPE verdi_state gauge\nverdi_state{field=\"term\"} -7\n\
+                      verdi_state{field=\"name\",value=\"\\\"a\\\"\\n\t\"} 1\n";
+        assert!(text.ends_with(family), "{text}");
+    }
 }

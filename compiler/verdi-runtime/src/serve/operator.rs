@@ -8,6 +8,7 @@ use crate::folders::Meeting;
 use crate::journal::Snapshot;
 use crate::net::frame::decode;
 use crate::net::handshake::{Greeted, Introduction, send};
+use crate::net::operators::NoOperator;
 use crate::node::Position;
 use crate::process::{Identity, Process};
 use anyhow::Result;
@@ -39,6 +40,9 @@ pub(crate) enum Request {
     Input(Vec<u8>),
     /// The state of a node that stands still. Then it moves on. The answer is a [`Copied`], followed by the bytes.
     Copy,
+    /// The proof that the sender knows the operators' secret; empty if it relies on its certificate. The answer says whether it is an
+    /// operator. Only sent in clusters that have operators: earlier versions do not know it.
+    Prove(Vec<u8>),
 }
 
 /// How a node answers another one that shows its folder.
@@ -110,17 +114,24 @@ pub(crate) async fn conditions(
 
 /// Answers requests until the other end disconnects.
 pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> io::Result<()> {
-    let Greeted { mut frames, mut writer, before, .. } = greeted;
+    let Greeted { mut frames, mut writer, before, evidence, .. } = greeted;
+    let mut is_operator = host.operators.admit(evidence.certificate.as_ref());
     frames.accept(REQUEST_MAX);
     loop {
         match frames.read::<Request>().await? {
+            Request::Prove(proof) => {
+                is_operator |= host.operators.is_proof(&evidence, &proof);
+                send(&mut writer, &is_operator).await?;
+            }
+            Request::Hold if !is_operator => send(&mut writer, &false).await?,
+            Request::Copy if !is_operator => send(&mut writer, &Copied::Err(NoOperator.to_string())).await?,
             Request::Meet(other) => send(&mut writer, &host.meet(&other)).await?,
             Request::Hold => send(&mut writer, &(!host.is_new.get() && host.standstill.begin())).await?,
             Request::Status => send(&mut writer, &status(host)).await?,
             Request::Input(bytes) => {
                 let bytes = before.map_or(Some(bytes.clone()), |before| (before.input)(&bytes));
                 let accepted = match bytes {
-                    Some(bytes) => input(host, &bytes).await?,
+                    Some(bytes) => input(host, &bytes, is_operator).await?,
                     None => false,
                 };
                 send(&mut writer, &accepted).await?;
@@ -130,11 +141,14 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
     }
 }
 
-async fn input<P: Process>(host: &Host<P>, bytes: &[u8]) -> io::Result<bool> {
+async fn input<P: Process>(host: &Host<P>, bytes: &[u8], is_operator: bool) -> io::Result<bool> {
     let input = decode(bytes)?;
+    if !is_operator && host.operators.is_command(&input) {
+        return Ok(false);
+    }
     host.can_answer().await;
     let (asker, answer) = oneshot::channel();
-    host.engine.borrow_mut().input(input, Asker::Http(asker));
+    host.engine.borrow_mut().input(input, Asker::Http(asker, host.latencies.input()));
     host.wake.notify_one();
     Ok(matches!(answer.await, Ok(Answer::Accepted)))
 }

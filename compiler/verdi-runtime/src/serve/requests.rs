@@ -1,3 +1,4 @@
+use super::metrics::Stopwatch;
 use crate::net::outbox::Outbox;
 use crate::process::{Caller, Identity};
 use crate::succession::{Encoded, Translation};
@@ -31,6 +32,8 @@ pub(crate) struct Connection {
     pub(crate) answered: Notify,
     /// How to understand the client, if it was made for the program before this one.
     pub(crate) before: Option<Translation>,
+    /// Whether the client may give operators' commands.
+    pub(crate) is_operator: bool,
 }
 
 impl Connection {
@@ -58,21 +61,23 @@ impl Connection {
 /// The recipient of an answer.
 pub(crate) enum Asker<O> {
     /// A connection, and the client's number for the input.
-    Connection(Rc<Connection>, u64),
-    /// A request over HTTP.
-    Http(oneshot::Sender<Answer<O>>),
+    Connection(Rc<Connection>, u64, Stopwatch),
+    /// A request over HTTP, of a tool, or of the program around the node.
+    Http(oneshot::Sender<Answer<O>>, Stopwatch),
 }
 
 impl<O: Serialize> Asker<O> {
     pub(crate) fn answer(self, answer: Answer<O>) {
+        let (Self::Connection(.., stopwatch) | Self::Http(_, stopwatch)) = &self;
+        stopwatch.stop(&answer);
         match self {
-            Self::Connection(connection, number) => {
+            Self::Connection(connection, number, _) => {
                 connection.answer(number, &answer);
                 connection.open.set(connection.open.get() - 1);
                 connection.answered.notify_one();
             }
             // The client may have disconnected.
-            Self::Http(asker) => drop(asker.send(answer)),
+            Self::Http(asker, _) => drop(asker.send(answer)),
         }
     }
 }
