@@ -4,6 +4,7 @@ use super::format::{Head, Section, write_line};
 use crate::client;
 use crate::cluster::Cluster;
 use crate::net::handshake::{Greeted, Introduction, send};
+use crate::net::operators::Credentials;
 use crate::node::Position;
 use crate::process::{Identity, Process};
 use crate::serve::operator::{CHUNK, Copied, Request};
@@ -55,13 +56,16 @@ async fn connect<N: Identity>(
     operator: &Introduction,
     nodes: &[N],
 ) -> Result<Vec<Greeted>> {
+    let credentials = &Credentials::new(&cluster.security)?;
     let connections = nodes.iter().map(|node| async move {
-        operator.greet_node(cluster, node.index()).await.with_context(|| {
+        let mut greeted = operator.greet_node(cluster, node.index()).await.with_context(|| {
             format!(
                 "{node} cannot be copied. `--without '{node}'` leaves it out; then the backup lacks what only this \
                  node has"
             )
-        })
+        })?;
+        credentials.show(&mut greeted).await?;
+        Ok(greeted)
     });
     join_all(connections).await.into_iter().collect()
 }
