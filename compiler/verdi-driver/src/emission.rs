@@ -6,9 +6,10 @@ pub mod script;
 pub use regressions::{Regression, regressions};
 
 use crate::check::prepare::evaluate;
-use crate::session::Session;
+use crate::session::{Session, stdlib};
 use smol_str::SmolStr;
-use verdi_diagnostics::{Diagnostic, Files, Span};
+use verdi_diagnostics::Diagnostic;
+use verdi_emit::Source;
 pub use verdi_emit::{Earlier, Package, Runtime, crate_name};
 pub use verdi_hir::hir::Check;
 use verdi_hir::{hir, lower};
@@ -33,10 +34,9 @@ pub fn emit(
     check: &hir::Check,
     options: &PackageOptions<'_>,
 ) -> Result<Package, Vec<Diagnostic>> {
-    let doc_at = |span: Span| doc_before(&session.files, span);
     let applied = applied(session, &check.subject, &check.subject_text)?;
     let earlier = options.earlier.as_ref();
-    Package::new(&session.program, &applied, &doc_at, options.name, &options.runtime, earlier)
+    Package::new(&session.program, &applied, &source(session), options.name, &options.runtime, earlier)
 }
 
 /// Only the modules for a system, without the rest of the crate: names of files and their text. They can take over from those of an
@@ -50,8 +50,7 @@ pub fn modules(
     text: &SmolStr,
     earlier: Option<&Earlier>,
 ) -> Result<Vec<(String, String)>, Vec<Diagnostic>> {
-    let doc_at = |span: Span| doc_before(&session.files, span);
-    verdi_emit::modules(&session.program, &applied(session, subject, text)?, &doc_at, earlier)
+    verdi_emit::modules(&session.program, &applied(session, subject, text)?, &source(session), earlier)
         .map(|modules| modules.files)
 }
 
@@ -77,16 +76,7 @@ fn applied(
     lower::lower_system(&session.program, subject, text, &evaluate)
 }
 
-/// The lines of the documentation comment directly before the line of a span.
-fn doc_before(files: &Files, span: Span) -> Vec<String> {
-    let text = files.text(span.file);
-    let start = text[..span.start as usize].rfind('\n').map_or(0, |at| at + 1);
-    let mut lines: Vec<String> = text[..start]
-        .lines()
-        .rev()
-        .map_while(|line| line.trim_start_matches('\u{feff}').trim_start().strip_prefix("///"))
-        .map(|line| line.strip_prefix(' ').unwrap_or(line).trim_end().to_owned())
-        .collect();
-    lines.reverse();
-    lines
+fn source(session: &Session) -> Source<'_> {
+    let library = session.files.ids().take(stdlib::in_scope().count()).collect();
+    Source { files: &session.files, library }
 }

@@ -249,7 +249,8 @@ pub type <nodes> = Shared<super::<own>::State>;
 
 <doc>///
 /// The type that implements this trait is the state of the machine, which starts with its default. The same inputs must lead to the same
-/// state and outputs on every node: nothing may depend on clocks, random numbers, or anything else outside. An error stops the node.
+/// state and outputs on every node: nothing may depend on clocks, random numbers, or anything else outside. An error or a panic
+/// fails the request, and the state stays as it was.
 pub trait <name>: Wire + Default {
     /// Change this number whenever you change the type of the state. Nodes of different versions reject each other, and each other's folders.
     const VERSION: u64 = 0;
@@ -260,7 +261,7 @@ pub trait <name>: Wire + Default {
 /// Handles an input. Returns the new state and the outputs.
 ///
 /// # Errors
-/// Returns the error of the machine's code, which stops the node.
+/// Returns the error of the machine's code, which fails the request.
 pub fn apply<M: <name>>(mut <state>: Shared<M>, input: &Input, <caller>: Caller) -> Result<(Shared<M>, List<Output>), Fault> {
     let outputs = match input { <arms> };
     Ok((<state>, outputs.into_iter().collect()))

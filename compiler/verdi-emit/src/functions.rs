@@ -9,15 +9,22 @@ use verdi_hir::hir::FnId;
 
 /// The functions that emitted code calls.
 pub(crate) struct Functions {
-    signatures: BTreeMap<FnId, Signature>,
+    pub(crate) signatures: BTreeMap<FnId, Signature>,
     texts: BTreeMap<FnId, String>,
+    /// The signatures and texts of the functions that nodes call in place of `S.apply`.
+    pub(crate) on_nodes: BTreeMap<FnId, (Signature, String)>,
     /// The names of these functions, and of those that return parameters of the system.
     pub(crate) names: NameScope,
 }
 
 impl Default for Functions {
     fn default() -> Self {
-        Self { signatures: BTreeMap::new(), texts: BTreeMap::new(), names: imported().collect() }
+        Self {
+            signatures: BTreeMap::new(),
+            texts: BTreeMap::new(),
+            on_nodes: BTreeMap::new(),
+            names: imported().collect(),
+        }
     }
 }
 
@@ -109,21 +116,23 @@ impl Emitter<'_> {
 
     /// `functions.rs`, if there are any.
     pub(crate) fn functions_module(&mut self) -> Option<String> {
-        if self.functions.texts.is_empty() {
+        let mut text = self.functions_text();
+        text.extend(self.functions.on_nodes.values().map(|(_, text)| text.as_str()));
+        if text.is_empty() {
             return None;
         }
-        let text = self.functions_text();
         let doc = "The functions that the handlers use.";
         Some(self.module(&self.names.functions, doc, ALLOWED_IN_CODE, &text))
     }
 
-    /// The text of all functions.
+    /// The text of all functions of the source.
     pub(crate) fn functions_text(&self) -> String {
         self.functions.texts.values().map(String::as_str).collect()
     }
 
     /// The names of the emitted functions.
     pub(crate) fn function_names(&self) -> Vec<String> {
-        self.functions.signatures.values().map(|signature| signature.name.clone()).collect()
+        let on_nodes = self.functions.on_nodes.values().map(|(signature, _)| signature);
+        self.functions.signatures.values().chain(on_nodes).map(|signature| signature.name.clone()).collect()
     }
 }

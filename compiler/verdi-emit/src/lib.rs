@@ -4,6 +4,7 @@
 //! behaviour with that of Core.
 
 mod advice;
+mod applying;
 mod body;
 mod data;
 mod external;
@@ -14,14 +15,17 @@ mod kinds;
 mod literal;
 mod names;
 mod package;
+mod replicated_log;
 mod service;
 mod simplify;
+mod source;
 mod succession;
 mod system;
 mod upgrade;
 
 pub use names::crate_name;
 pub use package::{Package, Runtime};
+pub use source::Source;
 pub use upgrade::Earlier;
 
 use data::DataTypes;
@@ -37,9 +41,6 @@ use verdi_diagnostics::render::markdown::doc_comment;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_hir::hir::{self, Ty, TyParamId};
 use verdi_hir::lower::LoweredSystem;
-
-/// Returns the lines of the doc comment for the declaration at a span. Without a doc comment there are none.
-pub type DocAt<'a> = &'a dyn Fn(Span) -> Vec<String>;
 
 /// The modules for a system.
 #[derive(Clone, Debug)]
@@ -61,7 +62,7 @@ pub struct Modules {
 pub fn modules(
     program: &hir::Program,
     applied: &LoweredSystem,
-    doc_at: DocAt<'_>,
+    source: &Source<'_>,
     earlier: Option<&Earlier>,
 ) -> Result<Modules, Vec<Diagnostic>> {
     let kinds: Vec<hir::Kind> =
@@ -70,7 +71,7 @@ pub fn modules(
     let mut names = Names::new(&program, &program.systems[applied.system]);
     let machine = ExternMachine::of(&mut program, applied.system, &mut names)?;
     program.fns.values_mut().for_each(|def| simplify::simplify(&mut def.code, None));
-    let mut emitter = Emitter::new(&program, applied, doc_at, names, machine);
+    let mut emitter = Emitter::new(&program, applied, source, names, machine);
     if let Some(earlier) = earlier {
         emitter.take_over(earlier).map_err(|reason| vec![emitter.irreplaceable(&reason)])?;
     }
@@ -84,7 +85,7 @@ struct Emitter<'a> {
     applied: &'a LoweredSystem,
     system: &'a hir::System,
     ty_args: FxHashMap<TyParamId, Ty>,
-    doc_at: DocAt<'a>,
+    source: &'a Source<'a>,
     names: Names,
     data: DataTypes,
     functions: Functions,
@@ -104,7 +105,7 @@ impl<'a> Emitter<'a> {
     fn new(
         program: &'a hir::Program,
         applied: &'a LoweredSystem,
-        doc_at: DocAt<'a>,
+        source: &'a Source<'a>,
         names: Names,
         machine: Option<ExternMachine>,
     ) -> Self {
@@ -120,7 +121,7 @@ impl<'a> Emitter<'a> {
             applied,
             system,
             ty_args: applied.ty_args.iter().cloned().collect(),
-            doc_at,
+            source,
             names,
             data: DataTypes::new(machine.as_ref()),
             functions: Functions::default(),
@@ -206,6 +207,13 @@ impl<'a> Emitter<'a> {
         self.errors.push(error);
     }
 
+    /// If a transformer of the library made a system: its name and its subject.
+    fn library_transformer(&self, system: hir::SystemId) -> Option<(&'a str, hir::SystemId)> {
+        let (transformer, subject) = self.program.systems[system].transformed?;
+        let transformer = &self.program.transformers[transformer];
+        self.source.library.contains(&transformer.span.file).then_some((transformer.name.as_str(), subject))
+    }
+
     /// A parameter of the system, and its value.
     fn param(&self, at: u32) -> (&'a hir::Param, &'a Value) {
         (&self.system.params[at as usize], &self.applied.params[at as usize])
@@ -224,7 +232,7 @@ impl<'a> Emitter<'a> {
 
     /// The doc comment for the declaration at a span. Without one in the source this is `otherwise`, if that is not empty.
     fn doc(&self, span: Span, otherwise: &str) -> String {
-        let written = (self.doc_at)(span);
+        let written = self.source.doc(span);
         let doc = if written.is_empty() { otherwise.to_owned() } else { doc_comment(&written.join("\n")) };
         doc.lines().map(|line| format!("///{}{line}\n", if line.is_empty() { "" } else { " " })).collect()
     }

@@ -1,6 +1,6 @@
 //! Emits whole crates, and formats their modules.
 
-use crate::{DocAt, Earlier, Emitter, modules};
+use crate::{Earlier, Emitter, Source, modules};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use rustc_hash::FxHashSet;
 use std::collections::BTreeMap;
@@ -40,12 +40,12 @@ impl Package {
     pub fn new(
         program: &hir::Program,
         applied: &LoweredSystem,
-        doc_at: DocAt<'_>,
+        source: &Source<'_>,
         name: &str,
         runtime: &Runtime,
         earlier: Option<&Earlier>,
     ) -> Result<Self, Vec<Diagnostic>> {
-        let modules = modules(program, applied, doc_at, earlier)?;
+        let modules = modules(program, applied, source, earlier)?;
         let system = &applied.core.name;
         let library = name.replace('-', "_");
         let path = if let Runtime::Path(path) = runtime { path } else { "runtime" };

@@ -31,7 +31,7 @@ impl Emitter<'_> {
             carrier.is_some_and(|at| members.inputs[at].name == input.name || input.name == "Register")
         };
         for input in members.inputs.iter().filter(|input| !is_own(input)) {
-            let doc = (self.doc_at)(input.span);
+            let doc = self.source.doc(input.span);
             let fields: Vec<String> = input
                 .fields
                 .iter()

@@ -14,7 +14,8 @@ impl Emitter<'_> {
         let mut text = parameters.clone();
         text.push_str(&self.identity());
         text.push_str(&self.timer_type());
-        text.push_str(&self.member(&parameters));
+        let log = self.replicated_log();
+        text.push_str(&self.member(&parameters, &log));
         self.module(
             "system",
             "The parameters, nodes and timers of the system, and the interface to `verdi-runtime`.",
@@ -112,8 +113,8 @@ impl Emitter<'_> {
         )
     }
 
-    /// The type for the state of any node, which passes events to the handlers of its kind.
-    fn member(&self, parameters: &str) -> String {
+    /// The type for the state of any node, which passes events to the handlers of its kind. `methods` are further methods for the runtime.
+    fn member(&self, parameters: &str, methods: &str) -> String {
         let core = &self.applied.core;
         let kinds: Vec<&str> = self.names.kinds.values().map(|kind| kind.ty.as_str()).collect();
         let each = |code: &dyn Fn(&str) -> String| -> String {
@@ -170,7 +171,7 @@ impl Emitter<'_> {
             each(&|_| "node.reboot(fx)".into()),
             each(&|_| "node.crash()".into()),
             each(&|_| "node.take_changed()".into()),
-            self.may_answer() + &self.summary() + &self.relies_on(),
+            self.may_answer() + &self.summary() + &self.relies_on() + methods,
         )
     }
 
@@ -285,6 +286,6 @@ impl Emitter<'_> {
     }
 }
 
-fn is_node(ty: &Ty) -> bool {
+pub(crate) fn is_node(ty: &Ty) -> bool {
     matches!(ty, Ty::Node | Ty::Kind(..) | Ty::Wrapper(..))
 }

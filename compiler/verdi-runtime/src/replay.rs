@@ -4,6 +4,7 @@
 //! do the same. `verdic replay --binary` and `verdic emit --test` write scripts.
 
 use crate::Fault;
+use crate::machine::record;
 use crate::process::{Caller, Effects, Identity, Process, Timer};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -92,7 +93,10 @@ pub fn check<P: Process>(script: &str) -> Result<usize, Box<Divergence>> {
         let process = &mut nodes[node.index()];
         let asked = if let Event::Input { caller, .. } = event { caller } else { Caller::ANYBODY };
         let mut fx = Effects::new();
-        run(process, event, &mut fx)
+        let mut applied = Vec::new();
+        // A node survives a fault of its machine, but a run of the model ends there.
+        record(&mut applied, || run(process, event, &mut fx))
+            .and_then(|()| applied.into_iter().find_map(|input| input.fault).map_or(Ok(()), Err))
             .map_err(|fault| nothing(at + 1, format!("the handler faults: {fault}")))?;
         let found = json!({
             "sends": fx.sends,

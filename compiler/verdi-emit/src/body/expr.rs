@@ -64,7 +64,7 @@ impl<'a> Body<'_, 'a> {
             ExprKind::Implies(a, b) => self.implies(a, b),
             ExprKind::If(..) | ExprKind::Match(..) | ExprKind::Block(..) => self.branch_value(e),
             ExprKind::Call(id, _, args) => {
-                let signature = self.emitter.function(*id);
+                let signature = self.emitter.callee(*id);
                 let args: Vec<String> = (1..)
                     .zip(args)
                     .zip(&signature.borrows)

@@ -1,0 +1,89 @@
+//! The methods that show the runtime a replicated log. A kind has one if it has the fields that the library's `raft` keeps it in.
+
+use crate::Emitter;
+use crate::data::Shape;
+use crate::kinds::fields;
+use crate::system::is_node;
+use verdi_core::Durability;
+use verdi_hir::hir::{CtorRef, Kind, Ty, Variant};
+
+impl<'a> Emitter<'a> {
+    /// The methods, if all nodes are of one kind with a replicated log.
+    pub(crate) fn replicated_log(&mut self) -> String {
+        let kinds: Vec<_> = self.system.members.kinds.iter().collect();
+        let [(id, kind)] = kinds[..] else { return String::new() };
+        let Some(Shape::Variant(command, _)) = self.command(kind).map(|ctor| self.shape(ctor)) else {
+            return String::new();
+        };
+        crate::external::fill(TEXT, &[("command", &command), ("kind", &self.names.kinds[&id].ty)])
+    }
+
+    /// The constructor for a request in the log of a kind. `None` if anything is missing that [`TEXT`] uses.
+    fn command(&self, kind: &'a Kind) -> Option<CtorRef> {
+        let state = |durability, name: &str| {
+            fields(kind, durability).into_iter().find(|field| field.name == name).map(|field| &field.ty)
+        };
+        let durable = |name| state(Durability::Durable, name);
+        let (Ty::List(entry), base) = (durable("log")?, durable("base")?) else { return None };
+        let Ty::Map(by, session) = self.part(durable("snapshot")?, "sessions")? else { return None };
+        let Ty::Map(answered, _) = self.part(session, "answers")? else { return None };
+        let Ty::Data(item, _) = self.part(entry, "item")? else { return None };
+        let mut items = (0..).zip(&self.program.types[*item].ctors);
+        let (at, command) = items.find(|(_, item)| item.name == "Command")?;
+        let numbers = [
+            state(Durability::Volatile, "commit")?,
+            durable("reserved")?,
+            self.part(base, "index")?,
+            self.part(base, "term")?,
+            self.part(entry, "term")?,
+            self.part(session, "low")?,
+            answered,
+            field(command, "number")?,
+        ];
+        let fits = numbers.iter().all(|ty| **ty == Ty::Int) && is_node(by) && is_node(field(command, "by")?);
+        fits.then_some(CtorRef::Data(*item, at))
+    }
+
+    /// The type of a field of a record.
+    fn part(&self, record: &Ty, name: &str) -> Option<&'a Ty> {
+        let Ty::Data(id, _) = record else { return None };
+        let [only] = self.program.types[*id].ctors.as_slice() else { return None };
+        field(only, name)
+    }
+}
+
+fn field<'a>(of: &'a Variant, name: &str) -> Option<&'a Ty> {
+    of.fields.iter().find_map(|(label, ty)| (label == name).then_some(ty))
+}
+
+const TEXT: &str = "
+fn replicated_log(&self) -> Option<verdi_runtime::process::LogEnd> {
+    let Self::<kind>(node) = self;
+    let (base, log) = (&node.durable.base, &node.durable.log);
+    let term = log.last().map_or(base.term, |entry| entry.term);
+    Some(verdi_runtime::process::LogEnd { term, index: base.index + log.len(), commit: node.commit })
+}
+
+fn term_at(&self, index: i64) -> Option<i64> {
+    let Self::<kind>(node) = self;
+    let (base, log) = (&node.durable.base, &node.durable.log);
+    if index <= base.index {
+        return (index == base.index).then_some(base.term);
+    }
+    Some(log.get(index - base.index - 1).map_or(0, |entry| entry.term))
+}
+
+fn copy_for(&self, node: Node) -> Option<Self> {
+    let Self::<kind>(mut copy) = self.clone();
+    let session = copy.durable.snapshot.sessions.get(&node);
+    let mut used = session.map_or(0, |session| session.answers.each_key().copied().fold(session.low, i64::max));
+    for entry in &copy.durable.log {
+        if let <command> { by, number, .. } = &entry.item && *by == node {
+            used = used.max(*number);
+        }
+    }
+    copy.me = node;
+    copy.durable.reserved = used + 1_000_000;
+    Some(Self::<kind>(copy))
+}
+";
