@@ -1,20 +1,20 @@
 //! A client of a system. It keeps a connection to one of the nodes, with many inputs in progress. If the connection is lost, or the
 //! node is silent or declines an input, the client switches to the next node.
 
-pub(crate) mod conversation;
 mod driver;
 
 use crate::cluster::Cluster;
+use crate::conversation::Payload;
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
 use crate::net::trust::Trust;
 use crate::process::Process;
 use crate::service::{Number, Service};
 use anyhow::Result;
-use conversation::Payload;
 use driver::{Driver, Request};
-use std::fmt;
 use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot};
+
+pub use crate::conversation::CallError;
 
 /// The number of inputs that may wait for the connection.
 const QUEUE: usize = 1024;
@@ -42,26 +42,6 @@ impl Default for Options {
         Self { node: 0, patience: Duration::from_secs(10), silence: Duration::from_secs(1) }
     }
 }
-
-/// Why a call has no output.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum CallError {
-    /// The input had no effect: each attempt was declined, or the machine faulted at it. The text says why.
-    Declined(String),
-    /// It is unknown whether the input took effect: an attempt was not answered, and no later one had an output.
-    Unknown(String),
-}
-
-impl fmt::Display for CallError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Declined(reason) => write!(f, "no node accepted the input, and it had no effect: {reason}"),
-            Self::Unknown(reason) => write!(f, "{reason}: it is unknown whether the input took effect"),
-        }
-    }
-}
-
-impl std::error::Error for CallError {}
 
 impl<S: Service> Clone for Client<S> {
     fn clone(&self) -> Self {

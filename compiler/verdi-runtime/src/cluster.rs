@@ -125,6 +125,9 @@ pub struct Limits {
     pub queue_bytes: usize,
     /// The number of inputs of a connection that may wait for their outputs. Beyond this, nothing more is read from it.
     pub open_requests: usize,
+    /// How many bytes of inputs a node may have taken that are not applied yet. Beyond this, it reads no more from clients, and declines
+    /// inputs over HTTP after a second.
+    pub pending_bytes: usize,
     /// The number of connections of clients.
     pub connections: usize,
     /// How long an input may wait for its output, in milliseconds.
@@ -138,6 +141,7 @@ impl Default for Limits {
             input_bytes: 1 << 20,
             queue_bytes: 64 << 20,
             open_requests: 4096,
+            pending_bytes: 8 << 20,
             connections: 1024,
             request_ms: 5000,
         }

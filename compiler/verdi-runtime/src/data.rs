@@ -2,7 +2,7 @@
 //! collection that is not shared is changed in place.
 
 pub(crate) mod apart;
-mod bytes;
+pub(crate) mod bytes;
 mod int;
 mod list;
 mod map;

@@ -37,6 +37,13 @@ impl FaultKind {
     }
 }
 
+impl Fault {
+    /// The fault with its line in the `.verdi` file, if the program knows it.
+    pub(crate) fn describe<P: crate::Process>(&self) -> String {
+        P::source_of(self.at).map_or_else(|| self.to_string(), |source| format!("{} at {source}", self.kind))
+    }
+}
+
 impl fmt::Display for FaultKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

@@ -1,8 +1,14 @@
-//! How nodes recognize each other's data folders.
+//! How nodes recognize each other's data folders and programs.
 //!
 //! A node that has lost its disk, or runs on an old copy of it, has forgotten votes and entries that others rely on. So each start of a
 //! node leaves a mark in its folder, and the other nodes keep the last mark that they have seen. They talk to a node only if its folder
 //! has that mark. A folder that is new belongs to a new cluster, or to a node that the others do not rely on.
+//!
+//! Replicas agree only if they apply each input by the same logic. So a folder also has the logics that its node has promised to know, and
+//! the node neither starts with a program that lacks them, nor talks to one.
+
+#[cfg(test)]
+mod tests;
 
 use crate::disk::{Disk, File};
 use crate::journal::JournalError;
@@ -19,36 +25,29 @@ const FILE: &str = "folders";
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Marks {
     /// The number of the backup that the cluster was restored from; 0 if it was not.
-    backup: u64,
-    /// The number of starts that other nodes have seen.
+    pub(crate) backup: u64,
+    /// The number of starts that other nodes have seen. A folder that replaces another counts on from far beyond that one.
     starts: u64,
     /// The marks of the last starts.
-    last: Vec<u64>,
-}
-
-impl Marks {
-    fn newest(&self, logics: usize) -> Option<Seen> {
-        self.last.last().map(|mark| Seen { start: self.starts, mark: *mark, logics })
-    }
-
-    /// Whether they go on from what another node has seen.
-    fn continue_from(&self, seen: Seen) -> bool {
-        let Some(since) = self.starts.checked_sub(seen.start) else { return false };
-        self.last.iter().rev().nth(since as usize).is_none_or(|mark| *mark == seen.mark)
-    }
+    pub(crate) last: Vec<u64>,
 }
 
 /// The last start of a node that another one has seen.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Seen {
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Seen {
     start: u64,
     mark: u64,
-    /// The number of logics that its program knew.
+    /// The number of logics that its program shares with that of this node, and how many of them it has promised.
     logics: usize,
+    #[serde(default)]
+    promised: usize,
+    /// Whether the folder was accepted as a replacement, at a time when this node did not rely on the other.
+    #[serde(default)]
+    replaces: bool,
 }
 
-/// A node that starts shows its folder to the others.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// The folder and the program of a node. Nodes of the release before this one show only this.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Meeting {
     /// Its name.
     pub(crate) node: String,
@@ -60,16 +59,47 @@ pub(crate) struct Meeting {
     pub(crate) logic: Vec<u64>,
 }
 
-#[derive(Debug, Default, Serialize, Deserialize)]
+/// What a node shows to others.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Standing {
+    pub(crate) folder: Meeting,
+    /// How many of its logics it has promised, and the position of the one by which new inputs are applied.
+    pub(crate) promised: usize,
+    pub(crate) generation: usize,
+    /// See [`Folders::epoch`].
+    pub(crate) epoch: u64,
+    /// Whether it has started with a new folder in a running cluster, and is not a member yet.
+    pub(crate) is_joining: bool,
+    /// What it has seen of the others.
+    pub(crate) seen: BTreeMap<String, Seen>,
+    /// The members that it knows, whether it leads them, and how far it knows the log to be committed.
+    pub(crate) relies_on: Vec<String>,
+    pub(crate) leads: bool,
+    pub(crate) commit: i64,
+}
+
+/// The file. Folders of earlier versions lack the fields that have defaults.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Contents {
     marks: Marks,
     /// Whether another node has seen the newest mark.
     shown: bool,
     /// What this node has seen of the others.
     others: BTreeMap<String, Seen>,
+    #[serde(default)]
+    promised: Vec<u64>,
+    #[serde(default)]
+    generation: usize,
+    #[serde(default)]
+    epoch: Option<u64>,
+    #[serde(default)]
+    joins: Option<i64>,
+    #[serde(default)]
+    committed: Option<(i64, i64)>,
 }
 
-/// The file in the folder of a node that has its marks, and those that the node has seen.
+/// The file in the folder of a node that has its marks and promises, and those that the node has seen. Every method that changes them
+/// returns when they are on the disk, or with its error.
 #[derive(Debug)]
 pub(crate) struct Folders<D: Disk> {
     disk: D,
@@ -77,137 +107,271 @@ pub(crate) struct Folders<D: Disk> {
 }
 
 impl<D: Disk> Folders<D> {
-    /// Opens the file, or creates it, and marks a start.
-    ///
-    /// # Errors
-    /// Those of the disk, and that the file is damaged.
-    pub(crate) fn open(disk: D, mark: u64) -> Result<Self, JournalError> {
+    /// Opens the file, or creates it, and marks a start. `is_new` is whether the node has never run.
+    pub(crate) fn open(disk: D, mark: u64, is_new: bool) -> Result<Self, JournalError> {
         let failed = |action, source| JournalError::Disk { action, file: format!("{disk}/{FILE}"), source };
         let mut text = String::new();
-        let mut contents: Contents = match disk.open(FILE).and_then(|mut file| file.read_to_string(&mut text))
-        {
-            Ok(_) => serde_json::from_str(&text).map_err(|error| failed("read", error.into()))?,
+        let contents: Contents = match disk.open(FILE).and_then(|mut file| file.read_to_string(&mut text)) {
+            Ok(_) => serde_json::from_str(&text)
+                .map_err(|_| JournalError::Damaged { file: format!("{disk}/{FILE}"), offset: 0 })?,
             Err(error) if error.kind() == ErrorKind::NotFound => {
                 Contents { shown: true, ..Contents::default() }
             }
             Err(error) => return Err(failed("read", error)),
         };
-        let mut folders = Self { disk, contents: Contents::default() };
-        // A mark that nobody has seen yet still stands for the next start.
-        if contents.shown {
-            contents.marks.starts += 1;
-            contents.marks.last.push(mark);
-            let old = contents.marks.last.len().saturating_sub(MARKS);
-            contents.marks.last.drain(..old);
-            contents.shown = false;
-            folders.contents = contents;
-            folders.write()?;
-        } else {
-            folders.contents = contents;
-        }
+        let mut folders = Self { disk, contents };
+        folders.change(|contents| {
+            if is_new {
+                // Without data, it has nothing to stand by.
+                let (marks, shown) = (std::mem::take(&mut contents.marks), contents.shown);
+                *contents = Contents { marks, shown, epoch: Some(epoch(mark)), ..Contents::default() };
+            }
+            // A mark that nobody has seen yet still stands for the next start.
+            if std::mem::take(&mut contents.shown) {
+                contents.marks.starts += 1;
+                contents.marks.last.push(mark);
+                let old = contents.marks.last.len().saturating_sub(MARKS);
+                contents.marks.last.drain(..old);
+            }
+        })?;
         Ok(folders)
     }
 
-    /// Writes the file for a node of a restored cluster. Every node of it can compute the first marks of all others.
-    ///
-    /// # Errors
-    /// Those of the disk.
-    pub(crate) fn restore(disk: D, backup: u64, me: &str, nodes: &[&str]) -> Result<(), JournalError> {
-        let seen = |node: &str| Seen { start: 1, mark: first_mark(backup, node), logics: 0 };
+    /// Writes the file for a node of a restored cluster, which applies inputs by the last of these logics. Every node of it can compute the
+    /// first marks of all others. `random` must differ each time.
+    pub(crate) fn restore(
+        disk: D,
+        backup: u64,
+        me: &str,
+        nodes: &[&str],
+        logic: &[u64],
+        random: u64,
+    ) -> Result<(), JournalError> {
+        let seen = |node: &str| Seen { start: 1, mark: first_mark(backup, node), ..Seen::default() };
         let others = nodes.iter().filter(|node| **node != me).map(|node| ((*node).to_owned(), seen(node)));
-        let marks = Marks { backup, starts: 1, last: vec![first_mark(backup, me)] };
-        Self { disk, contents: Contents { marks, shown: true, others: others.collect() } }.write()
+        let contents = Contents {
+            marks: Marks { backup, starts: 1, last: vec![first_mark(backup, me)] },
+            shown: true,
+            others: others.collect(),
+            promised: logic.to_vec(),
+            generation: logic.len().saturating_sub(1),
+            epoch: Some(epoch(random)),
+            ..Contents::default()
+        };
+        Self { disk, contents }.write()
     }
 
-    /// How this node shows its folder.
-    pub(crate) fn meeting(&self, node: &str, is_new: bool, logic: &[u64]) -> Meeting {
-        Meeting { node: node.to_owned(), is_new, marks: self.contents.marks.clone(), logic: logic.to_vec() }
-    }
-
-    /// Whether a node has ever been seen.
-    pub(crate) fn has_seen(&self, node: &str) -> bool {
-        self.contents.others.contains_key(node)
-    }
-
-    /// The number of logics that the program of a node knew when it was last seen.
-    pub(crate) fn logics_of(&self, node: &str) -> usize {
-        self.contents.others.get(node).map_or(0, |seen| seen.logics)
-    }
-
-    /// Notes that another node accepts this folder. A new one belongs to the same backup as the other's.
-    ///
-    /// # Errors
-    /// Those of the disk.
-    pub(crate) fn accepted(&mut self, is_new: bool, backup: u64) -> Result<(), JournalError> {
-        let joins = is_new && self.contents.marks.backup != backup;
-        if joins || !self.contents.shown {
-            if joins {
-                self.contents.marks.backup = backup;
-            }
-            self.contents.shown = true;
-            self.write()?;
+    /// Checks that a program with these logics may run in the folder. A folder that has promised nothing gets the logic that all other
+    /// `members` were seen with, which is the one that earlier versions used.
+    pub(crate) fn admit_program<'n>(
+        &mut self,
+        logic: &[u64],
+        members: impl Iterator<Item = &'n str>,
+    ) -> Result<(), JournalError> {
+        if !logic.starts_with(&self.contents.promised) {
+            return Err(JournalError::OtherLogic { folder: self.disk.to_string() });
+        }
+        if self.contents.promised.is_empty() {
+            let known = members.map(|name| self.logics_of(name)).min().unwrap_or(usize::MAX);
+            self.switch_to(&logic[..known.max(1).min(logic.len())])?;
+        }
+        // Beyond the promise, what was seen may be about another program than this one.
+        let promised = self.promised();
+        for seen in self.contents.others.values_mut() {
+            (seen.logics, seen.promised) = (seen.logics.min(promised), seen.promised.min(promised));
         }
         Ok(())
     }
 
-    /// The number of the backup that the cluster was restored from; 0 if it was not.
-    pub(crate) fn backup(&self) -> u64 {
-        self.contents.marks.backup
+    /// How this node shows its folder. The fields about members are left empty.
+    pub(crate) fn standing(&self, node: &str, is_new: bool, logic: &[u64]) -> Standing {
+        let marks = self.contents.marks.clone();
+        Standing {
+            folder: Meeting { node: node.to_owned(), is_new, marks, logic: logic.to_vec() },
+            promised: self.promised(),
+            generation: self.generation(),
+            epoch: self.epoch(),
+            is_joining: self.joins().is_some(),
+            seen: self.contents.others.clone(),
+            ..Standing::default()
+        }
     }
 
-    /// Decides whether another node may take part with its folder and its program. `is_new` says whether this node has never run,
-    /// `relies_on` whether it relies on the other, and `logic` how its program applies inputs. The other must know the first `needed` of
-    /// these. The error says why not.
-    ///
-    /// # Errors
-    /// Those of the disk.
+    /// The last mark of a node, if it has ever been seen.
+    pub(crate) fn mark_of(&self, node: &str) -> Option<u64> {
+        self.contents.others.get(node).map(|seen| seen.mark)
+    }
+
+    /// The number of logics that the program of a node shared with this one when it was last seen.
+    pub(crate) fn logics_of(&self, node: &str) -> usize {
+        self.contents.others.get(node).map_or(0, |seen| seen.logics)
+    }
+
+    /// The number of logics that another node has promised.
+    pub(crate) fn promised_by(&self, node: &str) -> usize {
+        self.contents.others.get(node).map_or(0, |seen| seen.promised)
+    }
+
+    /// The number of logics that this node has promised.
+    pub(crate) fn promised(&self) -> usize {
+        self.contents.promised.len()
+    }
+
+    pub(crate) fn promise(&mut self, logic: &[u64]) -> Result<(), JournalError> {
+        self.change(|contents| contents.promised = logic.to_vec())
+    }
+
+    /// The position of the logic by which new inputs are applied.
+    pub(crate) fn generation(&self) -> usize {
+        self.contents.generation
+    }
+
+    /// Applies new inputs by the last of these logics.
+    pub(crate) fn switch_to(&mut self, logic: &[u64]) -> Result<(), JournalError> {
+        self.change(|contents| {
+            contents.generation = logic.len().saturating_sub(1);
+            if logic.len() > contents.promised.len() {
+                contents.promised = logic.to_vec();
+            }
+        })
+    }
+
+    /// A number that is new whenever a cluster is founded or restored. The sessions of clients belong to it.
+    pub(crate) fn epoch(&self) -> u64 {
+        self.contents.epoch.unwrap_or(self.contents.marks.backup)
+    }
+
+    pub(crate) fn set_epoch(&mut self, epoch: u64) -> Result<(), JournalError> {
+        if epoch == self.epoch() { Ok(()) } else { self.change(|contents| contents.epoch = Some(epoch)) }
+    }
+
+    /// The index and the term of the last entry that the node knew to be committed when it lost its volatile state.
+    pub(crate) fn committed(&self) -> Option<(i64, i64)> {
+        self.contents.committed
+    }
+
+    pub(crate) fn keep_committed(&mut self, index: i64, term: i64) -> Result<(), JournalError> {
+        self.change(|contents| contents.committed = contents.committed.max(Some((index, term))))
+    }
+
+    /// Notes that another node accepts this folder.
+    pub(crate) fn shown(&mut self) -> Result<(), JournalError> {
+        if self.contents.shown { Ok(()) } else { self.change(|contents| contents.shown = true) }
+    }
+
+    /// If the node is joining a running cluster: an index of the log at which it was no member.
+    pub(crate) fn joins(&self) -> Option<i64> {
+        self.contents.joins
+    }
+
+    /// Makes a new folder one of the cluster of a leader, with all that the leader has seen.
+    pub(crate) fn join(&mut self, me: &str, leader: &Standing) -> Result<(), JournalError> {
+        self.change(|contents| {
+            let of_leader = contents.others.remove_entry(&leader.folder.node);
+            let unknown =
+                |(name, seen): (&String, &Seen)| (name.clone(), Seen { logics: 0, promised: 0, ..*seen });
+            contents.others = leader.seen.iter().map(unknown).chain(of_leader).collect();
+            let own = contents.others.remove(me).map_or(0, |seen| seen.start);
+            contents.marks.starts = contents.marks.starts.max(own);
+            contents.marks.backup = leader.folder.marks.backup;
+            (contents.epoch, contents.joins) = (Some(leader.epoch), Some(leader.commit));
+        })
+    }
+
+    pub(crate) fn joined(&mut self) -> Result<(), JournalError> {
+        self.change(|contents| contents.joins = None)
+    }
+
+    /// Decides whether another node may take part with its folder and its program, and notes its newest mark if so. `is_new` says whether
+    /// this node has never run, `relies_on` whether it relies on the other, and `logic` how its program applies inputs. The inner error
+    /// says why not.
     pub(crate) fn judge(
         &mut self,
-        other: &Meeting,
+        other: &Standing,
         is_new: bool,
         relies_on: bool,
         logic: &[u64],
-        needed: usize,
     ) -> Result<Result<(), String>, JournalError> {
-        let (name, marks) = (&other.node, &other.marks);
-        let seen = self.contents.others.get(name).copied();
-        let is_same_cluster = marks.backup == self.contents.marks.backup;
-        let goes_on = match seen {
-            None => other.is_new || is_new || is_same_cluster,
-            Some(seen) => marks.continue_from(seen) && (other.is_new || is_new || is_same_cluster),
+        let Meeting { node, marks, .. } = &other.folder;
+        // A node without data relies on nothing that it has seen.
+        let seen = self.contents.others.get(node).copied().filter(|_| !is_new);
+        let judged = if is_new { Ok(()) } else { self.judge_folder(other, seen, relies_on) };
+        if let Err(reason) = judged.and_then(|()| self.judge_program(other, logic)) {
+            return Ok(Err(reason));
+        }
+        let is_empty = other.folder.is_new || other.is_joining;
+        let start = match seen {
+            Some(seen) if is_empty && !marks.last.contains(&seen.mark) => seen.start + MARKS as u64,
+            Some(seen) => seen.start,
+            None => 0,
         };
-        let may_begin_again = other.is_new && !relies_on;
-        if !goes_on && !may_begin_again {
-            return Ok(Err(if other.is_new {
-                format!(
-                    "{name} has run before, but its data folder is new. If its disk was lost, remove it from the members first"
-                )
-            } else {
-                format!(
-                    "the data folder of {name} is not the one that it ran with last. An old copy has forgotten what others \
-                     rely on"
-                )
-            }));
-        }
-        let known = logic.len().min(other.logic.len());
-        if logic.get(..known) != other.logic.get(..known) {
-            return Ok(Err(format!(
-                "{name} runs a program that applies inputs differently, so that replicas would disagree. Emit the new program \
-                 with `--upgrade-from`"
-            )));
-        }
-        if other.logic.len() < seen.map_or(0, |seen| seen.logics).max(needed) {
-            return Ok(Err(format!(
-                "{name} runs an earlier program, which does not know how inputs are applied now. To go back to what it does, \
-                 emit it with `--upgrade-from`, as an upgrade"
-            )));
-        }
-        let newest = marks.newest(other.logic.len());
-        if newest != seen {
-            self.contents.others.extend(newest.map(|newest| (name.clone(), newest)));
+        let newest = Seen {
+            start: start.max(marks.starts),
+            mark: marks.last.last().copied().unwrap_or_default(),
+            logics: logic.iter().zip(&other.folder.logic).take_while(|(own, theirs)| own == theirs).count(),
+            promised: other.promised,
+            replaces: is_empty && (!relies_on || seen.is_some_and(|seen| seen.replaces)),
+        };
+        if self.contents.others.get(node) != Some(&newest) {
+            self.contents.others.insert(node.clone(), newest);
             self.write()?;
         }
         Ok(Ok(()))
+    }
+
+    fn judge_folder(&self, other: &Standing, seen: Option<Seen>, relies_on: bool) -> Result<(), String> {
+        let Meeting { node, is_new, marks, .. } = &other.folder;
+        let is_same = seen.is_some_and(|seen| marks.last.contains(&seen.mark));
+        if !is_new && marks.backup != self.contents.marks.backup {
+            return Err(format!(
+                "the data folder of {node} is of another cluster: only one of the two was restored from this backup"
+            ));
+        }
+        if *is_new || other.is_joining {
+            let is_founder = *is_new && (is_same || seen.is_none());
+            let is_replacement = is_same && seen.is_some_and(|seen| seen.replaces);
+            if !relies_on || is_founder || is_replacement {
+                return Ok(());
+            }
+            return Err(format!(
+                "{node} has run before, but its data folder is new. If its disk was lost, remove it from the members first"
+            ));
+        }
+        let is_out_of_sight = |seen: Seen| marks.starts >= seen.start + MARKS as u64;
+        if is_same || seen.is_none_or(is_out_of_sight) {
+            return Ok(());
+        }
+        Err(format!(
+            "the data folder of {node} is not the one that it ran with last. An old copy has forgotten what others rely on"
+        ))
+    }
+
+    /// Checks that each of two programs has what the node of the other has promised.
+    pub(crate) fn judge_program(&self, other: &Standing, logic: &[u64]) -> Result<(), String> {
+        let (own, theirs) = (self.contents.promised.as_slice(), other.folder.logic.as_slice());
+        let promised = theirs.get(..other.promised).unwrap_or(theirs);
+        let node = &other.folder.node;
+        if theirs.starts_with(own) && logic.starts_with(promised) {
+            Ok(())
+        } else if own.starts_with(theirs) {
+            Err(format!(
+                "{node} runs an earlier program, and the cluster has agreed on a later one. To go back to what it does, emit it with \
+                 `--upgrade-from`, as an upgrade"
+            ))
+        } else if promised.starts_with(logic) {
+            Err(format!("{node} has agreed on a later program, which the other nodes must run as well"))
+        } else {
+            Err(format!(
+                "{node} runs a program that applies inputs differently, so that replicas would disagree. Emit the new program with \
+                 `--upgrade-from`"
+            ))
+        }
+    }
+
+    fn change(&mut self, change: impl FnOnce(&mut Contents)) -> Result<(), JournalError> {
+        let before = self.contents.clone();
+        change(&mut self.contents);
+        if self.contents == before { Ok(()) } else { self.write() }
     }
 
     fn write(&self) -> Result<(), JournalError> {
@@ -231,95 +395,7 @@ fn first_mark(backup: u64, node: &str) -> u64 {
     node.bytes().fold(backup, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::disk::Folder;
-    use std::path::Path;
-    use tempfile::TempDir;
-
-    const NAMES: [&str; 2] = ["a", "b"];
-
-    fn open(path: &Path, mark: u64) -> Folders<Folder> {
-        Folders::open(Folder::create(path).unwrap(), mark).unwrap()
-    }
-
-    /// Lets `b` show its folder to `a`, and returns whether it may take part.
-    fn meets(a: &mut Folders<Folder>, b: &mut Folders<Folder>, is_new: bool, relies_on: bool) -> bool {
-        let judged = a.judge(&b.meeting("b", is_new, &[]), false, relies_on, &[], 0).unwrap();
-        if judged.is_ok() {
-            b.accepted(is_new, a.backup()).unwrap();
-        }
-        judged.is_ok()
-    }
-
-    #[test]
-    fn a_folder_goes_on_through_restarts() {
-        let folder = TempDir::new().unwrap();
-        let (one, other) = (folder.path().join("a"), folder.path().join("b"));
-        let mut a = open(&one, 1);
-        for mark in 0..3 * MARKS as u64 {
-            assert!(meets(&mut a, &mut open(&other, mark), mark == 0, true), "start {mark}");
-            if mark % 5 == 0 {
-                // Nobody sees this start.
-                open(&other, 1000 + mark);
-            }
-        }
-        drop(a);
-        assert!(meets(&mut open(&one, 2), &mut open(&other, 9), false, true));
-    }
-
-    #[test]
-    fn new_folders_and_old_copies_are_recognized() {
-        let folder = TempDir::new().unwrap();
-        let path = |name| folder.path().join(name);
-        let mut a = open(&path("a"), 1);
-        assert!(meets(&mut a, &mut open(&path("b"), 2), true, true));
-        let copy = std::fs::read(path("b").join(FILE)).unwrap();
-        assert!(meets(&mut a, &mut open(&path("b"), 3), false, true));
-        std::fs::write(path("b").join(FILE), copy).unwrap();
-        for mark in 4..40 {
-            assert!(!meets(&mut a, &mut open(&path("b"), mark), false, true), "a copy at its start {mark}");
-        }
-        assert!(!meets(&mut a, &mut open(&path("new"), 5), true, true));
-        // A node that nobody relies on may come back without its data.
-        assert!(meets(&mut a, &mut open(&path("new"), 5), true, false));
-        assert!(!meets(&mut a, &mut open(&path("b"), 6), false, false), "the folder that was replaced");
-    }
-
-    #[test]
-    fn programs_must_know_how_others_apply_inputs() {
-        let folder = TempDir::new().unwrap();
-        let mut a = open(&folder.path().join("a"), 1);
-        let b = open(&folder.path().join("b"), 2);
-        let mut meets = |own: &[u64], other: &[u64], needed: usize| {
-            a.judge(&b.meeting("b", false, other), false, true, own, needed).unwrap().is_ok()
-        };
-        assert!(meets(&[5], &[], 0), "a program that does not say");
-        assert!(meets(&[5], &[5], 0));
-        assert!(!meets(&[5], &[6], 0));
-        assert!(!meets(&[5, 6], &[5, 7], 0));
-        assert!(!meets(&[5, 6], &[5], 2), "inputs are applied as by the second program");
-        assert!(meets(&[5], &[5, 6], 0), "one that takes over from this one");
-        assert!(!meets(&[5], &[5], 0), "one that was replaced");
-    }
-
-    #[test]
-    fn restored_clusters_stay_apart() {
-        let folder = TempDir::new().unwrap();
-        let path = |name: &str| folder.path().join(name);
-        let restore = |place: &str, backup, me| {
-            Folders::restore(Folder::create(path(place)).unwrap(), backup, me, &NAMES).unwrap();
-        };
-        restore("a", 7, "a");
-        restore("b", 7, "b");
-        restore("again", 7, "b");
-        restore("other", 8, "b");
-        let mut a = open(&path("a"), 1);
-        assert!(!meets(&mut a, &mut open(&path("new"), 2), true, true), "the folder of `b` is not empty");
-        assert!(meets(&mut a, &mut open(&path("b"), 2), false, true));
-        assert!(!meets(&mut a, &mut open(&path("again"), 3), false, true), "`b` has run since");
-        assert!(!meets(&mut a, &mut open(&path("other"), 3), false, true), "another backup");
-        assert!(!meets(&mut open(&path("old"), 4), &mut open(&path("b"), 5), false, true), "another cluster");
-    }
+/// An epoch. Greetings use the greatest number for a node that has none.
+fn epoch(random: u64) -> u64 {
+    random >> 1
 }

@@ -16,7 +16,6 @@
 //! - [`json`]: values in the JSON form of `verdic`.
 //! - [`events`]: the log of the events at a node, for `verdic trace check`.
 
-#[cfg(feature = "net")]
 pub mod backup;
 #[cfg(feature = "net")]
 pub mod bench;
@@ -26,11 +25,13 @@ pub mod cli;
 pub mod client;
 #[cfg(feature = "net")]
 pub mod cluster;
+mod conversation;
 pub mod data;
 pub mod disk;
+#[cfg_attr(not(feature = "net"), allow(dead_code, reason = "only nodes on real machines use all of it"))]
+mod engine;
 pub mod events;
 mod fault;
-#[cfg(feature = "net")]
 mod folders;
 mod identity;
 pub mod journal;
@@ -38,7 +39,6 @@ pub mod json;
 #[cfg(feature = "fuzz")]
 pub mod laws;
 pub mod machine;
-#[cfg(feature = "net")]
 mod members;
 #[cfg(feature = "net")]
 mod net;

@@ -2,8 +2,8 @@
 //!
 //! Any system takes part that knows its [members](Process::HAS_MEMBERS) and has the inputs of the library's `raft`.
 
+use crate::engine::Status;
 use crate::process::{Identity, Process};
-use crate::serve::operator::Status;
 use serde_json::json;
 use std::fmt;
 
@@ -20,7 +20,7 @@ pub(crate) enum Change<N> {
 
 impl<N: Identity> Change<N> {
     /// The input that asks for it, if the system has one.
-    fn input<P: Process<Node = N>>(self) -> Option<P::Input> {
+    pub(crate) fn input<P: Process<Node = N>>(self) -> Option<P::Input> {
         let value = match self {
             Self::Add(node) => json!({ "AddServer": { "replica": node.name() } }),
             Self::Remove(node) => json!({ "RemoveServer": { "replica": node.name() } }),
@@ -37,6 +37,7 @@ impl<N: Identity> Change<N> {
     }
 
     /// What an input asks for, if it is one of these.
+    #[cfg(feature = "net")]
     pub(crate) fn of<P: Process<Node = N>>(input: &P::Input) -> Option<Self> {
         Self::all::<P>().find(|(_, asks)| asks == input).map(|(change, _)| change)
     }
@@ -44,20 +45,24 @@ impl<N: Identity> Change<N> {
     /// Whether it is done, by what the nodes say that answer. A majority must know of a change of members.
     pub(crate) fn is_done(self, nodes: &[Option<Status>]) -> bool {
         let all = || nodes.iter().zip(N::NAMES).filter_map(|(status, name)| Some((name, status.as_ref()?)));
-        let mut active = all().filter(|(_, status)| status.waits_for.is_empty());
+        let active = || all().filter(|(_, status)| status.waits_for.is_empty());
         let (node, is_added) = match self {
             Self::Lead(node) => {
-                let latest = active.filter_map(|(name, status)| Some((status.leads()?, *name))).max();
+                let latest = active().filter_map(|(name, status)| Some((status.leads()?, *name))).max();
                 return latest.is_some_and(|(_, name)| name == node.name());
             }
             Self::Add(node) => (node, true),
             Self::Remove(node) => (node, false),
         };
         let agrees = |status: &Status| status.has_member(node.name()) == is_added;
-        active.any(|(_, one)| {
-            let members = all().filter(|(name, status)| one.has_member(name) && agrees(status));
-            agrees(one) && 2 * members.count() > one.relies_on.len()
-        })
+        // A node that is joining does not count itself, and knows nothing of the others.
+        let members = || active().filter(|(name, status)| status.has_member(name));
+        let is_pending = all().any(|(_, status)| status.catching_up() == Some(node.name()));
+        !is_pending
+            && members().any(|(_, one)| {
+                let knowing = members().filter(|(name, status)| one.has_member(name) && agrees(status));
+                agrees(one) && 2 * knowing.count() > one.relies_on.len()
+            })
     }
 }
 
@@ -73,6 +78,7 @@ impl<N: Identity> fmt::Display for Change<N> {
 
 /// By node, the inputs with which an operator removes it from the members of the system, and adds it again. Empty if the system has no
 /// members that change in this way.
+#[cfg(feature = "net")]
 pub(crate) fn replacements<P: Process>() -> Vec<(P::Input, P::Input)> {
     let nodes = (0..P::Node::NAMES.len()).filter_map(P::Node::from_index);
     nodes

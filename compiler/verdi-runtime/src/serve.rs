@@ -6,7 +6,6 @@
 mod blocking;
 mod clients;
 mod datagrams;
-mod engine;
 mod handle;
 mod http;
 mod log;
@@ -16,37 +15,38 @@ pub(crate) mod operator;
 mod packet;
 mod peers;
 mod requests;
-mod standstill;
 
 use crate::cluster::{Cluster, Place, Transport};
 use crate::disk::Folder;
+use crate::engine::{self, Action, Counters, Engine, PacketOf, Refusal, Stop, Taken};
 use crate::events::{EventLog, Rotated};
-use crate::folders::Folders;
 use crate::journal::{Journal, Opened};
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
 use crate::net::operators::Operators;
 use crate::net::trust::{Trust, check_uses};
-use crate::node::Event;
 use crate::process::{Identity, Process};
 use anyhow::{Context, Result};
-use engine::Engine;
-use log::{Done, Log};
-use metrics::{Counters, Latencies};
+use log::Log;
+use metrics::Latencies;
 use peers::Peers;
-use standstill::Standstill;
+use requests::{Asker, Connection};
 use std::cell::{Cell, RefCell};
+use std::io::Write;
 use std::net::SocketAddr;
-use std::rc::Rc;
-use std::time::Duration;
+use std::rc::{Rc, Weak};
+use std::time::{Duration, Instant, SystemTime};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::Notify;
+use tokio::sync::{Notify, oneshot};
 
+pub use crate::engine::Answer;
 pub use handle::{Handle, spawn};
-pub use requests::Answer;
 
 /// How long a node that stops waits until its last effects are sent.
 const FAREWELL: Duration = Duration::from_millis(500);
+
+/// How long an input without a connection of its own waits for a busy node, before it is declined.
+const QUEUED: Duration = Duration::from_secs(1);
 
 /// The size at which a file of the event log is full, in bytes.
 const EVENTS_MAX: u64 = 256 << 20;
@@ -59,23 +59,20 @@ struct Host<P: Process> {
     counters: Rc<Counters>,
     latencies: Latencies,
     operators: Operators<P>,
-    engine: RefCell<Engine<P>>,
+    engine: RefCell<Engine<P, Folder, Asker<P::Output>>>,
+    started: Instant,
     /// Notified when a turn is due.
     wake: Notify,
     introduction: Introduction,
-    /// The data folder, and what nodes know of each other's.
     folder: Folder,
-    folders: RefCell<Folders<Folder>>,
-    /// Whether the node has not run yet, and what it waits for.
-    is_new: Cell<bool>,
-    /// Whether another node has run before.
-    has_met_others: Cell<bool>,
-    waits_for: RefCell<String>,
-    standstill: Standstill,
+    /// By node: the connection for visits.
+    lines: Vec<Cell<Option<meeting::Line>>>,
+    /// The clients that want unrequested outputs.
+    listeners: RefCell<Vec<Weak<Connection>>>,
     /// Held while the state is written for a request.
     shows_state: tokio::sync::Mutex<()>,
-    /// Notified when the node has started, or has to wait.
-    decided: Notify,
+    /// Notified after each turn.
+    turned: Notify,
 }
 
 /// Runs a node until the process gets SIGTERM or SIGINT.
@@ -157,30 +154,35 @@ async fn run<P: Process>(
         tracing::info!("took over the data of the program before this one");
     }
     let Opened { node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
-    let folders = Folders::open(folder.clone(), seed()?)?;
     let latencies = Latencies::new()?;
     let mut log = Log::new(journal, latencies.clone())?;
-    let (peers, counters) = (Rc::new(peers), Rc::new(Counters::default()));
-    let events = if cluster.log.events { Some(events(&place)?) } else { None };
-    let engine = Engine::new(node, peers.clone(), counters.clone(), cluster.limits.clone(), events);
+    let settings = engine::Settings {
+        logic: P::LOGIC.to_vec(),
+        spare: cluster.nodes.iter().map(|place| place.spare).collect(),
+        request_time: cluster.limits.request_time(),
+        pending_bytes: cluster.limits.pending_bytes,
+        started_us: SystemTime::UNIX_EPOCH.elapsed().map_or(1, |time| time.as_micros() as u64),
+        mark: seed()?,
+        events: if cluster.log.events { Some(events(&place)?) } else { None },
+        forgetful: false,
+    };
+    let engine = Engine::start(node, fresh, folder.clone(), settings)?;
     let host = Rc::new(Host {
         me,
         cluster,
-        peers,
-        counters,
-        latencies,
+        peers: Rc::new(peers),
+        counters: engine.counters().clone(),
         operators,
+        latencies,
         engine: RefCell::new(engine),
+        started: Instant::now(),
         wake: Notify::new(),
         introduction: introduction.clone(),
         folder,
-        folders: RefCell::new(folders),
-        is_new: Cell::new(fresh),
-        has_met_others: Cell::new(false),
-        waits_for: RefCell::default(),
-        standstill: Standstill::default(),
+        lines: P::Node::NAMES.iter().map(|_| Cell::default()).collect(),
+        listeners: RefCell::default(),
         shows_state: tokio::sync::Mutex::default(),
-        decided: Notify::new(),
+        turned: Notify::new(),
     });
     opened(host.clone());
     // Other nodes show their folders at the port for clients.
@@ -188,24 +190,7 @@ async fn run<P: Process>(
     if let Some(http) = http {
         tokio::task::spawn_local(http::accept(host.clone(), http, introduction.trust.clone()));
     }
-    let mut stop = std::pin::pin!(stop);
-    if P::DURABLE {
-        let left = tokio::select! {
-            () = &mut stop => return Ok(()),
-            left = meeting::meet_others(&host) => left,
-        };
-        tokio::task::spawn_local(meeting::meet_later(host.clone(), left));
-        let joins = fresh && host.has_met_others.get() && host.engine.borrow().has_members;
-        if joins && !meeting::is_relied_on(&host).await {
-            host.engine.borrow_mut().is_joining = true;
-            tokio::task::spawn_local(meeting::join(host.clone()));
-        }
-    }
     tracing::info!("{me} of {} {}", P::SYSTEM, if fresh { "starts" } else { "comes back" });
-    host.is_new.set(false);
-    host.choose_generation();
-    host.engine.borrow_mut().begin(if fresh { Event::Start } else { Event::Reboot });
-    host.decided.notify_waiters();
     peers::start(&host, listener, &introduction);
     host.run(&mut log, stop).await?;
     tracing::info!("{me} stops");
@@ -215,32 +200,62 @@ async fn run<P: Process>(
 }
 
 impl<P: Process> Host<P> {
-    /// Waits until it is known what happens to an input: the node has started, or has to wait for others and declines it.
-    async fn can_answer(&self) {
-        while !self.engine.borrow().is_running() && self.waits_for.borrow().is_empty() {
-            self.decided.notified().await;
+    /// The time of the engine.
+    fn now(&self) -> Duration {
+        self.started.elapsed()
+    }
+
+    /// Tells the engine of something, and lets a turn follow.
+    fn change<T>(&self, change: impl FnOnce(&mut Engine<P, Folder, Asker<P::Output>>, Duration) -> T) -> T {
+        self.wake.notify_one();
+        change(&mut self.engine.borrow_mut(), self.now())
+    }
+
+    /// Waits while the node stands still for a backup.
+    async fn moving(&self) {
+        while self.engine.borrow().held(self.now()).is_some() {
+            self.turned.notified().await;
         }
-        self.standstill.wait().await;
+    }
+
+    /// Waits while inputs should.
+    async fn can_answer(&self) {
+        while self.engine.borrow().is_busy(self.now()) {
+            self.turned.notified().await;
+        }
+    }
+
+    /// Handles an input of about this many bytes, and waits for its answer. `None` if the node stops before.
+    async fn call(&self, input: P::Input, bytes: usize) -> Result<Option<Answer<P::Output>>, Refusal> {
+        // If it is still busy then, it declines the input.
+        let _ = tokio::time::timeout(QUEUED, self.can_answer()).await;
+        self.moving().await;
+        let (asker, answer) = oneshot::channel();
+        let asker = Asker::Http(asker, self.latencies.input());
+        Ok(match self.change(|engine, now| engine.input(input, bytes, asker, false, now))? {
+            Taken::Done => Some(Answer::Accepted),
+            Taken::Waits => answer.await.ok(),
+        })
     }
 
     /// Lets the other tasks run if a timer is late: it may have to fire, or be disarmed by what has arrived. Without this, a leader that reads
     /// many large inputs would send no heartbeats.
     async fn give_way(&self) {
-        if self.engine.borrow().is_late() {
+        if self.engine.borrow().is_late(self.now()) {
             tokio::task::yield_now().await;
         }
     }
 
     /// Takes turns.
-    async fn run(&self, log: &mut Log, stop: impl Future<Output = ()>) -> Result<()> {
+    async fn run(self: &Rc<Self>, log: &mut Log, stop: impl Future<Output = ()>) -> Result<()> {
         let mut stop = std::pin::pin!(stop);
         let mut alarm = std::pin::pin!(tokio::time::sleep(Duration::ZERO));
+        let mut actions = Vec::new();
         loop {
-            self.standstill.wait().await;
             self.give_way().await;
-            let next = self.engine.borrow_mut().turn(log)?;
+            let next = self.turn(log, &mut actions)?;
             if let Some(next) = next {
-                let next = self.engine.borrow().instant(next).into();
+                let next = (self.started + next).into();
                 // An alarm that goes off too early costs less than resetting it every time.
                 if alarm.is_elapsed() || next < alarm.deadline() {
                     alarm.as_mut().reset(next);
@@ -249,22 +264,77 @@ impl<P: Process> Host<P> {
             tokio::select! {
                 biased;
                 () = &mut stop => return Ok(()),
-                done = log.done() => self.engine.borrow_mut().follow(&done?, log),
+                done = log.done() => log.follow(&done?, &mut self.engine.borrow_mut()),
                 () = self.wake.notified() => {}
                 () = &mut alarm, if next.is_some() => {}
             }
         }
     }
 
+    /// Lets the engine do what is due, and carries out its actions. Returns the time of the next turn.
+    fn turn(
+        self: &Rc<Self>,
+        log: &Log,
+        actions: &mut Vec<Action<P, Asker<P::Output>>>,
+    ) -> Result<Option<Duration>> {
+        let next = self.engine.borrow_mut().turn(self.now(), actions).map_err(|stop| match stop {
+            Stop::Fault(fault) => {
+                let source = P::source_of(fault.at).map(|source| format!(" at {source}")).unwrap_or_default();
+                anyhow::Error::new(fault).context(format!("a handler failed{source}, and the node stops"))
+            }
+            Stop::Journal(error) => error.into(),
+        })?;
+        for action in actions.drain(..) {
+            match action {
+                Action::Send(to, packet) => self.send(to, &packet),
+                Action::Answer(asker, answer) => asker.answer(answer),
+                Action::Announce(output) => self.announce(&output),
+                Action::Write(batch) => log.append(batch),
+                Action::Visit(node, standing) => {
+                    tokio::task::spawn_local(meeting::visit(self.clone(), node, *standing));
+                }
+                Action::Info(line) => tracing::info!("{line}"),
+                Action::Warn(line) => tracing::warn!("{line}"),
+            }
+        }
+        self.turned.notify_waiters();
+        Ok(next)
+    }
+
+    fn send(&self, to: P::Node, packet: &PacketOf<P>) {
+        let before = match &*self.peers {
+            Peers::Links(..) => self.peers.before(to.index()),
+            // On a connection, the greeting says which program the other end runs.
+            Peers::Datagrams(datagrams) => {
+                datagrams
+                    .set_earlier(to.index(), P::BEFORE.is_some() && self.engine.borrow().runs_earlier(to));
+                datagrams.before(to.index())
+            }
+        };
+        match before.map(|before| packet.for_earlier(&before)) {
+            None => self.peers.send(to.index(), packet, &self.counters),
+            Some(Some(packet)) => self.peers.send(to.index(), &packet, &self.counters),
+            Some(None) => self.counters.messages_dropped.add(1),
+        }
+    }
+
+    fn announce(&self, output: &P::Output) {
+        for listener in self.listeners.borrow().iter().filter_map(Weak::upgrade) {
+            if listener.outbox.len() < self.cluster.limits.queue_bytes {
+                listener.answer(0, &Answer::Output(output));
+            }
+        }
+    }
+
     /// Waits until all events are on the disk and all their effects have been sent.
-    async fn finish(&self, log: &mut Log) -> Result<()> {
+    async fn finish(self: &Rc<Self>, log: &mut Log) -> Result<()> {
         loop {
-            self.engine.borrow_mut().turn(log)?;
-            if !log.is_writing() {
+            self.turn(log, &mut Vec::new())?;
+            if !self.engine.borrow().is_writing() {
                 break;
             }
-            let done: Done = log.done().await?;
-            self.engine.borrow_mut().follow(&done, log);
+            let done = log.done().await?;
+            log.follow(&done, &mut self.engine.borrow_mut());
         }
         self.peers.flush().await;
         Ok(())
@@ -273,8 +343,8 @@ impl<P: Process> Host<P> {
     fn gauges(&self) -> [(&'static str, &'static str, u64); 3] {
         let engine = self.engine.borrow();
         [
-            ("events", "Events that the node has seen in its life.", engine.node.at()),
-            ("inputs_waiting", "Inputs that wait for their output.", engine.requests.len() as u64),
+            ("events", "Events that the node has seen in its life.", engine.node().at()),
+            ("inputs_waiting", "Inputs that wait for their output.", engine.waiting() as u64),
             (
                 "nodes_connected",
                 "Other nodes that this one is connected with.",
@@ -285,10 +355,11 @@ impl<P: Process> Host<P> {
 }
 
 /// The event log of a node: a file next to its data folder, and the last few full ones.
-fn events(place: &Place) -> Result<EventLog<Rotated>> {
+fn events(place: &Place) -> Result<EventLog<Box<dyn Write>>> {
     let path = place.data.with_added_extension("events.jsonl");
     let file = Rotated::open(&path, EVENTS_MAX, 4);
-    Ok(EventLog::new(file.with_context(|| format!("cannot write the log of events `{}`", path.display()))?))
+    let file = file.with_context(|| format!("cannot write the log of events `{}`", path.display()))?;
+    Ok(EventLog::new(Box::new(file)))
 }
 
 async fn listen(place: &Place, address: &str) -> Result<TcpListener> {
@@ -324,7 +395,7 @@ async fn next_connection(listener: &TcpListener) -> (TcpStream, SocketAddr) {
 }
 
 /// The seed for the delays of timers. It is random, because nodes with equal delays would interfere with each other.
-fn seed() -> Result<u64> {
+pub(crate) fn seed() -> Result<u64> {
     let mut seed = [0; 8];
     ring::rand::SecureRandom::fill(&ring::rand::SystemRandom::new(), &mut seed)
         .ok()

@@ -99,14 +99,7 @@ impl Kind {
 impl Constructor {
     /// Its name on a command line: `add-server` for `AddServer`.
     pub fn verb(&self) -> String {
-        let mut verb = String::new();
-        for letter in self.name.chars() {
-            if letter.is_uppercase() && !verb.is_empty() {
-                verb.push('-');
-            }
-            verb.extend(letter.to_lowercase());
-        }
-        verb.replace('_', "-")
+        hyphenated(self.name)
     }
 
     /// The value with these fields, as serde writes it in JSON.
@@ -117,4 +110,16 @@ impl Constructor {
         let fields: Map<_, _> = self.fields.iter().map(|(name, _)| (*name).to_owned()).zip(fields).collect();
         Value::Object(Map::from_iter([(self.name.to_owned(), fields.into())]))
     }
+}
+
+/// A name as on a command line.
+pub(crate) fn hyphenated(name: &str) -> String {
+    let mut words = String::new();
+    for letter in name.chars() {
+        if letter.is_uppercase() && !words.is_empty() {
+            words.push('-');
+        }
+        words.extend(letter.to_lowercase());
+    }
+    words.replace('_', "-")
 }

@@ -1,6 +1,6 @@
-//! A simulation of a whole cluster in virtual time. The handlers and journals are the same as on real machines. The disks are simulated,
-//! and so are the network, which loses, repeats, delays and reorders messages, the clients, and all kinds of failures. A run depends
-//! only on its seed. Periods in which nothing happens are skipped.
+//! A simulation of a whole cluster in virtual time. Nodes, journals, backups and clients run the same code as on real machines. The disks are
+//! simulated, and so are the network, which loses, repeats, delays and reorders messages, all kinds of failures, and an operator who makes
+//! mistakes. A run depends only on its seed. Periods in which nothing happens are skipped.
 //!
 //! ```text
 //! let outcome = Cluster::<Store>::new(Settings::new(seed, clients)).run();
@@ -9,23 +9,30 @@
 mod clients;
 mod clock;
 mod failures;
+mod guide;
 mod history;
 mod network;
+mod operator;
+mod referee;
 mod server;
 #[cfg(test)]
 mod tests;
 
-pub use clients::Clients;
+pub use clients::{Clients, Sessions};
 pub use failures::{Failure, mix};
 pub(crate) use history::Restored;
 pub use history::{Moment, What, write_history};
 pub use network::Network;
 
-use crate::process::{Caller, Identity, Process};
-use crate::{Event, Random};
-use clients::Crowd;
-use failures::Backup;
+use crate::Random;
+use crate::engine::{Answer, PacketOf, Visit};
+use crate::folders::Standing;
+use crate::members::Change;
+use crate::process::{Identity, Process};
+use clients::{Asker, Crowd};
 use network::Links;
+use operator::Operator;
+use referee::Referee;
 use server::Server;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -37,7 +44,7 @@ pub struct Settings<P: Process> {
     pub seed: u64,
     /// How long there are failures.
     pub time: Duration,
-    /// How long the cluster runs without failures after that, so that it can recover.
+    /// How long the cluster runs without failures after that, so that it can recover. One with members runs on until it has.
     pub calm: Duration,
     /// The clients.
     pub clients: Clients<P>,
@@ -45,6 +52,8 @@ pub struct Settings<P: Process> {
     pub network: Network,
     /// The failures, with the average time between two of a kind.
     pub failures: Vec<(Failure, Duration)>,
+    /// The numbers of the planned [steps](Outcome::steps) that happen, to find out which of them matter. `None` for all.
+    pub only: Option<Vec<usize>>,
     /// By node: the inputs that remove it from the members of the system, and add it again. A node without them cannot lose its disk.
     pub members: Vec<(P::Input, P::Input)>,
     /// Whether to record the [events](crate::events) of each node.
@@ -66,6 +75,7 @@ impl<P: Process> Settings<P> {
             clients,
             network: Network::default(),
             failures: Failure::SURVIVABLE.iter().map(|failure| (*failure, Duration::from_secs(10))).collect(),
+            only: None,
             members: Vec::new(),
             events: false,
             hasty: false,
@@ -87,6 +97,10 @@ pub struct Outcome<P: Process> {
     pub events: Vec<Vec<u8>>,
     /// The number of failures of each kind.
     pub failures: BTreeMap<Failure, u64>,
+    /// The failures and commands that happened, each with its number in the plan of the run.
+    pub steps: Vec<(usize, String)>,
+    /// An error that the history does not show, such as a cluster that never serves again.
+    pub wrong: Option<String>,
     /// The number of events at all nodes together.
     pub handled: u64,
 }
@@ -96,20 +110,25 @@ pub struct Outcome<P: Process> {
 pub struct Stopped {
     /// The error of the node.
     pub reason: String,
-    /// Whether it had to stop, because [`Failure::Damage`] has damaged its files.
+    /// Whether it had to stop, because its files are damaged or its program is the wrong one.
     pub rightly: bool,
 }
 
 /// A cluster during its simulation.
-#[derive(Debug)]
 pub struct Cluster<P: Process> {
     world: World<P>,
     servers: Vec<Server<P>>,
     crowd: Crowd<P>,
+    operator: Operator,
+}
+
+impl<P: Process> std::fmt::Debug for Cluster<P> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Cluster").field("now", &self.world.now).finish_non_exhaustive()
+    }
 }
 
 /// The state that all parts of a simulation share.
-#[derive(Debug)]
 struct World<P: Process> {
     settings: Settings<P>,
     random: Random,
@@ -119,20 +138,37 @@ struct World<P: Process> {
     arranged: u64,
     links: Links,
     failures: BTreeMap<Failure, u64>,
-    /// Whether a node is being replaced.
-    replaces: bool,
-    /// The last backup that was not used, and when others were.
-    backup: Option<Backup<P>>,
-    restored: Vec<Restored>,
+    steps: Vec<(usize, String)>,
+    referee: Referee,
+}
+
+/// What reaches a node.
+enum Arrival<P: Process> {
+    Packet(P::Node, PacketOf<P>),
+    /// The connection with a node is closed.
+    Closed(P::Node),
+    Input(Asker, P::Input),
+    /// A visit of another node, and the end of one there. Each has a number.
+    Visit {
+        visitor: P::Node,
+        number: u64,
+        standing: Box<Standing>,
+    },
+    Visited {
+        host: P::Node,
+        number: u64,
+        visit: Visit,
+    },
+    /// It is time for a turn of this process.
+    Turn {
+        life: u64,
+    },
 }
 
 /// A scheduled action. `life` is the process that scheduled it; the action is dropped if that process has ended.
-#[derive(Debug)]
 enum Next<P: Process> {
-    /// An input or message reaches a node.
-    Arrive { node: usize, event: Event<P> },
-    /// A timer of a node may be due.
-    Wake { node: usize, life: u64 },
+    /// Something reaches a node.
+    Arrive { node: usize, arrival: Arrival<P> },
     /// A node's disk writes the next batch.
     Write { node: usize, life: u64 },
     /// A node's snapshot is written.
@@ -141,16 +177,18 @@ enum Next<P: Process> {
     End { node: usize, life: u64 },
     /// A node's process starts.
     Begin { node: usize },
-    /// A client makes its next request.
-    Ask { client: usize },
-    /// A client gets an output, or `None` if the node did not accept its input.
-    Answer { caller: Caller, output: Option<P::Output> },
-    /// A client stops waiting.
-    GiveUp { caller: Caller },
-    /// The failure at this position of the settings happens.
-    Fail { which: usize },
-    /// An operator goes on to replace a node that has lost its disk.
-    Replace { node: usize },
+    /// A client goes on.
+    Client { client: usize },
+    /// A client gets an answer.
+    Answer { asker: Asker, answer: Answer<P::Output> },
+    /// A step of the plan happens. Its details are drawn from its own seed, so that it is the same without the others.
+    Fail { step: usize, failure: Failure, seed: u64 },
+    /// A command of the operator is repeated, until it is done or this time has come.
+    Instruct { change: Change<P::Node>, until: Duration },
+    /// The operator starts a node with the program of this number.
+    Install { node: usize, program: usize },
+    /// The operator looks after the cluster.
+    Tend,
     /// A failure ends.
     Mend { failure: Failure, node: usize },
 }
@@ -187,38 +225,39 @@ impl<P: Process> Cluster<P> {
             arranged: 0,
             links: Links::new(nodes),
             failures: BTreeMap::new(),
-            replaces: false,
-            backup: None,
-            restored: Vec::new(),
+            steps: Vec::new(),
+            referee: Referee::default(),
             settings,
         };
         let servers =
             (0..nodes).filter_map(P::Node::from_index).map(|me| Server::new(me, &mut world)).collect();
         let crowd = Crowd::new(&mut world);
-        failures::arrange_all(&mut world);
-        Self { world, servers, crowd }
+        failures::plan(&mut world);
+        let operator = Operator::new(&mut world);
+        Self { world, servers, crowd, operator }
     }
 
     /// Performs the next action. Returns false if there is none before the end.
     pub fn step(&mut self) -> bool {
         let end = self.world.settings.time + self.world.settings.calm;
-        let Some(((now, _), next)) = self.world.agenda.pop_first().filter(|((at, _), _)| *at <= end) else {
-            return false;
-        };
+        let is_due = |((at, _), _): &_| *at <= end || self.operator.is_recovering;
+        let Some(((now, _), next)) = self.world.agenda.pop_first().filter(is_due) else { return false };
         let world = &mut self.world;
         world.now = now;
         match next {
-            Next::Arrive { node, event } => self.servers[node].arrive(event, world),
-            Next::Wake { node, life } => self.servers[node].wake(life, world),
+            Next::Arrive { node, arrival } => self.servers[node].arrive(arrival, world),
             Next::Write { node, life } => self.servers[node].write(life, world),
             Next::Adopt { node, life, snapshot } => self.servers[node].adopt(life, snapshot, world),
             Next::End { node, life } => self.servers[node].end(life, world),
             Next::Begin { node } => self.servers[node].begin(world),
-            Next::Ask { client } => self.crowd.ask(client, world),
-            Next::Answer { caller, output } => self.crowd.answer(caller, output, world),
-            Next::GiveUp { caller } => self.crowd.give_up(caller, world),
-            Next::Fail { which } => failures::fail(which, &mut self.servers, world),
-            Next::Replace { node } => failures::replace(node, &mut self.servers, world),
+            Next::Client { client } => self.crowd.wake(client, &self.servers, world),
+            Next::Answer { asker, answer } => self.crowd.answer(asker, answer, world),
+            Next::Fail { step, failure, seed } => {
+                failures::fail(step, failure, seed, &mut self.operator, &mut self.servers, world);
+            }
+            Next::Instruct { change, until } => operator::instruct(change, until, &mut self.servers, world),
+            Next::Install { node, program } => self.operator.install(program, &mut self.servers[node], world),
+            Next::Tend => self.operator.tend(&mut self.servers, &self.crowd, world),
             Next::Mend { failure, node } => failures::mend(failure, node, &mut self.servers, world),
         }
         true
@@ -234,7 +273,7 @@ impl<P: Process> Cluster<P> {
         while self.step() {}
         Outcome {
             history: self
-                .world
+                .operator
                 .restored
                 .iter()
                 .fold(self.crowd.into_history(), |history, restored| restored.remember(history)),
@@ -243,6 +282,8 @@ impl<P: Process> Cluster<P> {
             handled: self.servers.iter().map(Server::handled).sum(),
             events: self.servers.into_iter().map(Server::into_events).collect(),
             failures: self.world.failures,
+            steps: self.world.steps,
+            wrong: self.world.referee.wrong,
         }
     }
 }

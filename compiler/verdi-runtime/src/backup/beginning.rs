@@ -14,6 +14,8 @@ use std::io::BufRead;
 /// The states with which nodes of a restored cluster begin.
 pub(crate) struct Beginning<P: Process> {
     head: Head,
+    /// The logics of the program that restores it.
+    logic: Vec<u64>,
     /// The states, with the number of events before them.
     states: BTreeMap<P::Node, (Position, P)>,
     /// The wanted nodes that have no state.
@@ -28,9 +30,14 @@ impl<P: Process> Beginning<P> {
     ///
     /// # Errors
     /// If the file is damaged, or is no backup of this program or of one that it takes over from.
-    pub(crate) fn read(file: &mut impl BufRead, name: &str, wanted: &[P::Node]) -> Result<Self> {
+    pub(crate) fn read(
+        file: &mut impl BufRead,
+        name: &str,
+        wanted: &[P::Node],
+        logic: &[u64],
+    ) -> Result<Self> {
         let head: Head = format::read_line(file).with_context(|| format!("`{name}` is not a backup"))?;
-        check::<P>(&head, name)?;
+        check::<P>(&head, name, logic)?;
         let damaged = || format!("`{name}` is damaged or cut short");
         let mut states = BTreeMap::new();
         let mut latest: Option<(Position, P)> = None;
@@ -60,16 +67,16 @@ impl<P: Process> Beginning<P> {
         let mut is_of_minority = false;
         if let Some((at, latest)) = latest {
             states.extend(wanted.iter().filter_map(|node| Some((*node, (at, latest.copy_for(*node)?)))));
-            let members = super::all::<P>().filter(|node| latest.relies_on(*node));
+            let members = crate::engine::all::<P>().filter(|node| latest.relies_on(*node));
             let (copied, left_out): (Vec<_>, Vec<_>) =
                 members.partition(|node| head.nodes.iter().any(|name| name == node.name()));
             is_of_minority = left_out.len() > copied.len();
         }
         let missing = wanted.iter().copied().filter(|node| !states.contains_key(node)).collect();
-        Ok(Self { head, states, missing, is_of_minority })
+        Ok(Self { head, logic: logic.to_vec(), states, missing, is_of_minority })
     }
 
-    /// Writes the folder of each node that has a state. `open` provides it. If this is interrupted, it can be done again.
+    /// Writes the folder of each node that has a state. `open` provides it, and `random` tells this restore from any other. If this is interrupted, it can be done again.
     ///
     /// # Errors
     /// If a folder has other data, and errors of the disks.
@@ -77,6 +84,7 @@ impl<P: Process> Beginning<P> {
         &self,
         cluster: &str,
         sizes: Sizes,
+        random: u64,
         mut open: impl FnMut(P::Node) -> Result<D>,
     ) -> Result<()> {
         let number = self.head.number;
@@ -90,7 +98,7 @@ impl<P: Process> Beginning<P> {
         // No folder can be used before all are complete. An empty one would be taken for that of a new node.
         disks.iter().try_for_each(restoring::begin)?;
         for (disk, (me, (at, state))) in disks.iter().zip(&self.states) {
-            Folders::restore(disk.clone(), number, me.name(), P::Node::NAMES)?;
+            Folders::restore(disk.clone(), number, me.name(), P::Node::NAMES, &self.logic, random)?;
             Journal::begin_with(disk.clone(), cluster, *me, *at, state.clone(), sizes)?;
         }
         Ok(disks.iter().try_for_each(|disk| restoring::finish(disk, number))?)
@@ -98,7 +106,7 @@ impl<P: Process> Beginning<P> {
 }
 
 /// Checks that this program can go on from a backup.
-fn check<P: Process>(head: &Head, name: &str) -> Result<()> {
+fn check<P: Process>(head: &Head, name: &str, logic: &[u64]) -> Result<()> {
     let advice = "restore it with the program that made it, or with one that was emitted with `--upgrade-from` that one";
     ensure!(head.backup <= VERSION, "`{name}` was written by a later version: use that one to restore it");
     ensure!(
@@ -107,7 +115,7 @@ fn check<P: Process>(head: &Head, name: &str) -> Result<()> {
         head.system
     );
     ensure!(
-        P::LOGIC.starts_with(&head.logic),
+        logic.starts_with(&head.logic),
         "`{name}` is a backup of a program that applies inputs differently: {advice}"
     );
     Ok(())

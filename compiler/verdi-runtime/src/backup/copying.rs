@@ -7,7 +7,7 @@ use crate::net::handshake::{Greeted, Introduction, send};
 use crate::net::operators::Credentials;
 use crate::node::Position;
 use crate::process::{Identity, Process};
-use crate::serve::operator::{CHUNK, Copied, Request};
+use crate::serve::operator::{CHUNK, Copied, Request, ask};
 use anyhow::{Context, Result, ensure};
 use futures_util::future::join_all;
 use std::fs::File;
@@ -36,13 +36,17 @@ pub fn backup<P: Process>(
     runtime.block_on(async {
         // The states in a backup are all of one program.
         let operator = Introduction { before: None, ..client::operator::<P>(cluster)? };
-        let nodes: Vec<P::Node> = super::all::<P>().filter(|node| !without.contains(node)).collect();
+        let nodes: Vec<P::Node> = crate::engine::all::<P>().filter(|node| !without.contains(node)).collect();
         ensure!(!nodes.is_empty(), "there is no node left to copy");
         let mut last = None;
         for _ in 0..ATTEMPTS {
             let connections = connect(cluster, &operator, &nodes).await?;
             match copy_at_once(connections).await {
-                Ok(copies) => return write::<P>(cluster, path, &nodes, copies, report).await,
+                Ok(copies) => {
+                    let logic = needed_logic::<P>(cluster, &operator, &nodes).await;
+                    let head = Head::new::<P>(&cluster.name, crate::serve::seed()?, &nodes, &logic);
+                    return write::<P>(&head, path, &nodes, copies, report).await;
+                }
                 Err(error) => last = Some(error),
             }
             tokio::time::sleep(PAUSE).await;
@@ -84,7 +88,10 @@ async fn copy_at_once(mut connections: Vec<Greeted>) -> Result<Vec<Copy>> {
         Ok(node.frames.read().await?)
     }));
     for stands_still in holds.await {
-        ensure!(stands_still?, "a node has not started yet, or another backup is being made");
+        ensure!(
+            stands_still?,
+            "a node does not take part (`status` shows which, and `--without` leaves it out), or another backup is being made"
+        );
     }
     let copies = connections.into_iter().map(async |mut node| -> Result<Copy> {
         send(&mut node.writer, &Request::Copy).await?;
@@ -94,22 +101,24 @@ async fn copy_at_once(mut connections: Vec<Greeted>) -> Result<Vec<Copy>> {
     join_all(copies).await.into_iter().collect()
 }
 
+/// The logics that the nodes have promised, which may not be those of this program. For nodes that do not say, they are taken to be.
+async fn needed_logic<P: Process>(cluster: &Cluster, operator: &Introduction, nodes: &[P::Node]) -> Vec<u64> {
+    let asked = nodes.iter().map(|node| ask::<Vec<u64>>(operator, cluster, node.index(), &Request::Logic));
+    let all = join_all(asked).await.into_iter().map(|logic| logic.unwrap_or_else(|_| P::LOGIC.to_vec()));
+    all.max_by_key(Vec::len).unwrap_or_default()
+}
+
 async fn write<P: Process>(
-    cluster: &Cluster,
+    head: &Head,
     path: &Path,
     nodes: &[P::Node],
     copies: Vec<Copy>,
     mut report: impl FnMut(&str, u64),
 ) -> Result<()> {
-    let mut number = [0; 8];
-    ring::rand::SecureRandom::fill(&ring::rand::SystemRandom::new(), &mut number)
-        .ok()
-        .context("the operating system provides no random bytes")?;
-    let head = Head::new::<P>(&cluster.name, u64::from_le_bytes(number), nodes);
     let unfinished = path.with_added_extension("new");
     let cannot = || format!("cannot write `{}`", unfinished.display());
     let mut file = BufWriter::new(File::create(&unfinished).with_context(cannot)?);
-    write_line(&mut file, &head).with_context(cannot)?;
+    write_line(&mut file, head).with_context(cannot)?;
     for (node, Copy { at, bytes, mut from }) in nodes.iter().zip(copies) {
         let section = Section { node: node.name().to_owned(), at, bytes };
         write_line(&mut file, &section).with_context(cannot)?;

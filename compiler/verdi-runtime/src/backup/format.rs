@@ -17,7 +17,7 @@ pub(crate) struct Head {
     pub(super) backup: u32,
     pub(super) system: String,
     pub(super) protocol: u64,
-    /// The [`LOGIC`](Process::LOGIC) of the program. A backup that an older version wrote does not say.
+    /// The [logics](Process::LOGIC) that a program needs to go on from it. A backup that an older version wrote does not say.
     #[serde(default)]
     pub(super) logic: Vec<u64>,
     cluster: String,
@@ -29,12 +29,12 @@ pub(crate) struct Head {
 
 impl Head {
     /// The head of a backup of these nodes.
-    pub(crate) fn new<P: Process>(cluster: &str, random: u64, nodes: &[P::Node]) -> Self {
+    pub(crate) fn new<P: Process>(cluster: &str, random: u64, nodes: &[P::Node], logic: &[u64]) -> Self {
         Self {
             backup: VERSION,
             system: P::SYSTEM.to_owned(),
             protocol: P::PROTOCOL,
-            logic: P::LOGIC.to_vec(),
+            logic: logic.to_vec(),
             cluster: cluster.to_owned(),
             // In greetings, 0 stands for a cluster that was not restored, and the greatest number for one that is unknown.
             number: random.clamp(1, u64::MAX - 1),

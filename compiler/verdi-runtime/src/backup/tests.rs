@@ -104,7 +104,8 @@ successor!(2, 3, message_now, message_before, input_now, input_before, output_no
 /// A backup of the first nodes, whose logs end with these terms and indices.
 fn backup<const VERSION: usize>(ends: &[(i64, i64)]) -> Vec<u8> {
     let mut file = Vec::new();
-    write_line(&mut file, &Head::new::<Log<VERSION>>("old", 7, &ALL[..ends.len()])).unwrap();
+    write_line(&mut file, &Head::new::<Log<VERSION>>("old", 7, &ALL[..ends.len()], Log::<VERSION>::LOGIC))
+        .unwrap();
     for (me, &(term, index)) in ALL.into_iter().zip(ends) {
         let (node, disk) = (Node::restored(me, Log::<VERSION> { me, term, index }, 5, 0), Simulated::new(0));
         let bytes = Snapshot::of(&node).write_to(&disk, "state").unwrap().bytes();
@@ -115,8 +116,8 @@ fn backup<const VERSION: usize>(ends: &[(i64, i64)]) -> Vec<u8> {
 }
 
 fn restore<const VERSION: usize>(mut file: &[u8], disks: &[Simulated; 3]) -> Result<Beginning<Log<VERSION>>> {
-    let beginning = Beginning::<Log<VERSION>>::read(&mut file, "file", &ALL)?;
-    beginning.write("new", SIZES, |node| Ok(disks[node.index()].clone()))?;
+    let beginning = Beginning::<Log<VERSION>>::read(&mut file, "file", &ALL, Log::<VERSION>::LOGIC)?;
+    beginning.write("new", SIZES, 1, |node| Ok(disks[node.index()].clone()))?;
     Ok(beginning)
 }
 

@@ -1,10 +1,11 @@
 use crate::client::{self, CallError, Client};
 use crate::cluster::Cluster;
+use crate::engine::Refusal;
 use crate::members::Change;
 use crate::net::handshake::{Introduction, send};
 use crate::net::operators::{Credentials, NoOperator};
 use crate::process::{Identity, Process};
-use crate::serve::operator::{Request, conditions};
+use crate::serve::operator::{self, Request, conditions};
 use crate::service::{Constructor, JSON, Kind, Number, Service};
 use anyhow::{Context, Result, anyhow, bail};
 use clap::{Arg, ArgMatches, Args, Command};
@@ -26,6 +27,8 @@ pub(super) struct Asking {
 
 /// The pause before all nodes are asked again.
 const PAUSE: Duration = Duration::from_millis(100);
+/// A change that is refused as harmful this often in a row is given up. A node may only have been away for a moment.
+const REFUSALS: usize = 15;
 /// How long a node may take to say how it is.
 const PATIENCE: Duration = Duration::from_secs(1);
 
@@ -103,66 +106,103 @@ fn instruct<S: Service>(cluster: &Cluster, input: &S::Input, asking: &Asking) ->
     let input = &postcard::to_stdvec(input)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let patience = asking.patience()?;
-    let mut accepted_by = None;
+    let mut told = Told::default();
     let instructed = async {
+        let mut harmful = 0;
         loop {
             if let Some(change) = change
                 && change.is_done(&conditions(operator, cluster, PATIENCE).await)
             {
-                return anyhow::Ok(change.to_string());
+                return anyhow::Ok(Some(change.to_string()));
             }
             // A leader may have accepted it at a moment when it could not follow it. While it does, it declines it.
-            if let Some(name) = first_to_accept::<S>(cluster, operator, credentials, only, input).await? {
-                accepted_by = Some(name);
-                if change.is_none() {
-                    return Ok(format!("accepted by {name}; `status` shows what changes"));
-                }
+            offer::<S>(cluster, operator, credentials, only, input, &mut told).await?;
+            if let (Some(name), None) = (told.accepted_by, change) {
+                return Ok(Some(format!("accepted by {name}; `status` shows what changes")));
+            }
+            harmful = if matches!(told.refusal, Some(Refusal::Harmful(_))) { harmful + 1 } else { 0 };
+            if harmful == REFUSALS {
+                return Ok(None);
             }
             tokio::time::sleep(PAUSE).await;
         }
     };
     // The timer needs the runtime.
     let instructed = runtime.block_on(async { tokio::time::timeout(patience, instructed).await });
-    match (instructed, accepted_by, change) {
-        (Ok(done), ..) => {
-            writeln!(std::io::stdout(), "{}", done?)?;
-            Ok(())
-        }
-        (Err(_), Some(name), Some(change)) => bail!(
-            "{name} has accepted this, but after {} s it is not true yet that {change}. `status` shows which nodes take \
+    if let Some(done) = instructed.unwrap_or(Ok(None))? {
+        return Ok(writeln!(std::io::stdout(), "{done}")?);
+    }
+    let reason = told.refusal.map(|refusal| format!(": {refusal}")).unwrap_or_default();
+    match (told.accepted_by, change) {
+        (Some(name), Some(change)) => bail!(
+            "{name} has accepted this, but after {} s it is not true yet that {change}{reason}. `status` shows which nodes take \
              part, and --timeout waits for longer",
             asking.timeout
         ),
-        _ => bail!("no node accepts the input now, and it had no effect"),
+        _ if told.unanswered > 0 => {
+            bail!("a node did not answer: it is unknown whether the input took effect")
+        }
+        _ => bail!("no node accepts the input now, and it had no effect{reason}"),
     }
 }
 
-/// The name of the first node that accepts an input. Only one node is asked if `only` is given.
-async fn first_to_accept<S: Service>(
+/// What nodes have said to an input so far.
+#[derive(Default)]
+struct Told {
+    accepted_by: Option<&'static str>,
+    /// The most telling reason of the last round.
+    refusal: Option<Refusal>,
+    /// The number of times that it was sent without an answer.
+    unanswered: usize,
+}
+
+/// Sends an input to one node after the other, until one accepts it. Only one node is asked if `only` is given.
+async fn offer<S: Service>(
     cluster: &Cluster,
     operator: &Introduction,
     credentials: &Credentials,
     only: Option<S::Node>,
     input: &[u8],
-) -> Result<Option<&'static str>> {
+    told: &mut Told,
+) -> Result<()> {
+    let mut refusals = Vec::new();
     let nodes = S::Node::NAMES.iter().enumerate();
     for (index, name) in nodes.filter(|(index, _)| only.is_none_or(|only| only.index() == *index)) {
         let asked = async {
-            let mut greeted = operator.greet_node(cluster, index).await?;
+            let mut greeted = tokio::time::timeout(PATIENCE, operator.greet_node(cluster, index)).await??;
             credentials.show(&mut greeted).await?;
             let translated = greeted.before.map(|before| (before.input_before)(input));
             let input = translated.unwrap_or_else(|| Some(input.to_vec()));
             let input = input.context("its program does not have this input")?;
-            send(&mut greeted.writer, &Request::Input(input)).await?;
-            anyhow::Ok(greeted.frames.read::<bool>().await?)
+            send(&mut greeted.writer, &Request::Instruct(input.clone())).await?;
+            told.unanswered += 1;
+            let answer = match greeted.frames.read::<Result<(), Refusal>>().await {
+                // A node of an earlier version closes the connection at a request that it does not know.
+                Err(error) if error.kind() == std::io::ErrorKind::UnexpectedEof => {
+                    let is_accepted: bool =
+                        operator::ask(operator, cluster, index, &Request::Input(input)).await?;
+                    if is_accepted { Ok(()) } else { Err(Refusal::Unhandled) }
+                }
+                answer => answer?,
+            };
+            told.unanswered -= 1;
+            anyhow::Ok(answer)
         };
         match asked.await {
-            Ok(true) => return Ok(Some(name)),
+            Ok(Ok(())) => {
+                (told.accepted_by, told.refusal) = (Some(*name), None);
+                return Ok(());
+            }
             Err(error) if error.is::<NoOperator>() => return Err(error.context(format!("{name} refuses"))),
-            _ => {}
+            Ok(Err(Refusal::NotNow(reason))) => {
+                refusals.push(Refusal::NotNow(format!("{name} says that {reason}")))
+            }
+            Ok(Err(Refusal::Unhandled)) | Err(_) => {}
+            Ok(Err(harmful)) => refusals.insert(0, harmful),
         }
     }
-    Ok(None)
+    told.refusal = refusals.into_iter().next();
+    Ok(())
 }
 
 /// Sends an input as it is, and prints the output.

@@ -1,8 +1,8 @@
 use crate::bench::{Template, draw};
 use crate::members::replacements;
-use crate::process::{Identity, Process};
+use crate::process::{Identity, Process, Wire};
 use crate::service::Service;
-use crate::sim::{Clients, Cluster, Failure, Outcome, Settings, What, mix, write_history};
+use crate::sim::{Clients, Cluster, Failure, Outcome, Sessions, Settings, What, mix, write_history};
 use anyhow::{Context, Result, bail, ensure};
 use clap::{Args, ValueEnum};
 use serde_json::json;
@@ -10,9 +10,16 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{BufWriter, IsTerminal, Write};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 /// The number of inputs that clients choose from.
 const POOL: usize = 20_000;
+
+/// How long a client tries to get an answer.
+const PATIENCE: Duration = Duration::from_secs(3);
+
+/// One in this many inputs gets an extreme value.
+const EXTREME_EVERY: usize = 50;
 
 /// What is asked, of whichever cluster.
 #[derive(Debug, Args)]
@@ -60,6 +67,9 @@ pub(super) struct Options {
     /// Kinds of failures, such as `partition,power-cut`; `all` that the system can survive; or `none`
     #[arg(long, default_value = "all", value_name = "LIST")]
     faults: String,
+    /// Let only the failures and commands with these numbers happen, such as `3,17`; `none` for no number
+    #[arg(long, value_name = "STEPS")]
+    only: Option<String>,
     /// Number of clients
     #[arg(long, default_value_t = 5)]
     clients: usize,
@@ -88,14 +98,21 @@ struct Tally {
     answered: u64,
     unanswered: u64,
     failures: BTreeMap<Failure, u64>,
-    /// Runs in which a node stopped without a cause: the seed, and the error of the node.
+    /// Runs in which something went wrong that the history does not show: the seed, and what it was.
     wrong: Vec<(u64, String)>,
+    /// The steps of the last run.
+    steps: Vec<(usize, String)>,
 }
 
 /// Runs clusters and reports the results.
 pub(super) fn simulate<S: Service>(options: &Options) -> Result<()> {
     let inputs = draw::<S::Input>(&options.inputs.templates::<S>()?, options.inputs.keys, POOL)?;
-    let clients = Clients::new(options.clients, inputs.into_iter().map(|(_, input)| input));
+    let clients = Clients {
+        sessions: Sessions::of_system(),
+        patience: PATIENCE,
+        ..Clients::new(options.clients, with_extremes(inputs.into_iter().map(|(_, input)| input)))
+    };
+    let only = options.only.as_deref().map(steps).transpose()?;
     let members = replacements::<S>();
     let failures = failures::<S>(&options.faults, !members.is_empty(), options.events)?;
     if let Some(folder) = &options.out {
@@ -109,6 +126,7 @@ pub(super) fn simulate<S: Service>(options: &Options) -> Result<()> {
     for seed in options.from..options.from.saturating_add(seeds) {
         let settings = Settings {
             failures: mix(&failures, seed),
+            only: only.clone(),
             members: members.clone(),
             events: options.events,
             hasty: options.hasty,
@@ -131,15 +149,39 @@ pub(super) fn simulate<S: Service>(options: &Options) -> Result<()> {
     tally.print(hours, options.json)?;
     match tally.wrong.len() {
         0 => Ok(()),
-        wrong => bail!("in {wrong} of {} runs, a node stopped without a reason", tally.runs),
+        wrong => bail!("in {wrong} of {} runs, something went wrong", tally.runs),
     }
+}
+
+/// The numbers in a list.
+fn steps(list: &str) -> Result<Vec<usize>> {
+    let number = |text: &str| {
+        text.trim().parse().with_context(|| format!("--only: `{text}` is not the number of a step"))
+    };
+    list.split(',').filter(|_| list != "none").map(number).collect()
+}
+
+/// The inputs, some of them with one of their numbers at an end of its range.
+fn with_extremes<I: Wire>(inputs: impl Iterator<Item = I>) -> impl Iterator<Item = I> {
+    let extreme = |input: &I, turn: usize| {
+        let mut value = serde_json::to_value(input).ok()?;
+        let fields = value.as_object_mut()?.values_mut().next()?.as_object_mut()?;
+        let mut numbers: Vec<_> = fields.values_mut().filter(|field| field.is_i64()).collect();
+        let at = turn.checked_rem(numbers.len())?;
+        *numbers.swap_remove(at) = [i64::MAX, i64::MIN, -1, 0, i64::MAX - 1][turn % 5].into();
+        serde_json::from_value(value).ok()
+    };
+    inputs.enumerate().map(move |(at, input)| {
+        (at % EXTREME_EVERY == 0).then(|| extreme(&input, at / EXTREME_EVERY)).flatten().unwrap_or(input)
+    })
 }
 
 /// The failures that a list names. `has_members` is whether nodes can be replaced, and `with_events` whether their events are recorded.
 fn failures<P: Process>(list: &str, has_members: bool, with_events: bool) -> Result<Vec<Failure>> {
     // The nodes of the model neither lose their disks nor go back in time, so it could not follow these events.
-    let replaced = [(Failure::LostDisk, has_members), (Failure::Restore, P::DURABLE)];
-    let (can, cannot): (Vec<_>, Vec<_>) = replaced.iter().partition(|(_, can)| *can && !with_events);
+    let of_members = Failure::OF_MEMBERS.iter().map(|failure| (*failure, has_members));
+    let operated = of_members.chain([(Failure::Restore, P::DURABLE)]);
+    let (can, cannot): (Vec<_>, Vec<_>) = operated.partition(|(_, can)| *can && !with_events);
     match list {
         "all" => Ok(Failure::SURVIVABLE
             .iter()
@@ -155,8 +197,8 @@ fn failures<P: Process>(list: &str, has_members: bool, with_events: bool) -> Res
                     "`{}` needs a system {}, and cannot be combined with `--events`",
                     name(*failure),
                     match failure {
-                        Failure::LostDisk => "whose members can be replaced, such as `raft`",
-                        _ => "with durable state",
+                        Failure::Restore => "with durable state",
+                        _ => "whose members can be replaced, such as `raft`",
                     }
                 );
             }
@@ -202,6 +244,8 @@ impl Tally {
         let nodes = S::Node::NAMES.iter().zip(&outcome.stopped);
         let wrong = nodes.filter_map(|(name, why)| Some((name, why.as_ref().filter(|why| !why.rightly)?)));
         self.wrong.extend(wrong.map(|(name, why)| (seed, format!("{name}: {}", why.reason))));
+        self.wrong.extend(outcome.wrong.clone().map(|what| (seed, what)));
+        self.steps.clone_from(&outcome.steps);
     }
 
     fn print(&self, hours: f64, as_json: bool) -> Result<()> {
@@ -212,7 +256,7 @@ impl Tally {
         if as_json {
             let report = json!({
                 "runs": runs, "hours": hours, "events": events, "answered": answered, "unanswered": unanswered,
-                "failures": failures, "wrong": self.wrong,
+                "failures": failures, "wrong": self.wrong, "steps": self.steps,
             });
             writeln!(out, "{report}")?;
             return Ok(());
@@ -224,7 +268,10 @@ impl Tally {
         }
         for (seed, why) in &self.wrong {
             writeln!(out, "seed {seed}: {why}")?;
-            writeln!(out, "  again: simulate --from {seed} --seeds 1 --events --out DIR")?;
+            writeln!(out, "  again: simulate --from {seed} --seeds 1 --out DIR")?;
+        }
+        for (number, step) in self.steps.iter().filter(|_| *runs == 1) {
+            writeln!(out, "{number:>4} {step}")?;
         }
         Ok(())
     }

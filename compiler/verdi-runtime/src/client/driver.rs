@@ -1,7 +1,7 @@
 //! Runs the [`Conversation`] of a client on real connections.
 
-use super::conversation::{Conversation, Payload, Sessions};
 use super::{AnswerSender, Options};
+use crate::conversation::{Conversation, Payload, Sessions};
 use crate::net::frame::{self, decode};
 use crate::net::handshake::{Greeted, Incoming, Introduction, Party};
 use crate::service::Service;

@@ -4,7 +4,7 @@ use serde::ser::{self, Serialize};
 
 /// About how many bytes a value takes up in a message, as checks count them: those of its texts, 8 for each int, and 1 for each element
 /// of a collection.
-pub(super) fn bytes<T: Serialize + ?Sized>(value: &T) -> i64 {
+pub(crate) fn bytes<T: Serialize + ?Sized>(value: &T) -> i64 {
     let mut counter = Counter(0);
     // Values of the language can always be serialized.
     let _ = value.serialize(&mut counter);

@@ -123,7 +123,6 @@ impl Simulated {
     }
 
     /// Another disk with the same contents.
-    #[cfg(any(test, feature = "fuzz"))]
     pub(crate) fn fork(&self) -> Self {
         let state = self.state();
         let copy = Self::new(state.random.clone().draw());

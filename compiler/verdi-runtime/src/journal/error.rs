@@ -34,6 +34,11 @@ pub enum JournalError {
         /// The folder.
         folder: String,
     },
+    /// The inputs in the folder were applied by handlers that this program does not have.
+    OtherLogic {
+        /// The folder.
+        folder: String,
+    },
     /// A required file is missing.
     Missing {
         /// The folder.
@@ -86,6 +91,11 @@ impl fmt::Display for JournalError {
             Self::PartlyRestored { folder } => {
                 write!(f, "the restore of a backup into `{folder}` was interrupted: run `restore` again")
             }
+            Self::OtherLogic { folder } => write!(
+                f,
+                "`{folder}` belongs to a program whose machine has other handlers, and this one would give its past inputs \
+                 other results. Start the program that the cluster runs, or emit this one from it with `--upgrade-from`"
+            ),
             Self::Missing { folder, what } => write!(
                 f,
                 "`{folder}` has no {what}, although its node has run before. Starting from scratch would break the \

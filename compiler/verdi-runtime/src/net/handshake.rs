@@ -93,8 +93,7 @@ pub(crate) struct Introduction {
     pub(crate) backup: u64,
 }
 
-/// The backup of an end that does not know whether the cluster was restored.
-pub(crate) const UNKNOWN: u64 = u64::MAX;
+pub(crate) use crate::conversation::UNKNOWN;
 
 /// The other end runs another program.
 #[derive(Debug)]

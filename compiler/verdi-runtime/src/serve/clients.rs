@@ -1,5 +1,5 @@
-use super::requests::{Answer, Asker, Connection};
-use super::{Host, operator};
+use super::requests::{Asker, Connection};
+use super::{Answer, Host, operator};
 use crate::net::frame::{decode, malformed};
 use crate::net::handshake::{Greeted, Incoming, Introduction, Party, UNKNOWN};
 use crate::process::{Process, Wire};
@@ -11,14 +11,19 @@ use std::sync::Arc;
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 
+/// The number of connections of operators beyond the limit of the cluster file. Each other node has one more.
+const SPARE: usize = 16;
+
 /// Accepts connections of clients, up to the limit of the cluster file.
 pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener, introduction: Introduction) {
-    let free = Arc::new(Semaphore::new(host.cluster.limits.connections));
+    let for_clients = Arc::new(Semaphore::new(host.cluster.limits.connections));
+    let free = Arc::new(Semaphore::new(host.cluster.limits.connections + SPARE + host.cluster.nodes.len()));
     loop {
         // The semaphore is never closed.
         let Ok(permit) = free.clone().acquire_owned().await else { return };
         let (stream, address) = super::next_connection(&listener).await;
-        let backup = if host.is_new.get() { UNKNOWN } else { host.folders.borrow().backup() };
+        let backup = host.engine.borrow().epoch().unwrap_or(UNKNOWN);
+        let for_clients = for_clients.clone();
         let (host, introduction) = (host.clone(), Introduction { backup, ..introduction.clone() });
         tokio::task::spawn_local(async move {
             let client = |party| !matches!(party, Party::Node(_));
@@ -27,7 +32,12 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
                     // It disconnects when it has its answers.
                     let _ = operator::serve(&host, greeted).await;
                 }
-                Ok(greeted) => serve(&host, greeted).await,
+                Ok(greeted) => {
+                    // Otherwise the client goes on to the next node.
+                    if let Ok(_permit) = for_clients.try_acquire() {
+                        serve(&host, greeted).await;
+                    }
+                }
                 Err(error) => {
                     host.counters.strangers.add(1);
                     tracing::warn!("refused {address} at the port for clients: {error:#}");
@@ -44,7 +54,9 @@ async fn serve<P: Process>(host: &Host<P>, greeted: Greeted) {
     let is_operator = host.operators.admit(greeted.evidence.certificate.as_ref());
     let connection = Rc::new(Connection { before: greeted.before, is_operator, ..Connection::default() });
     if greeted.party == (Party::Client { listens: true }) {
-        host.engine.borrow_mut().listen(&connection);
+        let mut listeners = host.listeners.borrow_mut();
+        listeners.retain(|listener| listener.strong_count() > 0);
+        listeners.push(Rc::downgrade(&connection));
     }
     let error = tokio::select! {
         biased;
@@ -79,15 +91,15 @@ async fn receive<P: Process>(
     }
 }
 
-/// Handles the inputs that have arrived. Returns false if it stopped early because too many inputs are unanswered.
+/// Handles the inputs that have arrived. Returns false if it stopped early because too many inputs are unanswered, or the node is busy.
 fn take_some<P: Process>(
     host: &Host<P>,
     connection: &Rc<Connection>,
     frames: &mut Incoming,
 ) -> io::Result<bool> {
-    let mut engine = host.engine.borrow_mut();
+    let (mut engine, now) = (host.engine.borrow_mut(), host.now());
     host.wake.notify_one();
-    while connection.open.get() < host.cluster.limits.open_requests {
+    while connection.open.get() < host.cluster.limits.open_requests && !engine.is_busy(now) {
         let Some(frame) = frames.next()? else { return Ok(true) };
         let (number, input) = request(frame, connection.before)?;
         if !connection.is_operator && host.operators.is_command(&input) {
@@ -95,7 +107,10 @@ fn take_some<P: Process>(
             continue;
         }
         connection.open.set(connection.open.get() + 1);
-        engine.input(input, Asker::Connection(connection.clone(), number, host.latencies.input()));
+        let asker = || Asker::Connection(connection.clone(), number, host.latencies.input());
+        if engine.input(input, frame.len(), asker(), true, now).is_err() {
+            asker().answer(Answer::Declined);
+        }
     }
     Ok(false)
 }

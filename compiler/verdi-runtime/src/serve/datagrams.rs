@@ -1,8 +1,7 @@
-use super::metrics::Counters;
-use super::packet::PacketOf;
 use super::peers::Peers;
 use super::{Host, listen_address};
 use crate::cluster::{Cluster, Place};
+use crate::engine::{Counters, PacketOf};
 use crate::net::frame::malformed;
 use crate::net::handshake::Introduction;
 use crate::process::{Identity, Process};
@@ -140,12 +139,9 @@ impl Datagrams {
                     continue;
                 }
             };
-            host.standstill.wait().await;
+            host.moving().await;
             match self.open_datagram::<P>(buffer.get(..len).unwrap_or_default()) {
-                Ok((source, packet)) => {
-                    host.engine.borrow_mut().packet(source, packet);
-                    host.wake.notify_one();
-                }
+                Ok((source, packet)) => host.change(|engine, now| engine.packet(source, packet, now)),
                 Err(error) => {
                     host.counters.strangers.add(1);
                     tracing::debug!("dropped a datagram of {address}: {error}");

@@ -1,8 +1,8 @@
 //! A node inside another program.
 
-use super::Host;
-use super::requests::{Answer, Asker};
+use super::{Answer, Host};
 use crate::cluster::Cluster;
+use crate::data::bytes::bytes;
 use crate::process::Process;
 use anyhow::{Context, Result};
 use std::rc::Rc;
@@ -101,12 +101,15 @@ async fn take_calls<P: Process>(host: Rc<Host<P>>, mut calls: mpsc::Receiver<Cal
     while let Some(call) = calls.recv().await {
         match call {
             Call::Input(input, asker) => {
-                host.can_answer().await;
-                host.engine.borrow_mut().input(input, Asker::Http(asker, host.latencies.input()));
-                host.wake.notify_one();
+                let host = host.clone();
+                tokio::task::spawn_local(async move {
+                    let bytes = bytes(&input) as usize;
+                    let answer = host.call(input, bytes).await;
+                    asker.send(answer.map_or(Answer::Declined, |answer| answer.unwrap_or(Answer::TimedOut)))
+                });
             }
             // The caller may have given up.
-            Call::State(asker) => drop(asker.send(host.engine.borrow().node.process().clone())),
+            Call::State(asker) => drop(asker.send(host.engine.borrow().node().process().clone())),
         }
         host.give_way().await;
     }

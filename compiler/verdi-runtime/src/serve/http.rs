@@ -1,6 +1,6 @@
 use super::Host;
 use super::metrics;
-use super::requests::{Answer, Asker};
+use crate::engine::{Answer, Refusal};
 use crate::net::operators::NoOperator;
 use crate::net::trust::{Trust, is_same};
 use crate::process::Process;
@@ -17,7 +17,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpListener;
-use tokio::sync::{Semaphore, oneshot};
+use tokio::sync::Semaphore;
 
 type Reply = Response<Full<Bytes>>;
 
@@ -145,7 +145,7 @@ fn other_method(allowed: &'static str) -> Reply {
 
 /// The metrics. Only those of the state need authorization.
 fn metrics<P: Process>(host: &Host<P>, is_allowed: bool) -> Reply {
-    let state = if is_allowed { host.engine.borrow().node.process().summary() } else { Vec::new() };
+    let state = if is_allowed { host.engine.borrow().node().process().summary() } else { Vec::new() };
     match metrics::render(&host.counters, &host.latencies, &host.gauges(), &state) {
         Ok(body) => reply(StatusCode::OK, metrics::FORMAT, body.into_bytes()),
         Err(error) => {
@@ -156,17 +156,18 @@ fn metrics<P: Process>(host: &Host<P>, is_allowed: bool) -> Reply {
 
 /// Whether the node takes part.
 fn ready<P: Process>(host: &Host<P>) -> Reply {
-    let reason = host.waits_for.borrow();
-    if host.engine.borrow().is_running() && reason.is_empty() {
-        return text(StatusCode::OK, "ready\n".into());
+    match host.engine.borrow().unready() {
+        None => text(StatusCode::OK, "ready\n".into()),
+        Some(reason) => {
+            text(StatusCode::SERVICE_UNAVAILABLE, format!("the node does not take part: {reason}\n"))
+        }
     }
-    text(StatusCode::SERVICE_UNAVAILABLE, format!("the node does not take part. {reason}\n"))
 }
 
 /// The state of the node. Writing a large one takes long, so another thread does it, for one request after the other.
 async fn state<P: Process>(host: &Host<P>) -> Reply {
     let _turn = host.shows_state.lock().await;
-    let process = host.engine.borrow().node.process().clone();
+    let process = host.engine.borrow().node().process().clone();
     let shown = tokio::task::spawn_blocking(move || json(StatusCode::OK, &process)).await;
     shown.unwrap_or_else(|_| text(StatusCode::INTERNAL_SERVER_ERROR, "the state cannot be shown\n".into()))
 }
@@ -179,7 +180,7 @@ fn health<P: Process>(host: &Host<P>) -> Reply {
         events: u64,
         connected: usize,
     }
-    let events = host.engine.borrow().node.at();
+    let events = host.engine.borrow().node().at();
     let node = host.me.to_string();
     json(StatusCode::OK, &Health { system: P::SYSTEM, node, events, connected: host.peers.connected() })
 }
@@ -207,27 +208,32 @@ async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>, is_operat
     if !is_operator && host.operators.is_command(&input) {
         return text(StatusCode::FORBIDDEN, format!("{NoOperator}\n"));
     }
-    host.can_answer().await;
-    let (asker, answer) = oneshot::channel();
-    host.engine.borrow_mut().input(input, Asker::Http(asker, host.latencies.input()));
-    host.wake.notify_one();
-    match answer.await {
+    let answer = match host.call(input, body.len()).await {
+        Ok(answer) => answer.ok_or(()),
+        Err(Refusal::Harmful(reason)) => return text(StatusCode::CONFLICT, format!("{reason}\n")),
+        Err(refusal) => return declined(&refusal),
+    };
+    match answer {
         Ok(Answer::Output(output)) => json(StatusCode::OK, &output),
-        Ok(Answer::Declined) => text(
-            StatusCode::SERVICE_UNAVAILABLE,
-            "this node does not take the input now: try another\n".into(),
-        ),
+        Ok(Answer::Declined) => declined(&Refusal::Unhandled),
         Ok(Answer::Accepted) => text(StatusCode::ACCEPTED, "accepted; this input has no output\n".into()),
         Ok(Answer::Failed(fault)) => text(StatusCode::UNPROCESSABLE_ENTITY, format!("{fault}\n")),
         Ok(Answer::TimedOut) => text(
             StatusCode::GATEWAY_TIMEOUT,
             "there was no output in time; whether the input took effect is unknown\n".into(),
         ),
-        Err(_) => text(
+        Err(()) => text(
             StatusCode::GATEWAY_TIMEOUT,
             "the node stops; whether the input took effect is unknown\n".into(),
         ),
     }
+}
+
+fn declined(refusal: &Refusal) -> Reply {
+    text(
+        StatusCode::SERVICE_UNAVAILABLE,
+        format!("this node does not take the input now ({refusal}): try another\n"),
+    )
 }
 
 fn json<T: Serialize>(status: StatusCode, value: &T) -> Reply {

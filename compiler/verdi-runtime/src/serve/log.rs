@@ -1,5 +1,6 @@
-use super::metrics::{Counters, Latencies};
+use super::metrics::Latencies;
 use crate::disk::Folder;
+use crate::engine::Engine;
 use crate::journal::{Journal, JournalError, Snapshot, Written};
 use crate::node::{Batch, Node, Position};
 use crate::process::Process;
@@ -13,7 +14,6 @@ pub(super) struct Log {
     jobs: mpsc::Sender<Job>,
     done: UnboundedReceiver<Result<Done, JournalError>>,
     disk: Folder,
-    writing: bool,
     latencies: Latencies,
     thread: Option<JoinHandle<()>>,
 }
@@ -49,19 +49,13 @@ impl Log {
         let (results, done) = unbounded_channel();
         let thread =
             std::thread::Builder::new().name("log".into()).spawn(move || work(journal, &queue, &results))?;
-        Ok(Self { jobs, done, disk, writing: false, latencies, thread: Some(thread) })
+        Ok(Self { jobs, done, disk, latencies, thread: Some(thread) })
     }
 
-    /// Gives the thread the next batch of the node, if there is one and the thread is idle.
-    pub(super) fn feed<P: Process>(&mut self, node: &mut Node<P>) {
-        if !self.writing
-            && node.needs_disk()
-            && let Some(batch) = node.take_batch()
-        {
-            self.writing = true;
-            // This fails only if the thread has ended after an error, which `done` returns.
-            let _ = self.jobs.send(Job::Append(batch));
-        }
+    /// Gives the thread a batch.
+    pub(super) fn append(&self, batch: Batch) {
+        // This fails only if the thread has ended after an error, which `done` returns.
+        let _ = self.jobs.send(Job::Append(batch));
     }
 
     /// Waits for the next result of the thread.
@@ -76,17 +70,17 @@ impl Log {
     }
 
     /// Updates the node after a result of the thread.
-    pub(super) fn follow<P: Process>(&mut self, done: &Done, node: &mut Node<P>, counters: &Counters) {
+    pub(super) fn follow<P: Process, A>(&self, done: &Done, engine: &mut Engine<P, Folder, A>) {
+        let counters = engine.counters().clone();
         match done {
             Done::Stored { up_to, bytes, took, snapshot_due } => {
-                self.writing = false;
-                node.stored(*up_to);
+                engine.stored(*up_to);
                 counters.log_writes.add(1);
                 counters.log_bytes.add(*bytes as u64);
                 counters.log_us.add(took.as_micros() as u64);
                 self.latencies.log_write(*took);
                 if *snapshot_due {
-                    self.take_snapshot(node);
+                    self.take_snapshot(engine.node());
                 }
             }
             Done::Adopted => counters.snapshots.add(1),
@@ -99,11 +93,6 @@ impl Log {
         if let Err(error) = std::thread::Builder::new().name("snapshot".into()).spawn(write) {
             tracing::warn!("no thread for a snapshot: {error}; the log grows until the next start");
         }
-    }
-
-    /// Whether a batch is being written.
-    pub(super) fn is_writing(&self) -> bool {
-        self.writing
     }
 }
 

@@ -1,16 +1,16 @@
 //! Connections of nodes that start, and of the tools of operators. They use the port for clients.
 
-use super::requests::{Answer, Asker};
-use super::{Host, standstill::HOLD_MAX};
+use super::{Host, meeting, seed};
 use crate::cluster::Cluster;
 use crate::disk::Disk;
-use crate::folders::Meeting;
-use crate::journal::Snapshot;
+use crate::engine::{Engine, HOLD_MAX, Refusal};
+use crate::folders::{Meeting, Standing};
 use crate::net::frame::decode;
 use crate::net::handshake::{Greeted, Introduction, send};
 use crate::net::operators::NoOperator;
 use crate::node::Position;
 use crate::process::{Identity, Process};
+use crate::succession::Translation;
 use anyhow::Result;
 use futures_util::future::join_all;
 use serde::de::DeserializeOwned;
@@ -21,6 +21,8 @@ use std::time::Duration;
 use tokio::io::{AsyncWrite, AsyncWriteExt};
 use tokio::sync::oneshot;
 
+pub(crate) use crate::engine::Status;
+
 /// The longest request, in bytes.
 const REQUEST_MAX: usize = 64 << 10;
 
@@ -30,7 +32,7 @@ pub(crate) const CHUNK: usize = 1 << 20;
 /// What a node or a tool asks for. Each request has an answer.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Request {
-    /// A node that starts shows its folder. The answer is a [`Welcome`].
+    /// A node of an earlier version shows its folder. The answer is an [`EarlierWelcome`].
     Meet(Meeting),
     /// The node is to stand still, for a moment at most. The answer says whether it does.
     Hold,
@@ -43,48 +45,25 @@ pub(crate) enum Request {
     /// The proof that the sender knows the operators' secret; empty if it relies on its certificate. The answer says whether it is an
     /// operator. Only sent in clusters that have operators: earlier versions do not know it.
     Prove(Vec<u8>),
+    /// A node shows its standing. The answer is a [`Welcome`](crate::engine::Welcome).
+    Visit(Box<Standing>),
+    /// As `Input`, but the answer says why it was not accepted. Earlier versions do not know this.
+    Instruct(Vec<u8>),
+    /// The answer is the logics that a program needs to go on from the state of the node. Earlier versions do not know this.
+    Logic,
 }
 
 /// How a node answers another one that shows its folder.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Welcome {
+pub(crate) struct EarlierWelcome {
     /// The folder of the node that answers.
     pub(crate) own: Meeting,
     /// The number of the backup that the cluster was restored from, or why the other node may not take part.
     pub(crate) answer: Result<u64, String>,
 }
 
-/// The condition of a node.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Status {
-    /// Why the node does not take part; empty if it does.
-    pub(crate) waits_for: String,
-    /// The number of events that it has seen.
-    pub(crate) events: Position,
-    /// The number of other nodes that it is connected with.
-    pub(crate) connected: usize,
-    /// The nodes that it relies on, such as the members of the system.
-    pub(crate) relies_on: Vec<String>,
-    /// The fields of its state with short values.
-    pub(crate) state: Vec<(String, String)>,
-}
-
 /// The position and the size of the copy of a state, or why there is none.
 pub(crate) type Copied = Result<(Position, u64), String>;
-
-impl Status {
-    /// Whether the node counts another one among the members.
-    pub(crate) fn has_member(&self, name: &str) -> bool {
-        self.relies_on.iter().any(|member| member == name)
-    }
-
-    /// The term in which the node leads, if the system has leaders. One that was deposed may not know it yet.
-    pub(crate) fn leads(&self) -> Option<i64> {
-        let field = |name| self.state.iter().find(|(field, _)| field == name).map(|(_, value)| value);
-        field("role").filter(|role| *role == "Leader")?;
-        field("term")?.parse().ok()
-    }
-}
 
 /// Asks a node. The introduction must be that of an [operator](Party::Operator).
 pub(crate) async fn ask<T: DeserializeOwned>(
@@ -125,52 +104,58 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
             }
             Request::Hold if !is_operator => send(&mut writer, &false).await?,
             Request::Copy if !is_operator => send(&mut writer, &Copied::Err(NoOperator.to_string())).await?,
-            Request::Meet(other) => send(&mut writer, &host.meet(&other)).await?,
-            Request::Hold => send(&mut writer, &(!host.is_new.get() && host.standstill.begin())).await?,
+            Request::Logic => {
+                let logic = host.engine.borrow().promised().to_vec();
+                send(&mut writer, &logic).await?;
+            }
+            Request::Meet(other) => send(&mut writer, &meet_earlier(host, other)).await?,
+            Request::Visit(other) => {
+                let welcome = host.change(|engine, now| engine.receive(*other, now));
+                send(&mut writer, &welcome).await?;
+            }
+            Request::Hold => send(&mut writer, &host.change(Engine::hold)).await?,
             Request::Status => send(&mut writer, &status(host)).await?,
             Request::Input(bytes) => {
-                let bytes = before.map_or(Some(bytes.clone()), |before| (before.input)(&bytes));
-                let accepted = match bytes {
-                    Some(bytes) => input(host, &bytes, is_operator).await?,
-                    None => false,
-                };
-                send(&mut writer, &accepted).await?;
+                send(&mut writer, &input(host, bytes, before, is_operator).await?.is_ok()).await?
+            }
+            Request::Instruct(bytes) => {
+                send(&mut writer, &input(host, bytes, before, is_operator).await?).await?
             }
             Request::Copy => copy(host, &mut writer).await?,
         }
     }
 }
 
-async fn input<P: Process>(host: &Host<P>, bytes: &[u8], is_operator: bool) -> io::Result<bool> {
-    let input = decode(bytes)?;
+fn meet_earlier<P: Process>(host: &Host<P>, other: Meeting) -> EarlierWelcome {
+    // Whom it relies on shows when this node visits it.
+    let other = meeting::of_earlier(other, P::Node::NAMES.iter().map(|name| (*name).to_owned()).collect());
+    let welcome = host.change(|engine, now| engine.receive(other, now));
+    let answer = welcome.refusal.map_or(Ok(welcome.own.folder.marks.backup), Err);
+    EarlierWelcome { own: welcome.own.folder, answer }
+}
+
+/// `before` is how to understand the tool, if it is the program before this one.
+async fn input<P: Process>(
+    host: &Host<P>,
+    bytes: Vec<u8>,
+    before: Option<Translation>,
+    is_operator: bool,
+) -> io::Result<Result<(), Refusal>> {
+    let Some(bytes) = before.map_or(Some(bytes.clone()), |before| (before.input)(&bytes)) else {
+        return Ok(Err(Refusal::Unhandled));
+    };
+    let input = decode(&bytes)?;
     if !is_operator && host.operators.is_command(&input) {
-        return Ok(false);
+        return Ok(Err(Refusal::Harmful(NoOperator.to_string())));
     }
-    host.can_answer().await;
-    let (asker, answer) = oneshot::channel();
-    host.engine.borrow_mut().input(input, Asker::Http(asker, host.latencies.input()));
-    host.wake.notify_one();
-    Ok(matches!(answer.await, Ok(Answer::Accepted)))
+    match host.call(input, bytes.len()).await {
+        Ok(answer) => answer.map(|_| Ok(())).ok_or_else(|| io::Error::other("the node stops")),
+        Err(refusal) => Ok(Err(refusal)),
+    }
 }
 
 fn status<P: Process>(host: &Host<P>) -> Status {
-    let engine = host.engine.borrow();
-    let state = engine.node.process().summary();
-    let others = (0..P::Node::NAMES.len()).filter_map(P::Node::from_index);
-    let mut waits_for = host.waits_for.borrow().clone();
-    if waits_for.is_empty() && !engine.is_running() {
-        waits_for = "it is starting".into();
-    }
-    Status {
-        waits_for,
-        events: engine.node.at(),
-        connected: host.peers.connected(),
-        relies_on: others
-            .filter(|node| engine.node.process().relies_on(*node))
-            .map(|node| node.name().to_owned())
-            .collect(),
-        state: state.into_iter().map(|(field, value)| (field.to_owned(), value)).collect(),
-    }
+    host.engine.borrow().status(host.peers.connected())
 }
 
 /// A file that is removed in the end.
@@ -184,13 +169,13 @@ impl<D: Disk> Drop for Scratch<D> {
 }
 
 async fn copy<P: Process>(host: &Host<P>, writer: &mut (impl AsyncWrite + Unpin)) -> io::Result<()> {
-    let snapshot = Snapshot::of(&host.engine.borrow().node);
-    if !host.standstill.end() {
+    let Some(snapshot) = host.change(Engine::copy) else {
         let reason = format!("the node stood still for longer than {} ms, and went on", HOLD_MAX.as_millis());
         return send(writer, &Copied::Err(reason)).await;
-    }
+    };
+    let number = seed().map_err(io::Error::other)?;
     // Writing the state takes a while, and must not keep the node from working.
-    let (disk, name) = (host.folder.in_background(), format!("backup-{}.new", host.standstill.number()));
+    let (disk, name) = (host.folder.in_background(), format!("backup-{number}.new"));
     let file = Scratch(disk.clone(), name.clone());
     let (done, written) = oneshot::channel();
     std::thread::Builder::new().name("backup".into()).spawn(move || {

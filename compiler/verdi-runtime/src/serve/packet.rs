@@ -1,20 +1,8 @@
+use crate::engine::Packet;
 use crate::net::frame::{decode, malformed};
-use crate::process::{Caller, Process, Wire};
+use crate::process::Wire;
 use crate::succession::{Encoded, Translation};
-use serde::{Deserialize, Serialize};
 use std::io;
-
-/// What a node sends to another.
-#[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Packet<M, O> {
-    /// A message of the system.
-    Message(M),
-    /// An output for a client that is connected to the other node.
-    Output(Caller, O),
-}
-
-/// The packets of a system.
-pub(super) type PacketOf<P> = Packet<<P as Process>::Message, <P as Process>::Output>;
 
 impl<M: Wire, O: Wire> Packet<M, O> {
     /// Reads a packet. `before` is how to understand its sender, if that runs the program before this one.

@@ -1,8 +1,7 @@
 use super::Host;
 use super::datagrams::Datagrams;
-use super::metrics::Counters;
-use super::packet::PacketOf;
 use crate::cluster::{Cluster, Limits, Place};
+use crate::engine::{Counters, PacketOf};
 use crate::net::handshake::{Greeted, Incoming, Introduction, Party};
 use crate::net::outbox::Outbox;
 use crate::process::{Identity, Process};
@@ -66,13 +65,6 @@ impl Peers {
         match self {
             Self::Links(links, _) => links.get(node)?.before.get(),
             Self::Datagrams(datagrams) => datagrams.before(node),
-        }
-    }
-
-    /// Sets whether a node runs the program before this one. On a connection, the greeting says so.
-    pub(super) fn set_earlier(&self, node: usize, is_earlier: bool) {
-        if let Self::Datagrams(datagrams) = self {
-            datagrams.set_earlier(node, is_earlier);
         }
     }
 
@@ -199,6 +191,7 @@ async fn serve<P: Process>(host: &Host<P>, greeted: Greeted) {
     };
     if link.connections.get() == connection {
         link.is_up.set(false);
+        host.change(|engine, _| engine.disconnected(peer));
     }
     tracing::info!("no longer connected with {peer}: {error}");
 }
@@ -211,7 +204,7 @@ async fn receive<P: Process>(
 ) -> io::Error {
     frames.accept(host.cluster.limits.message_bytes);
     loop {
-        host.standstill.wait().await;
+        host.moving().await;
         if let Err(error) = take_all(host, peer, &mut frames, before) {
             host.counters.frames_malformed.add(1);
             tracing::warn!("closed the connection with {peer}: {error}");
@@ -223,7 +216,7 @@ async fn receive<P: Process>(
         }
         // Inputs that nodes forward are short. While a node receives one, its timers must go on.
         if frames.arriving().is_some_and(|len| len > LONG.max(2 * host.cluster.limits.input_bytes)) {
-            host.engine.borrow_mut().hold_timers();
+            host.engine.borrow_mut().hold_timers(host.now());
         }
     }
 }
@@ -234,9 +227,9 @@ fn take_all<P: Process>(
     frames: &mut Incoming,
     before: Option<Translation>,
 ) -> io::Result<()> {
-    let mut engine = host.engine.borrow_mut();
+    let (mut engine, now) = (host.engine.borrow_mut(), host.now());
     while let Some(frame) = frames.next()? {
-        engine.packet(peer, PacketOf::<P>::read(frame, before)?);
+        engine.packet(peer, PacketOf::<P>::read(frame, before)?, now);
     }
     host.wake.notify_one();
     Ok(())

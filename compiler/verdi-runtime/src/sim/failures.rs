@@ -1,9 +1,8 @@
-use super::history::Restored;
+use super::operator::Operator;
 use super::server::Server;
 use super::{Next, World};
-use crate::journal::Snapshot;
-use crate::process::{Caller, Identity, Process};
-use crate::{Event, Random};
+use crate::Random;
+use crate::process::Process;
 use std::time::Duration;
 
 /// What can fail.
@@ -43,14 +42,34 @@ pub enum Failure {
     LostDisk,
     /// A node is down for up to half a minute. Meanwhile, the others may drop what it has missed.
     Absence,
-    /// A backup of all nodes is made. Some time later, it replaces them, and everything after it is lost.
+    /// A backup is made of the nodes that run, or the last one is restored, by any program. Then everything after it is lost.
     Restore,
     /// For a while, a disk reports successful syncs without writing anything. A system can only guarantee something if enough other disks
     /// work.
     Lie,
+    /// The operator adds or removes any node, or lets it lead.
+    Members,
+    /// The operator starts the next program on one node after the other.
+    Upgrade,
+    /// The operator starts a node, or all, with an earlier or later program, or with one that does not belong to the cluster.
+    WrongProgram,
+    /// A node is put back to a copy of its folder from before its last start, or to a backup of its own.
+    OldCopy,
+    /// All nodes but one lose their disks.
+    LostMajority,
 }
 
 impl Failure {
+    /// What an operator does to a system with members.
+    pub const OF_MEMBERS: &'static [Self] = &[
+        Self::LostDisk,
+        Self::Members,
+        Self::Upgrade,
+        Self::WrongProgram,
+        Self::OldCopy,
+        Self::LostMajority,
+    ];
+
     /// The failures that any system must survive without violating its guarantees. One with durable state must also survive
     /// [`Failure::Restore`], and one with members [`Failure::LostDisk`].
     pub const SURVIVABLE: &'static [Self] = &[
@@ -82,35 +101,63 @@ pub fn mix(failures: &[Failure], seed: u64) -> Vec<(Failure, Duration)> {
     chosen.into_iter().zip(means).collect()
 }
 
-/// Schedules the first failure of each kind.
-pub(super) fn arrange_all<P: Process>(world: &mut World<P>) {
-    for which in 0..world.settings.failures.len() {
-        arrange(which, world);
+/// Draws when each failure happens.
+pub(super) fn plan<P: Process>(world: &mut World<P>) {
+    let mut steps = Vec::new();
+    for (failure, mean) in world.settings.failures.clone() {
+        let mut at = world.between(Duration::ZERO, mean * 2);
+        while at < world.settings.time {
+            steps.push((at, failure, world.random.draw()));
+            at += world.between(Duration::from_micros(1), mean * 2);
+        }
+    }
+    steps.sort();
+    for (step, (at, failure, seed)) in steps.into_iter().enumerate() {
+        if world.settings.only.as_ref().is_none_or(|only| only.contains(&step)) {
+            world.arrange(at, Next::Fail { step, failure, seed });
+        }
     }
 }
 
-pub(super) fn fail<P: Process>(which: usize, servers: &mut [Server<P>], world: &mut World<P>) {
-    if world.is_calm() {
-        return;
-    }
-    let (failure, _) = world.settings.failures[which];
+pub(super) fn fail<P: Process>(
+    step: usize,
+    failure: Failure,
+    seed: u64,
+    operator: &mut Operator,
+    servers: &mut [Server<P>],
+    world: &mut World<P>,
+) {
+    let others = std::mem::replace(&mut world.random, Random::new(seed));
     let node = world.random.below(servers.len() as u64) as usize;
-    if begin(failure, node, servers, world) {
+    let happened = if failure == Failure::Restore || Failure::OF_MEMBERS.contains(&failure) {
+        operator.act(failure, node, servers, world)
+    } else {
+        begin(failure, node, servers, world).then(|| {
+            let lasts = world.between(Duration::from_millis(10), Duration::from_secs(5));
+            let lasts = lasts.min(world.settings.time - world.now);
+            world.arrange(lasts, Next::Mend { failure, node });
+            describe(failure, &servers[node].me.to_string())
+        })
+    };
+    if let Some(what) = happened {
         world.count(failure);
-        let lasts = world.between(Duration::from_millis(10), Duration::from_secs(5));
-        let left = world.settings.time - world.now;
-        world.arrange(lasts.min(left), Next::Mend { failure, node });
+        world.steps.push((step, format!("{:6.2} s  {what}", world.now.as_secs_f64())));
     }
-    arrange(which, world);
+    world.random = others;
 }
 
-fn arrange<P: Process>(which: usize, world: &mut World<P>) {
-    let (_, mean) = world.settings.failures[which];
-    let after = world.between(Duration::ZERO, mean * 2);
-    world.arrange(after, Next::Fail { which });
+/// A failure by its name on the command line, with its node if it has one.
+fn describe(failure: Failure, node: &str) -> String {
+    use Failure::{Blackout, Delay, Loss, Partition, Repetition, SlowDisks};
+    let name = crate::service::hyphenated(&format!("{failure:?}"));
+    if matches!(failure, Loss | Repetition | Delay | Partition | Blackout | SlowDisks) {
+        name
+    } else {
+        format!("{name} at {node}")
+    }
 }
 
-/// Starts a failure. Returns whether it was possible.
+/// Starts a failure of a machine or of the network. Returns whether it was possible.
 fn begin<P: Process>(failure: Failure, node: usize, servers: &mut [Server<P>], world: &mut World<P>) -> bool {
     let probability = world.random.below(60) as f64 / 100.0;
     let server = &mut servers[node];
@@ -136,7 +183,6 @@ fn begin<P: Process>(failure: Failure, node: usize, servers: &mut [Server<P>], w
             server.absence = world.between(longest / 6, longest);
             world.arrange(Duration::ZERO, Next::End { node, life });
         }
-        Failure::Restore => return restore(servers, world),
         Failure::Blackout => {
             for (node, server) in servers.iter_mut().enumerate() {
                 let Some(life) = server.running() else { continue };
@@ -153,48 +199,15 @@ fn begin<P: Process>(failure: Failure, node: usize, servers: &mut [Server<P>], w
         Failure::SyncError => server.disk.fail_sync(),
         Failure::FullDisk => server.disk.set_full(true),
         Failure::Lie => server.disk.set_lying(true),
-        Failure::LostDisk => {
-            let can = !world.replaces && world.settings.members.len() > node && server.lose_disk(world);
-            if can {
-                world.replaces = true;
-                world.arrange(Duration::ZERO, Next::Replace { node });
-            }
-            return can;
-        }
         Failure::Damage => {
-            let others_well = servers.iter().enumerate().all(|(at, other)| at == node || !other.damaged);
+            let is_well = |other: &Server<P>| !other.damaged && other.spoiled.is_none();
+            let others_well = servers.iter().enumerate().all(|(at, other)| at == node || is_well(other));
             let server = &mut servers[node];
             let can = others_well && server.running().is_none() && server.disk.damage().is_some();
             server.damaged |= can;
             return can;
         }
-    }
-    true
-}
-
-/// A backup of a cluster, and when it was made.
-#[derive(Debug)]
-pub(super) struct Backup<P: Process> {
-    at: Duration,
-    nodes: Vec<Snapshot<P>>,
-}
-
-/// Makes a backup if all nodes are up, or replaces them by the last one. Returns whether it has replaced them.
-fn restore<P: Process>(servers: &mut [Server<P>], world: &mut World<P>) -> bool {
-    let Some(Backup { at, nodes }) = world.backup.take() else {
-        let nodes: Option<Vec<_>> = servers.iter().map(Server::copy).collect();
-        world.backup = nodes.map(|nodes| Backup { at: world.now, nodes });
-        return false;
-    };
-    // An operator who forgets that the nodes belong together restores only one of them.
-    let count = if world.settings.forgetful { 1 } else { servers.len() };
-    for (server, copy) in servers.iter_mut().zip(&nodes).take(count) {
-        server.restore(copy, world);
-    }
-    if !world.settings.forgetful {
-        // The connections of the nodes before are gone, and nothing that was on them arrives.
-        world.agenda.retain(|_, next| !matches!(next, Next::Answer { .. } | Next::Arrive { .. }));
-        world.restored.push(Restored { backup: at..at, at: world.now });
+        _ => return false,
     }
     true
 }
@@ -209,30 +222,6 @@ fn part<P: Process>(world: &mut World<P>) {
             world.links.cut[from][to] = group(from) < group(to) || both_ways && group(from) != group(to);
         }
     }
-}
-
-/// Does what an operator does about a lost disk: removes the node from the members, starts it when no other node relies on it, and adds it
-/// again.
-pub(super) fn replace<P: Process>(node: usize, servers: &mut [Server<P>], world: &mut World<P>) {
-    let Some(me) = P::Node::from_index(node) else { return };
-    let others = servers.iter().enumerate().filter(|(at, _)| *at != node).map(|(_, other)| other.state());
-    let relied: Vec<Option<bool>> = others.map(|state| state.map(|state| state.relies_on(me))).collect();
-    let is_new = servers[node].has_lost_disk();
-    if is_new && world.settings.forgetful || relied.iter().all(|relied| *relied == Some(!is_new)) {
-        if !is_new {
-            world.replaces = false;
-            servers[node].is_joining = false;
-            return;
-        }
-        servers[node].begin_again(world);
-    }
-    let (remove, add) = &world.settings.members[node];
-    let input = if servers[node].has_lost_disk() { remove } else { add }.clone();
-    let to = world.random.below(servers.len() as u64) as usize;
-    let event = Event::Input { caller: Caller::ANYBODY, input };
-    world.arrange(Duration::ZERO, Next::Arrive { node: to, event });
-    let after = world.between(Duration::from_millis(50), Duration::from_secs(1));
-    world.arrange(after, Next::Replace { node });
 }
 
 /// Ends a failure.
@@ -252,15 +241,6 @@ pub(super) fn mend<P: Process>(
         Failure::SlowDisks => servers.iter_mut().for_each(|server| server.slow_disk = false),
         Failure::FullDisk => server.disk.set_full(false),
         Failure::Lie => server.disk.set_lying(false),
-        Failure::Pause
-        | Failure::Crash
-        | Failure::PowerCut
-        | Failure::Blackout
-        | Failure::WriteError
-        | Failure::SyncError
-        | Failure::LostDisk
-        | Failure::Absence
-        | Failure::Restore
-        | Failure::Damage => {}
+        _ => {}
     }
 }

@@ -1,5 +1,6 @@
-use super::{Next, World};
-use crate::Event;
+use super::clients::Asker;
+use super::{Arrival, Next, World};
+use crate::engine::{Answer, PacketOf};
 use crate::process::{Identity, Process};
 use std::time::Duration;
 
@@ -40,23 +41,33 @@ impl Links {
 }
 
 impl<P: Process> World<P> {
-    /// Sends a message.
-    pub(super) fn send(&mut self, source: P::Node, to: P::Node, message: P::Message) {
-        let (from, node) = (source.index(), to.index());
-        if from == node {
-            return self
-                .arrange(Duration::ZERO, Next::Arrive { node, event: Event::Message { source, message } });
-        }
-        if self.links.cut[from][node] || self.random.chance(self.links.loss) {
+    /// Sends a packet.
+    pub(super) fn send(&mut self, source: P::Node, to: P::Node, packet: PacketOf<P>) {
+        if self.random.chance(self.links.loss) {
             return;
         }
         if self.random.chance(self.links.repetition) {
-            let after = self.travel(from, node);
-            let event = Event::Message { source, message: message.clone() };
-            self.arrange(after, Next::Arrive { node, event });
+            self.call(source, to, Arrival::Packet(source, packet.clone()));
         }
-        let after = self.travel(from, node);
-        self.arrange(after, Next::Arrive { node, event: Event::Message { source, message } });
+        self.call(source, to, Arrival::Packet(source, packet));
+    }
+
+    /// Sends something on a connection, which only a partition can lose.
+    pub(super) fn call(&mut self, source: P::Node, to: P::Node, arrival: Arrival<P>) {
+        let (from, node) = (source.index(), to.index());
+        if !self.links.cut[from][node] {
+            let after = self.travel(from, node);
+            self.arrange(after, Next::Arrive { node, arrival });
+        }
+    }
+
+    /// Sends an answer to a client.
+    pub(super) fn answer(&mut self, asker: Asker, answer: Answer<P::Output>) {
+        if let (Some(call), Answer::Failed(_)) = (asker.call, &answer) {
+            self.referee.failed(call);
+        }
+        let after = self.between(self.settings.network.from, self.settings.network.to);
+        self.arrange(after, Next::Answer { asker, answer });
     }
 
     fn travel(&mut self, from: usize, to: usize) -> Duration {

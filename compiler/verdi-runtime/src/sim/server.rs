@@ -1,24 +1,44 @@
+//! A machine of the simulated cluster. It drives the same [engine](crate::engine) as a real one.
+
+use super::clients::Asker;
 use super::clock::Clock;
-use super::{Failure, Next, Stopped, World};
-use crate::disk::{Disk, Simulated};
+use super::{Arrival, Failure, Next, Stopped, World};
+use crate::disk::Simulated;
+use crate::engine::{self, Action, Answer, Engine, Stop, Visit};
 use crate::events::EventLog;
 use crate::journal::{Journal, JournalError, Opened, Sizes, Snapshot, Written};
-use crate::node::{Batch, Event, Node};
-use crate::process::{Caller, Identity, Process};
+use crate::node::Batch;
+use crate::process::{Identity, Process};
+use std::cell::RefCell;
+use std::io::Write;
+use std::rc::Rc;
 use std::time::Duration;
 
 /// The name of the cluster.
-const CLUSTER: &str = "simulation";
+pub(super) const CLUSTER: &str = "simulation";
 
 /// Small sizes, so that there are many segments and snapshots in a minute.
-const SIZES: Sizes = Sizes { segment: 16 << 10, log: 256 << 10 };
+pub(super) const SIZES: Sizes = Sizes { segment: 16 << 10, log: 256 << 10 };
 
-/// A machine of the cluster, with its disk, its clock, and the process of its node while that runs.
-#[derive(Debug)]
+/// How long a visit or an input may take, as on real machines.
+const VISIT_TIME: Duration = Duration::from_secs(2);
+const REQUEST_TIME: Duration = Duration::from_secs(5);
+
+/// So little that nodes do get full.
+const PENDING_BYTES: usize = 2 << 10;
+
+/// The time at which a simulation begins, in microseconds since 1970.
+const BEGINNING_US: u64 = 1 << 50;
+
+pub(super) type SimulatedEngine<P> = Engine<P, Simulated, Asker>;
+
+/// A machine with its disk, its clock, and the process of its node while that runs.
 pub(super) struct Server<P: Process> {
-    me: P::Node,
+    pub(super) me: P::Node,
     pub(super) disk: Simulated,
     pub(super) clock: Clock,
+    /// The logics of the program that is installed.
+    pub(super) program: Vec<u64>,
     /// The end of its current or last pause.
     pub(super) paused_until: Duration,
     /// Whether its process will end by a loss of power.
@@ -28,26 +48,41 @@ pub(super) struct Server<P: Process> {
     pub(super) absence: Duration,
     /// Whether a bit of its files has flipped.
     pub(super) damaged: bool,
-    /// Whether its disk is empty, and it must not start yet.
-    has_lost_disk: bool,
-    /// Whether it has started with an empty disk, and is not a member again yet. It takes no inputs of clients.
-    pub(super) is_joining: bool,
+    /// Since when its folder lacks data that it had as a member: it is empty, damaged, or an old copy.
+    pub(super) spoiled: Option<Duration>,
     process: Option<Running<P>>,
     /// The number of processes so far.
     life: u64,
     stopped: Option<Stopped>,
     handled: u64,
-    events: Option<EventLog<Vec<u8>>>,
+    events: Lines,
 }
 
-#[derive(Debug)]
 struct Running<P: Process> {
-    node: Node<P>,
+    engine: SimulatedEngine<P>,
     journal: Journal<Simulated>,
+    /// What the clock showed at its start, and the number of events that the node had seen.
+    started: (Duration, u64),
     /// The batch that the disk will write next.
     batch: Option<Batch>,
-    /// When the node will check its timers.
+    /// When it will take a turn.
     wake_at: Option<Duration>,
+    /// By node: the number of the visit that is under way.
+    visits: Vec<Option<u64>>,
+}
+
+/// An event log in memory, which outlives the process that writes it.
+#[derive(Clone, Default)]
+struct Lines(Rc<RefCell<Vec<u8>>>);
+
+impl Write for Lines {
+    fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+        self.0.borrow_mut().write(bytes)
+    }
+
+    fn flush(&mut self) -> std::io::Result<()> {
+        Ok(())
+    }
 }
 
 impl<P: Process> Server<P> {
@@ -57,188 +92,210 @@ impl<P: Process> Server<P> {
             me,
             disk: Simulated::new(world.random.draw()),
             clock: Clock::new(),
+            program: P::LOGIC.to_vec(),
             paused_until: Duration::ZERO,
             loses_power: false,
             slow_disk: false,
             absence: Duration::ZERO,
             damaged: false,
-            has_lost_disk: false,
-            is_joining: false,
+            spoiled: None,
             process: None,
             life: 0,
             stopped: None,
             handled: 0,
-            events: world.settings.events.then(|| EventLog::new(Vec::new())),
+            events: Lines::default(),
         }
     }
 
     pub(super) fn begin(&mut self, world: &mut World<P>) {
-        if self.process.is_some() || self.stopped.is_some() || self.has_lost_disk {
+        if self.process.is_some() || self.stopped.is_some() {
             return;
         }
         self.life += 1;
-        let seed = world.random.draw();
-        match Journal::open_sized(self.disk.clone(), CLUSTER, self.me, seed, SIZES) {
-            Ok(Opened { node, journal, fresh }) => {
-                self.process = Some(Running { node, journal, batch: None, wake_at: None });
-                self.handle(if fresh { Event::Start } else { Event::Reboot }, world);
+        let settings = engine::Settings {
+            logic: self.program.clone(),
+            spare: Vec::new(),
+            request_time: REQUEST_TIME,
+            pending_bytes: PENDING_BYTES,
+            started_us: BEGINNING_US + world.now.as_micros() as u64,
+            mark: world.random.draw(),
+            events: world
+                .settings
+                .events
+                .then(|| EventLog::new(Box::new(self.events.clone()) as Box<dyn Write>)),
+            forgetful: world.settings.forgetful,
+        };
+        let opened = Journal::open_sized(self.disk.clone(), CLUSTER, self.me, world.random.draw(), SIZES);
+        let started = opened.and_then(|Opened { node, journal, fresh }| {
+            let started = (self.clock.show(world.now), node.at());
+            let engine = Engine::start(node, fresh, self.disk.clone(), settings)?;
+            let visits = vec![None; P::Node::NAMES.len()];
+            Ok(Running { engine, journal, started, batch: None, wake_at: None, visits })
+        });
+        match started {
+            Ok(running) => {
+                self.process = Some(running);
+                self.with_engine(world, |_, _| ());
             }
             Err(error) => self.fail(&error, world),
         }
     }
 
-    /// Ends the process, and gives the node an empty disk. Returns false if the node has stopped for another reason.
-    pub(super) fn lose_disk(&mut self, world: &mut World<P>) -> bool {
-        if self.stopped.as_ref().is_some_and(|why| !why.rightly) {
-            return false;
-        }
-        self.disk = Simulated::new(world.random.draw());
-        (self.process, self.stopped, self.damaged, self.has_lost_disk) = (None, None, false, true);
-        true
+    /// Ends the process, lets the operator change the disk or the program, and starts it again.
+    pub(super) fn restart(&mut self, world: &mut World<P>, change: impl FnOnce(&mut Self)) {
+        self.leave(world);
+        self.disk.restart();
+        self.stopped.take_if(|why| why.rightly);
+        change(self);
+        let after = world.between(Duration::from_millis(1), Duration::from_millis(500));
+        world.arrange(after, Next::Begin { node: self.me.index() });
     }
 
-    /// Its state, if its process runs.
-    pub(super) fn copy(&self) -> Option<Snapshot<P>> {
-        self.process.as_ref().filter(|_| !self.is_joining).map(|running| Snapshot::of(&running.node))
+    /// Starts the node again with another disk.
+    pub(super) fn replace_disk(&mut self, disk: Simulated, world: &mut World<P>) {
+        self.restart(world, |server| (server.disk, server.damaged) = (disk, false));
     }
 
-    /// Ends the process, and gives the node a disk with a copy of its state.
-    pub(super) fn restore(&mut self, copy: &Snapshot<P>, world: &mut World<P>) {
-        let (scratch, file) = (Simulated::new(0), "copy");
-        self.disk = Simulated::new(world.random.draw());
-        (self.process, self.stopped, self.damaged) = (None, None, false);
-        (self.has_lost_disk, self.is_joining) = (false, false);
-        let restored = copy.write_to(&scratch, file).and_then(|written| Ok((written, scratch.open(file)?)));
-        let restored = restored.map_err(|error| error.to_string()).and_then(|(written, mut source)| {
-            let (disk, at) = (self.disk.clone(), written.position());
-            Journal::restore::<P>(disk, CLUSTER, self.me, at, &mut source, SIZES)
-                .map_err(|error| error.to_string())
+    /// Starts the node again with an empty disk.
+    pub(super) fn lose_disk(&mut self, world: &mut World<P>) {
+        self.replace_disk(Simulated::new(world.random.draw()), world);
+        self.spoiled = Some(world.now);
+    }
+
+    /// Handles something from outside.
+    pub(super) fn arrive(&mut self, arrival: Arrival<P>, world: &mut World<P>) {
+        let node = self.me.index();
+        let held = self.process.as_ref().and_then(|running| {
+            let until = running.engine.held(self.clock.show(world.now) - running.started.0)?;
+            Some(self.clock.until(until + running.started.0, world.now))
         });
-        match restored {
-            Ok(()) => {
-                let after = world.between(Duration::from_millis(10), Duration::from_secs(1));
-                world.arrange(after, Next::Begin { node: self.me.index() });
-            }
-            Err(reason) => self.stop(reason, false),
-        }
-    }
-
-    pub(super) fn has_lost_disk(&self) -> bool {
-        self.has_lost_disk
-    }
-
-    /// Starts with the empty disk.
-    pub(super) fn begin_again(&mut self, world: &mut World<P>) {
-        (self.has_lost_disk, self.is_joining) = (false, true);
-        self.begin(world);
-    }
-
-    /// Handles an event from outside. It is lost if no process runs.
-    pub(super) fn arrive(&mut self, event: Event<P>, world: &mut World<P>) {
-        if world.now < self.paused_until {
-            let after = self.paused_until - world.now;
-            return world.arrange(after, Next::Arrive { node: self.me.index(), event });
-        }
-        self.handle(event, world);
-    }
-
-    pub(super) fn wake(&mut self, life: u64, world: &mut World<P>) {
-        if world.now < self.paused_until {
-            let after = self.paused_until - world.now;
-            return world.arrange(after, Next::Wake { node: self.me.index(), life });
-        }
-        let now = self.clock.show(world.now);
-        let Some(running) = self.process.as_mut().filter(|_| life == self.life) else { return };
-        running.wake_at = None;
-        match running.node.due(now) {
-            Some(timer) => self.handle(Event::Timeout(timer), world),
-            None => self.arrange_wake(world),
-        }
-    }
-
-    fn handle(&mut self, event: Event<P>, world: &mut World<P>) {
-        let now = self.clock.show(world.now);
-        let Some(Running { node, .. }) = &mut self.process else { return };
-        let caller = if let Event::Input { caller, .. } = event { Some(caller) } else { None };
-        let has_left = !world.settings.members.is_empty() && !node.process().relies_on(self.me);
-        if let Some(caller) =
-            caller.filter(|caller| (self.is_joining || has_left) && *caller != Caller::ANYBODY)
+        if let Some(after) =
+            self.paused_until.checked_sub(world.now).filter(|after| !after.is_zero()).or(held)
         {
-            return answer(caller, None, world);
+            return world.arrange(after, Next::Arrive { node, arrival });
         }
-        // Lines in memory: writing them cannot fail.
-        let _ = self.events.as_mut().map(|events| events.begin(node, &event, now));
-        let handled = node.handle(event, now);
-        let _ = self.events.as_mut().map(|events| events.end(node, &handled));
-        self.handled += 1;
-        match handled {
-            Ok(taken) => {
-                if let Some(caller) = caller.filter(|_| !taken) {
-                    answer(caller, None, world);
+        match arrival {
+            Arrival::Packet(source, packet) => {
+                self.with_engine(world, |engine, now| engine.packet(source, packet, now));
+            }
+            Arrival::Closed(source) => {
+                self.with_engine(world, |engine, _| engine.disconnected(source));
+            }
+            Arrival::Input(asker, _) if asker.life != self.life => {}
+            Arrival::Input(asker, input) => {
+                let taken = self.with_engine(world, |engine, now| {
+                    engine.input(input, 0, asker, true, now).map(|_| engine.generation())
+                });
+                match (taken, asker.call) {
+                    (Some(Ok(generation)), Some(call)) => world.referee.taken(call, generation),
+                    (Some(Err(_)), _) => world.answer(asker, Answer::Declined),
+                    _ => {}
                 }
-                self.proceed(world);
             }
-            Err(fault) => self.stop(fault.to_string(), false),
+            Arrival::Visit { visitor, number, standing } => {
+                let welcome = self.with_engine(world, |engine, now| engine.receive(*standing, now));
+                let visit =
+                    welcome.map_or(Visit::Absent("it is down".into()), |it| Visit::Answered(Box::new(it)));
+                world.call(self.me, visitor, Arrival::Visited { host: self.me, number, visit });
+            }
+            Arrival::Visited { host, number, visit } => {
+                let running = self.process.as_mut();
+                if running
+                    .and_then(|running| running.visits[host.index()].take_if(|it| *it == number))
+                    .is_some()
+                {
+                    self.with_engine(world, |engine, now| engine.visited(host, visit, now));
+                }
+            }
+            Arrival::Turn { life } => {
+                if let Some(running) = self.process.as_mut().filter(|_| life == self.life) {
+                    running.wake_at.take_if(|at| *at <= world.now);
+                    self.with_engine(world, |_, _| ());
+                }
+            }
         }
     }
 
-    fn stop(&mut self, reason: String, rightly: bool) {
-        self.stopped = Some(Stopped { reason, rightly });
-        self.process = None;
-    }
-
-    /// Gives the disk the next batch, sends the effects that may happen, and schedules the next timer.
-    fn proceed(&mut self, world: &mut World<P>) {
-        let Some(Running { node, batch, .. }) = &mut self.process else { return };
-        if batch.is_none()
-            && let Some(next) = node.take_batch()
-        {
-            if world.settings.hasty {
-                node.stored(next.up_to);
+    /// Tells the engine of something, and takes a turn. `None` if no process runs.
+    pub(super) fn with_engine<T>(
+        &mut self,
+        world: &mut World<P>,
+        change: impl FnOnce(&mut SimulatedEngine<P>, Duration) -> T,
+    ) -> Option<T> {
+        let (node, life) = (self.me.index(), self.life);
+        let running = self.process.as_mut()?;
+        let now = self.clock.show(world.now) - running.started.0;
+        let before = running.engine.node().at();
+        let result = change(&mut running.engine, now);
+        let mut actions = Vec::new();
+        let next = match running.engine.turn(now, &mut actions) {
+            Ok(next) => next,
+            Err(Stop::Fault(fault)) => {
+                self.stop(fault.describe::<P>(), false, world);
+                return Some(result);
             }
-            *batch = Some(next);
-            let longest = Duration::from_micros(if self.slow_disk { 50_000 } else { 500 });
-            let after = world.between(Duration::from_micros(50), longest);
-            world.arrange(after, Next::Write { node: self.me.index(), life: self.life });
-        }
-        while let Some(released) = node.release() {
-            for (to, message) in released.sends {
-                world.send(self.me, to, message);
+            Err(Stop::Journal(error)) => {
+                self.fail(&error, world);
+                return Some(result);
             }
-            for (caller, output) in
-                released.outputs.into_iter().filter(|(caller, _)| *caller != Caller::ANYBODY)
-            {
-                answer(caller, Some(output), world);
+        };
+        if running.engine.node().at() > before {
+            world.referee.applied(self.me.name(), &self.program, running.engine.node().applied());
+            world.referee.observe(running.engine.node().process());
+        }
+        let mut is_stored = false;
+        for action in actions {
+            match action {
+                Action::Send(to, packet) => world.send(self.me, to, packet),
+                Action::Answer(asker, answer) => world.answer(asker, answer),
+                Action::Write(batch) => {
+                    if world.settings.hasty {
+                        running.engine.hasten(batch.up_to);
+                        is_stored = true;
+                    }
+                    running.batch = Some(batch);
+                    let longest = Duration::from_micros(if self.slow_disk { 50_000 } else { 500 });
+                    let after = world.between(Duration::from_micros(50), longest);
+                    world.arrange(after, Next::Write { node, life });
+                }
+                Action::Visit(host, standing) => {
+                    let (number, visit) = (world.arranged, Visit::Absent("it does not answer".into()));
+                    running.visits[host.index()] = Some(number);
+                    world.arrange(
+                        VISIT_TIME,
+                        Next::Arrive { node, arrival: Arrival::Visited { host, number, visit } },
+                    );
+                    world.call(self.me, host, Arrival::Visit { visitor: self.me, number, standing });
+                }
+                Action::Announce(_) | Action::Info(_) | Action::Warn(_) => {}
             }
         }
-        self.arrange_wake(world);
-    }
-
-    fn arrange_wake(&mut self, world: &mut World<P>) {
-        let Some(Running { node, wake_at, .. }) = &mut self.process else { return };
-        let Some(deadline) = node.deadline() else { return };
-        let after = self.clock.until(deadline, world.now);
-        if wake_at.is_none_or(|at| world.now + after < at) {
-            *wake_at = Some(world.now + after);
-            world.arrange(after, Next::Wake { node: self.me.index(), life: self.life });
+        if let Some(next) = if is_stored { Some(now) } else { next } {
+            let after = self.clock.until(next + running.started.0, world.now);
+            if running.wake_at.is_none_or(|at| world.now + after < at) {
+                running.wake_at = Some(world.now + after);
+                world.arrange(after, Next::Arrive { node, arrival: Arrival::Turn { life } });
+            }
         }
+        Some(result)
     }
 
     pub(super) fn write(&mut self, life: u64, world: &mut World<P>) {
         let Some(running) = self.process.as_mut().filter(|_| life == self.life) else { return };
         let Some(batch) = running.batch.take() else { return };
         let written = running.journal.append(&batch).and_then(|()| {
-            running.node.stored(batch.up_to);
             let due = running.journal.snapshot_due();
-            due.then(|| Snapshot::of(&running.node).write(&self.disk)).transpose()
+            due.then(|| Snapshot::of(running.engine.node()).write(&self.disk)).transpose()
         });
         match written {
             Ok(snapshot) => {
+                let node = self.me.index();
+                running.engine.stored(batch.up_to);
                 if let Some(snapshot) = snapshot {
                     let after = world.between(Duration::ZERO, Duration::from_millis(500));
-                    world.arrange(after, Next::Adopt { node: self.me.index(), life, snapshot });
+                    world.arrange(after, Next::Adopt { node, life, snapshot });
                 }
-                self.proceed(world);
+                self.arrive(Arrival::Turn { life }, world);
             }
             Err(error) => self.fail(&error, world),
         }
@@ -251,14 +308,20 @@ impl<P: Process> Server<P> {
         }
     }
 
-    /// Ends the process after an error of its journal. It is started again, unless that would fail as well.
+    /// Ends the process after an error of its folder. It is started again, unless that would fail as well.
     fn fail(&mut self, error: &JournalError, world: &mut World<P>) {
-        if self.disk.stopped() || matches!(error, JournalError::Disk { .. }) {
-            self.down(world);
-        } else {
-            let refuses = !matches!(error, JournalError::Fault(_));
-            self.stop(error.to_string(), refuses && self.damaged);
+        match error {
+            _ if self.disk.stopped() => self.down(world),
+            JournalError::Disk { .. } => self.down(world),
+            JournalError::OtherLogic { .. } => self.stop(error.to_string(), true, world),
+            JournalError::Fault(_) => self.stop(error.to_string(), false, world),
+            _ => self.stop(error.to_string(), self.damaged, world),
         }
+    }
+
+    fn stop(&mut self, reason: String, rightly: bool, world: &mut World<P>) {
+        self.stopped = Some(Stopped { reason, rightly });
+        self.leave(world);
     }
 
     pub(super) fn end(&mut self, life: u64, world: &mut World<P>) {
@@ -267,8 +330,17 @@ impl<P: Process> Server<P> {
         }
     }
 
+    /// Ends the process. The others see its connections close, unless the machine loses its power.
+    fn leave(&mut self, world: &mut World<P>) {
+        let Some(running) = self.process.take() else { return };
+        self.handled += running.engine.node().at() - running.started.1;
+        for other in engine::all::<P>().filter(|other| *other != self.me && !self.loses_power) {
+            world.call(self.me, other, Arrival::Closed(self.me));
+        }
+    }
+
     fn down(&mut self, world: &mut World<P>) {
-        self.process = None;
+        self.leave(world);
         if std::mem::take(&mut self.loses_power) {
             self.disk.cut_power()
         } else {
@@ -289,8 +361,12 @@ impl<P: Process> Server<P> {
         self.process.as_ref().map(|_| self.life)
     }
 
+    pub(super) fn engine(&self) -> Option<&SimulatedEngine<P>> {
+        self.process.as_ref().map(|running| &running.engine)
+    }
+
     pub(super) fn state(&self) -> Option<&P> {
-        self.process.as_ref().map(|running| running.node.process())
+        self.engine().map(|engine| engine.node().process())
     }
 
     pub(super) fn stopped(&self) -> Option<&Stopped> {
@@ -299,14 +375,10 @@ impl<P: Process> Server<P> {
 
     pub(super) fn handled(&self) -> u64 {
         self.handled
+            + self.process.as_ref().map_or(0, |running| running.engine.node().at() - running.started.1)
     }
 
     pub(super) fn into_events(self) -> Vec<u8> {
-        self.events.map(EventLog::into_inner).unwrap_or_default()
+        self.events.0.take()
     }
-}
-
-fn answer<P: Process>(caller: Caller, output: Option<P::Output>, world: &mut World<P>) {
-    let after = world.between(world.settings.network.from, world.settings.network.to);
-    world.arrange(after, Next::Answer { caller, output });
 }

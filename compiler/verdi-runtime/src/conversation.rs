@@ -4,14 +4,36 @@
 #[cfg(test)]
 mod tests;
 
-use super::CallError;
-use crate::net::handshake::UNKNOWN;
-use crate::serve::Answer;
+use crate::engine::Answer;
 use crate::service::{Number, Told};
 use std::collections::{BTreeMap, VecDeque};
+use std::fmt;
 use std::time::Duration;
 
 const LATE: &str = "there was no output in time";
+
+/// What a node that has not started says instead of the number of its cluster.
+pub(crate) const UNKNOWN: u64 = u64::MAX;
+
+/// Why a call has no output.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum CallError {
+    /// The input had no effect: each attempt was declined, or the machine faulted at it. The text says why.
+    Declined(String),
+    /// It is unknown whether the input took effect: an attempt was not answered, and no later one had an output.
+    Unknown(String),
+}
+
+impl fmt::Display for CallError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Declined(reason) => write!(f, "no node accepted the input, and it had no effect: {reason}"),
+            Self::Unknown(reason) => write!(f, "{reason}: it is unknown whether the input took effect"),
+        }
+    }
+}
+
+impl std::error::Error for CallError {}
 
 /// How a system keeps sessions.
 pub(crate) struct Sessions<I, O> {
@@ -83,7 +105,7 @@ pub(crate) struct Conversation<I, O, T> {
 }
 
 impl<I: Clone, O, T> Conversation<I, O, T> {
-    /// A client without a connection. See [`Options::silence`](super::Options::silence).
+    /// A client without a connection. It leaves a node that is silent for this long.
     pub(crate) fn new(sessions: Option<Sessions<I, O>>, silence: Duration) -> Self {
         Self {
             sessions,

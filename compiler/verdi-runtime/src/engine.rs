@@ -1,0 +1,431 @@
+//! Everything that a node decides, without network, clock and threads: which inputs it takes, whom it talks to, and by which program inputs
+//! are applied. [`serve`](crate::serve) and the [simulation](crate::sim) drive the same engine. They tell it what happens and when, and
+//! carry out its [`Action`]s.
+
+mod admission;
+mod counters;
+mod meeting;
+mod requests;
+mod status;
+
+pub(crate) use admission::{Refusal, Taken};
+pub(crate) use counters::Counters;
+pub(crate) use meeting::{Visit, Welcome};
+pub(crate) use status::Status;
+
+use crate::disk::Disk;
+use crate::events::EventLog;
+use crate::folders::{Folders, Standing};
+use crate::journal::{JournalError, Snapshot};
+use crate::members::Change;
+use crate::node::{Batch, Event, Node, Position, Released};
+use crate::process::{Caller, Identity, Process};
+use crate::{Fault, FaultKind};
+use meeting::Peer;
+use requests::Requests;
+use serde::{Deserialize, Serialize};
+use std::io::Write;
+use std::rc::Rc;
+use std::time::Duration;
+
+/// The interval at which requests that have waited for too long are removed.
+const SWEEP: Duration = Duration::from_millis(100);
+
+/// A timer that is later than this lets messages go first that have arrived in the meantime.
+const LATE: Duration = Duration::from_millis(10);
+
+/// How long timers wait after a part of a long message has arrived.
+const TIMERS_HELD: Duration = Duration::from_millis(200);
+
+/// How long a node stands still for a backup at most. A leader that is silent for longer might be replaced.
+pub(crate) const HOLD_MAX: Duration = Duration::from_millis(200);
+
+/// What a node sends to another.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum Packet<M, O> {
+    /// A message of the system.
+    Message(M),
+    /// An output for a client that is connected to the other node.
+    Output(Caller, O),
+}
+
+/// The packets of a system.
+pub(crate) type PacketOf<P> = Packet<<P as Process>::Message, <P as Process>::Output>;
+
+/// The answer to an input.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Answer<O> {
+    /// The first output for the sender of the input.
+    Output(O),
+    /// No handler of the node accepted the input, and it had no effect. Another node may accept it.
+    Declined,
+    /// There was no output in time. Whether it took effect is unknown.
+    TimedOut,
+    /// A handler accepted the input, which never has an output. Clients that speak the binary protocol do not get this answer.
+    Accepted,
+    /// The machine faulted at the input, as the text says. This attempt had no effect.
+    Failed(String),
+}
+
+/// What the engine asks of its driver. `A` stands for a client that waits.
+pub(crate) enum Action<P: Process, A> {
+    Send(P::Node, PacketOf<P>),
+    Answer(A, Answer<P::Output>),
+    /// An output for all clients that listen.
+    Announce(P::Output),
+    /// Append this to the journal, and then call [`Engine::stored`]. There is one at a time.
+    Write(Batch),
+    /// Show this to a node, and then call [`Engine::visited`], even if it does not answer.
+    Visit(P::Node, Box<Standing>),
+    /// A line for the operator's log.
+    Info(String),
+    Warn(String),
+}
+
+/// Why a node must stop.
+#[derive(Debug)]
+pub(crate) enum Stop {
+    Fault(Fault),
+    Journal(JournalError),
+}
+
+/// How an engine is set up.
+pub(crate) struct Settings {
+    /// The [`LOGIC`](Process::LOGIC) of the program. A simulation makes up others.
+    pub(crate) logic: Vec<u64>,
+    /// By node: whether it may start later than the others.
+    pub(crate) spare: Vec<bool>,
+    pub(crate) request_time: Duration,
+    /// How many bytes of inputs may wait to be applied.
+    pub(crate) pending_bytes: usize,
+    /// Microseconds since 1970. Callers are numbered from here, so that an output from before a restart is not taken for an answer.
+    pub(crate) started_us: u64,
+    /// A random number, which marks this start.
+    pub(crate) mark: u64,
+    pub(crate) events: Option<EventLog<Box<dyn Write>>>,
+    /// Accept any folder. This is a deliberate error, to test that a simulation finds it.
+    pub(crate) forgetful: bool,
+}
+
+/// A node, its open requests, and what it knows of the others. Times count from its start.
+pub(crate) struct Engine<P: Process, D: Disk, A> {
+    node: Node<P>,
+    folders: Folders<D>,
+    settings: Settings,
+    requests: Requests<A>,
+    /// By index. The entry of the node itself is not used.
+    peers: Vec<Peer>,
+    /// The inputs of operators.
+    changes: Vec<(Change<P::Node>, P::Input)>,
+    counters: Rc<Counters>,
+    actions: Vec<Action<P, A>>,
+    /// The messages that the node has sent to itself.
+    own: Vec<P::Message>,
+    /// Whether the node has never run. It waits until the others have accepted its folder.
+    is_new: bool,
+    is_writing: bool,
+    /// No timer fires before this time, because a long message is arriving. It shows that its sender is alive, and may be what a timer
+    /// waits for.
+    timers_from: Duration,
+    /// The end of a standstill for a backup.
+    held_until: Duration,
+    /// What was last logged about the node's condition, and when it was last looked at.
+    reported: (status::Condition, Duration),
+    /// Why the node must stop. It handles no more events, and nothing more leaves it.
+    stop: Option<Stop>,
+}
+
+impl<P: Process, D: Disk, A> Engine<P, D, A> {
+    /// Starts a node whose journal was opened on a disk. `is_new` is whether it has never run.
+    ///
+    /// # Errors
+    /// Those of the disk, and that the folder needs another program.
+    pub(crate) fn start(
+        node: Node<P>,
+        is_new: bool,
+        disk: D,
+        settings: Settings,
+    ) -> Result<Self, JournalError> {
+        let me = node.me();
+        let mut folders = Folders::open(disk, settings.mark, is_new)?;
+        let members = all::<P>().filter(|other| *other != me && node.process().relies_on(*other));
+        folders.admit_program(&settings.logic, members.map(Identity::name))?;
+        let mut engine = Self {
+            requests: Requests::new(me, settings.started_us),
+            node,
+            folders,
+            settings,
+            peers: all::<P>().map(|_| Peer::new(!P::DURABLE)).collect(),
+            changes: Change::all::<P>().collect(),
+            counters: Rc::default(),
+            actions: Vec::new(),
+            own: Vec::new(),
+            is_new,
+            is_writing: false,
+            timers_from: Duration::ZERO,
+            held_until: Duration::ZERO,
+            reported: Default::default(),
+            stop: None,
+        };
+        if !is_new {
+            engine.reboot(Duration::ZERO);
+        }
+        engine.reconsider(Duration::ZERO);
+        Ok(engine)
+    }
+
+    /// Drops the volatile state of the node, as a crash does. The folder keeps how far it knew the log to be committed.
+    fn reboot(&mut self, now: Duration) {
+        let process = self.node.process();
+        if let Some(end) = process.replicated_log()
+            && let Some(term) = process.term_at(end.commit)
+        {
+            let kept = self.folders.keep_committed(end.commit, term);
+            self.check(kept);
+        }
+        self.happen(Event::Reboot, now);
+    }
+
+    /// Handles a packet of another node.
+    pub(crate) fn packet(&mut self, source: P::Node, packet: PacketOf<P>, now: Duration) {
+        if self.is_new || !self.talks_to(source) {
+            return;
+        }
+        self.peers[source.index()].absence = None;
+        match packet {
+            Packet::Message(message) => {
+                self.counters.messages_received.add(1);
+                self.happen(Event::Message { source, message }, now);
+            }
+            Packet::Output(caller, output) => self.answer(caller, output),
+        }
+    }
+
+    /// Runs an event. Returns whether a handler accepted it, or `None` if the node has to stop.
+    fn happen(&mut self, event: Event<P>, now: Duration) -> Option<bool> {
+        if self.stop.is_some() {
+            return None;
+        }
+        self.note(|log, node| log.begin(node, &event, now));
+        let handled = self.node.handle(event, now).and_then(|taken| self.verify().map(|()| taken));
+        self.note(|log, node| log.end(node, &handled));
+        self.follow_applied();
+        handled.map_err(|fault| self.stop = Some(Stop::Fault(fault))).ok()
+    }
+
+    /// Checks that the last event has done nothing that the rules of meetings should have prevented.
+    fn verify(&self) -> Result<(), Fault> {
+        let known = self.settings.logic.len().max(1);
+        if self.node.applied().iter().any(|input| (known..usize::MAX).contains(&input.caller.generation())) {
+            let reason =
+                "the cluster applies inputs as a later program does. Start this node with that program";
+            return Err(FaultKind::Assert(reason).here());
+        }
+        if let Some((index, term)) = self.folders.committed()
+            && self.node.process().term_at(index).is_some_and(|found| found != term)
+        {
+            let reason = "this node has committed entries that the others have lost, because a majority has come back with old \
+                          data. To keep the entries, start this node alone, back it up, and restore the cluster from that. To drop \
+                          them, replace this node";
+            return Err(FaultKind::Assert(reason).here());
+        }
+        Ok(())
+    }
+
+    /// Notes the inputs that the last event has applied, and tells their clients of faults.
+    fn follow_applied(&mut self) {
+        let mut latest = 0;
+        for input in self.node.applied() {
+            self.requests.applied(input.caller);
+            if input.caller.generation() < self.settings.logic.len() {
+                latest = latest.max(input.caller.generation());
+            }
+            if let Some(fault) = &input.fault
+                && let Some(asker) = self.requests.close(input.caller)
+            {
+                let text = fault.describe::<P>();
+                self.actions.push(Action::Warn(format!("an input failed, and had no effect: {text}")));
+                self.actions.push(Action::Answer(asker, Answer::Failed(text)));
+            }
+        }
+        self.raise_generation(latest);
+    }
+
+    /// Writes to the event log, if there is one. If this fails, the node continues without the log.
+    fn note(&mut self, write: impl FnOnce(&mut EventLog<Box<dyn Write>>, &Node<P>) -> std::io::Result<()>) {
+        if let Some(log) = &mut self.settings.events
+            && let Err(error) = write(log, &self.node)
+        {
+            self.actions
+                .push(Action::Warn(format!("cannot write the log of events, and stop writing it: {error}")));
+            self.settings.events = None;
+        }
+    }
+
+    /// Lets the node stop if its folder could not be written.
+    fn check<T>(&mut self, written: Result<T, JournalError>) -> Option<T> {
+        written.map_err(|error| self.stop = Some(Stop::Journal(error))).ok()
+    }
+
+    /// Does everything that is due, and adds what the driver must do to `actions`. Returns the time of the next turn, if there is any
+    /// reason for one. A turn must also follow every other call that changes the engine.
+    ///
+    /// # Errors
+    /// If the node must stop.
+    pub(crate) fn turn(
+        &mut self,
+        now: Duration,
+        actions: &mut Vec<Action<P, A>>,
+    ) -> Result<Option<Duration>, Stop> {
+        if let Some(until) = self.held(now) {
+            return Ok(Some(until));
+        }
+        for message in std::mem::take(&mut self.own) {
+            self.happen(Event::Message { source: self.node.me(), message }, now);
+        }
+        // Each timer fires at most once in a turn, so that short delays do not block everything else.
+        for _ in 0..self.node.process().timers().len() {
+            let is_due = self.next_timer().is_some_and(|at| at <= now);
+            let Some(timer) = is_due.then(|| self.node.due(now)).flatten() else { break };
+            self.happen(Event::Timeout(timer), now);
+        }
+        if let Some(stop) = self.stop.take() {
+            return Err(stop);
+        }
+        // Everything that others can see of this node must be in the event log first, even if the process is killed.
+        self.note(|log, _| log.get_mut().flush());
+        if !self.is_writing
+            && self.node.needs_disk()
+            && let Some(batch) = self.node.take_batch()
+        {
+            self.is_writing = true;
+            self.actions.push(Action::Write(batch));
+        }
+        while let Some(released) = self.node.release() {
+            self.leave(released);
+        }
+        while let Some(asker) = self.requests.expired(now, self.node.process().replicated_log().is_some()) {
+            self.counters.inputs_timed_out.add(1);
+            self.actions.push(Action::Answer(asker, Answer::TimedOut));
+        }
+        let visit = self.visit_others(now);
+        self.report(now);
+        actions.append(&mut self.actions);
+        let own = (!self.own.is_empty()).then_some(now);
+        let sweep = (self.requests.len() > 0).then_some(now + SWEEP);
+        Ok([own, sweep, visit, self.next_timer()].into_iter().flatten().min())
+    }
+
+    /// When the next timer fires. Those of a node that joins do not: it would act on members that it only believes to have.
+    fn next_timer(&self) -> Option<Duration> {
+        self.node.deadline().filter(|_| self.folders.joins().is_none()).map(|at| at.max(self.timers_from))
+    }
+
+    /// Reports that the last batch, which ends at this position, is in the journal.
+    pub(crate) fn stored(&mut self, up_to: Position) {
+        self.is_writing = false;
+        self.node.stored(up_to);
+    }
+
+    /// Releases effects as if the events up to a position were in the journal. This is a deliberate error, to test that a simulation finds it.
+    pub(crate) fn hasten(&mut self, up_to: Position) {
+        self.node.stored(up_to);
+    }
+
+    /// The position of the logic by which new inputs are applied.
+    pub(crate) fn generation(&self) -> usize {
+        self.folders.generation()
+    }
+
+    /// The logics that a program must have to go on from the state of this node.
+    pub(crate) fn promised(&self) -> &[u64] {
+        self.settings.logic.get(..self.folders.promised()).unwrap_or_default()
+    }
+
+    /// Whether a batch is being written.
+    pub(crate) fn is_writing(&self) -> bool {
+        self.is_writing
+    }
+
+    fn leave(&mut self, released: Released<P>) {
+        for (to, message) in released.sends {
+            if to == self.node.me() {
+                self.own.push(message);
+            } else {
+                self.send(to, Packet::Message(message));
+            }
+        }
+        for (caller, output) in released.outputs {
+            self.answer(caller, output);
+        }
+    }
+
+    fn send(&mut self, to: P::Node, packet: PacketOf<P>) {
+        if self.talks_to(to) {
+            self.actions.push(Action::Send(to, packet));
+        } else {
+            self.counters.messages_dropped.add(1);
+        }
+    }
+
+    fn answer(&mut self, caller: Caller, output: P::Output) {
+        let Some(owner) = self.requests.owner(caller).and_then(P::Node::from_index) else {
+            return self.actions.push(Action::Announce(output));
+        };
+        if owner != self.node.me() {
+            self.send(owner, Packet::Output(caller, output));
+        } else if let Some(asker) = self.requests.close(caller) {
+            self.actions.push(Action::Answer(asker, Answer::Output(output)));
+        } else {
+            self.counters.outputs_unclaimed.add(1);
+        }
+    }
+
+    /// Lets timers wait for the rest of a long message.
+    pub(crate) fn hold_timers(&mut self, now: Duration) {
+        self.timers_from = now + TIMERS_HELD;
+    }
+
+    /// Whether a timer should have fired a while ago, because the thread was busy.
+    pub(crate) fn is_late(&self, now: Duration) -> bool {
+        self.next_timer().is_some_and(|at| at + LATE < now)
+    }
+
+    /// Lets the node stand still for a backup. While all nodes do, their states together are one state of the cluster. Returns false if it
+    /// does not take part, since its data may be of another cluster, or stands still for somebody else.
+    pub(crate) fn hold(&mut self, now: Duration) -> bool {
+        let can = self.waits_for().is_empty() && self.stop.is_none() && self.held(now).is_none();
+        if can {
+            self.held_until = now + HOLD_MAX;
+        }
+        can
+    }
+
+    /// When the standstill ends, if there is one. Until then, the driver must keep packets and inputs back.
+    pub(crate) fn held(&self, now: Duration) -> Option<Duration> {
+        (now < self.held_until).then_some(self.held_until)
+    }
+
+    /// Ends the standstill. Returns the state, if the node has stood still until now.
+    pub(crate) fn copy(&mut self, now: Duration) -> Option<Snapshot<P>> {
+        (now < std::mem::take(&mut self.held_until)).then(|| Snapshot::of(&self.node))
+    }
+
+    pub(crate) fn node(&self) -> &Node<P> {
+        &self.node
+    }
+
+    pub(crate) fn counters(&self) -> &Rc<Counters> {
+        &self.counters
+    }
+
+    /// The number of inputs since the first unanswered one.
+    pub(crate) fn waiting(&self) -> usize {
+        self.requests.len()
+    }
+}
+
+/// All nodes of a system.
+pub(crate) fn all<P: Process>() -> impl Iterator<Item = P::Node> {
+    (0..P::Node::NAMES.len()).filter_map(P::Node::from_index)
+}

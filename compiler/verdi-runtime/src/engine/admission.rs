@@ -1,0 +1,179 @@
+//! Which inputs a node takes.
+
+use super::{Action, Engine, all};
+use crate::disk::Disk;
+use crate::members::Change;
+use crate::node::Event;
+use crate::process::{Identity, Process};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::time::Duration;
+
+/// For this long after a start, inputs wait for the other nodes instead of being refused.
+const STARTING: Duration = Duration::from_secs(1);
+
+/// What an input takes up besides its own bytes.
+const OVERHEAD: usize = 128;
+
+/// Why a node does not take an input. It had no effect.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Refusal {
+    /// Another node may take it, or this one later.
+    NotNow(String),
+    /// No handler accepted it.
+    Unhandled,
+    /// An operator's command would do harm.
+    Harmful(String),
+}
+
+impl fmt::Display for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NotNow(reason) | Self::Harmful(reason) => f.write_str(reason),
+            Self::Unhandled => f.write_str("no handler accepts it"),
+        }
+    }
+}
+
+/// What comes of an input that a node has taken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Taken {
+    /// An [`Action::Answer`] follows, unless the node stops.
+    Waits,
+    /// It never has an output.
+    Done,
+}
+
+impl<P: Process, D: Disk, A> Engine<P, D, A> {
+    /// Handles an input of about this many bytes. If `always_waits`, the client also waits for an input that never has an output.
+    pub(crate) fn input(
+        &mut self,
+        input: P::Input,
+        bytes: usize,
+        asker: A,
+        always_waits: bool,
+        now: Duration,
+    ) -> Result<Taken, Refusal> {
+        self.counters.inputs.add(1);
+        let taken = self.take(input, bytes, asker, always_waits, now);
+        taken.inspect_err(|_| self.counters.inputs_declined.add(1))
+    }
+
+    fn take(
+        &mut self,
+        input: P::Input,
+        bytes: usize,
+        asker: A,
+        always_waits: bool,
+        now: Duration,
+    ) -> Result<Taken, Refusal> {
+        if let Some(reason) = self.cannot_serve() {
+            return Err(Refusal::NotNow(reason.into()));
+        }
+        if !self.is_known_to_all(&input) {
+            return Err(Refusal::NotNow("not all members run a program with this input".into()));
+        }
+        let has_answer = P::may_answer(&input);
+        match self.changes.iter().find(|(_, known)| *known == input).map(|(change, _)| *change) {
+            Some(change) if self.withdraws(change) => return Ok(self.withdraw(now)),
+            Some(change) => self.permits(change)?,
+            None if self.is_full() => return Err(Refusal::NotNow("too many inputs wait".into())),
+            None => {}
+        }
+        let caller = self.requests.open(asker, bytes + OVERHEAD, now + self.settings.request_time);
+        let caller = caller.with_generation(self.folders.generation());
+        let taken = match self.happen(Event::Input { caller, input }, now) {
+            Some(false) => Err(Refusal::Unhandled),
+            Some(true) if !has_answer && !always_waits => Ok(Taken::Done),
+            _ => return Ok(Taken::Waits),
+        };
+        self.requests.close(caller);
+        taken
+    }
+
+    /// Why the node takes no inputs at all. It could not answer them, and they would pile up.
+    pub(crate) fn cannot_serve(&self) -> Option<&'static str> {
+        let process = self.node.process();
+        if self.is_new {
+            Some("it has not started yet")
+        } else if !self.has_members() {
+            None
+        } else if self.folders.joins().is_some() || !process.relies_on(self.node.me()) {
+            Some("it is not a member")
+        } else if !self.is_majority_present(|node| process.relies_on(node)) {
+            Some("it does not reach a majority of the members")
+        } else {
+            None
+        }
+    }
+
+    /// Whether inputs had better wait than be refused: the node stands still, has just started, or has too many.
+    pub(crate) fn is_busy(&self, now: Duration) -> bool {
+        let serves = || self.cannot_serve().is_none();
+        self.held(now).is_some() || now < STARTING && !serves() || self.is_full() && serves()
+    }
+
+    /// This bounds what requests add to the connections and disks of all nodes, where the system's own messages wait behind it.
+    fn is_full(&self) -> bool {
+        self.requests.backlog() >= self.settings.pending_bytes.max(1)
+    }
+
+    /// Whether the system has members that an operator can change.
+    pub(super) fn has_members(&self) -> bool {
+        !self.changes.is_empty()
+    }
+
+    fn is_majority_present(&self, is_member: impl Fn(P::Node) -> bool) -> bool {
+        let members = || all::<P>().filter(|node| is_member(*node));
+        2 * members().filter(|node| self.is_present(*node)).count() > members().count()
+    }
+
+    /// Whether all nodes know an input: some may still run the program before this one.
+    fn is_known_to_all(&self, input: &P::Input) -> bool {
+        let before = P::BEFORE.filter(|_| self.folders.generation() + 1 < P::LOGIC.len());
+        before.is_none_or(|before| {
+            postcard::to_stdvec(input).is_ok_and(|input| (before.input_before)(&input).is_some())
+        })
+    }
+
+    /// Checks that the cluster can go on after a change. The leader decides.
+    fn permits(&self, change: Change<P::Node>) -> Result<(), Refusal> {
+        if !self.leads() {
+            return Err(Refusal::Unhandled);
+        }
+        let stays = |node| self.node.process().relies_on(node) && change != Change::Remove(node);
+        match change {
+            Change::Remove(node) if !self.is_majority_present(stays) => {
+                let absent = all::<P>().filter(|other| stays(*other) && !self.is_present(*other));
+                let absent: Vec<&str> = absent.map(Identity::name).collect();
+                Err(Refusal::Harmful(match absent.as_slice() {
+                    [] => format!("{node} is the last member"),
+                    _ => format!(
+                        "without {node}, no majority of the members would be left. Start or remove {} first",
+                        absent.join(", ")
+                    ),
+                }))
+            }
+            Change::Add(node) | Change::Lead(node) if !self.is_present(node) => {
+                Err(Refusal::NotNow(format!("{node} is down, or does not take part")))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether a change ends the addition of a node that has not caught up: it removes that node, or adds another while that one is away.
+    fn withdraws(&self, change: Change<P::Node>) -> bool {
+        self.catching_up().is_some_and(|joining| match change {
+            Change::Remove(node) => node == joining,
+            Change::Add(node) => self.is_present(node) && !self.is_present(joining),
+            Change::Lead(_) => false,
+        })
+    }
+
+    /// A leader gives up an addition only with its role. So it reboots, which every checked system survives.
+    fn withdraw(&mut self, now: Duration) -> Taken {
+        self.actions.push(Action::Info("steps down, to give up adding a node".into()));
+        self.reboot(now);
+        Taken::Done
+    }
+}

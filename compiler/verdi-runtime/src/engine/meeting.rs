@@ -1,0 +1,352 @@
+//! Nodes visit each other all the time, and show their [`Standing`]. Two nodes talk only after each has accepted the other's folder and
+//! program; [`folders`](crate::folders) has the rules for that.
+
+use super::{Action, Engine, all};
+use crate::disk::Disk;
+use crate::folders::Standing;
+use crate::node::Event;
+use crate::process::{Identity, Process, named};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// The pause between two visits of a node, at first and later. Each is twice as long as the one before.
+const PAUSE: (Duration, Duration) = (Duration::from_millis(20), Duration::from_millis(300));
+
+/// How a node answers a visit.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Welcome {
+    pub(crate) own: Standing,
+    /// Why it does not talk to the visitor.
+    pub(crate) refusal: Option<String>,
+}
+
+/// How a visit ends.
+#[derive(Clone, Debug)]
+pub(crate) enum Visit {
+    Answered(Box<Welcome>),
+    /// The node is of version 0.1.0, which neither shows its folder nor looks at that of others.
+    Unaware,
+    /// It did not answer, for this reason.
+    Absent(String),
+}
+
+/// What a node knows of another since it has started.
+pub(super) struct Peer {
+    /// What the other has shown last.
+    standing: Option<Standing>,
+    /// Whether this node accepts the other, and the other this one, or why not. `None` until they have met.
+    accepted: Option<Result<(), String>>,
+    welcomed: Option<Result<(), String>>,
+    /// Why it seems to be down.
+    pub(super) absence: Option<String>,
+    /// `None` during a visit.
+    next_visit: Option<Duration>,
+    pause: Duration,
+}
+
+impl Peer {
+    /// Nodes that keep nothing on their disks have nothing to show, and are `trusted` without any visits.
+    pub(super) fn new(trusted: bool) -> Self {
+        let verdict = trusted.then_some(Ok(()));
+        Self {
+            standing: None,
+            accepted: verdict.clone(),
+            welcomed: verdict,
+            absence: None,
+            next_visit: (!trusted).then_some(Duration::ZERO),
+            pause: PAUSE.0,
+        }
+    }
+}
+
+impl<P: Process, D: Disk, A> Engine<P, D, A> {
+    pub(crate) fn talks_to(&self, node: P::Node) -> bool {
+        let peer = &self.peers[node.index()];
+        matches!((&peer.accepted, &peer.welcomed), (Some(Ok(())), Some(Ok(()))))
+    }
+
+    /// Whether a node is up and takes part, as far as this one knows.
+    pub(super) fn is_present(&self, node: P::Node) -> bool {
+        let peer = &self.peers[node.index()];
+        let has_started = peer.standing.as_ref().is_none_or(|standing| !standing.folder.is_new);
+        node == self.node.me() || self.talks_to(node) && peer.absence.is_none() && has_started
+    }
+
+    /// Reports that the connection with a node has ended.
+    pub(crate) fn disconnected(&mut self, node: P::Node) {
+        self.peers[node.index()].absence = Some("the connection was lost".into());
+    }
+
+    fn others(&self) -> impl Iterator<Item = P::Node> + use<P, D, A> {
+        let me = self.node.me();
+        all::<P>().filter(move |node| *node != me)
+    }
+
+    /// What this node shows to others.
+    pub(crate) fn standing(&self) -> Standing {
+        Standing {
+            relies_on: self.relied_on(),
+            leads: self.leads(),
+            commit: self.commit(),
+            ..self.folders.standing(self.node.me().name(), self.is_new, &self.settings.logic)
+        }
+    }
+
+    fn commit(&self) -> i64 {
+        self.node.process().replicated_log().map_or(0, |end| end.commit)
+    }
+
+    /// The number by which clients tell this cluster from one that was restored or founded again. `None` until the node has started.
+    pub(crate) fn epoch(&self) -> Option<u64> {
+        (!self.is_new).then(|| self.folders.epoch())
+    }
+
+    /// Whether the start of a node with this mark is the last that this one has seen.
+    pub(crate) fn has_seen(&self, node: P::Node, mark: u64) -> bool {
+        self.folders.mark_of(node.name()) == Some(mark)
+    }
+
+    /// Whether a node was last seen with an earlier program.
+    pub(crate) fn runs_earlier(&self, node: P::Node) -> bool {
+        self.folders.logics_of(node.name()) < self.settings.logic.len()
+    }
+
+    /// Begins the visits that are due. Returns the time of the next.
+    pub(super) fn visit_others(&mut self, now: Duration) -> Option<Duration> {
+        for node in self.others() {
+            if self.peers[node.index()].next_visit.take_if(|at| *at <= now).is_some() {
+                self.actions.push(Action::Visit(node, Box::new(self.standing())));
+            }
+        }
+        self.others().filter_map(|node| self.peers[node.index()].next_visit).min()
+    }
+
+    /// Lets the next visits happen now, because there is news.
+    fn hurry(&mut self, nodes: impl Iterator<Item = P::Node>, now: Duration) {
+        for node in nodes {
+            let peer = &mut self.peers[node.index()];
+            (peer.next_visit, peer.pause) = (peer.next_visit.map(|_| now), PAUSE.0);
+        }
+    }
+
+    /// Answers a visit.
+    pub(crate) fn receive(&mut self, visitor: Standing, now: Duration) -> Welcome {
+        let refusal = match named::<P::Node>(&visitor.folder.node) {
+            Ok(node) => {
+                let peer = &self.peers[node.index()];
+                if peer.absence.is_some() || peer.welcomed.is_none() {
+                    self.hurry([node].into_iter(), now);
+                }
+                self.judge(node, visitor).err()
+            }
+            Err(error) => Some(error.to_string()),
+        };
+        self.reconsider(now);
+        Welcome { own: self.standing(), refusal }
+    }
+
+    /// Reports how a visit has ended.
+    pub(crate) fn visited(&mut self, node: P::Node, visit: Visit, now: Duration) {
+        let peer = &mut self.peers[node.index()];
+        (peer.next_visit, peer.pause) = (Some(now + peer.pause), (2 * peer.pause).min(PAUSE.1));
+        match visit {
+            Visit::Absent(reason) => peer.absence = Some(reason),
+            Visit::Unaware => {
+                let reason = format!(
+                    "{node} runs a program of version 0.1.0, which does not know how inputs are applied now"
+                );
+                let accepted = if self.folders.promised() > 1 { Err(reason) } else { Ok(()) };
+                (peer.standing, peer.absence) = (None, None);
+                (peer.accepted, peer.welcomed) = (Some(accepted), Some(Ok(())));
+            }
+            Visit::Answered(welcome) => {
+                let is_welcome = welcome.refusal.is_none();
+                peer.welcomed = Some(welcome.refusal.map_or(Ok(()), Err));
+                // The verdict is kept for later.
+                let _ = self.judge(node, welcome.own);
+                if is_welcome {
+                    let written = self.folders.shown();
+                    self.check(written);
+                }
+            }
+        }
+        self.reconsider(now);
+    }
+
+    /// Decides whether to talk to a node.
+    fn judge(&mut self, node: P::Node, other: Standing) -> Result<(), String> {
+        let relies_on = self.node.process().relies_on(node) || self.catching_up() == Some(node);
+        let judged = match self.settings.forgetful {
+            true => Ok(Ok(())),
+            false => self.folders.judge(&other, self.is_new, relies_on, &self.settings.logic),
+        };
+        let judged =
+            self.check(judged).unwrap_or_else(|| Err("the disk of the other node has failed".into()));
+        let peer = &mut self.peers[node.index()];
+        (peer.standing, peer.absence) = (Some(other), None);
+        if peer.accepted.replace(judged.clone()).as_ref() != Some(&judged)
+            && let Err(reason) = &judged
+        {
+            self.actions.push(Action::Warn(format!("ignores {node}: {reason}")));
+        }
+        judged
+    }
+
+    /// What the nodes have shown that this one talks to.
+    fn accepted(&self) -> impl Iterator<Item = &Standing> {
+        let talking = self.others().filter(|node| self.talks_to(*node));
+        talking.filter_map(|node| self.peers[node.index()].standing.as_ref())
+    }
+
+    /// Draws the conclusions from what the others have shown.
+    pub(super) fn reconsider(&mut self, now: Duration) {
+        let before = (self.is_new, self.folders.promised(), self.folders.generation(), self.folders.joins());
+        self.agree_on_epoch();
+        self.agree_on_logic();
+        if self.is_new {
+            self.begin(now);
+        } else {
+            self.finish_joining();
+        }
+        if before != (self.is_new, self.folders.promised(), self.folders.generation(), self.folders.joins()) {
+            self.hurry(self.others(), now);
+        }
+    }
+
+    /// Nodes take the least epoch, and a new one that of nodes which have run. Each epoch is drawn once, so two clusters never share one.
+    fn agree_on_epoch(&mut self) {
+        let least =
+            |is_new| self.accepted().filter(|other| other.folder.is_new == is_new).map(|it| it.epoch).min();
+        let own = self.folders.epoch();
+        let epoch = match (self.is_new, least(false)) {
+            (true, Some(theirs)) => theirs,
+            (true, None) => least(true).map_or(own, |theirs| theirs.min(own)),
+            (false, theirs) => theirs.map_or(own, |theirs| theirs.min(own)),
+        };
+        let written = self.folders.set_epoch(epoch);
+        self.check(written);
+    }
+
+    /// An upgrade has two phases. A node promises to stay with a logic once all members run it. When all have promised, inputs are applied
+    /// by it. A promise is never taken back, so it does not matter how old the news of it is.
+    fn agree_on_logic(&mut self) {
+        self.raise_generation(self.accepted().map(|other| other.generation).max().unwrap_or(0));
+        let process = self.node.process();
+        // Any other node does not know who the members are.
+        if self.folders.joins().is_some() || !process.relies_on(self.node.me()) {
+            return;
+        }
+        let members = self.others().filter(|node| process.relies_on(*node));
+        let is_awaited =
+            |node: &P::Node| !self.is_spare(*node) || self.folders.mark_of(node.name()).is_some();
+        let members: Vec<&str> = members.filter(is_awaited).map(Identity::name).collect();
+        let common = members.iter().map(|name| self.folders.logics_of(name)).min().unwrap_or(usize::MAX);
+        if common.min(self.settings.logic.len()) > self.folders.promised() {
+            let written = self.folders.promise(&self.settings.logic[..common.min(self.settings.logic.len())]);
+            self.check(written);
+            self.judge_programs();
+        }
+        let promised = members.iter().map(|name| self.folders.promised_by(name)).min().unwrap_or(usize::MAX);
+        self.raise_generation(promised.min(self.folders.promised()).saturating_sub(1));
+    }
+
+    /// Applies new inputs by this generation, if it is a later one. All members must have agreed on it.
+    pub(super) fn raise_generation(&mut self, generation: usize) {
+        if generation > self.folders.generation()
+            && let Some(logic) = self.settings.logic.get(..=generation)
+        {
+            let written = self.folders.switch_to(logic);
+            self.check(written);
+            self.judge_programs();
+            if generation + 1 == self.settings.logic.len() {
+                self.actions.push(Action::Info("inputs are now applied as by this program".into()));
+            }
+        }
+    }
+
+    /// Stops talking to nodes whose programs lack what this one has promised.
+    fn judge_programs(&mut self) {
+        for peer in &mut self.peers {
+            match peer.standing.as_ref().map(|other| self.folders.judge_program(other, &self.settings.logic))
+            {
+                Some(Err(reason)) => peer.accepted = Some(Err(reason)),
+                Some(Ok(())) => {}
+                None => peer.accepted = None,
+            }
+        }
+    }
+
+    fn is_spare(&self, node: P::Node) -> bool {
+        self.settings.spare.get(node.index()) == Some(&true)
+    }
+
+    /// Starts a new node: as one that joins, if a leader does not count it as a member; or as a founder, if all nodes do.
+    fn begin(&mut self, now: Duration) {
+        let me = self.node.me().name();
+        let excludes =
+            |other: &&Standing| !other.folder.is_new && !other.relies_on.iter().any(|name| name == me);
+        let leader =
+            self.accepted().filter(excludes).find(|other| other.leads && self.has_members()).cloned();
+        if let Some(leader) = leader {
+            let written = self.folders.join(me, &leader);
+            self.check(written);
+            // It has judged them as a new node does.
+            for node in self.others() {
+                self.peers[node.index()].accepted = None;
+            }
+        } else {
+            let is_settled = |node: P::Node| {
+                self.talks_to(node) || self.is_spare(node) && self.peers[node.index()].absence.is_some()
+            };
+            let is_agreed = !P::DURABLE || self.folders.promised() <= self.folders.generation() + 1;
+            let is_excluded = self.has_members() && self.accepted().any(|other| excludes(&other));
+            if !self.others().all(is_settled) || !is_agreed || is_excluded {
+                return;
+            }
+        }
+        self.is_new = false;
+        self.happen(Event::Start, now);
+    }
+
+    /// A node has joined when its log is past the point at which it was no member, and has it as one again.
+    fn finish_joining(&mut self) {
+        let me = self.node.me();
+        let counts_it =
+            |other: &Standing| !other.folder.is_new && other.relies_on.iter().any(|name| name == me.name());
+        if self.folders.joins().is_some_and(|since| self.commit() >= since)
+            && self.node.process().relies_on(me)
+            && self.peers.iter().filter_map(|peer| peer.standing.as_ref()).any(counts_it)
+        {
+            let written = self.folders.joined();
+            self.check(written);
+        }
+    }
+
+    /// Why the node does not take part; empty if it does. Nodes that are no members have no say, and nor has a minority.
+    pub(super) fn waits_for(&self) -> String {
+        let (mut reasons, mut refusals) = (Vec::new(), BTreeMap::<&str, Vec<&str>>::new());
+        let counts = |node: &P::Node| self.is_new || self.node.process().relies_on(*node);
+        for node in self.others().filter(counts) {
+            let peer = &self.peers[node.index()];
+            match (&peer.welcomed, &peer.absence) {
+                (Some(Err(reason)), _) => refusals.entry(reason).or_default().push(node.name()),
+                (None, Some(reason)) if self.is_new && !self.is_spare(node) => reasons.push(format!(
+                    "{node} does not answer ({reason}). If it is to start later, write `spare = true` in its table of the cluster file"
+                )),
+                _ => {}
+            }
+        }
+        let is_outvoted = match self.folders.joins() {
+            _ if self.is_new || !self.has_members() => true,
+            Some(_) => self.accepted().next().is_none(),
+            None => {
+                let members = all::<P>().filter(counts).count();
+                2 * refusals.values().map(Vec::len).sum::<usize>() >= members
+            }
+        };
+        let refusals = refusals.into_iter().filter(|_| is_outvoted);
+        reasons.extend(refusals.map(|(reason, nodes)| format!("Refused by {}: {reason}", nodes.join(", "))));
+        if reasons.is_empty() && self.is_new { "it is starting".into() } else { reasons.join(". ") }
+    }
+}

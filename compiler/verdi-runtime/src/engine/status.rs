@@ -1,0 +1,138 @@
+//! What a node tells operators about itself.
+
+use super::{Action, Engine, all};
+use crate::disk::Disk;
+use crate::process::{Identity, Process};
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+
+/// The interval at which changes of a node's condition are looked for.
+const LOOK: Duration = Duration::from_millis(50);
+
+/// A node that has waited for this long says so. The others may just be starting.
+const REPORTED_AFTER: Duration = Duration::from_secs(1);
+
+/// The condition of a node.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Status {
+    /// Why the node does not take part; empty if it does.
+    pub(crate) waits_for: String,
+    /// The number of events that it has seen.
+    pub(crate) events: u64,
+    /// The number of other nodes that it is connected with.
+    pub(crate) connected: usize,
+    /// The nodes that it relies on, such as the members of the system.
+    pub(crate) relies_on: Vec<String>,
+    /// The fields of its state with short values.
+    pub(crate) state: Vec<(String, String)>,
+}
+
+impl Status {
+    /// Whether the node counts another one among the members.
+    pub(crate) fn has_member(&self, name: &str) -> bool {
+        self.relies_on.iter().any(|member| member == name)
+    }
+
+    /// The term in which the node leads, if the system has leaders. One that was deposed may not know it yet.
+    pub(crate) fn leads(&self) -> Option<i64> {
+        field(&self.state, "role").filter(|role| *role == "Leader")?;
+        field(&self.state, "term")?.parse().ok()
+    }
+
+    /// The number of entries of the replicated log that the node has applied.
+    pub(crate) fn commit(&self) -> i64 {
+        field(&self.state, "commit").and_then(|commit| commit.parse().ok()).unwrap_or(0)
+    }
+
+    /// The node that this one is about to add to the members.
+    pub(crate) fn catching_up(&self) -> Option<&str> {
+        some_node(&self.state, "joining")
+    }
+}
+
+fn field<'s>(state: &'s [(impl AsRef<str>, String)], name: &str) -> Option<&'s str> {
+    state.iter().find(|(field, _)| field.as_ref() == name).map(|(_, value)| value.as_str())
+}
+
+fn some_node<'s>(state: &'s [(impl AsRef<str>, String)], name: &str) -> Option<&'s str> {
+    field(state, name)?.strip_prefix("Some(")?.strip_suffix(')')
+}
+
+/// What is logged whenever it changes.
+#[derive(Default)]
+pub(super) struct Condition {
+    waits_for: String,
+    role: String,
+    members: String,
+}
+
+impl<P: Process, D: Disk, A> Engine<P, D, A> {
+    pub(crate) fn status(&self, connected: usize) -> Status {
+        let state = self.node.process().summary();
+        Status {
+            waits_for: self.waits_for(),
+            events: self.node.at(),
+            connected,
+            relies_on: self.relied_on(),
+            state: state.into_iter().map(|(field, value)| (field.to_owned(), value)).collect(),
+        }
+    }
+
+    /// Why clients should ask another node.
+    pub(crate) fn unready(&self) -> Option<String> {
+        Some(self.waits_for()).filter(|reason| !reason.is_empty()).or(self.cannot_serve().map(Into::into))
+    }
+
+    /// The members, as far as this node knows them.
+    pub(super) fn relied_on(&self) -> Vec<String> {
+        let is_known = |node: &P::Node| *node != self.node.me() || self.folders.joins().is_none();
+        let members = all::<P>().filter(|node| self.node.process().relies_on(*node));
+        members.filter(is_known).map(|node| node.name().to_owned()).collect()
+    }
+
+    /// Whether the node decides on changes. In a system without roles, each does.
+    pub(super) fn leads(&self) -> bool {
+        !self.is_new && field(&self.node.process().summary(), "role").is_none_or(|role| role == "Leader")
+    }
+
+    /// See [`Status::catching_up`].
+    pub(super) fn catching_up(&self) -> Option<P::Node> {
+        crate::process::named(some_node(&self.node.process().summary(), "joining")?).ok()
+    }
+
+    /// Logs elections, changes of members, and why the node does not take part.
+    pub(super) fn report(&mut self, now: Duration) {
+        if now < self.reported.1 + LOOK {
+            return;
+        }
+        let (me, waits_for) =
+            (self.node.me(), if now < REPORTED_AFTER { String::new() } else { self.waits_for() });
+        let mut condition = Condition { waits_for, ..Condition::default() };
+        if self.has_members() && !self.is_new {
+            let state = self.node.process().summary();
+            let term = field(&state, "term").unwrap_or("?");
+            condition.role = match (field(&state, "role"), some_node(&state, "leader")) {
+                (None, _) => String::new(),
+                (Some("Leader"), _) => format!("{me} leads in term {term}"),
+                (_, Some(leader)) => format!("{me} follows {leader} in term {term}"),
+                _ => format!("{me} has no leader in term {term}"),
+            };
+            if self.folders.joins().is_none() {
+                condition.members = format!("the members are {}", self.relied_on().join(", "));
+            }
+        }
+        let before = &self.reported.0;
+        if condition.waits_for != before.waits_for {
+            self.actions.push(match condition.waits_for.as_str() {
+                "" => Action::Info(format!("{me} takes part")),
+                reason => Action::Warn(format!("{me} does not take part. {reason}")),
+            });
+        }
+        for (line, before) in [(&condition.role, &before.role), (&condition.members, &before.members)] {
+            if line != before && !line.is_empty() {
+                self.actions.push(Action::Info(line.clone()));
+            }
+        }
+        self.reported = (condition, now);
+    }
+}

@@ -1,0 +1,71 @@
+//! Watches a run for errors that its history would not show, or only by chance.
+
+use crate::machine::Applied;
+use crate::process::{Caller, Process};
+use std::collections::BTreeMap;
+
+#[derive(Debug, Default)]
+pub(super) struct Referee {
+    /// The logic by which each input was first applied.
+    logics: BTreeMap<Caller, u64>,
+    /// By call: the number of attempts that a node has taken, and that have not failed.
+    attempts: BTreeMap<u64, u32>,
+    /// The index and the term of the last entry that is known to be committed.
+    committed: Option<(i64, i64)>,
+    /// The generation of the backup that the cluster was restored from.
+    least_generation: usize,
+    /// The first error.
+    pub(super) wrong: Option<String>,
+}
+
+impl Referee {
+    pub(super) fn object(&mut self, what: String) {
+        self.wrong.get_or_insert(what);
+    }
+
+    /// Replicas must apply an input by the same logic.
+    pub(super) fn applied(&mut self, node: &str, program: &[u64], inputs: &[Applied]) {
+        for input in inputs {
+            let Some(logic) = program.get(input.caller.generation()) else { continue };
+            if self.logics.entry(input.caller).or_insert(*logic) != logic {
+                self.object(format!(
+                    "{node} has applied an input by other handlers than were used for it before"
+                ));
+            }
+        }
+    }
+
+    pub(super) fn observe<P: Process>(&mut self, state: &P) {
+        let committed = state.replicated_log().and_then(|end| Some((end.commit, state.term_at(end.commit)?)));
+        self.committed = self.committed.max(committed);
+    }
+
+    /// Whether a node has everything that was committed.
+    pub(super) fn is_complete<P: Process>(&self, state: &P) -> bool {
+        self.committed.is_none_or(|(index, term)| state.term_at(index).is_none_or(|found| found == term))
+    }
+
+    pub(super) fn restored(&mut self, generation: usize) {
+        (self.committed, self.least_generation) = (None, generation);
+    }
+
+    /// A node has taken an attempt of a call, to apply it by this generation.
+    pub(super) fn taken(&mut self, call: u64, generation: usize) {
+        *self.attempts.entry(call).or_default() += 1;
+        if generation < self.least_generation {
+            self.object("a restore has undone an upgrade".into());
+        }
+    }
+
+    /// An attempt of a call has ended without effect.
+    pub(super) fn failed(&mut self, call: u64) {
+        self.attempts.entry(call).and_modify(|attempts| *attempts = attempts.saturating_sub(1));
+    }
+
+    /// A call has ended. If its client was told that it had no effect, that must be true.
+    pub(super) fn ended(&mut self, call: u64, had_no_effect: bool) {
+        if self.attempts.remove(&call).is_some_and(|attempts| attempts > 0) && had_no_effect {
+            self.object("a client was told that an input had no effect, but a node has taken it".into());
+        }
+    }
+}
