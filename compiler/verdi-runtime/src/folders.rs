@@ -293,9 +293,15 @@ impl<D: Disk> Folders<D> {
         logic: &[u64],
     ) -> Result<Result<(), String>, JournalError> {
         let Meeting { node, marks, .. } = &other.folder;
-        // A node without data relies on nothing that it has seen.
-        let seen = self.contents.others.get(node).copied().filter(|_| !is_new);
-        let judged = if is_new { Ok(()) } else { self.judge_folder(other, seen, relies_on) };
+        let mut seen = self.contents.others.get(node).copied();
+        // A new node cannot tell what happened to those that have run. It does know that one which it has seen may have run since.
+        let judged = match (is_new, other.folder.is_new) {
+            (true, false) => {
+                seen = None;
+                Ok(())
+            }
+            _ => self.judge_folder(other, seen, relies_on),
+        };
         if let Err(reason) = judged.and_then(|()| self.judge_program(other, logic)) {
             return Ok(Err(reason));
         }
@@ -328,8 +334,8 @@ impl<D: Disk> Folders<D> {
             ));
         }
         if *is_new || other.is_joining {
-            let is_founder = *is_new && (is_same || seen.is_none());
-            let is_replacement = is_same && seen.is_some_and(|seen| seen.replaces);
+            let is_founder = *is_new && seen.is_none_or(|seen| is_same && !seen.replaces);
+            let is_replacement = other.is_joining && is_same && seen.is_some_and(|seen| seen.replaces);
             if !relies_on || is_founder || is_replacement {
                 return Ok(());
             }

@@ -281,13 +281,20 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.settings.spare.get(node.index()) == Some(&true)
     }
 
-    /// Starts a new node: as one that joins, if a leader does not count it as a member; or as a founder, if all nodes do.
+    /// Starts a new node: as one that joins, if a leader and a majority do not count it as a member; or as a founder, if all nodes do.
     fn begin(&mut self, now: Duration) {
         let me = self.node.me().name();
         let excludes =
             |other: &&Standing| !other.folder.is_new && !other.relies_on.iter().any(|name| name == me);
+        // A leader that was deposed may not know it. Its members do.
+        let is_confirmed = |leader: &Standing| {
+            let shown = self.peers.iter().filter_map(|peer| peer.standing.as_ref());
+            let agreeing =
+                shown.filter(excludes).filter(|other| leader.relies_on.contains(&other.folder.node));
+            leader.leads && 2 * agreeing.count() > leader.relies_on.len()
+        };
         let leader =
-            self.accepted().filter(excludes).find(|other| other.leads && self.has_members()).cloned();
+            self.accepted().filter(excludes).find(|it| self.has_members() && is_confirmed(it)).cloned();
         if let Some(leader) = leader {
             let written = self.folders.join(me, &leader);
             self.check(written);

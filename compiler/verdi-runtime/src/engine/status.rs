@@ -12,6 +12,9 @@ const LOOK: Duration = Duration::from_millis(50);
 /// A node that has waited for this long says so. The others may just be starting.
 const REPORTED_AFTER: Duration = Duration::from_secs(1);
 
+/// A node that has had no leader for this long is not ready, whomever it reaches. An election takes less.
+const LEADERLESS: Duration = Duration::from_secs(2);
+
 /// The condition of a node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Status {
@@ -64,6 +67,8 @@ pub(super) struct Condition {
     waits_for: String,
     role: String,
     members: String,
+    /// Since when it has had no leader.
+    leaderless: Option<Duration>,
 }
 
 impl<P: Process, D: Disk, A> Engine<P, D, A> {
@@ -80,7 +85,10 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// Why clients should ask another node.
     pub(crate) fn unready(&self) -> Option<String> {
-        Some(self.waits_for()).filter(|reason| !reason.is_empty()).or(self.cannot_serve().map(Into::into))
+        let (condition, looked_at) = &self.reported;
+        let is_leaderless = condition.leaderless.is_some_and(|since| since + LEADERLESS < *looked_at);
+        let reason = self.cannot_serve().or(is_leaderless.then_some("it has no leader"));
+        Some(self.waits_for()).filter(|reason| !reason.is_empty()).or(reason.map(Into::into))
     }
 
     /// The members, as far as this node knows them.
@@ -115,7 +123,10 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 (None, _) => String::new(),
                 (Some("Leader"), _) => format!("{me} leads in term {term}"),
                 (_, Some(leader)) => format!("{me} follows {leader} in term {term}"),
-                _ => format!("{me} has no leader in term {term}"),
+                _ => {
+                    condition.leaderless = self.reported.0.leaderless.or(Some(now));
+                    format!("{me} has no leader in term {term}")
+                }
             };
             if self.folders.joins().is_none() {
                 condition.members = format!("the members are {}", self.relied_on().join(", "));

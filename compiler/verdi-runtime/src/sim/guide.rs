@@ -86,13 +86,12 @@ impl Operator {
     }
 }
 
-/// Whether half of the members have lost their data, as the node sees it that has the latest.
+/// Whether nodes have lost their data, and the others cannot elect a leader.
 fn has_lost_majority<P: Process>(servers: &[Server<P>]) -> bool {
-    let intact = servers.iter().filter(|server| server.spoiled.is_none()).filter_map(Server::state);
-    intact.max_by_key(|state| state.replicated_log()).is_none_or(|latest| {
-        let members = || servers.iter().filter(|server| latest.relies_on(server.me));
-        2 * members().filter(|server| server.spoiled.is_some()).count() >= members().count()
-    })
+    let leads = |server: &Server<P>| {
+        server.engine().is_some_and(|it| it.unready().is_none() && it.status(0).leads().is_some())
+    };
+    servers.iter().any(|server| server.spoiled.is_some()) && !servers.iter().any(leads)
 }
 
 fn condition<P: Process>(server: &Server<P>) -> String {

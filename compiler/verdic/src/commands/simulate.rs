@@ -7,7 +7,7 @@ use anyhow::Context;
 use clap::value_parser;
 use serde::Deserialize;
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -38,6 +38,20 @@ pub(crate) struct SimulateArgs {
 /// The most runs that one process of the program makes.
 const BATCH_MAX: u64 = 10;
 
+/// The most runs with which a failing one is shrunk.
+const SHRINK_ATTEMPTS: usize = 300;
+
+/// A failure or a command in a run: its number, and what it was.
+type Step = (usize, String);
+
+/// The first run in which something is wrong.
+struct Failure {
+    seed: u64,
+    what: String,
+    /// The steps that matter, if others could be left out.
+    steps: Option<Vec<Step>>,
+}
+
 /// What the program reports about its runs.
 #[derive(Default, Deserialize)]
 struct ProgramReport {
@@ -45,8 +59,11 @@ struct ProgramReport {
     answered: u64,
     unanswered: u64,
     failures: BTreeMap<String, u64>,
-    /// The seeds of runs in which a node stopped without a reason, and its last words.
+    /// The seeds of runs in which a node stopped without a reason or the cluster did not recover, and what happened.
     wrong: Vec<(u64, String)>,
+    /// The failures and commands of the last run, with their numbers. Programs of earlier versions do not say.
+    #[serde(default)]
+    steps: Vec<Step>,
 }
 
 /// The results of the runs of one process.
@@ -106,7 +123,10 @@ pub(crate) fn run(args: &SimulateArgs, console: &Console) -> anyhow::Result<Exit
     if console.err_is_terminal {
         console.err("\r\x1b[2K");
     }
-    Ok(report(args, console, &batches?))
+    let batches = batches?;
+    let first = batches.iter().flat_map(|batch| &batch.wrong).min();
+    let failure = first.map(|(seed, what)| work.shrink(*seed, what, scratch.path(), console)).transpose()?;
+    Ok(report(args, console, &batches, failure))
 }
 
 impl Work<'_> {
@@ -117,7 +137,7 @@ impl Work<'_> {
             if from >= self.end {
                 return;
             }
-            let batch = self.run_batch(from, self.batch.min(self.end - from));
+            let batch = self.run_batch(from, self.batch.min(self.end - from), None, &self.folder);
             if batch.as_ref().is_ok_and(|batch| batch.wrong.is_empty()) {
                 // The receiver is gone if another worker had an error.
                 if sender.send(batch).is_err() {
@@ -131,10 +151,53 @@ impl Work<'_> {
         }
     }
 
-    fn run_batch(&self, from: u64, seeds: u64) -> anyhow::Result<Batch> {
+    /// Leaves out as many steps of a run as possible while it still fails: first halves, in the end single steps.
+    fn shrink(&self, seed: u64, what: &str, scratch: &Path, console: &Console) -> anyhow::Result<Failure> {
+        let mut failure = Failure { seed, what: what.to_owned(), steps: None };
+        if self.args.emitted.program_args.iter().any(|word| word.starts_with("--only")) {
+            return Ok(failure);
+        }
+        let folder = scratch.join("shrinking");
+        let mut steps = self.run_batch(seed, 1, None, &folder)?.report.steps;
+        let (mut size, mut attempts) = (steps.len(), 0);
+        while size > 0 {
+            let mut at = 0;
+            while at < steps.len() && attempts < SHRINK_ATTEMPTS {
+                attempts += 1;
+                if console.err_is_terminal {
+                    console
+                        .err(&format!("\r\x1b[2Kseed {seed} fails with {} steps; trying fewer", steps.len()));
+                }
+                let fewer = [&steps[..at], &steps[steps.len().min(at + size)..]].concat();
+                let batch = self.run_batch(seed, 1, Some(&fewer), &folder)?;
+                if let Some((_, what)) = batch.wrong.into_iter().next() {
+                    // A step that was not possible any more has done nothing.
+                    steps = batch.report.steps;
+                    (failure.what, failure.steps) = (what, Some(steps.clone()));
+                } else {
+                    at += size;
+                }
+            }
+            size /= 2;
+        }
+        if console.err_is_terminal {
+            console.err("\r\x1b[2K");
+        }
+        Ok(failure)
+    }
+
+    /// Runs some seeds, with all their steps or `only` these, and leaves the files of those that fail in a folder.
+    fn run_batch(
+        &self,
+        from: u64,
+        seeds: u64,
+        only: Option<&[Step]>,
+        folder: &Path,
+    ) -> anyhow::Result<Batch> {
         let output = Command::new(&self.judge.program)
             .args(["simulate", "--json", "--from", &from.to_string(), "--seeds", &seeds.to_string(), "--out"])
-            .arg(&self.folder)
+            .arg(folder)
+            .args(only.map(only_flag))
             .args(self.judge.needs_events().then_some("--events"))
             .args(&self.args.emitted.program_args)
             .stdin(Stdio::null())
@@ -143,7 +206,7 @@ impl Work<'_> {
         let report: ProgramReport = serde_json::from_slice(&output.stdout).with_context(|| {
             format!("the program cannot simulate: {}", String::from_utf8_lossy(&output.stderr).trim_end())
         })?;
-        let file = |name: String| self.folder.join(name);
+        let file = |name: String| folder.join(name);
         let runs = (from..from + seeds).map(|seed| {
             Run::new(file(format!("{seed}.jsonl")), |node| file(format!("{seed}.{node}.events.jsonl")))
         });
@@ -162,7 +225,7 @@ impl Work<'_> {
 }
 
 /// Prints what all runs together show.
-fn report(args: &SimulateArgs, console: &Console, batches: &[Batch]) -> Exit {
+fn report(args: &SimulateArgs, console: &Console, batches: &[Batch], failure: Option<Failure>) -> Exit {
     let sum = |of: fn(&ProgramReport) -> u64| batches.iter().map(|batch| of(&batch.report)).sum::<u64>();
     let hours: f64 = batches.iter().map(|batch| batch.report.hours).sum();
     let mut failures: BTreeMap<&str, u64> = BTreeMap::new();
@@ -178,15 +241,20 @@ fn report(args: &SimulateArgs, console: &Console, batches: &[Batch]) -> Exit {
     }
     console.out(&text);
 
-    let mut wrong: Vec<&(u64, String)> = batches.iter().flat_map(|batch| &batch.wrong).collect();
-    wrong.sort();
     let undecided: Vec<u64> = batches.iter().flat_map(|batch| batch.undecided.iter().copied()).collect();
-    if let Some((seed, what)) = wrong.first() {
-        console.out(&format!("\nseed {seed}: {}\nagain: {}\n", what.trim_end(), command(args, *seed)));
+    if let Some(Failure { seed, what, steps }) = failure {
+        console.out(&format!("\nseed {seed}: {}\n", what.trim_end()));
+        if let Some(steps) = steps.as_ref().filter(|steps| !steps.is_empty()) {
+            console.out(&format!(
+                "it happens with only these steps:\n{}",
+                steps.iter().map(|(_, step)| format!("  {step}\n")).collect::<String>()
+            ));
+        }
+        console.out(&format!("again: {}\n", command(args, seed, steps.as_deref())));
         Exit::Failed
     } else if let Some(seed) = undecided.first() {
         let runs = undecided.len();
-        console.out(&format!("{runs} runs could not be decided\nagain: {}\n", command(args, *seed)));
+        console.out(&format!("{runs} runs could not be decided\nagain: {}\n", command(args, *seed, None)));
         Exit::Inconclusive
     } else {
         let explained = if args.emitted.has_traces() { ", the model explains every event" } else { "" };
@@ -198,8 +266,15 @@ fn report(args: &SimulateArgs, console: &Console, batches: &[Batch]) -> Exit {
 }
 
 /// The command that repeats the run of a seed.
-fn command(args: &SimulateArgs, seed: u64) -> String {
-    let words: String = args.emitted.program_args.iter().map(|word| format!(" '{word}'")).collect();
+fn command(args: &SimulateArgs, seed: u64, only: Option<&[Step]>) -> String {
+    let words = args.emitted.program_args.iter().cloned().chain(only.map(only_flag));
+    let words: String = words.map(|word| format!(" '{word}'")).collect();
     let program_args = if words.is_empty() { words } else { format!(" --{words}") };
     format!("verdic simulate {} --from {seed} --seeds 1 --out DIR{program_args}", args.emitted)
+}
+
+/// The argument with which the program takes only some steps of a run.
+fn only_flag(steps: &[Step]) -> String {
+    let numbers: Vec<String> = steps.iter().map(|(number, _)| number.to_string()).collect();
+    format!("--only={}", if numbers.is_empty() { "none".to_owned() } else { numbers.join(",") })
 }

@@ -94,6 +94,23 @@ impl Store {
         }
     }
 
+    /// Repeats a command until it succeeds, or the time is up.
+    fn eventually(&self, args: &[&str]) -> String {
+        self.succeeds(&[args, &["--timeout", "60"]].concat())
+    }
+
+    fn data(&self, node: usize) -> PathBuf {
+        self.folder.path().join(format!("data/replica-{node}"))
+    }
+
+    /// Kills all nodes, and starts a new cluster with a backup.
+    fn restore(&mut self, backup: &str) {
+        (0..3).for_each(|node| self.kill(node));
+        std::fs::remove_dir_all(self.folder.path().join("data")).unwrap();
+        self.succeeds(&["restore", backup]);
+        (0..3).for_each(|node| self.serve(node));
+    }
+
     fn client(&self) -> Client<Member> {
         let cluster = Cluster::read::<Node>(&self.file()).unwrap();
         Client::new(&cluster, Options { patience: PATIENCE, ..Options::default() }).unwrap()
@@ -121,7 +138,7 @@ fn members_change_and_leaders_hand_over() {
     store.kill(2);
     store.succeeds(&["remove-server", "Replica[2]", "--timeout", "60"]);
     let (told, is_done) = store.run(&["add-server", "Replica[2]", "--timeout", "4"]);
-    assert!(!is_done && told.contains("after 4 s it is not true yet that Replica[2] is a member"), "{told}");
+    assert!(!is_done && told.contains("no effect") && told.contains("Replica[2] is down"), "{told}");
     store.serve(2);
     store.succeeds(&["add-server", "Replica[2]", "--timeout", "60"]);
     assert_eq!(store.succeeds(&["get", "a", "--node", "2", "--timeout", "60"]), "Found(value: \"1\")\n");
@@ -195,4 +212,80 @@ fn clients_of_a_restored_store_begin_again() {
         assert_eq!(after.call(put("c", "3")).await, Ok(Output::Stored));
         assert_eq!(after.call(Input::Get { key: "c".into() }).await, Ok(Output::Found { value: "3".into() }));
     });
+}
+
+#[test]
+fn a_removal_that_loses_the_majority_is_refused() {
+    let mut store = Store::start();
+    store.eventually(&["put", "a", "1"]);
+    store.kill(2);
+    std::fs::remove_dir_all(store.data(2)).unwrap();
+    store.serve(2);
+    store.wait("its data folder is new", 1);
+    let (told, is_done) = store.run(&["remove-server", "Replica[1]", "--timeout", "60"]);
+    assert!(!is_done && told.contains("no majority of the members would be left"), "{told}");
+    store.eventually(&["remove-server", "Replica[2]"]);
+    store.eventually(&["add-server", "Replica[2]"]);
+    assert_eq!(store.eventually(&["get", "a", "--node", "2"]), "Found(value: \"1\")\n");
+}
+
+#[test]
+fn one_node_restores_a_cluster_twice() {
+    let mut store = Store::start();
+    store.eventually(&["put", "a", "1"]);
+    store.eventually(&["get", "a", "--node", "0"]);
+    (1..3).for_each(|node| store.kill(node));
+    store.succeeds(&["backup", "copy", "--without", "1", "--without", "2"]);
+    run(async {
+        let (first, second) = (store.client(), store.client());
+        store.restore("copy");
+        assert_eq!(first.call(put("b", "1")).await, Ok(Output::Stored));
+        store.restore("copy");
+        // It gets the number that the first client had.
+        for value in ["1", "2"] {
+            assert_eq!(second.call(put("c", value)).await, Ok(Output::Stored));
+        }
+        assert_eq!(first.call(put("d", "1")).await, Ok(Output::Stored));
+    });
+    for key in ["a", "d"] {
+        assert_eq!(store.eventually(&["get", key]), "Found(value: \"1\")\n");
+    }
+}
+
+#[test]
+fn a_node_stops_rather_than_drop_what_a_majority_has_lost() {
+    let mut store = Store::start();
+    store.eventually(&["transfer", "Replica[0]"]);
+    // Node 1 is put back to a copy that has its current mark, as one does that is made while it runs.
+    (1..3).for_each(|node| store.kill(node));
+    let (copy, marks) = (store.folder.path().join("copy"), store.data(1).join("folders"));
+    assert!(Command::new("cp").arg("-a").args([store.data(1), copy.clone()]).status().unwrap().success());
+    store.serve(1);
+    for value in ["1", "2", "3"] {
+        store.eventually(&["put", "a", value]);
+    }
+    (0..2).for_each(|node| store.kill(node));
+    std::fs::copy(marks, copy.join("folders")).unwrap();
+    std::fs::remove_dir_all(store.data(1)).unwrap();
+    std::fs::rename(copy, store.data(1)).unwrap();
+    (1..3).for_each(|node| store.serve(node));
+    assert_eq!(store.eventually(&["get", "a"]), "Missing\n");
+    for _ in 0..2 {
+        store.serve(0);
+        let (since, node) = (Instant::now(), store.nodes[0].as_mut().unwrap());
+        while node.try_wait().unwrap().is_none() {
+            assert!(since.elapsed() < PATIENCE, "the node goes on");
+            std::thread::sleep(Duration::from_millis(50));
+        }
+        assert_eq!(node.wait().unwrap().code(), Some(3));
+    }
+}
+
+#[test]
+fn the_simulated_operator_does_no_harm() {
+    let store = Store { folder: TempDir::new().unwrap(), nodes: [None, None, None] };
+    let report = store.succeeds(&["simulate", "--seeds", "20"]);
+    for command in ["lost-disk", "members", "upgrade", "wrong-program", "old-copy", "restore"] {
+        assert!(report.contains(command), "{report}");
+    }
 }
