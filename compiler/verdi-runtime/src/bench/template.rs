@@ -7,6 +7,9 @@ use serde_json::{Map, Value};
 /// Inputs are drawn in advance. If their values have more letters than this in total, no more are drawn.
 const LETTERS: u64 = 64 << 20;
 
+/// The most inputs that are drawn besides those with `$next`, while these go through the keys.
+const BESIDES: u128 = 10_000_000;
+
 /// An input with variables, written as on the command line (`put $key $value:128`) or in JSON. It may have a weight, by which it is
 /// drawn more often than others: `9*get $key`.
 ///
@@ -38,6 +41,10 @@ impl Template {
         let template = Self { text: text.to_owned(), weight, value };
         // The template is an input if a value drawn from it is one.
         template.fill::<S::Command>(&mut Draw::new(1))?;
+        ensure!(
+            template.takes_next() || !input.contains("$next"),
+            "`$next` must be a whole value, but in `{input}` it is part of one"
+        );
         Ok(template)
     }
 
@@ -63,6 +70,12 @@ impl Template {
             !template.text.contains(':') && command.is_ok_and(|command| S::is_numbered(&command))
         };
         templates.filter(|template| !is_blind(template)).collect()
+    }
+
+    /// Whether it has the variable `$next`.
+    fn takes_next(&self) -> bool {
+        let mut draw = Draw::new(1);
+        draw.fill(&self.value).is_ok() && draw.next > 0
     }
 
     fn fill<T: Wire>(&self, draw: &mut Draw) -> Result<T> {
@@ -95,21 +108,27 @@ fn words<S: Service>(input: &str) -> Result<Value> {
 /// drawn for each key instead. The same arguments always draw the same values, whether they are read as inputs or as commands.
 ///
 /// # Errors
-/// If a template does not fit the type, or there is none.
+/// If a template does not fit the type, or there is none, or those with `$next` are too rare.
 pub(crate) fn draw<T: Wire>(templates: &[Template], keys: u64, count: usize) -> Result<Vec<(usize, T)>> {
     let mut draw = Draw::new(keys);
-    let weights = templates.iter().map(|template| template.weight).sum::<u32>();
+    let weight = |template: &Template| u64::from(template.weight);
+    let weights: u64 = templates.iter().map(weight).sum();
     ensure!(weights > 0, "no input has a weight above 0");
-    let in_turn = templates.iter().any(|template| template.text.contains("$next"));
+    let turns: u64 = templates.iter().filter(|template| template.takes_next()).map(weight).sum();
+    let in_turn = turns > 0;
+    ensure!(
+        !in_turn || u128::from(draw.keys) * u128::from(weights - turns) <= BESIDES * u128::from(turns),
+        "inputs with `$next` are too rare to reach all keys: give them more weight, or use fewer keys"
+    );
     let mut inputs = Vec::new();
     while if in_turn { draw.next < draw.keys } else { inputs.len() < count && draw.letters < LETTERS } {
-        let mut at = draw.random.below(weights.into()) as u32;
+        let mut at = draw.random.below(weights);
         for (kind, template) in templates.iter().enumerate() {
-            if at < template.weight {
+            if at < weight(template) {
                 inputs.push((kind, template.fill(&mut draw)?));
                 break;
             }
-            at -= template.weight;
+            at -= weight(template);
         }
     }
     Ok(inputs)
@@ -151,6 +170,7 @@ impl Draw {
                 key((self.next - 1) % self.keys)
             }
             "$value" => {
+                ensure!(size <= 1 << 30, "`{text}` is longer than a gigabyte");
                 self.letters += size;
                 (0..size).map(|_| (b'a' + self.random.below(26) as u8) as char).collect::<String>().into()
             }
@@ -168,6 +188,19 @@ fn key(number: u64) -> Value {
 mod tests {
     use super::*;
     use crate::Text;
+
+    #[test]
+    fn drawing_ends_whatever_has_next() {
+        let drawn = |all: &[(u32, &str)]| {
+            let template =
+                |&(weight, text): &(u32, &str)| Template { value: text.into(), text: text.into(), weight };
+            draw::<Text>(&all.iter().map(template).collect::<Vec<_>>(), 5, 20).ok().map(|all| all.len())
+        };
+        assert_eq!(drawn(&[(1, "$next")]), Some(5));
+        assert_eq!(drawn(&[(1, "f$next")]), Some(20));
+        assert_eq!(drawn(&[(0, "$next"), (1, "$key")]), Some(20));
+        assert_eq!(drawn(&[(1, "$next"), (u32::MAX, "$key")]), None);
+    }
 
     #[test]
     fn long_values_are_few() {
