@@ -10,7 +10,7 @@ use crate::session::{Session, stdlib};
 use smol_str::SmolStr;
 use verdi_diagnostics::Diagnostic;
 use verdi_emit::Source;
-pub use verdi_emit::{Earlier, Package, Runtime, crate_name};
+pub use verdi_emit::{Earlier, Layout, Package, Runtime, crate_name};
 pub use verdi_hir::hir::Check;
 use verdi_hir::{hir, lower};
 
@@ -23,6 +23,8 @@ pub struct PackageOptions<'a> {
     pub runtime: Runtime,
     /// The crate that it takes over from.
     pub earlier: Option<Earlier>,
+    /// What formats its files of Rust.
+    pub layout: Layout,
 }
 
 /// The crate for the system of a check.
@@ -36,7 +38,15 @@ pub fn emit(
 ) -> Result<Package, Vec<Diagnostic>> {
     let applied = applied(session, &check.subject, &check.subject_text)?;
     let earlier = options.earlier.as_ref();
-    Package::new(&session.program, &applied, &source(session), options.name, &options.runtime, earlier)
+    Package::new(
+        &session.program,
+        &applied,
+        &source(session),
+        options.name,
+        &options.runtime,
+        earlier,
+        options.layout,
+    )
 }
 
 /// Only the modules for a system, without the rest of the crate: names of files and their text. They can take over from those of an
@@ -50,8 +60,14 @@ pub fn modules(
     text: &SmolStr,
     earlier: Option<&Earlier>,
 ) -> Result<Vec<(String, String)>, Vec<Diagnostic>> {
-    verdi_emit::modules(&session.program, &applied(session, subject, text)?, &source(session), earlier)
-        .map(|modules| modules.files)
+    verdi_emit::modules(
+        &session.program,
+        &applied(session, subject, text)?,
+        &source(session),
+        earlier,
+        |text| text,
+    )
+    .map(|modules| modules.files)
 }
 
 /// Whether two subjects are the same system with the same arguments.

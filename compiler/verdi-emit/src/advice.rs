@@ -1,5 +1,6 @@
 use crate::Emitter;
 use verdi_core::Value;
+use verdi_hir::hir::SystemId;
 
 /// Parameters of the library's `raft` with values that suit checks, but no deployed system.
 const UNSUITABLE: [(&str, Value, &str); 2] = [
@@ -15,8 +16,15 @@ const UNSUITABLE: [(&str, Value, &str); 2] = [
     ),
 ];
 
+/// Transformers of the library that assume that no node ever stops: what a restart does to them, and the one to use instead.
+const FORGETFUL: [(&str, &str, &str); 3] = [
+    ("reliable", "messages are then lost, or dropped as duplicates", "reliable_durable"),
+    ("seq_num", "messages are then dropped as duplicates, or delivered twice", "reliable_durable"),
+    ("primary_backup", "the state of the machine is then lost", "primary_backup_durable"),
+];
+
 impl Emitter<'_> {
-    /// What an operator should know about the parameters of a system with members.
+    /// What an operator should know about the transformers of a system, and their parameters.
     pub(crate) fn advice(&self) -> Vec<String> {
         let has = |name: &str, value: &Value| {
             (0..self.system.params.len() as u32).any(|at| {
@@ -25,6 +33,12 @@ impl Emitter<'_> {
             })
         };
         let unsuitable = UNSUITABLE.iter().filter(|(name, value, _)| has(name, value));
-        unsuitable.map(|(_, _, advice)| (*advice).to_owned()).collect()
+        let subject = |system: &SystemId| Some(self.program.systems[*system].transformed?.1);
+        let layers = std::iter::successors(Some(self.applied.system), subject);
+        let used: Vec<&str> = layers.filter_map(|layer| Some(self.library_transformer(layer)?.0)).collect();
+        let forgetful = FORGETFUL.iter().filter(|(name, ..)| used.contains(name)).map(|(name, harm, other)| {
+            format!("`{name}` does not survive the restart of a node, even a clean one: {harm}. Write `{other}`")
+        });
+        forgetful.chain(unsuitable.map(|(_, _, advice)| (*advice).to_owned())).collect()
     }
 }

@@ -21,6 +21,7 @@ use rust_expr::{Ownership, Precedence, RustExpr};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use uses::{ReadSet, VariableUses};
+use verdi_diagnostics::Span;
 use verdi_hir::hir::{Code, Expr, ExprKind, Kind, LocalId, PlaceRoot};
 
 /// The declaration that contains the code.
@@ -68,6 +69,8 @@ pub(crate) struct Body<'e, 'a> {
     borrowed_by_patterns: Vec<LocalId>,
     /// A variable or field that the next statement assigns. The current one can move its value out.
     overwritten: Option<PlaceRoot>,
+    /// The current expression or statement.
+    span: Span,
     /// Whether any emitted expression can fault.
     pub(crate) faults: bool,
     /// Parameters that some code clones because it needs to own them.
@@ -100,6 +103,7 @@ impl<'e, 'a> Body<'e, 'a> {
             return_depth: None,
             borrowed_by_patterns: Vec::new(),
             overwritten: None,
+            span: code.body.span,
             faults: false,
             cloned_params: BTreeSet::new(),
         }
@@ -142,6 +146,19 @@ impl<'e, 'a> Body<'e, 'a> {
     fn fault(&mut self, result: String) -> RustExpr {
         self.faults = true;
         RustExpr::atom(format!("{result}?"))
+    }
+
+    /// A call of the runtime that returns from the function if it faults. `callee` may begin with a receiver.
+    fn checked(&mut self, callee: &str, args: &str) -> RustExpr {
+        self.fault(format!("{callee}({}{args})", crate::lines::mark(self.span)))
+    }
+
+    /// Emits the code at a span.
+    fn at<T>(&mut self, span: Span, emit: impl FnOnce(&mut Self) -> T) -> T {
+        let outer = std::mem::replace(&mut self.span, span);
+        let emitted = emit(self);
+        self.span = outer;
+        emitted
     }
 
     /// The code of a function, handler or proc.

@@ -3,7 +3,7 @@
 use crate::Emitter;
 use crate::body::{Body, ReturnForm, Site};
 use crate::names::{NameScope, snake};
-use crate::package::{ALLOWED_IN_CODE, imported};
+use crate::package::imported;
 use std::collections::BTreeMap;
 use verdi_hir::hir::FnId;
 
@@ -122,7 +122,7 @@ impl Emitter<'_> {
             return None;
         }
         let doc = "The functions that the handlers use.";
-        Some(self.module(&self.names.functions, doc, ALLOWED_IN_CODE, &text))
+        Some(self.code_module(&self.names.functions.clone(), doc, &text))
     }
 
     /// The text of all functions of the source.

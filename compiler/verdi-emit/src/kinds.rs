@@ -5,7 +5,6 @@ use crate::body::{Body, ReturnForm, Site};
 use crate::data::renamed;
 use crate::forms::Form;
 use crate::names::{NameScope, bare, snake};
-use crate::package::ALLOWED_IN_CODE;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use verdi_core::Durability;
@@ -119,7 +118,7 @@ impl<'a> Emitter<'a> {
             true => format!("The node `{}`.", kind.name),
             false => format!("The {nodes} nodes `{}`.", kind.name),
         };
-        self.module(&self.names.kinds[&id].module, &doc, ALLOWED_IN_CODE, &text)
+        self.code_module(&self.names.kinds[&id].module.clone(), &doc, &text)
     }
 
     fn state(&mut self, kind: &'a Kind, name: &str) -> String {

@@ -11,7 +11,9 @@ mod external;
 mod forms;
 mod functions;
 mod ghosts;
+mod handlers;
 mod kinds;
+mod lines;
 mod literal;
 mod names;
 mod package;
@@ -42,6 +44,9 @@ use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_hir::hir::{self, Ty, TyParamId};
 use verdi_hir::lower::LoweredSystem;
 
+/// Gives a file of Rust its final layout, as `rustfmt` does. The crate has a table of its own lines, so these must not move afterwards.
+pub type Layout = fn(String) -> String;
+
 /// The modules for a system.
 #[derive(Clone, Debug)]
 pub struct Modules {
@@ -64,6 +69,7 @@ pub fn modules(
     applied: &LoweredSystem,
     source: &Source<'_>,
     earlier: Option<&Earlier>,
+    layout: Layout,
 ) -> Result<Modules, Vec<Diagnostic>> {
     let kinds: Vec<hir::Kind> =
         program.systems[applied.system].members.kinds.values().map(ghosts::without_ghosts).collect();
@@ -75,7 +81,7 @@ pub fn modules(
     if let Some(earlier) = earlier {
         emitter.take_over(earlier).map_err(|reason| vec![emitter.irreplaceable(&reason)])?;
     }
-    let modules = emitter.modules(&kinds);
+    let modules = emitter.modules(&kinds, layout);
     if emitter.errors.is_empty() { Ok(modules) } else { Err(emitter.errors) }
 }
 
@@ -94,10 +100,12 @@ struct Emitter<'a> {
     reserved: NameScope,
     /// The `extern` machine, if there is one.
     machine: Option<ExternMachine>,
-    /// The earlier program, if there is one with the same types.
+    /// The earlier program, if there is one whose nodes differ only in how the machine handles inputs.
     upgrade: Option<Upgrade>,
-    /// The earlier program, if there is one with other types.
+    /// The earlier program, if there is one with other types, or other handlers around the machine.
     succession: Option<Succession>,
+    /// The code from the source before it is formatted, by module.
+    marked: FxHashMap<String, String>,
     errors: Vec<Diagnostic>,
 }
 
@@ -130,6 +138,7 @@ impl<'a> Emitter<'a> {
             machine,
             upgrade: None,
             succession: None,
+            marked: FxHashMap::default(),
             errors: Vec::new(),
         };
         let mut constants = NameScope::default();
@@ -145,14 +154,18 @@ impl<'a> Emitter<'a> {
 
     /// Prepares to take over from an earlier crate.
     fn take_over(&mut self, earlier: &Earlier) -> Result<(), String> {
-        if earlier.has_protocol(&self.protocol()) {
-            self.upgrade = Some(Upgrade::new(earlier)?);
-        } else if self.machine.is_some() {
-            return Err("its types differ from those of this system, and its machine is `extern`".to_owned());
+        let difference = if !earlier.has_protocol(&self.protocol()) {
+            "its types differ from those of this system"
+        } else if !self.has_handlers_of(earlier) {
+            "the code or the parameters of its transformer differ, so that this program would replay its data folders differently"
         } else {
-            let succession = Succession::new(self.program, self.applied.system, &mut self.names, earlier);
-            self.succession = Some(succession?);
+            self.upgrade = Some(Upgrade::new(earlier)?);
+            return Ok(());
+        };
+        if self.machine.is_some() {
+            return Err(format!("{difference}, and its machine is `extern`"));
         }
+        self.succession = Some(Succession::new(self.program, self.applied.system, &mut self.names, earlier)?);
         Ok(())
     }
 
@@ -163,7 +176,7 @@ impl<'a> Emitter<'a> {
         Diagnostic::error(codes::V0762, self.program.systems[machine].span, message)
     }
 
-    fn modules(&mut self, kinds: &'a [hir::Kind]) -> Modules {
+    fn modules(&mut self, kinds: &'a [hir::Kind], layout: Layout) -> Modules {
         let kinds: Vec<(String, String)> = kinds
             .iter()
             .zip(self.system.members.kinds.keys())
@@ -194,7 +207,9 @@ impl<'a> Emitter<'a> {
             test = Some(machine.test);
             modules.extend([machine.module, machine.own]);
         }
-        let lib = self.lib_module(&modules);
+        let mut modules: Vec<_> = modules.into_iter().map(|(name, text)| (name, layout(text))).collect();
+        modules.push((self.names.lines.clone(), layout(self.lines_module(&modules))));
+        let lib = layout(self.lib_module(&modules));
         let own = own.map(|own| names::file_name(&own));
         modules.insert(0, ("lib".to_owned(), lib));
         let files = modules.into_iter().map(|(name, text)| (names::file_name(&name), text)).collect();

@@ -129,6 +129,8 @@ pub(crate) struct Names {
     pub(crate) generics: FxHashMap<TyParamId, String>,
     /// The module of functions.
     pub(crate) functions: String,
+    /// The module with the table of lines.
+    pub(crate) lines: String,
     pub(crate) types: NameScope,
     pub(crate) modules: NameScope,
 }
@@ -154,6 +156,7 @@ impl Names {
             params: Vec::new(),
             generics: generics(program),
             functions: modules.unique("functions".to_owned()),
+            lines: modules.unique("source_lines".to_owned()),
             types,
             modules,
         }

@@ -1,6 +1,6 @@
 //! Emits whole crates, and formats their modules.
 
-use crate::{Earlier, Emitter, Source, modules};
+use crate::{Earlier, Emitter, Layout, Source, modules};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use rustc_hash::FxHashSet;
 use std::collections::BTreeMap;
@@ -44,8 +44,9 @@ impl Package {
         name: &str,
         runtime: &Runtime,
         earlier: Option<&Earlier>,
+        layout: Layout,
     ) -> Result<Self, Vec<Diagnostic>> {
-        let modules = modules(program, applied, source, earlier)?;
+        let modules = modules(program, applied, source, earlier, layout)?;
         let system = &applied.core.name;
         let library = name.replace('-', "_");
         let path = if let Runtime::Path(path) = runtime { path } else { "runtime" };
@@ -61,12 +62,12 @@ impl Package {
             ("Cargo.toml".to_owned(), manifest),
             ("README.md".to_owned(), readme),
             (".gitignore".to_owned(), "/target\n/data\n".to_owned()),
-            ("src/main.rs".to_owned(), format(&main)),
+            ("src/main.rs".to_owned(), layout(format(&main))),
         ];
         files.extend(modules.files.into_iter().map(|(name, text)| (format!("src/{name}"), text)));
         let mut own = Vec::new();
         if let (Some(name), Some(test)) = (modules.own, modules.test) {
-            files.push((format!("tests/{name}"), test.replace("{library}", &library)));
+            files.push((format!("tests/{name}"), layout(test.replace("{library}", &library))));
             // The user's code may need further dependencies, so the manifest belongs to the user as well.
             own = vec!["Cargo.toml".to_owned(), format!("src/{name}")];
         }
@@ -150,6 +151,12 @@ impl Emitter<'_> {
         }
         text.push_str("\npub use system::{Member, Node};\npub use types::{Input, Message, Output};\n");
         format(&text)
+    }
+
+    /// A module with code from the source.
+    pub(crate) fn code_module(&mut self, own: &str, doc: &str, text: &str) -> String {
+        self.marked.insert(own.to_owned(), text.to_owned());
+        self.module(own, doc, ALLOWED_IN_CODE, text)
     }
 
     /// A module with its documentation, allowed lints and imports.

@@ -1,4 +1,4 @@
-//! Programs that take over from an earlier one whose types differ.
+//! Programs that take over from an earlier one whose types differ, or whose handlers around the machine do.
 //!
 //! The new crate contains the modules of the earlier one. It translates messages, inputs and outputs between the two, and the state of
 //! nodes. The state of the machine that the nodes replicate stays that of the earlier program until the first input that was taken when all
@@ -218,7 +218,8 @@ impl Emitter<'_> {
             ("unions", &unions),
             ("translations", &translator.text),
         ];
-        let about = "//! How this program takes over from the one before it, whose types differ.";
+        let about =
+            "//! How this program takes over from the one before it, whose data it cannot use as it is.";
         let own_module = format(&format!("{about}\n{ALLOWED_IN_CODE}\n{}", fill(TEXT, &values)));
         let all: String =
             earlier.modules().map(|(name, text)| format!("pub mod {name} {{\n{text}\n}}\n\n")).collect();

@@ -14,8 +14,8 @@ impl Emitter<'_> {
         let mut text = parameters.clone();
         text.push_str(&self.identity());
         text.push_str(&self.timer_type());
-        let log = self.replicated_log();
-        text.push_str(&self.member(&parameters, &log));
+        let methods = self.replicated_log() + &self.source_of();
+        text.push_str(&self.member(&parameters, &methods));
         self.module(
             "system",
             "The parameters, nodes and timers of the system, and the interface to `verdi-runtime`.",
@@ -24,7 +24,7 @@ impl Emitter<'_> {
         )
     }
 
-    fn parameters(&mut self) -> String {
+    pub(crate) fn parameters(&mut self) -> String {
         let mut text = String::new();
         for at in 0..self.system.params.len() as u32 {
             let (param, value) = self.param(at);
@@ -153,10 +153,11 @@ impl Emitter<'_> {
             .values()
             .any(|kind| kind.fields.values().any(|field| field.durability == Durability::Durable));
         format!(
-            "/// A node of any kind.\n#[allow(clippy::large_enum_variant, reason = \"there are few nodes, and they are not moved\")]\n#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]\npub enum Member {{ {variants} }}\n\n/// The effects of a handler.\npub type Effects = verdi_runtime::Effects<Member>;\n\nimpl verdi_runtime::Process for Member {{\ntype Node = Node;\ntype Message = Message;\ntype Input = Input;\ntype Output = Output;\ntype Timer = Timer;\n\nconst SYSTEM: &'static str = {:?};\nconst PROTOCOL: u64 = {};\nconst LOGIC: &'static [u64] = {};\n{}const DURABLE: bool = {has_durable};\n\nfn new(node: Node) -> Result<Self, Fault> {{ {makes} }}\n\nfn timers(&self) -> &'static [Timer] {{ match self {{ {} }} }}\n\nfn start(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn input(&mut self, input: Input, caller: Caller, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn message(&mut self, message: Message, source: Node, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn timeout(&mut self, timer: Timer, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn reboot(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn crash(&mut self) -> Result<(), Fault> {{ match self {{ {} }} }}\n\nfn take_changed(&mut self) -> bool {{ match self {{ {} }} }}\n{}}}\n",
+            "/// A node of any kind.\n#[allow(clippy::large_enum_variant, reason = \"there are few nodes, and they are not moved\")]\n#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]\npub enum Member {{ {variants} }}\n\n/// The effects of a handler.\npub type Effects = verdi_runtime::Effects<Member>;\n\nimpl verdi_runtime::Process for Member {{\ntype Node = Node;\ntype Message = Message;\ntype Input = Input;\ntype Output = Output;\ntype Timer = Timer;\n\nconst SYSTEM: &'static str = {:?};\nconst PROTOCOL: u64 = {};\nconst LOGIC: &'static [u64] = {};\n{}{}const DURABLE: bool = {has_durable};\n\nfn new(node: Node) -> Result<Self, Fault> {{ {makes} }}\n\nfn timers(&self) -> &'static [Timer] {{ match self {{ {} }} }}\n\nfn start(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn input(&mut self, input: Input, caller: Caller, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn message(&mut self, message: Message, source: Node, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn timeout(&mut self, timer: Timer, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn reboot(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn crash(&mut self) -> Result<(), Fault> {{ match self {{ {} }} }}\n\nfn take_changed(&mut self) -> bool {{ match self {{ {} }} }}\n{}}}\n",
             self.applied.core.name,
             self.protocol(),
             self.logic(parameters),
+            self.handlers().map(|number| format!("const HANDLERS: u64 = {number:#x};\n")).unwrap_or_default(),
             match self.succession {
                 Some(_) => {
                     "const BEFORE: Option<verdi_runtime::succession::Translation> = Some(verdi_runtime::succession::Translation::of::<Self>());\n"
@@ -275,9 +276,7 @@ impl Emitter<'_> {
             std::iter::once(data.name.to_string()).chain(ctors)
         });
         let text: String = core.nodes.values().map(|node| node.name.to_string()).chain(types).collect();
-        let number = text.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
-            (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-        });
+        let number = crate::upgrade::hash(&text);
         match (&self.machine, &self.succession) {
             (Some(machine), _) => format!("{number:#x} ^ {}", machine.version()),
             (None, Some(succession)) => format!("{number:#x} ^ {}", succession.protocol()),

@@ -1,4 +1,4 @@
-//! Programs that take over from an earlier one with the same types.
+//! Programs that take over from an earlier one with the same types, and the same handlers around the machine.
 //!
 //! Replicas agree only if all of them apply an input in the same way. So a new program also contains the functions of the earlier one. It
 //! applies each input as the program did that took it, which the caller of the input says. When all nodes run the new program, they
@@ -6,6 +6,8 @@
 
 use crate::Emitter;
 use crate::functions::Signature;
+use crate::handlers::Handlers;
+use crate::names::Names;
 use crate::package::{ALLOWED_IN_CODE, format, has_word, tokens};
 use crate::succession::Succession;
 use proc_macro2::{Delimiter, TokenTree};
@@ -121,6 +123,27 @@ impl Upgrade {
 }
 
 impl Emitter<'_> {
+    /// Whether nodes handle events as those of an earlier crate do, apart from the machine. If that has no fingerprint of its handlers, the
+    /// parameters that both have decide.
+    pub(crate) fn has_handlers_of(&self, earlier: &Earlier) -> bool {
+        if let Some(known) = constant_in(earlier.system(), "HANDLERS") {
+            return self.handlers().is_some_and(|own| known == format!("{own:#x}"));
+        }
+        // Emitting a value names its types, and the order of that must not depend on the earlier crate.
+        let mut other = Emitter::new(
+            self.program,
+            self.applied,
+            self.source,
+            Names::new(self.program, self.system),
+            None,
+        );
+        let (now, before) = (items(&format(&other.parameters())), items(earlier.system()));
+        Handlers::of(self.program, self.system).params.iter().all(|at| {
+            let name = &other.names.params[*at as usize];
+            before.get(name).is_none_or(|before| now.get(name) == Some(before))
+        })
+    }
+
     /// Whether a function is the one that applies inputs as the program that took them.
     pub(crate) fn is_upgraded(&self, def: &FnDef, name: &str) -> bool {
         self.upgrade.is_some() && name == APPLY && matches!(def.machine_op, Some((MachineOp::Apply, _)))
@@ -155,7 +178,9 @@ impl Emitter<'_> {
     pub(crate) fn before_module(&self) -> Option<String> {
         let upgrade = self.upgrade.as_ref()?;
         let doc = "//! How the program that this one takes over from applied inputs.";
-        Some(format(&format!("{doc}\n{}", upgrade.module)))
+        // The earlier functions call the code of an `extern` machine, too.
+        let machine = self.machine_place().map(|(path, _)| format!("pub use {path};")).unwrap_or_default();
+        Some(format(&format!("{doc}\n{}\n{machine}", upgrade.module)))
     }
 
     /// The fingerprints of the logic of this program and of those before it, as a list.
@@ -171,7 +196,8 @@ impl Emitter<'_> {
 
 /// The value of an associated constant in the text of a module.
 fn constant_in(text: &str, name: &str) -> Option<String> {
-    let (_, rest) = text.split_once(&format!("const {name}: "))?;
+    // A parameter may have the same name, but it is not indented.
+    let (_, rest) = text.split_once(&format!("  const {name}: "))?;
     let (_, value) = rest.split_once('=')?;
     Some(value.split(';').next()?.split_whitespace().collect::<Vec<_>>().join(" "))
 }
@@ -219,9 +245,13 @@ fn fingerprint(functions: &str, system: &str) -> Option<u64> {
         }
     }
     let text: String = used.iter().map(|name| all[name].as_str()).collect();
-    Some(text.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    }))
+    Some(hash(&text))
+}
+
+/// The FNV-1a hash of a text.
+pub(crate) fn hash(text: &str) -> u64 {
+    text.bytes()
+        .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
 }
 
 /// The functions and constants of a module by name, without comments and attributes.
@@ -261,7 +291,7 @@ fn items(text: &str) -> BTreeMap<String, String> {
 mod tests {
     use super::*;
 
-    const SYSTEM: &str = "/// A limit.\npub const MAX: i64 = 3;\npub const OTHER: i64 = 4;\nimpl P for M { const PROTOCOL: u64 = 0x1f; const LOGIC: &'static [u64] = &[0xa, 0xb]; }";
+    const SYSTEM: &str = "/// A limit.\npub const MAX: i64 = 3;\npub const OTHER: i64 = 4;\nimpl P for M {\n  const PROTOCOL: u64 = 0x1f;\n  const LOGIC: &'static [u64] = &[0xa, 0xb]; }";
 
     #[test]
     fn a_fingerprint_is_that_of_the_functions_that_apply_inputs() {

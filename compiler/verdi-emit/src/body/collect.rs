@@ -35,7 +35,7 @@ impl<'a> Body<'_, 'a> {
     pub(super) fn sum(&mut self, term: &'a Expr, clauses: &'a Clauses) -> RustExpr {
         self.accumulate(clauses, &[term], "0".to_owned(), "sum", &mut |body, sum| {
             let term = body.owned(term).text();
-            format!("{sum} = {};", body.fault(format!("add({sum}, {term})")).text())
+            format!("{sum} = {};", body.checked("add", &format!("{sum}, {term}")).text())
         })
     }
 
@@ -44,7 +44,7 @@ impl<'a> Body<'_, 'a> {
         let all = self.accumulate(clauses, &[term], "List::new()".to_owned(), "all", &mut |body, all| {
             format!("{all}.push({});", body.owned(term).text())
         });
-        self.fault(format!("{}.{method}()", all.operand(Precedence::Atom)))
+        self.checked(&format!("{}.{method}", all.operand(Precedence::Atom)), "")
     }
 
     /// `{ let mut all = start; for … { … } all }`.

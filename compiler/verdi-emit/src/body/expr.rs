@@ -22,6 +22,10 @@ fn path(module: &str, name: &str) -> String {
 
 impl<'a> Body<'_, 'a> {
     pub(super) fn expr(&mut self, e: &'a Expr) -> RustExpr {
+        self.at(e.span, |body| body.value(e))
+    }
+
+    fn value(&mut self, e: &'a Expr) -> RustExpr {
         match &e.kind {
             ExprKind::Int(value) if *value < 0 => RustExpr::unary(value.to_string()),
             ExprKind::Int(value) => RustExpr::atom(value.to_string()),

@@ -124,7 +124,7 @@ impl<'a> Body<'_, 'a> {
     /// `name(a, b)?`, with arguments by value.
     fn fallible_function(&mut self, name: &str, args: &'a [Expr]) -> RustExpr {
         let args = self.args(Value, args);
-        self.fault(format!("{name}({args})"))
+        self.checked(name, &args)
     }
 
     /// `a.name(b)`, which only reads `a`.
@@ -137,7 +137,7 @@ impl<'a> Body<'_, 'a> {
     fn fallible_method(&mut self, name: &str, passing: Passing, args: &'a [Expr]) -> RustExpr {
         let receiver = self.receiver(&args[0], &args[1..]);
         let args = self.args(passing, &args[1..]);
-        self.fault(format!("{receiver}.{name}({args})"))
+        self.checked(&format!("{receiver}.{name}"), &args)
     }
 
     fn args(&mut self, passing: Passing, args: &'a [Expr]) -> String {
@@ -164,7 +164,7 @@ impl<'a> Body<'_, 'a> {
             ));
         }
         let name = if symbol == ".." { "int_range" } else { "int_range_inclusive" };
-        self.fault(format!("{name}({}, {})", a.text(), b.text()))
+        self.checked(name, &format!("{}, {}", a.text(), b.text()))
     }
 
     /// Whether a range certainly has no more ints than a collection may have: its bounds are small constants, or it covers the positions
@@ -209,7 +209,7 @@ impl<'a> Body<'_, 'a> {
             }
         }
         let (list, at) = (self.receiver(list, std::slice::from_ref(at)), self.owned(at).text());
-        self.fault(format!("{list}.at({at})")).with_ownership(Ownership::Reference)
+        self.checked(&format!("{list}.at"), &at).with_ownership(Ownership::Reference)
     }
 
     /// `xs.push(x)` as a value.

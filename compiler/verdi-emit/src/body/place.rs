@@ -59,8 +59,8 @@ impl<'a> Body<'_, 'a> {
                     format!("{lead}{target}.{name} = {value};\n")
                 }
                 PlaceStepKind::ListIndex(_) => {
-                    body.faults = true;
-                    format!("{lead}*{target}.at_mut({})? = {value};\n", operands[operands.len() - 2])
+                    let element = body.checked(&format!("{target}.at_mut"), &operands[operands.len() - 2]);
+                    format!("{lead}*{} = {value};\n", element.text())
                 }
                 PlaceStepKind::MapKey(_) => {
                     format!("{lead}{target}.insert({}, {value});\n", operands[operands.len() - 2])
@@ -182,8 +182,8 @@ impl<'a> Body<'_, 'a> {
                     target.push_str(&self.label(*ctor, *field));
                 }
                 PlaceStepKind::ListIndex(_) | PlaceStepKind::MapKey(_) => {
-                    self.faults = true;
-                    target.push_str(&format!(".at_mut({})?", indices.next().map_or("", String::as_str)));
+                    let index = indices.next().map_or("", String::as_str);
+                    target = self.checked(&format!("{target}.at_mut"), index).text();
                 }
             }
         }

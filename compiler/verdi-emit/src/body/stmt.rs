@@ -14,7 +14,7 @@ impl<'a> Body<'_, 'a> {
         let mut text = String::new();
         for (at, stmt) in stmts.iter().enumerate() {
             self.overwritten = self.overwritten_by(stmt, stmts.get(at + 1));
-            text.push_str(&self.stmt(stmt));
+            text.push_str(&self.at(stmt.span, |body| body.stmt(stmt)));
         }
         text
     }
@@ -79,7 +79,7 @@ impl<'a> Body<'_, 'a> {
             }
             StmtKind::Assert(test, reason) => {
                 let test = self.owned(test).text();
-                let check = self.fault(format!("check({test}, {reason:?})"));
+                let check = self.checked("check", &format!("{test}, {reason:?}"));
                 format!("{};\n", check.text())
             }
             StmtKind::Return(Some(value)) => {

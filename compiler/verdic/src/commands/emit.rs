@@ -59,10 +59,17 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         path => Runtime::Path(absolute(path)?),
     };
     let earlier = args.upgrade_from.as_deref().map(earlier).transpose()?;
-    let package = emit(&session, check, &PackageOptions { name: &name, runtime, earlier });
+    let layout = |text: String| rustfmt(&text).unwrap_or(text);
+    let formatted = |(path, text): (String, String)| match path.ends_with(".rs") {
+        true => (path, layout(text)),
+        false => (path, text),
+    };
+    let package = emit(&session, check, &PackageOptions { name: &name, runtime, earlier, layout });
     let package = match package {
-        Ok(package) => tests(&session, check, &name, args)?
-            .map(|tests| Package { files: [package.files, tests].concat(), ..package }),
+        Ok(package) => tests(&session, check, &name, args)?.map(|tests| Package {
+            files: package.files.into_iter().chain(tests.into_iter().map(formatted)).collect(),
+            ..package
+        }),
         Err(diagnostics) => Err(diagnostics),
     };
     let package = match package {
@@ -74,12 +81,6 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     };
     let is_kept = |path: &String| package.own.contains(path) && args.out.join(path).exists();
     let (kept, written): (Files, Files) = package.files.into_iter().partition(|(path, _)| is_kept(path));
-    let formatted = |(path, text): (String, String)| {
-        let is_generated = path.ends_with(".rs") && !path.starts_with("runtime/");
-        let formatted = if is_generated { rustfmt(&text) } else { None };
-        (path, formatted.unwrap_or(text))
-    };
-    let written: Files = written.into_iter().map(formatted).collect();
     // The record comes first, so that an `emit` that was interrupted can be repeated.
     write(&args.out.join(record::NAME), &record::updated(&args.out, &written, &package.own)?)?;
     for (path, text) in &written {

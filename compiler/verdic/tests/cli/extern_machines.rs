@@ -103,7 +103,7 @@ fn code_of_the_user_replaces_the_model() {
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("was not compared"), "{}", ended.out);
 
-    let wrong = own.replace("self.people.remove(&seat)", "self.people.get(&seat).cloned()");
+    let wrong = own.replace("self.people.remove(&seat);", "");
     assert_ne!(own, wrong);
     folder.file("booking/src/seats.rs", wrong);
     let (passed, told) = cargo(&folder, &["test", "--test", "seats"]);

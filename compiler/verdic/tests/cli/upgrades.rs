@@ -23,9 +23,13 @@ fn counter(step: &str, more: &str) -> String {
 }
 
 fn emit(folder: &Folder, program: &str, to: &str, from: Option<&str>) -> crate::Ended {
+    emit_as(folder, program, "raft(Counter)", to, from)
+}
+
+fn emit_as(folder: &Folder, program: &str, system: &str, to: &str, from: Option<&str>) -> crate::Ended {
     let file = folder.file("counter.verdi", program);
     let (out, from) = (folder.path(to), from.map(|from| folder.path(from)));
-    let mut args = vec!["emit", &file, "--system", "raft(Counter)", "--out", &out];
+    let mut args = vec!["emit", &file, "--system", system, "--out", &out];
     args.extend(from.iter().flat_map(|from| ["--upgrade-from", from]));
     args.extend(["--runtime", "compiler/verdi-runtime"]);
     verdic(&args)
@@ -107,6 +111,57 @@ fn a_program_without_a_place_for_the_data_cannot_take_over() {
     }
     let ended = emit(&folder, &counter("1", ""), "two", Some("nowhere"));
     assert!(ended.code == 2 && ended.err.contains("is no crate that `verdic emit` wrote"), "{}", ended.err);
+}
+
+#[test]
+fn other_parameters_of_raft_leave_old_folders_to_the_earlier_program() {
+    let (folder, program) = (Folder::new(), counter("1", ""));
+    let is_succession = |program: &str, system: &str| {
+        let ended = emit_as(&folder, program, system, "two", Some("one"));
+        assert_eq!(ended.code, 0, "{}", ended.err);
+        folder.read("two/src/system.rs").contains("const BEFORE")
+    };
+    assert_eq!(emit_as(&folder, &program, "raft(sessions(Counter))", "one", None).code, 0);
+    for has_fingerprint in [true, false] {
+        if !has_fingerprint {
+            let system = folder.read("one/src/system.rs");
+            folder.file("one/src/system.rs", &system.replace("const HANDLERS", "const OTHER"));
+        }
+        let moved = format!("fn latest(n: int): int {{ n }}\n{}", counter("latest(2)", ""));
+        assert!(!is_succession(&moved, "raft(sessions(Counter, clients: 5))"));
+        assert!(is_succession(&program, "raft(sessions(Counter), pre_vote: true)"));
+    }
+    let program = format!("extern {program}");
+    assert_eq!(emit(&folder, &program, "own", None).code, 0);
+    let ended = emit_as(&folder, &program, "raft(Counter, reads: true)", "other", Some("own"));
+    assert!(ended.code == 2 && ended.err.contains("parameters"), "{}", ended.err);
+}
+
+#[test]
+fn only_a_machine_that_may_fault_is_cloned() {
+    let folder = Folder::new();
+    let safe = counter("1", "").replace("sum + 1", "1");
+    for (program, to, from, expected) in [
+        (&safe, "safe", None, "machine::applying("),
+        (&counter("1", ""), "overflows", None, "machine::attempting("),
+        (&safe, "corrected", Some("overflows"), "machine::attempting("),
+    ] {
+        assert_eq!(emit_as(&folder, program, "raft(sessions(Counter))", to, from).code, 0);
+        assert!(folder.read(&format!("{to}/src/functions.rs")).contains(expected), "{to}");
+    }
+    let functions = folder.read("overflows/src/functions.rs");
+    let line = 1 + functions.lines().position(|line| line.contains("add(sum, 1)")).expect("it adds");
+    let table = folder.read("overflows/src/source_lines.rs");
+    assert!(table.contains(&format!("(\"functions.rs\", {line}, \"counter.verdi:8\")")), "{table}");
+}
+
+#[test]
+fn a_transformer_that_forgets_at_a_restart_is_named() {
+    let folder = Folder::new();
+    for (name, warns) in [("reliable", true), ("reliable_durable", false)] {
+        let ended = emit_as(&folder, &counter("1", ""), &format!("{name}(Counter)"), name, None);
+        assert_eq!((ended.code, ended.out.contains("Write `reliable_durable`")), (0, warns), "{}", ended.out);
+    }
 }
 
 #[test]
