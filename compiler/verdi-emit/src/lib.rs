@@ -144,7 +144,9 @@ impl<'a> Emitter<'a> {
 
     /// Prepares to take over from an earlier crate.
     fn take_over(&mut self, earlier: &Earlier) -> Result<(), String> {
-        if earlier.has_protocol(&self.protocol()) {
+        let machine = verdi_hir::Replicated::outermost(self.program, self.applied.system);
+        let defers = machine.is_some_and(|machine| machine.defers);
+        if earlier.has_protocol(&self.protocol()) && earlier.defers() == defers {
             self.upgrade = Some(Upgrade::new(earlier)?);
         } else if self.machine.is_some() {
             return Err("its types differ from those of this system, and its machine is `extern`".to_owned());

@@ -198,7 +198,12 @@ impl Emitter<'_> {
         let apply_before = call(&machine_before.signature, &machine_before.apply, "before", false);
         let apply = call(apply, &format!("super::{functions}::{}", apply.name), "machine", true);
         let init = format!("super::{functions}::{}(){}", init.name, init.question_mark());
+        let input_before = translator.function(Way::Back, &Type::named("Input"), &Type::named("Input"))?;
+        let output = translator.function(Way::Forward, &Type::named("Output"), &Type::named("Output"))?;
+        let (output_type, outputs) = outputs(earlier.defers(), succession.machine.defers);
         let values = [
+            ("Output", output_type),
+            ("outputs", outputs),
             ("before", before.as_str()),
             ("Machine", state),
             ("Own", &new.path(&own)),
@@ -206,8 +211,8 @@ impl Emitter<'_> {
             ("generation", &succession.logic.len().to_string()),
             ("nodes", &new.nodes.len().to_string()),
             ("nodes_before", &old.nodes.len().to_string()),
-            ("input_before", &translator.function(Way::Back, &Type::named("Input"), &Type::named("Input"))?),
-            ("output", &translator.function(Way::Forward, &Type::named("Output"), &Type::named("Output"))?),
+            ("input_before", &input_before),
+            ("output", &output),
             ("init_before", &machine_before.init),
             ("apply_before", &apply_before),
             ("init", &init),
@@ -230,6 +235,21 @@ impl Emitter<'_> {
     }
 }
 
+/// The type of the outputs that the function for inputs returns, and a template for the steps that translate those of the earlier program.
+/// A machine that defers returns each with the caller that it names.
+fn outputs(deferred_before: bool, defers: bool) -> (&'static str, &'static str) {
+    let ty = if defers { "(Option<Caller>, super::types::Output)" } else { "super::types::Output" };
+    let steps = match (deferred_before, defers) {
+        (false, false) => ".map(<output>)",
+        (false, true) => ".map(|it| Some((None, <output>(it)?)))",
+        (true, false) => ".filter(|(to, _)| to.is_none_or(|to| to == caller)).map(|(_, it)| <output>(it))",
+        (true, true) => {
+            ".map(|(to, it)| Some((to.map(|to| to.renumbered(<nodes_before>, <nodes>).unwrap_or(to)), <output>(it)?)))"
+        }
+    };
+    (ty, steps)
+}
+
 const TEXT: &str = r#"
 use super::<before>;
 use verdi_runtime::succession::{Continues, Versioned};
@@ -246,7 +266,7 @@ pub fn apply(
     machine: <Machine>,
     input: &super::types::Input,
     caller: Caller,
-) -> Result<(<Machine>, List<super::types::Output>), Fault> {
+) -> Result<(<Machine>, List<<Output>>), Fault> {
     if caller.generation() < <generation>
         && !matches!(machine, Versioned::Now(_))
         && let Some(input) = <input_before>(input)
@@ -257,7 +277,7 @@ pub fn apply(
             _ => <init_before>,
         };
         let (after, outputs) = <apply_before>;
-        let outputs = outputs.iter().map(<output>).collect::<Option<List<_>>>();
+        let outputs = outputs.iter()<outputs>.collect::<Option<List<_>>>();
         return Ok((Versioned::before(after), outputs.ok_or_else(unknown)?));
     }
     let machine = machine.now()?;

@@ -51,6 +51,13 @@ impl Earlier {
         self.modules().find(|(name, text)| is_it(name, text))
     }
 
+    /// Whether its [`APPLY`] returns each output with the caller that it names.
+    pub(crate) fn defers(&self) -> bool {
+        let function = self.functions().and_then(|(_, text)| text.split_once(&format!("pub fn {APPLY}(")));
+        let head = function.and_then(|(_, rest)| rest.split_once('{'));
+        head.is_some_and(|(head, _)| head.contains("Option<Caller>"))
+    }
+
     /// If its machine can go on from that of yet another program: the module and the name of the type for this.
     pub(crate) fn machine_on_nodes(&self) -> Option<(String, String)> {
         let mut modules = self.modules().filter(|(name, _)| name.starts_with("succession"));

@@ -9,11 +9,13 @@
 //! - The subject's properties are checked in the lifted world.
 
 mod build;
+mod deferred;
 mod effects;
 mod lift;
 mod machine;
 mod mapper;
 mod node;
+mod prune;
 mod refusals;
 mod subject;
 mod transformer;
@@ -28,6 +30,7 @@ use rustc_hash::FxHashMap;
 use smol_str::format_smolstr;
 use verdi_core::{Span, TransformedSystem};
 
+pub(crate) use deferred::defers;
 pub use refusals::reads_caller;
 pub(crate) use refusals::{not_extern, refusal};
 
@@ -82,6 +85,8 @@ pub(crate) fn apply(
         types: types::SubjectTypes::declare(program, &s, system),
         ty_args: s.type_params.iter().copied().zip(tys.iter().cloned()).collect(),
         program,
+        defers: t.machine && defers(&s),
+        fields: FxHashMap::default(),
         transformer: t,
         subject: s,
         subject_id: subject,
@@ -92,7 +97,7 @@ pub(crate) fn apply(
         fns: FxHashMap::default(),
         generated: FxHashMap::default(),
     }
-    .run();
+    .run(transformer);
     system
 }
 
@@ -112,6 +117,10 @@ struct Elaboration<'p> {
     subject_id: SystemId,
     /// The system that is being made.
     system: SystemId,
+    /// `S.defers`: whether the subject is a machine that may give outputs to other callers than that of an input.
+    defers: bool,
+    /// The id that each field of a transformer of machines has after pruning.
+    fields: FxHashMap<(KindId, FieldId), FieldId>,
     /// The type arguments of the subject.
     ty_args: FxHashMap<TyParamId, Ty>,
     types: types::SubjectTypes,
@@ -146,7 +155,10 @@ enum GeneratedFn {
 }
 
 impl Elaboration<'_> {
-    fn run(&mut self) {
+    fn run(&mut self, transformer: TransformerId) {
+        if self.transformer.machine {
+            self.prune(transformer);
+        }
         self.kinds();
         self.timers();
         self.define_types();

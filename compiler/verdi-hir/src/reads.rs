@@ -37,7 +37,7 @@ pub fn may_answer(kind: &Kind, input: u32) -> bool {
 }
 
 /// The handlers that may take an input, up to the first that certainly does.
-fn takers(kind: &Kind, input: u32) -> Vec<&Handler> {
+pub(crate) fn takers(kind: &Kind, input: u32) -> Vec<&Handler> {
     let mut found = Vec::new();
     for handler in &kind.handlers {
         let Event::Input(pattern) = &handler.event else { continue };

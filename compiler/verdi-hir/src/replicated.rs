@@ -13,6 +13,8 @@ pub struct Replicated {
     pub init: FnId,
     /// `S.apply`.
     pub apply: FnId,
+    /// `S.defers`. Then the function `apply` returns pairs: the caller that an output names, if any, and the output.
+    pub defers: bool,
 }
 
 impl Replicated {
@@ -38,7 +40,13 @@ impl Replicated {
         };
         let ((init, def), (apply, _)) = (function(MachineOp::Init)?, function(MachineOp::Apply)?);
         let Ty::Data(state, _) = def.result else { return None };
-        Some(Self { machine, state, init, apply })
+        Some(Self {
+            machine,
+            state,
+            init,
+            apply,
+            defers: crate::elaborate::defers(&program.systems[machine]),
+        })
     }
 }
 

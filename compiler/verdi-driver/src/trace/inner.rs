@@ -202,7 +202,7 @@ impl<'a> InnerView<'a> {
         out.into_iter().map(|d| d.at(at)).collect()
     }
 
-    /// What a handler sent and output. A machine answers the caller of its input.
+    /// What a handler sent and output.
     fn acts(&mut self, call: &Call, number: usize) -> Vec<Act> {
         let Some(result) = &call.result else { return Vec::new() };
         let caller = match call.handled {
@@ -211,8 +211,14 @@ impl<'a> InnerView<'a> {
             _ => None,
         };
         if call.handled == InnerHandler::Apply {
-            let parts = result.fields();
-            return parts[1].as_list().iter().map(|body| self.output(call.node, body, caller)).collect();
+            let act = |output: &Value| {
+                if !call.defers {
+                    return self.output(call.node, output, caller);
+                }
+                let parts = output.fields();
+                self.output(call.node, &parts[1], parts[0].fields().first().map(Value::as_caller).or(caller))
+            };
+            return result.fields()[1].as_list().iter().map(act).collect();
         }
         // Each outer layer returns a pair: its own effects, and those of the layer inside it.
         let own = self.wrapped.layers.iter().skip(1).fold(result, |value, _| &value.fields()[0]);

@@ -1,7 +1,7 @@
 //! An interpreter that records the handlers of a wrapped system.
 
 use std::sync::{Arc, Mutex, PoisonError};
-use verdi_core::{Context, FieldId, FuncId, InnerHandler, KindId, Program, TransformedSystem, Value};
+use verdi_core::{Context, FieldId, FuncId, InnerHandler, KindId, Program, TransformedSystem, Ty, Value};
 use verdi_interp::{Interp, Tracer};
 use verdi_machine::{Engine, Env, Fault};
 
@@ -20,6 +20,8 @@ pub(super) struct Call {
     /// The node.
     pub(super) node: u32,
     pub(super) args: Vec<Value>,
+    /// Whether it is `apply` of a machine that defers, which returns each output with the caller that it names.
+    pub(super) defers: bool,
     /// The result; `None` after a fault.
     pub(super) result: Option<Value>,
     /// The fields of the innermost system, each with its value before and after the call.
@@ -74,6 +76,14 @@ impl Calls<'_> {
     }
 }
 
+/// Whether the outputs that `apply` of a machine returns are pairs.
+fn defers(program: &Program, apply: FuncId) -> bool {
+    let result = program.functions[apply].result.map(|ty| program.types.get(ty));
+    let Some(Ty::Data(pair)) = result else { return false };
+    let (_, outputs) = program.types.data(*pair).ctors[0].fields[1];
+    matches!(program.types.get(outputs), Ty::List(output) if *output != program.special.output)
+}
+
 impl Tracer for Calls<'_> {
     fn ran(&mut self, _func: FuncId, _stmt: u32) {}
 
@@ -87,7 +97,8 @@ impl Tracer for Calls<'_> {
         });
         let fields = own.map(|(id, _)| (id, env.field(id), env.field(id))).collect();
         let (node, args) = (env.self_node(), args.to_vec());
-        self.open.push(Call { func, handled, node, args, result: None, fields });
+        let defers = handled == InnerHandler::Apply && defers(self.engine.program(), func);
+        self.open.push(Call { func, handled, node, args, defers, result: None, fields });
     }
 
     fn returned(&mut self, func: FuncId, value: Option<&Value>, env: &dyn Env) {
@@ -97,7 +108,11 @@ impl Tracer for Calls<'_> {
         if let Some(mut call) = self.open.pop() {
             call.result = value.cloned();
             call.fields.iter_mut().for_each(|(id, _, after)| *after = env.field(*id));
-            self.done.push(call);
+            // `S.deferred` and `S.apply` make the same call.
+            let repeats = |known: &Call| known.func == call.func && known.args == call.args;
+            if !(call.defers && self.done.iter().any(repeats)) {
+                self.done.push(call);
+            }
         }
     }
 }

@@ -287,7 +287,7 @@ impl BodyChecker<'_, '_> {
         self.report(report);
     }
 
-    /// `S.init`, `S.apply(state, input)` or `S.reads(input)` of a machine; `None` if `S` is not the subject.
+    /// `S.init`, `S.apply(state, input)` and the like of a machine; `None` if `S` is not the subject.
     pub(super) fn subject_member(
         &mut self,
         span: Span,
@@ -319,13 +319,26 @@ impl BodyChecker<'_, '_> {
                 }
                 (MachineOp::Apply, params, result)
             }
+            "deferred" => {
+                let addressed = Ty::Tuple(vec![Ty::Caller, Ty::Subject(SubjectTy::Output)]);
+                let input = Ty::Subject(SubjectTy::Input);
+                let params =
+                    vec![("state".into(), state), ("input".into(), input), ("caller".into(), Ty::Caller)];
+                (MachineOp::Deferred, params, Ty::List(Box::new(addressed)))
+            }
+            "defers" => (MachineOp::Defers, vec![], Ty::Bool),
             "reads" => (MachineOp::Reads, vec![("input".into(), Ty::Subject(SubjectTy::Input))], Ty::Bool),
             _ => {
                 let message = format!("a machine has no `{}`", name.text);
                 let report = Diagnostic::error(codes::V0207, name.span, message).note(
-                    "it has `init`, `apply(state, input)`, `apply(state, input, caller)` and `reads(input)`",
+                    "it has `init`, `apply(state, input)`, `apply(state, input, caller)`, `reads(input)`, `defers` and `deferred(state, input, caller)`",
                 );
-                self.report(did_you_mean(report, name.span, &name.text, ["init", "apply", "reads"]));
+                self.report(did_you_mean(
+                    report,
+                    name.span,
+                    &name.text,
+                    ["init", "apply", "reads", "defers", "deferred"],
+                ));
                 return Some(error(span));
             }
         };

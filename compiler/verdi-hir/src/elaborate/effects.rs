@@ -28,8 +28,10 @@ impl Elaboration<'_> {
         Ty::List(Box::new(Ty::Tuple(vec![Ty::Data(self.types.message, Vec::new()), Ty::Node])))
     }
 
+    /// The list of outputs in a sink. Those of a machine that defers are pairs `(to, output)`.
     pub(super) fn outputs_ty(&self) -> Ty {
-        Ty::List(Box::new(self.output_ty()))
+        let addressed = || Ty::Tuple(vec![self.option(Ty::Caller), Ty::Output]);
+        Ty::List(Box::new(if self.defers { addressed() } else { self.output_ty() }))
     }
 
     /// The sink of code in a wrapping node. Adds its variables.
@@ -100,7 +102,7 @@ impl Mapper<'_, '_> {
         StmtKind::Expr(block(span, vec![define(span, held, message), Stmt { span, kind: each }]))
     }
 
-    /// An output with its caller. The outputs of a machine always go to the caller of its input.
+    /// An output with its caller. Those of a machine that does not defer need none.
     pub(super) fn gather_output(
         &self,
         span: Span,
@@ -108,18 +110,28 @@ impl Mapper<'_, '_> {
         output: Expr,
         to: Option<Expr>,
     ) -> StmtKind {
-        let output =
-            if self.elaboration.transformer.machine { output } else { self.with_caller(span, output, to) };
+        let output = if self.elaboration.defers {
+            tuple(span, vec![self.addressee(span, to), output])
+        } else if self.elaboration.transformer.machine {
+            output
+        } else {
+            self.with_caller(span, output, to)
+        };
         update(sink.outputs, self.elaboration.outputs_ty(), Op::ListPush, output)
     }
 
-    fn with_caller(&self, span: Span, output: Expr, to: Option<Expr>) -> Expr {
+    /// The caller that an `output` names, as an `Option`.
+    fn addressee(&self, span: Span, to: Option<Expr>) -> Expr {
         let option = self.elaboration.program.builtin.option.unwrap_or_default();
         let to = match to {
             Some(to) => ExprKind::Make(CtorRef::Data(option, 1), vec![to]),
             None => ExprKind::Make(CtorRef::Data(option, 0), Vec::new()),
         };
-        let to = Expr { span, ty: self.elaboration.option(Ty::Caller), kind: to };
+        Expr { span, ty: self.elaboration.option(Ty::Caller), kind: to }
+    }
+
+    fn with_caller(&self, span: Span, output: Expr, to: Option<Expr>) -> Expr {
+        let to = self.addressee(span, to);
         let record = self.elaboration.types.output;
         let kind = ExprKind::Make(CtorRef::Data(record, 0), vec![output, to]);
         Expr { span, ty: Ty::Data(record, Vec::new()), kind }

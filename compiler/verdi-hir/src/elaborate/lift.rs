@@ -170,6 +170,7 @@ impl Elaboration<'_> {
 
     /// A field of a node of one of the transformer's kinds, which may have become several kinds.
     pub(super) fn transformer_field(&mut self, node: Expr, kind: KindId, field: FieldId) -> ExprKind {
+        let field = self.fields.get(&(kind, field)).copied().unwrap_or(field);
         let kinds = self.kinds_of(kind);
         if let [kind] = kinds.as_slice() {
             return ExprKind::NodeField(Box::new(node), *kind, field);

@@ -2,6 +2,7 @@
 //! outputs.
 
 use super::build::{any_of, bind, block_with, define, get, read, tuple, variable};
+use super::deferred::may_defer;
 use super::effects::EffectSink;
 use super::mapper::{Context, Mapper};
 use super::{Elaboration, GeneratedFn, Origin};
@@ -9,6 +10,7 @@ use crate::hir::{
     Code, CtorRef, Event, Expr, ExprKind, FieldId, FnId, Kind, KindId, Local, LocalId, MachineOp, Pattern,
     PatternKind, Place, PlaceRoot, ProcId, Stmt, StmtKind, Ty,
 };
+use crate::reads::takers;
 use crate::visit::VisitorMut;
 use cranelift_entity::PrimaryMap;
 use verdi_core::Span;
@@ -100,12 +102,15 @@ impl Elaboration<'_> {
         id
     }
 
-    /// `S.reads(input)`: whether the input is one that cannot change the state.
+    /// `S.reads(input)`: whether the input is one that cannot change the state, and concerns only its caller.
     pub(super) fn machine_reads(&self, span: Span, input: Expr) -> ExprKind {
         let machine = self.machine();
+        let defers = |input| {
+            self.defers && takers(&machine, input).into_iter().any(|handler| may_defer(&machine, handler))
+        };
         let inputs = (0..).zip(&self.subject.members.inputs);
         let reads: Vec<Pattern> = inputs
-            .filter(|(at, _)| crate::only_reads(&machine, *at))
+            .filter(|(at, _)| crate::only_reads(&machine, *at) && !defers(*at))
             .map(|(at, variant)| any_of(span, CtorRef::Input(at), variant.fields.len(), Ty::Input))
             .collect();
         if reads.is_empty() {

@@ -37,7 +37,7 @@ impl Mapper<'_, '_> {
         }
     }
 
-    /// `S.init`, `S.apply(…)`, `S.reads(…)`.
+    /// `S.init`, `S.apply(…)` and the like.
     pub(super) fn machine_op(&mut self, span: Span, op: MachineOp, mut args: Vec<Expr>) -> ExprKind {
         match op {
             MachineOp::Init => ExprKind::Call(self.elaboration.machine_init(), Vec::new(), args),
@@ -45,8 +45,14 @@ impl Mapper<'_, '_> {
                 if args.len() == 2 {
                     args.push(Expr { span, ty: Ty::Caller, kind: ExprKind::FirstCaller });
                 }
-                ExprKind::Call(self.elaboration.machine_apply(), Vec::new(), args)
+                match self.elaboration.defers {
+                    true => self.apply_for_caller(span, args),
+                    false => ExprKind::Call(self.elaboration.machine_apply(), Vec::new(), args),
+                }
             }
+            MachineOp::Deferred if self.elaboration.defers => self.deferred_outputs(span, args),
+            MachineOp::Deferred => ExprKind::List(Vec::new()),
+            MachineOp::Defers => ExprKind::Bool(self.elaboration.defers),
             MachineOp::Reads => match args.pop() {
                 Some(input) => self.elaboration.machine_reads(span, input),
                 None => ExprKind::Error,

@@ -102,7 +102,7 @@ impl Elaboration<'_> {
         Ty::Data(self.types.state, Vec::new())
     }
 
-    /// `S.Output`. A machine's outputs go to the caller of its input, so that no record is needed.
+    /// `S.Output`. Of a machine it is the bare output: `S.apply` and `S.deferred` say whom it is for.
     pub(super) fn output_ty(&self) -> Ty {
         if self.transformer.machine { Ty::Output } else { Ty::Data(self.types.output, Vec::new()) }
     }

@@ -86,7 +86,7 @@ pub enum ExprKind {
     InnerState(Option<Box<Expr>>),
     /// In a transformer: `inner.message(…)` and the like, which runs a handler of the wrapped node.
     InnerHandler(EventClass, Vec<Expr>),
-    /// In a transformer of a machine: `S.init`, `S.apply(…)` or `S.reads(…)`.
+    /// In a transformer of a machine: `S.init`, `S.apply(…)` and the like.
     Machine(MachineOp, Vec<Expr>),
     /// A primitive operation.
     Op(Op, Vec<Expr>),
@@ -117,9 +117,13 @@ pub enum ExprKind {
 pub enum MachineOp {
     /// `S.init`: the initial state.
     Init,
-    /// `S.apply(state, input)` or `S.apply(state, input, caller)`: the next state and the outputs.
+    /// `S.apply(state, input)` or `S.apply(state, input, caller)`: the next state and the outputs for the caller.
     Apply,
-    /// `S.reads(input)`: whether the input changes no state.
+    /// `S.deferred(state, input, caller)`: the outputs for other callers, each with its caller.
+    Deferred,
+    /// `S.defers`: whether there can be such outputs.
+    Defers,
+    /// `S.reads(input)`: whether the input changes no state and defers no output.
     Reads,
 }
 

@@ -27,7 +27,9 @@ pub(crate) fn record<T>(applied: &mut Vec<Applied>, handler: impl FnOnce() -> T)
 }
 
 fn note(caller: Caller, fault: Option<Fault>) {
-    APPLIED.with_borrow_mut(|all| all.iter_mut().for_each(|all| all.push(Applied { caller, fault: fault.clone() })));
+    APPLIED.with_borrow_mut(|all| {
+        all.iter_mut().for_each(|all| all.push(Applied { caller, fault: fault.clone() }))
+    });
 }
 
 /// Applies an input to a machine that cannot fault. Returns the result of `apply`.
