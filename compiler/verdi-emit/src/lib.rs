@@ -154,7 +154,9 @@ impl<'a> Emitter<'a> {
 
     /// Prepares to take over from an earlier crate.
     fn take_over(&mut self, earlier: &Earlier) -> Result<(), String> {
-        let difference = if !earlier.has_protocol(&self.protocol()) {
+        let machine = verdi_hir::Replicated::outermost(self.program, self.applied.system);
+        let defers = machine.is_some_and(|machine| machine.defers);
+        let difference = if !earlier.has_protocol(&self.protocol()) || earlier.defers() != defers {
             "its types differ from those of this system"
         } else if !self.has_handlers_of(earlier) {
             "the code or the parameters of its transformer differ, so that this program would replay its data folders differently"
