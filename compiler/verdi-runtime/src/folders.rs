@@ -357,7 +357,11 @@ impl<D: Disk> Folders<D> {
         let (own, theirs) = (self.contents.promised.as_slice(), other.folder.logic.as_slice());
         let promised = theirs.get(..other.promised).unwrap_or(theirs);
         let node = &other.folder.node;
-        if theirs.starts_with(own) && logic.starts_with(promised) {
+        // A program that does not list its logic has the first.
+        let has = |logic: &[u64], promise: &[u64]| {
+            logic.starts_with(promise) || logic.is_empty() && promise.len() == 1
+        };
+        if has(theirs, own) && has(logic, promised) {
             Ok(())
         } else if own.starts_with(theirs) {
             Err(format!(

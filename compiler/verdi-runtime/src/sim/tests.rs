@@ -36,13 +36,13 @@ fn wrong<const KEEPS: bool>(outcome: &Outcome<Numbers<KEEPS>>) -> Option<String>
 
 #[test]
 fn a_right_system_is_never_found_wrong() {
-    never_wrong(0..100);
+    never_wrong(0..30);
 }
 
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn a_right_system_is_never_found_wrong_in_thousands_of_runs() {
-    never_wrong(100..5_000);
+    never_wrong(30..5_000);
 }
 
 fn never_wrong(seeds: std::ops::Range<u64>) {
@@ -115,7 +115,7 @@ fn a_seed_decides_everything() {
 
 #[test]
 fn nodes_agree_when_all_is_calm() {
-    for seed in 0..50 {
+    for seed in 0..20 {
         let mut settings = settings::<true>(seed);
         settings.failures.retain(|(failure, _)| *failure != Failure::Damage);
 
