@@ -19,7 +19,6 @@ mod error;
 mod frame;
 mod identity;
 mod recovery;
-#[cfg_attr(not(feature = "net"), expect(dead_code, reason = "only nodes on real machines have backups"))]
 pub(crate) mod restoring;
 mod snapshot;
 mod successor;
@@ -178,7 +177,6 @@ impl<D: Disk> Journal<D> {
     ///
     /// # Errors
     /// Those of the disk. Then the folder cannot be used.
-    #[cfg(feature = "net")]
     pub(crate) fn begin_with<P: Process>(
         disk: D,
         cluster: &str,

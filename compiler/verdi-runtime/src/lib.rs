@@ -16,6 +16,7 @@
 //! - [`json`]: values in the JSON form of `verdic`.
 //! - [`events`]: the log of the events at a node, for `verdic trace check`.
 
+#[cfg_attr(not(feature = "net"), allow(dead_code, reason = "only commands report what was restored"))]
 pub mod backup;
 #[cfg(feature = "net")]
 pub mod bench;
@@ -25,10 +26,14 @@ pub mod cli;
 pub mod client;
 #[cfg(feature = "net")]
 pub mod cluster;
+#[cfg_attr(not(feature = "net"), allow(unreachable_pub, reason = "only real clients show their errors"))]
 mod conversation;
 pub mod data;
 pub mod disk;
-#[cfg_attr(not(feature = "net"), allow(dead_code, reason = "only nodes on real machines use all of it"))]
+#[cfg_attr(
+    not(feature = "net"),
+    allow(dead_code, unreachable_pub, unused_imports, reason = "only nodes on real machines use all of it")
+)]
 mod engine;
 pub mod events;
 mod fault;

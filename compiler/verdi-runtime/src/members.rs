@@ -46,11 +46,10 @@ impl<N: Identity> Change<N> {
     pub(crate) fn is_done(self, nodes: &[Option<Status>]) -> bool {
         let all = || nodes.iter().zip(N::NAMES).filter_map(|(status, name)| Some((name, status.as_ref()?)));
         let active = || all().filter(|(_, status)| status.waits_for.is_empty());
+        let leader =
+            active().filter_map(|(name, status)| Some((status.leads()?, *name))).max().map(|(_, name)| name);
         let (node, is_added) = match self {
-            Self::Lead(node) => {
-                let latest = active().filter_map(|(name, status)| Some((status.leads()?, *name))).max();
-                return latest.is_some_and(|(_, name)| name == node.name());
-            }
+            Self::Lead(node) => return leader == Some(node.name()),
             Self::Add(node) => (node, true),
             Self::Remove(node) => (node, false),
         };
@@ -58,8 +57,10 @@ impl<N: Identity> Change<N> {
         // A node that is joining does not count itself, and knows nothing of the others.
         let members = || active().filter(|(name, status)| status.has_member(name));
         let is_pending = all().any(|(_, status)| status.catching_up() == Some(node.name()));
+        // Nodes that were removed may still agree on the members that they knew.
+        let mut deciding = members().filter(|(name, _)| leader.is_none_or(|leader| leader == **name));
         !is_pending
-            && members().any(|(_, one)| {
+            && deciding.any(|(_, one)| {
                 let knowing = members().filter(|(name, status)| one.has_member(name) && agrees(status));
                 agrees(one) && 2 * knowing.count() > one.relies_on.len()
             })
@@ -110,6 +111,13 @@ mod tests {
             status.state = vec![("role".into(), "Leader".into()), ("term".into(), term.to_string())];
         }
         assert!(Change::Lead(Server(1)).is_done(&all) && !Change::Lead(Server(0)).is_done(&all));
+    }
+
+    #[test]
+    fn removed_nodes_do_not_outvote_the_leader() {
+        let mut all = nodes(&[Some(&[0]), Some(&[0, 1, 2]), Some(&[0, 1, 2])]);
+        all[0].as_mut().unwrap().state = vec![("role".into(), "Leader".into()), ("term".into(), "1".into())];
+        assert!(!Change::Add(Server(1)).is_done(&all) && Change::Remove(Server(1)).is_done(&all));
     }
 
     #[test]

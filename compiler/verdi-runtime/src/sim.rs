@@ -20,6 +20,7 @@ mod tests;
 
 pub use clients::{Clients, Sessions};
 pub use failures::{Failure, mix};
+#[cfg(feature = "net")]
 pub(crate) use history::Restored;
 pub use history::{Moment, What, write_history};
 pub use network::Network;

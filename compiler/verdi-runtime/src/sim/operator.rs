@@ -42,7 +42,8 @@ struct Backup {
     at: Duration,
     /// The least generation of its nodes.
     generation: usize,
-    is_restored: bool,
+    /// Whether one node can be restored from it by mistake, and the others notice. Its only member would be a cluster of its own.
+    is_noticed: bool,
 }
 
 pub(super) struct Operator {
@@ -167,7 +168,7 @@ impl Operator {
         world: &mut World<P>,
     ) -> Option<String> {
         let me = servers[node].me;
-        if self.backup.as_ref().is_some_and(|backup| !backup.is_restored) && world.random.chance(0.3) {
+        if self.backup.as_ref().is_some_and(|backup| backup.is_noticed) && world.random.chance(0.3) {
             return self.restore(self.upgraded, Some(me), servers, world);
         }
         let mark = *servers[node].engine()?.standing().folder.marks.last.last()?;
@@ -210,6 +211,9 @@ impl Operator {
         if !is_complete && nodes.len() < servers.len() {
             return None;
         }
+        let leads_all = |status: Status| status.leads().is_some() && status.relies_on.len() == servers.len();
+        let is_noticed =
+            servers.len() > 2 && servers.iter().filter_map(Server::engine).any(|it| leads_all(it.status(0)));
         let (mut file, scratch) = (Vec::new(), Simulated::new(0));
         let mut write = || -> Result<()> {
             write_line(&mut file, &Head::new::<P>(CLUSTER, world.random.draw(), &nodes, &logic))?;
@@ -226,7 +230,7 @@ impl Operator {
         if let Err(error) = write() {
             world.referee.object(format!("a backup cannot be written: {error:#}"));
         }
-        self.backup = Some(Backup { file, at: world.now, generation, is_restored: false });
+        self.backup = Some(Backup { file, at: world.now, generation, is_noticed });
         Some(format!("back up {}", nodes.iter().map(|node| node.name()).collect::<Vec<_>>().join(", ")))
     }
 
@@ -260,7 +264,7 @@ impl Operator {
         // The connections of the nodes before are gone, and nothing that was on them arrives.
         world.agenda.retain(|_, next| !matches!(next, Next::Answer { .. } | Next::Arrive { .. }));
         world.referee.restored(backup.generation);
-        backup.is_restored = true;
+        backup.is_noticed = false;
         self.restored.push(Restored { backup: backup.at..backup.at, at: world.now });
         self.copies.fill(None);
         Some(format!("restore the backup with {}", PROGRAMS[program].0))
