@@ -29,6 +29,25 @@ opt-level = 1
 /// The tests need the types of the emitted crate, so they are compiled as its own.
 const TESTS: &str = include_str!("deployed/operator.rs");
 
+/// What a cluster of the second release has written.
+const RELEASE_FILES: &str = "compiler/verdic/tests/cli/deployed/release-2";
+
+#[test]
+fn event_logs_of_the_release_are_explained() {
+    let logs = [0, 1, 2].map(|node| format!("{RELEASE_FILES}/data/replica-{node}.events.jsonl"));
+    let ended = verdic(&[
+        "trace",
+        "check",
+        "examples/kv_raft.verdi",
+        "--system",
+        SYSTEM,
+        &logs[0],
+        &logs[1],
+        &logs[2],
+    ]);
+    assert!(ended.code == 0 && ended.out.contains("101 events of 3 nodes"), "{}{}", ended.out, ended.err);
+}
+
 #[test]
 fn an_operator_changes_restores_and_overloads_a_store() {
     let (folder, root) = (Folder::new(), Path::new(env!("CARGO_MANIFEST_DIR")).join("../.."));
@@ -44,8 +63,9 @@ fn an_operator_changes_restores_and_overloads_a_store() {
         .args(["test", "--test", "operator"])
         .current_dir(folder.path("kv"))
         .env("CARGO_TARGET_DIR", PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("deployed"))
+        .env("RELEASE_FILES", root.join(RELEASE_FILES))
         .output()
         .expect("there is a cargo");
     let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    assert!(output.status.success() && out.contains("8 passed"), "{out}{err}");
+    assert!(output.status.success() && out.contains("9 passed"), "{out}{err}");
 }

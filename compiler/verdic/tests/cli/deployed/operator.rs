@@ -27,6 +27,14 @@ impl Drop for Store {
 
 impl Store {
     fn start() -> Self {
+        let mut store = Self::new();
+        (0..3).for_each(|node| store.serve(node));
+        store.wait("takes part", 3);
+        store
+    }
+
+    /// A cluster file, and no nodes yet.
+    fn new() -> Self {
         // Each node uses three ports that follow one another. The tests run at the same time.
         let is_free = |port| TcpListener::bind(("127.0.0.1", port)).is_ok();
         let first = (0..).map(|step| 10_000 + (std::process::id() * 97 + step * 11) as u16 % 20_000);
@@ -38,10 +46,8 @@ impl Store {
             taken.push(port);
             port
         };
-        let mut store = Self { folder: TempDir::new().unwrap(), nodes: [None, None, None] };
+        let store = Self { folder: TempDir::new().unwrap(), nodes: [None, None, None] };
         store.succeeds(&["init", "--port", &port.to_string()]);
-        (0..3).for_each(|node| store.serve(node));
-        store.wait("takes part", 3);
         store
     }
 
@@ -283,9 +289,23 @@ fn a_node_stops_rather_than_drop_what_a_majority_has_lost() {
 
 #[test]
 fn the_simulated_operator_does_no_harm() {
-    let store = Store { folder: TempDir::new().unwrap(), nodes: [None, None, None] };
-    let report = store.succeeds(&["simulate", "--seeds", "20"]);
+    let report = Store::new().succeeds(&["simulate", "--seeds", "20"]);
     for command in ["lost-disk", "members", "upgrade", "wrong-program", "old-copy", "restore"] {
         assert!(report.contains(command), "{report}");
     }
+}
+
+/// The second release wrote these files: `put a 1`, a backup, `put a 2`, and `kill -9`. The zeros at the ends of its logs are cut off.
+#[test]
+fn folders_and_backups_of_the_release_open() {
+    let (mut store, files) = (Store::new(), PathBuf::from(std::env::var_os("RELEASE_FILES").unwrap()));
+    assert!(Command::new("cp").arg("-R").arg(files.join("data")).arg(store.folder.path()).status().unwrap().success());
+    for node in 0..3 {
+        let log = std::fs::File::options().write(true).open(store.data(node).join("log-00000000000000000001"));
+        log.unwrap().set_len(32 << 20).unwrap();
+        store.serve(node);
+    }
+    assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"2\")\n");
+    store.restore(files.join("backup").to_str().unwrap());
+    assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"1\")\n");
 }
