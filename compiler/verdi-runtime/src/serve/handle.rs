@@ -82,7 +82,7 @@ impl<P: Process> Handle<P> {
         self.calls.closed().await;
     }
 
-    /// Stops the node, and waits until its ports and its data are closed.
+    /// Stops the node, and waits until its ports are closed. A snapshot that is being written keeps the data folder locked until it is done.
     ///
     /// # Errors
     /// If the node has stopped because of a fault or a disk error. Only the first call returns the error.
