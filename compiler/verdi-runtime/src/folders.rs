@@ -19,7 +19,7 @@ use std::io::{ErrorKind, Read, Write};
 /// The number of marks that a folder keeps. A node that missed more starts of another one cannot compare them.
 const MARKS: usize = 16;
 
-const FILE: &str = "folders";
+pub(crate) const FILE: &str = "folders";
 
 /// The marks of a folder, as its node shows them to others.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -77,10 +77,9 @@ pub(super) fn take<P: Process, D: Disk>(
     let wanted = Identity::new::<P>(cluster, me);
     let Some(found) = read(disk)? else {
         let names = disk.list().doing("list", disk, String::new)?;
-        if names
-            .iter()
-            .any(|name| name.starts_with(super::LOG) || name.starts_with(super::snapshot::SNAPSHOT))
-        {
+        // With only its marks, a folder would pass for the one that the others know.
+        let shows_a_past = [super::LOG, super::snapshot::SNAPSHOT, crate::folders::FILE];
+        if names.iter().any(|name| shows_a_past.iter().any(|start| name.starts_with(start))) {
             return Err(JournalError::Missing {
                 folder: disk.to_string(),
                 what: format!("file `{IDENTITY}`"),

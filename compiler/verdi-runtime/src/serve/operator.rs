@@ -113,6 +113,8 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
                 let welcome = host.change(|engine, now| engine.receive(*other, now));
                 send(&mut writer, &welcome).await?;
             }
+            // Its copy is refused, so it need not stand still.
+            Request::Hold if before.is_some() => send(&mut writer, &true).await?,
             Request::Hold => send(&mut writer, &host.change(Engine::hold)).await?,
             Request::Status => send(&mut writer, &status(host)).await?,
             Request::Input(bytes) => {
@@ -120,6 +122,11 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
             }
             Request::Instruct(bytes) => {
                 send(&mut writer, &input(host, bytes, before, is_operator).await?).await?
+            }
+            // The file would have the types of one program, and the state those of another.
+            Request::Copy if before.is_some() => {
+                let reason = "a node runs a later program: make the backup with that one";
+                send(&mut writer, &Copied::Err(reason.into())).await?;
             }
             Request::Copy => copy(host, &mut writer).await?,
         }

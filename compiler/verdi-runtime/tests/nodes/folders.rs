@@ -99,3 +99,18 @@ fn a_damaged_backup_is_refused() {
         assert!(restore::<Store>(&nodes.cluster, &file, &[]).is_err(), "{len} of {} bytes", whole.len());
     }
 }
+
+#[test]
+fn a_folder_with_only_its_marks_is_not_taken_for_a_new_one() {
+    let mut nodes = Running::start("");
+    assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
+    nodes.stop(1).unwrap();
+    for file in std::fs::read_dir(&nodes.cluster.nodes[1].data).unwrap().map(Result::unwrap) {
+        if file.file_name() != "folders" {
+            std::fs::remove_file(file.path()).unwrap();
+        }
+    }
+    let me = Server::from_index(1).unwrap();
+    let error = verdi_runtime::serve::serve_until::<Store>(nodes.cluster.clone(), me, async {}).unwrap_err();
+    assert!(format!("{error:#}").contains("has no file `identity`"), "{error:#}");
+}

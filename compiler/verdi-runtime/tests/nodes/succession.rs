@@ -166,3 +166,14 @@ fn a_program_with_other_types_takes_over_node_by_node() {
         }
     }
 }
+
+#[test]
+fn the_earlier_program_does_not_back_up_a_later_one() {
+    let mut nodes = Running::start("");
+    assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
+    nodes.stop(1).unwrap();
+    nodes.resume_as::<Next>(1);
+    let file = nodes.folder.path().join("backup");
+    let error = verdi_runtime::backup::backup::<Store>(&nodes.cluster, &file, &[], |_, _| {}).unwrap_err();
+    assert!(format!("{error:#}").contains("make the backup with that one") && !file.exists(), "{error:#}");
+}
