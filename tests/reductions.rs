@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::panic::catch_unwind;
 use std::sync::Arc;
-use verdi_core::reduce::{self, Collapse, EarlyInputs, collapse};
+use verdi_core::reduce::{self, Collapse, collapse};
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{
     Answer, Coverage, DeadPacketUse, Go, Limits, Options, Outcome, explore, explore_indexed,
@@ -24,10 +24,9 @@ type Gains = BTreeMap<&'static str, usize>;
 
 const DEAD: &str = "without dead packets";
 const FUTILE: &str = "without futile steps";
-const EARLY: &str = "with a head start";
 const SYMBOLIC: &str = "symbolic";
 const SYMMETRY: &str = "with symmetry";
-const UNASKED: &str = "with symmetry that nobody asked for";
+const AUTOMATIC: &str = "with automatic symmetry";
 const PARTIAL_ORDER: &str = "with partial order";
 
 /// The groups of up to four interchangeable nodes.
@@ -46,9 +45,6 @@ fn reductions(program: &Program) -> Vec<(&'static str, Options)> {
     if what_sees_dead_packets(program).is_empty() {
         found.push((DEAD, Options { dead_packets: DeadPacketUse::TakeOut, ..options.clone() }));
         found.push((FUTILE, Options { skips_futile: true, ..options.clone() }));
-        if let Some(early) = EarlyInputs::of(program) {
-            found.push((EARLY, Options { early_inputs: Some(Arc::new(early)), ..options.clone() }));
-        }
     }
     let symmetric = groups(program);
     if !symmetric.is_empty() {
@@ -73,7 +69,6 @@ fn combinations(reductions: &[(&'static str, Options)]) -> Vec<(Vec<&'static str
                 options.dead_packets = with.dead_packets;
             }
             options.skips_futile |= with.skips_futile;
-            options.early_inputs = options.early_inputs.or_else(|| with.early_inputs.clone());
             options.symmetric.extend(with.symmetric.iter().cloned());
             options.influences = options.influences.or_else(|| with.influences.clone());
         }
@@ -130,7 +125,7 @@ fn compare_with(
             }
             let (of_reduced, of_full) = (limits(&reduced), limits(full));
             assert!(of_reduced.held_back.iter().all(|bound| of_full.held_back.contains(bound)), "{place}");
-            if (names == [FUTILE] || names == [EARLY]) && collapsed.is_none() && program.depth_max.is_none() {
+            if names == [FUTILE] && collapsed.is_none() && program.depth_max.is_none() {
                 assert_eq!(of_reduced, of_full, "{place}");
             }
             assert!(!of_reduced.depth || of_full.depth, "{place}");
@@ -140,10 +135,10 @@ fn compare_with(
         assert!(counts.chunks(2).all(|pair| pair[0] == pair[1]), "{place}: two workers: {counts:?}");
         if names == [DEAD] {
             let options = Options { small_groups: groups(program), ..options };
-            let unasked = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
-            assert_eq!(results(&unasked), results(full), "{place}, and with nodes swapped unasked");
-            agree::assert_runs_replay(&place, &machine, &unasked);
-            *gains.entry(UNASKED).or_default() += usize::from(unasked.stats.omitted > 0);
+            let automatic = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
+            assert_eq!(results(&automatic), results(full), "{place}, and with nodes swapped automatically");
+            agree::assert_runs_replay(&place, &machine, &automatic);
+            *gains.entry(AUTOMATIC).or_default() += usize::from(automatic.stats.omitted > 0);
         }
         if let [name] = names[..] {
             *gains.entry(name).or_default() += usize::from(counts[counts.len() - 1].0 < full.stats.distinct);
@@ -202,8 +197,7 @@ fn programs_have_the_same_answers() {
         });
         sum(gains)
     }));
-    let is_enough = |(name, searches): (&&str, &usize)| *searches > if *name == EARLY { 0 } else { 50 };
-    assert!(gains.len() == 7 && gains.iter().all(is_enough), "{gains:?}");
+    assert!(gains.len() == 6 && gains.values().all(|searches| *searches > 50), "{gains:?}");
 }
 
 /// `gaining` are the reductions that have to make more than one in ten searches smaller.
@@ -228,12 +222,12 @@ fn random_systems_have_the_same_answers() {
 
 #[test]
 fn random_systems_with_requests_have_the_same_answers() {
-    compare_systems(0..100, systems::write_with_requests, &[EARLY]);
+    compare_systems(0..100, systems::write_with_requests, &[]);
 }
 
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn thousands_of_random_systems_have_the_same_answers() {
     compare_systems(200..3_000, systems::write_reducible, &[DEAD, FUTILE, SYMBOLIC]);
-    compare_systems(100..2_000, systems::write_with_requests, &[EARLY]);
+    compare_systems(100..2_000, systems::write_with_requests, &[]);
 }

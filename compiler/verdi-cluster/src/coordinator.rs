@@ -7,9 +7,7 @@ use std::net::{TcpStream, ToSocketAddrs};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::Program;
-use verdi_explore::{
-    Answer, Coverage, DeadPacketUse, Go, Options, Outcome, Phase, SavedLevel, Stats, StopReason,
-};
+use verdi_explore::{Answer, Coverage, Go, Options, Outcome, Phase, SavedLevel, Stats, StopReason};
 
 /// How long it may take to connect to a worker.
 const CONNECT: Duration = Duration::from_secs(5);
@@ -47,7 +45,6 @@ pub fn search(
     (saves, every): (Saves<'_>, Duration),
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> anyhow::Result<Searched> {
-    let options = &Options { dead_packets: DeadPacketUse::Keep, ..options.with_all_steps() };
     let watch = Watch::new(options.until, progress);
     let (progress, gives_up) = (&mut |stats: &Stats| watch.report(stats), &|| watch.gives_up());
     let anchors = match verdi_search::fast_if_small(program, options, progress) {

@@ -18,10 +18,10 @@ pub use keyed::{Keyed, keyed};
 pub use machine::{distinguishes_callers, not_a_machine};
 pub use outcomes::{Outcome, StateChange, outcomes};
 pub use por::{
-    EarlyInputs, EventKind, HandlerEffects, Independence, NodeSet, PendingEvent, RuleAction, RuleEffects,
-    VisibleState, independence,
+    EventKind, HandlerEffects, Independence, NodeSet, PendingEvent, RuleAction, RuleEffects, VisibleState,
+    independence,
 };
-pub use symmetry::{Group, Refused, Symmetry, symmetry};
+pub use symmetry::{Group, Refused, Symmetry, symmetry, symmetry_of_refinement, with_strict_properties};
 
 use crate::Span;
 

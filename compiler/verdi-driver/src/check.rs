@@ -1,14 +1,14 @@
 //! Decides the properties of a check.
 //!
-//! `prepare` lowers a check to a closed program, `reductions` decides what the search may leave out, and `search`
-//! chooses and runs the search, and `second_opinion` repeats it if there is doubt about the reductions. `verdict` turns its outcome into verdicts; `evidence` and `lasso` explain
-//! counterexamples.
+//! `prepare` lowers a check to a closed program. `plan` says which flags go with it, and `reductions` what its search may leave out. `search` runs
+//! that, `size` says why it is large, and `second_opinion` repeats it with other reductions if need be. `verdict` turns the outcome into verdicts;
+//! `evidence` and `lasso` explain counterexamples.
 
 pub(crate) mod evidence;
-mod gain;
 pub mod generic;
 pub(crate) mod ladder;
 mod lasso;
+pub(crate) mod plan;
 pub(crate) mod prepare;
 mod proofs;
 pub(crate) mod reductions;
@@ -17,6 +17,7 @@ pub mod replay;
 pub(crate) mod rules;
 pub(crate) mod search;
 mod second_opinion;
+mod size;
 mod unbounded;
 pub(crate) mod verdict;
 
@@ -75,7 +76,7 @@ pub(crate) fn run(
         notes: lowered.notes,
         options: options.clone(),
     };
-    let program = Arc::new(lowered.program);
+    let (program, options) = (Arc::new(lowered.program), &options.for_check(check));
     let reductions = match Reductions::of(&program, options, check.span) {
         Ok(reductions) => reductions,
         Err(unsound) => return Ok(Err(unsound)),

@@ -3,7 +3,7 @@
 use crate::check::prepare::{lowering_options, prepare};
 use crate::check::replay::{TracedCheck, find_traced_check, replay};
 use crate::check::search::{checkpoint, disk, hosts};
-use crate::check::{self, ladder, reductions};
+use crate::check::{self, ladder, plan};
 use crate::coverage::{check_warnings, record_checks, warnings};
 use crate::options::CheckOptions;
 use crate::report::Report;
@@ -33,7 +33,7 @@ pub fn check_all(
     options: &CheckOptions,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<CommandResult> {
-    reductions::validate(options)?;
+    plan::validate(options)?;
     let lowering = lowering_options(session, options).map_err(anyhow::Error::msg)?;
     let mut result = CommandResult::default();
     let mut runs = Vec::new();
@@ -131,7 +131,7 @@ pub fn ladder_all(
     faults: u64,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<CommandResult> {
-    reductions::validate(options)?;
+    plan::validate(options)?;
     let mut result = CommandResult::default();
     for check in select_checks(session, options.check.as_deref())? {
         match ladder::climb(session, check, options, faults, reporter)? {

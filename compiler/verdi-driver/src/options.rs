@@ -188,8 +188,8 @@ pub struct CheckOptions {
     pub search: SearchOrder,
     /// Visit as few worlds as possible
     ///
-    /// This combines `--symmetry auto` and `--collapse auto`, wherever they make the search smaller, and gives inputs that only send
-    /// requests at the start. The report counts only the worlds that were visited.
+    /// This combines `--symmetry auto` and `--collapse auto`, wherever they make the search smaller. The report
+    /// counts only the worlds that were visited.
     #[arg(long, conflicts_with_all = ["symmetry", "collapse"], help_heading = SEARCH)]
     pub reduce: bool,
     /// Seed of random runs and bitstate searches
@@ -309,6 +309,17 @@ impl CheckOptions {
     #[must_use]
     pub(crate) fn begin(&self) -> Self {
         Self { until: self.until.or_else(|| Some(Instant::now() + self.time?)), ..self.clone() }
+    }
+
+    /// Whether the flags leave it open which worlds and steps are left out.
+    pub(crate) fn has_default_reductions(&self) -> bool {
+        !self.reduce && self.symmetry == SymmetryUse::default() && self.collapse == CollapseUse::default()
+    }
+
+    /// The options with what the clauses of a check add. Flags come first.
+    #[must_use]
+    pub(crate) fn for_check(&self, check: &verdi_hir::hir::Check) -> Self {
+        Self { reduce: self.reduce || check.reduce && self.has_default_reductions(), ..self.clone() }
     }
 
     /// The options without the limit that stopped a search early.

@@ -7,18 +7,16 @@
 //! | module | job |
 //! | --- | --- |
 //! | `run`, `levels`, `worker`, `work_queue`, `crew`, `pace` | expands one level after the other, each on all cores |
-//! | `attempts`, `outgrown` | chooses the representation and the reductions of a search, and another if they do not fit |
+//! | `attempts`, `search`, `outgrown` | the encodings and reductions that are tried, and the change from one to the next |
+//! | `steps` | classifies steps, for both encodings |
 //! | `space` | what a representation of worlds has to offer |
 //! | `packed` | worlds as words of 64 or 128 bits; the visited set is exact |
 //! | `flat` | worlds as records of ids; the visited set stores fingerprints |
 //! | `slow` | steps that are no precomputed delta, for both representations |
 //! | `symmetry_guard` | validates symmetry while it is used |
 //! | `futile` | steps that need not be taken, for both representations |
-//! | `head_start` | inputs that are given before the search begins |
 //! | `memo`, `queues` | what workers share of the model |
-//! | `predicates`, `observers`, `deadlock_check` | properties, remembered by the ids they read |
 //! | `visited`, `word`, `prefetch`, `recent_keys` | the lock-free hash table behind the visited set, and its keys |
-//! | `tally` | what each worker has found and counted |
 //! | `disk`, `checkpoint` | searches larger than memory, and searches that are resumed |
 //! | `shared`, `link` | searches that several processes share |
 //! | `counterexamples` | rebuilds runs from the parents of worlds |
@@ -32,30 +30,27 @@ mod attempts;
 mod checkpoint;
 mod counterexamples;
 mod crew;
-mod deadlock_check;
 mod disk;
 mod flat;
 mod futile;
 mod guide;
-mod head_start;
 mod levels;
 mod link;
 mod memo;
-pub(crate) mod observers;
 mod outgrown;
 mod pace;
 mod packed;
-pub(crate) mod predicates;
 mod prefetch;
 mod queues;
 mod recent_keys;
 mod retrace;
 mod run;
+mod search;
 mod shared;
 mod slow;
 mod space;
+mod steps;
 mod symmetry_guard;
-pub(crate) mod tally;
 mod visited;
 mod word;
 mod work_queue;
@@ -64,20 +59,24 @@ mod worker;
 pub(crate) use flat::{Delta, Deltas, ListedWorlds, NONE, RecordLayout, WorldSteps};
 pub(crate) use prefetch::prefetch;
 
+use crate::cache::Tally;
+use crate::plan::{Feature, Plan};
 use crate::progress::{Go, Progress};
 use crate::symbolic::Race;
+use crate::tuning::SYMMETRIC_STEP;
 use crate::{Coverage, Options, Outcome, Stats, StopReason};
-use attempts::search;
+pub use attempts::renaming_count;
+use attempts::{Storage, plan};
 use checkpoint::SavedSearch;
 pub use checkpoint::{CheckpointError, Checkpoints, LevelFiles, SavedLevel, SearchIdentity, digest};
 use counterexamples::rebuild;
 pub use disk::{DiskFolder, FolderError};
-pub use flat::{expected_collisions, renaming_count};
+pub use flat::expected_collisions;
 use retrace::retrace;
-use run::{SearchPlan, SearchResult};
+use run::{SearchResult, Settings};
+use search::search;
 pub use shared::{explore_if_small, explore_with_peers};
 use std::cell::RefCell;
-use tally::Tally;
 use verdi_core::PropertyId;
 use verdi_machine::{BadSave, IndexedModel};
 
@@ -128,20 +127,22 @@ fn explore_from<'m>(
     checkpoints: &mut Checkpoints,
     [mut progress, of_race]: [Progress<'_>; 2],
 ) -> Result<Outcome, CheckpointError> {
-    let is_saved = checkpoints.has_file() || saved.is_some();
-    // A checkpoint does not say which steps were left out.
-    let options = &if is_saved { options.with_all_steps() } else { options.clone() };
-    let is_raced = !is_saved && options.disk.is_none();
-    let race = RefCell::new((Race::new(model.shape(), make, options), of_race));
-    let done = |tally: &Tally| {
+    let storage = if checkpoints.has_file() || saved.is_some() { Storage::Saved } else { Storage::Memory };
+    let plan = plan(model.shape(), options, storage);
+    // A second search has to take the same steps.
+    let options = &Options { skips_futile: plan.uses(Feature::FutileSteps), ..options.clone() };
+    let race = plan.uses(Feature::Symbolic).then(|| RefCell::new((race(make, options), of_race)));
+    let is_won = |race: &RefCell<(Race<'_, '_>, Progress<'_>)>, tally: &Tally| {
         let (race, progress) = &mut *race.borrow_mut();
-        is_raced && race.is_won(tally.transitions, progress) || options.is_done(model.shape(), tally)
+        race.is_won(tally.transitions, progress)
     };
-    let result = search(&*model, &plan_of(&*model, options, &done), &mut progress, checkpoints, saved)?;
-    let (race, _) = race.into_inner();
-    if !is_raced {
-        return finish(model, result, make, options, progress);
-    }
+    let done = |tally: &Tally| {
+        race.as_ref().is_some_and(|race| is_won(race, tally)) || options.is_done(model.shape(), tally)
+    };
+    let result = search(&*model, &settings_of(&*model, options, &done), &mut progress, checkpoints, saved)?;
+    let Some((race, _)) = race.map(RefCell::into_inner) else {
+        return finish(model, result, make, (&plan, options), progress);
+    };
     match race.into_outcome(&result.coverage, &result.tally) {
         Some(outcome) => {
             Ok(Outcome { stats: Stats { elapsed: progress.elapsed(), ..outcome.stats }, ..outcome })
@@ -150,18 +151,23 @@ fn explore_from<'m>(
     }
 }
 
+fn race<'a, 'm>(make: &'a dyn Fn() -> Box<dyn IndexedModel + 'm>, options: &'a Options) -> Race<'a, 'm> {
+    let orders = renaming_count(options.interchangeable.iter().map(Vec::len));
+    Race::new(make, options, (orders / SYMMETRIC_STEP).max(1))
+}
+
 /// How to search with some options.
-fn plan_of<'a>(
+fn settings_of<'a>(
     model: &'a dyn IndexedModel,
     options: &'a Options,
     done: &'a dyn Fn(&Tally) -> bool,
-) -> SearchPlan<'a> {
+) -> Settings<'a> {
     // Only a sequential search visits worlds in a fixed order. A limit on worlds requires that order. So do
     // both reductions together: the first visited world of a class determines which steps are postponed.
     let is_ordered =
         options.worlds_max.is_some() || options.influences.is_some() && !options.symmetric.is_empty();
     let workers = if is_ordered { 1 } else { options.workers.max(1) };
-    SearchPlan { shape: model.shape(), options, workers, parents_max: options.parents_max, guide: None, done }
+    Settings { shape: model.shape(), options, workers, parents_max: options.parents_max, guide: None, done }
 }
 
 /// The outcome of a search that the symbolic one could not take over from. It has the runs of that one if that would have won, so that they do
@@ -170,11 +176,12 @@ fn finish<'m>(
     model: Box<dyn IndexedModel + 'm>,
     result: SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    options: &Options,
+    (plan, options): (&Plan, &Options),
     mut progress: Progress<'_>,
 ) -> Result<Outcome, CheckpointError> {
-    let mut race = Race::new(model.shape(), make, options);
-    if result.tally.has_findings()
+    let mut race = race(make, options);
+    if plan.uses(Feature::SymbolicRuns)
+        && result.tally.has_findings()
         && !matches!(result.coverage, Coverage::Stopped(_))
         && race.is_won(result.tally.transitions, &mut progress)
         && let Some(outcome) = race.into_outcome(&result.coverage, &result.tally)

@@ -11,11 +11,14 @@
 //! | `refinement` | whether every step of a system is a step of another system |
 //! | `linearize` | whether a history of calls is linearizable |
 //! | `shrink` | a shorter run that shows the same |
+//!
+//! `plan` says what goes with what, and `tuning` has the thresholds. Searches over an indexed model share `cache` and `conditions`.
 
 mod bitstate;
+mod cache;
+mod conditions;
 mod fast;
 mod findings;
-mod firings;
 mod hash;
 mod jobs;
 mod linearize;
@@ -25,6 +28,7 @@ mod options;
 mod outcome;
 mod packets;
 mod peers;
+mod plan;
 mod progress;
 mod random;
 mod recent_results;
@@ -33,6 +37,7 @@ mod refinement;
 mod replay;
 mod shrink;
 mod symbolic;
+mod tuning;
 mod vec_map;
 
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
@@ -44,14 +49,17 @@ pub use fast::{
 pub use linearize::{Call, DeadEnd, Effect, GivenUp, LinearizeBudget, Linearized, Specification, linearize};
 pub use liveness::{FairRules, LivenessOutcome, explore_liveness};
 pub use memory::ResidentLimit;
-pub use options::{DeadPacketUse, Options, Search, SymbolicUse};
+pub use options::{DeadPacketUse, Options, Order, SymbolicUse};
 pub use outcome::*;
 pub use peers::{PeerLost, Peers, Received};
+pub use plan::{Feature, LeftOut, Plan};
 pub use progress::{GRACE, Go};
 pub use random::{
-    Candidate, Changes, Sampler, SamplingOptions, StepOutcome, Strategy, Walk, WalkEnd, sample_indexed,
+    Candidate, Changes, Sampler, SamplingOptions, StepOutcome, Strategy, Walk, WalkEnd, nearest_worlds,
+    sample_indexed,
 };
 pub use reference::explore;
 pub use refinement::RefinementModel;
 pub use replay::{ReplayError, ReplayFailure, replay, step};
 pub use shrink::{shrink, shrink_within};
+pub use tuning::{ORDERS_MIN, SHARED_FROM};

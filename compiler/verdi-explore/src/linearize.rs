@@ -24,7 +24,7 @@ mod sources;
 mod timeline;
 mod visited;
 
-use search::{Search, SearchEnd};
+use search::{OrderSearch, SearchEnd};
 use sources::sources;
 use timeline::{BEGIN, Moment, Timeline};
 
@@ -127,7 +127,7 @@ pub fn linearize(
         return (Linearized::GivenUp(GivenUp::Stopped), 0);
     };
     let mut search = |goal: Moment| {
-        let mut search = Search::new(calls, spec, &sources, goal);
+        let mut search = OrderSearch::new(calls, spec, &sources, goal);
         let ended = search.run(budget);
         remembered += search.visited.len();
         (ended, search.dead_end())

@@ -1,15 +1,15 @@
-use crate::fast::tally::Tally;
+use crate::cache::Tally;
 use crate::progress::REPORT_INTERVAL;
+use crate::tuning::{FEW_RENAMINGS, LARGE_FROM, PARENTS_MAX};
 use crate::{DiskFolder, ResidentLimit};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::PropertyId;
-use verdi_core::reduce::EarlyInputs;
 use verdi_machine::{Influences, Shape};
 
 /// In which order worlds are visited.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Search {
+pub enum Order {
     /// Level by level: counterexamples are as short as possible.
     BreadthFirst,
     /// Deep first: less memory for the frontier, long counterexamples.
@@ -43,7 +43,7 @@ pub enum SymbolicUse {
 #[derive(Clone, Debug)]
 pub struct Options {
     /// The order.
-    pub search: Search,
+    pub search: Order,
     /// The seed of random runs. Other searches do not depend on it.
     pub seed: u64,
     /// The maximum number of distinct worlds.
@@ -81,8 +81,6 @@ pub struct Options {
     /// Whether the fast search leaves out steps that only use up a packet or a firing of a bounded rule. As with dead packets, the caller has to
     /// know that nothing sees the difference.
     pub skips_futile: bool,
-    /// Inputs that the fast search gives at the start, instead of in every world. The same condition applies.
-    pub early_inputs: Option<Arc<EarlyInputs>>,
     /// When worlds that differ only in their packets are explored together.
     pub symbolic: SymbolicUse,
     /// If given, the fast search uses partial-order reduction.
@@ -99,7 +97,7 @@ pub struct Options {
 impl Default for Options {
     fn default() -> Self {
         Self {
-            search: Search::BreadthFirst,
+            search: Order::BreadthFirst,
             seed: 0,
             worlds_max: None,
             memory_max: None,
@@ -111,12 +109,11 @@ impl Default for Options {
             has_provisos: false,
             interchangeable: Vec::new(),
             small_groups: Vec::new(),
-            large_from: 20_000,
-            few_renamings: 24,
-            parents_max: 1 << 16,
+            large_from: LARGE_FROM,
+            few_renamings: FEW_RENAMINGS,
+            parents_max: PARENTS_MAX,
             dead_packets: DeadPacketUse::Keep,
             skips_futile: false,
-            early_inputs: None,
             symbolic: SymbolicUse::Never,
             influences: None,
             count_all: false,
@@ -127,12 +124,6 @@ impl Default for Options {
 }
 
 impl Options {
-    /// The same, but the search takes futile steps, and gives inputs in every world.
-    #[must_use]
-    pub fn with_all_steps(&self) -> Self {
-        Self { skips_futile: false, early_inputs: None, ..self.clone() }
-    }
-
     /// The groups of nodes that are, or may be, treated as interchangeable.
     pub(crate) fn groups(&self) -> &[Vec<u32>] {
         if self.symmetric.is_empty() { &self.interchangeable } else { &self.symmetric }

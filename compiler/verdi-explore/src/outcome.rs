@@ -151,6 +151,8 @@ pub struct Stats {
     /// The number of levels of a breadth-first search, including that of the initial world. For other
     /// searches, the number of worlds on the longest run.
     pub levels: u64,
+    /// How many visited worlds the last two complete levels of the fast search have added; 0 if that is unknown.
+    pub last_levels: [u64; 2],
     /// The size of the frontier; at the end, the worlds that were not expanded.
     pub queue: u64,
     /// Finished runs of a random search.
@@ -170,8 +172,6 @@ pub struct Stats {
     pub omitted: u128,
     /// Whether steps were left out that only use up a packet or a firing of a bounded rule.
     pub skipped_futile: bool,
-    /// Whether the search began after [`Options::early_inputs`](crate::Options::early_inputs) were given.
-    pub had_head_start: bool,
     /// In how many sets a symbolic search has explored the worlds; 0 for other searches.
     pub sets: u64,
     /// The time since the start.

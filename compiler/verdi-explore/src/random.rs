@@ -6,6 +6,7 @@
 
 mod candidates;
 pub(crate) mod draw;
+mod nearest;
 pub(crate) mod rng;
 mod rounds;
 pub(crate) mod runner;
@@ -15,6 +16,7 @@ mod scout;
 mod walk;
 
 pub use candidates::Candidate;
+pub use nearest::nearest_worlds;
 pub use sampler::{Changes, Sampler, StepOutcome};
 pub(crate) use scout::scout;
 pub use walk::{Walk, WalkEnd};
@@ -22,7 +24,7 @@ pub use walk::{Walk, WalkEnd};
 use crate::progress::{Go, Progress};
 use crate::{Options, Outcome, Stats};
 use rounds::Rounds;
-use schedule::{Coverage, Pct, Uniform};
+use schedule::{Coverage, Novelty, Pct, Uniform};
 use std::fmt;
 use std::str::FromStr;
 use verdi_machine::IndexedModel;
@@ -41,6 +43,8 @@ pub enum Strategy {
     },
     /// Like uniform, but most runs begin with a part of an earlier run that covered something new.
     Coverage,
+    /// Most runs go on from where an earlier one has brought a node into a new state.
+    Novelty,
 }
 
 /// The default for [`Strategy::Pct`].
@@ -53,6 +57,7 @@ impl fmt::Display for Strategy {
             Self::Pct { depth: DEPTH } => f.write_str("pct"),
             Self::Pct { depth } => write!(f, "pct:{depth}"),
             Self::Coverage => f.write_str("coverage"),
+            Self::Novelty => f.write_str("novelty"),
         }
     }
 }
@@ -68,9 +73,12 @@ impl FromStr for Strategy {
         match (text, depth) {
             ("uniform", _) => Ok(Self::Uniform),
             ("coverage", _) => Ok(Self::Coverage),
+            ("novelty", _) => Ok(Self::Novelty),
             ("pct", _) => Ok(Self::Pct { depth: DEPTH }),
             (_, Some(depth @ 1..=1000)) => Ok(Self::Pct { depth }),
-            _ => Err(format!("`{text}` is not one of uniform, pct, pct:DEPTH (up to 1000) and coverage")),
+            _ => Err(format!(
+                "`{text}` is not one of uniform, pct, pct:DEPTH (up to 1000), coverage and novelty"
+            )),
         }
     }
 }
@@ -100,6 +108,7 @@ pub fn sample_indexed(
         Strategy::Uniform => Rounds::new(model, options, sampling, progress, Uniform).run(),
         Strategy::Pct { depth } => Rounds::new(model, options, sampling, progress, Pct::new(depth)).run(),
         Strategy::Coverage => Rounds::new(model, options, sampling, progress, Coverage::new()).run(),
+        Strategy::Novelty => Rounds::new(model, options, sampling, progress, Novelty::new()).run(),
     }
 }
 
@@ -109,7 +118,7 @@ mod tests {
 
     #[test]
     fn strategies_are_read_and_shown() {
-        for text in ["uniform", "pct", "pct:1", "pct:12", "coverage"] {
+        for text in ["uniform", "pct", "pct:1", "pct:12", "coverage", "novelty"] {
             assert_eq!(text.parse::<Strategy>().map(|strategy| strategy.to_string()), Ok(text.to_owned()));
         }
         for wrong in ["", "Uniform", "pct:", "pct:0", "pct:1001", "pct:x", "coverage:3"] {

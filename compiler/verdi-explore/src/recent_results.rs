@@ -17,7 +17,7 @@ impl<K, V> Default for RecentResults<K, V> {
 
 impl<K: Copy + Eq + Hash, V: Copy> RecentResults<K, V> {
     #[inline(always)]
-    fn get(&self, key: K) -> Option<V> {
+    pub(crate) fn get(&self, key: K) -> Option<V> {
         self.0.get(slot(key))?.filter(|(known, _)| *known == key).map(|(_, value)| value)
     }
 

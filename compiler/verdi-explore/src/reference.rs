@@ -9,9 +9,9 @@ mod search;
 pub(crate) mod visited;
 
 use crate::progress::{Go, Progress};
-use crate::{Options, Outcome, Search, Stats};
+use crate::{Options, Order, Outcome, Stats};
 use frontier::{Queue, Stack};
-use search::{Search as Loop, Strategy};
+use search::{ReferenceSearch, Strategy};
 use verdi_machine::Model;
 use visited::{Exact, Nearest};
 
@@ -30,17 +30,17 @@ pub fn explore<M: Model>(model: &M, options: &Options, progress: &mut dyn FnMut(
     let kinds = model.properties();
     let depth_max = model.depth_max().map(|max| u32::try_from(max).unwrap_or(u32::MAX));
     match options.search {
-        Search::BreadthFirst => {
+        Order::BreadthFirst => {
             let strategy = Strategy { frontier: Queue::new(), visited: Exact::new(), depth_max };
-            Loop::new(model, options, strategy, progress, kinds).run()
+            ReferenceSearch::new(model, options, strategy, progress, kinds).run()
         }
-        Search::DepthFirst if depth_max.is_some() => {
+        Order::DepthFirst if depth_max.is_some() => {
             let strategy = Strategy { frontier: Stack::new(), visited: Nearest::new(), depth_max };
-            Loop::new(model, options, strategy, progress, kinds).run()
+            ReferenceSearch::new(model, options, strategy, progress, kinds).run()
         }
-        Search::DepthFirst => {
+        Order::DepthFirst => {
             let strategy = Strategy { frontier: Stack::new(), visited: Exact::new(), depth_max };
-            Loop::new(model, options, strategy, progress, kinds).run()
+            ReferenceSearch::new(model, options, strategy, progress, kinds).run()
         }
     }
 }

@@ -4,10 +4,11 @@
 
 use crate::random::{Sampler, StepOutcome};
 use rustc_hash::{FxHashMap, FxHashSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use verdi_core::PropertyId;
 use verdi_machine::{
-    Choice, Fault, Firings, IndexedModel, IndexedWorld, Predicate, Shape, StepRelation, Update, WorldMoves,
+    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Mentions, Predicate, Shape, StepRelation,
+    Update, WorldMoves, WorldPart,
 };
 
 /// A model with one more predicate: whether all steps from a world are allowed.
@@ -42,6 +43,7 @@ impl<'p, S: StepRelation> RefinementModel<'p, S> {
             packets: true,
             packet_contents: true,
             trace: true,
+            counters: true,
             faults: true,
         });
         Self { model, steps, shape, initial: model.initial().ok(), predicate_id, checkers: Mutex::default() }
@@ -122,7 +124,7 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
         self.model.initial()
     }
 
-    fn anchored(&self, vars: u32, node: u32, state: u32) -> Firings {
+    fn anchored(&self, vars: u32, node: u32, state: u32) -> Arc<Firings> {
         self.model.anchored(vars, node, state)
     }
 
@@ -164,6 +166,10 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
         } else {
             self.model.evaluate(predicate, world)
         }
+    }
+
+    fn guard_holds(&self, guard: Guard, world: &IndexedWorld) -> Result<bool, Fault> {
+        self.model.guard_holds(guard, world)
     }
 
     fn ends(&self, packet: u32) -> (u32, u32) {
@@ -208,6 +214,10 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
 
     fn traces_agree(&self, one: u32, other: u32) -> bool {
         self.model.traces_agree(one, other)
+    }
+
+    fn mentions(&self, part: WorldPart, groups: &[Option<u32>]) -> Option<Mentions> {
+        self.model.mentions(part, groups)
     }
 
     fn counter_nodes(&self) -> Vec<Option<u32>> {

@@ -119,6 +119,7 @@ impl Context {
     }
 
     /// Prepares for a call, and drops what the last one made.
+    #[inline]
     pub(crate) fn begin(&mut self, shared: &Shared) {
         self.shared = shared;
         self.scratch.reset();
@@ -126,6 +127,7 @@ impl Context {
 
     /// Runs compiled code; `None` if it does not come to its end, for whatever reason. `stack` is the most bytes of the
     /// stack that it needs.
+    #[inline(always)]
     pub(crate) fn run(&mut self, code: Code, stack: usize, args: &[u64], result: &mut [u64]) -> Option<()> {
         self.fuel = FUEL_MAX as i64;
         (self.stale, self.effect_words) = (0, 0);

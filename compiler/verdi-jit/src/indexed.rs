@@ -13,7 +13,6 @@ mod renaming;
 mod states;
 
 use crate::Jit;
-use crate::object::Object;
 use anchored::Anchors;
 use column::Column;
 use id_table::IdTable;
@@ -24,8 +23,8 @@ use states::WordStates;
 use std::sync::Arc;
 use verdi_core::Value;
 use verdi_machine::{
-    BadSave, Choice, Fault, Firings, IndexedMachine, IndexedModel, IndexedWorld, Machine, Mentions, Shape,
-    States, Update, WorldMoves, WorldPart,
+    BadSave, Choice, Fault, Firing, Firings, Guard, IndexedMachine, IndexedModel, IndexedWorld, Machine,
+    Mentions, Shape, States, Update, WorldMoves, WorldPart,
 };
 
 /// The indexed model of a machine, accelerated by native code. Everything that has no native implementation,
@@ -41,10 +40,10 @@ pub struct CompiledMachine<'m> {
     packet_keys: Column<u64>,
     vars: IdTable,
     events: IdTable,
-    /// The history of each trace as a list.
-    histories: Column<Object>,
     reactions: Column<Reaction>,
     predicates: Vec<CompiledPredicate>,
+    /// The values of the binders of each choice whose guard was asked.
+    guard_args: Column<Vec<u64>>,
     anchors: Anchors,
     on_steps: Option<Vec<Option<OnStep>>>,
     /// The words of the observers' states in each trace; `None` for an observer that failed or does not see
@@ -80,9 +79,9 @@ impl<'m> CompiledMachine<'m> {
             packet_keys: Column::default(),
             vars: IdTable::default(),
             events: IdTable::default(),
-            histories: Column::default(),
             reactions: Column::default(),
             predicates,
+            guard_args: Column::default(),
             anchors: Anchors::new(&jit.shared),
             on_steps: on_steps(&jit.shared.program),
             observer_words: Column::default(),
@@ -111,16 +110,9 @@ impl<'m> CompiledMachine<'m> {
         self.events.id(shared, words, || self.indexed.event_to_id(shared.to_value(ty, words)))
     }
 
-    /// The history of a trace as a list.
-    fn history_list(&self, trace: u32) -> Object {
-        *self.histories.get_or(trace, || {
-            let (shared, mut words) = (&self.jit.shared, Vec::new());
-            let events = self.indexed.id_to_history(trace);
-            events
-                .iter()
-                .for_each(|event| shared.push_words(shared.program.special.event, event, &mut words));
-            shared.heap.intern(events.len(), &words)
-        })
+    fn event_words(&self, event: u32) -> &[u64] {
+        let (shared, ty) = (&self.jit.shared, self.jit.shared.program.special.event);
+        self.events.words(shared, event, || shared.to_words(ty, &self.indexed.id_to_event(event)))
     }
 
     fn vars_words(&self, vars: u32) -> &[u64] {
@@ -157,7 +149,7 @@ impl IndexedModel for CompiledMachine<'_> {
         self.indexed.initial()
     }
 
-    fn anchored(&self, vars: u32, node: u32, state: u32) -> Firings {
+    fn anchored(&self, vars: u32, node: u32, state: u32) -> Arc<Firings> {
         self.find_anchored(vars, node, state)
     }
 
@@ -170,11 +162,16 @@ impl IndexedModel for CompiledMachine<'_> {
     }
 
     fn update(&self, firing: u32, state: u32) -> Result<Update, Fault> {
-        // The fallback repeats the whole computation. That is rare: only faults need it.
-        match self.react(firing, state) {
-            Some(update) => Ok(update),
-            None => self.indexed.update(firing, state),
-        }
+        let mut found = None;
+        self.react([(0, firing)].into_iter(), state, &mut |_, update| found = Some(update));
+        found.unwrap_or_else(|| Ok(Update::default()))
+    }
+
+    fn updates(&self, firings: &[Firing], state: u32, found: &mut Vec<(usize, Result<Update, Fault>)>) {
+        let allowed = firings.iter().enumerate().filter(|(_, firing)| !self.shape().never_allows(firing));
+        self.react(allowed.map(|(at, firing)| (at, firing.id)), state, &mut |at, update| {
+            found.push((at, update))
+        });
     }
 
     fn history(&self, trace: u32, event: u32) -> u32 {
@@ -198,9 +195,16 @@ impl IndexedModel for CompiledMachine<'_> {
     }
 
     fn evaluate(&self, predicate: u32, world: &IndexedWorld) -> Result<bool, Fault> {
-        match self.answer(predicate, world) {
+        match self.answer(predicate, &[], world) {
             Some(answer) => Ok(answer),
             None => self.indexed.evaluate(predicate, world),
+        }
+    }
+
+    fn guard_holds(&self, guard: Guard, world: &IndexedWorld) -> Result<bool, Fault> {
+        match self.answer(guard.predicate, self.args_of(guard), world) {
+            Some(answer) => Ok(answer),
+            None => self.indexed.guard_holds(guard, world),
         }
     }
 

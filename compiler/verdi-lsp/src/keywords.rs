@@ -216,6 +216,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "symmetric Kind",
         "Claims that the nodes of a kind are interchangeable, so that the search visits fewer worlds.",
     ),
+    ("reduce", "reduce", "Lets the search visit as few worlds as possible, as `--reduce` does."),
     ("holds", "holds property", "Claims that no run of the check violates the property."),
     (
         "proves",

@@ -6,13 +6,14 @@
 //! running any function of the program.
 //!
 //! A firing at a node depends on the network's variables, on its own arguments and on the state of that node.
-//! Rules for which an analysis cannot prove this are *world rules*: the model evaluates them for one whole
-//! world at a time.
+//! If only the guard of a rule reads more, its firings are listed all the same, each with a [`Guard`] that is asked in each world.
+//! Rules whose domains or bodies read more are *world rules*: the model evaluates them for one whole world at a time.
 //!
 //! A caller with an open operation cannot start another one. Therefore a firing lists the operations that it
 //! *waits for*, and the trace of a world determines which operations are open.
 
 mod access;
+mod census;
 mod classes;
 mod codec;
 mod dead_packets;
@@ -30,6 +31,7 @@ mod table;
 mod traces;
 mod worlds;
 
+pub use census::Component;
 pub use dead_packets::what_sees_dead_packets;
 pub use firings::Script;
 pub use footprint::{Footprint, NodeRef, StatePart};
@@ -38,6 +40,8 @@ pub use saved::BadSave;
 pub use states::States;
 
 use crate::{Choice, Fault};
+use std::ops::Range;
+use std::sync::Arc;
 use verdi_core::{PacketStore, PropertyId, PropertyKind, RuleId};
 
 /// The static properties of a model: the parts of its worlds, its bounds and its properties.
@@ -65,7 +69,7 @@ pub struct Shape {
     /// The kinds of the properties, by id.
     pub properties: Vec<PropertyKind>,
     /// Everything that is evaluated in worlds: the parts of all properties, grouped by property, then
-    /// `constraint` and `observer_reads`.
+    /// `constraint`, `observer_reads` and `guards`.
     pub predicates: Vec<Predicate>,
     /// The predicate of the check's constraint.
     pub constraint: Option<u32>,
@@ -73,6 +77,21 @@ pub struct Shape {
     /// worlds or see the end of steps. Then [`IndexedModel::observe`] computes the trace after a step,
     /// instead of [`IndexedModel::history`]. The predicate itself is never evaluated.
     pub observer_reads: Option<u32>,
+    /// The predicates that stand for what each [`Guard`] reads. They are never evaluated themselves.
+    pub guards: Range<u32>,
+}
+
+impl Shape {
+    /// Whether a bound of 0 holds a firing back in every world.
+    #[inline]
+    pub fn never_allows(&self, firing: &Firing) -> bool {
+        firing.counters.iter().any(|(_, counter)| self.counters[*counter as usize] == 0)
+    }
+
+    /// Whether any rule reads more of a world than its packet, its node and the network's variables.
+    pub fn has_rules_that_read_worlds(&self) -> bool {
+        self.has_world_rules || !self.guards.is_empty()
+    }
 }
 
 /// A Boolean function of worlds, and the parts of a world that it reads.
@@ -90,6 +109,8 @@ pub struct Predicate {
     pub packet_contents: bool,
     /// Whether it may read the history or the state of an observer.
     pub trace: bool,
+    /// Whether it may read the counters of the bounds.
+    pub counters: bool,
     /// Whether it may fault, apart from limits on work and size.
     pub faults: bool,
 }
@@ -143,8 +164,36 @@ pub struct Firing {
     /// The counters that must not be 0 and are decremented, as pairs: the position of the bound, and that of
     /// the counter.
     pub counters: Vec<(u32, u32)>,
+    /// What else a world needs for it to be enabled.
+    pub needs: Needs,
+}
+
+/// The conditions of a firing that depend on more than its packet, its node and the network's variables.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Needs {
     /// The operations that must not be open, as a bit set; see [`IndexedModel::open`].
     pub waits_for: u64,
+    /// What must hold if none of them is.
+    pub guard: Option<Guard>,
+}
+
+impl Needs {
+    /// Whether every world meets them.
+    #[inline]
+    pub fn are_none(&self) -> bool {
+        self.waits_for == 0 && self.guard.is_none()
+    }
+}
+
+/// The guard of a firing, if it reads the world; see [`IndexedModel::guard_holds`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Guard {
+    /// The id of the firing's choice.
+    pub choice: u32,
+    /// One of [`Shape::guards`].
+    pub predicate: u32,
+    /// Guards with the same number have the same value in each world: their choices differ only in what they do not read.
+    pub instance: u32,
 }
 
 /// Enabled firings, and the faults of their domains and guards.
@@ -239,10 +288,18 @@ pub trait IndexedModel: Sync {
     fn initial(&self) -> Result<IndexedWorld, Fault>;
 
     /// The firings at a node that are not driven by a packet.
-    fn anchored(&self, vars: u32, node: u32, state: u32) -> Firings;
+    fn anchored(&self, vars: u32, node: u32, state: u32) -> Arc<Firings>;
 
     /// The firings at no node that are not driven by a packet.
     fn free(&self, vars: u32) -> Firings;
+
+    /// Those of [`Self::anchored`], or of [`Self::free`] if `node` is one past the last.
+    fn undriven(&self, vars: u32, node: usize, state: u32) -> Arc<Firings> {
+        match node == self.shape().kinds.len() {
+            true => Arc::new(self.free(vars)),
+            false => self.anchored(vars, node as u32, state),
+        }
+    }
 
     /// The firings driven by a packet in flight, at any node or none. `head`: whether the packet is the first
     /// of its queue; always true for bags and sets.
@@ -253,6 +310,14 @@ pub trait IndexedModel: Sync {
     /// # Errors
     /// The fault of the rule or of a handler.
     fn update(&self, firing: u32, state: u32) -> Result<Update, Fault>;
+
+    /// The same for several firings whose targets have this state. Appends the results with their positions, except for firings that have
+    /// no effect at all, or that the model [never allows](Shape::never_allows).
+    fn updates(&self, firings: &[Firing], state: u32, found: &mut Vec<(usize, Result<Update, Fault>)>) {
+        let allowed = firings.iter().enumerate().filter(|(_, firing)| !self.shape().never_allows(firing));
+        let updates = allowed.map(|(at, firing)| (at, self.update(firing.id, state)));
+        found.extend(updates.filter(|(_, update)| *update != Ok(Update::default())));
+    }
 
     /// The trace after a client event.
     fn history(&self, trace: u32, event: u32) -> u32;
@@ -277,6 +342,12 @@ pub trait IndexedModel: Sync {
     /// # Errors
     /// The fault of the evaluation.
     fn evaluate(&self, predicate: u32, world: &IndexedWorld) -> Result<bool, Fault>;
+
+    /// Evaluates a guard.
+    ///
+    /// # Errors
+    /// The fault of the evaluation.
+    fn guard_holds(&self, guard: Guard, world: &IndexedWorld) -> Result<bool, Fault>;
 
     /// The source and the destination of a packet.
     fn ends(&self, packet: u32) -> (u32, u32);

@@ -37,9 +37,9 @@ pub use engine::{Effect, Engine, Env, Fault};
 pub use explain::{Binding, Explanation, Read, Source};
 pub use hash::{Encoding, hash_words, splitmix64};
 pub use indexed::{
-    BadSave, Firing, Firings, Footprint, IndexedMachine, IndexedModel, IndexedWorld, Mentions, NodeRef,
-    PacketOp, Predicate, Script, Shape, StatePart, States, Update, WorldMoves, WorldPart,
-    what_sees_dead_packets,
+    BadSave, Component, Firing, Firings, Footprint, Guard, IndexedMachine, IndexedModel, IndexedWorld,
+    Mentions, Needs, NodeRef, PacketOp, Predicate, Script, Shape, StatePart, States, Update, WorldMoves,
+    WorldPart, what_sees_dead_packets,
 };
 pub use machine::Machine;
 pub use memory::resident_bytes;

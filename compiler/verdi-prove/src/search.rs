@@ -112,7 +112,7 @@ pub(crate) fn find(
     sizes.extend(properties.scope.with_outsiders.then(|| even(NODES_WITH_OUTSIDERS)));
     sizes.extend(Instance::uneven(subject.program, check, network).map(|instance| instance.counts));
     let (steps, small) = steps(subject, sizes, properties, follows)?;
-    let mut search = Search {
+    let mut search = InvariantSearch {
         seen: vec![None; probes.len()],
         probes,
         observations,
@@ -181,7 +181,7 @@ struct Candidate {
     surprise: f64,
 }
 
-struct Search<'a> {
+struct InvariantSearch<'a> {
     probes: Vec<Probe>,
     /// What was seen for each template that was needed so far.
     seen: Vec<Option<Seen>>,
@@ -209,7 +209,7 @@ struct Search<'a> {
     proofs: FxHashMap<(usize, Target), Vec<usize>>,
 }
 
-impl Search<'_> {
+impl InvariantSearch<'_> {
     /// Whether the properties can be proved. `None` if a limit was reached.
     fn run(&mut self) -> Result<Option<bool>> {
         while let Some((step, target)) = self.next() {

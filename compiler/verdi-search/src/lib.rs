@@ -9,12 +9,12 @@ use verdi_core::{Program, PropertyId};
 use verdi_explore::{
     CheckpointError, Checkpoints, FairRules, Go, LevelFiles, LivenessOutcome, Options, Outcome, Peers,
     RefinementModel, SamplingOptions, Stats, SwarmCoverage, SwarmOptions, explore, explore_if_small,
-    explore_indexed, explore_liveness, explore_with_checkpoints, explore_with_peers, sample_indexed,
-    swarm_indexed,
+    explore_indexed, explore_liveness, explore_with_checkpoints, explore_with_peers, nearest_worlds,
+    sample_indexed, swarm_indexed,
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
-use verdi_machine::{IndexedMachine, IndexedRefinement, Machine, RefinementMachine};
+use verdi_machine::{Component, IndexedMachine, IndexedRefinement, Machine, RefinementMachine};
 
 /// What runs the functions of a program, and which search explores its worlds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -96,6 +96,19 @@ pub fn fast_with_peers(
     let machine = Machine::new(Interp::new(Arc::clone(program)));
     let load = |ids: &[u8]| CompiledMachine::load(&machine, jit(program), ids);
     explore_with_peers(models(&machine, program), load, options, anchors, peers, files, progress)
+}
+
+/// The number of the first worlds of a search, and how many of them differ in more than each component. `None` if it is stopped.
+#[must_use]
+pub fn census(
+    program: &Arc<Program>,
+    options: &Options,
+    progress: Progress<'_>,
+) -> Option<(usize, Vec<(Component, usize)>)> {
+    let machine = Machine::new(Interp::new(Arc::clone(program)));
+    let model = compiled(&machine, program);
+    let worlds = nearest_worlds(&model, options, progress)?;
+    Some((worlds.len(), model.indexed().census(&worlds)))
 }
 
 /// The reference search.

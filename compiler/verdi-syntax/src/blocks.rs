@@ -108,6 +108,7 @@ impl BlockKind {
                 Tok::KwClients,
                 Tok::KwConstraint,
                 Tok::KwSymmetric,
+                Tok::KwReduce,
                 Tok::KwHolds,
                 Tok::KwProves,
                 Tok::KwViolates,

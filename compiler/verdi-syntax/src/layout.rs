@@ -186,7 +186,7 @@ impl<'a> Layout<'a> {
         let Some(&(_, last, end)) = self.out.last() else { return };
         let head = self.frame().head;
         let ends = ends_operand(last)
-            || matches!(last, Tok::Return | Tok::KwFree | Tok::RuleName | Tok::PacketRule)
+            || matches!(last, Tok::Return | Tok::KwFree | Tok::KwReduce | Tok::RuleName | Tok::PacketRule)
             || (last == Tok::KwNode && self.before_last(1) == Some(Tok::KwPer))
             || (last == Tok::Gt && head == Some(Tok::KwType))
             || self.interrupts(last, lexeme);

@@ -109,7 +109,7 @@ tokens! {
         KwPackets "packets", KwFair "fair", KwStrong "strong", KwRule "rule", KwRestrict "restrict",
         KwBound "bound", KwDomain "domain", KwClients "clients", KwConstraint "constraint",
         KwSymmetric "symmetric", KwHolds "holds", KwProves "proves", KwViolates "violates", KwReaches "reaches",
-        KwDeadlock "deadlock", KwFree "free", KwRefines "refines", KwLinearizable "linearizable",
+        KwDeadlock "deadlock", KwFree "free", KwRefines "refines", KwLinearizable "linearizable", KwReduce "reduce",
         KwExpect "expect", KwSend "send", KwBroadcast "broadcast", KwAssert "assert",
         KwDeliver "deliver", KwCrash "crash",
         KwSet "set", KwMap "map", KwCount "count",

@@ -51,26 +51,9 @@ pub(crate) struct Args {
     pub(crate) output: OutputArgs,
 }
 
-/// What follows `verdic check`.
-#[derive(Debug, Parser)]
-#[command(disable_help_flag = true)]
-struct AfterCheck {
-    #[command(flatten)]
-    check: CheckArgs,
-    #[command(flatten)]
-    output: OutputArgs,
-}
-
 impl Args {
     /// The arguments of this process. It ends if they are wrong, or ask for help.
     pub(crate) fn of_process() -> Self {
-        // Describing all commands to the parser would take a noticeable part of the time of a small check.
-        let mut words = std::env::args_os().skip(1).peekable();
-        if words.peek().is_some_and(|command| command == "check")
-            && let Ok(AfterCheck { check, output }) = AfterCheck::try_parse_from(words)
-        {
-            return Self { command: Command::Check(Box::new(check)), output };
-        }
         Self::try_parse().unwrap_or_else(|error| with_tip(error).exit())
     }
 }

@@ -106,7 +106,10 @@ impl<'a> CheckModel<'a> {
             }
             ClauseKind::Domain(..) | ClauseKind::Clients(_) => {}
             // These clauses change no verdict of a property.
-            ClauseKind::Symmetric(_) | ClauseKind::Refines { .. } | ClauseKind::DeadlockFree => {}
+            ClauseKind::Symmetric(_)
+            | ClauseKind::Reduce
+            | ClauseKind::Refines { .. }
+            | ClauseKind::DeadlockFree => {}
             ClauseKind::Error => return unsupported("what could not be parsed"),
         }
         Ok(())

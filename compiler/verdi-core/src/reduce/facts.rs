@@ -25,13 +25,6 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    /// Whether its result may differ from world to world.
-    pub(super) fn reads_world(&self) -> bool {
-        self.packets.or(self.trace).or(self.timers).is_some()
-            || !self.fields.is_empty()
-            || !self.vars.is_empty()
-    }
-
     fn join(&mut self, other: &Facts) {
         self.packets = self.packets.or(other.packets);
         self.trace = self.trace.or(other.trace);

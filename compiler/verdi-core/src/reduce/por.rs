@@ -40,7 +40,6 @@
 //! All of this also applies to the steps at several nodes together, if nothing that can still happen at the other nodes
 //! reaches one of them.
 
-mod early;
 mod effects;
 mod events;
 mod handler;
@@ -48,7 +47,6 @@ mod reached;
 mod rules;
 mod visible;
 
-pub use early::EarlyInputs;
 pub use effects::{EventKind, HandlerEffects, NodeSet};
 pub use rules::{RuleAction, RuleEffects};
 pub use visible::VisibleState;

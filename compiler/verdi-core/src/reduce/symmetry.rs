@@ -21,7 +21,8 @@
 //! Limits on work and size are ignored (fuel, the size of collections and the nesting of values): a call that exceeds
 //! one in some world may stay just within it in a renaming of that world. If a loop stops early, a fault in it may
 //! occur in one order of the nodes and not in another. Functions that the system runs are refused then. For properties
-//! it is a proviso of the group, because there only the property would fault, and no run of the system.
+//! it is a proviso of the group, because there only the property would fault, and no run of the system. Most properties have a
+//! `strict` form without provisos.
 
 mod analysis;
 mod domain;
@@ -29,13 +30,18 @@ mod flow;
 mod operations;
 mod renaming;
 mod shuffled;
+mod strict;
 mod transfer;
 mod writes;
 
 use super::Reason;
 use super::facts::holds_nodes;
-use crate::{FuncId, KindId, Observer, ObserverKind, Program, Span, Specification};
+use crate::{
+    FuncId, KindId, LocalId, Observer, ObserverKind, Operand, PacketStore, Program, RefinementMapping, Span,
+    Specification,
+};
 use analysis::Analysis;
+pub use strict::with_strict_properties;
 use writes::Writes;
 
 /// Which nodes are interchangeable.
@@ -60,6 +66,17 @@ pub struct Group {
     /// Places in properties that may fault in some orders of the nodes and not in others. A reduced search may miss or
     /// find such a fault where a full one does the opposite. Other properties are not affected.
     pub provisos: Vec<Reason>,
+    /// The statements that cause them.
+    hazards: Vec<Hazard>,
+}
+
+/// A statement of a property because of which it may fault in only some orders of the nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Hazard {
+    /// A loop that may stop before a round that would fault.
+    EarlyExit(Span),
+    /// An addition to a sum, and the position of the operand that may be large.
+    Term(Span, usize),
 }
 
 /// A kind whose nodes the program distinguishes.
@@ -78,7 +95,7 @@ impl Refused {
     pub fn unnamed(&self, program: &Program) -> Option<Group> {
         let (mut nodes, writes) = (self.alike.clone()?, Writes::new(program));
         loop {
-            match group_of(program, &writes, self.kind, nodes) {
+            match group_of(program, &writes, &[], self.kind, nodes) {
                 Ok(group) => return Some(group),
                 Err(refused) => nodes = refused.alike?,
             }
@@ -125,7 +142,7 @@ pub fn symmetry(program: &Program) -> Symmetry {
     let mut symmetry = Symmetry { counters: counters.map(|(at, _)| at).collect(), ..Symmetry::default() };
     let writes = Writes::new(program);
     for (id, kind) in program.kinds.iter().filter(|(_, kind)| kind.nodes.len() > 1) {
-        match group_of(program, &writes, id, kind.nodes.iter().map(|node| node.as_u32()).collect()) {
+        match group_of(program, &writes, &[], id, kind.nodes.iter().map(|node| node.as_u32()).collect()) {
             Ok(group) => symmetry.groups.push(group),
             Err(refused) => symmetry.refused.push(refused),
         }
@@ -133,14 +150,43 @@ pub fn symmetry(program: &Program) -> Symmetry {
     symmetry
 }
 
-/// Some nodes of a kind as a group, if they are interchangeable.
-fn group_of(program: &Program, writes: &Writes, kind: KindId, nodes: Vec<u32>) -> Result<Group, Refused> {
+/// The groups of a program for which a step has a counterpart in the subject exactly if its renamings have one.
+pub fn symmetry_of_refinement(program: &Program, lift: &RefinementMapping, subject: &Program) -> Vec<Group> {
+    let state = &program.functions[lift.state];
+    let node = Operand::Local(LocalId::from_u32(0));
+    // The one node of a machine may have the same state under all renamings.
+    let is_invariant = lift.machine
+        && !state.body.walk().any(|stmt| stmt.operands().contains(&node))
+        && state.result.is_some_and(|ty| !holds_nodes(&program.types, ty))
+        && subject.network.vars.is_empty();
+    let of_subject = symmetry(subject).groups;
+    let is_shared = |nodes: &Vec<u32>| {
+        is_invariant || !lift.machine && of_subject.iter().any(|group| group.nodes == *nodes)
+    };
+    let lifts = [(lift.state, false), (lift.packets, subject.network.packets != PacketStore::Fifo)];
+    let (writes, kinds) = (Writes::new(program), program.kinds.iter());
+    let kinds = kinds.map(|(id, kind)| (id, kind.nodes.iter().map(|node| node.as_u32()).collect::<Vec<_>>()));
+    let kinds = kinds.filter(|(_, nodes)| nodes.len() > 1 && is_shared(nodes));
+    let groups = kinds.filter_map(|(id, nodes)| group_of(program, &writes, &lifts, id, nodes).ok());
+    groups.filter(|group| group.provisos.is_empty()).collect()
+}
+
+/// Some nodes of a kind as a group, if they are interchangeable. `more` are further functions that must not distinguish them, each with whether
+/// its result is a list whose order does not matter.
+fn group_of(
+    program: &Program,
+    writes: &Writes,
+    more: &[(FuncId, bool)],
+    kind: KindId,
+    nodes: Vec<u32>,
+) -> Result<Group, Refused> {
     let mut check =
         ProgramCheck { analysis: Analysis::new(program, writes, kind, &nodes), reasons: Vec::new() };
+    more.iter().for_each(|(func, draws)| check.function(*func, *draws));
     check.program();
-    let ProgramCheck { analysis: Analysis { provisos, alike, singled_out, .. }, reasons } = check;
+    let ProgramCheck { analysis: Analysis { provisos, hazards, alike, singled_out, .. }, reasons } = check;
     if reasons.is_empty() {
-        return Ok(Group { kind, nodes, provisos: unique(provisos) });
+        return Ok(Group { kind, nodes, provisos: unique(provisos), hazards });
     }
     let may_be_group = singled_out == reasons.len() && (2..nodes.len()).contains(&alike.len());
     Err(Refused { kind, reasons: unique(reasons), alike: may_be_group.then_some(alike) })

@@ -57,7 +57,7 @@ pub(crate) struct Verdict {
 pub(crate) fn verdicts(program: &Program, most: u64) -> Vec<Verdict> {
     let machine = Machine::new(Interp::new(program.clone()));
     let options = Options {
-        search: Search::BreadthFirst,
+        search: Order::BreadthFirst,
         worlds_max: Some(most),
         count_all: true,
         ..Options::default()

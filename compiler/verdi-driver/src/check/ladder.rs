@@ -133,7 +133,7 @@ pub(crate) fn climb(
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<Result<Ladder, Vec<Diagnostic>>> {
     // All rungs share the time of the check.
-    let options = &options.begin();
+    let options = &options.begin().for_check(check);
     let mut ladder = Ladder {
         check: check.title.to_string(),
         system: check.subject_text.to_string(),

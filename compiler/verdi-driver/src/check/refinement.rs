@@ -9,17 +9,20 @@ mod mismatch;
 
 pub(crate) use mismatch::ending;
 
+use super::plan;
 use super::prepare::assert_verified;
+use super::reductions::worthwhile;
 use super::search::explore_options;
 use super::verdict::{PropertyVerdict, limits, verdict_of};
-use crate::options::{CheckOptions, EngineKind, SearchOrder};
+use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict, Work};
 use crate::trace::{Layer, trace_of};
 use smol_str::{SmolStr, format_smolstr};
 use std::sync::Arc;
+use verdi_core::reduce::symmetry_of_refinement;
 use verdi_core::{Expect, Program, Property, PropertyId, PropertyKind};
-use verdi_explore::{Answer, Go, Options, Outcome, Run, Search, Stats};
+use verdi_explore::{Answer, Coverage, Feature, Go, Options, Order, Outcome, Plan, Run, Stats, StopReason};
 use verdi_hir::lower::Refinement;
 use verdi_interp::Interp;
 use verdi_machine::{Fired, Machine, Model, RefinementMachine};
@@ -60,7 +63,7 @@ pub(super) fn check(
         reporter.progress(&title, stats);
         if reporter.stop() { Go::Stop } else { Go::On }
     };
-    let outcome = search(&refining, &machine, &program, options, &mut progress);
+    let outcome = search(&refining, &machine, (&program, refinement), options, &mut progress);
     let refines = PropertyId::from_u32(REFINES);
     let PropertyVerdict { mut verdict, mut expected, mut reason } = verdict_of(&program, &outcome, refines);
     let has_fault = matches!(outcome.answers[NO_FAULT as usize], Answer::Found(_));
@@ -167,15 +170,26 @@ impl RefinementResult {
 fn search(
     refining: &RefinementMachine<'_>,
     machine: &Machine,
-    program: &Arc<Program>,
+    (program, refinement): (&Arc<Program>, &Refinement),
     options: &CheckOptions,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Outcome {
     let general = Options { background: vec![PropertyId::from_u32(NO_FAULT)], ..explore_options(options) };
-    if options.engine == EngineKind::Jit && options.search == SearchOrder::Bfs {
+    let facts = [(Feature::Refinement, true), (Feature::History, program.keeps_trace)];
+    let plan = Plan::new(plan::wanted(options).into_iter().chain(facts));
+    if plan.is_fast() {
         let refines = PropertyId::from_u32(REFINES);
-        let mut outcome =
-            verdi_search::fast_refinement(refining, machine, program, refines, &general, progress);
+        let mut search_with = |interchangeable| {
+            let options = Options { interchangeable, ..general.clone() };
+            verdi_search::fast_refinement(refining, machine, program, refines, &options, progress)
+        };
+        let groups = plan
+            .uses(Feature::Symmetry)
+            .then(|| symmetry_of_refinement(program, &refinement.lift, &refinement.subject));
+        let mut outcome = search_with(worthwhile(&groups.unwrap_or_default()));
+        if matches!(outcome.coverage, Coverage::Stopped(StopReason::Asymmetry(_))) {
+            outcome = search_with(Vec::new());
+        }
         let Answer::Found(run) = &mut outcome.answers[REFINES as usize] else { return outcome };
         append_violating_step(refining, run);
         // The fast search has also checked the steps of the worlds at the bound on depth. A run that needs such a step
@@ -185,7 +199,7 @@ fn search(
         }
     }
     let order = match general.search {
-        Search::DepthFirst if program.depth_max.is_none() => Search::BreadthFirst,
+        Order::DepthFirst if program.depth_max.is_none() => Order::BreadthFirst,
         order => order,
     };
     verdi_search::reference_refinement(refining, &Options { search: order, ..general }, progress)

@@ -1,6 +1,5 @@
 //! Chooses the search that the options request and runs it.
 
-mod bounds;
 pub(crate) mod checkpoint;
 pub(crate) mod disk;
 pub(crate) mod hosts;
@@ -8,18 +7,18 @@ mod liveness;
 mod shrinking;
 mod swarm;
 
-use super::gain::GainTrial;
+use super::plan;
 use super::reductions::Reductions;
+use super::size::Adviser;
 use crate::memory;
 use crate::numbers::grouped;
-use crate::options::{CheckOptions, EngineKind, SearchOrder, SymbolicChoice};
+use crate::options::{CheckOptions, SearchOrder, SymbolicChoice};
 use crate::reporter::Reporter;
-use bounds::{EarlyHint, bounds_note};
 use shrinking::shrink_runs;
 use std::sync::Arc;
 use verdi_core::{Expect, Program, PropertyId, PropertyKind};
 use verdi_explore::{
-    Checkpoints, Coverage, Go, Options, Outcome, Phase, SamplingOptions, Search, Stats, SymbolicUse,
+    Checkpoints, Coverage, Go, Options, Order, Outcome, Phase, SamplingOptions, Stats, SymbolicUse,
 };
 use verdi_hir::hir;
 use verdi_interp::Interp;
@@ -60,17 +59,9 @@ pub(crate) fn run(
 ) -> anyhow::Result<SearchResult> {
     let implicit = implicit_no_fault(&program, target.check);
     let general = explore_options(options);
-    let explore_with = Options {
+    let explore_with = reductions.applied_to(Options {
         // The search ends when all properties that the check names are decided.
         background: implicit.into_iter().collect(),
-        symmetric: reductions.symmetric(),
-        has_provisos: reductions.has_provisos(),
-        interchangeable: reductions.interchangeable(),
-        small_groups: reductions.small_groups(),
-        influences: reductions.influences(),
-        dead_packets: reductions.dead_packets(),
-        skips_futile: reductions.skips_futile(),
-        early_inputs: reductions.early_inputs(),
         symbolic: match options.symbolic {
             SymbolicChoice::Off => SymbolicUse::Never,
             SymbolicChoice::On => SymbolicUse::Always,
@@ -79,15 +70,14 @@ pub(crate) fn run(
         disk: disk::open(options)?,
         worlds_max: general.worlds_max.or(target.worlds_max),
         ..general
-    };
+    });
     let reduced = Arc::clone(reductions.searched(&program));
     let mut checkpoints = checkpoint::open(options, &explore_with, target.title, target.network, &reduced)?;
     let properties = Arc::clone(&reduced);
-    let mut trial = GainTrial::new(&program, options, &explore_with, target.check.span);
-    let mut hint = EarlyHint::new(&reduced, options);
+    let mut adviser = Adviser::new((&program, reductions), (options, &explore_with), target.check.span);
     let mut progress = |stats: &Stats| {
         reporter.progress(&phase_title(target.title, &properties, stats.phase), stats);
-        if let Some(text) = hint.advice(stats).or_else(|| trial.advice(stats, &|| reporter.stop())) {
+        for text in adviser.while_running(stats, &|| reporter.stop()) {
             reporter.advise(&text);
         }
         if reporter.stop() { Go::Stop } else { Go::On }
@@ -106,7 +96,9 @@ pub(crate) fn run(
     notes.extend(symbolic_note(options.symbolic, &outcome.stats));
     notes.extend(swarm_notes);
     notes.extend(liveness_notes);
-    notes.extend(if is_stopped { bounds_note(reductions.searched(&program)) } else { None });
+    if let Coverage::Stopped(reason) = outcome.coverage {
+        notes.extend(adviser.notes(&outcome.stats, reason, &|| reporter.stop()));
+    }
     notes.extend(disk::note(&outcome.stats));
     notes.extend(checkpoint::note(options, &checkpoints, is_stopped));
     Ok(SearchResult { machine, outcome, implicit, notes })
@@ -141,7 +133,7 @@ fn search(
     if let Some(found) = hosts::search(title, program, options, explore_with, progress)? {
         return Ok(found);
     }
-    if options.engine == EngineKind::Jit && options.search == SearchOrder::Bfs {
+    if plan::is_fast(options) {
         let outcome = verdi_search::fast_with_checkpoints(program, explore_with, checkpoints, progress);
         return Ok((outcome.map_err(|why| checkpoint::cannot_resume(options, &why))?, Vec::new()));
     }
@@ -171,8 +163,8 @@ pub(crate) fn explore_options(options: &CheckOptions) -> Options {
     let workers = options.workers.unwrap_or_else(cores);
     Options {
         search: match options.search {
-            SearchOrder::Bfs | SearchOrder::Random(_) | SearchOrder::Swarm(_) => Search::BreadthFirst,
-            SearchOrder::Dfs => Search::DepthFirst,
+            SearchOrder::Bfs | SearchOrder::Random(_) | SearchOrder::Swarm(_) => Order::BreadthFirst,
+            SearchOrder::Dfs => Order::DepthFirst,
         },
         seed: options.seed,
         worlds_max: options.worlds_max,

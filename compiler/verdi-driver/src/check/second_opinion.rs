@@ -1,16 +1,19 @@
-//! Second opinions on reductions. If one of them disagrees, the search begins again without the reductions in doubt.
+//! Second opinions on reductions. If one of them disagrees, the search begins again without the reductions in doubt. If it runs out of memory, it
+//! begins again with more of them.
 //!
 //! The fast search validates symmetry by itself. All reductions together are tested by a few random runs of the original program: these must
 //! find nothing that a complete search has missed.
 
+use super::plan;
 use super::reductions::Reductions;
 use super::search::{self, SearchResult, SearchTarget};
+use super::verdict::stop_reason;
 use crate::options::{CheckOptions, CollapseUse, PorUse, SymbolicChoice, SymmetryUse};
 use crate::reporter::Reporter;
 use std::sync::Arc;
-use verdi_core::Program;
+use verdi_core::{Program, PropertyKind};
 use verdi_explore::{
-    Answer, Asymmetry, Coverage, Go, Options, Outcome, SamplingOptions, StopReason, Strategy,
+    Answer, Asymmetry, Coverage, Feature, Go, Options, Outcome, SamplingOptions, StopReason, Strategy,
 };
 
 /// There is one random run for every so many worlds that a search has visited, within limits.
@@ -93,6 +96,15 @@ pub(crate) fn search(
 ) -> anyhow::Result<SearchResult> {
     let options = &options.begin();
     let result = search::run(Arc::clone(&program), reductions, target, options, reporter)?;
+    // A strict property may fault where the one of the program does not.
+    if has_fault(&program, &result.outcome)
+        && let Some(plain) = reductions.without_strict_properties()
+    {
+        return search(program, &plain, target, options, reporter);
+    }
+    if result.outcome.coverage == Coverage::Stopped(StopReason::Memory) {
+        return with_reduce(result, reductions, target, options, reporter, program);
+    }
     let is_reduced = reductions.were_used(&result.outcome.stats);
     let doubt = match result.outcome.coverage {
         Coverage::Stopped(StopReason::Asymmetry(asymmetry)) => Doubt::Symmetry(asymmetry),
@@ -109,6 +121,49 @@ pub(crate) fn search(
     result.notes.insert(0, doubt.note());
     result.notes.extend(resume_note.filter(|_| matches!(result.outcome.coverage, Coverage::Stopped(_))));
     Ok(result)
+}
+
+/// Whether anything has faulted in a search.
+fn has_fault(program: &Program, outcome: &Outcome) -> bool {
+    let mut no_fault =
+        program.properties.iter().filter(|(_, property)| property.kind == PropertyKind::NoFault);
+    outcome.fault.is_some()
+        || !outcome.undecided.is_empty()
+        || no_fault.any(|(id, _)| {
+            outcome.answers[id.as_u32() as usize] != Answer::NotFound || outcome.untraced.contains(&id)
+        })
+}
+
+/// The result of a search with `--reduce`, if that may be tried and comes further than one that has run out of memory.
+fn with_reduce(
+    mut first: SearchResult,
+    reductions: &Reductions,
+    target: &SearchTarget<'_>,
+    options: &CheckOptions,
+    reporter: &mut dyn Reporter,
+    program: Arc<Program>,
+) -> anyhow::Result<SearchResult> {
+    let may_begin_again = plan::plan(&program, options).uses(Feature::SecondTry);
+    let more = may_begin_again.then(|| reductions.with_reduce(&program, options, target.check.span));
+    let Some(more) = more.flatten() else { return Ok(first) };
+    reporter.advise("the memory is full, so the search begins again with `--reduce`");
+    let mut second =
+        search(program, &more, target, &CheckOptions { reduce: true, ..options.clone() }, reporter)?;
+    let Coverage::Stopped(reason) = second.outcome.coverage else {
+        let note = "the memory was full, so the search began again with `--reduce`: the clause `reduce` would spare the first try";
+        second.notes.insert(0, note.to_owned());
+        return Ok(second);
+    };
+    let findings = |result: &SearchResult| {
+        let Outcome { answers, untraced, .. } = &result.outcome;
+        answers.iter().filter(|answer| matches!(answer, Answer::Found(_))).count() + untraced.len()
+    };
+    if findings(&second) > findings(&first) {
+        second.notes.insert(0, "the memory was full, so the search began again with `--reduce`".to_owned());
+        return Ok(second);
+    }
+    first.notes.push(format!("a second try with `--reduce` did not end either: {}", stop_reason(reason)));
+    Ok(first)
 }
 
 /// Whether random runs of a program answer a property that a complete search has not.

@@ -61,7 +61,7 @@ struct SearchFlags {
     ///
     /// STRATEGY chooses the steps of a run. With `uniform`, the default and the same as `--search random`, all rules have the
     /// same chance. With `pct` or `pct:DEPTH`, random priorities decide, which change DEPTH - 1 times. With `coverage`, runs
-    /// start from earlier runs that did something new.
+    /// start from earlier runs that did something new. With `novelty`, they go on from where a node has come into a new state.
     #[arg(
         long,
         value_name = "STRATEGY",

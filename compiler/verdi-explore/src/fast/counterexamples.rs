@@ -1,7 +1,7 @@
 //! Rebuilds the runs to what a search found.
 
 use super::disk::ParentLog;
-use super::tally::{Finding, Tally};
+use crate::cache::{Finding, Tally};
 use crate::findings::Findings;
 use crate::{Run, StopReason};
 use verdi_machine::{Choice, IndexedModel};

@@ -15,15 +15,15 @@
 //! | `share` | the part of the worlds that this process has, if several share the search |
 //! | `observed` | takes slow steps as deltas where observers do not change |
 //! | `deltas` | the same steps for the search for liveness |
-//! | `sink`, `chunk`, `harmless` | looks successors up and builds the new ones |
+//! | `sink`, `chunk`, `checked` | looks successors up and builds the new ones |
 
+mod checked;
 mod chunk;
 mod context;
 mod dead;
 mod deltas;
 mod expand;
 mod fingerprints;
-mod harmless;
 mod listing;
 mod observed;
 mod por;
@@ -34,29 +34,29 @@ mod steps;
 mod symmetry;
 mod take;
 
+use super::attempts::{self, SymmetryStrategy};
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::crew::Crew;
 use super::link::Interruption;
 use super::memo::Memo;
 use super::packed::Overflow;
-use super::space::{Arrival, HOMES, LevelEnd, LevelWorker, Misfit, StateSpace};
-use super::tally::Tally;
+use super::space::{Arrival, HOMES, LevelEnd, LevelWorker, RestartReason, StateSpace};
 use super::visited::VisitedSet;
 use super::worker::{SharedState, WorkerExit};
 use crate::Options;
+use crate::cache::Tally;
 use crate::progress::Progress;
 use chunk::Chunk;
 use context::{ExpansionContext, Worker};
+use dead::AfterLevel;
 pub(super) use dead::DeadPackets;
-use dead::Sequel;
 pub(crate) use deltas::{Deltas, ListedWorlds, WorldSteps};
 pub(crate) use record::RecordLayout;
 use share::Share;
 use std::convert::Infallible;
 use std::io;
 pub(crate) use steps::{Delta, NONE};
-pub use symmetry::renaming_count;
-use symmetry::{Classes, Columns, Links, Renamings, Symmetry};
+use symmetry::{Classes, Columns, Renamings, Symmetry};
 use verdi_machine::{IndexedWorld, Influences, Shape};
 
 /// The expected number of pairs among `worlds` distinct worlds that share a fingerprint. Each pair does with
@@ -95,71 +95,26 @@ pub(super) struct Flat<'a> {
     share: Option<Share>,
 }
 
-/// A way to recognize worlds: it makes an empty search.
-pub(super) type Way<'a> = fn(&'a Memo<'a>, &'a Options, u64) -> io::Result<Flat<'a>>;
-
-/// How a search may recognize worlds, from the way that always works to the fastest one. `groups` are the nodes that may be treated as
-/// interchangeable.
-pub(super) fn ways<'a>(options: &Options, groups: &[Vec<u32>]) -> Vec<Way<'a>> {
-    let mut ways: Vec<Way<'a>> = vec![Flat::new];
-    if !groups.is_empty() {
-        ways.extend(options.symmetric.is_empty().then_some(Flat::unasked as Way<'a>));
-        ways.extend(ways_without_renamings(options, groups));
-    }
-    ways
-}
-
-/// Those of them that end with [`Misfit::Mentions`] if interchangeable nodes mention each other in too many ways.
-pub(super) fn ways_without_renamings<'a>(options: &Options, groups: &[Vec<u32>]) -> Vec<Way<'a>> {
-    let mut ways: Vec<Way<'a>> = Vec::new();
-    if Columns::are_links_faster(groups, options.few_renamings) {
-        ways.push(|memo, options, memory_max| Flat::with_columns(memo, options, memory_max, Links::Any));
-        ways.push(|memo, options, memory_max| Flat::with_columns(memo, options, memory_max, Links::Pairs));
-    }
-    ways.push(|memo, options, memory_max| Flat::with_columns(memo, options, memory_max, Links::None));
-    ways
-}
-
 impl<'a> Flat<'a> {
-    /// An empty search with the reductions that the options request.
+    /// An empty search that recognizes interchangeable nodes in one way.
     ///
     /// # Errors
     /// There is no address space for the visited set.
-    pub(super) fn new(memo: &'a Memo<'a>, options: &'a Options, memory_max: u64) -> io::Result<Self> {
-        let classes = Classes::Renamings(Renamings::new(memo.model, &options.symmetric));
-        Self::with_symmetry(memo, options, memory_max, Symmetry::new(classes, false))
-    }
-
-    /// The same, on the assumption that interchangeable nodes mention each other only in this way.
-    fn with_columns(
+    pub(super) fn new(
         memo: &'a Memo<'a>,
         options: &'a Options,
+        (symmetry, strategy): (&attempts::Symmetry, SymmetryStrategy),
         memory_max: u64,
-        links: Links,
     ) -> io::Result<Self> {
-        let is_unasked = options.symmetric.is_empty();
-        let classes = Classes::Columns(Columns::new(memo.model, options.groups(), links));
-        Self::with_symmetry(memo, options, memory_max, Symmetry::new(classes, is_unasked))
-    }
-
-    /// A search that uses [`Options::interchangeable`] and counts all worlds.
-    ///
-    /// # Errors
-    /// As [`Self::new`].
-    pub(super) fn unasked(memo: &'a Memo<'a>, options: &'a Options, memory_max: u64) -> io::Result<Self> {
-        let classes = Classes::Renamings(Renamings::new(memo.model, &options.interchangeable));
-        Self::with_symmetry(memo, options, memory_max, Symmetry::new(classes, true))
-    }
-
-    fn with_symmetry(
-        memo: &'a Memo<'a>,
-        options: &'a Options,
-        memory_max: u64,
-        symmetry: Symmetry,
-    ) -> io::Result<Self> {
-        let table = VisitedSet::new(HOMES, memory_max)?;
-        let influences = options.influences.as_deref();
-        Ok(Self { memo, shape: memo.model.shape(), symmetry, table, influences, dead: None, share: None })
+        let (model, groups) = (memo.model, &symmetry.groups);
+        let classes = match strategy {
+            SymmetryStrategy::None => Classes::Renamings(Renamings::new(model, &[])),
+            SymmetryStrategy::Renamings => Classes::Renamings(Renamings::new(model, groups)),
+            SymmetryStrategy::Columns(links) => Classes::Columns(Columns::new(model, groups, links)),
+        };
+        let symmetry = Symmetry::new(classes, symmetry.counts_all && strategy != SymmetryStrategy::None);
+        let (table, influences) = (VisitedSet::new(HOMES, memory_max)?, options.influences.as_deref());
+        Ok(Self { memo, shape: model.shape(), symmetry, table, influences, dead: None, share: None })
     }
 
     /// The same search without dead packets.
@@ -186,6 +141,7 @@ impl<'a> Flat<'a> {
             shared,
             influences: self.influences,
             dead,
+            keeps_steps: self.dead.is_some() || self.influences.is_some(),
             is_symmetric: !self.symmetry.is_trivial(),
             share: self.share.as_ref(),
         }
@@ -215,8 +171,8 @@ impl StateSpace for Flat<'_> {
         worker
     }
 
-    fn misfit(&self, workers: &[Worker]) -> Option<Misfit> {
-        workers.iter().find_map(|worker| self.symmetry.misfit(&worker.symmetry))
+    fn restart_reason(&self, workers: &[Worker]) -> Option<RestartReason> {
+        workers.iter().find_map(|worker| self.symmetry.restart_reason(&worker.symmetry))
     }
 
     fn end_level(
@@ -227,10 +183,10 @@ impl StateSpace for Flat<'_> {
         progress: &mut Progress<'_>,
     ) -> Result<(), Interruption> {
         match self.dead.map(|dead| dead.end_level(workers, tally, end, progress)) {
-            Some(Sequel::BeginAgain) => return Err(Misfit::DeadPackets.into()),
-            Some(Sequel::Stop(reason)) => return Err(reason.into()),
-            Some(Sequel::KeepAll) => self.dead = None,
-            Some(Sequel::GoOn) | None => {}
+            Some(AfterLevel::BeginAgain) => return Err(RestartReason::DeadPackets.into()),
+            Some(AfterLevel::Stop(reason)) => return Err(reason.into()),
+            Some(AfterLevel::KeepAll) => self.dead = None,
+            Some(AfterLevel::GoOn) | None => {}
         }
         Ok(())
     }
@@ -256,9 +212,9 @@ impl StateSpace for Flat<'_> {
         &mut self,
         shared: &SharedState,
         worker: &mut Worker,
-        worlds: &[IndexedWorld],
-    ) -> Result<(), Misfit> {
-        worlds.iter().for_each(|world| self.context(shared).insert_initial(worker, world));
+        world: &IndexedWorld,
+    ) -> Result<(), RestartReason> {
+        self.context(shared).insert_initial(worker, world);
         Ok(())
     }
 
@@ -277,7 +233,7 @@ impl StateSpace for Flat<'_> {
     }
 
     fn omitted(&self, shared: &SharedState, worker: &mut Worker, level: &[Chunk]) -> u128 {
-        if !self.symmetry.is_unasked {
+        if !self.symmetry.counts_all {
             return 0;
         }
         let context = self.context(shared);
@@ -317,8 +273,8 @@ impl StateSpace for Flat<'_> {
         _: u64,
         _: (&mut [Worker], &mut Crew),
         _: &mut Vec<Chunk>,
-    ) -> Result<Infallible, Misfit> {
-        Err(Misfit::Width)
+    ) -> Result<Infallible, RestartReason> {
+        Err(RestartReason::Width)
     }
 
     fn repack_key(repacking: &Infallible, _: u64) -> u64 {

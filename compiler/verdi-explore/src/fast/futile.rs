@@ -46,5 +46,5 @@ impl FutileSteps {
 
 /// Whether a step changes nothing but packets and counters.
 fn is_unnoticed(firing: &Firing, update: &Update) -> bool {
-    update.state.is_none() && update.vars.is_none() && update.events.is_empty() && firing.waits_for == 0
+    update.state.is_none() && update.vars.is_none() && update.events.is_empty() && firing.needs.are_none()
 }

@@ -5,8 +5,8 @@
 //! still finds a shortest one, because no world on the way is too far away.
 
 use super::memo::Memo;
-use super::predicates::WorldView;
-use super::tally::Tally;
+use crate::cache::WorldView;
+use crate::cache::{Goal, Tally};
 use crate::vec_map::entry;
 use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 use std::hash::Hasher;
@@ -43,7 +43,7 @@ impl LocalSteps {
     }
 
     /// The number of steps of each kind.
-    fn counts(&self) -> Vec<usize> {
+    pub(super) fn counts(&self) -> Vec<usize> {
         self.kinds.iter().map(|steps| steps.lock().unwrap_or_else(PoisonError::into_inner).len()).collect()
     }
 
@@ -52,50 +52,13 @@ impl LocalSteps {
     }
 }
 
-/// The worlds that answer a property first: all have the same distance from the initial world.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Goal {
-    /// The number of steps that lead there, once their level has ended.
-    distance: Option<u64>,
-    /// By kind: how many of the [`LocalSteps`] were known then. So it makes no difference how far the search went on.
-    known: Vec<usize>,
-    /// By node: its states in these worlds.
-    states: Vec<FxHashSet<u32>>,
-}
-
-impl Goal {
-    /// Adds a world with these states.
-    pub(super) fn add(&mut self, nodes: impl Iterator<Item = u32>) {
-        for (node, state) in nodes.enumerate() {
-            entry(&mut self.states, node).insert(state);
-        }
-    }
-
-    /// Adds the worlds that another worker found, unless they are further away.
-    pub(super) fn absorb(&mut self, other: Self) {
-        if self.distance.is_some() {
-            return;
-        }
-        self.states.resize_with(other.states.len(), FxHashSet::default);
-        for (mine, theirs) in self.states.iter_mut().zip(other.states) {
-            mine.extend(theirs);
-        }
-    }
-
-    /// Sets the distance, when the level with these worlds has ended.
-    pub(super) fn end(&mut self, distance: u64, memo: &Memo<'_>) {
-        self.distance = Some(distance);
-        self.known = memo.local_steps.as_ref().map(LocalSteps::counts).unwrap_or_default();
-    }
-}
-
 /// How far it is to the goals. States are named by hashes that are the same for every model of the program.
 #[derive(Debug)]
-pub(super) struct Guide(Vec<Way>);
+pub(super) struct Guide(Vec<Route>);
 
 /// How far it is to a goal.
 #[derive(Debug)]
-struct Way {
+struct Route {
     distance: u64,
     /// By node and state: how many steps the node needs; no entry if it cannot get there.
     steps: Vec<FxHashMap<u64, u8>>,
@@ -132,7 +95,7 @@ impl Guide {
                 }
                 steps
             });
-            Some(Way { distance, steps: steps.collect() })
+            Some(Route { distance, steps: steps.collect() })
         });
         ways.collect::<Option<_>>().map(Self)
     }

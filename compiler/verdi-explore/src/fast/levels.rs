@@ -5,17 +5,16 @@ use super::checkpoint::{Checkpoints, RestoredSearch, SearchState, save_large_cou
 use super::crew::{Crew, wait_until};
 use super::disk::Disk;
 use super::futile::FutileSteps;
-use super::guide::{Compass, Guide};
-use super::head_start::first_worlds;
+use super::guide::{Compass, Guide, LocalSteps};
 use super::link::{Interruption, Link};
 use super::pace::LevelProgress;
 use super::packed::Overflow;
-use super::run::{PausedSearch, SearchPlan, SearchResult};
-use super::space::{LevelChunk, LevelEnd, LevelWorker, Misfit, StateSpace};
-use super::tally::{Finding, Tally};
+use super::run::{PausedSearch, SearchResult, Settings};
+use super::space::{LevelChunk, LevelEnd, LevelWorker, RestartReason, StateSpace};
 use super::visited::VisitedSet;
 use super::work_queue::WorkQueue;
 use super::worker::SharedState;
+use crate::cache::{Finding, Tally};
 use crate::progress::Progress;
 use crate::{Coverage, FaultSite, Stats, StopReason};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -31,7 +30,7 @@ pub(super) const VISITED_PER_CHECK: u64 = 1 << 20;
 
 pub(super) struct Levels<'a, 'w, S: StateSpace> {
     pub(super) space: S,
-    pub(super) plan: &'a SearchPlan<'a>,
+    pub(super) settings: &'a Settings<'a>,
     pub(super) progress: &'a mut Progress<'w>,
     pub(super) checkpoints: &'a mut Checkpoints,
     pub(super) workers: Vec<S::Worker>,
@@ -47,7 +46,6 @@ pub(super) struct Levels<'a, 'w, S: StateSpace> {
     /// What was left of a level that could not be expanded.
     rest: Vec<S::Chunk>,
     pub(super) records_parents: bool,
-    pub(super) has_head_start: bool,
     /// The number of visited worlds when the last level began.
     begun_with: u64,
     /// Given if the search may continue on the disk.
@@ -60,7 +58,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     /// A search in memory that has not begun.
     pub(super) fn new(
         space: S,
-        plan: &'a SearchPlan<'a>,
+        settings: &'a Settings<'a>,
         progress: &'a mut Progress<'w>,
         checkpoints: &'a mut Checkpoints,
         records_parents: bool,
@@ -70,8 +68,8 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             pause_at: AtomicU64::new(0),
             halt: AtomicBool::new(false),
             is_stopped: AtomicBool::new(false),
-            properties: plan.shape.properties.clone(),
-            workers: plan.workers,
+            properties: settings.shape.properties.clone(),
+            workers: settings.workers,
             distance: 0,
             worlds_per_worker: u64::MAX,
             skips_successors: false,
@@ -80,28 +78,27 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         let worker = |_| {
             let mut worker = space.worker(records_parents);
             let local = worker.local();
-            local.compass = plan.guide.cloned().map(Compass::new);
+            local.compass = settings.guide.cloned().map(Compass::new);
             if space.memo().local_steps.is_some() {
                 local.predicates.note_goals();
             }
             worker
         };
         Self {
-            workers: (0..plan.workers).map(worker).collect(),
-            crew: Crew::new(plan.workers),
+            workers: (0..settings.workers).map(worker).collect(),
+            crew: Crew::new(settings.workers),
             space,
-            plan,
+            settings,
             progress,
             checkpoints,
             shared,
-            tally: Tally::new(plan.shape),
+            tally: Tally::new(settings.shape),
             levels: 0,
             worlds: Vec::new(),
             queue: 0,
             frontier_bytes: 0,
             rest: Vec::new(),
             records_parents,
-            has_head_start: false,
             begun_with: 0,
             disk: None,
             link: None,
@@ -140,7 +137,6 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             disk: self.disk,
             worlds: self.worlds,
             parents,
-            has_head_start: self.has_head_start,
             is_saved: self.checkpoints.has_file(),
         })
     }
@@ -160,9 +156,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         let log = self.disk.map(Disk::into_parents).unwrap_or_default();
         let parents = self.workers[0].local().parents.take().map(|recent| log.with_recent(recent));
         let guide = if parents.is_some() { None } else { Guide::new(self.space.memo(), &self.tally) };
-        // They lead to the worlds of the head start, not to the initial one.
-        let (parents, guide) = if self.has_head_start { (None, None) } else { (parents, guide) };
-        let is_large = self.begun_with > self.plan.options.parents_max;
+        let is_large = self.begun_with > self.settings.options.parents_max;
         SearchResult { tally: self.tally, coverage, stats, worlds: self.worlds, is_large, parents, guide }
     }
 
@@ -170,13 +164,13 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     pub(super) fn search(
         &mut self,
         restored: Option<RestoredSearch<S::Chunk>>,
-    ) -> Result<Option<Coverage>, Misfit> {
+    ) -> Result<Option<Coverage>, RestartReason> {
         let first = if let Some(restored) = restored {
             let level = self.resume(restored);
             self.advance(level)
-        } else if let Err(fault) = self.insert_first_worlds()? {
+        } else if let Err(fault) = self.insert_initial()? {
             let finding = Finding { world: 0, choice: None, fault: Some((fault, FaultSite::Step)) };
-            self.tally.fault(&self.plan.shape.properties, &finding);
+            self.tally.fault(&self.settings.shape.properties, &finding);
             return Ok(self.decided());
         } else {
             self.next_level(None)
@@ -188,7 +182,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         while !self.is_over(&level) {
             if let Some(coverage) = self.decided() {
                 let omitted = self.space.omitted(&self.shared, &mut self.workers[0], &level);
-                let merged = self.merge(Tally { omitted, ..Tally::new(self.plan.shape) }, None);
+                let merged = self.merge(Tally { omitted, ..Tally::new(self.settings.shape) }, None);
                 return merged.map_or_else(Interruption::into_result, |()| Ok(Some(coverage)));
             }
             self.levels += 1;
@@ -202,25 +196,19 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         Ok(self.decided())
     }
 
-    /// Adds the worlds in which the search begins. The inner error is the fault that leaves the model without any.
-    fn insert_first_worlds(&mut self) -> Result<Result<(), Fault>, Misfit> {
-        let worlds;
-        (worlds, self.has_head_start) =
-            match first_worlds(self.space.memo().model, self.plan.options, self.progress) {
-                Ok(first) => first,
-                Err(fault) => return Ok(Err(fault)),
-            };
-        if self.has_head_start {
-            self.space.table_mut().reserve(worlds.len() as u64).ok_or(Misfit::Memory)?;
+    /// Adds the initial world. The inner error is the fault that leaves the model without one.
+    fn insert_initial(&mut self) -> Result<Result<(), Fault>, RestartReason> {
+        match self.space.memo().model.initial() {
+            Ok(world) => self.space.insert_initial(&self.shared, &mut self.workers[0], &world).map(Ok),
+            Err(fault) => Ok(Err(fault)),
         }
-        self.space.insert_initial(&self.shared, &mut self.workers[0], &worlds).map(Ok)
     }
 
     /// Expands a level, and returns the next one.
     fn advance(&mut self, level: Vec<S::Chunk>) -> Result<Vec<S::Chunk>, Interruption> {
         let interruption = match self.run_level(level) {
             Ok(reason) => reason.map(Interruption::Stop),
-            Err(misfit) => Some(Interruption::Misfit(misfit)),
+            Err(restart_reason) => Some(Interruption::RestartReason(restart_reason)),
         };
         self.next_level(interruption)
     }
@@ -278,7 +266,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         let new: u64 = self.workers[0].new_worlds().iter().map(LevelChunk::unexpanded).sum();
         let elsewhere = self.link.as_ref().map_or(0, |link| link.elsewhere.visited);
         self.begun_with = self.shared.visited.load(Ordering::Relaxed) + elsewhere - new;
-        self.shared.skips_successors = self.plan.shape.depth_max.is_some_and(|max| self.levels > max);
+        self.shared.skips_successors = self.settings.shape.depth_max.is_some_and(|max| self.levels > max);
     }
 
     fn measure(&mut self, level: &[S::Chunk]) {
@@ -294,14 +282,14 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     }
 
     fn decided(&self) -> Option<Coverage> {
-        (self.plan.done)(&self.tally).then_some(Coverage::Decided)
+        (self.settings.done)(&self.tally).then_some(Coverage::Decided)
     }
 
     /// Collects the worlds of the next level, in the order of the workers, and the workers' counts.
     fn collect_level(&mut self, interruption: Option<Interruption>) -> Result<Vec<S::Chunk>, Interruption> {
         let mut level = Vec::new();
         self.begin_level_on_disk()?;
-        let mut tally = Tally::new(self.plan.shape);
+        let mut tally = Tally::new(self.settings.shape);
         for worker in &mut self.workers {
             level.append(worker.new_worlds());
             let local = worker.local();
@@ -310,7 +298,8 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         }
         // A search that is led to something may leave out all worlds of a chunk.
         level.retain(|chunk| chunk.unexpanded() > 0);
-        tally.goals.iter_mut().flatten().for_each(|goal| goal.end(self.levels, self.space.memo()));
+        let known = || self.space.memo().local_steps.as_ref().map(LocalSteps::counts).unwrap_or_default();
+        tally.goals.iter_mut().flatten().for_each(|goal| goal.end(self.levels, known()));
         level.append(&mut self.next_portion()?);
         self.measure(&level);
         self.merge(tally, interruption)?;
@@ -322,21 +311,21 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
 
     /// Stops recording parents once there are too many worlds.
     fn limit_parents(&mut self) {
-        if self.records_parents && self.begun_with > self.plan.parents_max {
+        if self.records_parents && self.begun_with > self.settings.parents_max {
             self.records_parents = false;
             self.workers.iter_mut().for_each(|worker| worker.local().parents = None);
         }
     }
 
     /// Expands all worlds of a level. If it is stopped early, it writes a checkpoint.
-    fn run_level(&mut self, mut level: Vec<S::Chunk>) -> Result<Option<StopReason>, Misfit> {
+    fn run_level(&mut self, mut level: Vec<S::Chunk>) -> Result<Option<StopReason>, RestartReason> {
         let reason = loop {
             match self.expand(&mut level) {
                 Ok(None) => {}
                 Ok(reason) => break reason,
-                Err(misfit) => {
+                Err(restart_reason) => {
                     self.rest = level;
-                    return Err(misfit);
+                    return Err(restart_reason);
                 }
             }
             match self.next_portion() {
@@ -357,7 +346,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         Ok(reason)
     }
 
-    fn expand(&mut self, level: &mut Vec<S::Chunk>) -> Result<Option<StopReason>, Misfit> {
+    fn expand(&mut self, level: &mut Vec<S::Chunk>) -> Result<Option<StopReason>, RestartReason> {
         while !level.is_empty() {
             if let Err(interruption) = self.exchange() {
                 return interruption.into_reason().map(Some);
@@ -375,8 +364,8 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
                 return Ok(Some(reason));
             }
             let (overflow, reason) = self.run_workers(level, snapshot);
-            if let Some(misfit) = self.space.misfit(&self.workers) {
-                return Err(misfit);
+            if let Some(restart_reason) = self.space.restart_reason(&self.workers) {
+                return Err(restart_reason);
             }
             for worker in &mut self.workers {
                 self.shared.add_visited(worker.local());
@@ -399,7 +388,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         &mut self,
         overflow: Overflow,
         level: &mut Vec<S::Chunk>,
-    ) -> Result<Result<(), StopReason>, Misfit> {
+    ) -> Result<Result<(), StopReason>, RestartReason> {
         let evicted = self.disk.as_ref().map_or(0, Disk::evicted);
         if self.space.extend_in_place(overflow, evicted, &mut self.workers) {
             return Ok(Ok(()));
@@ -439,13 +428,13 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     }
 
     pub(super) fn memory_max(&self) -> u64 {
-        self.plan.options.memory_max.unwrap_or(u64::MAX >> 1)
+        self.settings.options.memory_max.unwrap_or(u64::MAX >> 1)
     }
 
     pub(super) fn worlds_exceeded(&self) -> Option<StopReason> {
         let visited = self.shared.visited.load(Ordering::Relaxed);
         let visited = self.disk.as_ref().map_or(visited, |disk| disk.confirmed(visited));
-        self.plan.options.worlds_max.is_some_and(|max| visited > max).then_some(StopReason::Worlds)
+        self.settings.options.worlds_max.is_some_and(|max| visited > max).then_some(StopReason::Worlds)
     }
 
     /// Lets the visited set grow if it has no room for `slack` more worlds, and sets when the workers pause next.
@@ -519,7 +508,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     pub(super) fn set_pause(&self, visited: u64) {
         let has_runs = self.disk.as_ref().is_some_and(Disk::has_runs);
         // With candidates, the exact number of worlds is known only once they are resolved.
-        let max = self.plan.options.worlds_max.filter(|_| !has_runs).unwrap_or(u64::MAX);
+        let max = self.settings.options.worlds_max.filter(|_| !has_runs).unwrap_or(u64::MAX);
         self.shared.pause_at.store(visited.min(max), Ordering::Relaxed);
     }
 
@@ -606,16 +595,21 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         let visited = self.shared.visited.load(Ordering::Relaxed) + elsewhere.visited;
         let queue = self.queue + elsewhere.queue;
         Stats {
-            distinct: u128::from(self.plan.options.worlds_max.map_or(visited, |max| visited.min(max)))
+            distinct: u128::from(self.settings.options.worlds_max.map_or(visited, |max| visited.min(max)))
                 + self.tally.omitted,
             transitions: self.tally.transitions,
             reduced: self.tally.reduced,
             dead_packets: self.tally.dead_packets,
             omitted: self.tally.omitted,
             skipped_futile: self.space.memo().futile.as_ref().is_some_and(FutileSteps::has_met_any),
-            had_head_start: self.has_head_start,
             // The level that is about to be expanded counts as visited.
             levels: self.levels + u64::from(queue > 0),
+            last_levels: match self.worlds[..] {
+                [.., first, second, third] if self.link.is_none() => {
+                    [second.saturating_sub(first), third.saturating_sub(second)]
+                }
+                _ => [0; 2],
+            },
             queue,
             bytes: self.bytes() + elsewhere.bytes,
             on_disk: self.disk.as_ref().map_or(0, Disk::evicted),

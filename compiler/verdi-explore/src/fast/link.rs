@@ -4,8 +4,8 @@
 //! second, they send each other their results, so that all of them decide the same.
 
 use super::levels::Levels;
-use super::space::{Arrival, LevelWorker, Misfit, StateSpace};
-use super::tally::{Finding, Tally};
+use super::space::{Arrival, LevelWorker, RestartReason, StateSpace};
+use crate::cache::{Finding, Tally};
 use crate::peers::{PeerLost, Peers, Received};
 use crate::{Asymmetry, Coverage, StopReason};
 use std::sync::atomic::Ordering;
@@ -45,7 +45,7 @@ pub(super) struct Elsewhere {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Interruption {
     Stop(StopReason),
-    Misfit(Misfit),
+    RestartReason(RestartReason),
 }
 
 /// The interruptions that processes tell each other, by number.
@@ -54,23 +54,23 @@ const INTERRUPTIONS: [Interruption; 9] = [
     Interruption::Stop(StopReason::Interrupted),
     Interruption::Stop(StopReason::Time),
     Interruption::Stop(StopReason::Memory),
-    Interruption::Misfit(Misfit::Memory),
-    Interruption::Misfit(Misfit::Mentions),
-    Interruption::Misfit(Misfit::Width),
+    Interruption::RestartReason(RestartReason::Memory),
+    Interruption::RestartReason(RestartReason::Mentions),
+    Interruption::RestartReason(RestartReason::Width),
     Interruption::Stop(StopReason::Asymmetry(Asymmetry::Distinguished)),
     Interruption::Stop(StopReason::Asymmetry(Asymmetry::Faults)),
 ];
 
 impl Interruption {
     /// The result of a search that ends with this.
-    pub(super) fn into_result(self) -> Result<Option<Coverage>, Misfit> {
+    pub(super) fn into_result(self) -> Result<Option<Coverage>, RestartReason> {
         self.into_reason().map(|reason| Some(Coverage::Stopped(reason)))
     }
 
-    pub(super) fn into_reason(self) -> Result<StopReason, Misfit> {
+    pub(super) fn into_reason(self) -> Result<StopReason, RestartReason> {
         match self {
             Self::Stop(reason) => Ok(reason),
-            Self::Misfit(misfit) => Err(misfit),
+            Self::RestartReason(restart_reason) => Err(restart_reason),
         }
     }
 }
@@ -87,9 +87,9 @@ impl From<StopReason> for Interruption {
     }
 }
 
-impl From<Misfit> for Interruption {
-    fn from(misfit: Misfit) -> Self {
-        Self::Misfit(misfit)
+impl From<RestartReason> for Interruption {
+    fn from(restart_reason: RestartReason) -> Self {
+        Self::RestartReason(restart_reason)
     }
 }
 
@@ -253,8 +253,8 @@ impl<S: StateSpace> Levels<'_, '_, S> {
             return interruption.map_or(Ok(()), Err);
         };
         let me = link.peers.index();
-        let all =
-            link.exchange_results(self.plan.shape, Results { tally: own, elsewhere, interruption, saves })?;
+        let all = link
+            .exchange_results(self.settings.shape, Results { tally: own, elsewhere, interruption, saves })?;
         link.saves = all[0].saves;
         link.elsewhere = Elsewhere::default();
         let mut first = None;

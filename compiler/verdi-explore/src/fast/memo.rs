@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 use std::io;
 use std::sync::{Arc, PoisonError, RwLock};
 use verdi_core::PacketStore;
-use verdi_machine::{Fault, Firing, Firings, IndexedModel, Update};
+use verdi_machine::{Firings, IndexedModel};
 
 /// The model, with what all workers share of it: the contents of queues, and the firings that packets drive.
 ///
@@ -37,8 +37,7 @@ impl<'p> Memo<'p> {
             .packets_max
             .is_some_and(|max| model.initial().is_ok_and(|initial| initial.packets.len() as u64 > max));
         let nodes = if shape.packets == PacketStore::Fifo { shape.kinds.len() } else { 0 };
-        // Partial-order reduction relies on steps that use something up.
-        let futile = (options.skips_futile && options.influences.is_none()).then(FutileSteps::default);
+        let futile = options.skips_futile.then(FutileSteps::default);
         Self {
             model,
             futile,
@@ -63,25 +62,6 @@ impl<'p> Memo<'p> {
     /// Why the search must stop, if its nodes have turned out not to be interchangeable.
     pub(super) fn asymmetry(&self) -> Option<StopReason> {
         self.guard?.asymmetry().map(StopReason::Asymmetry)
-    }
-
-    /// See [`IndexedModel::update`].
-    pub(super) fn update(&self, firing: &Firing, state: u32) -> Result<Update, Fault> {
-        let mut update = self.model.update(firing.id, state);
-        if let (Some(futile), Ok(update)) = (&self.futile, &mut update) {
-            futile.keep_packets(firing, update);
-        }
-        if let Some(steps) = &self.local_steps
-            && let (Some(node), Ok(Update { state: Some(after), .. })) = (firing.target, &update)
-        {
-            steps.add(self.model.shape().kinds[node as usize], state, *after);
-        }
-        update
-    }
-
-    /// See [`FutileSteps::wasted_bound`].
-    pub(super) fn wasted_bound(&self, firing: &Firing, update: &Update) -> Option<u32> {
-        self.futile.as_ref()?.wasted_bound(self.model.shape(), firing, update)
     }
 
     /// See [`IndexedModel::driven`].

@@ -1,5 +1,6 @@
 //! A search whose worlds outgrow their words continues in wider ones, and then in records.
 
+use super::attempts::{Symmetry, SymmetryStrategy};
 use super::flat::{self, Flat};
 use super::memo::Memo;
 use super::packed::{Census, Packed, widen_chunk};
@@ -35,7 +36,8 @@ pub(super) fn into_records<'a>(
     memory_max: u64,
     progress: &mut Progress<'_>,
 ) -> Option<PausedSearch<Flat<'a>>> {
-    let records = Flat::new(memo, options, memory_max).ok()?;
+    let records =
+        Flat::new(memo, options, (&Symmetry::default(), SymmetryStrategy::None), memory_max).ok()?;
     let key = |packed: &Packed<'_, u128>, key| flat::key_of(memo, &packed.world_of(key));
     let chunk = |packed: &Packed<'_, u128>, chunk| flat::chunk_of(memo, packed.worlds_of(chunk));
     convert(search, records, key, chunk, memory_max, progress)
@@ -50,7 +52,7 @@ fn convert<S: StateSpace, T: StateSpace>(
     memory_max: u64,
     progress: &mut Progress<'_>,
 ) -> Option<PausedSearch<T>> {
-    let PausedSearch { space, search, disk, worlds, parents, has_head_start, is_saved } = search;
+    let PausedSearch { space, search, disk, worlds, parents, is_saved } = search;
     let (key, chunk) = (|old| key(&space, old), |old| chunk(&space, old));
     to.table_mut().reserve(space.table().keys().count() as u64)?;
     let bytes = to.table().bytes();
@@ -74,5 +76,5 @@ fn convert<S: StateSpace, T: StateSpace>(
     };
     // Worlds may take several times as much memory as before.
     let search = search.try_map(|old| (progress.room_for(1) > 0).then(|| chunk(old)))?;
-    Some(PausedSearch { search, space: to, disk, worlds, parents, has_head_start, is_saved })
+    Some(PausedSearch { search, space: to, disk, worlds, parents, is_saved })
 }

@@ -31,10 +31,11 @@ pub(super) use layout::{BitMoves, Census, Overflow};
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::crew::Crew;
 use super::memo::Memo;
-use super::space::{HOMES, Misfit, StateSpace};
+use super::space::{HOMES, RestartReason, StateSpace};
 use super::visited::VisitedSet;
 use super::word::Word;
 use super::worker::{SharedState, WorkerExit};
+use crate::tuning::{REPACKED_MIN, SPLIT_MIN};
 use chunk::Chunk;
 use expand::{ExpansionContext, Worker, unpack};
 use layout::Layout;
@@ -42,13 +43,6 @@ use sleep::{SleepId, SleepSets};
 use std::io;
 use verdi_core::PacketStore;
 use verdi_machine::{IndexedWorld, Shape};
-
-/// The search moves to another representation once more than this many worlds were repacked, and each of them several
-/// times: the ids of such a model keep growing.
-const REPACKED_MIN: u64 = 1 << 19;
-
-/// For fewer worlds than this, repacking is preferred to a state field in several pieces, which is slower to read.
-const SPLIT_MIN: u64 = 1 << 17;
 
 /// A search over packed worlds.
 pub(super) struct Packed<'a, W: Word> {
@@ -115,6 +109,9 @@ impl<'a, W: Word> Packed<'a, W> {
     }
 
     fn context<'s>(&'s self, shared: &'s SharedState) -> ExpansionContext<'s, W> {
+        let of_properties =
+            self.reads.iter().zip(&self.shape.predicates).filter(|(_, it)| it.property.is_some());
+        let packets = self.layout.packets.iter().chain(&self.layout.queues);
         ExpansionContext {
             memo: self.memo,
             queues: &self.memo.queues,
@@ -123,7 +120,8 @@ impl<'a, W: Word> Packed<'a, W> {
             slots: self.table.slots(),
             sleep_sets: &self.sleep_sets,
             reads: &self.reads,
-            reads_any: self.reads.iter().fold(W::ZERO, |all, reads| all | *reads),
+            reads_any: of_properties.fold(W::ZERO, |all, (reads, _)| all | *reads),
+            packet_bits: packets.fold(W::ZERO, |all, field| all | field.mask()),
             is_set: self.shape.packets == PacketStore::Set,
             has_observers: self.shape.observer_reads.is_some(),
             observed: self
@@ -135,7 +133,11 @@ impl<'a, W: Word> Packed<'a, W> {
     }
 
     /// A layout for an overflow and for all ids that workers have found.
-    fn wider_layout(&mut self, overflow: Overflow, workers: &[Worker<W>]) -> Result<Layout<W>, Misfit> {
+    fn wider_layout(
+        &mut self,
+        overflow: Overflow,
+        workers: &[Worker<W>],
+    ) -> Result<Layout<W>, RestartReason> {
         self.census.add(overflow);
         let mut packets = 0;
         for counts in workers.iter().map(|worker| &worker.rows.id_counts) {
@@ -150,7 +152,7 @@ impl<'a, W: Word> Packed<'a, W> {
                 self.census.add(Overflow::Copies { packet, copies: (1 << field.bits) - 1 });
             }
         }
-        Layout::new(self.shape, self.census).ok_or(Misfit::Width)
+        Layout::new(self.shape, self.census).ok_or(RestartReason::Width)
     }
 }
 
@@ -174,7 +176,8 @@ fn reads<W: Word>(shape: &Shape, layout: &Layout<W>) -> Vec<W> {
         let packets = layout.packets.iter().chain(&layout.queues).filter(|_| predicate.packets);
         let vars = std::iter::once(layout.vars).filter(|_| predicate.vars);
         let trace = std::iter::once(layout.trace).filter(|_| predicate.trace);
-        let fields = nodes.chain(packets.copied()).chain(vars).chain(trace);
+        let counters = layout.remaining.iter().filter(|_| predicate.counters);
+        let fields = nodes.chain(packets.copied()).chain(vars).chain(trace).chain(counters.copied());
         fields.fold(W::ZERO, |mask, field| mask | field.mask())
     };
     shape.predicates.iter().map(of).collect()
@@ -214,19 +217,19 @@ impl<W: Word> StateSpace for Packed<'_, W> {
         &mut self,
         shared: &SharedState,
         worker: &mut Worker<W>,
-        worlds: &[IndexedWorld],
-    ) -> Result<(), Misfit> {
+        world: &IndexedWorld,
+    ) -> Result<(), RestartReason> {
         loop {
             let context = self.context(shared);
-            match worlds.iter().map(|world| context.pack(world)).collect::<Result<Vec<W>, _>>() {
-                Ok(words) => {
+            match context.pack(world) {
+                Ok(word) => {
                     worker.set_groups(&self.layout);
-                    words.into_iter().for_each(|word| context.insert_initial(&mut worker.sink, word));
+                    context.insert_initial(&mut worker.sink, word);
                     return Ok(());
                 }
                 Err(overflow) => {
                     self.census.add(overflow);
-                    self.layout = Layout::new(self.shape, self.census).ok_or(Misfit::Width)?;
+                    self.layout = Layout::new(self.shape, self.census).ok_or(RestartReason::Width)?;
                     self.reads = reads(self.shape, &self.layout);
                 }
             }
@@ -285,19 +288,19 @@ impl<W: Word> StateSpace for Packed<'_, W> {
         evicted: u64,
         (workers, crew): (&mut [Worker<W>], &mut Crew),
         level: &mut Vec<Chunk<W>>,
-    ) -> Result<BitMoves<W>, Misfit> {
+    ) -> Result<BitMoves<W>, RestartReason> {
         let worlds = self.table.capacity() + evicted;
         self.repacked += worlds;
         if self.repacked > REPACKED_MIN + 4 * worlds {
-            return Err(Misfit::Width);
+            return Err(RestartReason::Width);
         }
         let wider = self.wider_layout(overflow, workers)?;
         if 2 * self.table.bytes() > memory_max {
-            return Err(Misfit::Memory);
+            return Err(RestartReason::Memory);
         }
         let moves = self.layout.moves_to(&wider);
         if !self.table.replace_keys(|key| Self::repack_key(&moves, key), crew) {
-            return Err(Misfit::Memory);
+            return Err(RestartReason::Memory);
         }
         let new_worlds = workers.iter_mut().flat_map(|worker| worker.sink.new_worlds.iter_mut());
         level.iter_mut().chain(new_worlds).for_each(|chunk| Self::repack_chunk(&moves, chunk));

@@ -1,8 +1,9 @@
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
+use crate::vec_map::entry;
 use rustc_hash::FxHashMap;
 use std::io;
 use std::sync::{Arc, PoisonError, RwLock};
-use verdi_machine::PacketOp;
+use verdi_machine::{IndexedModel, PacketOp};
 
 /// The contents of the queues between nodes. Each queue numbers its own; 0 is the empty one.
 #[derive(Debug)]
@@ -15,6 +16,41 @@ pub(super) struct Queues {
 struct Contents {
     by_id: Vec<Arc<[u32]>>,
     ids: FxHashMap<Arc<[u32]>, u32>,
+}
+
+/// What a worker remembers of queues, so that it takes no lock.
+#[derive(Debug, Default)]
+pub(super) struct QueueCache {
+    /// The queue of each packet.
+    queues: Vec<Option<u32>>,
+    /// By the id of a content and an operation: the id after it.
+    moves: FxHashMap<u64, u32>,
+}
+
+impl QueueCache {
+    /// The queue that an operation changes.
+    #[inline]
+    pub(super) fn queue_of(&mut self, queues: &Queues, model: &dyn IndexedModel, op: PacketOp) -> usize {
+        let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = op;
+        let find = || queues.between(model.ends(packet)) as u32;
+        *entry(&mut self.queues, packet as usize).get_or_insert_with(find) as usize
+    }
+
+    /// See [`Queues::after`].
+    #[inline]
+    pub(super) fn after(&mut self, queues: &Queues, queue: usize, id: u32, op: PacketOp) -> u32 {
+        let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = op;
+        // There is no memory for 2^31 contents.
+        let key = u64::from(id) << 33 | u64::from(packet) << 1 | u64::from(op == PacketOp::Add(packet));
+        self.moves
+            .get(&key)
+            .copied()
+            .unwrap_or_else(|| *self.moves.entry(key).or_insert(queues.after(queue, id, op)))
+    }
+
+    pub(super) fn bytes(&self) -> u64 {
+        (self.queues.capacity() * 8 + self.moves.capacity() * 17) as u64
+    }
 }
 
 impl Queues {
@@ -56,7 +92,7 @@ impl Queues {
     }
 
     /// The id of a content after a packet was appended, or after the first copy of it was removed.
-    pub(super) fn after(&self, queue: usize, id: u32, op: PacketOp) -> u32 {
+    fn after(&self, queue: usize, id: u32, op: PacketOp) -> u32 {
         let content = self.content(queue, id);
         match op {
             PacketOp::Add(packet) => {
@@ -85,7 +121,11 @@ impl Queues {
 
     /// The packets of all queues, ordered by queue.
     pub(super) fn join(&self, ids: &[u32]) -> Vec<u32> {
-        ids.iter().enumerate().flat_map(|(queue, id)| self.content(queue, *id).to_vec()).collect()
+        let mut packets = Vec::new();
+        for (queue, id) in ids.iter().enumerate().filter(|(_, id)| **id > 0) {
+            packets.extend_from_slice(&self.content(queue, *id));
+        }
+        packets
     }
 
     /// Writes the contents of every queue in the order of their ids.

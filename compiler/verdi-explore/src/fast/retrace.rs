@@ -1,24 +1,16 @@
 //! Finds the runs to what a search found that recorded no parents.
 
-use super::attempts::search;
+use super::attempts::{Storage, plan};
 use super::checkpoint::{CheckpointError, Checkpoints};
-use super::run::{SearchPlan, SearchResult};
-use super::tally::Tally;
+use super::run::{SearchResult, Settings};
+use super::search::search;
+use crate::cache::Tally;
+use crate::plan::Feature;
 use crate::progress::Progress;
 use crate::{Coverage, DeadPacketUse, Options, Phase, StopReason};
 use std::sync::Arc;
 use verdi_core::PropertyId;
 use verdi_machine::{IndexedModel, Shape};
-
-/// Whether a search that keeps all packets can be led to worlds that were found. Only if it visits every world do the steps of single nodes say
-/// how far it is.
-pub(super) fn may_be_led(shape: &Shape, options: &Options) -> bool {
-    !shape.has_world_rules
-        && options.symmetric.is_empty()
-        && options.interchangeable.is_empty()
-        && options.influences.is_none()
-        && options.disk.is_none()
-}
 
 /// Searches again, sequentially, and records parents. `make` returns the model without ids; the runs are those of the
 /// model that is returned.
@@ -38,7 +30,7 @@ pub(super) fn retrace<'m>(
         0 => DeadPacketUse::Keep,
         _ => DeadPacketUse::TakeOut,
     };
-    let options = Options { dead_packets, early_inputs: None, ..options.clone() };
+    let options = Options { dead_packets, ..options.clone() };
     // A search on the disk can neither be led nor leave out interchangeable nodes, so it may come upon another run first.
     let in_memory = search_again(first, make, shape, &Options { disk: None, ..options.clone() }, progress)?;
     if options.disk.is_none()
@@ -60,23 +52,25 @@ fn search_again<'m>(
 ) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
     let found = &first.tally;
     let done = |tally: &Tally| tally.covers(found);
-    let sequential =
-        SearchPlan { shape, options, workers: 1, parents_max: u64::MAX, guide: None, done: &done };
-    let mut again = |plan: &SearchPlan<'_>| {
+    let sequential = Settings { shape, options, workers: 1, parents_max: u64::MAX, guide: None, done: &done };
+    let mut again = |settings: &Settings<'_>| {
         let model = make();
-        let result = search(&*model, plan, progress, &mut Checkpoints::new(Vec::new()), None)?;
+        let result = search(&*model, settings, progress, &mut Checkpoints::new(Vec::new()), None)?;
         Ok::<_, CheckpointError>((model, result))
     };
-    if first.is_large && options.dead_packets == DeadPacketUse::Keep && may_be_led(shape, options) {
+    if first.is_large
+        && options.dead_packets == DeadPacketUse::Keep
+        && plan(shape, options, Storage::Memory).uses(Feature::Guide)
+    {
         let guide = match first.guide.take() {
             Some(guide) => Some(guide),
             None => {
-                let parallel = SearchPlan { workers: options.workers.max(1), parents_max: 0, ..sequential };
+                let parallel = Settings { workers: options.workers.max(1), parents_max: 0, ..sequential };
                 again(&parallel)?.1.guide
             }
         };
         if let Some(guide) = guide {
-            let led = again(&SearchPlan { guide: Some(&Arc::new(guide)), ..sequential })?;
+            let led = again(&Settings { guide: Some(&Arc::new(guide)), ..sequential })?;
             if led.1.tally.covers(found) {
                 return Ok(led);
             }

@@ -7,8 +7,8 @@ use super::disk::{Disk, ParentLog};
 use super::guide::Guide;
 use super::levels::Levels;
 use super::link::Link;
-use super::space::{LevelWorker, Misfit, StateSpace};
-use super::tally::Tally;
+use super::space::{LevelWorker, RestartReason, StateSpace};
+use crate::cache::Tally;
 use crate::peers::Peers;
 use crate::progress::Progress;
 use crate::{Coverage, Options, Stats, StopReason};
@@ -65,13 +65,12 @@ pub(super) struct PausedSearch<S: StateSpace> {
     pub(super) worlds: Vec<u64>,
     /// The parents in memory and the number of the first of these worlds, if parents are recorded.
     pub(super) parents: Option<(Vec<(u32, u32)>, u32)>,
-    pub(super) has_head_start: bool,
     /// Whether it writes a checkpoint when it is stopped.
     pub(super) is_saved: bool,
 }
 
 /// How to run the levels.
-pub(super) struct SearchPlan<'a> {
+pub(super) struct Settings<'a> {
     pub(super) shape: &'a Shape,
     pub(super) options: &'a Options,
     /// The number of threads.
@@ -91,12 +90,12 @@ pub(super) struct SearchPlan<'a> {
 /// The checkpoint does not fit; or worlds do not fit into the space.
 pub(super) fn to_end<S: StateSpace>(
     space: S,
-    plan: &SearchPlan<'_>,
+    settings: &Settings<'_>,
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
     from: Option<WordReader>,
-) -> Result<Result<SearchResult, Misfit>, CheckpointError> {
-    let (mut levels, restored) = begin(space, plan, progress, checkpoints, from, None)?;
+) -> Result<Result<SearchResult, RestartReason>, CheckpointError> {
+    let (mut levels, restored) = begin(space, settings, progress, checkpoints, from, None)?;
     Ok(levels.search(restored).map(|coverage| levels.finish(coverage)))
 }
 
@@ -106,13 +105,13 @@ pub(super) fn to_end<S: StateSpace>(
 /// See [`to_end`].
 pub(super) fn with_peers<S: StateSpace>(
     space: S,
-    plan: &SearchPlan<'_>,
+    settings: &Settings<'_>,
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
     from: Option<WordReader>,
     peers: &mut dyn Peers,
-) -> Result<Result<SearchResult, Misfit>, CheckpointError> {
-    let (mut levels, restored) = begin(space, plan, progress, checkpoints, from, Some(peers))?;
+) -> Result<Result<SearchResult, RestartReason>, CheckpointError> {
+    let (mut levels, restored) = begin(space, settings, progress, checkpoints, from, Some(peers))?;
     Ok(levels.search(restored).map(|coverage| levels.finish(coverage)))
 }
 
@@ -122,12 +121,12 @@ pub(super) fn with_peers<S: StateSpace>(
 /// The checkpoint does not fit.
 pub(super) fn until_outgrown<S: StateSpace>(
     space: S,
-    plan: &SearchPlan<'_>,
+    settings: &Settings<'_>,
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
     from: Option<WordReader>,
 ) -> Result<UntilOutgrown<S>, CheckpointError> {
-    let (levels, restored) = begin(space, plan, progress, checkpoints, from, None)?;
+    let (levels, restored) = begin(space, settings, progress, checkpoints, from, None)?;
     Ok(search_until_outgrown(levels, restored))
 }
 
@@ -140,7 +139,7 @@ fn search_until_outgrown<S: StateSpace>(
 ) -> UntilOutgrown<S> {
     match levels.search(restored) {
         Ok(coverage) => Ok(levels.finish(coverage)),
-        Err(Misfit::Width) => Err(levels.pause().map(Box::new)),
+        Err(RestartReason::Width) => Err(levels.pause().map(Box::new)),
         Err(_) => Err(None),
     }
 }
@@ -148,13 +147,13 @@ fn search_until_outgrown<S: StateSpace>(
 /// Continues a search.
 pub(super) fn continued<S: StateSpace>(
     paused: PausedSearch<S>,
-    plan: &SearchPlan<'_>,
+    settings: &Settings<'_>,
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> UntilOutgrown<S> {
-    let PausedSearch { space, search, disk, worlds, parents, has_head_start, .. } = paused;
-    let mut levels = Levels::new(space, plan, progress, checkpoints, parents.is_some());
-    (levels.worlds, levels.has_head_start) = (worlds, has_head_start);
+    let PausedSearch { space, search, disk, worlds, parents, .. } = paused;
+    let mut levels = Levels::new(space, settings, progress, checkpoints, parents.is_some());
+    levels.worlds = worlds;
     disk.into_iter().for_each(|disk| levels.use_disk(disk));
     if let Some((parents, offset)) = parents {
         let local = levels.workers[0].local();
@@ -168,14 +167,14 @@ type Begun<'a, 'w, S> = (Levels<'a, 'w, S>, Option<RestoredSearch<<S as StateSpa
 
 fn begin<'a, 'w, S: StateSpace>(
     mut space: S,
-    plan: &'a SearchPlan<'a>,
+    settings: &'a Settings<'a>,
     progress: &'a mut Progress<'w>,
     checkpoints: &'a mut Checkpoints,
     from: Option<WordReader>,
     peers: Option<&'a mut dyn Peers>,
 ) -> Result<Begun<'a, 'w, S>, CheckpointError> {
     let restore = |mut from: WordReader| {
-        let mut restored = restore(&mut space, plan.shape, &mut from)?;
+        let mut restored = restore(&mut space, settings.shape, &mut from)?;
         if peers.is_some() {
             load_large_counts(&mut restored.tally, &mut from)?;
         }
@@ -183,15 +182,13 @@ fn begin<'a, 'w, S: StateSpace>(
     };
     let restored = from.map(restore).transpose()?;
     let records_parents = restored.is_none() && peers.is_none();
-    // A checkpoint describes a search in memory.
-    let in_memory = checkpoints.has_file() || restored.is_some();
-    let disk = plan.options.disk.clone().filter(|_| !in_memory).map(Disk::new);
+    let disk = settings.options.disk.clone().map(Disk::new);
     #[expect(clippy::redundant_closure, reason = "it adapts the lifetime of the trait object")]
     let link = peers.map(|peers| Link::new(peers));
     if let Some(steps) = &space.memo().local_steps {
         steps.begin(restored.is_none());
     }
-    let mut levels = Levels::new(space, plan, progress, checkpoints, records_parents);
+    let mut levels = Levels::new(space, settings, progress, checkpoints, records_parents);
     levels.link = link;
     disk.into_iter().for_each(|disk| levels.use_disk(disk));
     Ok((levels, restored))
@@ -200,7 +197,7 @@ fn begin<'a, 'w, S: StateSpace>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fast::tally::Finding;
+    use crate::cache::Finding;
 
     #[test]
     fn a_search_that_begins_again_forgets_nothing() {

@@ -1,14 +1,16 @@
 //! Searches that several processes share. Each has a part of the worlds; see `flat::share`.
 
+use super::attempts::{Attempt, Encoding, Storage, plan, shared_attempt, within};
 use super::checkpoint::{CheckpointError, Checkpoints, LevelFiles, SavedLevel, SavedSearch};
-use super::flat;
+use super::flat::Flat;
 use super::memo::Memo;
 use super::run::{self, SearchResult};
+use super::search::memory_of;
 use super::symmetry_guard::SymmetryGuard;
-use super::{attempts, finish, plan_of};
+use super::{finish, settings_of};
 use crate::peers::{PeerLost, Peers};
 use crate::progress::{Go, Progress};
-use crate::{Coverage, DeadPacketUse, Options, Outcome, Stats, StopReason};
+use crate::{Coverage, Options, Outcome, Stats, StopReason};
 use rustc_hash::FxHashSet;
 use verdi_machine::{BadSave, IndexedModel};
 
@@ -27,17 +29,19 @@ pub fn explore_if_small<'m, M: IndexedModel + 'm>(
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Result<Outcome, Vec<u32>> {
     let (model, few) = (make(), Options { worlds_max: Some(options.large_from), ..options.clone() });
+    let plan = plan(model.shape(), &few, Storage::Shared);
+    let few = within(&plan, &few);
     let mut progress = Progress::new(&few, progress);
     let mut checkpoints = Checkpoints::new(Vec::new());
     let done = |tally: &_| few.is_done(model.shape(), tally);
     let result =
-        attempts::search(&model, &plan_of(&model, &few, &done), &mut progress, &mut checkpoints, None);
+        super::search(&model, &settings_of(&model, &few, &done), &mut progress, &mut checkpoints, None);
     match result {
         Ok(result) if result.coverage == Coverage::Stopped(StopReason::Worlds) => {
             Err(anchors(&model, options))
         }
         result => Ok(result
-            .and_then(|result| finish(Box::new(model), result, &|| Box::new(make()), &few, progress))
+            .and_then(|result| finish(Box::new(model), result, &|| Box::new(make()), (&plan, &few), progress))
             .unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))),
     }
 }
@@ -86,9 +90,9 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
             let result = search(&model, options, anchors, &mut peers, files, None, &mut progress);
             (model, result)
         }
-        Ok(Some((way, saved, model))) => {
+        Ok(Some((encoding, saved, model))) => {
             let result =
-                search(&model, options, anchors, &mut peers, files, Some((way, saved)), &mut progress);
+                search(&model, options, anchors, &mut peers, files, Some((encoding, saved)), &mut progress);
             (model, result)
         }
         Err(PeerLost) => {
@@ -113,7 +117,8 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
         if !is_first || result.coverage == Coverage::Stopped(StopReason::PeerLost) {
             result.tally.forget_findings();
         }
-        finish(Box::new(model), result, &|| Box::new(make()), options, progress)
+        let plan = plan(model.shape(), options, Storage::Shared);
+        finish(Box::new(model), result, &|| Box::new(make()), (&plan, &within(&plan, options)), progress)
     });
     outcome.unwrap_or_else(|error| unreachable!("its checksum was right: {error}"))
 }
@@ -121,8 +126,11 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
 /// The last level that all processes saved, if there is one.
 fn agree(files: &LevelFiles, peers: &mut dyn Peers) -> Result<Option<SavedLevel>, PeerLost> {
     let own = files.whole();
-    let message: Vec<u8> =
-        own.iter().flat_map(|(way, level)| [u64::from(*way), *level]).flat_map(u64::to_le_bytes).collect();
+    let message: Vec<u8> = own
+        .iter()
+        .flat_map(|(encoding, level)| [u64::from(*encoding), *level])
+        .flat_map(u64::to_le_bytes)
+        .collect();
     let me = peers.index();
     (0..peers.count()).filter(|to| *to != me).try_for_each(|to| peers.send(to, message.clone()))?;
     let mut common = own;
@@ -146,31 +154,29 @@ fn search(
     saved: Option<(u8, SavedSearch)>,
     progress: &mut Progress<'_>,
 ) -> Result<SearchResult, CheckpointError> {
-    let options = &Options {
-        dead_packets: DeadPacketUse::Keep,
-        influences: None,
-        disk: None,
-        ..options.with_all_steps()
-    };
+    let plan = plan(model.shape(), options, Storage::Shared);
+    let options = &within(&plan, options);
+    let Attempt { symmetry, mut encodings, .. } = shared_attempt(&plan, options);
     let done = |tally: &_| options.is_done(model.shape(), tally);
-    let guard = SymmetryGuard::new(model, options.groups(), options);
-    let (memo, plan) = (Memo::guarded(&guard, options), plan_of(model, options, &done));
+    let guard = SymmetryGuard::new(model, &symmetry.groups, options);
+    let (memo, settings) = (Memo::guarded(&guard, options), settings_of(model, options, &done));
     let place = (peers.index(), peers.count());
-    let mut ways = flat::ways(options, options.groups());
+    // Checkpoints count encodings from the last one.
+    encodings.reverse();
     let mut from = None;
-    if let Some((way, mut saved)) = saved {
-        ways.truncate(usize::from(way) + 1);
+    if let Some((encoding, mut saved)) = saved {
+        encodings.truncate(usize::from(encoding) + 1);
         memo.load_queues(&mut saved.body)?;
         from = Some(saved.body);
     }
-    // Processes tell each other if a way does not work, so all of them take the same.
-    while let Some(way) = ways.pop()
-        && let Ok(space) = way(&memo, options, attempts::memory_of(options))
+    // Processes tell each other if an encoding does not work, so all of them take the same.
+    while let Some(Encoding::Records(strategy)) = encodings.pop()
+        && let Ok(space) = Flat::new(&memo, options, (&symmetry, strategy), memory_of(options))
     {
-        let space = space.shared(place, anchors, options.groups());
-        let mut checkpoints = files.checkpoints(ways.len() as u8);
+        let space = space.shared(place, anchors, &symmetry.groups);
+        let mut checkpoints = files.checkpoints(encodings.len() as u8);
         if let Ok(result) =
-            run::with_peers(space, &plan, progress, &mut checkpoints, from.take(), &mut *peers)?
+            run::with_peers(space, &settings, progress, &mut checkpoints, from.take(), &mut *peers)?
         {
             return Ok(result);
         }

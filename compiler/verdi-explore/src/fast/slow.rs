@@ -1,10 +1,11 @@
 //! The slow path: steps that neither representation can take as a precomputed delta. They fault, have several bounds,
-//! wait for operations, are recorded in the history, move packets of queues, or belong to rules that read whole worlds.
+//! need something of the world, are recorded in the history, move packets of queues, or belong to rules that read whole worlds.
 //!
 //! The rules are the same for every representation of worlds, so they stand here, over the few operations of
 //! [`SlowPath`].
 
 use super::worker::{SharedState, WorkerState};
+use crate::cache::WorldView;
 use std::sync::Arc;
 use verdi_core::RuleId;
 use verdi_machine::{Fault, Firing, IndexedModel, IndexedWorld, Update};
@@ -36,10 +37,9 @@ pub(super) trait SlowPath {
 
     /// Whether steps are counted but not taken.
     fn skips_successors(current: Self::Current<'_>) -> bool;
-    fn trace(&self, current: Self::Current<'_>) -> u32;
+    fn view<'v>(&'v self, current: Self::Current<'v>) -> impl WorldView + 'v;
     /// The remaining firings of a counter.
     fn remaining(&self, current: Self::Current<'_>, counter: u32) -> u32;
-    fn indexed(&self, current: Self::Current<'_>) -> IndexedWorld;
 
     /// The world after a firing.
     fn after(
@@ -61,11 +61,11 @@ pub(super) trait SlowPath {
 
     /// Takes a step from the current world.
     #[inline(never)]
-    fn take_slow(
-        &self,
+    fn take_slow<'v>(
+        &'v self,
         step: &SlowStep,
         sink: &mut Self::Sink,
-        current: Self::Current<'_>,
+        current: Self::Current<'v>,
     ) -> Result<(), Self::Halt> {
         let kinds = &self.shared().properties;
         let local = Self::local(sink);
@@ -76,7 +76,7 @@ pub(super) trait SlowPath {
             }
             SlowStep::Firing(firing, reaction) => (firing, reaction),
         };
-        if local.operations.blocks(self.model(), firing.waits_for, self.trace(current)) {
+        if !local.meets(self.shared(), self.model(), &firing.needs, &self.view(current)) {
             return Ok(());
         }
         local.enabled = true;
@@ -127,9 +127,13 @@ pub(super) trait SlowPath {
     }
 
     /// Takes the steps of rules that read whole worlds.
-    fn take_world_rules(&self, sink: &mut Self::Sink, current: Self::Current<'_>) -> Result<(), Self::Halt> {
+    fn take_world_rules<'v>(
+        &'v self,
+        sink: &mut Self::Sink,
+        current: Self::Current<'v>,
+    ) -> Result<(), Self::Halt> {
         let kinds = &self.shared().properties;
-        let moves = self.model().world_moves(&self.indexed(current));
+        let moves = self.model().world_moves(&self.view(current).indexed());
         let local = Self::local(sink);
         local.enabled |= !moves.held_back.is_empty() || !moves.moves.is_empty();
         for bound in moves.held_back {

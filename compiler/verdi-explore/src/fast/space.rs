@@ -5,10 +5,10 @@ use super::crew::Crew;
 use super::link::Interruption;
 use super::memo::Memo;
 use super::packed::Overflow;
-use super::tally::Tally;
 use super::visited::VisitedSet;
 use super::word::Key;
 use super::worker::{SharedState, WorkerExit, WorkerState};
+use crate::cache::Tally;
 use crate::progress::Progress;
 use std::io;
 use verdi_machine::IndexedWorld;
@@ -28,7 +28,7 @@ pub(super) trait StateSpace: Sync {
     fn memo(&self) -> &Memo<'_>;
     fn worker(&self, records_parents: bool) -> Self::Worker;
     /// Why the search cannot continue, if workers have found out.
-    fn misfit(&self, _: &[Self::Worker]) -> Option<Misfit> {
+    fn restart_reason(&self, _: &[Self::Worker]) -> Option<RestartReason> {
         None
     }
     fn table(&self) -> &VisitedSet<Self::Key>;
@@ -36,13 +36,13 @@ pub(super) trait StateSpace: Sync {
     /// Whether the visited set distinguishes all worlds.
     fn is_exact(&self) -> bool;
 
-    /// Adds the worlds in which the search begins.
+    /// Adds the initial world.
     fn insert_initial(
         &mut self,
         shared: &SharedState,
         worker: &mut Self::Worker,
-        worlds: &[IndexedWorld],
-    ) -> Result<(), Misfit>;
+        world: &IndexedWorld,
+    ) -> Result<(), RestartReason>;
     /// Takes all steps of a chunk's worlds.
     fn expand(
         &self,
@@ -106,7 +106,7 @@ pub(super) trait StateSpace: Sync {
         evicted: u64,
         workers: (&mut [Self::Worker], &mut Crew),
         level: &mut Vec<Self::Chunk>,
-    ) -> Result<Self::Repacking, Misfit>;
+    ) -> Result<Self::Repacking, RestartReason>;
     fn repack_key(repacking: &Self::Repacking, key: Self::Key) -> Self::Key;
     fn repack_chunk(repacking: &Self::Repacking, chunk: &mut Self::Chunk);
 
@@ -167,7 +167,7 @@ pub(super) trait LevelChunk: Send + Sized {
 
 /// Why a search in this space cannot continue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Misfit {
+pub(super) enum RestartReason {
     /// Worlds do not fit into a word.
     Width,
     /// There is no memory for another visited set.

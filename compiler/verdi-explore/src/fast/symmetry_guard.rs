@@ -12,11 +12,11 @@ mod renamings;
 use crate::{Asymmetry, Options};
 use compare::Comparison;
 use renamings::{Renaming, renamings};
-use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 use verdi_machine::{
-    Choice, Fault, Firings, IndexedModel, IndexedWorld, Mentions, Shape, Update, WorldMoves, WorldPart,
-    hash_words, splitmix64,
+    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Mentions, Shape, Update, WorldMoves,
+    WorldPart, hash_words, splitmix64,
 };
 
 /// Questions of a sort are repeated under all renamings until there have been this many repetitions.
@@ -123,7 +123,7 @@ impl IndexedModel for SymmetryGuard<'_> {
         Ok(world)
     }
 
-    fn anchored(&self, vars: u32, node: u32, state: u32) -> Firings {
+    fn anchored(&self, vars: u32, node: u32, state: u32) -> Arc<Firings> {
         let firings = self.model.anchored(vars, node, state);
         self.under(self.sample(&self.firings), |renamed| renamed.anchored(vars, node, state, &firings));
         firings
@@ -173,6 +173,13 @@ impl IndexedModel for SymmetryGuard<'_> {
         let renamings =
             if is_in_doubt { &self.renamings } else { self.sample(&self.predicates[predicate as usize]) };
         self.under(renamings, |renamed| renamed.evaluate(predicate, world, &answer));
+        answer
+    }
+
+    fn guard_holds(&self, guard: Guard, world: &IndexedWorld) -> Result<bool, Fault> {
+        let answer = self.model.guard_holds(guard, world);
+        let renamings = self.sample(&self.predicates[guard.predicate as usize]);
+        self.under(renamings, |renamed| renamed.guard_holds(guard, world, &answer));
         answer
     }
 

@@ -1,18 +1,19 @@
 //! What a worker keeps whatever its worlds look like, and what workers share while they expand a level.
 
 use super::guide::Compass;
-use super::observers::ObserverCache;
 use super::pace::{LevelProgress, Pace};
 use super::packed::Overflow;
-use super::predicates::{PredicateCache, WorldView};
-use super::tally::{Finding, Tally};
+use super::queues::QueueCache;
 use crate::FaultSite;
-use crate::firings::OpenOperations;
+use crate::cache::ObserverCache;
+use crate::cache::{Finding, Tally};
+use crate::cache::{PredicateCache, WorldView};
+use crate::conditions::Conditions;
 use crate::recent_results::RecentResults;
 use crossbeam_utils::CachePadded;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use verdi_core::{PropertyKind, RuleId};
-use verdi_machine::{Fault, IndexedModel, Shape};
+use verdi_machine::{Fault, IndexedModel, Needs, Shape};
 
 /// What every worker has, whatever its worlds look like.
 // Workers lie side by side, and must not share a cache line.
@@ -47,7 +48,8 @@ pub(super) struct WorkerState {
     pub(super) is_constraint_felt: bool,
     /// The bounds that [`Self::note_all_held_back`] has recorded.
     held_back: u64,
-    pub(super) operations: OpenOperations,
+    pub(super) conditions: Conditions,
+    pub(super) queues: QueueCache,
     /// Given if the search is led to what another one has found.
     pub(super) compass: Option<Compass>,
     pub(super) pace: Pace,
@@ -71,7 +73,8 @@ impl WorkerState {
             constrained: false,
             is_constraint_felt: false,
             held_back: 0,
-            operations: OpenOperations::default(),
+            conditions: Conditions::new(shape),
+            queues: QueueCache::default(),
             compass: None,
             pace: Pace::new(),
         }
@@ -80,6 +83,7 @@ impl WorkerState {
     /// Sets the groups of nodes: see [`PredicateCache::set_groups`].
     pub(super) fn set_groups(&mut self, group_of: &[usize]) {
         self.predicates.set_groups(group_of);
+        self.conditions.set_groups(group_of);
         self.observers.iter_mut().for_each(|observers| observers.set_groups(group_of));
     }
 
@@ -100,7 +104,10 @@ impl WorkerState {
 
     /// The approximate size of its caches in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        self.predicates.bytes() + self.observers.as_ref().map_or(0, ObserverCache::bytes)
+        self.predicates.bytes()
+            + self.conditions.bytes()
+            + self.queues.bytes()
+            + self.observers.as_ref().map_or(0, ObserverCache::bytes)
     }
 
     /// Whether a new world may lead to what is looked for. One that does not is only counted.
@@ -188,6 +195,21 @@ impl WorkerState {
     pub(super) fn sync_with(&mut self, tally: &Tally) {
         self.predicates.sync_with(tally);
         self.is_constraint_felt = tally.constraint;
+    }
+
+    /// Whether the current world meets what a firing needs. A fault of its guard is recorded.
+    #[inline]
+    pub(super) fn meets(
+        &mut self,
+        shared: &SharedState,
+        model: &dyn IndexedModel,
+        needs: &Needs,
+        view: &impl WorldView,
+    ) -> bool {
+        self.conditions.are_met(model, needs, view).unwrap_or_else(|faulted| {
+            self.rule_fault(&shared.properties, faulted.0, faulted.1);
+            false
+        })
     }
 
     /// Records that a guard or a domain faults in the current world.

@@ -30,7 +30,7 @@ struct Step {
     fence: Moment,
 }
 
-pub(super) struct Search<'s, S> {
+pub(super) struct OrderSearch<'s, S> {
     calls: &'s [Call],
     timeline: Timeline,
     spec: &'s mut S,
@@ -62,7 +62,7 @@ pub(super) enum SearchEnd {
     GivenUp(GivenUp),
 }
 
-impl<'s, S: Specification> Search<'s, S> {
+impl<'s, S: Specification> OrderSearch<'s, S> {
     pub(super) fn new(calls: &'s [Call], spec: &'s mut S, sources: &'s [Vec<usize>], goal: Moment) -> Self {
         let state = spec.initial();
         Self {

@@ -8,7 +8,7 @@ use super::graph::{Edge, EvaluatedGraph, Graph, NOWHERE, OUTSIDE, UNKNOWN};
 use super::numbers::Numbers;
 use super::record::{Record, append};
 use super::truth::{Change, Evaluator};
-use crate::fast::predicates::{PredicateCache, WorldView};
+use crate::cache::{PredicateCache, WorldView};
 use crate::fast::{Deltas, ListedWorlds, RecordLayout, WorldSteps, prefetch};
 use crate::progress::Progress;
 use crate::reference::visited::WORLDS_MAX;

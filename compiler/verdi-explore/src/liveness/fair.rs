@@ -23,7 +23,7 @@ impl FairComponents {
         progress: &mut Progress<'_>,
     ) -> ControlFlow<StopReason, Self> {
         let knows = |world: &u32| graph.edges(*world).iter().all(|edge| edge.label != UNKNOWN);
-        let mut search = Search {
+        let mut search = CycleSearch {
             graph,
             components: vec![NONE; graph.len()],
             owner: vec![0; graph.len()],
@@ -74,7 +74,7 @@ enum ComponentFairness {
     FairWithout(std::collections::BTreeSet<u32>),
 }
 
-struct Search<'g> {
+struct CycleSearch<'g> {
     graph: &'g Graph,
     components: Vec<u32>,
     /// The set in which each world is searched; 0 for none.
@@ -86,7 +86,7 @@ struct Search<'g> {
 
 const DONE: u32 = u32::MAX;
 
-impl Search<'_> {
+impl CycleSearch<'_> {
     /// The strongly connected components among some worlds: the algorithm of Tarjan ("Depth-first search and
     /// linear graph algorithms", 1972), without recursion. Returns their worlds, and the borders between them.
     /// Single worlds that a fair run has to leave are left out: most components are such.

@@ -1,7 +1,7 @@
 //! Worlds as records of ids. Packets in queues are listed like those of a bag, but in their order.
 
+use crate::cache::WorldView;
 use crate::fast::RecordLayout;
-use crate::fast::predicates::WorldView;
 use verdi_machine::IndexedWorld;
 
 /// The record of a world.
@@ -44,6 +44,10 @@ impl WorldView for Record<'_> {
 
     fn packet_count(&self) -> u32 {
         self.packets().len() as u32
+    }
+
+    fn write_packets(&self, to: &mut Vec<u32>) {
+        to.extend_from_slice(self.packets());
     }
 
     fn indexed(&self) -> IndexedWorld {

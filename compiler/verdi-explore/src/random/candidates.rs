@@ -1,9 +1,8 @@
-use crate::firings::undriven;
 use crate::hash::{splitmix64, stable_hash};
 use crate::vec_map::{entry, entry_or};
 use rustc_hash::FxHashMap;
 use verdi_core::RuleId;
-use verdi_machine::{Fault, Firing, IndexedModel, Update};
+use verdi_machine::{Fault, Firing, Firings, IndexedModel, Needs, Update};
 
 /// The absence of an id.
 pub(super) const NONE: u32 = u32::MAX;
@@ -25,8 +24,8 @@ pub struct Candidate {
     pub(super) target: u32,
     /// Where its counters are in [`CandidateCache::counters`].
     pub(super) counters: (u32, u32),
-    /// The operations of which none may be open.
-    pub(super) waits_for: u64,
+    /// The position in [`CandidateCache::needs`]; [`NONE`] if it has none.
+    pub(super) needs: u32,
 }
 
 /// The candidates of one node, or of one packet.
@@ -42,6 +41,7 @@ pub(super) struct CandidateCache {
     pub(super) rows: Vec<Row>,
     /// The counters of all candidates.
     pub(super) counters: Vec<u32>,
+    pub(super) needs: Vec<Needs>,
     /// The positions in `rows`, by variables, node and state.
     at_nodes: FxHashMap<(u32, u32, u32), u32>,
     /// The positions in `rows`, by variables, packet and whether it is the first of its queue.
@@ -79,8 +79,8 @@ impl CandidateCache {
 
     #[cold]
     fn learn_node(&mut self, model: &dyn IndexedModel, vars: u32, node: u32, state: u32) -> u32 {
-        let found = undriven(model, vars, node as usize, state);
-        let row = self.row(model, u64::from(node), found.firings, found.faults);
+        let found = model.undriven(vars, node as usize, state);
+        let row = self.row(model, u64::from(node), &found);
         self.at_nodes.insert((vars, node, state), row);
         row
     }
@@ -106,22 +106,16 @@ impl CandidateCache {
         let found = model.driven(vars, packet, head);
         let (src, dst) = self.ends(model, packet);
         let site = 1 << 63 | u64::from(src) << 32 | u64::from(dst);
-        let row = self.row(model, site, found.firings, found.faults);
+        let row = self.row(model, site, &found);
         self.driven.insert((vars, packet, head), row);
         row
     }
 
-    fn row(
-        &mut self,
-        model: &dyn IndexedModel,
-        site: u64,
-        firings: Vec<Firing>,
-        faults: Vec<(RuleId, Fault)>,
-    ) -> u32 {
+    fn row(&mut self, model: &dyn IndexedModel, site: u64, Firings { firings, faults }: &Firings) -> u32 {
         let candidates: Box<[Candidate]> =
-            firings.into_iter().map(|firing| self.candidate(model, site, &firing)).collect();
+            firings.iter().map(|firing| self.candidate(model, site, firing)).collect();
         self.candidates += candidates.len() as u64;
-        self.rows.push(Row { candidates, faults: faults.into() });
+        self.rows.push(Row { candidates, faults: faults[..].into() });
         self.rows.len() as u32 - 1
     }
 
@@ -129,6 +123,8 @@ impl CandidateCache {
         let (rule, hash) = self.choice(model, firing.choice);
         let first = self.counters.len() as u32;
         self.counters.extend(firing.counters.iter().map(|(_, counter)| *counter));
+        let needs = if firing.needs.are_none() { NONE } else { self.needs.len() as u32 };
+        self.needs.extend((needs != NONE).then_some(firing.needs));
         Candidate {
             choice: firing.choice,
             rule,
@@ -137,7 +133,7 @@ impl CandidateCache {
             firing: firing.id,
             target: firing.target.unwrap_or(NONE),
             counters: (first, self.counters.len() as u32),
-            waits_for: firing.waits_for,
+            needs,
         }
     }
 
@@ -146,7 +142,7 @@ impl CandidateCache {
         let (rule, hash) = self.choice(model, choice);
         let driver = splitmix64(!u64::from(rule));
         let target = at as u32;
-        Candidate { choice, rule, hash, driver, firing: NONE, target, counters: (0, 0), waits_for: 0 }
+        Candidate { choice, rule, hash, driver, firing: NONE, target, counters: (0, 0), needs: NONE }
     }
 
     /// The rule of a choice, and the hash of its arguments.
@@ -189,7 +185,8 @@ impl CandidateCache {
         let rows = self.rows.len() * (size_of::<Row>() + 2 * 24) + self.updates.len() * 160;
         let places = (self.last_driven.len() + self.last_effects.len()) * 8
             + self.ends.len() * 12
-            + self.choices.len() * 24;
+            + self.choices.len() * 24
+            + size_of_val(self.needs.as_slice());
         (rows + places) as u64 + self.candidates * size_of::<Candidate>() as u64
     }
 }

@@ -2,7 +2,7 @@ use super::SamplingOptions;
 use super::rng::RunRng;
 use super::runner::{RunFindings, RunGoal, Runner};
 use super::schedule::Scheduler;
-use crate::fast::tally::{Finding, Tally};
+use crate::cache::{Finding, Tally};
 use crate::findings::Findings;
 use crate::jobs::Jobs;
 use crate::progress::Progress;

@@ -1,11 +1,11 @@
 use super::rng::RunRng;
 use super::sampler::{Changes, Sampler, StepOutcome};
-use super::schedule::Schedule;
-use crate::fast::predicates::{PredicateCache, WorldView};
-use crate::fast::tally::{Finding, Tally};
+use super::schedule::{Schedule, TakenStep};
+use crate::cache::{Finding, Tally};
+use crate::cache::{IndexedView, PredicateCache};
 use crate::{FaultSite, Run};
 use verdi_core::PropertyKind;
-use verdi_machine::{Fault, IndexedModel, IndexedWorld, Shape};
+use verdi_machine::{Fault, IndexedModel, IndexedWorld, Shape, hash_words};
 
 /// Makes random runs and checks their worlds.
 pub(crate) struct Runner<'p> {
@@ -43,35 +43,6 @@ pub(super) struct RunFindings {
     pub(super) finished: bool,
 }
 
-/// A world as predicates see it.
-pub(super) struct IndexedView<'w>(pub(super) &'w IndexedWorld);
-
-impl WorldView for IndexedView<'_> {
-    fn state(&self, node: u32) -> u32 {
-        self.0.nodes[node as usize]
-    }
-
-    fn joint(&self, group: usize) -> u32 {
-        self.0.nodes[group]
-    }
-
-    fn vars(&self) -> u32 {
-        self.0.vars
-    }
-
-    fn trace(&self) -> u32 {
-        self.0.trace
-    }
-
-    fn packet_count(&self) -> u32 {
-        self.0.packets.len() as u32
-    }
-
-    fn indexed(&self) -> IndexedWorld {
-        self.0.clone()
-    }
-}
-
 impl<'p> Runner<'p> {
     /// # Errors
     /// There is no initial world.
@@ -105,7 +76,11 @@ impl<'p> Runner<'p> {
             if !poll() {
                 break false;
             }
-            if !self.find_steps() || self.choices.len() as u64 >= goal.steps || !self.step(schedule, rng) {
+            if !self.find_steps()
+                || self.choices.len() as u64 >= goal.steps
+                || schedule.is_over()
+                || !self.step(schedule, rng)
+            {
                 break true;
             }
         };
@@ -161,7 +136,9 @@ impl<'p> Runner<'p> {
             match self.sampler.take(at) {
                 StepOutcome::Moved(changes) => {
                     self.choices.push(candidate.choice);
-                    schedule.note_step(&candidate, local, changes.any());
+                    let world = self.sampler.world();
+                    let view = &|| view(self.model, world);
+                    schedule.note_step(&TakenStep { candidate: &candidate, local, changes, world, view });
                     self.check_world(changes);
                     return true;
                 }
@@ -232,4 +209,14 @@ impl<'p> Runner<'p> {
     pub(crate) fn bytes(&self) -> u64 {
         self.sampler.bytes() + self.predicates.bytes()
     }
+}
+
+/// A hash of what properties see of the nodes of a world.
+fn view(model: &dyn IndexedModel, world: &IndexedWorld) -> u64 {
+    let predicates =
+        (0..).zip(&model.shape().predicates).filter(|(_, predicate)| predicate.property.is_some());
+    let seen = predicates.flat_map(|(id, predicate)| {
+        predicate.nodes.iter().map(move |node| model.projection(id, *node, world.nodes[*node as usize]))
+    });
+    seen.fold(0, |all, seen| hash_words([all, seen.into()]))
 }

@@ -1,7 +1,7 @@
 use super::candidates::{Candidate, CandidateCache, NONE};
-use super::runner::IndexedView;
-use crate::fast::observers::ObserverCache;
-use crate::firings::OpenOperations;
+use crate::cache::IndexedView;
+use crate::cache::ObserverCache;
+use crate::conditions::Conditions;
 use crate::packets::move_packet;
 use verdi_core::{PacketStore, RuleId};
 use verdi_machine::{Fault, IndexedModel, IndexedWorld, Update, WorldMoves};
@@ -20,7 +20,7 @@ pub struct Sampler<'p> {
     enabled: Vec<Candidate>,
     faults: Vec<(RuleId, Fault)>,
     moves: WorldMoves,
-    operations: OpenOperations,
+    conditions: Conditions,
     observers: Option<ObserverCache>,
 }
 
@@ -79,7 +79,7 @@ impl<'p> Sampler<'p> {
             enabled: Vec::new(),
             faults: Vec::new(),
             moves: WorldMoves::default(),
-            operations: OpenOperations::default(),
+            conditions: Conditions::new(model.shape()),
             observers,
         })
     }
@@ -139,8 +139,14 @@ impl<'p> Sampler<'p> {
     fn add_row(&mut self, row: usize) {
         let row = &self.cache.rows[row];
         for candidate in &row.candidates {
-            if self.operations.blocks(self.model, candidate.waits_for, self.world.trace) {
-                continue;
+            if let Some(needs) = self.cache.needs.get(candidate.needs as usize) {
+                let are_met = self.conditions.are_met(self.model, needs, &IndexedView(&self.world));
+                if are_met != Ok(true) {
+                    self.faults.extend(
+                        are_met.err().map(|fault| *fault).filter(|fault| !self.faults.contains(fault)),
+                    );
+                    continue;
+                }
             }
             let (first, end) = candidate.counters;
             let counters = &self.cache.counters[first as usize..end as usize];
@@ -298,6 +304,6 @@ impl<'p> Sampler<'p> {
 
     /// The approximate size in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.cache.bytes() + self.observers.as_ref().map_or(0, ObserverCache::bytes)
+        self.cache.bytes() + self.conditions.bytes() + self.observers.as_ref().map_or(0, ObserverCache::bytes)
     }
 }

@@ -1,16 +1,20 @@
 //! Strategies: how the random search of `verdic check` chooses the next step of a run.
 
 mod coverage;
+mod novelty;
 mod pct;
 mod uniform;
 
 pub(super) use coverage::Coverage;
+pub(super) use novelty::Novelty;
 pub(super) use pct::Pct;
 pub(super) use uniform::Uniform;
 
 use super::candidates::Candidate;
 use super::rng::RunRng;
+use super::sampler::Changes;
 use crate::hash::splitmix64;
+use verdi_machine::IndexedWorld;
 
 /// Makes the schedules of runs, and learns from finished runs.
 ///
@@ -36,9 +40,25 @@ pub(super) trait Schedule {
     /// The position of the next step. At least one is enabled; the choice must not depend on their order.
     fn pick(&mut self, enabled: &[Candidate], rng: &mut RunRng) -> usize;
 
-    /// Records that a step was taken. `local` identifies its firing and the state of its target; `changed` is
-    /// false for a self-loop.
-    fn note_step(&mut self, candidate: &Candidate, local: u64, changed: bool);
+    /// Records that a step was taken.
+    fn note_step(&mut self, step: &TakenStep<'_>);
+
+    /// Whether the run is to end, although it could go on.
+    fn is_over(&self) -> bool {
+        false
+    }
+}
+
+/// A step of a run.
+pub(super) struct TakenStep<'a> {
+    pub(super) candidate: &'a Candidate,
+    /// Identifies its firing and the state of its target.
+    pub(super) local: u64,
+    pub(super) changes: Changes,
+    /// The world after it.
+    pub(super) world: &'a IndexedWorld,
+    /// The hash of what properties see of that.
+    pub(super) view: &'a dyn Fn() -> u64,
 }
 
 /// Draws a rule, then one of its candidates, each with the same probability.
@@ -64,7 +84,21 @@ mod tests {
     pub(super) fn candidate(rule: u32, hash: u64) -> Candidate {
         let driver = u64::from(rule);
         let (choice, target) = (hash as u32, NONE);
-        Candidate { choice, rule, hash, driver, firing: 0, target, counters: (0, 0), waits_for: 0 }
+        Candidate { choice, rule, hash, driver, firing: 0, target, counters: (0, 0), needs: NONE }
+    }
+
+    /// Tells a schedule of a step that has changed the state of a node, or nothing.
+    pub(super) fn note(schedule: &mut impl Schedule, candidate: &Candidate, state: Option<u32>) {
+        let nodes = state.into_iter().collect();
+        let world = &IndexedWorld { nodes, vars: 0, trace: 0, remaining: Vec::new(), packets: Vec::new() };
+        let changes = Changes { node: state.map(|_| 0), ..Changes::default() };
+        schedule.note_step(&TakenStep {
+            candidate,
+            local: candidate.choice.into(),
+            changes,
+            world,
+            view: &|| 0,
+        });
     }
 
     #[test]

@@ -20,7 +20,7 @@ pub(crate) struct Strategy<F, S> {
     pub(crate) depth_max: Option<u32>,
 }
 
-pub(crate) struct Search<'a, M, F, S> {
+pub(crate) struct ReferenceSearch<'a, M, F, S> {
     model: &'a M,
     frontier: F,
     visited: S,
@@ -37,7 +37,7 @@ pub(crate) struct Search<'a, M, F, S> {
     depth_cuts: u64,
 }
 
-impl<'a, M: Model, F: Frontier<M::World>, S: VisitedSet<M>> Search<'a, M, F, S> {
+impl<'a, M: Model, F: Frontier<M::World>, S: VisitedSet<M>> ReferenceSearch<'a, M, F, S> {
     pub(crate) fn new(
         model: &'a M,
         options: &Options,

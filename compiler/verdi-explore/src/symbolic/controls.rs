@@ -1,6 +1,6 @@
 //! Control states: worlds without their packets.
 
-use crate::fast::predicates::WorldView;
+use crate::cache::WorldView;
 use crate::hash::splitmix64;
 use hashbrown::HashTable;
 use verdi_machine::{IndexedWorld, Shape};
@@ -99,6 +99,10 @@ impl WorldView for ControlView<'_> {
 
     fn packet_count(&self) -> u32 {
         self.words[PACKETS]
+    }
+
+    fn write_packets(&self, to: &mut Vec<u32>) {
+        to.push(self.packet_count());
     }
 
     fn indexed(&self) -> IndexedWorld {

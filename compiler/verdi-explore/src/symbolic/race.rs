@@ -4,29 +4,16 @@
 //! it earns more than it spends and runs to its end. Elsewhere it soon has to wait. Work is counted and not timed, so the same search wins on
 //! every machine. If the fast search has less to do because nodes are interchangeable, the symbolic one gets so much less.
 
-use super::search::{Search, is_supported};
-use crate::fast::renaming_count;
-use crate::fast::tally::Tally;
+use super::search::SymbolicSearch;
+use crate::cache::Tally;
 use crate::progress::Progress;
-use crate::{Answer, Coverage, DeadPacketUse, Options, Outcome, StopReason, SymbolicUse};
+use crate::tuning::{GIVEN_MAX, GIVEN_MIN, SHARE_OF_MEMORY, STEPS_PER_WORK, SYMBOLIC_FROM, WORK_PER_WORLD};
+use crate::{Answer, Coverage, Options, Outcome, StopReason, SymbolicUse};
 use std::ops::ControlFlow;
-use verdi_machine::{IndexedModel, Shape};
+use verdi_machine::IndexedModel;
 
-/// The race begins when the fast search has taken so many steps.
-const BEGINS_AFTER: u64 = 60_000;
-/// The symbolic search is given this much work at first, because the first sets are small. It gets one more unit for so many steps of the
-/// fast one, up to a limit.
-const GIVEN_MIN: u64 = 12_000;
-const STEPS_PER_WORK: u64 = 256;
-const GIVEN_MAX: u64 = 4_000_000;
-/// What it earns with a world. The fast search would need about twice as much.
-const WORK_PER_WORLD: u64 = 3;
-/// A step of the fast search takes so many times as long if it recognizes interchangeable nodes.
-const SYMMETRIC_STEP: u64 = 3;
 /// After so much work it estimates its memory.
 const WORK_PER_CHECK: u64 = 1 << 14;
-/// It may take up one in so many bytes of the memory.
-const SHARE_OF_MEMORY: u64 = 4;
 
 /// A symbolic search beside a fast one.
 pub(crate) struct Race<'a, 'm> {
@@ -39,36 +26,29 @@ pub(crate) struct Race<'a, 'm> {
 
 enum State<'m> {
     NotBegun,
-    Running(Box<Search<'m>>),
+    Running(Box<SymbolicSearch<'m>>),
     /// If it was stopped, the reason does not count: the fast search goes on.
     Ended(Box<Outcome>),
     Excluded,
 }
 
 impl<'a, 'm> Race<'a, 'm> {
-    /// `make` returns the model without ids, so that runs do not depend on how far the fast search has come.
+    /// `make` returns the model without ids, so that runs do not depend on how far the fast search has come. Interchangeable nodes make that
+    /// one up to `gain` times faster.
     pub(crate) fn new(
-        shape: &Shape,
         make: &'a dyn Fn() -> Box<dyn IndexedModel + 'm>,
         options: &'a Options,
+        gain: u64,
     ) -> Self {
-        let is_wanted = options.symbolic != SymbolicUse::Never;
-        let counts_all = options.symmetric.is_empty()
-            && options.influences.is_none()
-            && options.dead_packets != DeadPacketUse::TakeOut
-            && options.worlds_max.is_none();
-        let state =
-            if is_wanted && counts_all && is_supported(shape) { State::NotBegun } else { State::Excluded };
-        let gain = (renaming_count(options.interchangeable.iter().map(Vec::len)) / SYMMETRIC_STEP).max(1);
-        Self { make, options, gain, state }
+        Self { make, options, gain, state: State::NotBegun }
     }
 
     /// Lets the symbolic search run as far as it may after the fast one has taken so many steps. Returns whether it has come to its end.
     pub(crate) fn is_won(&mut self, steps: u128, progress: &mut Progress<'_>) -> bool {
         let steps = u64::try_from(steps).unwrap_or(u64::MAX);
-        let is_due = steps / self.gain >= BEGINS_AFTER || self.options.symbolic == SymbolicUse::Always;
+        let is_due = steps / self.gain >= SYMBOLIC_FROM || self.options.symbolic == SymbolicUse::Always;
         self.state = match std::mem::replace(&mut self.state, State::Excluded) {
-            State::NotBegun if is_due => match Search::new((self.make)()) {
+            State::NotBegun if is_due => match SymbolicSearch::new((self.make)()) {
                 Ok(search) => self.run(Box::new(search), steps, progress),
                 Err(_) => State::Excluded,
             },
@@ -78,7 +58,7 @@ impl<'a, 'm> Race<'a, 'm> {
         matches!(&self.state, State::Ended(outcome) if !matches!(outcome.coverage, Coverage::Stopped(_)))
     }
 
-    fn run(&self, mut search: Box<Search<'m>>, steps: u64, progress: &mut Progress<'_>) -> State<'m> {
+    fn run(&self, mut search: Box<SymbolicSearch<'m>>, steps: u64, progress: &mut Progress<'_>) -> State<'m> {
         let given = match self.options.symbolic {
             SymbolicUse::Always => u64::MAX,
             SymbolicUse::IfFaster | SymbolicUse::Never => {

@@ -2,12 +2,12 @@
 
 use super::controls::NODES;
 use super::diagram::Bags;
-use super::search::{Search, Worlds};
+use super::search::{SymbolicSearch, Worlds};
 use super::steps::Attempt;
 use crate::findings::Findings;
 use crate::{Coverage, Outcome, Run};
 
-impl Search<'_> {
+impl SymbolicSearch<'_> {
     /// Its counts, and the runs to what it found in the levels that are complete.
     pub(super) fn into_outcome(mut self, coverage: Coverage) -> Outcome {
         let stats = self.stats();

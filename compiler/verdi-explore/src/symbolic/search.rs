@@ -4,11 +4,10 @@ use super::Unsupported;
 use super::controls::{Controls, PACKETS};
 use super::diagram::{Bags, Diagram};
 use super::steps::{Attempt, Steps};
-use crate::fast::predicates::PredicateCache;
-use crate::fast::tally::Tally;
+use crate::cache::PredicateCache;
+use crate::cache::Tally;
 use crate::vec_map::entry;
 use crate::{Coverage, Options, Stats};
-use verdi_core::{PacketStore, PropertyKind};
 use verdi_machine::{IndexedModel, Shape};
 
 /// Higher diagrams could overflow the stack.
@@ -19,15 +18,6 @@ const CACHED_WORK: u64 = 1 << 17;
 const FORMED_AT_ONCE: usize = 16;
 /// Nodes and control states have numbers of 32 bits.
 const IDS_MAX: u64 = 1 << 31;
-
-/// Whether nothing in a model depends on several packets at once, other than on their number.
-pub(super) fn is_supported(shape: &Shape) -> bool {
-    shape.packets == PacketStore::Bag
-        && !shape.has_world_rules
-        && shape.observer_reads.is_none()
-        && !shape.properties.contains(&PropertyKind::NoDeadlock)
-        && shape.predicates.iter().all(|predicate| !predicate.packet_contents)
-}
 
 /// Worlds with the same control state.
 #[derive(Clone, Copy, Debug)]
@@ -47,7 +37,7 @@ struct Reached {
     is_excluded: bool,
 }
 
-pub(super) struct Search<'m> {
+pub(super) struct SymbolicSearch<'m> {
     pub(super) model: Box<dyn IndexedModel + 'm>,
     shape: Shape,
     /// Whether control states have the number of packets.
@@ -82,7 +72,7 @@ pub(super) struct Search<'m> {
     after: Vec<u32>,
 }
 
-impl<'m> Search<'m> {
+impl<'m> SymbolicSearch<'m> {
     pub(super) fn new(model: Box<dyn IndexedModel + 'm>) -> Result<Self, Unsupported> {
         let (shape, initial) = (model.shape(), model.initial().map_err(|_| Unsupported)?);
         let is_counted = shape.packets_max.is_some() || shape.predicates.iter().any(|it| it.packets);

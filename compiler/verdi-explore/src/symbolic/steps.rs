@@ -3,7 +3,6 @@
 use super::Unsupported;
 use super::controls::{NODES, PACKETS, TRACE, VARS};
 use super::diagram::{Bags, Diagram};
-use crate::firings::undriven;
 use crate::vec_map::entry;
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
@@ -69,7 +68,7 @@ impl Step {
         added.sort_unstable();
         let (control_move, _) = moves.insert_full(Move {
             counters: firing.counters.clone(),
-            waits_for: firing.waits_for,
+            waits_for: firing.needs.waits_for,
             is_unsupported,
             state: firing.target.zip(update.state),
             vars: update.vars,
@@ -176,7 +175,8 @@ impl Steps {
                 Some(known) => *known,
                 new => {
                     let from = self.all.len() as u32;
-                    let firings = without_faults(undriven(model, vars, node, state))?;
+                    let firings = model.undriven(vars, node, state);
+                    let firings = without_faults(&firings)?;
                     self.all.extend(
                         firings.iter().map(|firing| Step::new(model, &mut self.moves, firing, state, None)),
                     );
@@ -196,7 +196,7 @@ impl Steps {
                 Some(known) => known,
                 new => {
                     let from = self.firings.len();
-                    self.firings.extend(without_faults(model.driven(vars, packet, true))?);
+                    self.firings.extend_from_slice(without_faults(&model.driven(vars, packet, true))?);
                     self.targets.extend(self.firings[from..].iter().map(|firing| (firing.id, firing.target)));
                     new.insert((from as u32, self.firings.len() as u32))
                 }
@@ -227,6 +227,6 @@ impl Steps {
     }
 }
 
-fn without_faults(firings: Firings) -> Result<Vec<Firing>, Unsupported> {
-    if firings.faults.is_empty() { Ok(firings.firings) } else { Err(Unsupported) }
+fn without_faults(firings: &Firings) -> Result<&[Firing], Unsupported> {
+    if firings.faults.is_empty() { Ok(&firings.firings) } else { Err(Unsupported) }
 }

@@ -48,7 +48,7 @@ fn at_the_limit_of_memory() {
 
 #[test]
 fn at_the_limit_of_time() {
-    for search_order in [Search::BreadthFirst, Search::DepthFirst] {
+    for search_order in [Order::BreadthFirst, Order::DepthFirst] {
         let until = Instant::now() + Duration::from_millis(20);
         let options = Options { search: search_order, until: Some(until), ..Options::default() };
         let outcome = search(&endless(), &options);

@@ -24,7 +24,7 @@ fn breadth_first() -> Options {
 }
 
 fn depth_first() -> Options {
-    Options { search: Search::DepthFirst, ..Options::default() }
+    Options { search: Order::DepthFirst, ..Options::default() }
 }
 
 fn counting_all(options: Options) -> Options {

@@ -110,6 +110,7 @@ impl<'a> Checker<'a> {
             clients: None,
             constraints: Vec::new(),
             symmetric: Vec::new(),
+            reduce: false,
             proves: Vec::new(),
             claims: Vec::new(),
         };
@@ -148,6 +149,7 @@ impl<'a> Checker<'a> {
         let key = match &clause.kind {
             ClauseKind::Under(_) => "under".to_string(),
             ClauseKind::Clients(_) => "clients".to_string(),
+            ClauseKind::Reduce => "reduce".to_string(),
             ClauseKind::DeadlockFree => "deadlock free".to_string(),
             ClauseKind::Bound { what, per_node, .. } => {
                 format!("bound {}{}", what.text, if *per_node { " per node" } else { "" })
@@ -189,6 +191,7 @@ impl<'a> Checker<'a> {
                 check.constraints.push(self.const_code(scope.world(), e, &Ty::Bool, "a constraint"));
             }
             ClauseKind::Symmetric(names) => names.iter().for_each(|name| self.symmetric(scope, check, name)),
+            ClauseKind::Reduce => check.reduce = true,
             ClauseKind::Holds(names) => {
                 for name in names {
                     let kinds = self.property_refs(scope, name).into_iter().map(ClaimKind::Holds);

@@ -44,6 +44,8 @@ pub struct Check {
     pub constraints: Vec<Code>,
     /// `symmetric K`.
     pub symmetric: Vec<(KindId, Span)>,
+    /// `reduce`: its search visits as few worlds as possible.
+    pub reduce: bool,
     /// `proves p`: the invariants that have to hold for any number of nodes. Each is also a claim that it holds.
     pub proves: Vec<SmolStr>,
     /// What it expects, in order. If it names no property, it expects that all properties of the system hold.

@@ -15,7 +15,7 @@ pub(super) struct Anchors {
     reads: Vec<Vec<(usize, usize)>>,
     firings: RwLock<BTreeMap<Key, Arc<Firings>>>,
     /// By variables and node, where nothing of the state is read. These need no lock.
-    constant: Column<Box<[OnceLock<Firings>]>>,
+    constant: Column<Box<[OnceLock<Arc<Firings>>]>>,
 }
 
 /// The variables, the node, and the words that are read of its state.
@@ -56,25 +56,24 @@ impl Anchors {
 }
 
 impl CompiledMachine<'_> {
-    pub(super) fn find_anchored(&self, vars: u32, node: u32, state: u32) -> Firings {
+    pub(super) fn find_anchored(&self, vars: u32, node: u32, state: u32) -> Arc<Firings> {
         let kind = self.shape().kinds[node as usize];
         let reads = &self.anchors.reads[kind as usize];
         if reads.is_empty() {
             let nodes = || self.shape().kinds.iter().map(|_| OnceLock::new()).collect();
             let firings = &self.anchors.constant.get_or(vars, nodes)[node as usize];
-            return firings.get_or_init(|| self.indexed.anchored(vars, node, state)).clone();
+            return Arc::clone(firings.get_or_init(|| self.indexed.anchored(vars, node, state)));
         }
         let words = self.states.words(kind, state);
         let key_words: Box<[u64]> =
             reads.iter().flat_map(|(from, count)| &words[*from..from + count]).copied().collect();
         let key = (vars, node, key_words);
         let firings = self.anchors.firings.read().unwrap_or_else(PoisonError::into_inner).get(&key).cloned();
-        let found = firings.unwrap_or_else(|| {
-            let found = Arc::new(self.indexed.anchored(vars, node, state));
+        firings.unwrap_or_else(|| {
+            let found = self.indexed.anchored(vars, node, state);
             let mut firings = self.anchors.firings.write().unwrap_or_else(PoisonError::into_inner);
             firings.insert(key, Arc::clone(&found));
             found
-        });
-        Firings::clone(&found)
+        })
     }
 }

@@ -1,13 +1,14 @@
 //! The effects of events at nodes, computed by native handlers.
 
 use super::CompiledMachine;
+use crate::compile::Entry;
 use crate::context::{Context, record};
 use crate::layout::Data;
 use crate::object::Object;
 use crate::shared::Shared;
 use std::cell::RefCell;
 use verdi_core::{Durability, FieldId, FuncId, KindId, TyId, Value};
-use verdi_machine::{Event, IndexedModel as _, NodeState, PacketOp, Script, Update};
+use verdi_machine::{Event, Fault, IndexedModel as _, NodeState, PacketOp, Script, Update};
 
 /// The layout of the states of a kind of node.
 pub(super) struct KindLayout {
@@ -98,6 +99,21 @@ pub(super) struct NodeReaction {
     packets_before: Vec<PacketOp>,
     packets_after: Vec<PacketOp>,
     vars: Option<u32>,
+    /// Whether it has no effect but those of its handler.
+    is_only_handler: bool,
+}
+
+/// What reactions in one state of a node have in common.
+struct Batch<'a> {
+    context: &'a mut Context,
+    state: u32,
+    /// The words of the state, once a reaction has said which kind it is of.
+    before: Option<&'a [u64]>,
+    /// A copy of them that a handler may change, and room for a value that it sends.
+    words: &'a mut Vec<u64>,
+    value_words: &'a mut Vec<u64>,
+    /// The handler that ran last.
+    entry: Option<(FuncId, Entry)>,
 }
 
 /// The change of the state before the handler runs.
@@ -116,16 +132,43 @@ thread_local! {
 }
 
 impl CompiledMachine<'_> {
-    /// The effect of a firing if its target has this state; `None` if it faults or has no native
-    /// implementation.
-    pub(super) fn react(&self, firing: u32, state: u32) -> Option<Update> {
-        match self.reactions.get_or(firing, || self.reaction(&self.indexed.id_to_script(firing))) {
-            Reaction::NoNode(update) => Some(update.clone()),
-            Reaction::Node(at) => {
-                SCRATCH.with_borrow_mut(|(words, value_words)| self.run(at, state, words, value_words))
-            }
-            Reaction::Fallback => None,
-        }
+    /// Reports the effects of firings whose targets have this state, unless they have none. Each firing comes with its number in the report.
+    ///
+    /// Most inputs are declined, so that case costs little more than the call of the handler.
+    #[inline(always)]
+    pub(super) fn react(
+        &self,
+        firings: impl Iterator<Item = (usize, u32)>,
+        state: u32,
+        report: &mut dyn FnMut(usize, Result<Update, Fault>),
+    ) {
+        SCRATCH.with_borrow_mut(|(words, value_words)| {
+            self.jit.with_context(|context| {
+                let mut batch = Batch { context, state, before: None, words, value_words, entry: None };
+                for (number, firing) in firings {
+                    let update = match self
+                        .reactions
+                        .get_or(firing, || self.reaction(&self.indexed.id_to_script(firing)))
+                    {
+                        Reaction::NoNode(update) => Some(update.clone()),
+                        Reaction::Node(at) => match self.run(at, &mut batch) {
+                            Some(false) => continue,
+                            Some(true) => Some(self.finish(at, &mut batch)),
+                            None => {
+                                batch.before = None;
+                                None
+                            }
+                        },
+                        Reaction::Fallback => None,
+                    };
+                    // The fallback repeats the whole computation. That is rare: only faults need it.
+                    let update = update.map_or_else(|| self.indexed.update(firing, state), Ok);
+                    if update != Ok(Update::default()) {
+                        report(number, update);
+                    }
+                }
+            });
+        });
     }
 
     fn reaction(&self, script: &Script) -> Reaction {
@@ -157,6 +200,7 @@ impl CompiledMachine<'_> {
             packets_before: script.before.clone(),
             packets_after: script.after.clone(),
             vars: script.vars,
+            is_only_handler: false,
         };
         match event {
             Event::Start => at.handler = kind.on_start,
@@ -190,20 +234,23 @@ impl CompiledMachine<'_> {
                 at.before_handler = BeforeHandler::Arm(armed);
             }
         }
+        at.is_only_handler = script.before.is_empty()
+            && script.after.is_empty()
+            && at.vars.is_none()
+            && at.input_event.is_none();
         Some(at)
     }
 
-    fn run(
-        &self,
-        at: &NodeReaction,
-        state: u32,
-        words: &mut Vec<u64>,
-        value_words: &mut Vec<u64>,
-    ) -> Option<Update> {
-        let before = self.states.words(at.kind, state);
+    /// Runs the handler of a reaction. Returns whether the firing may have an effect; `None` if it faults or has no native code.
+    #[inline(always)]
+    fn run<'a>(&'a self, at: &NodeReaction, batch: &mut Batch<'a>) -> Option<bool> {
+        let Batch { context, words, .. } = batch;
+        let before = *batch.before.get_or_insert_with(|| {
+            let before = self.states.words(at.kind, batch.state);
+            before.clone_into(words);
+            before
+        });
         let kind = &self.states.kinds[at.kind as usize];
-        words.clear();
-        words.extend_from_slice(before);
         match &at.before_handler {
             BeforeHandler::Nothing => {}
             BeforeHandler::Disarm(timer) => kind.disarm(words, *timer),
@@ -215,25 +262,36 @@ impl CompiledMachine<'_> {
             }
             BeforeHandler::Arm(timers) => timers.iter().for_each(|timer| kind.arm(words, *timer)),
         }
-        let mut packets = Vec::with_capacity(at.packets_before.len() + at.packets_after.len() + 2);
-        packets.extend_from_slice(&at.packets_before);
-        let mut update = Update { vars: at.vars, packets, ..Update::default() };
-        update.events.extend(at.input_event);
         if let Some(handler) = at.handler {
-            let entry = self.jit.entry(handler)?;
-            self.jit.with_context(|context| {
-                context.self_node = u64::from(at.node);
-                context.state = words.as_mut_ptr();
-                context.run(entry.code, entry.stack, &at.args, &mut [0])?;
-                self.apply(at, context, words, value_words, &mut update);
-                Some(())
-            })?;
+            let entry = match batch.entry {
+                Some((last, entry)) if last == handler => entry,
+                _ => batch.entry.insert((handler, self.jit.entry(handler)?)).1,
+            };
+            context.begin(&self.jit.shared);
+            context.self_node = u64::from(at.node);
+            context.state = words.as_mut_ptr();
+            context.run(entry.code, entry.stack, &at.args, &mut [0])?;
         }
-        if words != before {
-            update.state = Some(self.states.id_of(at.kind, words)).filter(|after| *after != state);
+        let differences = words.iter().zip(before).fold(0, |all, (word, before)| all | (word ^ before));
+        Some(!at.is_only_handler || differences != 0 || at.handler.is_some() && !context.effects().is_empty())
+    }
+
+    /// The effect of the reaction that has just run.
+    #[inline(never)]
+    fn finish(&self, at: &NodeReaction, batch: &mut Batch<'_>) -> Update {
+        let mut update = Update { vars: at.vars, ..Update::default() };
+        update.packets.extend_from_slice(&at.packets_before);
+        update.events.extend(at.input_event);
+        if at.handler.is_some() {
+            self.apply(at, batch.context, batch.words, batch.value_words, &mut update);
+        }
+        if batch.before != Some(batch.words) {
+            update.state =
+                Some(self.states.id_of(at.kind, batch.words)).filter(|after| *after != batch.state);
+            batch.before = None;
         }
         update.packets.extend_from_slice(&at.packets_after);
-        Some(update)
+        update
     }
 
     /// Applies the effects of a handler.

@@ -7,7 +7,7 @@ use crate::context::Context;
 use crate::object::Object;
 use std::cell::RefCell;
 use verdi_core::{FieldId, FuncId, KindId, PacketStore};
-use verdi_machine::{IndexedMachine, IndexedModel as _, IndexedWorld};
+use verdi_machine::{Guard, IndexedMachine, IndexedModel as _, IndexedWorld};
 
 /// A predicate.
 pub(super) struct CompiledPredicate {
@@ -89,11 +89,23 @@ thread_local! {
 
 impl CompiledMachine<'_> {
     /// Evaluates a predicate; `None` if it faults or has no native function.
-    pub(super) fn answer(&self, predicate: u32, world: &IndexedWorld) -> Option<bool> {
+    pub(super) fn answer(&self, predicate: u32, args: &[u64], world: &IndexedWorld) -> Option<bool> {
         let func = self.predicates[predicate as usize].func?;
         let mut result = [0];
-        self.call((predicate, func), world, &[], &mut result)?;
+        self.call((predicate, func), world, args, &mut result)?;
         Some(result[0] != 0)
+    }
+
+    /// The arguments of a guard, as words.
+    pub(super) fn args_of(&self, guard: Guard) -> &[u64] {
+        self.guard_args.get_or(guard.choice, || {
+            let (shared, choice, mut words) = (&self.jit.shared, self.choice(guard.choice), Vec::new());
+            for (binder, value) in shared.program.network.rules[choice.rule].binders.iter().zip(&choice.args)
+            {
+                shared.push_words(binder.ty, value, &mut words);
+            }
+            words
+        })
     }
 
     /// Calls a function that reads no more of a world than the predicate; `None` if it faults.
@@ -146,7 +158,10 @@ impl CompiledMachine<'_> {
             self.set_packets(func, world, context, scratch);
         }
         if uses.trace {
-            context.trace = self.history_list(world.trace).word();
+            let events = self.indexed.id_to_history(world.trace);
+            scratch.words.clear();
+            events.iter().for_each(|event| scratch.words.extend_from_slice(self.event_words(*event)));
+            context.trace = context.list(events.len(), &scratch.words);
         }
     }
 

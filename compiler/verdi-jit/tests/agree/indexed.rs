@@ -60,7 +60,8 @@ fn firings(model: &impl IndexedModel, world: &IndexedWorld) -> Firable {
     }
     let open = model.open(world.trace);
     let allowed = |firing: &Firing| {
-        firing.waits_for & open == 0
+        firing.needs.waits_for & open == 0
+            && firing.needs.guard.is_none_or(|guard| model.guard_holds(guard, world) == Ok(true))
             && firing.counters.iter().all(|(_, at)| world.remaining[*at as usize] > 0)
     };
     let mut firings: Vec<(Choice, Firing)> =
@@ -151,7 +152,7 @@ impl<'m> Pair<'m> {
         for ((choice, firing), (other_choice, other)) in expected.iter().zip(&found) {
             assert_eq!((choice, firing.target), (other_choice, other.target), "{name}");
             assert_eq!(firing.counters, other.counters, "{name}: {choice:?}");
-            assert_eq!(firing.waits_for, other.waits_for, "{name}: {choice:?}");
+            assert_eq!(firing.needs.waits_for, other.needs.waits_for, "{name}: {choice:?}");
             match (after(&self.naive, naive, firing), after(self.native, native, other)) {
                 (Ok(naive), Ok(native)) => next.push((naive, native)),
                 (expected, found) => assert_eq!(expected.err(), found.err(), "{name}: {choice:?}"),

@@ -32,9 +32,9 @@ impl IndexedMachine<'_> {
         self.vars.id(vars)
     }
 
-    /// The history of a trace, oldest event first.
-    pub fn id_to_history(&self, trace: u32) -> Vec<Value> {
-        self.events_of(trace)
+    /// The event with an id.
+    pub fn id_to_event(&self, event: u32) -> Arc<Value> {
+        self.events.get(event)
     }
 
     /// The states of the observers in a trace.
@@ -50,7 +50,7 @@ impl IndexedMachine<'_> {
     /// The function of a predicate; `None` for the state of an observer.
     pub fn predicate_function(&self, predicate: u32) -> Option<FuncId> {
         match self.predicates[predicate as usize].evaluator {
-            Evaluator::Function(func) | Evaluator::Constraint(func) => Some(func),
+            Evaluator::Function(func) | Evaluator::Constraint(func) | Evaluator::Guard(func) => Some(func),
             Evaluator::Observer(_) | Evaluator::ObserverReads => None,
         }
     }

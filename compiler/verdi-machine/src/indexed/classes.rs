@@ -1,7 +1,7 @@
 //! Classification of rules by the parts of a world that their firings depend on.
 
 use super::footprint::Footprint;
-use verdi_core::{FuncId, Program, Rule, RuleId, Rvalue, StmtKind, Ty};
+use verdi_core::{FuncId, LocalId, Operand, Program, Rule, RuleId, Rvalue, StmtKind, Ty};
 
 /// The parts of a world that decide which firings of a rule are enabled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,6 +27,27 @@ pub(super) struct ClassifiedRule {
     /// Whether its firings wait for operations: the last binder draws all inputs of a node, and those of
     /// callers with an open operation are filtered out later.
     pub(super) waits: bool,
+    /// Given if the guard reads more than the class allows, and is asked in each world.
+    pub(super) guard: Option<DeferredGuard>,
+}
+
+/// A guard that is not evaluated when firings are listed.
+#[derive(Debug)]
+pub(super) struct DeferredGuard {
+    pub(super) func: FuncId,
+    /// The positions of the binders that it reads.
+    pub(super) binders: Vec<usize>,
+}
+
+impl DeferredGuard {
+    fn of(program: &Program, func: FuncId) -> Self {
+        let function = &program.functions[func];
+        let is_read = |binder: &usize| {
+            let local = Operand::Local(LocalId::from_u32(*binder as u32));
+            function.body.walk().any(|stmt| stmt.operands().contains(&local))
+        };
+        Self { func, binders: (0..function.params).filter(is_read).collect() }
+    }
 }
 
 impl ClassifiedRule {
@@ -34,13 +55,26 @@ impl ClassifiedRule {
     pub(super) fn of(program: &Program, id: RuleId, waits: bool) -> Self {
         let rule = &program.network.rules[id];
         let body = Footprint::of(program, rule.body);
-        let waits = waits && program.limits_operations() && draws_inputs(program, rule);
-        let class = class(program, rule, &body, waits);
-        Self { id, class, vars: body.reads_vars || body.writes_vars, waits }
+        let may_wait = waits && program.limits_operations() && draws_inputs(program, rule);
+        let vars = body.reads_vars || body.writes_vars;
+        // A guard that is not deferred is also evaluated for inputs that are not available, so it must not fault.
+        let waits = may_wait && rule.guard.is_none_or(|guard| is_total(program, guard));
+        let (with_guard, without) =
+            (class(program, rule, rule.guard, &body, waits), class(program, rule, None, &body, may_wait));
+        match rule.guard.filter(|_| with_guard == Class::World && without != Class::World) {
+            None => Self { id, class: with_guard, vars, waits, guard: None },
+            Some(guard) => Self {
+                id,
+                class: without,
+                vars,
+                waits: may_wait,
+                guard: Some(DeferredGuard::of(program, guard)),
+            },
+        }
     }
 }
 
-fn class(program: &Program, rule: &Rule, body: &Footprint, waits: bool) -> Class {
+fn class(program: &Program, rule: &Rule, guard: Option<FuncId>, body: &Footprint, waits: bool) -> Class {
     if !body.reads_vars_only() {
         return Class::World;
     }
@@ -49,7 +83,7 @@ fn class(program: &Program, rule: &Rule, body: &Footprint, waits: bool) -> Class
     if waits && let Some(inputs) = domains.last_mut() {
         inputs.reads_trace = false;
     }
-    let guard = rule.guard.map(|guard| Footprint::of(program, guard)).unwrap_or_default();
+    let guard = guard.map(|guard| Footprint::of(program, guard)).unwrap_or_default();
     let later = || domains.iter().skip(1).chain([&guard]);
     if let Some(heads) = rule.binders.first().and_then(|binder| packets(program, binder.domain)) {
         return if later().all(Footprint::reads_vars_only) { Class::Driven { heads } } else { Class::World };
@@ -67,11 +101,9 @@ fn class(program: &Program, rule: &Rule, body: &Footprint, waits: bool) -> Class
     if anchored { Class::Anchored } else { Class::World }
 }
 
-/// Whether the domain of the last binder is exactly the inputs of a node. The guard must not fault, because
-/// it is also evaluated for inputs that are not available.
+/// Whether the domain of the last binder is exactly the inputs of a node.
 fn draws_inputs(program: &Program, rule: &Rule) -> bool {
-    let last = rule.binders.last().filter(|_| rule.guard.is_none_or(|guard| is_total(program, guard)));
-    let domain = last.and_then(|binder| program.functions[binder.domain].sole_value());
+    let domain = rule.binders.last().and_then(|binder| program.functions[binder.domain].sole_value());
     matches!(domain, Some(Rvalue::Inputs(_)))
 }
 

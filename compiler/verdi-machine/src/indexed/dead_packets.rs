@@ -10,8 +10,8 @@ pub fn what_sees_dead_packets(program: &Program) -> Vec<Reason> {
     let mut see = |span: Span, text: String| found.push(Reason { span, text });
     let sees = |func: FuncId| Footprint::of(program, func).reads_packets;
     for (id, rule) in &program.network.rules {
-        let class = ClassifiedRule::of(program, id, false).class;
-        if !matches!(class, Class::Driven { .. }) {
+        let ClassifiedRule { class, guard, .. } = ClassifiedRule::of(program, id, false);
+        if !matches!(class, Class::Driven { .. }) || guard.is_some() {
             let functions =
                 rule.binders.iter().map(|binder| binder.domain).chain(rule.guard).chain([rule.body]);
             if functions.into_iter().any(sees) {

@@ -1,10 +1,10 @@
 //! The enabled firings, and their effects.
 
-use super::classes::Class;
+use super::classes::{Class, ClassifiedRule};
 use super::env::{LocalEnv, ScriptEnv};
 use super::table::{FiringKey, HeapSize};
-use super::{Firing, Firings, IndexedMachine, PacketOp, Update};
-use crate::machine::draw::draw;
+use super::{Firing, Firings, Guard, IndexedMachine, Needs, PacketOp, Update};
+use crate::machine::draw::{Drawn, draw};
 use crate::machine::event::{ExternalEffect, external_effect, input_event};
 use crate::machine::result;
 use crate::{Choice, Event, Fault, NodeState};
@@ -72,7 +72,7 @@ impl IndexedMachine<'_> {
             let rule = &self.machine.program().network.rules[classified.id];
             match (classified.class, rule.binders.first()) {
                 (Class::Free, _) => {
-                    let drawn = draw(rule, &[], &evaluate);
+                    let drawn = self.draw(position, &[], &values, None);
                     found.free.faults.extend(drawn.faults.into_iter().map(|fault| (classified.id, fault)));
                     for args in drawn.enabled {
                         let firing = self.firing(position, vars, &values, args);
@@ -145,11 +145,27 @@ impl IndexedMachine<'_> {
         state: Option<&NodeState>,
     ) -> (Vec<Firing>, Vec<(RuleId, Fault)>) {
         let id = self.rules[position].id;
-        let rule = &self.machine.program().network.rules[id];
-        let drawn = draw(rule, &[first], &|func, args| self.evaluate_local(values, state, func, args));
+        let drawn = self.draw(position, &[first], values, state);
         let firings =
             drawn.enabled.into_iter().map(|args| self.firing(position, vars, values, args)).collect();
         (firings, drawn.faults.into_iter().map(|fault| (id, fault)).collect())
+    }
+
+    /// Enumerates the values of a rule's binders, given the first ones. A deferred guard counts as true.
+    fn draw(&self, position: usize, given: &[Value], vars: &[Value], state: Option<&NodeState>) -> Drawn {
+        let ClassifiedRule { id, guard, .. } = &self.rules[position];
+        draw(&self.machine.program().network.rules[*id], given, &|func, args| match guard {
+            Some(guard) if guard.func == func => Ok(Value::Bool(true)),
+            _ => self.evaluate_local(vars, state, func, args),
+        })
+    }
+
+    /// The deferred guard of a choice, if its rule has one.
+    fn guard(&self, position: usize, choice: &Choice, id: u32) -> Option<Guard> {
+        let read = self.rules[position].guard.as_ref()?.binders.iter().map(|at| choice.args[*at].clone());
+        let earlier = self.rules[..position].iter().filter(|rule| rule.guard.is_some()).count();
+        let instance = self.guard_instances.id(Choice { rule: choice.rule, args: read.collect() });
+        Some(Guard { choice: id, predicate: self.shape.guards.start + earlier as u32, instance })
     }
 
     /// Evaluates a domain or guard that reads at most the variables and the state of one node.
@@ -181,7 +197,8 @@ impl IndexedMachine<'_> {
             None => self.scripts.insert(key, self.script(&choice, vars, values)),
         };
         let target = script.event.as_ref().map(|(node, _)| *node);
-        Firing { id, choice: choice_id, target, counters, waits_for }
+        let needs = Needs { waits_for, guard: self.guard(position, &choice, choice_id) };
+        Firing { id, choice: choice_id, target, counters, needs }
     }
 
     /// Runs the body of the firing with this identity.

@@ -5,10 +5,10 @@ use super::predicates::{Evaluator, IndexedPredicate, predicates};
 use super::states::{States, Values};
 use super::table::{Memo, Scripts, Table};
 use super::traces::TraceTables;
-use super::{Firings, IndexedModel, IndexedWorld, Shape, Update, WorldMoves, WorldPart};
+use super::{Firings, Guard, IndexedModel, IndexedWorld, Shape, Update, WorldMoves, WorldPart};
 use crate::{Choice, Fault, Machine, Model, NodeState};
 use std::sync::Arc;
-use verdi_core::{Program, Value};
+use verdi_core::{FuncId, Program, Value};
 
 /// The indexed model of a [`Machine`]. Tables map ids to values, and the machine's engine runs the functions.
 pub struct IndexedMachine<'m> {
@@ -22,6 +22,8 @@ pub struct IndexedMachine<'m> {
     pub(super) events: Table<Value>,
     pub(super) traces: TraceTables,
     pub(super) choices: Table<Choice>,
+    /// The choices of deferred guards, without the values that these do not read.
+    pub(super) guard_instances: Table<Choice>,
     pub(super) scripts: Scripts<Script>,
     pub(super) vars_firings: Memo<Arc<VarsFirings>>,
     pub(super) machine_ids: MachineIds,
@@ -39,12 +41,15 @@ impl<'m> IndexedMachine<'m> {
         let waits = machine.tables.operations() <= u64::BITS;
         let rules: Vec<ClassifiedRule> =
             program.network.rules.keys().map(|id| ClassifiedRule::of(program, id, waits)).collect();
-        let (shapes, predicates): (Vec<_>, Vec<IndexedPredicate>) = predicates(program).into_iter().unzip();
+        let guards: Vec<FuncId> = rules.iter().filter_map(|rule| Some(rule.guard.as_ref()?.func)).collect();
+        let (shapes, predicates): (Vec<_>, Vec<IndexedPredicate>) =
+            predicates(program, &guards).into_iter().unzip();
         let position = |is: fn(&Evaluator) -> bool| {
             predicates.iter().position(|predicate| is(&predicate.evaluator)).map(|predicate| predicate as u32)
         };
         let mut shape = shape(program, machine.tables.bounds.initial.clone());
         shape.has_world_rules = rules.iter().any(|rule| rule.class == Class::World);
+        shape.guards = (shapes.len() - guards.len()) as u32..shapes.len() as u32;
         shape.predicates = shapes;
         shape.constraint = position(|evaluator| matches!(evaluator, Evaluator::Constraint(_)));
         shape.observer_reads = position(|evaluator| matches!(evaluator, Evaluator::ObserverReads));
@@ -63,6 +68,7 @@ impl<'m> IndexedMachine<'m> {
             events: Table::default(),
             traces: TraceTables::default(),
             choices: Table::default(),
+            guard_instances: Table::default(),
             scripts: Scripts::default(),
             vars_firings: Memo::default(),
             machine_ids: MachineIds::new(program.kinds.len()),
@@ -101,6 +107,7 @@ fn shape(program: &Program, counters: Vec<u32>) -> Shape {
         predicates: Vec::new(),
         constraint: None,
         observer_reads: None,
+        guards: 0..0,
     }
 }
 
@@ -113,8 +120,8 @@ impl IndexedModel for IndexedMachine<'_> {
         Ok(self.world_to_ids(&self.machine.initial()?))
     }
 
-    fn anchored(&self, vars: u32, node: u32, state: u32) -> Firings {
-        self.find_anchored(vars, node, state)
+    fn anchored(&self, vars: u32, node: u32, state: u32) -> Arc<Firings> {
+        Arc::new(self.find_anchored(vars, node, state))
     }
 
     fn free(&self, vars: u32) -> Firings {
@@ -150,7 +157,11 @@ impl IndexedModel for IndexedMachine<'_> {
     }
 
     fn evaluate(&self, predicate: u32, world: &IndexedWorld) -> Result<bool, Fault> {
-        self.find_answer(predicate, world)
+        self.find_answer(predicate, &[], world)
+    }
+
+    fn guard_holds(&self, guard: Guard, world: &IndexedWorld) -> Result<bool, Fault> {
+        self.find_answer(guard.predicate, &self.choices.get(guard.choice).args, world)
     }
 
     fn ends(&self, packet: u32) -> (u32, u32) {
@@ -226,7 +237,10 @@ impl IndexedModel for IndexedMachine<'_> {
     fn bytes(&self) -> u64 {
         let predicates: u64 = self.predicates.iter().map(IndexedPredicate::bytes).sum();
         let values = self.packets.bytes() + self.vars.bytes() + self.events.bytes() + self.traces.bytes();
-        let firings = self.choices.bytes() + self.scripts.bytes() + self.vars_firings.bytes();
+        let firings = self.choices.bytes()
+            + self.guard_instances.bytes()
+            + self.scripts.bytes()
+            + self.vars_firings.bytes();
         self.states.bytes() + predicates + values + firings + self.machine_ids.bytes()
     }
 }

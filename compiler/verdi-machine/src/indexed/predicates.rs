@@ -29,6 +29,8 @@ pub(super) enum Evaluator {
     Observer(ObserverId),
     /// Never; see [`super::Shape::observer_reads`].
     ObserverReads,
+    /// By the guard of a rule, with the values of its binders.
+    Guard(FuncId),
 }
 
 /// The parts of the states of a kind of node that a predicate may read.
@@ -42,9 +44,9 @@ struct KindReads {
     projections: Table<Vec<Value>>,
 }
 
-/// All predicates of a program: the parts of all properties, then the constraint, then the reads of
-/// observers.
-pub(super) fn predicates(program: &Program) -> Vec<(Predicate, IndexedPredicate)> {
+/// All predicates of a program: the parts of all properties, the constraint, the reads of
+/// observers, and these guards.
+pub(super) fn predicates(program: &Program, guards: &[FuncId]) -> Vec<(Predicate, IndexedPredicate)> {
     let properties = program.properties.iter();
     let of_properties = properties.flat_map(|(id, property)| {
         let parts = property.parts.iter().map(|part| Evaluator::Function(part.func));
@@ -55,7 +57,8 @@ pub(super) fn predicates(program: &Program) -> Vec<(Predicate, IndexedPredicate)
         program.constraint.map(Evaluator::Constraint),
         observers_read_worlds(program).then_some(Evaluator::ObserverReads),
     ];
-    let all = of_properties.chain(others.into_iter().flatten().map(|evaluator| (None, evaluator)));
+    let others = others.into_iter().flatten().chain(guards.iter().copied().map(Evaluator::Guard));
+    let all = of_properties.chain(others.map(|evaluator| (None, evaluator)));
     all.map(|(property, evaluator)| predicate(program, property, evaluator)).collect()
 }
 
@@ -77,17 +80,23 @@ fn predicate(
     evaluator: Evaluator,
 ) -> (Predicate, IndexedPredicate) {
     let footprint = match evaluator {
-        Evaluator::Function(func) | Evaluator::Constraint(func) => Footprint::of(program, func),
+        Evaluator::Function(func) | Evaluator::Constraint(func) | Evaluator::Guard(func) => {
+            Footprint::of(program, func)
+        }
         Evaluator::Observer(_) => Footprint { reads_trace: true, ..Footprint::default() },
         Evaluator::ObserverReads => {
             let functions = program.observers.values().flat_map(Observer::functions);
             functions.fold(Footprint::default(), |all, func| all.and(Footprint::of(program, func)))
         }
     };
-    // Predicates have no parameters.
-    let of_nodes = footprint.states.iter().filter_map(|(node_ref, part)| match node_ref {
-        NodeRef::Node(node) => Some((*node, *part)),
-        NodeRef::Param(_) => None,
+    let all_nodes = 0..program.nodes.len() as u32;
+    let of_nodes = footprint.states.iter().flat_map(|&(node_ref, part)| {
+        let may_be_read = move |node: &u32| match (node_ref, part) {
+            (NodeRef::Param(_), StatePart::Field(kind, _)) => program.node_is(*node, kind),
+            _ => true,
+        };
+        let candidates = if let NodeRef::Node(node) = node_ref { node..node + 1 } else { all_nodes.clone() };
+        candidates.filter(may_be_read).map(move |node| (node, part))
     });
     let of_nodes: Vec<(u32, StatePart)> = of_nodes.collect();
     let nodes: BTreeSet<u32> = of_nodes.iter().map(|(node, _)| *node).collect();
@@ -98,6 +107,7 @@ fn predicate(
         packets: footprint.reads_packets,
         packet_contents: footprint.reads_packet_contents,
         trace: footprint.reads_trace,
+        counters: false,
         faults: matches!(evaluator, Evaluator::Function(func) if may_fault(program, func)),
     };
     let kinds = program.kinds.keys().map(|kind| of_kind(program, kind, &of_nodes)).collect();
@@ -130,10 +140,9 @@ impl IndexedPredicate {
 impl IndexedMachine<'_> {
     /// The projections of all predicates that are evaluated, by predicate and kind of node.
     pub(super) fn projection_tables(&self) -> impl Iterator<Item = &Table<Vec<Value>>> {
-        let answered = self
-            .predicates
-            .iter()
-            .filter(|predicate| !matches!(predicate.evaluator, Evaluator::ObserverReads));
+        let answered = self.predicates.iter().filter(|predicate| {
+            !matches!(predicate.evaluator, Evaluator::ObserverReads | Evaluator::Guard(_))
+        });
         answered.flat_map(|predicate| &predicate.kinds).map(|kind| &kind.projections)
     }
 
@@ -151,15 +160,20 @@ impl IndexedMachine<'_> {
         kind.projections.id(projection)
     }
 
-    pub(super) fn find_answer(&self, predicate: u32, world: &IndexedWorld) -> Result<bool, Fault> {
+    pub(super) fn find_answer(
+        &self,
+        predicate: u32,
+        args: &[Value],
+        world: &IndexedWorld,
+    ) -> Result<bool, Fault> {
         let func = match self.predicates[predicate as usize].evaluator {
-            Evaluator::Function(func) | Evaluator::Constraint(func) => func,
+            Evaluator::Function(func) | Evaluator::Constraint(func) | Evaluator::Guard(func) => func,
             Evaluator::Observer(observer) => {
                 return Ok(self.observers_of(world.trace)[observer.as_u32() as usize].is_ok());
             }
             Evaluator::ObserverReads => unreachable!("it has no answer"),
         };
         let mut env = IndexedWorldEnv::new(self, world);
-        Ok(result(self.machine.engine(), func, &[], &mut env)?.as_bool())
+        Ok(result(self.machine.engine(), func, args, &mut env)?.as_bool())
     }
 }

@@ -120,12 +120,17 @@ impl IndexedMachine<'_> {
 
     /// The events of a trace's history, oldest first.
     pub(super) fn events_of(&self, trace: u32) -> Vec<Value> {
+        let (events, values) = (self.id_to_history(trace), self.events.view());
+        events.into_iter().map(|event| Value::clone(values.get(event))).collect()
+    }
+
+    /// The ids of these events.
+    pub fn id_to_history(&self, trace: u32) -> Vec<u32> {
         let mut history = self.history_of(trace);
-        let (histories, values) = (self.traces.histories.view(), self.events.view());
-        let mut events = Vec::new();
+        let (histories, mut events) = (self.traces.histories.view(), Vec::with_capacity(16));
         while history != 0 {
             let (earlier, event) = **histories.get(history - 1);
-            events.push(Value::clone(values.get(event)));
+            events.push(event);
             history = earlier;
         }
         events.reverse();

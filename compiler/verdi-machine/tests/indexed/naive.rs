@@ -28,7 +28,7 @@ pub(crate) fn successors(indexed: &impl IndexedModel, world: &IndexedWorld) -> S
     let mut found = Successors::default();
     let mut groups = vec![indexed.free(world.vars)];
     for (node, state) in world.nodes.iter().enumerate() {
-        groups.push(indexed.anchored(world.vars, node as u32, *state));
+        groups.push(Firings::clone(&indexed.anchored(world.vars, node as u32, *state)));
     }
     for packet in world.packets.iter().collect::<BTreeSet<_>>() {
         let ends = indexed.ends(*packet);
@@ -57,8 +57,13 @@ pub(crate) fn successors(indexed: &impl IndexedModel, world: &IndexedWorld) -> S
 }
 
 fn fire(indexed: &impl IndexedModel, world: &IndexedWorld, firing: &Firing, found: &mut Successors) {
-    if firing.waits_for & indexed.open(world.trace) != 0 {
+    if firing.needs.waits_for & indexed.open(world.trace) != 0 {
         return;
+    }
+    match firing.needs.guard.map_or(Ok(true), |guard| indexed.guard_holds(guard, world)) {
+        Ok(true) => {}
+        Ok(false) => return,
+        Err(fault) => return found.faults.push((indexed.choice(firing.choice).rule, fault)),
     }
     let exhausted = firing.counters.iter().filter(|(_, counter)| world.remaining[*counter as usize] == 0);
     let exhausted: Vec<u32> = exhausted.map(|(bound, _)| *bound).collect();

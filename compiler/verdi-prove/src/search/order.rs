@@ -5,7 +5,7 @@
 //! compare nodes, the search looks for the weakest condition on later nodes under which they have the value of a node that has reached
 //! something: a flag is set, or it has a majority.
 
-use super::{Extend, Search};
+use super::{Extend, InvariantSearch};
 use crate::evaluator::Result;
 use crate::induction::Subject;
 use crate::vocabulary::{Vocabulary, renamed};
@@ -13,7 +13,7 @@ use std::cmp::Reverse;
 use verdi_core::KindId;
 use verdi_hir::hir::{PropertyKind, Ty};
 
-impl Search<'_> {
+impl InvariantSearch<'_> {
     /// Such invariants, as far as they hold in all worlds that were seen, and that these conditions are weaker.
     pub(super) fn inherited(&mut self, subject: Subject<'_>, extend: Extend<'_>) -> Result<Vec<String>> {
         let vocabulary = Vocabulary::new(subject.program, subject.system, subject.network);

@@ -50,6 +50,8 @@ pub enum ClauseKind {
     Constraint(Expr),
     /// `symmetric Client`.
     Symmetric(Vec<Name>),
+    /// `reduce`.
+    Reduce,
     /// `holds p, q`.
     Holds(Vec<Name>),
     /// `proves p, q`.

@@ -10,7 +10,6 @@ mod codes;
 mod coverage;
 mod deployed;
 mod disk;
-mod early_inputs;
 mod emit;
 mod explain;
 mod extern_machines;

@@ -15,20 +15,6 @@ pub(super) struct NodeReferences {
     pub(super) inputs: BTreeSet<KindId>,
 }
 
-impl NodeReferences {
-    /// Fields and inputs may refer to all nodes.
-    pub(super) fn any(program: &Program) -> Self {
-        let all: BTreeSet<KindId> = program.kinds.keys().collect();
-        let fields =
-            program.kinds.iter().flat_map(|(id, kind)| kind.fields.keys().map(move |field| (id, field)));
-        Self {
-            fields: fields.map(|field| (field, all.clone())).collect(),
-            messages: BTreeMap::new(),
-            inputs: all,
-        }
-    }
-}
-
 /// What is known about all values that a local may have.
 #[derive(Clone, Debug, PartialEq)]
 struct AbstractValue {

@@ -1,5 +1,6 @@
 //! The abstract interpretation of functions for the nodes of one kind, and what it keeps on its way.
 
+use super::Hazard;
 use super::domain::{ANY_BITS, AbstractValue, Cell, Dependence, Distinct, OrderCause, Update, then};
 use super::renaming::{Renamed, Renaming, names};
 use super::writes::{EFFECT_CELLS, Outside, Writes};
@@ -74,6 +75,7 @@ pub(super) struct Analysis<'a> {
     /// Whether a fault that occurs in some orders of the nodes only is accepted with a proviso, rather than refused.
     pub(super) lenient: bool,
     pub(super) provisos: Vec<Reason>,
+    pub(super) hazards: Vec<Hazard>,
     /// Some of the nodes, of which each constant that was refused names all or none.
     pub(super) alike: Vec<u32>,
     /// How often such a constant was refused.
@@ -98,6 +100,7 @@ impl<'a> Analysis<'a> {
             name: &program.kinds[kind].name,
             lenient: false,
             provisos: Vec::new(),
+            hazards: Vec::new(),
             alike: nodes.to_vec(),
             singled_out: 0,
             places: 0,

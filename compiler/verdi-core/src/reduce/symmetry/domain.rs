@@ -119,6 +119,9 @@ pub(super) const SAFE_BITS: u8 = 62;
 /// A call adds at most `2^FUEL_BITS` times before it runs out of fuel.
 pub(super) const FUEL_BITS: u8 = u64::BITS as u8 - verdi_values::FUEL_MAX.leading_zeros() as u8;
 
+/// No call can add up enough terms of so many bits to overflow.
+pub(super) const TERM_BITS: u8 = SAFE_BITS - FUEL_BITS - 1;
+
 impl AbstractValue {
     pub(super) const UNSET: Self = Self { dependence: Dependence::Unset, has_nodes: false, bits: 0 };
 

@@ -1,5 +1,6 @@
 //! The transfer functions of control flow: calls, branches, scopes and loops.
 
+use super::Hazard;
 use super::analysis::{Analysis, Exit, Frame, Jump, ShuffledLoop, State, Target};
 use super::domain::{ANY_BITS, AbstractValue, Dependence, OrderCause};
 use super::writes::EFFECT_CELLS;
@@ -231,10 +232,11 @@ impl<'a> Analysis<'a> {
             let text =
                 format!("{}, in a loop over the nodes of `{}` that stops early", reason.text, self.name);
             let reason = Reason::new(reason.span, text);
-            match self.lenient {
-                true => self.provisos.push(reason),
-                false => return Err(reason),
+            if !self.lenient {
+                return Err(reason);
             }
+            self.provisos.push(reason);
+            self.hazards.push(Hazard::EarlyExit(span));
         }
         let on_order = Dependence::OnOrder(span, OrderCause::Rounds);
         let same = |known: AbstractValue, others: Vec<AbstractValue>| {

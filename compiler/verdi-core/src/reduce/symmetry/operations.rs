@@ -1,8 +1,9 @@
 //! The transfer functions of primitive operations.
 
+use super::Hazard;
 use super::analysis::{Analysis, State};
 use super::domain::{
-    ANY_BITS, AbstractValue, Dependence, Distinct, OrderCause, Pushed, SAFE_BITS, Update, then,
+    ANY_BITS, AbstractValue, Dependence, Distinct, OrderCause, Pushed, SAFE_BITS, TERM_BITS, Update, then,
 };
 use super::shuffled::sum_bits;
 use crate::reduce::Reason;
@@ -209,6 +210,7 @@ impl<'a> Analysis<'a> {
             && sum_bits(args[at].bits, bits) > SAFE_BITS
         {
             self.may_fault(span, "this may overflow");
+            self.hazards.extend((self.lenient && bits > TERM_BITS).then_some(Hazard::Term(span, 1 - at)));
         }
         let dependence = match then(before, update) {
             Some(update) => Dependence::Accumulated(number, cell, update),

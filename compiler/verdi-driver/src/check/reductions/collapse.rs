@@ -7,39 +7,57 @@ use std::sync::Arc;
 use verdi_core::reduce::{Collapse, Collapsed, Replay, collapse};
 use verdi_core::{Program, RuleId, Span};
 use verdi_diagnostics::Diagnostic;
-use verdi_explore::{Answer, DeadPacketUse, Outcome, Run, Stats};
+use verdi_explore::{Answer, DeadPacketUse, Feature, Outcome, Plan, Run, Stats};
 use verdi_machine::{Choice, what_sees_dead_packets};
 
 /// The rules that are left out.
+#[derive(Clone)]
 pub(super) struct CollapseReduction {
     requested: CollapseUse,
     collapsed: Option<Collapsed>,
-    dead_packets: DeadPacketUse,
+    pub(super) dead_packets: DeadPacketUse,
+    pub(super) skips_futile: bool,
+    /// Whether these two are asked for and sound, even if the plan leaves them out.
+    pub(super) may_leave_out_packets: bool,
 }
 
 impl CollapseReduction {
     pub(super) fn of(
         program: &Arc<Program>,
         options: &CheckOptions,
+        plan: &Plan,
         span: Span,
     ) -> Result<Self, Vec<Diagnostic>> {
-        let mut reduction = Self::with_rules(program, options.collapse, span)?;
-        let seen_by = || what_sees_dead_packets(reduction.searched(program));
-        reduction.dead_packets = match options.collapse {
-            CollapseUse::Dead => match &seen_by()[..] {
-                [] => DeadPacketUse::TakeOut,
-                reasons => return Err(vec![unsound("--collapse dead", span, reasons)]),
-            },
-            CollapseUse::Auto if seen_by().is_empty() => DeadPacketUse::TakeOutIfWorthwhile,
-            CollapseUse::Auto | CollapseUse::Off | CollapseUse::Drops | CollapseUse::Duplicates => {
-                DeadPacketUse::Keep
-            }
+        let requested = match plan.uses(Feature::CollapseIfSound) {
+            true => CollapseUse::Auto,
+            false if plan.uses(Feature::Collapse) || plan.uses(Feature::DeadPackets) => options.collapse,
+            false => CollapseUse::Off,
         };
-        Ok(reduction)
+        let collapsed = Self::without_rules(program, requested, span)?;
+        let searched = collapsed.as_ref().map_or(program, |collapsed| &collapsed.program);
+        let seen_by = matches!(requested, CollapseUse::Dead | CollapseUse::Auto)
+            .then(|| what_sees_dead_packets(searched));
+        let is_sound = seen_by.as_ref().is_some_and(Vec::is_empty);
+        let dead_packets = match seen_by {
+            Some(reasons) if plan.uses(Feature::DeadPackets) && !is_sound => {
+                return Err(vec![unsound("--collapse dead", span, &reasons)]);
+            }
+            _ if plan.uses(Feature::DeadPackets) => DeadPacketUse::TakeOut,
+            _ if plan.uses(Feature::DeadPacketsIfWorthwhile) && is_sound => {
+                DeadPacketUse::TakeOutIfWorthwhile
+            }
+            _ => DeadPacketUse::Keep,
+        };
+        let skips_futile = plan.uses(Feature::FutileSteps) && is_sound;
+        Ok(Self { requested, collapsed, dead_packets, skips_futile, may_leave_out_packets: is_sound })
     }
 
     /// Chooses the rules that are left out.
-    fn with_rules(program: &Program, requested: CollapseUse, span: Span) -> Result<Self, Vec<Diagnostic>> {
+    fn without_rules(
+        program: &Program,
+        requested: CollapseUse,
+        span: Span,
+    ) -> Result<Option<Collapsed>, Vec<Diagnostic>> {
         let candidates: &[Collapse] = match requested {
             CollapseUse::Off | CollapseUse::Dead => &[],
             CollapseUse::Drops => &[Collapse::Drops],
@@ -49,13 +67,7 @@ impl CollapseReduction {
         for candidate in candidates {
             match collapse(program, *candidate) {
                 Ok(collapsed) if never_fire(program, &collapsed.vanished) => {}
-                Ok(collapsed) => {
-                    return Ok(Self {
-                        requested,
-                        collapsed: Some(collapsed),
-                        dead_packets: DeadPacketUse::Keep,
-                    });
-                }
+                Ok(collapsed) => return Ok(Some(collapsed)),
                 Err(reasons) if reasons.is_empty() || requested == CollapseUse::Auto => {}
                 Err(reasons) => {
                     let flag = format!("--collapse {}", flag_value(&requested));
@@ -63,11 +75,7 @@ impl CollapseReduction {
                 }
             }
         }
-        Ok(Self { requested, collapsed: None, dead_packets: DeadPacketUse::Keep })
-    }
-
-    pub(super) fn dead_packets(&self) -> DeadPacketUse {
-        self.dead_packets
+        Ok(None)
     }
 
     pub(super) fn leaves_out_rules(&self) -> bool {

@@ -3,26 +3,26 @@
 
 use super::unsound;
 use crate::numbers::grouped;
-use crate::options::{CheckOptions, PorUse};
 use std::sync::Arc;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::Diagnostic;
-use verdi_explore::Stats;
+use verdi_explore::{Feature, Plan, Stats};
 use verdi_machine::Influences;
 
 /// Whether steps are postponed, and what decides which.
+#[derive(Clone)]
 pub(super) struct PartialOrderReduction {
     is_requested: bool,
     influences: Option<Arc<Influences>>,
 }
 
 impl PartialOrderReduction {
-    pub(super) fn of(program: &Program, options: &CheckOptions, span: Span) -> Result<Self, Vec<Diagnostic>> {
-        let is_requested = options.por != PorUse::Off;
+    pub(super) fn of(program: &Program, plan: &Plan, span: Span) -> Result<Self, Vec<Diagnostic>> {
+        let is_requested = plan.uses(Feature::PartialOrder) || plan.uses(Feature::PartialOrderIfSound);
         let influences = match is_requested.then(|| Influences::of(program)) {
             None => None,
             Some(Ok(influences)) => Some(Arc::new(influences)),
-            Some(Err(_)) if options.por == PorUse::Auto => None,
+            Some(Err(_)) if plan.uses(Feature::PartialOrderIfSound) => None,
             Some(Err(reasons)) => return Err(vec![unsound("--por on", span, &reasons)]),
         };
         Ok(Self { is_requested, influences })

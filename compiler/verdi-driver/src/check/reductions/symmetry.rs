@@ -1,14 +1,14 @@
 //! Symmetry reduction (`--symmetry`): treats worlds that differ only by swapping interchangeable nodes as one.
 
 use super::SUGGEST_FROM;
+use crate::check::prepare::assert_verified;
 use crate::numbers::grouped;
-use crate::options::{CheckOptions, EngineKind, SearchOrder, SymmetryUse};
+use crate::options::{CheckOptions, SymmetryUse};
+use std::sync::Arc;
 use verdi_core::reduce::{self, Group, Symmetry};
 use verdi_core::{KindId, Program};
-use verdi_explore::{Stats, renaming_count};
+use verdi_explore::{Feature, ORDERS_MIN, Options, Plan, Stats, renaming_count};
 
-/// With fewer orders of interchangeable nodes, a search that recognizes them takes about as long as one that visits all worlds.
-const ORDERS_MIN: u64 = 6;
 /// The number of orders must fit into 64 bits.
 const NODES_MAX: usize = 20;
 
@@ -26,18 +26,25 @@ fn nodes_of(groups: &[Group]) -> Vec<Vec<u32>> {
     groups.iter().map(|group| group.nodes.clone()).collect()
 }
 
-/// The groups that a search uses, and those that it may use without being asked.
-fn choose(program: &Program, options: &CheckOptions, takes_out_dead: bool) -> (Vec<Group>, Vec<Group>) {
-    let (has_declared, is_auto) = (!program.symmetric.is_empty(), options.symmetry == SymmetryUse::Auto);
-    let may_pay = takes_out_dead || is_worthwhile(program.kinds.values().map(|kind| kind.nodes.len()));
-    if options.symmetry == SymmetryUse::Off || !(is_auto || has_declared || may_pay) {
-        return (Vec::new(), Vec::new());
-    }
-    let symmetry = reduce::symmetry(program);
-    // A checkpoint of version 0.1.0 knows only groups that have all nodes of a kind.
-    let is_saved = options.checkpoint.is_some() || options.resume.is_some();
-    let all = |symmetry: Symmetry| if is_saved { symmetry.groups } else { symmetry.into_all_groups(program) };
-    if is_auto && !options.reduce {
+/// The nodes of some groups if it saves time to recognize their orders, and none otherwise.
+pub(in crate::check) fn worthwhile(groups: &[Group]) -> Vec<Vec<u32>> {
+    if is_worthwhile(sizes(groups)) { nodes_of(groups) } else { Vec::new() }
+}
+
+/// The groups whose worlds count as one, and those that a large search uses automatically.
+fn choose(
+    program: &Program,
+    symmetry: Symmetry,
+    options: &CheckOptions,
+    plan: &Plan,
+    takes_out_dead: bool,
+) -> (Vec<Group>, Vec<Group>) {
+    let has_declared = !program.symmetric.is_empty();
+    let all = |symmetry: Symmetry| match plan.uses(Feature::WiderSymmetry) {
+        true => symmetry.into_all_groups(program),
+        false => symmetry.groups,
+    };
+    if options.symmetry == SymmetryUse::Auto {
         return (all(symmetry), Vec::new());
     }
     // Nothing else is used that changes a verdict or takes longer.
@@ -55,42 +62,72 @@ fn choose(program: &Program, options: &CheckOptions, takes_out_dead: bool) -> (V
 }
 
 /// The groups of interchangeable nodes in a check.
+#[derive(Clone, Default)]
 pub(super) struct SymmetryReduction {
-    /// The groups that the search uses.
+    /// The groups whose worlds count as one.
     used: Vec<Group>,
-    /// The groups that it may use without being asked.
-    unasked: Vec<Group>,
-    /// Whether the search supports symmetry reduction.
-    is_supported: bool,
-    /// Whether the options forbid it.
+    /// The groups that a large search uses, and whose worlds it counts all the same.
+    automatic: Vec<Group>,
+    /// Whether the plan has symmetry, and whether the flags want none.
+    is_planned: bool,
     is_off: bool,
+    /// If the groups are those of a program with strict properties: that program, and the reduction without it.
+    pub(super) strict: Option<(Arc<Program>, Box<Self>)>,
 }
 
 impl SymmetryReduction {
     /// Lowering has checked that the kinds declared `symmetric` are. `takes_out_dead`: whether the search may take dead packets out of flight.
-    pub(super) fn of(program: &Program, options: &CheckOptions, takes_out_dead: bool) -> Self {
-        let has_liveness = program.properties.values().any(|property| property.kind.is_live());
-        let is_fast = options.engine == EngineKind::Jit && options.search == SearchOrder::Bfs;
-        // Histories are not renamed. One is kept even if a parameter switches off all code that reads it.
-        let is_supported = is_fast && !has_liveness && !program.keeps_trace;
-        let (used, unasked) =
-            if is_supported { choose(program, options, takes_out_dead) } else { Default::default() };
-        Self { used, unasked, is_supported, is_off: options.symmetry == SymmetryUse::Off }
+    pub(super) fn of(program: &Program, options: &CheckOptions, plan: &Plan, takes_out_dead: bool) -> Self {
+        let is_off = options.symmetry == SymmetryUse::Off;
+        let none = Self { is_planned: plan.uses(Feature::Symmetry), is_off, ..Self::default() };
+        let is_wanted =
+            options.reduce || options.symmetry == SymmetryUse::Auto || !program.symmetric.is_empty();
+        let may_pay = takes_out_dead || is_worthwhile(program.kinds.values().map(|kind| kind.nodes.len()));
+        if !none.is_planned || !(is_wanted || may_pay) {
+            return none;
+        }
+        let of = |program: &Program, symmetry: Symmetry| {
+            let (used, automatic) = choose(program, symmetry, options, plan, takes_out_dead);
+            Self { used, automatic, ..none.clone() }
+        };
+        let symmetry = reduce::symmetry(program);
+        let plain = of(program, symmetry.clone());
+        // Groups that the user has asked for are used with their provisos.
+        if !plan.uses(Feature::WiderSymmetry) || plain.has_provisos() {
+            return plain;
+        }
+        let groups = symmetry.into_all_groups(program);
+        if groups.iter().all(|group| group.provisos.is_empty()) {
+            return plain;
+        }
+        let strict = reduce::with_strict_properties(program, &groups);
+        assert_verified(&strict);
+        let wider = of(&strict, reduce::symmetry(&strict));
+        match wider.orders() > plain.orders() && (takes_out_dead || wider.orders() >= ORDERS_MIN) {
+            true => Self { strict: Some((Arc::new(strict), Box::new(plain))), ..wider },
+            false => plain,
+        }
     }
 
-    /// The groups of interchangeable nodes that a large search uses without being asked.
-    pub(super) fn interchangeable(&self) -> Vec<Vec<u32>> {
-        if is_worthwhile(sizes(&self.unasked)) { nodes_of(&self.unasked) } else { Vec::new() }
+    fn orders(&self) -> u64 {
+        renaming_count(sizes(&self.used).chain(sizes(&self.automatic)))
     }
 
-    /// Those that are too small for this.
-    pub(super) fn small_groups(&self) -> Vec<Vec<u32>> {
-        if renaming_count(sizes(&self.unasked)) < ORDERS_MIN { nodes_of(&self.unasked) } else { Vec::new() }
+    /// The options of a search with these groups.
+    pub(super) fn applied_to(&self, options: Options) -> Options {
+        let are_small = renaming_count(sizes(&self.automatic)) < ORDERS_MIN;
+        Options {
+            symmetric: nodes_of(&self.used),
+            has_provisos: self.has_provisos(),
+            interchangeable: worthwhile(&self.automatic),
+            small_groups: if are_small { nodes_of(&self.automatic) } else { Vec::new() },
+            ..options
+        }
     }
 
-    /// The groups of interchangeable nodes that the search uses.
-    pub(super) fn groups(&self) -> Vec<Vec<u32>> {
-        nodes_of(&self.used)
+    /// Whether worlds that differ only by swapping nodes count as one.
+    pub(super) fn counts_classes(&self) -> bool {
+        !self.used.is_empty()
     }
 
     pub(super) fn has_provisos(&self) -> bool {
@@ -106,21 +143,16 @@ impl SymmetryReduction {
             notes.push(format!("worlds that differ only by swapping {of} are counted as one"));
             let proviso = "whether a property faults was tested in several orders of these nodes, not in all";
             notes.extend(self.has_provisos().then(|| proviso.to_owned()));
-        } else if !self.is_supported && !program.symmetric.is_empty() {
+        } else if !self.is_planned && !self.is_off && !program.symmetric.is_empty() {
             notes.push("`symmetric` has no effect on this search: every world is counted".to_owned());
         }
         if stats.omitted > 0 {
-            let (visited, of) = (grouped(stats.distinct - stats.omitted), describe(program, &self.unasked));
+            let (visited, of) = (grouped(stats.distinct - stats.omitted), describe(program, &self.automatic));
             notes.push(format!(
                 "{visited} of these worlds were visited: the others differ only by swapping {of}"
             ));
         }
-        if !self.is_supported
-            || self.is_off
-            || stats.omitted > 0
-            || stats.sets > 0
-            || stats.distinct < SUGGEST_FROM
-        {
+        if !self.is_planned || stats.omitted > 0 || stats.sets > 0 || stats.distinct < SUGGEST_FROM {
             return notes;
         }
         let mut others = reduce::symmetry(program).suggestion(program);

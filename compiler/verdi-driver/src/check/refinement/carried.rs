@@ -6,7 +6,7 @@ use crate::options::CheckOptions;
 use smol_str::SmolStr;
 use std::sync::Arc;
 use verdi_core::{Expect, reduce::reads_packets};
-use verdi_explore::{Answer, Coverage, Go, Options, Search, Stats, StopReason};
+use verdi_explore::{Answer, Coverage, Go, Options, Order, Stats, StopReason};
 use verdi_hir::lower::Refinement;
 
 /// The carried invariants, each with the reason why it holds; and a note if there are none because the subject is too
@@ -30,9 +30,9 @@ pub(super) fn invariants(
     }
     let program = Arc::new(program.clone());
     let general = explore_options(options);
-    let most = general.worlds_max.unwrap_or(u64::MAX).min(refined.visited());
-    let options =
-        Options { search: Search::BreadthFirst, worlds_max: Some(most), count_all: true, ..general };
+    let most =
+        general.worlds_max.unwrap_or(u64::MAX).min(u64::try_from(refined.distinct).unwrap_or(u64::MAX));
+    let options = Options { search: Order::BreadthFirst, worlds_max: Some(most), count_all: true, ..general };
     let outcome = verdi_search::fast(&program, &options, progress);
     let (of, under) = (&refinement.subject.name, &refinement.network);
     if !matches!(&outcome.coverage, Coverage::Complete(limits) if limits.none()) {

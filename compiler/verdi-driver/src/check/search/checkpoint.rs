@@ -1,21 +1,18 @@
 //! `--checkpoint` and `--resume`: searches that are saved to a file and resumed from it.
 
-use crate::options::{CheckOptions, EngineKind, SearchOrder, quote};
+use crate::options::{CheckOptions, quote};
 use anyhow::{anyhow, bail};
 use std::path::Path;
 use verdi_core::Program;
 use verdi_explore::{CheckpointError, Checkpoints, Options, digest};
 
-/// Checks that a command which saves or resumes a search has one search that supports it.
+/// Checks that a command which saves or resumes a search has only one.
 ///
 /// # Errors
-/// The search does not support checkpoints, the command has several checks, or the file is in the way.
+/// The command has several checks, or the file is in the way.
 pub(crate) fn validate(options: &CheckOptions, checks: usize) -> anyhow::Result<()> {
     if options.checkpoint.is_none() && options.resume.is_none() {
         return Ok(());
-    }
-    if options.engine != EngineKind::Jit || options.search != SearchOrder::Bfs {
-        bail!("checkpoints require a breadth-first search with `--engine jit`");
     }
     if let Some(file) =
         options.checkpoint.as_ref().filter(|file| options.hosts.is_none() && !Checkpoints::may_save_to(file))

@@ -2,7 +2,7 @@
 
 use crate::memory::show_size;
 use crate::numbers::grouped;
-use crate::options::{CheckOptions, EngineKind, SearchOrder};
+use crate::options::CheckOptions;
 use anyhow::{anyhow, bail};
 use std::sync::Arc;
 use verdi_explore::{DiskFolder, Stats};
@@ -10,22 +10,13 @@ use verdi_explore::{DiskFolder, Stats};
 /// The least memory: the buffers for reading and writing need about as much.
 const MEMORY_MIN: u64 = 4 << 20;
 
-/// Checks that the search supports `--disk` if it is requested.
+/// Checks that there is enough memory for `--disk` if it is requested.
 ///
 /// # Errors
-/// The search does not support it, or has too little memory.
+/// There is not.
 pub(crate) fn validate(options: &CheckOptions) -> anyhow::Result<()> {
     if options.disk.is_none() {
         return Ok(());
-    }
-    if options.engine != EngineKind::Jit || options.search != SearchOrder::Bfs {
-        bail!("`--disk` requires a breadth-first search with `--engine jit`");
-    }
-    if options.checkpoint.is_some() || options.resume.is_some() {
-        bail!(
-            "`--disk` cannot be combined with `--checkpoint` or `--resume`, because a checkpoint contains only what \
-             is in memory"
-        );
     }
     if let Some(memory) = options.memory.filter(|memory| *memory < MEMORY_MIN) {
         bail!(

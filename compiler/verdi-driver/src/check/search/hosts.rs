@@ -1,30 +1,18 @@
 //! `--hosts`: searches that several machines share.
 
 use super::checkpoint::resume_note;
-use crate::options::{CheckOptions, CollapseUse, EngineKind, SearchOrder};
-use anyhow::bail;
+use crate::options::CheckOptions;
 use std::sync::Arc;
 use verdi_cluster::{Hosts, Saves, Searched};
 use verdi_core::Program;
-use verdi_explore::{Go, Options, Outcome, Stats};
+use verdi_explore::{Go, Options, Outcome, SHARED_FROM, Stats};
 
-/// A search with more worlds than this is worth the help of other machines.
-const LARGE_FROM: u64 = 1 << 20;
-
-/// Checks that the search can be shared if `--hosts` is given.
+/// Checks the file of `--hosts`, if it is given.
 ///
 /// # Errors
-/// It cannot, or the file is wrong.
+/// It is wrong.
 pub(crate) fn validate(options: &CheckOptions) -> anyhow::Result<()> {
     let Some(file) = &options.hosts else { return Ok(()) };
-    if options.engine != EngineKind::Jit || options.search != SearchOrder::Bfs {
-        bail!("`--hosts` requires a breadth-first search with `--engine jit`");
-    }
-    if options.collapse == CollapseUse::Dead {
-        bail!(
-            "`--hosts` cannot be combined with `--collapse dead`: machines that share a search keep all packets in flight"
-        );
-    }
     Hosts::read(file).map(drop)
 }
 
@@ -40,7 +28,7 @@ pub(super) fn search(
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> anyhow::Result<Option<(Outcome, Vec<String>)>> {
     let Some(file) = &options.hosts else { return Ok(None) };
-    let explore_with = Options { large_from: LARGE_FROM, ..explore_with.clone() };
+    let explore_with = Options { large_from: SHARED_FROM, ..explore_with.clone() };
     let saves = match (&options.resume, &options.checkpoint) {
         (Some(base), _) => Saves::From(base),
         (None, Some(base)) => Saves::To(base),

@@ -39,7 +39,7 @@ pub(super) fn check(
     let mut notes = merge(program, outcome, result);
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
     if answers.any(is_stopped) && !matches!(outcome.coverage, Coverage::Stopped(_)) {
-        notes.extend(super::bounds_note(program));
+        notes.extend(crate::check::size::bounds_note(program));
     }
     notes.extend(of_inputs);
     notes

@@ -31,9 +31,9 @@ impl LevelFiles {
         self.failure.get().map(String::as_str)
     }
 
-    fn path(&self, (way, level): SavedLevel) -> PathBuf {
+    fn path(&self, (encoding, level): SavedLevel) -> PathBuf {
         let mut name = self.base.clone().into_os_string();
-        name.push(format!(".{way}.{level}"));
+        name.push(format!(".{encoding}.{level}"));
         name.into()
     }
 
@@ -44,8 +44,8 @@ impl LevelFiles {
         let prefix = self.base.file_name().unwrap_or_default().to_string_lossy().into_owned();
         let level = |entry: fs::DirEntry| {
             let name = entry.file_name().into_string().ok()?;
-            let (way, level) = name.strip_prefix(&prefix)?.strip_prefix('.')?.split_once('.')?;
-            Some((way.parse().ok()?, level.parse().ok()?))
+            let (encoding, level) = name.strip_prefix(&prefix)?.strip_prefix('.')?.split_once('.')?;
+            Some((encoding.parse().ok()?, level.parse().ok()?))
         };
         let mut named: Vec<SavedLevel> =
             fs::read_dir(folder).into_iter().flatten().flatten().filter_map(level).collect();
@@ -96,10 +96,10 @@ impl LevelFiles {
     }
 
     /// Where the search saves its levels from now on.
-    pub(in crate::fast) fn checkpoints(&self, way: u8) -> Checkpoints {
-        let first = self.path((way, 0));
+    pub(in crate::fast) fn checkpoints(&self, encoding: u8) -> Checkpoints {
+        let first = self.path((encoding, 0));
         Checkpoints {
-            levels: Some((self.clone(), way)),
+            levels: Some((self.clone(), encoding)),
             ..Checkpoints::new(self.identity.clone()).save_to(&first, self.every)
         }
     }
@@ -114,9 +114,9 @@ impl LevelFiles {
 impl Checkpoints {
     /// Writes the next checkpoint to the file of a level.
     pub(in crate::fast) fn begin_level(&mut self, level: u64) {
-        if let Some((files, way)) = &self.levels {
+        if let Some((files, encoding)) = &self.levels {
             files.remove_but(1);
-            self.file = Some(files.path((*way, level)));
+            self.file = Some(files.path((*encoding, level)));
         }
     }
 }

@@ -1,8 +1,8 @@
 //! The search in a checkpoint: all ids, the progress, the frontier and the visited set.
 
 use super::{CheckpointError, WordReader, WordWriter};
+use crate::cache::{Finding, Tally};
 use crate::fast::space::{LevelChunk, StateSpace};
-use crate::fast::tally::{Finding, Tally};
 use std::io;
 use std::time::Duration;
 use verdi_machine::Shape;

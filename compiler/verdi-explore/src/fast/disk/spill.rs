@@ -3,10 +3,10 @@
 use super::Disk;
 use super::sorted_runs::Runs;
 use crate::StopReason;
+use crate::cache::Tally;
 use crate::fast::levels::{Levels, VISITED_PER_CHECK};
 use crate::fast::packed::Overflow;
-use crate::fast::space::{LevelChunk, LevelWorker, Misfit, StateSpace};
-use crate::fast::tally::Tally;
+use crate::fast::space::{LevelChunk, LevelWorker, RestartReason, StateSpace};
 use crate::fast::worker::WorkerState;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -178,7 +178,7 @@ impl<S: StateSpace> Levels<'_, '_, S> {
         &mut self,
         overflow: Overflow,
         level: &mut Vec<S::Chunk>,
-    ) -> Result<Result<(), StopReason>, Misfit> {
+    ) -> Result<Result<(), StopReason>, RestartReason> {
         let doubled = 2 * self.space.table().bytes() > self.memory_share() / 2;
         let has_runs = self.disk.as_ref().is_some_and(Disk::has_runs);
         // There is no memory for two tables at once.

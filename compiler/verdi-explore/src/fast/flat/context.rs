@@ -1,20 +1,21 @@
 //! What the expansion of records works with.
 
+use super::checked::CheckedWorlds;
 use super::chunk::Chunk;
 use super::dead::{DeadCache, DeadPackets};
 use super::expand::Batch;
-use super::harmless::Harmless;
 use super::por::StepSummaries;
 use super::record::RecordLayout;
 use super::share::{Outgoing, Share};
 use super::sink::{BuiltWorld, Successor};
 use super::steps::{StepBuilder, StepTable};
 use super::symmetry::{ClassFingerprinter, Symmetry, SymmetrySums};
+use crate::cache::WorldView;
 use crate::fast::memo::Memo;
-use crate::fast::predicates::WorldView;
 use crate::fast::queues::Queues;
 use crate::fast::recent_keys::RecentKeys;
 use crate::fast::space::LevelWorker;
+use crate::fast::steps::Usage;
 use crate::fast::visited::Slots;
 use crate::fast::worker::{SharedState, WorkerState};
 use verdi_machine::{IndexedWorld, Influences, Shape};
@@ -24,12 +25,13 @@ use verdi_machine::{IndexedWorld, Influences, Shape};
 pub(crate) struct Worker {
     pub(in crate::fast) local: WorkerState,
     pub(super) steps: StepTable,
+    pub(super) usage: Usage,
     pub(super) summaries: StepSummaries,
     pub(super) symmetry: SymmetrySums,
     pub(super) dead: DeadCache,
     pub(super) pending: Vec<Successor>,
     pub(super) recent: RecentKeys<u64>,
-    pub(super) harmless: Harmless,
+    pub(super) checked: CheckedWorlds,
     /// Successors that found the table full.
     pub(super) unplaced: Vec<BuiltWorld>,
     pub(super) new_worlds: Vec<Chunk>,
@@ -44,12 +46,13 @@ impl Worker {
         Self {
             local: WorkerState::new(shape, records_parents),
             steps: StepTable::default(),
+            usage: Usage::default(),
             summaries: StepSummaries::default(),
             symmetry: SymmetrySums::default(),
             dead: DeadCache::default(),
             pending: Vec::new(),
             recent: RecentKeys::default(),
-            harmless: Harmless::new(shape),
+            checked: CheckedWorlds::new(shape),
             unplaced: Vec::new(),
             new_worlds: Vec::new(),
             outgoing: Outgoing::default(),
@@ -88,6 +91,8 @@ pub(super) struct ExpansionContext<'a> {
     pub(super) influences: Option<&'a Influences>,
     /// Given if the search takes dead packets out of flight.
     pub(super) dead: Option<&'a DeadPackets<'a>>,
+    /// Whether one of these two is planned, even if it does nothing so far.
+    pub(super) keeps_steps: bool,
     /// Whether it uses symmetry reduction.
     pub(super) is_symmetric: bool,
     /// Given if other processes have a part of the worlds.
@@ -123,6 +128,10 @@ impl WorldView for RecordView<'_> {
         self.context.layout.packet_count(self.record, self.context.queues) as u32
     }
 
+    fn write_packets(&self, to: &mut Vec<u32>) {
+        to.extend_from_slice(&self.record[self.context.layout.header_len()..]);
+    }
+
     fn indexed(&self) -> IndexedWorld {
         self.context.layout.decode(self.record, self.context.queues)
     }
@@ -140,7 +149,15 @@ pub(super) struct CurrentWorld<'r> {
 
 impl ExpansionContext<'_> {
     pub(super) fn step_builder(&self) -> StepBuilder<'_> {
-        StepBuilder { memo: self.memo, shape: self.shape, layout: self.layout, lists_self_loops: false }
+        // Reductions look at the effects of steps, and keep what they have learned.
+        let only_counts = self.shared.skips_successors && !self.keeps_steps;
+        StepBuilder {
+            memo: self.memo,
+            shape: self.shape,
+            layout: self.layout,
+            lists_self_loops: false,
+            only_counts,
+        }
     }
 
     pub(super) fn class_fingerprinter(&self) -> ClassFingerprinter<'_> {

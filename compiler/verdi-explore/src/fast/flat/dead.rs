@@ -29,15 +29,15 @@ mod taken;
 use super::context::Worker;
 use super::steps::StepTable;
 use crate::Options;
+use crate::cache::Tally;
 use crate::fast::memo::Memo;
 use crate::fast::space::LevelEnd;
-use crate::fast::tally::Tally;
 use crate::progress::Progress;
 pub(super) use cache::DeadCache;
 use known::Known;
 pub(super) use known::changes_nothing;
+pub(super) use restarts::AfterLevel;
 use restarts::Restarts;
-pub(super) use restarts::Sequel;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -101,20 +101,20 @@ impl<'a> DeadPackets<'a> {
         tally: &Tally,
         end: LevelEnd,
         progress: &mut Progress<'_>,
-    ) -> Sequel {
+    ) -> AfterLevel {
         let mut restarts = self.restarts();
-        let sequel = if self.is_awake() {
+        let next = if self.is_awake() {
             restarts.after_level(self, workers, tally, end, progress)
         } else if workers.iter().any(|worker| worker.steps.has_ignored_packet) {
             self.is_awake.store(true, Ordering::Relaxed);
-            Sequel::BeginAgain
+            AfterLevel::BeginAgain
         } else {
             restarts.after_level_asleep(end)
         };
-        if sequel == Sequel::BeginAgain {
+        if next == AfterLevel::BeginAgain {
             restarts.keep(workers, tally);
         }
-        sequel
+        next
     }
 
     /// What a worker had learned before the search began again.

@@ -67,7 +67,8 @@ impl<'m> Deltas<'m> {
             &mut Self { ref memo, layout, ref mut steps, lists_self_loops },
             ListedWorlds { listing, worlds },
         ) = (self, listed);
-        let builder = StepBuilder { memo, shape: memo.model.shape(), layout, lists_self_loops };
+        let builder =
+            StepBuilder { memo, shape: memo.model.shape(), layout, lists_self_loops, only_counts: false };
         let has_deltas = layout.store != PacketStore::Fifo && !builder.shape.has_world_rules;
         let mut ahead = listing.begin(layout, steps, words);
         worlds.clear();

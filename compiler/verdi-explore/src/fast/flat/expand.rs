@@ -4,6 +4,7 @@ use super::chunk::Chunk;
 use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::listing::{Listing, Totals};
 use super::por::Ample;
+use super::steps::StepTable;
 use super::symmetry::Depth;
 use crate::fast::prefetch::prefetch;
 use crate::fast::slow::SlowPath;
@@ -37,9 +38,19 @@ impl ExpansionContext<'_> {
         chunk: &mut Chunk,
         poll: &mut dyn FnMut() -> bool,
     ) -> Result<(), WorkerExit> {
+        // Lists of steps serve many worlds each, unless nodes have about as many states as there are worlds.
+        worker.usage.learned = worker.steps.lists.len() as u64;
+        if !self.keeps_steps
+            && !self.is_symmetric
+            && worker.usage.are_unused()
+            && worker.usage.is_too_large(worker.steps.bytes(), 0, 0)
+        {
+            worker.steps = StepTable::default();
+        }
+        worker.usage.worlds += u64::from(chunk.worlds - chunk.done);
         let mut batch = std::mem::take(&mut worker.batch);
         while chunk.done < chunk.worlds
-            && self.symmetry.misfit(&worker.symmetry).is_none()
+            && self.symmetry.restart_reason(&worker.symmetry).is_none()
             && self.shared.may_continue(&mut worker.local, chunk.done as usize, poll)
         {
             self.list_batch(worker, chunk, &mut batch, poll);
@@ -96,7 +107,7 @@ impl ExpansionContext<'_> {
         match admission {
             Admission::Allowed => true,
             Admission::Excluded => {
-                !worker.local.is_constraint_felt || self.symmetry.is_unasked || self.influences.is_some()
+                !worker.local.is_constraint_felt || self.symmetry.counts_all || self.influences.is_some()
             }
             Admission::Skipped => false,
         }
@@ -168,7 +179,7 @@ impl ExpansionContext<'_> {
             return worker.local.end_world(self.shared, self.memo.model, &view);
         }
         let skips_successors = self.shared.skips_successors || constrained;
-        let counts_all = self.symmetry.is_unasked;
+        let counts_all = self.symmetry.counts_all;
         if self.is_symmetric && (counts_all || !skips_successors) {
             self.class_fingerprinter().set_current(&mut worker.symmetry, record);
         }

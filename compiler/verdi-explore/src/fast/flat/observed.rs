@@ -1,8 +1,9 @@
-//! Steps that are slow only because observers or the history may notice them. If these stay as they are, the step is a delta after all.
+//! Steps that are slow only because they need something of the world, or observers or the history may notice them. If it is there and these
+//! stay as they are, the step is a delta after all.
 
 use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::steps::{Delta, NONE};
-use crate::fast::predicates::WorldView;
+use crate::cache::WorldView;
 use crate::fast::slow::{SlowPath, SlowStep};
 use verdi_machine::IndexedWorld;
 
@@ -44,6 +45,10 @@ impl WorldView for SuccessorView<'_> {
         RecordView { record: &self.record(), ..self.before }.packet_count()
     }
 
+    fn write_packets(&self, to: &mut Vec<u32>) {
+        RecordView { record: &self.record(), ..self.before }.write_packets(to);
+    }
+
     fn indexed(&self) -> IndexedWorld {
         RecordView { record: &self.record(), ..self.before }.indexed()
     }
@@ -69,12 +74,12 @@ impl ExpansionContext<'_> {
         let (unobserved, trace) = (steps.unobserved[at as usize]?, current.record[self.layout.trace()]);
         let SlowStep::Firing(firing, reaction) = &steps.slow[at as usize] else { return None };
         let (update, delta) = ((**reaction).as_ref().ok()?, &steps.deltas[unobserved as usize]);
-        if local.operations.blocks(model, firing.waits_for, trace) {
+        let before = RecordView { context: self, record: current.record };
+        if local.conditions.are_met(model, &firing.needs, &before) != Ok(true) {
             return None;
         }
         let is_taken = !current.skips_successors
             && (delta.counter == NONE || current.record[self.layout.counter(delta.counter as usize)] > 0);
-        let before = RecordView { context: self, record: current.record };
         let view = SuccessorView { before, delta, added: steps.added_by(delta) };
         (!is_taken || !self.shape.has_trace || local.trace_after(model, &view, &update.events) == trace)
             .then_some(unobserved)

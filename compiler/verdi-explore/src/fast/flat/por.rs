@@ -116,7 +116,9 @@ struct StepChange<'a> {
 impl ExpansionContext<'_> {
     /// The nodes whose steps are an ample set of a world.
     pub(super) fn ample_set(&self, worker: &mut Worker, record: &[u32], influences: &Influences) -> Ample {
-        if self.shape.has_world_rules || self.summarize_world(worker, record, influences).is_err() {
+        if self.shape.has_rules_that_read_worlds()
+            || self.summarize_world(worker, record, influences).is_err()
+        {
             return Ample::ALL;
         }
         // If nothing else has an effect any more, a step that only uses up a bound would hide a deadlock.

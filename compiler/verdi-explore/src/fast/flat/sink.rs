@@ -183,7 +183,7 @@ impl ExpansionContext<'_> {
     /// Builds new worlds, and evaluates the properties that their steps may have changed.
     #[inline(never)]
     fn add_successors(&self, worker: &mut Worker, words: &[u32], new: &[Successor]) {
-        let Worker { local, steps, dead, harmless, new_worlds, .. } = worker;
+        let Worker { local, steps, dead, checked, new_worlds, .. } = worker;
         if new.is_empty() {
             return;
         }
@@ -202,13 +202,13 @@ impl ExpansionContext<'_> {
             let number = local.add_world(successor.parent, delta.choice);
             chunk.fingerprints.push(successor.fingerprint);
             chunk.worlds += 1;
-            let key = harmless.key(view.record);
-            if local.predicates.is_empty() || key.is_some_and(|key| harmless.contains(key)) {
+            let key = checked.key(view.record);
+            if local.predicates.is_empty() || key.is_some_and(|key| checked.contains(key)) {
                 continue;
             }
             let same = |predicate: usize| !delta.may_change(&self.shape.predicates[predicate]);
             if !local.check_world(self.shared, self.memo.model, &view, number, same) {
-                key.into_iter().for_each(|key| harmless.insert(key));
+                key.into_iter().for_each(|key| checked.insert(key));
             }
         }
     }

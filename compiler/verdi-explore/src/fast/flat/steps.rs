@@ -13,6 +13,7 @@ pub(super) use sources::Source;
 
 use crate::fast::prefetch::prefetch;
 use crate::fast::slow::SlowStep;
+use crate::vec_map::entry;
 use lists::StepLists;
 use rustc_hash::FxHashMap;
 use sources::{Origin, Sources};
@@ -101,6 +102,8 @@ pub(super) struct StepTable {
     kept: FxHashMap<(u32, u32), (u32, u32)>,
     kept_len: usize,
     pub(super) deltas: Vec<Delta>,
+    /// By choice: the position of the delta that it is wherever it changes nothing.
+    self_loops: Vec<Option<u32>>,
     /// The packets that deltas add.
     pub(super) added: Vec<u32>,
     pub(super) slow: Vec<SlowStep>,
@@ -138,6 +141,15 @@ impl StepTable {
     fn add(&mut self, delta: Delta) -> u32 {
         self.deltas.push(delta);
         self.deltas.len() as u32 - 1
+    }
+
+    /// The position of a delta that changes nothing. `is_driven` is whether a packet drives the choice.
+    #[inline]
+    fn self_loop(&mut self, choice: u32, is_driven: bool) -> u32 {
+        *entry(&mut self.self_loops, choice as usize).get_or_insert_with(|| {
+            self.deltas.push(Delta { choice, is_idle: is_driven, ..Delta::NO_CHANGE });
+            self.deltas.len() as u32 - 1
+        })
     }
 
     /// Adds a step that is taken on the slow path.

@@ -26,15 +26,16 @@ mod sums;
 mod ties;
 
 use super::fingerprints;
-use crate::fast::space::Misfit;
+use crate::fast::space::RestartReason;
 use crate::fast::word::mix;
 use contributions::{Block, blocks_for};
 use std::sync::atomic::Ordering;
 use ties::Ties;
 
-pub(super) use columns::{Columns, Links};
+use crate::fast::attempts::Links;
+use crate::tuning::CONTRIBUTIONS_MAX;
+pub(super) use columns::Columns;
 pub(super) use renamings::Renamings;
-pub use renamings::renaming_count;
 pub(super) use sums::{ClassFingerprinter, Depth, SymmetrySums};
 
 /// One number for each renaming, or for each column.
@@ -44,9 +45,9 @@ type Sums = Box<[u64]>;
 #[derive(Debug)]
 pub(super) struct Symmetry {
     pub(super) classes: Classes,
-    /// Whether nobody asked for this. Then the search counts the worlds that it leaves out, and ends if contributions take up too much
+    /// Whether the search counts the worlds that it leaves out. Then it ends if contributions take up too much
     /// memory.
-    pub(super) is_unasked: bool,
+    pub(super) counts_all: bool,
     /// The number of sums of a world.
     len: usize,
 }
@@ -58,16 +59,13 @@ pub(super) enum Classes {
     Columns(Columns),
 }
 
-/// The most memory for the contributions of a worker if nobody asked for symmetry reduction, in bytes.
-const UNASKED_MAX: u64 = 1 << 30;
-
 impl Symmetry {
-    pub(super) fn new(classes: Classes, is_unasked: bool) -> Self {
+    pub(super) fn new(classes: Classes, counts_all: bool) -> Self {
         let len = match &classes {
             Classes::Renamings(renamings) => renamings.len(),
             Classes::Columns(columns) => columns.len(),
         };
-        Self { classes, is_unasked, len }
+        Self { classes, counts_all, len }
     }
 
     /// Whether there are classes of more than one world.
@@ -76,10 +74,12 @@ impl Symmetry {
     }
 
     /// Why the search must begin again in another way, if so.
-    pub(super) fn misfit(&self, sums: &SymmetrySums) -> Option<Misfit> {
+    pub(super) fn restart_reason(&self, sums: &SymmetrySums) -> Option<RestartReason> {
         match &self.classes {
-            Classes::Columns(columns) if columns.has_failed.load(Ordering::Relaxed) => Some(Misfit::Mentions),
-            _ if self.is_unasked && sums.bytes() > UNASKED_MAX => Some(Misfit::Memory),
+            Classes::Columns(columns) if columns.has_failed.load(Ordering::Relaxed) => {
+                Some(RestartReason::Mentions)
+            }
+            _ if self.counts_all && sums.bytes() > CONTRIBUTIONS_MAX => Some(RestartReason::Memory),
             _ => None,
         }
     }

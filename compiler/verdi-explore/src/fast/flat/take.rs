@@ -7,6 +7,8 @@ use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::dead::DeadCache;
 use super::fingerprints;
 use super::steps::{Delta, NONE, StepKind, StepTable};
+use crate::cache::WorldView;
+use crate::fast::queues::QueueCache;
 use crate::fast::slow::SlowPath;
 use crate::fast::worker::{SharedState, WorkerState};
 use std::convert::Infallible;
@@ -148,13 +150,13 @@ impl ExpansionContext<'_> {
         fingerprints::without(fingerprint, dying)
     }
 
-    fn move_packet(&self, record: &mut Vec<u32>, op: PacketOp) {
+    fn move_packet(&self, cache: &mut QueueCache, record: &mut Vec<u32>, op: PacketOp) {
         let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = op;
         match (self.layout.store, op) {
             (PacketStore::Fifo, _) => {
-                let queue = self.queues.between(self.memo.model.ends(packet));
+                let queue = cache.queue_of(self.queues, self.memo.model, op);
                 let before = self.layout.queue(record, queue as u32);
-                self.layout.set_queue(record, queue as u32, self.queues.after(queue, before, op));
+                self.layout.set_queue(record, queue as u32, cache.after(self.queues, queue, before, op));
             }
             (_, PacketOp::Add(_)) => self.layout.add(record, packet),
             (_, PacketOp::Remove(_)) => self.layout.remove(record, packet),
@@ -185,16 +187,12 @@ impl SlowPath for ExpansionContext<'_> {
         current.skips_successors
     }
 
-    fn trace(&self, current: CurrentWorld<'_>) -> u32 {
-        current.record[self.layout.trace()]
+    fn view<'v>(&'v self, current: CurrentWorld<'v>) -> impl WorldView + 'v {
+        RecordView { context: self, record: current.record }
     }
 
     fn remaining(&self, current: CurrentWorld<'_>, counter: u32) -> u32 {
         current.record[self.layout.counter(counter as usize)]
-    }
-
-    fn indexed(&self, current: CurrentWorld<'_>) -> IndexedWorld {
-        self.layout.decode(current.record, self.queues)
     }
 
     fn after(
@@ -219,7 +217,7 @@ impl SlowPath for ExpansionContext<'_> {
             record[layout.node(node as usize)] = state;
         }
         for op in &update.packets {
-            self.move_packet(&mut record, *op);
+            self.move_packet(&mut worker.local.queues, &mut record, *op);
         }
         if self.shape.has_trace {
             let view = RecordView { context: self, record: &record };

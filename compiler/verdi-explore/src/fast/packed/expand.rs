@@ -10,12 +10,13 @@ use super::queued::EnabledSteps;
 use super::rows::{Delta, Row, RowBuilder, Rows, SLOW, rank_of_lowest};
 use super::sink::{Halted, Sink};
 use super::sleep::SleepSets;
+use crate::cache::WorldView;
 use crate::fast::memo::Memo;
-use crate::fast::predicates::WorldView;
 use crate::fast::prefetch::prefetch;
 use crate::fast::queues::Queues;
 use crate::fast::slow::SlowPath;
 use crate::fast::space::LevelWorker;
+use crate::fast::steps::Usage;
 use crate::fast::visited::Slots;
 use crate::fast::word::Word;
 use crate::fast::worker::{SharedState, WorkerExit, WorkerState};
@@ -24,21 +25,22 @@ use std::sync::Arc;
 use verdi_core::PacketStore;
 use verdi_machine::{Firings, IndexedWorld, Shape};
 
-/// The size in bytes that rows may reach however small the visited set is.
-const ROWS_MIN: u64 = 128 << 20;
-
 /// How many worlds before its own the rows of a world are prefetched.
 pub(super) const ROWS_AHEAD: usize = 12;
+
+/// What the packets of a queue drive.
+pub(super) type QueueFirings = Box<[Arc<Firings>]>;
 
 /// What a worker keeps between levels.
 #[derive(Debug)]
 pub(crate) struct Worker<W: Word> {
     pub(super) rows: Rows<W>,
     pub(super) sink: Sink<W>,
-    /// What packets in queues drive, by variables, packet and whether it is the first of its queue.
-    pub(super) driven: FxHashMap<(u32, u32, bool), Arc<Firings>>,
+    /// By variables, queue and the id of its content.
+    pub(super) driven: FxHashMap<(u32, u32, u32), QueueFirings>,
     /// The positions in [`Rows::slow`] of the steps of these firings, by firing and state.
     pub(super) driven_steps: FxHashMap<(u32, u32), u32>,
+    usage: Usage,
 }
 
 impl<W: Word> Worker<W> {
@@ -48,6 +50,7 @@ impl<W: Word> Worker<W> {
             sink: Sink::new(shape, records_parents),
             driven: FxHashMap::default(),
             driven_steps: FxHashMap::default(),
+            usage: Usage::default(),
         }
     }
 
@@ -78,7 +81,7 @@ impl<W: Word> LevelWorker for Worker<W> {
     }
 
     fn bytes(&self) -> u64 {
-        let queues = self.driven.len() * 32 + self.driven_steps.len() * 16 + self.sink.queue_moves.len() * 24;
+        let queues = self.driven.len() * 64 + self.driven_steps.len() * 16;
         self.rows.bytes() + self.sink.local.bytes() + queues as u64
     }
 }
@@ -103,8 +106,10 @@ pub(super) struct ExpansionContext<'a, W: Word> {
     pub(super) sleep_sets: &'a SleepSets<W>,
     /// By predicate: the bits that it reads.
     pub(super) reads: &'a [W],
-    /// The bits that any predicate reads.
+    /// The bits that any property reads.
     pub(super) reads_any: W,
+    /// The bits of the packets in flight.
+    pub(super) packet_bits: W,
     /// Whether packets are a set.
     pub(super) is_set: bool,
     /// Whether observers may read the world that a step leads to.
@@ -143,6 +148,11 @@ impl<W: Word> WorldView for PackedView<'_, W> {
         self.context.packet_count(&self.word) as u32
     }
 
+    fn write_packets(&self, to: &mut Vec<u32>) {
+        let packets = self.word & self.context.packet_bits;
+        to.extend((0..W::BITS / u32::BITS).map(|part| (packets >> (part * u32::BITS)).low_u32()));
+    }
+
     fn indexed(&self) -> IndexedWorld {
         self.context.unpack(self.word)
     }
@@ -170,11 +180,6 @@ impl<W: Word> ExpansionContext<'_, W> {
         self.layout.pack(world, &queues)
     }
 
-    /// The size in bytes at which all rows are removed: if there are many states, few of them recur.
-    fn rows_max(&self) -> u64 {
-        ROWS_MIN.max(self.slots.table.bytes() / 8)
-    }
-
     /// Expands the worlds of a chunk. If it returns early, the chunk says how many worlds are done.
     pub(super) fn expand(
         &self,
@@ -182,9 +187,11 @@ impl<W: Word> ExpansionContext<'_, W> {
         chunk: &mut Chunk<W>,
         poll: &mut dyn FnMut() -> bool,
     ) -> Result<(), WorkerExit> {
-        if worker.rows.bytes() > self.rows_max() {
+        let index = worker.rows.index_bytes();
+        if worker.usage.is_too_large(worker.rows.bytes(), self.slots.table.bytes(), index) {
             worker.clear_steps();
         }
+        worker.usage.worlds += (chunk.worlds.len() - chunk.done) as u64;
         worker.rows.sleep_masks.update(self.sleep_sets, self.layout.groups.len());
         let mut result = Ok(());
         while result.is_ok() && chunk.done < chunk.worlds.len() {
@@ -268,14 +275,17 @@ impl<W: Word> ExpansionContext<'_, W> {
             skips_successors: self.shared.skips_successors || constrained,
         };
         let vars = self.layout.vars.get(word);
-        let Worker { rows, sink, .. } = worker;
+        let Worker { rows, sink, usage, .. } = worker;
         let is_only_at_nodes = rows.only_at_nodes(vars).is_some_and(|known| present & !known == W::ZERO);
         let groups = self.layout.groups.len() - usize::from(is_only_at_nodes);
         for group in &self.layout.groups[..groups] {
             let joint = group.reader.get(word);
             let row = match rows.find_group(vars, group.number, joint) {
                 Some(row) if present & !rows.outline(row).known == W::ZERO => row,
-                _ => self.learn_row(rows, sink, vars, group, current)?,
+                known => {
+                    usage.learned += u64::from(known.is_none());
+                    self.learn_row(rows, sink, vars, group, current)?
+                }
             };
             self.take_row(rows, sink, row, current)?;
         }
@@ -307,6 +317,7 @@ impl<W: Word> ExpansionContext<'_, W> {
             layout: self.layout,
             sleep_sets: self.sleep_sets,
             group,
+            only_counts: self.shared.skips_successors,
         };
         let learned = builder.learn(rows, vars, current.word, current.present);
         learned.map_err(|overflow| sink.halt_for(overflow))

@@ -15,6 +15,7 @@ use crate::fast::word::Word;
 use hashbrown::HashTable;
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
+use std::sync::Arc;
 use verdi_machine::Firings;
 
 /// A step; see [`Delta::apply`].
@@ -105,7 +106,7 @@ pub(super) struct Rows<W> {
     pub(super) sleep_masks: SleepMasks<W>,
     effect_ids: FxHashMap<Effect<W>, u32>,
     /// What packets drive, by variables and the lowest bit of the packet.
-    drivers: Vec<Vec<Option<Firings>>>,
+    drivers: Vec<Vec<Option<Arc<Firings>>>>,
     /// The packets that are known to drive nothing at a node in any state, by variables and node.
     not_driving: Vec<Vec<W>>,
     /// Variables and packets with which nothing can happen at no node. Many networks have no such steps at all.
@@ -231,18 +232,22 @@ impl<W: Word> Rows<W> {
         self.outline(row).drives.bits().zip(self.steps_of(row).1.iter().copied())
     }
 
+    /// The bytes of the tables that have a row for each state.
+    pub(super) fn index_bytes(&self) -> u64 {
+        let rows = self.groups.iter().chain(&self.members).flatten().map(Vec::capacity).sum::<usize>();
+        (rows * size_of::<Row>()) as u64
+    }
+
     /// The approximate size in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        let rows = self.groups.iter().chain(&self.members).flatten().map(Vec::capacity).sum::<usize>();
-        let bytes = rows * size_of::<Row>()
-            + self.outlines.capacity() * (size_of::<Outline<W>>() + 8)
+        let bytes = self.outlines.capacity() * (size_of::<Outline<W>>() + 8)
             + self.steps.capacity() * size_of::<Delta<W>>()
             + self.effects.capacity() * 3 * size_of::<Effect<W>>()
             + self.limits.len() * 4 * size_of::<Limit<W>>()
             + self.sleep_masks.bytes()
             + self.extra.len() * size_of::<ExtraSteps<W>>()
             + self.slow.len() * (2 * size_of::<SlowStep>() + size_of::<Option<Delta<W>>>());
-        bytes as u64
+        self.index_bytes() + bytes as u64
     }
 }
 

@@ -16,9 +16,8 @@ use crate::fast::visited::Inserted;
 use crate::fast::word::{Key, Word, mix};
 use crate::fast::worker::{SharedState, WorkerState};
 use crate::recent_results::RecentResults;
-use rustc_hash::FxHashMap;
 use std::sync::atomic::Ordering;
-use verdi_machine::{PacketOp, Shape};
+use verdi_machine::Shape;
 
 /// How many worlds are in a chunk of full size.
 const CHUNK: usize = 4096;
@@ -50,13 +49,11 @@ pub(crate) struct Sink<W: Word> {
     /// The trace after a step without events, by the bits that observers read.
     pub(super) observed: RecentResults<W, u32>,
     /// What properties read of worlds in which nothing was found.
-    harmless: RecentResults<W, ()>,
+    checked: RecentResults<W, ()>,
     /// The new worlds, for the next level.
     pub(in crate::fast) new_worlds: Vec<Chunk<W>>,
     /// By lane: the position in `new_worlds` of the chunk that new worlds go to.
     open: Vec<usize>,
-    /// By queue, the id of its content and an operation: the id of the content after it.
-    pub(super) queue_moves: FxHashMap<(u32, u32, PacketOp), u32>,
     /// The id that did not fit, if the worker stopped because of one.
     pub(super) overflow: Option<Overflow>,
 }
@@ -69,10 +66,9 @@ impl<W: Word> Sink<W> {
             pending: Vec::new(),
             recent: RecentKeys::default(),
             observed: RecentResults::default(),
-            harmless: RecentResults::default(),
+            checked: RecentResults::default(),
             new_worlds: Vec::new(),
             open: Vec::new(),
-            queue_moves: FxHashMap::default(),
             overflow: None,
         }
     }
@@ -80,7 +76,7 @@ impl<W: Word> Sink<W> {
     /// Moves the pending successors into another layout.
     pub(super) fn repack(&mut self, repack: impl Fn(W) -> W) {
         self.recent.clear();
-        (self.observed, self.harmless) = Default::default();
+        (self.observed, self.checked) = Default::default();
         for successor in &mut self.pending {
             let (word, predecessor) = (repack(successor.word), repack(successor.word ^ successor.changed));
             (successor.key, successor.word, successor.changed) = (word.mix(), word, word ^ predecessor);
@@ -124,7 +120,7 @@ impl<W: Word> Sink<W> {
 }
 
 impl<W: Word> ExpansionContext<'_, W> {
-    /// Adds a world in which the search begins, for which there is room.
+    /// Adds the initial world.
     pub(super) fn insert_initial(&self, sink: &mut Sink<W>, word: W) {
         if self.slots.insert(word.mix()) == Inserted::New {
             let number = sink.local.add_world(0, 0);
@@ -233,11 +229,11 @@ impl<W: Word> ExpansionContext<'_, W> {
         self.push_worlds(sink, new, &number);
         for (at, &Successor { word, changed, .. }) in new.iter().enumerate() {
             let read = word & self.reads_any;
-            if !sink.harmless.contains(read) && changed & self.reads_any != W::ZERO {
+            if !sink.checked.contains(read) && changed & self.reads_any != W::ZERO {
                 let view = PackedView { context: self, word };
                 let same = |predicate: usize| changed & self.reads[predicate] == W::ZERO;
                 if !sink.local.check_world(self.shared, self.memo.model, &view, number(at), same) {
-                    sink.harmless.insert(read, ());
+                    sink.checked.insert(read, ());
                 }
             }
         }

@@ -1,16 +1,19 @@
 //! The slow path of packed worlds, and the steps that packets in queues drive.
 
-use super::expand::{CurrentWorld, ExpansionContext, PackedView, Worker};
+use super::expand::{CurrentWorld, ExpansionContext, PackedView, QueueFirings, Worker};
 use super::layout::Overflow;
 use super::rows::Rows;
 use super::sink::{Halted, Sink};
 use super::sleep::SleepId;
+use crate::cache::WorldView;
 use crate::fast::slow::{SlowPath, SlowStep};
+use crate::fast::steps::Step;
 use crate::fast::word::Word;
 use crate::fast::worker::{SharedState, WorkerState};
+use std::slice::from_ref;
 use std::sync::Arc;
 use verdi_core::PacketStore;
-use verdi_machine::{Firing, IndexedModel, IndexedWorld, PacketOp, Update};
+use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, PacketOp, Update};
 
 impl<W: Word> SlowPath for ExpansionContext<'_, W> {
     type Current<'r> = CurrentWorld<W>;
@@ -34,16 +37,12 @@ impl<W: Word> SlowPath for ExpansionContext<'_, W> {
         current.skips_successors
     }
 
-    fn trace(&self, current: CurrentWorld<W>) -> u32 {
-        self.layout.trace.get(current.word)
+    fn view<'v>(&'v self, current: Self::Current<'v>) -> impl WorldView + 'v {
+        PackedView { context: self, word: current.word }
     }
 
     fn remaining(&self, current: CurrentWorld<W>, counter: u32) -> u32 {
         self.layout.remaining[counter as usize].get(current.word)
-    }
-
-    fn indexed(&self, current: CurrentWorld<W>) -> IndexedWorld {
-        self.unpack(current.word)
     }
 
     fn after(
@@ -86,7 +85,7 @@ impl<W: Word> ExpansionContext<'_, W> {
         let (SlowStep::Firing(firing, reaction), Some(delta)) = (step, unobserved) else {
             return self.take_slow(step, sink, current);
         };
-        if sink.local.operations.blocks(self.memo.model, firing.waits_for, self.trace(current)) {
+        if !sink.local.meets(self.shared, self.memo.model, &firing.needs, &self.view(current)) {
             return Ok(());
         }
         let events = (**reaction).as_ref().map_or(&[][..], |update| &update.events);
@@ -120,10 +119,8 @@ impl<W: Word> ExpansionContext<'_, W> {
     fn move_packet(&self, sink: &mut Sink<W>, word: W, op: PacketOp) -> Result<W, Overflow> {
         let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = op;
         if self.shape.packets == PacketStore::Fifo {
-            let queue = self.queues.between(self.memo.model.ends(packet));
-            let before = self.layout.queues[queue].get(word);
-            let after = sink.queue_moves.entry((queue as u32, before, op));
-            let after = *after.or_insert_with(|| self.queues.after(queue, before, op));
+            let queue = sink.local.queues.queue_of(self.queues, self.memo.model, op);
+            let after = sink.local.queues.after(self.queues, queue, self.layout.queues[queue].get(word), op);
             return self.layout.put_queue(word, queue, after);
         }
         let copies = self.layout.copies(word, packet)?;
@@ -141,42 +138,54 @@ impl<W: Word> ExpansionContext<'_, W> {
         current: CurrentWorld<W>,
         vars: u32,
     ) -> Result<(), Halted> {
+        let Worker { rows, sink, driven, driven_steps, .. } = worker;
         for (queue, field) in self.layout.queues.iter().enumerate().filter(|(_, field)| field.bits > 0) {
-            let id = field.get(current.word);
-            if id == 0 {
+            let key = (vars, queue as u32, field.get(current.word));
+            if key.2 == 0 {
                 continue;
             }
-            let content = self.queues.content(queue, id);
-            for (at, packet) in content.iter().enumerate() {
-                if !content[..at].contains(packet) {
-                    self.take_driven(worker, current, (vars, *packet, at == 0))?;
+            let all = match driven.get(&key) {
+                Some(all) => all,
+                None => driven.entry(key).or_insert(self.driven_by_queue(key)),
+            };
+            for firings in all {
+                for (rule, fault) in &firings.faults {
+                    sink.local.rule_fault(&self.shared.properties, *rule, fault.clone());
+                }
+                for firing in &firings.firings {
+                    let state =
+                        firing.target.map_or(0, |node| self.layout.nodes[node as usize].get(current.word));
+                    let at = driven_steps.get(&(firing.id, state)).copied();
+                    let at = at.unwrap_or_else(|| {
+                        *driven_steps
+                            .entry((firing.id, state))
+                            .or_insert(self.learn_driven(rows, firing, state))
+                    });
+                    self.take_slow(&rows.slow[at as usize].0, sink, current)?;
                 }
             }
         }
         Ok(())
     }
 
-    /// Takes the steps of a packet. `driver` is the variables, the packet, and whether it is the first of its queue.
-    fn take_driven(
-        &self,
-        worker: &mut Worker<W>,
-        current: CurrentWorld<W>,
-        driver: (u32, u32, bool),
-    ) -> Result<(), Halted> {
-        let Worker { rows, sink, driven, driven_steps } = worker;
-        let (vars, packet, head) = driver;
-        let firings = driven.entry(driver).or_insert_with(|| self.memo.driven(vars, packet, head));
-        for (rule, fault) in &firings.faults {
-            sink.local.rule_fault(&self.shared.properties, *rule, fault.clone());
-        }
-        for firing in &firings.firings {
-            let state = firing.target.map_or(0, |node| self.layout.nodes[node as usize].get(current.word));
-            let at = *driven_steps.entry((firing.id, state)).or_insert_with(|| {
-                let reaction = Arc::new(self.memo.update(firing, state));
-                rows.add_slow(SlowStep::Firing(firing.clone(), reaction), None).choice
-            });
-            self.take_slow(&rows.slow[at as usize].0, sink, current)?;
-        }
-        Ok(())
+    /// What the packets of a queue drive, as far as they drive anything.
+    #[cold]
+    fn driven_by_queue(&self, (vars, queue, id): (u32, u32, u32)) -> QueueFirings {
+        let content = self.queues.content(queue as usize, id);
+        let distinct = content.iter().enumerate().filter(|(at, packet)| !content[..*at].contains(packet));
+        let all = distinct.map(|(at, packet)| self.memo.driven(vars, *packet, at == 0));
+        all.filter(|firings| **firings != Firings::default()).collect()
+    }
+
+    /// Adds the step of such a firing, and returns its position in [`Rows::slow`].
+    #[cold]
+    fn learn_driven(&self, rows: &mut Rows<W>, firing: &Firing, state: u32) -> u32 {
+        let step = self.memo.steps(from_ref(firing), state, self.shared.skips_successors).next();
+        let reaction = match step {
+            Some((_, Step::Change(update))) => Ok(update),
+            Some((_, Step::Fault(fault))) => Err(fault),
+            Some((_, Step::SelfLoop | Step::Disabled | Step::Futile(_))) | None => Ok(Update::default()),
+        };
+        rows.add_slow(SlowStep::Firing(firing.clone(), Arc::new(reaction)), None).choice
     }
 }

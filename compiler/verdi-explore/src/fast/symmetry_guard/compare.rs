@@ -5,7 +5,9 @@
 use super::renamings::Renaming;
 use crate::Asymmetry;
 use verdi_core::{FaultKind, PacketStore, PropertyKind, RuleId};
-use verdi_machine::{Fault, Firings, IndexedModel, IndexedWorld, PacketOp, Predicate, Update, WorldMoves};
+use verdi_machine::{
+    Fault, Firings, Guard, IndexedModel, IndexedWorld, PacketOp, Predicate, Update, WorldMoves,
+};
 
 type Verdict = Result<(), Asymmetry>;
 
@@ -76,8 +78,9 @@ impl Comparison<'_> {
         world: &IndexedWorld,
         first: &Result<bool, Fault>,
     ) -> Verdict {
-        let Predicate { nodes, vars, packets, .. } = &self.model.shape().predicates[predicate as usize];
-        let mut renamed = world.clone();
+        let Predicate { nodes, vars, packets, counters, .. } =
+            &self.model.shape().predicates[predicate as usize];
+        let mut renamed = if *counters { self.world(world) } else { world.clone() };
         nodes.iter().for_each(|node| renamed.nodes[*node as usize] = self.state_named(*node, world));
         if *vars {
             renamed.vars = self.vars(world.vars);
@@ -90,6 +93,17 @@ impl Comparison<'_> {
             (Err(_), Err(_)) => Ok(()),
             (Ok(_), Err(_)) | (Err(_), Ok(_)) => Err(Asymmetry::Faults),
         }
+    }
+
+    pub(super) fn guard_holds(
+        self,
+        guard: Guard,
+        world: &IndexedWorld,
+        first: &Result<bool, Fault>,
+    ) -> Verdict {
+        let second =
+            self.model.guard_holds(Guard { choice: self.choice(guard.choice), ..guard }, &self.world(world));
+        require(both(first.as_ref(), second)?.is_none_or(|(first, second)| *first == second))
     }
 
     pub(super) fn world_moves(self, world: &IndexedWorld, first: &WorldMoves) -> Verdict {

@@ -1,4 +1,4 @@
-use super::{Candidate, RunRng, Schedule, Scheduler, draw};
+use super::{Candidate, RunRng, Schedule, Scheduler, TakenStep, draw};
 use rustc_hash::FxHashSet;
 use std::sync::Arc;
 
@@ -80,14 +80,14 @@ impl Schedule for Guided {
         found.unwrap_or_else(|| draw(enabled, rng))
     }
 
-    fn note_step(&mut self, candidate: &Candidate, local: u64, _changed: bool) {
-        self.taken.push((candidate.choice, local));
+    fn note_step(&mut self, step: &TakenStep<'_>) {
+        self.taken.push((step.candidate.choice, step.local));
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::candidate;
+    use super::super::tests::{candidate, note};
     use super::*;
 
     fn run(scheduler: &Coverage, number: u64, enabled: &[Candidate]) -> Guided {
@@ -95,7 +95,7 @@ mod tests {
         let mut schedule = scheduler.begin(8, &mut rng);
         for _ in 0..8 {
             let at = schedule.pick(enabled, &mut rng);
-            schedule.note_step(&enabled[at], u64::from(enabled[at].choice), true);
+            note(&mut schedule, &enabled[at], Some(0));
         }
         schedule
     }

@@ -1,4 +1,4 @@
-use super::{Candidate, RunRng, Schedule, Scheduler, draw_least, splitmix64};
+use super::{Candidate, RunRng, Schedule, Scheduler, TakenStep, draw_least, splitmix64};
 
 /// Probabilistic concurrency testing (Burckhardt, Kothari, Musuvathi, Nagarakatte, "A Randomized Scheduler with
 /// Probabilistic Guarantees of Finding Bugs", 2010; for messages, Ozkan, Majumdar, Niksic, Befrouei, Weissenbacher,
@@ -83,9 +83,9 @@ impl Schedule for Prioritized {
         self.highest(enabled, salt)
     }
 
-    fn note_step(&mut self, candidate: &Candidate, _local: u64, changed: bool) {
+    fn note_step(&mut self, TakenStep { candidate, changes, .. }: &TakenStep<'_>) {
         self.step += 1;
-        if !changed {
+        if !changes.any() {
             // It would happen for ever, and nothing else: whoever only waits lets others go first.
             self.floor -= 1;
             self.lower(candidate.driver, self.floor);
@@ -95,7 +95,7 @@ impl Schedule for Prioritized {
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::candidate;
+    use super::super::tests::{candidate, note};
     use super::*;
 
     fn picked(depth: u32, run: u64, steps: u64, enabled: &[Candidate]) -> Vec<u32> {
@@ -103,7 +103,7 @@ mod tests {
         let mut schedule = Pct::new(depth).begin(steps, &mut rng);
         let rules = (0..steps).map(|_| {
             let at = schedule.pick(enabled, &mut rng);
-            schedule.note_step(&enabled[at], 0, true);
+            note(&mut schedule, &enabled[at], Some(0));
             enabled[at].rule
         });
         rules.collect()
@@ -144,7 +144,7 @@ mod tests {
         let mut times = [0; 3];
         for _ in 0..9 {
             let at = schedule.pick(&enabled, &mut rng);
-            schedule.note_step(&enabled[at], 0, false);
+            note(&mut schedule, &enabled[at], None);
             times[at] += 1;
         }
         assert_eq!(times, [3, 3, 3]);

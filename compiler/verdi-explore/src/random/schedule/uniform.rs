@@ -1,4 +1,4 @@
-use super::{Candidate, RunRng, Schedule, Scheduler, draw};
+use super::{Candidate, RunRng, Schedule, Scheduler, TakenStep, draw};
 
 /// Every rule has the same probability, and so has each of its choices.
 pub(in crate::random) struct Uniform;
@@ -20,5 +20,5 @@ impl Schedule for Drawn {
         draw(enabled, rng)
     }
 
-    fn note_step(&mut self, _candidate: &Candidate, _local: u64, _changed: bool) {}
+    fn note_step(&mut self, _: &TakenStep<'_>) {}
 }

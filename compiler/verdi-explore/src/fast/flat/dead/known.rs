@@ -120,7 +120,7 @@ fn is_ignored(memo: &Memo<'_>, vars: &[u32], (node, state): (u32, u32), packet: 
         let driven = memo.driven(*vars, packet, true);
         driven.faults.is_empty()
             && driven.firings.iter().all(|firing| {
-                let stays = firing.target.is_none_or(|target| target == node) && firing.waits_for == 0;
+                let stays = firing.target.is_none_or(|target| target == node) && firing.needs.are_none();
                 let state = if firing.target.is_some() { state } else { 0 };
                 let update = || memo.model.update(firing.id, state);
                 stays && update().is_ok_and(|update| changes_nothing(&update, *vars, state, packet))

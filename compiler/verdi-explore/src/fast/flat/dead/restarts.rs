@@ -1,30 +1,19 @@
 //! When a search that takes dead packets out of flight begins again, and when it gives up.
 
 use super::{DeadCache, DeadPackets};
+use crate::cache::Tally;
 use crate::fast::flat::context::Worker;
 use crate::fast::flat::steps::StepTable;
 use crate::fast::space::LevelEnd;
-use crate::fast::tally::Tally;
 use crate::progress::Progress;
+use crate::tuning::{ENDS_MAX, SCOUTING, STEPS_PER_PACKET_MAX, TRIAL_FROM};
 use crate::{DeadPacketUse, Options, StopReason};
 use std::mem::take;
 use std::ops::ControlFlow;
 
-/// The trial is made when a search has visited this many times as many worlds as make it large.
-const TRIAL_FROM: u64 = 5;
-
-/// The trial is lost if fewer than one in so many steps make a packet dead.
-const STEPS_PER_PACKET_MAX: u64 = 64;
-
-/// How many steps random runs may look at for each world that a search has visited, before it first begins again in its middle.
-const SCOUTING: u64 = 8;
-
-/// After so many searches that were incomplete at their end, the next one keeps all packets.
-const ENDS_MAX: u32 = 12;
-
 /// What a search does after a level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::fast::flat) enum Sequel {
+pub(in crate::fast::flat) enum AfterLevel {
     GoOn,
     /// It goes on, and takes no packets out of flight. It has taken out none so far.
     KeepAll,
@@ -91,7 +80,7 @@ impl Restarts {
         tally: &Tally,
         LevelEnd { visited, is_over }: LevelEnd,
         progress: &mut Progress<'_>,
-    ) -> Sequel {
+    ) -> AfterLevel {
         let (memo, mut known) = (dead.memo, dead.known());
         workers
             .iter_mut()
@@ -99,7 +88,7 @@ impl Restarts {
             .for_each(|vars| known.meet(memo, vars));
         for step in workers.iter_mut().flat_map(|worker| worker.dead.steps.drain()) {
             if let ControlFlow::Break(reason) = progress.poll() {
-                return Sequel::Stop(reason);
+                return AfterLevel::Stop(reason);
             }
             known.add_step(memo, step, visited);
         }
@@ -119,7 +108,7 @@ impl Restarts {
             if self.is_incomplete && self.is_first {
                 workers[0].dead.met.get_or_insert_default();
             }
-            return Sequel::GoOn;
+            return AfterLevel::GoOn;
         }
         (workers[0].dead.met, self.is_first) = (None, false);
         if !is_over && !self.is_useless && take(&mut self.may_scout) {
@@ -127,22 +116,22 @@ impl Restarts {
             workers.iter_mut().for_each(|worker| worker.dead.forget_dead());
         }
         if let Some(reason) = progress.check_time() {
-            return Sequel::Stop(reason);
+            return AfterLevel::Stop(reason);
         }
         self.worlds.clear();
         self.is_incomplete = false;
         self.begins_again_from = 2 * visited;
         self.ends += u32::from(is_over);
-        Sequel::BeginAgain
+        AfterLevel::BeginAgain
     }
 
     /// The same as long as no node was seen to ignore a packet.
-    pub(super) fn after_level_asleep(&mut self, end: LevelEnd) -> Sequel {
+    pub(super) fn after_level_asleep(&mut self, end: LevelEnd) -> AfterLevel {
         self.is_useless = self.is_on_trial && !end.is_over && end.visited > self.large_from;
         match (self.is_useless, self.stays_symmetric) {
-            (false, _) => Sequel::GoOn,
-            (true, true) => Sequel::KeepAll,
-            (true, false) => Sequel::BeginAgain,
+            (false, _) => AfterLevel::GoOn,
+            (true, true) => AfterLevel::KeepAll,
+            (true, false) => AfterLevel::BeginAgain,
         }
     }
 

@@ -6,6 +6,7 @@ use crate::fast::flat::fingerprints;
 use crate::fast::flat::record::RecordLayout;
 use crate::fast::memo::Memo;
 use crate::fast::slow::SlowStep;
+use crate::fast::steps::{Step, is_observed};
 use std::sync::Arc;
 use verdi_core::PacketStore;
 use verdi_machine::{Firing, PacketOp, Shape, Update};
@@ -17,29 +18,51 @@ pub(in crate::fast::flat) struct StepBuilder<'a> {
     pub(in crate::fast::flat) layout: RecordLayout,
     /// Whether lists have the steps that change nothing. Otherwise these are only counted.
     pub(in crate::fast::flat) lists_self_loops: bool,
+    /// Whether the steps are for the last level of a search with a bound on depth, and are not taken.
+    pub(in crate::fast::flat) only_counts: bool,
 }
 
 impl StepBuilder<'_> {
-    /// Adds the step of a firing in a state of its target, and returns its position. `driver` is the packet that drives it.
-    pub(super) fn step(
+    /// Adds the steps of firings at one node in a state, or at none, and appends their positions to [`StepTable::all`]. `driver` is the
+    /// packet that drives them.
+    pub(super) fn add_firings(
         &self,
         steps: &mut StepTable,
-        vars: u32,
-        state: u32,
+        (vars, state): (u32, u32),
+        firings: &[Firing],
+        driver: Option<u32>,
+    ) {
+        for (firing, step) in self.memo.steps(firings, state, self.only_counts) {
+            let at = self.step(steps, (vars, state), firing, step, driver);
+            steps.all.push(at);
+        }
+    }
+
+    /// Adds a step, and returns its position.
+    #[inline]
+    fn step(
+        &self,
+        steps: &mut StepTable,
+        (vars, state): (u32, u32),
         firing: &Firing,
+        step: Step,
         driver: Option<u32>,
     ) -> u32 {
-        let target_state = if firing.target.is_some() { state } else { 0 };
-        let is_never_enabled =
-            firing.counters.iter().any(|(_, counter)| self.shape.counters[*counter as usize] == 0);
-        let reaction = match is_never_enabled {
-            true => Ok(Update::default()),
-            false => self.memo.update(firing, target_state),
+        let reaction = match step {
+            Step::SelfLoop => return steps.self_loop(firing.choice, driver.is_some()),
+            Step::Futile(bound) => {
+                return steps.add(Delta {
+                    kind: StepKind::HeldBack,
+                    bound,
+                    is_idle: driver.is_some(),
+                    ..Delta::NO_CHANGE
+                });
+            }
+            Step::Disabled => Ok(Update::default()),
+            Step::Change(update) => Ok(update),
+            Step::Fault(fault) => Err(fault),
         };
         let delta = reaction.as_ref().ok().and_then(|update| {
-            if !is_never_enabled && let Some(bound) = self.memo.wasted_bound(firing, update) {
-                return Some(Delta { kind: StepKind::HeldBack, bound, ..Delta::NO_CHANGE });
-            }
             let added = steps.added.len();
             let delta = self.delta(&mut steps.added, vars, state, firing, update, driver);
             if delta.is_none() {
@@ -50,13 +73,12 @@ impl StepBuilder<'_> {
         let at = delta.map(|delta| steps.add(delta));
         // Observers may read the world that the step leads to.
         let is_observed = self.shape.observer_reads.is_some()
-            || firing.waits_for != 0
-            || reaction.as_ref().is_ok_and(|update| !update.events.is_empty());
+            || reaction.as_ref().is_ok_and(|update| is_observed(firing, update));
         let is_idle = driver
             .zip(reaction.as_ref().ok())
             .is_some_and(|(packet, update)| changes_nothing(update, vars, state, packet));
         let at = match at {
-            Some(at) if !is_observed || steps.deltas[at as usize].kind == StepKind::HeldBack => at,
+            Some(at) if !is_observed => at,
             _ => steps.add_slow(SlowStep::Firing(firing.clone(), Arc::new(reaction)), at),
         };
         steps.deltas[at as usize].is_idle = is_idle;

@@ -84,6 +84,11 @@ impl StepLists {
         self.view().get(key)
     }
 
+    /// The number of lists.
+    pub(in crate::fast::flat) fn len(&self) -> usize {
+        self.count
+    }
+
     /// Whether it is too large for the cache of a core.
     #[inline]
     pub(in crate::fast::flat) fn is_large(&self) -> bool {

@@ -2,9 +2,9 @@
 
 use super::{Delta, ListKey, ListedStep, NONE, StepBuilder, StepKind, StepList, StepTable};
 use crate::fast::slow::SlowStep;
-use crate::firings::undriven;
 use crate::vec_map::entry;
 use std::ops::Range;
+use std::slice::from_ref;
 use verdi_core::PacketStore;
 use verdi_machine::Firing;
 
@@ -175,12 +175,9 @@ impl StepBuilder<'_> {
         let (vars, state) = (origin.vars, if is_at_node { word } else { 0 });
         match &mut origin.driver {
             &mut Driver::Node(node) => {
-                let firings = undriven(self.memo.model, vars, node, state);
-                for firing in &firings.firings {
-                    let step = self.step(steps, vars, state, firing, None);
-                    steps.all.push(step);
-                }
-                for (rule, fault) in firings.faults {
+                let firings = self.memo.model.undriven(vars, node, state);
+                self.add_firings(steps, (vars, state), &firings.firings, None);
+                for (rule, fault) in firings.faults.iter().cloned() {
                     let step = steps.add_fault(rule, fault);
                     steps.all.push(step);
                 }
@@ -189,14 +186,15 @@ impl StepBuilder<'_> {
                 let (packet, mut all_driven) = (*packet, std::mem::take(all_driven));
                 let first = steps.all.len();
                 for driven in &mut all_driven {
-                    let step = match driven {
-                        Driven::Step(step) => *step,
-                        Driven::Firing(firing) => self.step(steps, vars, state, firing, Some(packet)),
-                    };
-                    if matches!(driven, Driven::Firing(Firing { target: None, .. })) {
-                        *driven = Driven::Step(step);
+                    match driven {
+                        Driven::Step(step) => steps.all.push(*step),
+                        Driven::Firing(firing) => {
+                            self.add_firings(steps, (vars, state), from_ref(firing), Some(packet))
+                        }
                     }
-                    steps.all.push(step);
+                    if matches!(driven, Driven::Firing(Firing { target: None, .. })) {
+                        *driven = Driven::Step(steps.all[steps.all.len() - 1]);
+                    }
                 }
                 let is_idle = |at: &u32| steps.deltas[*at as usize].is_idle;
                 steps.has_ignored_packet |= is_at_node && steps.all[first..].iter().all(is_idle);
@@ -244,7 +242,7 @@ fn holding_back(steps: &StepTable, at: u32, is_zero: impl Fn(u32) -> bool) -> Op
             (delta.counter != NONE && is_zero(delta.counter)).then_some(delta.bound)
         }
         StepKind::Slow => match &steps.slow[delta.choice as usize] {
-            SlowStep::Firing(Firing { counters, waits_for: 0, .. }, _) => match counters[..] {
+            SlowStep::Firing(Firing { counters, needs, .. }, _) if needs.are_none() => match counters[..] {
                 [(bound, counter)] if is_zero(counter) => Some(bound),
                 _ => None,
             },

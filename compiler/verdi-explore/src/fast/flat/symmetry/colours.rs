@@ -6,7 +6,7 @@
 use verdi_machine::splitmix64;
 
 /// The most nodes that may mention each other.
-pub(super) const NODES_MAX: usize = 16;
+pub(super) const NODES_MAX: usize = crate::fast::attempts::LINKED_NODES_MAX;
 
 /// What is the same for worlds that are renamings of each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

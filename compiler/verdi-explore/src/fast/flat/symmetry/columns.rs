@@ -7,22 +7,16 @@
 //!
 //! If these nodes mention each other in pairs, they also have rows (`pairs`). If they do in other ways, such parts are kept as `ties`.
 
-use super::colours::{Class, NODES_MAX};
+use super::Sums;
+use super::colours::Class;
 use super::pairs;
 use super::ties::{Tie, Ties};
-use super::{Sums, renaming_count};
+use crate::fast::attempts::Links;
 use crate::fast::flat::fingerprints;
+use crate::renaming_count;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use verdi_machine::{IndexedModel, Mentions, WorldPart, hash_words};
-
-/// How interchangeable nodes are assumed to mention each other.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::fast::flat) enum Links {
-    None,
-    Pairs,
-    Any,
-}
 
 /// What a hash stands for. It is hashed too, so that equal numbers in different roles do not meet.
 #[derive(Clone, Copy)]
@@ -93,12 +87,6 @@ impl Columns {
             columns.ranges.push(range);
         }
         columns
-    }
-
-    /// Whether links are faster than all renamings for some groups of nodes. See [`Options::few_renamings`](crate::Options::few_renamings).
-    pub(in crate::fast::flat) fn are_links_faster(groups: &[Vec<u32>], few_renamings: u64) -> bool {
-        let nodes: usize = groups.iter().map(Vec::len).sum();
-        nodes <= NODES_MAX && renaming_count(groups.iter().map(Vec::len)) > few_renamings
     }
 
     /// The number of interchangeable nodes.

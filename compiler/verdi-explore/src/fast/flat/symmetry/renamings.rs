@@ -1,5 +1,6 @@
 //! All renamings of interchangeable nodes, for nodes that mention each other.
 
+use crate::renaming_count;
 use verdi_machine::IndexedModel;
 
 /// The maximum number of renamings. Beyond it, fewer nodes are treated as interchangeable.
@@ -61,11 +62,6 @@ impl Renamings {
     pub(super) fn len(&self) -> usize {
         self.nodes.len()
     }
-}
-
-/// The number of renamings within groups of interchangeable nodes of these sizes, or `u64::MAX` if there are more.
-pub fn renaming_count(sizes: impl Iterator<Item = usize>) -> u64 {
-    sizes.flat_map(|size| 1..=size as u64).fold(1, u64::saturating_mul)
 }
 
 /// Every order of some items. The first one is the given order.

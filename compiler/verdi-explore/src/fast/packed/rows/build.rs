@@ -6,10 +6,10 @@ use crate::fast::memo::Memo;
 use crate::fast::packed::layout::{Group, Layout, Overflow};
 use crate::fast::packed::sleep::SleepSets;
 use crate::fast::slow::SlowStep;
+use crate::fast::steps::Step;
 use crate::fast::word::Word;
-use crate::firings::undriven;
 use crate::vec_map::entry;
-use verdi_machine::{Firings, Shape};
+use verdi_machine::Shape;
 
 /// Adds the rows of a group to a table.
 pub(in crate::fast::packed) struct RowBuilder<'a, W> {
@@ -18,6 +18,8 @@ pub(in crate::fast::packed) struct RowBuilder<'a, W> {
     pub(in crate::fast::packed) layout: &'a Layout<W>,
     pub(in crate::fast::packed) sleep_sets: &'a SleepSets<W>,
     pub(in crate::fast::packed) group: &'a Group,
+    /// Whether the rows are for the last level of a search with a bound on depth, whose steps are not taken.
+    pub(in crate::fast::packed) only_counts: bool,
 }
 
 /// Memory that is used again for each row.
@@ -121,17 +123,21 @@ impl<W: Word> RowBuilder<'_, W> {
 
     /// Appends the steps that no packet drives to those of all rows.
     fn add_undriven(&self, rows: &mut Rows<W>, (vars, node, state): Owner) -> Result<Outline<W>, Overflow> {
-        let firings = undriven(self.memo.model, vars, node, state);
+        let firings = self.memo.model.undriven(vars, node, state);
         let (mut outline, first) =
             (Outline { plain: true, commutes: true, ..Outline::default() }, rows.steps.len());
-        for firing in firings.firings {
-            match self.compile(rows, vars, state, &firing, None)? {
+        for (firing, step) in self.memo.steps(&firings.firings, state, self.only_counts) {
+            if let Step::SelfLoop = step {
+                outline.self_loops += 1;
+                continue;
+            }
+            match self.compile(rows, (vars, state), firing, step, None)? {
                 CompiledFiring::SelfLoop => outline.self_loops += 1,
                 CompiledFiring::Step(delta) => rows.steps.push(delta),
                 CompiledFiring::HeldBack(bounds) => rows.note_held_back(&mut outline, &bounds, W::ZERO),
             }
         }
-        for (rule, fault) in firings.faults {
+        for (rule, fault) in firings.faults.iter().cloned() {
             let step = rows.add_slow(SlowStep::Fault(rule, fault), None);
             rows.steps.push(step);
         }
@@ -186,10 +192,12 @@ impl<W: Word> RowBuilder<'_, W> {
         let packet = u32::from(self.layout.packet_at[at]);
         rows.id_counts.packets = rows.id_counts.packets.max(packet + 1);
         let firings = entry(entry(&mut rows.drivers, vars as usize), at).take();
-        let firings = firings.unwrap_or_else(|| Firings::clone(&self.memo.driven(vars, packet, true)));
+        let firings = firings.unwrap_or_else(|| self.memo.driven(vars, packet, true));
         let (target, before) = ((node < self.shape.kinds.len()).then_some(node as u32), compiled.len());
         for firing in firings.firings.iter().filter(|firing| firing.target == target) {
-            compiled.push((bit, self.compile(rows, vars, state, firing, Some(packet))?));
+            for (firing, step) in self.memo.steps(std::slice::from_ref(firing), state, self.only_counts) {
+                compiled.push((bit, self.compile(rows, (vars, state), firing, step, Some(packet))?));
+            }
         }
         if target.is_none() {
             for (rule, fault) in &firings.faults {

@@ -5,6 +5,7 @@ use super::{Delta, Effect, Rows, SLOW};
 use crate::fast::packed::layout::{Layout, Overflow};
 use crate::fast::packed::sleep::SleepSet;
 use crate::fast::slow::SlowStep;
+use crate::fast::steps::{Step, is_observed};
 use crate::fast::word::Word;
 use std::sync::Arc;
 use verdi_core::PacketStore;
@@ -25,26 +26,28 @@ impl<W: Word> RowBuilder<'_, W> {
     pub(super) fn compile(
         &self,
         rows: &mut Rows<W>,
-        vars: u32,
-        state: u32,
+        (vars, state): (u32, u32),
         firing: &Firing,
+        step: Step,
         driver: Option<u32>,
     ) -> Result<CompiledFiring<W>, Overflow> {
-        let is_zero = |counter: u32| self.shape.counters[counter as usize] == 0;
-        let bounds = firing.counters.iter().filter(|(_, counter)| is_zero(*counter)).map(|(bound, _)| *bound);
-        let bounds: Vec<u32> = bounds.collect();
-        if !bounds.is_empty() && firing.waits_for == 0 {
-            return Ok(CompiledFiring::HeldBack(bounds));
-        }
-        let state = if firing.target.is_some() { state } else { 0 };
-        let (reaction, mut unobserved) = (self.memo.update(firing, state), None);
-        if let Ok(update) = &reaction {
-            if let Some(bound) = self.memo.wasted_bound(firing, update) {
-                return Ok(CompiledFiring::HeldBack(vec![bound]));
+        let reaction = match step {
+            Step::SelfLoop => return Ok(CompiledFiring::SelfLoop),
+            Step::Futile(bound) => return Ok(CompiledFiring::HeldBack(vec![bound])),
+            Step::Disabled if firing.needs.are_none() => {
+                let zero =
+                    firing.counters.iter().filter(|(_, counter)| self.shape.counters[*counter as usize] == 0);
+                return Ok(CompiledFiring::HeldBack(zero.map(|(bound, _)| *bound).collect()));
             }
+            Step::Disabled => Ok(Update::default()),
+            Step::Change(update) => Ok(update),
+            Step::Fault(fault) => Err(fault),
+        };
+        let mut unobserved = None;
+        if let Ok(update) = &reaction {
             count_ids(self.layout, rows, firing, update);
             if let Some((add, effect)) = self.delta((vars, state), firing, update, driver)? {
-                let is_observed = !update.events.is_empty() || firing.waits_for != 0;
+                let is_observed = is_observed(firing, update);
                 let changes_nothing = add | effect.guard | effect.clear | effect.set == W::ZERO;
                 // Observers may change their states at any step.
                 if changes_nothing && !is_observed && self.shape.observer_reads.is_none() {
@@ -116,7 +119,8 @@ impl<W: Word> RowBuilder<'_, W> {
         effect: &Effect<W>,
         driver: Option<u32>,
     ) -> Option<SleepSet<W>> {
-        if update.vars.is_some() || effect.clear != W::ZERO {
+        // Any step may change what a guard reads.
+        if update.vars.is_some() || effect.clear != W::ZERO || firing.needs.guard.is_some() {
             return None;
         }
         let layout = self.layout;

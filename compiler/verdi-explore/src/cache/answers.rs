@@ -1,4 +1,5 @@
-use super::WorldView;
+use super::sequences::Sequences;
+use super::view::WorldView;
 use rustc_hash::FxHashMap;
 use std::ops::Range;
 use verdi_machine::{Fault, IndexedModel, Predicate};
@@ -6,10 +7,10 @@ use verdi_machine::{Fault, IndexedModel, Predicate};
 /// The remembered answers of a predicate.
 ///
 /// The key of an answer is a word: the class of each node's state, as far as the predicate distinguishes states
-/// ([`IndexedModel::projection`]), the variables, and the number of packets. Predicates that read traces, or more of the packets,
-/// have no keys.
+/// ([`IndexedModel::projection`]), the variables, and the number of packets. If the predicate reads the trace, or more of the packets, the
+/// key is a number for all that together. One that reads counters has no keys.
 #[derive(Debug)]
-pub(in crate::fast) struct AnswerCache {
+pub(crate) struct AnswerCache {
     predicate: Predicate,
     /// The groups that contain nodes the predicate reads, each with the positions of these nodes in the predicate.
     groups: Vec<(usize, Range<usize>)>,
@@ -17,6 +18,10 @@ pub(in crate::fast) struct AnswerCache {
     key_parts: Vec<Vec<u64>>,
     /// The number of bits for each class, and for each of the other numbers.
     bits: u32,
+    /// Given if keys are such numbers.
+    sequences: Option<Sequences>,
+    /// See [`Self::key_format`].
+    format: u32,
     /// The answers to small keys: 0 for unknown, 1 for false, 2 for true.
     small: Vec<u8>,
     large: FxHashMap<u64, bool>,
@@ -32,20 +37,22 @@ const LARGE_MAX: usize = 3 << 19;
 const UNKNOWN: u64 = u64::MAX;
 
 impl AnswerCache {
-    pub(in crate::fast) fn new(predicate: &Predicate) -> Self {
+    pub(crate) fn new(predicate: &Predicate) -> Self {
         let (groups, key_parts) = (Vec::new(), Vec::new());
         Self {
             predicate: predicate.clone(),
             groups,
             key_parts,
             bits: 1,
+            sequences: (predicate.packet_contents || predicate.trace).then(Sequences::default),
+            format: 0,
             small: Vec::new(),
             large: FxHashMap::default(),
         }
     }
 
     /// Sets the groups of nodes: `group_of` is the group of each node.
-    pub(in crate::fast) fn set_groups(&mut self, group_of: &[usize]) {
+    pub(crate) fn set_groups(&mut self, group_of: &[usize]) {
         self.groups.clear();
         for (slot, node) in self.predicate.nodes.iter().enumerate() {
             let group = group_of[*node as usize];
@@ -55,26 +62,59 @@ impl AnswerCache {
             }
         }
         self.key_parts = vec![Vec::new(); self.groups.len()];
+        // The packets may be written in another way too.
+        if self.sequences.is_some() {
+            self.forget_answers();
+        }
+    }
+
+    fn forget_answers(&mut self) {
+        self.format += 1;
+        self.small.clear();
+        self.large.clear();
     }
 
     /// Equal keys mean equal inputs as long as this number is the same.
-    pub(in crate::fast) fn key_format(&self) -> u32 {
-        self.bits
+    pub(crate) fn key_format(&self) -> u32 {
+        self.format
     }
 
     fn slots(&self) -> u32 {
-        self.predicate.nodes.len() as u32 + u32::from(self.predicate.vars) + u32::from(self.predicate.packets)
+        self.predicate.nodes.len() as u32 + u32::from(self.predicate.vars) + u32::from(self.counts_packets())
+    }
+
+    #[inline]
+    fn counts_packets(&self) -> bool {
+        self.predicate.packets && !self.predicate.packet_contents
     }
 
     /// The key of a world; `None` if there is none, or if it does not fit into a word. `id` is the number of the predicate.
     #[inline]
-    pub(in crate::fast) fn key(
-        &mut self,
-        id: u32,
-        model: &dyn IndexedModel,
-        view: &impl WorldView,
-    ) -> Option<u64> {
-        if self.predicate.packet_contents || self.predicate.trace || self.bits * self.slots() >= u64::BITS {
+    pub(crate) fn key(&mut self, id: u32, model: &dyn IndexedModel, view: &impl WorldView) -> Option<u64> {
+        if self.predicate.counters {
+            return None;
+        }
+        let classes = self.classes(id, model, view)?;
+        if self.sequences.is_none() { Some(classes) } else { self.number(classes, view).map(u64::from) }
+    }
+
+    fn number(&mut self, classes: u64, view: &impl WorldView) -> Option<u32> {
+        if self.sequences.as_mut()?.make_room() {
+            self.forget_answers();
+        }
+        self.sequences.as_mut()?.number(|words| {
+            words.extend([classes as u32, (classes >> u32::BITS) as u32]);
+            words.extend(self.predicate.trace.then(|| view.trace()));
+            if self.predicate.packet_contents {
+                view.write_packets(words);
+            }
+        })
+    }
+
+    /// The part of a key that is not about the trace or the contents of packets.
+    #[inline]
+    fn classes(&mut self, id: u32, model: &dyn IndexedModel, view: &impl WorldView) -> Option<u64> {
+        if self.bits * self.slots() >= u64::BITS {
             return None;
         }
         let mut key = 0;
@@ -90,7 +130,7 @@ impl AnswerCache {
             }
             key |= u64::from(view.vars()) << (self.bits * self.predicate.nodes.len() as u32);
         }
-        if self.predicate.packets {
+        if self.counts_packets() {
             let count = view.packet_count();
             if count >> self.bits > 0 {
                 return self.learn_classes(id, model, view);
@@ -107,11 +147,10 @@ impl AnswerCache {
             self.predicate.nodes.iter().map(|node| model.projection(id, *node, view.state(*node))).collect();
         let all = classes.iter().fold(0, |all, class| all | class);
         let all = all | if self.predicate.vars { view.vars() } else { 0 };
-        let all = all | if self.predicate.packets { view.packet_count() } else { 0 };
+        let all = all | if self.counts_packets() { view.packet_count() } else { 0 };
         if all >> self.bits > 0 {
             self.bits = u32::BITS - all.leading_zeros();
-            self.small.clear();
-            self.large.clear();
+            self.forget_answers();
             self.key_parts.iter_mut().for_each(Vec::clear);
         }
         if self.bits * self.slots() >= u64::BITS {
@@ -127,12 +166,17 @@ impl AnswerCache {
             key_parts[joint] =
                 slots.clone().fold(0, |key, slot| key | u64::from(classes[slot]) << (bits * slot as u32));
         }
-        self.key(id, model, view)
+        self.classes(id, model, view)
+    }
+
+    #[inline]
+    fn has_large_keys(&self) -> bool {
+        self.sequences.is_none() && self.bits * self.slots() > SMALL_KEY_BITS
     }
 
     #[inline]
     fn get(&self, key: u64) -> Option<bool> {
-        if self.bits * self.slots() > SMALL_KEY_BITS {
+        if self.has_large_keys() {
             return self.large.get(&key).copied();
         }
         match self.small.get(key as usize) {
@@ -142,25 +186,25 @@ impl AnswerCache {
     }
 
     fn set(&mut self, key: u64, answer: bool) {
-        let bits = self.bits * self.slots();
-        if bits > SMALL_KEY_BITS {
+        if self.has_large_keys() {
             if self.large.len() >= LARGE_MAX {
                 self.large.clear();
             }
             self.large.insert(key, answer);
             return;
         }
-        self.small.resize(1 << bits, 0);
+        self.small.resize(self.small.len().max(key as usize + 1), 0);
         self.small[key as usize] = 1 + u8::from(answer);
     }
 
     /// The approximate size in bytes.
-    pub(in crate::fast) fn bytes(&self) -> u64 {
+    pub(crate) fn bytes(&self) -> u64 {
         let key_parts: usize = self.key_parts.iter().map(|key_parts| key_parts.capacity() * 8).sum();
-        (self.small.capacity() + self.large.capacity() * 18 + key_parts) as u64
+        let sequences = self.sequences.as_ref().map_or(0, Sequences::bytes);
+        (sequences + self.small.capacity() + self.large.capacity() * 18 + key_parts) as u64
     }
 
-    pub(super) fn evaluate(
+    pub(crate) fn evaluate(
         &mut self,
         id: usize,
         model: &dyn IndexedModel,
@@ -183,9 +227,17 @@ mod tests {
 
     #[test]
     fn answers_take_a_limited_amount_of_memory() {
-        let (vars, packets, packet_contents, trace, faults) = Default::default();
-        let predicate =
-            Predicate { property: None, nodes: vec![0], vars, packets, packet_contents, trace, faults };
+        let (vars, packets, packet_contents, trace, counters, faults) = Default::default();
+        let predicate = Predicate {
+            property: None,
+            nodes: vec![0],
+            vars,
+            packets,
+            packet_contents,
+            trace,
+            counters,
+            faults,
+        };
         let mut cache = AnswerCache { bits: 30, ..AnswerCache::new(&predicate) };
         for key in 0..3 * LARGE_MAX as u64 {
             cache.set(key, key % 3 == 0);

@@ -1,15 +1,15 @@
-use super::predicates::WorldView;
-use crate::firings::OpenOperations;
+use super::view::{IndexedView, WorldView};
+use crate::conditions::Conditions;
 use crate::packets::move_packet;
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use verdi_core::PacketStore;
-use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, PacketOp};
+use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, PacketOp, Shape};
 
 /// Decides which worlds are dead: nothing is enabled there, or only steps without effect. The remaining
 /// firings of bounds are no effect. A firing that a bound holds back might have one, so its world is not
 /// dead.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct DeadlockCheck {
     /// By variables, node and state: whether some firing at the node, which no packet drives, is sure to have
     /// an effect or to be held back.
@@ -18,7 +18,7 @@ pub(crate) struct DeadlockCheck {
     driven: FxHashMap<(u32, u32, bool), Arc<Firings>>,
     /// By firing and the state of its target.
     effect: FxHashMap<(u32, u32), FiringEffect>,
-    operations: OpenOperations,
+    conditions: Conditions,
 }
 
 /// What a firing does, besides using up its counters.
@@ -31,6 +31,11 @@ enum FiringEffect {
 }
 
 impl DeadlockCheck {
+    pub(crate) fn new(shape: &Shape) -> Self {
+        let (acts, driven, effect) = Default::default();
+        Self { acts, driven, effect, conditions: Conditions::new(shape) }
+    }
+
     pub(crate) fn is_dead(&mut self, model: &dyn IndexedModel, view: &impl WorldView) -> bool {
         let (vars, nodes) = (view.vars(), model.shape().kinds.len() as u32);
         if (0..nodes).any(|node| self.acts(model, (vars, node, view.state(node)))) {
@@ -61,7 +66,7 @@ impl DeadlockCheck {
                     && ops.iter().all(|op| matches!(op, PacketOp::Add(_)))
             }
         };
-        let mut at_once = firings.firings.iter().filter(|firing| firing.waits_for == 0);
+        let mut at_once = firings.firings.iter().filter(|firing| firing.needs.are_none());
         let acts = !firings.faults.is_empty() || at_once.any(effect);
         self.acts.insert(at, acts);
         acts
@@ -98,8 +103,9 @@ impl DeadlockCheck {
     /// Whether each of these firings is disabled or without effect, and none is held back.
     fn are_idle(&mut self, model: &dyn IndexedModel, world: &IndexedWorld, firings: &Firings) -> bool {
         let is_idle = |firing: &Firing| {
-            if self.operations.blocks(model, firing.waits_for, world.trace) {
-                return true;
+            match self.conditions.are_met(model, &firing.needs, &IndexedView(world)) {
+                Ok(true) => {}
+                unmet => return unmet.is_ok(),
             }
             let state = firing.target.map_or(0, |node| world.nodes[node as usize]);
             firing.counters.iter().all(|(_, counter)| world.remaining[*counter as usize] > 0)
@@ -116,6 +122,7 @@ impl DeadlockCheck {
     /// The approximate size in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         (self.acts.capacity() * 18 + self.driven.capacity() * 128 + self.effect.capacity() * 34) as u64
+            + self.conditions.bytes()
     }
 }
 

@@ -1,4 +1,5 @@
-use super::predicates::{AnswerCache, WorldView};
+use super::answers::AnswerCache;
+use super::view::WorldView;
 use rustc_hash::FxHashMap;
 use verdi_machine::{IndexedModel, Shape};
 

@@ -1,37 +1,14 @@
 //! Properties of worlds. A property is a conjunction of predicates, and the answer of each predicate is remembered by what
 //! it reads of a world. Most worlds are therefore checked without running any function.
 
-mod answers;
-
-pub(super) use answers::AnswerCache;
-
+use super::answers::AnswerCache;
 use super::deadlock_check::DeadlockCheck;
 use super::tally::{Finding, Tally};
+use super::view::WorldView;
 use crate::FaultSite;
 use std::ops::Range;
 use verdi_core::{PropertyId, PropertyKind};
-use verdi_machine::{Fault, IndexedModel, IndexedWorld, Predicate, Shape};
-
-/// A world as predicates see it.
-pub(crate) trait WorldView {
-    /// The state of a node.
-    fn state(&self, node: u32) -> u32;
-    /// The states of a group of nodes, as one number.
-    fn joint(&self, group: usize) -> u32;
-    /// The network's variables.
-    fn vars(&self) -> u32;
-    /// The history, and the states of the observers.
-    fn trace(&self) -> u32;
-    /// The number of packets in flight, copies included.
-    fn packet_count(&self) -> u32;
-    /// The whole world.
-    fn indexed(&self) -> IndexedWorld;
-
-    /// The states of all nodes.
-    fn states(&self, shape: &Shape) -> impl Iterator<Item = u32> + Clone {
-        (0..shape.kinds.len() as u32).map(|node| self.state(node))
-    }
-}
+use verdi_machine::{Fault, IndexedModel, Predicate, Shape};
 
 /// Evaluates the properties of a model.
 #[derive(Debug)]
@@ -87,7 +64,10 @@ impl PredicateCache {
             properties: properties.map(checked).collect(),
             kinds: shape.properties.clone(),
             constraint: shape.constraint.map(|predicate| predicate as usize),
-            deadlock_check: shape.properties.contains(&PropertyKind::NoDeadlock).then(DeadlockCheck::default),
+            deadlock_check: shape
+                .properties
+                .contains(&PropertyKind::NoDeadlock)
+                .then(|| DeadlockCheck::new(shape)),
             notes_goals: false,
             notes_faults: false,
         }

@@ -4,7 +4,7 @@ use verdi_machine::Shape;
 
 /// What properties read of recent worlds in which nothing was found. One lookup here is faster than one for each predicate.
 #[derive(Debug)]
-pub(super) struct Harmless {
+pub(super) struct CheckedWorlds {
     /// The words of a record that any predicate reads, in pairs. `None` if one reads packets, or if there are too many for a key.
     reads: Option<Vec<[usize; 2]>>,
     /// The bits of each of them in a key.
@@ -18,9 +18,10 @@ type Key = (u64, u64);
 /// The fewest bits that an id has in a key.
 const BITS_MIN: usize = 8;
 
-impl Harmless {
+impl CheckedWorlds {
     pub(super) fn new(shape: &Shape) -> Self {
-        let (layout, predicates) = (RecordLayout::new(shape), shape.predicates.iter());
+        let layout = RecordLayout::new(shape);
+        let predicates = shape.predicates.iter().filter(|predicate| predicate.property.is_some());
         let mut reads = Vec::new();
         for predicate in predicates.clone() {
             reads.extend(predicate.nodes.iter().map(|node| layout.node(*node as usize)));

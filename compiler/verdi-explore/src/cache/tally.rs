@@ -1,4 +1,4 @@
-use super::guide::Goal;
+use super::goal::Goal;
 use crate::{FaultSite, Limits};
 use verdi_core::PropertyKind;
 use verdi_machine::{Fault, Shape};

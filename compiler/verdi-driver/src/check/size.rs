@@ -1,0 +1,164 @@
+//! What makes a search large, and what would help. Everything is measured, on searches that are a small part of the large one.
+
+mod remedies;
+
+use super::reductions::Reductions;
+use super::unbounded::{causes_handled_event, rules_to_bound};
+use super::verdict::bound_text;
+use crate::numbers::grouped;
+use crate::options::{CheckOptions, SearchOrder};
+use remedies::Trials;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use verdi_core::{Program, Span};
+use verdi_explore::{Go, Options, Phase, Stats, StopReason};
+use verdi_machine::Component;
+
+/// A search that has taken so long may have no end.
+const HINT_FROM: Duration = Duration::from_secs(1);
+
+/// Searches that take less time need no measurements, and none are made if less is left.
+const MEASURE_FROM: Duration = Duration::from_secs(5);
+
+/// A trial has one in so many of the worlds that the search has visited, within limits.
+const SHARE: u64 = 32;
+const WORLDS_MIN: u64 = 2_000;
+const WORLDS_MAX: u64 = 100_000;
+
+/// A component is named if at least so many percent of the worlds differ only in it.
+const PERCENT_MIN: usize = 25;
+
+/// Advises the user of a search that takes long, and again when it gives up.
+pub(super) struct Adviser<'a> {
+    program: &'a Arc<Program>,
+    reductions: &'a Reductions,
+    options: &'a CheckOptions,
+    explore_with: &'a Options,
+    span: Span,
+    may_hint: bool,
+    measured: Option<Vec<String>>,
+}
+
+impl<'a> Adviser<'a> {
+    /// `explore_with` are the options of the search that runs, and `span` is its check.
+    pub(super) fn new(
+        (program, reductions): (&'a Arc<Program>, &'a Reductions),
+        (options, explore_with): (&'a CheckOptions, &'a Options),
+        span: Span,
+    ) -> Self {
+        let may_hint = matches!(options.search, SearchOrder::Bfs | SearchOrder::Dfs);
+        let measured = (!super::plan::is_fast(options)).then(Vec::new);
+        Self { program, reductions, options, explore_with, span, may_hint, measured }
+    }
+
+    /// What the user of a search that has come so far should know. `stop` says whether it was interrupted.
+    pub(super) fn while_running(&mut self, stats: &Stats, stop: &dyn Fn() -> bool) -> Vec<String> {
+        let searched = self.reductions.searched(self.program);
+        if stats.elapsed >= HINT_FROM
+            && matches!(stats.phase, Phase::Search | Phase::Liveness)
+            && std::mem::take(&mut self.may_hint)
+            && rules_to_bound(searched).iter().any(|rule| causes_handled_event(searched, *rule))
+        {
+            return bounds_note(searched).into_iter().collect();
+        }
+        // Trials have the memory that the search has left.
+        if stats.elapsed < MEASURE_FROM
+            || stats.phase != Phase::Search
+            || !self.measure(stats, stats.bytes, stop)
+        {
+            return Vec::new();
+        }
+        growth(stats).into_iter().chain(self.measured.iter().flatten().cloned()).collect()
+    }
+
+    /// Notes on a search that has ended early.
+    pub(super) fn notes(
+        &mut self,
+        stats: &Stats,
+        reason: StopReason,
+        stop: &dyn Fn() -> bool,
+    ) -> Vec<String> {
+        if matches!(reason, StopReason::Memory | StopReason::Worlds) {
+            self.measure(stats, 0, stop);
+        }
+        let bounds = bounds_note(self.reductions.searched(self.program));
+        growth(stats).into_iter().chain(self.measured.take().into_iter().flatten()).chain(bounds).collect()
+    }
+
+    /// Makes the measurements, once. Returns whether it has.
+    fn measure(&mut self, stats: &Stats, bytes_in_use: u64, stop: &dyn Fn() -> bool) -> bool {
+        let Options { until, memory_max, resident, .. } = *self.explore_with;
+        let worlds = (stats.visited() / SHARE).min(WORLDS_MAX);
+        let is_late = until.is_some_and(|until| until < Instant::now() + MEASURE_FROM);
+        if self.measured.is_some() || stats.sets > 0 || worlds < WORLDS_MIN || is_late {
+            return false;
+        }
+        let memory_max = memory_max.map(|max| max.saturating_sub(bytes_in_use));
+        let limits = Options {
+            until,
+            memory_max,
+            resident,
+            worlds_max: Some(worlds),
+            count_all: true,
+            ..Options::default()
+        };
+        let progress = &mut |_: &Stats| if stop() { Go::Stop } else { Go::On };
+        let multiplier = multiplier(self.reductions.searched(self.program), &limits, progress);
+        let mut trials = Trials { program: self.program, limits, progress };
+        let remedy = trials.best_remedy(self.reductions, self.options, self.span, stats);
+        self.measured = Some(multiplier.into_iter().chain(remedy).collect());
+        true
+    }
+}
+
+/// A note that suggests bounds for rules that have none.
+pub(super) fn bounds_note(program: &Program) -> Option<String> {
+    let rules = rules_to_bound(program).into_iter();
+    let rules: Vec<String> = rules.map(|rule| format!("`{}`", program.network.rules[rule].name)).collect();
+    let first = rules.first()?.trim_matches('`');
+    Some(format!(
+        "there is no bound on {}: `bound {first} <= 2 per node` or `bound depth <= 20` would make the search smaller",
+        rules.join(", ")
+    ))
+}
+
+/// Whether the levels still grow, if they are large enough to tell.
+fn growth(stats: &Stats) -> Option<String> {
+    let [before, last] = stats.last_levels;
+    let trend = if last > before { "still grow" } else { "no longer grow" };
+    (before >= WORLDS_MIN).then(|| {
+        let (before, last) = (grouped(before), grouped(last));
+        format!("the levels {trend}: the last two added {before} and {last} visited worlds")
+    })
+}
+
+/// The component of worlds that multiplies them most.
+fn multiplier(
+    program: &Arc<Program>,
+    limits: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Option<String> {
+    let (worlds, without) = verdi_search::census(program, limits, progress)?;
+    let (component, left) = without.into_iter().min_by_key(|(_, left)| *left)?;
+    let what = match component {
+        Component::Packets(tag) => {
+            let (_, messages) = program.types.as_data(program.special.message)?;
+            format!("`{}` packets", messages.ctors[tag as usize].name)
+        }
+        Component::Field(kind, field) => {
+            format!("`{}.{}`", program.kinds[kind].name, program.kinds[kind].fields[field].name)
+        }
+        Component::Var(var) => format!("the network's `{}`", program.network.vars[var].name),
+        Component::Bound(at) => {
+            format!("what is left of `bound {}`", bound_text(program, &program.bounds[at]))
+        }
+        Component::Trace => "the history, or in what monitors remember of it".to_owned(),
+    };
+    let percent = 100 * (worlds - left) / worlds;
+    (percent >= PERCENT_MIN).then(|| {
+        format!(
+            "{percent} % of the first {} worlds differ from an earlier one only in {what}",
+            grouped(worlds as u64)
+        )
+    })
+}

@@ -1,0 +1,17 @@
+//! What all searches over an indexed model remember of properties and observers, by the ids that these read, and what they have found.
+
+mod answers;
+mod deadlock_check;
+mod goal;
+mod observers;
+mod predicates;
+mod sequences;
+mod tally;
+mod view;
+
+pub(crate) use answers::AnswerCache;
+pub(crate) use goal::Goal;
+pub(crate) use observers::ObserverCache;
+pub(crate) use predicates::PredicateCache;
+pub(crate) use tally::*;
+pub(crate) use view::{IndexedView, WorldView};

@@ -1,0 +1,94 @@
+//! Classifies the steps of firings, once for both encodings of worlds. It is asked when a state is met, not for each world.
+
+use super::memo::Memo;
+use crate::tuning::{LARGE_FROM, STEPS_BYTES, UNUSED_STEPS_BYTES};
+use verdi_machine::{Fault, Firing, Update};
+
+/// What a firing does in a state of its target.
+#[derive(Debug)]
+pub(super) enum Step {
+    /// It changes nothing, and is enabled, in every world.
+    SelfLoop,
+    /// A bound of 0 holds it back wherever its needs are met.
+    Disabled,
+    /// It only counts towards this bound, and is taken to be held back by it; see [`FutileSteps`](super::futile::FutileSteps).
+    Futile(u32),
+    /// Any other that does not fault.
+    Change(Update),
+    Fault(Fault),
+}
+
+impl Memo<'_> {
+    /// The steps of some firings that happen at one node in a state, or at no node. If they are `only_counted`, no handler runs, and they
+    /// seem to change nothing but their counters.
+    pub(super) fn steps<'f>(
+        &'f self,
+        firings: &'f [Firing],
+        state: u32,
+        only_counted: bool,
+    ) -> impl Iterator<Item = (&'f Firing, Step)> {
+        let mut updates = Vec::new();
+        if !only_counted {
+            self.model.updates(firings, state, &mut updates);
+        }
+        let (shape, mut updates) = (self.model.shape(), updates.into_iter().peekable());
+        // Observers may change their states at any step.
+        let has_self_loops = shape.observer_reads.is_none() && !self.is_crowded;
+        firings.iter().enumerate().map(move |(at, firing)| {
+            let step = match updates.next_if(|(of, _)| *of == at) {
+                None if has_self_loops && firing.counters.is_empty() && firing.needs.are_none() => {
+                    Step::SelfLoop
+                }
+                None if shape.never_allows(firing) => Step::Disabled,
+                None if only_counted => Step::Change(Update::default()),
+                None => self.classify(firing, state, Update::default()),
+                Some((_, Ok(update))) => self.classify(firing, state, update),
+                Some((_, Err(fault))) => Step::Fault(fault),
+            };
+            (firing, step)
+        })
+    }
+
+    fn classify(&self, firing: &Firing, state: u32, mut update: Update) -> Step {
+        let shape = self.model.shape();
+        if let (Some(steps), Some(node), Some(after)) = (&self.local_steps, firing.target, update.state) {
+            steps.add(shape.kinds[node as usize], state, after);
+        }
+        let Some(futile) = &self.futile else { return Step::Change(update) };
+        futile.keep_packets(firing, &mut update);
+        futile.wasted_bound(shape, firing, &update).map_or(Step::Change(update), Step::Futile)
+    }
+}
+
+/// Whether a step has to be looked at in each world: it needs something of it, or clients see it.
+pub(super) fn is_observed(firing: &Firing, update: &Update) -> bool {
+    !firing.needs.are_none() || !update.events.is_empty()
+}
+
+/// Decides when a worker forgets the steps that it knows.
+#[derive(Debug, Default)]
+pub(super) struct Usage {
+    /// Since it last did: how many worlds it has expanded, and how often it has learned the steps of a state.
+    pub(super) worlds: u64,
+    pub(super) learned: u64,
+}
+
+impl Usage {
+    /// Whether nearly every world has had steps of its own.
+    pub(super) fn are_unused(&self) -> bool {
+        self.worlds > LARGE_FROM && 8 * self.learned > 7 * self.worlds
+    }
+
+    /// Whether steps that take so many bytes are to be forgotten. `visited` are the bytes of the visited set, and `least` those that any
+    /// table of steps would take.
+    pub(super) fn is_too_large(&mut self, bytes: u64, visited: u64, least: u64) -> bool {
+        let most = match self.are_unused() {
+            true => UNUSED_STEPS_BYTES.max(2 * least),
+            false => STEPS_BYTES.max(visited / 8),
+        };
+        if bytes > most {
+            *self = Self::default();
+        }
+        bytes > most
+    }
+}

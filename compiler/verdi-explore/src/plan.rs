@@ -1,0 +1,246 @@
+//! What goes with what. A caller lists the [`Feature`]s of a model and those that are wanted of its search, and [`Plan::new`] says which of
+//! them are used. Every exclusion is a row of [`EXCLUSIONS`]: a new reduction, or a new construct that one cannot handle, adds a row there.
+
+use Feature::*;
+
+/// A property of a model, or something that is wanted of its search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Feature {
+    /// The model has a liveness property.
+    Liveness,
+    /// Its worlds have the history of inputs and outputs.
+    History,
+    /// A rule or a restriction reads more than its packet, its node and the network's variables.
+    WorldRules,
+    /// Something depends on several packets at once, other than on their number.
+    PacketContents,
+    /// The search decides a refinement claim.
+    Refinement,
+
+    /// The reference search, with the interpreter.
+    Interpreter,
+    /// The reference search, depth first.
+    DepthFirst,
+    /// Random runs.
+    RandomRuns,
+    /// Bitstate searches.
+    Swarm,
+
+    /// The search continues on a disk when the memory is full.
+    Disk,
+    /// It is saved, or resumed.
+    Checkpoint,
+    /// Several processes share it.
+    Hosts,
+    /// It stops after a number of worlds.
+    WorldLimit,
+
+    /// Rules that drop or duplicate packets are left out, by name.
+    Collapse,
+    /// The same, as far as it is sound.
+    CollapseIfSound,
+    /// Partial-order reduction, by name.
+    PartialOrder,
+    /// The same, if it is sound.
+    PartialOrderIfSound,
+    /// Packets that have no effect any more are taken out of flight, by name.
+    DeadPackets,
+    /// The same, if it makes the search much smaller.
+    DeadPacketsIfWorthwhile,
+    /// Steps that only use up a packet or a bound are left out.
+    FutileSteps,
+    /// Worlds that differ only by swapping interchangeable nodes count as one.
+    Symmetry,
+    /// A large search visits one of these worlds, and counts all.
+    AutomaticSymmetry,
+    /// Symmetry extends to nodes of which the program names some, and to properties that have to be made strict.
+    WiderSymmetry,
+    /// Such worlds are recognized without trying all renamings.
+    Columns,
+    /// The symbolic search takes over where it is faster.
+    Symbolic,
+    /// Where it would have, it finds the runs, so that they do not depend on where worlds are stored.
+    SymbolicRuns,
+    /// Worlds are packed into words as long as they fit.
+    Words,
+    /// The search notes the steps of single nodes, which lead a second one to what it has found.
+    Guide,
+    /// A search that runs out of memory begins again with more reductions.
+    SecondTry,
+}
+
+/// A row of the table: some features are not used together with any of some others.
+#[derive(Debug)]
+struct Exclusion {
+    features: &'static [Feature],
+    obstacles: &'static [Feature],
+    /// Whether it is an error to ask for both. Otherwise the feature is left out.
+    is_error: bool,
+    reason: &'static str,
+}
+
+const fn refuse(
+    features: &'static [Feature],
+    obstacles: &'static [Feature],
+    reason: &'static str,
+) -> Exclusion {
+    Exclusion { features, obstacles, is_error: true, reason }
+}
+
+const fn leave_out(
+    features: &'static [Feature],
+    obstacles: &'static [Feature],
+    reason: &'static str,
+) -> Exclusion {
+    Exclusion { features, obstacles, is_error: false, reason }
+}
+
+/// The searches besides the fast one.
+const OTHER_SEARCHES: &[Feature] = &[Interpreter, DepthFirst, RandomRuns, Swarm];
+const PARTIAL_ORDERS: &[Feature] = &[PartialOrder, PartialOrderIfSound];
+const ALL_SYMMETRY: &[Feature] = &[Symmetry, AutomaticSymmetry];
+const FEWER_PACKETS: &[Feature] = &[DeadPacketsIfWorthwhile, FutileSteps];
+const ALL_SYMBOLIC: &[Feature] = &[Symbolic, SymbolicRuns];
+
+const ONLY_FAST: &str = "it requires a breadth-first search with `--engine jit`";
+const ALL_STEPS: &str = "a claim about whole runs needs every world and every step";
+const NOT_SAVED: &str = "a checkpoint does not say which packets still have an effect";
+const NOT_SHARED: &str = "machines that share a search keep all packets in flight";
+const EACH_STEP: &str = "a refinement has to match every step";
+
+/// The rows apply in order: a feature that one has taken away is no obstacle in later ones.
+const EXCLUSIONS: &[Exclusion] = &[
+    refuse(
+        &[PartialOrder, PartialOrderIfSound, DeadPackets, Checkpoint, Disk, Hosts],
+        OTHER_SEARCHES,
+        ONLY_FAST,
+    ),
+    refuse(&[DeadPackets], &[Checkpoint], NOT_SAVED),
+    refuse(&[DeadPackets], &[Hosts], NOT_SHARED),
+    refuse(&[Disk], &[Checkpoint], "a checkpoint contains only what is in memory"),
+    refuse(&[RandomRuns, Swarm, Disk, Collapse, PartialOrder], &[Liveness], ALL_STEPS),
+    leave_out(&[Symmetry, AutomaticSymmetry, CollapseIfSound, PartialOrderIfSound], &[Liveness], ALL_STEPS),
+    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps], &[Liveness], ALL_STEPS),
+    leave_out(&[Collapse, CollapseIfSound, PartialOrder, PartialOrderIfSound], &[Refinement], EACH_STEP),
+    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps], &[Refinement], EACH_STEP),
+    leave_out(
+        &[Symmetry, AutomaticSymmetry, DeadPacketsIfWorthwhile, FutileSteps],
+        OTHER_SEARCHES,
+        ONLY_FAST,
+    ),
+    leave_out(ALL_SYMMETRY, &[History], "the nodes in a history are not renamed"),
+    leave_out(&[Disk], &[Hosts], "each machine keeps its part in memory"),
+    leave_out(PARTIAL_ORDERS, &[Hosts], "no machine knows which worlds the others have visited"),
+    leave_out(FEWER_PACKETS, &[Checkpoint], NOT_SAVED),
+    leave_out(FEWER_PACKETS, &[Hosts], NOT_SHARED),
+    leave_out(
+        &[FutileSteps],
+        PARTIAL_ORDERS,
+        "partial-order reduction relies on steps that use something up",
+    ),
+    leave_out(&[WiderSymmetry, Columns], &[Checkpoint], "checkpoints keep the format of earlier releases"),
+    leave_out(&[SecondTry], OTHER_SEARCHES, ONLY_FAST),
+    leave_out(&[SecondTry], &[Checkpoint, Disk, Hosts], "the user has said where the search is to go on"),
+    // A search that has no guide for its symmetry has none if that is left out, so that its runs stay the same.
+    leave_out(
+        &[Guide],
+        ALL_SYMMETRY,
+        "the steps of single nodes say how far it is only if every world is visited",
+    ),
+    leave_out(
+        &[Guide],
+        &[PartialOrder, PartialOrderIfSound, WorldRules, Disk],
+        "it would not see every step",
+    ),
+    leave_out(
+        &[AutomaticSymmetry],
+        &[Symmetry, PartialOrder, PartialOrderIfSound],
+        "not all worlds are counted",
+    ),
+    leave_out(&[AutomaticSymmetry], &[WorldLimit, Disk, Checkpoint], "the search cannot begin again"),
+    leave_out(&[Words], &[Symmetry, PartialOrder, PartialOrderIfSound], "this reduction needs records"),
+    leave_out(ALL_SYMBOLIC, &[WorldRules, PacketContents], "it takes a step in many bags of packets at once"),
+    leave_out(
+        ALL_SYMBOLIC,
+        &[Symmetry, PartialOrder, PartialOrderIfSound, DeadPackets, WorldLimit],
+        "it counts all worlds",
+    ),
+    leave_out(&[Symbolic], &[Disk, Checkpoint, Hosts], "its sets stay in the memory of one process"),
+];
+
+/// A feature that is not used, and why.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LeftOut {
+    /// What was wanted.
+    pub feature: Feature,
+    /// What it does not go with.
+    pub obstacle: Feature,
+    /// Whether it is an error to ask for both.
+    pub is_error: bool,
+    /// Why, as a clause that can follow "because".
+    pub reason: &'static str,
+}
+
+/// The features that a search uses.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Plan {
+    used: Vec<Feature>,
+    /// The others, in the order of the table.
+    pub left_out: Vec<LeftOut>,
+}
+
+impl Plan {
+    /// The plan for some features. Each comes with whether it is there or wanted.
+    pub fn new(features: impl IntoIterator<Item = (Feature, bool)>) -> Self {
+        let mut used: Vec<Feature> = features.into_iter().filter(|it| it.1).map(|it| it.0).collect();
+        let mut left_out = Vec::new();
+        for &Exclusion { features, obstacles, is_error, reason } in EXCLUSIONS {
+            let Some(&obstacle) = obstacles.iter().find(|obstacle| used.contains(obstacle)) else { continue };
+            let excluded = features.iter().filter(|feature| used.contains(feature));
+            left_out.extend(excluded.map(|&feature| LeftOut { feature, obstacle, is_error, reason }));
+            used.retain(|feature| !features.contains(feature));
+        }
+        Self { used, left_out }
+    }
+
+    /// Whether a feature is there, or is wanted and used.
+    pub fn uses(&self, feature: Feature) -> bool {
+        self.used.contains(&feature)
+    }
+
+    /// Whether the search is the fast one.
+    pub fn is_fast(&self) -> bool {
+        !OTHER_SEARCHES.iter().any(|search| self.uses(*search))
+    }
+
+    /// The first two features that must not be asked for together.
+    pub fn conflict(&self) -> Option<LeftOut> {
+        self.left_out.iter().copied().find(|left_out| left_out.is_error)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn no_plan_has_two_features_that_a_row_keeps_apart() {
+        let all = EXCLUSIONS.iter().flat_map(|row| row.features.iter().chain(row.obstacles));
+        let all: Vec<Feature> = all.copied().collect::<BTreeSet<_>>().into_iter().collect();
+        for seed in 0..20_000 {
+            let chosen = verdi_machine::splitmix64(seed) & verdi_machine::splitmix64(!seed);
+            let plan = Plan::new(all.iter().zip(0..).map(|(feature, at)| (*feature, chosen >> at & 1 == 1)));
+            let has = |features: &[Feature]| features.iter().any(|feature| plan.uses(*feature));
+            assert!(EXCLUSIONS.iter().all(|row| !has(row.features) || !has(row.obstacles)), "{plan:?}");
+            let wanted = (chosen & !(!0 << all.len())).count_ones() as usize;
+            assert_eq!(plan.used.len() + plan.left_out.len(), wanted, "nothing is dropped without a reason");
+        }
+    }
+
+    #[test]
+    fn what_is_left_out_is_no_obstacle() {
+        let plan = Plan::new([Symmetry, History, Words].map(|feature| (feature, true)));
+        assert!(plan.uses(Words) && !plan.uses(Symmetry) && plan.conflict().is_none(), "{plan:?}");
+    }
+}

@@ -1,0 +1,78 @@
+//! Every threshold that selects a search or a reduction. None of them changes a verdict, a count without `--reduce`, or the length of a run.
+//!
+//! `compiler/bench/README.md` has what each mechanism gains, and how that is measured.
+
+// ---- symmetry ----
+
+/// A search with more worlds is large: it begins again with automatic symmetry. Up to here, it takes a few milliseconds.
+pub(crate) const LARGE_FROM: u64 = 20_000;
+
+/// With fewer orders of interchangeable nodes, a search that recognizes them takes as long as one that visits all worlds: its steps take
+/// [`SYMMETRIC_STEP`] times as long.
+pub const ORDERS_MIN: u64 = 6;
+
+/// So many times as long takes a step of the fast search if it recognizes interchangeable nodes.
+pub(crate) const SYMMETRIC_STEP: u64 = 3;
+
+/// Up to the 24 orders of four nodes, trying all renamings is faster than comparing how nodes are linked.
+pub(crate) const FEW_RENAMINGS: u64 = 24;
+
+/// Automatic symmetry is given up if a worker needs more bytes for what parts of worlds contribute to their classes.
+pub(crate) const CONTRIBUTIONS_MAX: u64 = 1 << 30;
+
+// ---- dead packets ----
+
+/// It is worthwhile to take dead packets out of flight if there are at least this many times fewer worlds, as a fraction. Such a search cannot
+/// pack worlds into words.
+pub(crate) const WORTHWHILE_FROM: (u64, u64) = (5, 2);
+
+/// That is tried when a search has visited this many times as many worlds as make it large.
+pub(crate) const TRIAL_FROM: u64 = 5;
+
+/// The trial is lost if fewer than one in so many steps make a packet dead.
+pub(crate) const STEPS_PER_PACKET_MAX: u64 = 64;
+
+/// How many steps random runs may look at for each world that a search has visited, before it first begins again in its middle.
+pub(crate) const SCOUTING: u64 = 8;
+
+/// After so many searches that were incomplete at their end, the next one keeps all packets.
+pub(crate) const ENDS_MAX: u32 = 12;
+
+// ---- the symbolic search ----
+
+/// It begins when the fast search has taken so many steps.
+pub(crate) const SYMBOLIC_FROM: u64 = 60_000;
+
+/// It is given this much work at first, because the first sets are small. It gets one more unit for so many steps of the fast one, up to a limit.
+pub(crate) const GIVEN_MIN: u64 = 12_000;
+pub(crate) const STEPS_PER_WORK: u64 = 256;
+pub(crate) const GIVEN_MAX: u64 = 4_000_000;
+
+/// What it earns with a world. The fast search would need about twice as much.
+pub(crate) const WORK_PER_WORLD: u64 = 3;
+
+/// It may take up one in so many bytes of the memory.
+pub(crate) const SHARE_OF_MEMORY: u64 = 4;
+
+// ---- words and records ----
+
+/// A search moves to wider words or to records once more than this many worlds were repacked, and each of them several times: the ids of such a
+/// model keep growing.
+pub(crate) const REPACKED_MIN: u64 = 1 << 19;
+
+/// For fewer worlds than this, repacking is preferred to a field in several pieces, which is slower to read.
+pub(crate) const SPLIT_MIN: u64 = 1 << 17;
+
+/// The bytes that a worker's steps may take however small the visited set is.
+pub(crate) const STEPS_BYTES: u64 = 128 << 20;
+
+/// The same while most worlds have steps that no other one has. That much stays in the caches of a processor.
+pub(crate) const UNUSED_STEPS_BYTES: u64 = 4 << 20;
+
+// ---- runs and machines ----
+
+/// The parents of so many worlds are recorded, by one thread. A larger search uses all, and leaves the runs to a second one.
+pub(crate) const PARENTS_MAX: u64 = 1 << 16;
+
+/// A search with more worlds is worth the help of other machines. One machine needs about a second for them.
+pub const SHARED_FROM: u64 = 1 << 20;
