@@ -20,7 +20,11 @@ pub(crate) struct Scratch {
 
 impl Scratch {
     /// Drops all objects.
+    #[inline]
     pub(crate) fn reset(&mut self) {
+        if self.used == 0 {
+            return;
+        }
         // Memory that one call needed beyond the first chunk is not kept for the next.
         let usual = self.chunks.first().is_some_and(|chunk| chunk.len() == CHUNK);
         self.chunks.truncate(usize::from(usual));

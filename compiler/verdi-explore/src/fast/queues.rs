@@ -37,7 +37,7 @@ impl QueueCache {
     }
 
     /// See [`Queues::after`].
-    #[inline]
+    #[inline(always)]
     pub(super) fn after(&mut self, queues: &Queues, queue: usize, id: u32, op: PacketOp) -> u32 {
         let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = op;
         // There is no memory for 2^31 contents.

@@ -129,9 +129,7 @@ fn without_dead_packets(
                 return Ok(Some(result));
             }
             Err(RestartReason::DeadPackets) => {}
-            Err(RestartReason::Width | RestartReason::Memory | RestartReason::Mentions) => {
-                drop(encodings.next())
-            }
+            Err(RestartReason::Width | RestartReason::Memory | RestartReason::Mentions) => { encodings.next(); }
         }
     }
     Ok(None)

@@ -8,7 +8,7 @@ use super::worker::{SharedState, WorkerState};
 use crate::cache::WorldView;
 use std::sync::Arc;
 use verdi_core::RuleId;
-use verdi_machine::{Fault, Firing, IndexedModel, IndexedWorld, Update};
+use verdi_machine::{Fault, Firing, IndexedModel, IndexedWorld, Shape, Update};
 
 /// What a firing does, or why it faults.
 pub(super) type Reaction = Arc<Result<Update, Fault>>;
@@ -32,6 +32,7 @@ pub(super) trait SlowPath {
     type Halt;
 
     fn model(&self) -> &dyn IndexedModel;
+    fn shape(&self) -> &Shape;
     fn shared(&self) -> &SharedState;
     fn local(sink: &mut Self::Sink) -> &mut WorkerState;
 
@@ -110,6 +111,7 @@ pub(super) trait SlowPath {
     }
 
     /// Passes a successor on, unless it has too many packets.
+    #[inline(always)]
     fn arrive(
         &self,
         sink: &mut Self::Sink,
@@ -117,7 +119,7 @@ pub(super) trait SlowPath {
         successor: Self::Successor,
         choice: u32,
     ) {
-        let max = self.model().shape().packets_max;
+        let max = self.shape().packets_max;
         if max.is_some_and(|max| self.packet_count(&successor) > max) {
             Self::local(sink).tally.packets = true;
             return;

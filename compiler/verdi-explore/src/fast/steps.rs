@@ -34,23 +34,31 @@ impl Memo<'_> {
         let (shape, mut updates) = (self.model.shape(), updates.into_iter().peekable());
         // Observers may change their states at any step.
         let has_self_loops = shape.observer_reads.is_none() && !self.is_crowded;
-        firings.iter().enumerate().map(move |(at, firing)| {
-            let step = match updates.next_if(|(of, _)| *of == at) {
-                None if has_self_loops && firing.counters.is_empty() && firing.needs.are_none() => {
-                    Step::SelfLoop
+        let mut next = updates.peek().map_or(usize::MAX, |(at, _)| *at);
+        firings.iter().enumerate().map(
+            #[inline(always)]
+            move |(at, firing)| {
+                if at != next && has_self_loops && firing.counters.is_empty() && firing.needs.are_none() {
+                    return (firing, Step::SelfLoop);
                 }
-                None if shape.never_allows(firing) => Step::Disabled,
-                None if only_counted => Step::Change(Update::default()),
-                None => self.classify(firing, state, Update::default()),
-                Some((_, Ok(update))) => self.classify(firing, state, update),
-                Some((_, Err(fault))) => Step::Fault(fault),
-            };
-            (firing, step)
-        })
+                let update = updates.next_if(|_| at == next).map(|(_, update)| update);
+                next = updates.peek().map_or(usize::MAX, |(at, _)| *at);
+                (firing, self.classify(firing, state, update, only_counted))
+            },
+        )
     }
 
-    fn classify(&self, firing: &Firing, state: u32, mut update: Update) -> Step {
+    /// The step of a firing that is no self-loop. It has no `update` if that would be empty.
+    #[inline(never)]
+    fn classify(&self, firing: &Firing, state: u32, update: Option<Result<Update, Fault>>, only_counted: bool) -> Step {
         let shape = self.model.shape();
+        let mut update = match update {
+            None if shape.never_allows(firing) => return Step::Disabled,
+            None if only_counted => return Step::Change(Update::default()),
+            None => Update::default(),
+            Some(Ok(update)) => update,
+            Some(Err(fault)) => return Step::Fault(fault),
+        };
         if let (Some(steps), Some(node), Some(after)) = (&self.local_steps, firing.target, update.state) {
             steps.add(shape.kinds[node as usize], state, after);
         }

@@ -51,6 +51,12 @@ impl Emit<'_, '_> {
 
     fn branch(&mut self, cond: Operand, then: &Block, other: &Block) {
         let cond = self.read_word(cond);
+        let ends = |block: &Block| {
+            matches!(block.stmts.last(), Some(Stmt { kind: StmtKind::Leave(_) | StmtKind::Return(_), .. }))
+        };
+        if ends(then) || ends(other) {
+            return self.guard(cond, then, other, ends(other));
+        }
         self.flush();
         let [yes, no, join] = [(); 3].map(|()| self.b.create_block());
         self.b.ins().brif(cond, yes, &[], no, &[]);
@@ -72,6 +78,20 @@ impl Emit<'_, '_> {
             self.b.ins().jump(join, &[]);
         }
         self.continue_at(join, joined);
+    }
+
+    /// A branch of which one side does not go on: the second if `other_ends`. No paths meet after it, so its fuel can stay pending.
+    fn guard(&mut self, cond: ir::Value, then: &Block, other: &Block, other_ends: bool) {
+        let (pending, [yes, no]) = (self.pending, [(); 2].map(|()| self.b.create_block()));
+        self.b.ins().brif(cond, yes, &[], no, &[]);
+        let sides = if other_ends { [(no, other), (yes, then)] } else { [(yes, then), (no, other)] };
+        for (start, block) in sides {
+            (self.pending, self.reachable) = (pending, true);
+            self.enter(start);
+            self.block(block);
+        }
+        // The first branch jumps over the second, which costs fuel.
+        self.pending += i64::from(other_ends && self.reachable);
     }
 
     /// Continues in a block that no further jump leads to, if any jump does.

@@ -245,11 +245,14 @@ impl CompiledMachine<'_> {
     #[inline(always)]
     fn run<'a>(&'a self, at: &NodeReaction, batch: &mut Batch<'a>) -> Option<bool> {
         let Batch { context, words, .. } = batch;
-        let before = *batch.before.get_or_insert_with(|| {
-            let before = self.states.words(at.kind, batch.state);
-            before.clone_into(words);
-            before
-        });
+        let before = match batch.before {
+            Some(before) => before,
+            None => {
+                let before = self.states.words(at.kind, batch.state);
+                before.clone_into(words);
+                batch.before.insert(before)
+            }
+        };
         let kind = &self.states.kinds[at.kind as usize];
         match &at.before_handler {
             BeforeHandler::Nothing => {}

@@ -13,7 +13,7 @@ use crate::fast::slow::SlowPath;
 use crate::fast::worker::{SharedState, WorkerState};
 use std::convert::Infallible;
 use verdi_core::PacketStore;
-use verdi_machine::{Firing, IndexedModel, IndexedWorld, PacketOp, Update};
+use verdi_machine::{Firing, IndexedModel, IndexedWorld, PacketOp, Shape, Update};
 
 impl ExpansionContext<'_> {
     /// Takes the steps of a world, of which the simple ones are counted already.
@@ -173,6 +173,10 @@ impl SlowPath for ExpansionContext<'_> {
 
     fn model(&self) -> &dyn IndexedModel {
         self.memo.model
+    }
+
+    fn shape(&self) -> &Shape {
+        self.shape
     }
 
     fn shared(&self) -> &SharedState {

@@ -13,7 +13,7 @@ use crate::fast::worker::{SharedState, WorkerState};
 use std::slice::from_ref;
 use std::sync::Arc;
 use verdi_core::PacketStore;
-use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, PacketOp, Update};
+use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, PacketOp, Shape, Update};
 
 impl<W: Word> SlowPath for ExpansionContext<'_, W> {
     type Current<'r> = CurrentWorld<W>;
@@ -23,6 +23,10 @@ impl<W: Word> SlowPath for ExpansionContext<'_, W> {
 
     fn model(&self) -> &dyn IndexedModel {
         self.memo.model
+    }
+
+    fn shape(&self) -> &Shape {
+        self.shape
     }
 
     fn shared(&self) -> &SharedState {

@@ -52,6 +52,7 @@ impl Scheduler for Novelty {
             taken: Vec::new(),
             mode: self.mode,
             idle: Vec::new(),
+            packets: 0,
             skips_idle: self.select & 4 != 0,
         };
         if self.archive.is_empty() || rng.below(64) == 0 {
@@ -104,6 +105,7 @@ pub(in crate::random) struct Continued {
     left: usize,
     taken: Vec<(u32, Option<u64>, u64)>,
     mode: usize,
+    packets: usize,
     idle: Vec<u32>,
     skips_idle: bool,
 }
@@ -127,6 +129,11 @@ impl Schedule for Continued {
     fn note_step(&mut self, step: &TakenStep<'_>) {
         if !step.changes.any() {
             self.idle.push(step.candidate.choice);
+            return;
+        }
+        let before = std::mem::replace(&mut self.packets, step.world.packets.len());
+        let only_packets = crate::Changes { packets: true, ..Default::default() };
+        if self.mode & 8 != 0 && step.changes == only_packets && self.packets < before {
             return;
         }
         if self.taken.len() < self.prefix_len {

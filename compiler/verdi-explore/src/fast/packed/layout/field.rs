@@ -18,7 +18,7 @@ impl Field {
         Self { at, run: bits, extra_runs: [(0, 0); 2], bits }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn get<W: Word>(self, word: W) -> u32 {
         if self.bits == 0 {
             return 0;
@@ -27,6 +27,7 @@ impl Field {
         if self.run == self.bits { low } else { low | self.get_extra_runs(word) }
     }
 
+    #[inline(never)]
     fn get_extra_runs<W: Word>(self, word: W) -> u32 {
         let mut found = 0;
         let mut below = self.run;
@@ -62,7 +63,12 @@ impl Field {
         self.runs().flat_map(|(at, bits)| at..at + bits)
     }
 
+    #[inline(always)]
     pub(crate) fn set<W: Word>(self, word: W, value: u32) -> W {
+        if self.run == self.bits && self.bits > 0 {
+            let mask = W::mask(self.bits) << self.at;
+            return word & !mask | W::from_u32(value) << self.at & mask;
+        }
         self.put(word & !self.mask::<W>(), value)
     }
 
