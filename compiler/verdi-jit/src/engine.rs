@@ -1,12 +1,14 @@
+mod surroundings;
+
 use crate::compile::{Entry, Functions};
 use crate::context::{Context, record};
 use crate::shared::Shared;
-use crate::surroundings::Surroundings;
 use crate::uses::Uses;
 use cranelift_entity::PrimaryMap;
 use std::cell::RefCell;
 use std::fmt;
 use std::sync::Arc;
+use surroundings::Surroundings;
 use verdi_core::{FuncId, Program, TyId, Value, VarId};
 use verdi_interp::Interp;
 use verdi_machine::{Effect, Engine, Env, Fault};

@@ -26,7 +26,6 @@ mod print;
 mod rename;
 mod scratch;
 mod shared;
-mod surroundings;
 mod uses;
 
 pub use engine::Jit;

@@ -1,7 +1,7 @@
 //! What a call of the engine may read of its environment, as words.
 
+use super::Jit;
 use crate::context::Context;
-use crate::engine::Jit;
 use crate::shared::Shared;
 use crate::uses::Uses;
 use verdi_core::{self as core, FuncId, TyId, Value};
@@ -9,7 +9,7 @@ use verdi_machine::Env;
 
 /// The part of an environment that a function may read or write.
 #[derive(Default)]
-pub(crate) struct Surroundings {
+pub(super) struct Surroundings {
     state: Vec<u64>,
     /// The state as it was read, to find the fields that the call changed.
     before: Vec<u64>,
@@ -21,7 +21,7 @@ pub(crate) struct Surroundings {
 }
 
 impl Surroundings {
-    pub(crate) fn read(jit: &Jit, func: FuncId, env: &dyn Env) -> Self {
+    pub(super) fn read(jit: &Jit, func: FuncId, env: &dyn Env) -> Self {
         let (shared, uses, mut world) = (&jit.shared, &jit.uses[func], Self::default());
         let program = &shared.program;
         if let core::Context::Node(kind) = program.functions[func].context {
@@ -69,7 +69,7 @@ impl Surroundings {
     }
 
     /// Makes the context point to all of this.
-    pub(crate) fn lend(&mut self, jit: &Jit, func: FuncId, env: &dyn Env, context: &mut Context) {
+    pub(super) fn lend(&mut self, jit: &Jit, func: FuncId, env: &dyn Env, context: &mut Context) {
         let (shared, uses, special) = (&jit.shared, &jit.uses[func], &jit.shared.program.special);
         if uses.self_node {
             context.self_node = u64::from(env.self_node());
@@ -90,7 +90,7 @@ impl Surroundings {
     }
 
     /// Writes the own fields that changed back to the environment.
-    pub(crate) fn write(&self, jit: &Jit, func: FuncId, env: &mut dyn Env) {
+    pub(super) fn write(&self, jit: &Jit, func: FuncId, env: &mut dyn Env) {
         let (shared, program) = (&jit.shared, &jit.shared.program);
         let core::Context::Node(kind) = program.functions[func].context else { return };
         for field in &jit.uses[func].stores {
