@@ -1,6 +1,6 @@
 //! Standard output, for results, and standard error, for everything else.
 
-use crate::args::{Color, OutputArgs};
+use crate::options::{Color, OutputArgs};
 use anyhow::Context;
 use std::io::{IsTerminal, Write};
 use std::path::Path;

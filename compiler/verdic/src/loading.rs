@@ -1,6 +1,6 @@
 //! Loads the system that a command is about.
 
-use crate::args::SystemArgs;
+use crate::options::SystemArgs;
 use anyhow::Context;
 use std::path::Path;
 use verdi_driver::Session;

@@ -6,6 +6,7 @@ mod console;
 mod emitted;
 mod files;
 mod loading;
+mod options;
 mod reporter;
 
 use args::{Args, Command};

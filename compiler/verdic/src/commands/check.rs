@@ -4,9 +4,9 @@ mod files;
 mod forms;
 mod history;
 
-use crate::args::{EXIT_CODES, OUTPUT, TraceArgs};
 use crate::console::{Console, write_file};
 use crate::files::{programs, protect, read_trace};
+use crate::options::{EXIT_CODES, OUTPUT, TraceArgs};
 use crate::reporter::ConsoleReporter;
 use files::Format;
 use forms::Form;

@@ -2,10 +2,10 @@
 
 mod record;
 
-use crate::args::SystemArgs;
 use crate::console::Console;
 use crate::files::read_trace;
 use crate::loading::{Purpose, check_of, load};
+use crate::options::SystemArgs;
 use anyhow::Context;
 use std::fs;
 use std::io::Write;

@@ -1,7 +1,7 @@
 //! `verdic prove`.
 
-use crate::args::EXIT_CODES;
 use crate::console::{Console, write_file};
+use crate::options::EXIT_CODES;
 use crate::reporter::ConsoleReporter;
 use std::path::PathBuf;
 use std::time::Duration;

@@ -1,10 +1,10 @@
 //! `verdic replay`.
 
-use crate::args::EXIT_CODES;
 use crate::console::Console;
 use crate::emitted::ask;
 use crate::files::read_trace;
 use crate::loading::{Purpose, load};
+use crate::options::EXIT_CODES;
 use anyhow::{Context, bail};
 use serde_json::Value as Json;
 use std::path::{Path, PathBuf};

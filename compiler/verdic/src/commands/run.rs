@@ -1,9 +1,9 @@
 //! `verdic run`.
 
-use crate::args::{SystemArgs, TraceArgs};
 use crate::console::{Console, write_file};
 use crate::files::protect;
 use crate::loading::{Purpose, check_of, load};
+use crate::options::{SystemArgs, TraceArgs};
 use crate::reporter::{ConsoleReporter, is_interrupted};
 use anyhow::Context;
 use std::path::PathBuf;

@@ -1,8 +1,8 @@
 //! `verdic simulate`.
 
-use crate::args::EXIT_CODES;
 use crate::console::Console;
 use crate::emitted::{EmittedArgs, Judge, Run, Verdict};
+use crate::options::EXIT_CODES;
 use anyhow::Context;
 use clap::value_parser;
 use serde::Deserialize;

@@ -1,8 +1,8 @@
 //! `verdic torture`.
 
-use crate::args::EXIT_CODES;
 use crate::console::Console;
 use crate::emitted::{EmittedArgs, Judge, Run, build};
+use crate::options::EXIT_CODES;
 use anyhow::{Context, bail};
 use std::ffi::OsStr;
 use std::path::PathBuf;

@@ -1,8 +1,8 @@
 //! `verdic trace check`.
 
-use crate::args::{EXIT_CODES, SystemArgs};
 use crate::console::Console;
 use crate::loading::{Purpose, check_of, load};
+use crate::options::{EXIT_CODES, SystemArgs};
 use crate::reporter::ConsoleReporter;
 use clap::{Subcommand, value_parser};
 use std::path::PathBuf;

@@ -1,8 +1,8 @@
 //! `verdic watch`.
 
-use crate::args::EXIT_CODES;
 use crate::console::Console;
 use crate::files::{folders, programs};
+use crate::options::EXIT_CODES;
 use crate::reporter::{ConsoleReporter, is_interrupted};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
