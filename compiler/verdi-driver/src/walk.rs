@@ -9,6 +9,7 @@ mod refinement;
 mod step_text;
 mod test_text;
 mod view;
+mod world;
 
 pub use growth::growth;
 pub use opening::{Opening, opening, path_of_row};

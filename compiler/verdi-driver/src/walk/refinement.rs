@@ -1,6 +1,6 @@
 //! `refines S under A` along a path: the worlds of the subject beside those of the transformed system.
 
-use super::view::world_json;
+use super::world::world_json;
 use crate::check::refinement::{claim_name, ending, refining};
 use serde_json::{Value as Json, json};
 use verdi_core::show;
