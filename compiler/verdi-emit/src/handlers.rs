@@ -4,7 +4,7 @@
 //! that it does not depend on the form in which a version of `verdic` emits it.
 
 use crate::Emitter;
-use crate::upgrade::hash;
+use crate::fingerprint::hash;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 use verdi_core::Durability;

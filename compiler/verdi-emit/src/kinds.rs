@@ -231,7 +231,7 @@ pub(crate) fn method(
     code: &str,
     read_only: bool,
 ) -> String {
-    let fx = if crate::package::has_word(code, "fx") { "fx" } else { "_fx" };
+    let fx = if crate::tokens::has_word(code, "fx") { "fx" } else { "_fx" };
     let mut all = vec![if read_only { "&self".to_owned() } else { "&mut self".to_owned() }];
     all.extend_from_slice(params);
     if !read_only {

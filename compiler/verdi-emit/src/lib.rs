@@ -7,7 +7,9 @@ mod advice;
 mod applying;
 mod body;
 mod data;
+mod earlier;
 mod external;
+mod fingerprint;
 mod forms;
 mod functions;
 mod ghosts;
@@ -23,12 +25,13 @@ mod simplify;
 mod source;
 mod succession;
 mod system;
+mod tokens;
 mod upgrade;
 
+pub use earlier::Earlier;
 pub use names::crate_name;
 pub use package::{Package, Runtime};
 pub use source::Source;
-pub use upgrade::Earlier;
 
 use data::DataTypes;
 use external::ExternMachine;

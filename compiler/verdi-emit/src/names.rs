@@ -8,6 +8,12 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeMap;
 use verdi_hir::hir::{KindId, Program, System, Ty, TyParamId, Variant};
 
+/// The name of the function that applies inputs, in every emitted crate.
+pub(crate) const APPLY: &str = "s_apply";
+
+/// The name of the function for the first state of a machine.
+pub(crate) const INIT: &str = "s_init";
+
 const KEYWORDS: &[&str] = &[
     "abstract", "as", "async", "await", "become", "box", "break", "const", "continue", "do", "dyn", "else",
     "enum", "extern", "false", "final", "fn", "for", "gen", "if", "impl", "in", "let", "loop", "macro",

@@ -1,5 +1,6 @@
 //! Emits whole crates, and formats their modules.
 
+use crate::tokens::tokens;
 use crate::{Earlier, Emitter, Layout, Source, modules};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use rustc_hash::FxHashSet;
@@ -237,11 +238,6 @@ pub(crate) fn imported() -> impl Iterator<Item = &'static str> {
     LIBRARY.iter().chain(SYSTEM).flat_map(|(_, names)| names.iter().copied())
 }
 
-/// Code as tokens.
-pub(crate) fn tokens(text: &str) -> TokenStream {
-    text.parse().unwrap_or_else(|error| panic!("the emitted code is not valid Rust: {error}\n{text}"))
-}
-
 /// Collects the types and functions that code refers to. `variants` is whether the code is the body of an `enum`, whose own names do not
 /// count.
 fn mentions(code: TokenStream, variants: bool, into: &mut FxHashSet<String>) {
@@ -275,13 +271,6 @@ fn mentions(code: TokenStream, variants: bool, into: &mut FxHashSet<String>) {
             TokenTree::Literal(_) => before.clear(),
         }
     }
-}
-
-/// Whether code contains an identifier.
-pub(crate) fn has_word(text: &str, word: &str) -> bool {
-    let is_word = |c: char| c.is_alphanumeric() || c == '_';
-    text.match_indices(word)
-        .any(|(at, _)| !text[..at].ends_with(is_word) && !text[at + word.len()..].starts_with(is_word))
 }
 
 /// Formats Rust code, with empty lines between items.

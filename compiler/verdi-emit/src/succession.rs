@@ -8,11 +8,11 @@ mod translation;
 mod types;
 
 use crate::Emitter;
+use crate::earlier::{Earlier, NO_MACHINE, signature};
 use crate::external::fill;
 use crate::functions::Signature;
-use crate::names::Names;
+use crate::names::{APPLY, INIT, Names};
 use crate::package::{ALLOWED_IN_CODE, format};
-use crate::upgrade::{APPLY, Earlier, INIT, signature};
 use translation::{Translator, Way};
 use types::{Side, Type};
 use verdi_hir::Replicated;
@@ -62,7 +62,7 @@ impl Succession {
         names: &mut Names,
         earlier: &Earlier,
     ) -> Result<Self, String> {
-        let machine = Replicated::outermost(program, system).ok_or(crate::upgrade::NO_MACHINE)?;
+        let machine = Replicated::outermost(program, system).ok_or(NO_MACHINE)?;
         Ok(Self {
             machine,
             state: names.types.unique("Machine".to_owned()),
@@ -122,10 +122,10 @@ impl Succession {
                 },
             });
         }
-        let (module, functions) = self.earlier.functions().ok_or(crate::upgrade::NO_MACHINE)?;
+        let (module, functions) = self.earlier.functions().ok_or(NO_MACHINE)?;
         let (signature, init) = (signature(functions, APPLY), signature(functions, INIT));
         let (Some((signature, Some(state))), Some((init, _))) = (signature, init) else {
-            return Err(crate::upgrade::NO_MACHINE.to_owned());
+            return Err(NO_MACHINE.to_owned());
         };
         Ok(MachineBefore {
             state,

@@ -276,7 +276,7 @@ impl Emitter<'_> {
             std::iter::once(data.name.to_string()).chain(ctors)
         });
         let text: String = core.nodes.values().map(|node| node.name.to_string()).chain(types).collect();
-        let number = crate::upgrade::hash(&text);
+        let number = crate::fingerprint::hash(&text);
         match (&self.machine, &self.succession) {
             (Some(machine), _) => format!("{number:#x} ^ {}", machine.version()),
             (None, Some(succession)) => format!("{number:#x} ^ {}", succession.protocol()),

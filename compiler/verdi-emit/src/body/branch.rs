@@ -389,7 +389,7 @@ pub(super) fn without_parentheses(text: &str) -> String {
 
 /// Whether `text` is `inner` in a single pair of parentheses, which can be removed in front of a block.
 fn is_redundant(text: &str, inner: &str) -> bool {
-    let mut tokens = crate::package::tokens(text).into_iter();
+    let mut tokens = crate::tokens::tokens(text).into_iter();
     let (Some(TokenTree::Group(whole)), None) = (tokens.next(), tokens.next()) else { return false };
     let is_block = ["if ", "match ", "'", "{"].iter().any(|start| inner.starts_with(start));
     let mut parts = whole.stream().into_iter().peekable();

@@ -49,7 +49,7 @@ impl<'a> Emitter<'a> {
         let params: String = params
             .iter()
             .map(|(name, ty)| {
-                let used = crate::package::has_word(&cases, name);
+                let used = crate::tokens::has_word(&cases, name);
                 format!("{}{name}: {ty}, ", if used { "" } else { "_" })
             })
             .collect();
