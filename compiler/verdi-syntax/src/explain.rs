@@ -7,8 +7,7 @@ use verdi_diagnostics::codes::{V0101, V0124};
 use verdi_diagnostics::{Diagnostic, FileId, Span};
 
 use crate::blocks::BlockKind;
-use crate::layout::Spanned;
-use crate::token::Tok;
+use crate::token::{Spanned, Tok};
 
 /// A syntax error: where the parser stopped.
 pub(crate) struct Failure<'a> {

@@ -9,8 +9,7 @@ use verdi_diagnostics::codes::V0120;
 use verdi_diagnostics::{Diagnostic, FileId, Span};
 
 use crate::blocks::BlockKind;
-use crate::layout::Spanned;
-use crate::token::Tok;
+use crate::token::{Spanned, Tok};
 
 /// The note for format strings.
 pub(crate) const NO_FORMAT: &str =

@@ -10,15 +10,17 @@
 //! belongs to a declaration, `if`, `for` or `match` at the start of a line, they are relative to that line, so that
 //! its head can take several lines. A line that continues a statement is indented by two more.
 
+mod spacing;
+
 use verdi_diagnostics::{Diagnostic, FileId};
 
 use crate::blocks::BlockKind;
 use crate::brackets::match_brackets;
-use crate::layout::{Spanned, layout};
+use crate::layout::layout;
 use crate::lexer::{lex, raw};
 use crate::parse;
-use crate::spacing::{Spacing, has_space_before};
-use crate::token::Tok;
+use crate::token::{Spanned, Tok};
+use spacing::{Spacing, has_space_before};
 
 /// Formats a file.
 ///

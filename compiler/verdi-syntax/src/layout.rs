@@ -35,13 +35,10 @@ use crate::blocks::BlockKind;
 use crate::brackets::Brackets;
 use crate::foreign;
 use crate::lexer::{Lexeme, ends_operand};
-use crate::token::{SOFT_KEYWORDS, Tok};
+use crate::token::{SOFT_KEYWORDS, Spanned, Tok};
 
 /// How many tokens are searched for the `in` of `count(pattern in …)`. This limits the work for nested calls.
 const COUNT_MAX: usize = 10_000;
-
-/// A token with its start and end, as the grammar reads it.
-pub(crate) type Spanned = (u32, Tok, u32);
 
 /// The tokens of a file for the grammar. [`Tok::LineEnd`] occurs only between two lines of the same block.
 pub(crate) fn layout(text: &str, tokens: &[Lexeme], brackets: &Brackets, block: BlockKind) -> Vec<Spanned> {

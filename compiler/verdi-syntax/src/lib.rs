@@ -37,7 +37,6 @@ mod lexer;
 mod literal;
 mod recover;
 mod slips;
-mod spacing;
 mod token;
 
 pub use format::format;
@@ -133,7 +132,7 @@ fn read<T>(
     file: FileId,
     text: &str,
     block: blocks::BlockKind,
-    run: impl FnOnce(&mut recover::LineParser<'_>, &[layout::Spanned]) -> T,
+    run: impl FnOnce(&mut recover::LineParser<'_>, &[token::Spanned]) -> T,
 ) -> (T, Vec<Diagnostic>) {
     let mut lexed = lexer::lex(file, text);
     let brackets = brackets::match_brackets(file, text, &lexed.tokens);

@@ -22,9 +22,9 @@ use crate::builder::{Builder, ParsedLine};
 use crate::combine;
 use crate::explain::Failure;
 use crate::grammar::StartParser;
-use crate::layout::{Spanned, is_infix, soft_keyword};
+use crate::layout::{is_infix, soft_keyword};
 use crate::lexer::raw;
-use crate::token::Tok;
+use crate::token::{Spanned, Tok};
 
 /// The most tokens that are parsed again to find further errors. Programs stay far below this. The limit keeps the
 /// time linear for files full of errors.

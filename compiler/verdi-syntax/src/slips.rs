@@ -6,9 +6,9 @@ use verdi_diagnostics::{Diagnostic, Span};
 
 use crate::blocks::BlockKind;
 use crate::explain::Failure;
-use crate::layout::{Spanned, soft_keyword};
+use crate::layout::soft_keyword;
 use crate::lexer::ends_operand;
-use crate::token::{SOFT_KEYWORDS, Tok};
+use crate::token::{SOFT_KEYWORDS, Spanned, Tok};
 
 mod control;
 mod literals;

@@ -6,6 +6,9 @@
 
 use logos::{Lexer, Logos};
 
+/// A token with its start and end, as the grammar reads it.
+pub(crate) type Spanned = (u32, Tok, u32);
+
 /// Declares the enum, and the texts of tokens.
 macro_rules! tokens {
     (

@@ -4,8 +4,7 @@ use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::codes::{V0119, V0120};
 
 use crate::explain::Failure;
-use crate::layout::Spanned;
-use crate::token::Tok;
+use crate::token::{Spanned, Tok};
 
 impl Failure<'_> {
     /// `if c then a else b`, `IF c THEN a ELSE b`, and `a if c else b`.

@@ -4,8 +4,7 @@ use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::codes::{V0117, V0119};
 
 use crate::explain::Failure;
-use crate::layout::Spanned;
-use crate::token::Tok;
+use crate::token::{Spanned, Tok};
 
 impl Failure<'_> {
     /// `Seq(int)`, `List[int]`, `int[]`, `[int]`, `int?`, `int -> int`, `Node | null`.

@@ -1,6 +1,6 @@
 //! Spaces between the tokens of a line.
 
-use crate::format::FormatToken;
+use super::FormatToken;
 use crate::lexer::ends_operand;
 use crate::token::Tok;
 
@@ -8,13 +8,13 @@ use crate::token::Tok;
 const TYPE_ARGS_MAX: usize = 1000;
 
 /// Facts about tokens that their neighbours do not show: which angle brackets contain types, and which braces names.
-pub(crate) struct Spacing {
+pub(super) struct Spacing {
     types: Vec<bool>,
     names: Vec<bool>,
 }
 
 impl Spacing {
-    pub(crate) fn new(tokens: &[FormatToken<'_>]) -> Self {
+    pub(super) fn new(tokens: &[FormatToken<'_>]) -> Self {
         let mut spacing = Self { types: vec![false; tokens.len()], names: vec![false; tokens.len()] };
         for at in 0..tokens.len() {
             match tokens[at].tok {
@@ -58,7 +58,7 @@ impl Spacing {
 }
 
 /// Whether there is a space before a token that is not the first of its line.
-pub(crate) fn has_space_before(tokens: &[FormatToken<'_>], at: usize, spacing: &Spacing) -> bool {
+pub(super) fn has_space_before(tokens: &[FormatToken<'_>], at: usize, spacing: &Spacing) -> bool {
     let before = tokens[at - 1];
     let here = tokens[at];
     if before.tok == Tok::Semicolon {
