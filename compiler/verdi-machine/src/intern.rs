@@ -1,5 +1,4 @@
-use crate::observers::ObserverState;
-use crate::world::{Interned, NodeState};
+use crate::world::{Interned, NodeState, ObserverState};
 use rustc_hash::FxHashMap;
 use std::hash::Hash;
 use std::sync::{Arc, Mutex, PoisonError};

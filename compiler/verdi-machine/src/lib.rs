@@ -23,7 +23,6 @@ mod intern;
 mod machine;
 mod memory;
 mod model;
-mod observers;
 mod packets;
 mod por;
 mod refinement;

@@ -5,12 +5,13 @@ pub(crate) mod draw;
 pub(crate) mod event;
 mod initial;
 mod model;
+mod observers;
 
 use crate::bounds::Bounds;
 use crate::env::{PureEnv, RuleEnv, WorldEnv};
 use crate::intern::Interner;
-use crate::observers::{LinearizableObservers, linearizable_observers};
 use crate::{Choice, Engine, Fault, NodeEvent, NodeState, PacketMove, Step, World};
+use observers::{LinearizableObservers, linearizable_observers};
 use std::sync::Arc;
 use verdi_core::{FuncId, Program};
 use verdi_values::Value;

@@ -1,4 +1,4 @@
-use crate::observers::ObserverState;
+use crate::engine::Fault;
 use crate::packets::Packets;
 use std::sync::Arc;
 use verdi_core::{FieldId, VarId};
@@ -20,6 +20,9 @@ pub struct World {
     /// The state of each observer.
     pub(crate) observers: Interned<Vec<ObserverState>>,
 }
+
+/// The state of an observer, or the fault that ended it. After a fault it sees no more events.
+pub(crate) type ObserverState = Result<Value, Fault>;
 
 /// A shared value, and the id that represents it in keys.
 #[derive(Debug)]

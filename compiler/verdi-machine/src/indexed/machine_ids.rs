@@ -1,8 +1,7 @@
 use super::IndexedMachine;
 use super::table::Memo;
 use crate::NodeState;
-use crate::observers::ObserverState;
-use crate::world::Interned;
+use crate::world::{Interned, ObserverState};
 use std::sync::Arc;
 use verdi_core::Value;
 

@@ -3,8 +3,8 @@
 use super::codec::{Reader, Writer};
 use super::saved::{decode_observer, encode_observer, read_state, write_state};
 use super::{IndexedMachine, WorldPart};
-use crate::observers::ObserverState;
 use crate::splitmix64;
+use crate::world::ObserverState;
 use std::sync::Arc;
 use verdi_core::{KindId, Value};
 

@@ -4,7 +4,7 @@ use super::IndexedMachine;
 use super::codec::{Reader, Writer};
 use super::table::{HeapSize, Table};
 use super::traces::TraceTables;
-use crate::observers::ObserverState;
+use crate::world::ObserverState;
 use crate::{Choice, Machine, NodeState};
 use rustc_hash::FxHasher;
 use std::fmt;

@@ -6,7 +6,7 @@
 use super::env::IndexedWorldEnv;
 use super::table::{HeapSize, Memo, Table};
 use super::{IndexedMachine, IndexedWorld};
-use crate::observers::ObserverState;
+use crate::world::ObserverState;
 use std::sync::Arc;
 use verdi_core::Value;
 

@@ -6,16 +6,14 @@
 
 mod linear;
 
+use super::event::{ExternalEffect, external_effect, input_event};
+use super::{Tables, pure, result};
 use crate::env::{PureEnv, WorldEnv};
-use crate::machine::event::{ExternalEffect, external_effect, input_event};
-use crate::machine::{Tables, pure, result};
+use crate::world::ObserverState;
 use crate::{Engine, Env, Fault, Machine, NodeEvent, World};
 use linear::LinearizableObserver;
 use verdi_core::{FuncId, Observer, ObserverId, ObserverKind, PropertyId, Value};
 use verdi_values::List;
-
-/// The state of an observer, or the fault that ended it. After a fault it sees no more events.
-pub(crate) type ObserverState = Result<Value, Fault>;
 
 /// The checker of each observer that is a specification; `None` for monitors.
 pub(crate) type LinearizableObservers = Vec<Option<LinearizableObserver>>;

@@ -10,7 +10,7 @@
 //! effect by then can still do so later, or never. If no configuration remains, the history is not
 //! linearizable.
 
-use super::ObserverState;
+use crate::world::ObserverState;
 use crate::{Effect, Engine, Event, Fault, Machine, Model, NodeState};
 use smol_str::format_smolstr;
 use std::collections::{BTreeMap, BTreeSet};
