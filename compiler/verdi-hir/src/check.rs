@@ -9,6 +9,7 @@
 mod alias;
 mod args;
 mod body;
+mod build;
 mod call;
 mod checks;
 mod collect;
@@ -35,6 +36,7 @@ mod network;
 mod node;
 mod offers;
 mod operators;
+mod owner;
 mod pattern;
 mod place;
 mod property;
@@ -44,6 +46,7 @@ mod signatures;
 mod stmt;
 mod subject;
 mod suggest;
+mod summaries;
 mod tests;
 mod transformer;
 mod types;
@@ -53,7 +56,8 @@ mod uses;
 use crate::editor::{Completion, Names};
 use crate::hir::{self, Program};
 use indexmap::IndexMap;
-use scope::{Aliases, ModuleScope, Owner, OwnerScope, UsedNames};
+use owner::Owner;
+use scope::{Aliases, ModuleScope, OwnerScope, UsedNames};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, FileId, Span};
 use verdi_syntax::ast;
@@ -154,7 +158,7 @@ struct Checker<'a> {
     uses: uses::Uses,
     /// Where an editor asks what can be written.
     cursor: Option<offers::Cursor>,
-    effects: effects::EffectSummaries,
+    effects: summaries::EffectSummaries,
     /// Applications of transformers that elaboration has still to carry out, with the source of the subject.
     applications: Vec<(hir::TransformerId, hir::Subject, Span)>,
     /// Applications that were rejected with an error.
@@ -177,7 +181,7 @@ impl<'a> Checker<'a> {
             used: UsedNames::default(),
             uses: uses::Uses::default(),
             cursor: None,
-            effects: effects::EffectSummaries::default(),
+            effects: summaries::EffectSummaries::default(),
             applications: Vec::new(),
             refused: Vec::new(),
             pattern_owner: Owner::Module,

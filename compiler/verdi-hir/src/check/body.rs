@@ -1,10 +1,10 @@
 //! The checker of one body: its environment, its variables, and the checks that need final types.
 
 use super::Checker;
-use super::effects::Effects;
-use super::expr::unit;
+use super::build::unit;
 use super::infer::{Infer, PARTS_MAX, subst};
-use super::scope::Owner;
+use super::owner::Owner;
+use super::summaries::Effects;
 use super::types::{TypeScope, size};
 use super::usefulness;
 use crate::editor::KnownLocal;

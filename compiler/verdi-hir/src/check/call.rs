@@ -1,13 +1,13 @@
 //! Calls of functions, procs, methods and constructors, and built-in forms of calls.
 
 use super::body::{BodyChecker, Context};
+use super::build::{error, make, unit};
 use super::cond::is_capital;
-use super::ctor::CtorOrKind;
-use super::effects::FnCall;
-use super::expr::{error, make, unit};
 use super::infer::subst;
+use super::scope::CtorOrKind;
 use super::signatures::param_tys;
 use super::suggest::did_you_mean;
+use super::summaries::FnCall;
 use crate::hir::{CtorRef, EventClass, Expr, ExprKind, FnId, ProcId, SubjectTy, Ty, TyParamId};
 use smol_str::SmolStr;
 use verdi_core::{Op, Surface};

@@ -5,7 +5,7 @@ use super::body::{Context, Env};
 use super::index::List;
 use super::infer::subst;
 use super::network::acts_on;
-use super::scope::Owner;
+use super::owner::Owner;
 use super::suggest::{did_you_mean, listed};
 use crate::hir::{
     Bound, Check, Claim, ClaimKind, Code, Domain, Expect, ExprKind, NetworkId, PropertyKind, PropertyRef,

@@ -1,6 +1,7 @@
 //! The first pass: gives every declaration of every file an id, and brings its name into scope.
 
-use super::scope::{Alias, ModuleScope, Owner, OwnerScope, TypeName};
+use super::owner::Owner;
+use super::scope::{Alias, ModuleScope, OwnerScope, TypeName};
 use super::{Checker, Role};
 use crate::hir::{
     self, Code, Expr, ExprKind, FnDef, FnId, KindId, Members, Network, NetworkId, System, SystemId,

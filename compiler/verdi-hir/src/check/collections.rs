@@ -1,7 +1,7 @@
 //! Literals of tuples, lists, sets and maps.
 
 use super::body::BodyChecker;
-use super::expr::make;
+use super::build::make;
 use crate::hir::{Expr, ExprKind, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;

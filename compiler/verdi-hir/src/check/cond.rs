@@ -2,7 +2,7 @@
 //! condition guards.
 
 use super::body::{BodyChecker, Scope};
-use super::expr::make;
+use super::build::make;
 use crate::hir::{Expr, ExprKind, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, BinaryOp};

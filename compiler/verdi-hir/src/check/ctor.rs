@@ -1,21 +1,15 @@
 //! Constructors, messages, inputs and outputs. Names may be ambiguous; the expected type decides.
 
 use super::body::BodyChecker;
-use super::expr::{error, make};
+use super::build::{error, make};
 use super::infer::subst;
-use super::scope::Owner;
+use super::owner::Owner;
+use super::scope::CtorOrKind;
 use super::suggest::{did_you_mean, listed};
-use crate::hir::{CtorRef, Expr, ExprKind, KindId, SubjectTy, Ty, TyParamId, TypeId};
+use crate::hir::{CtorRef, Expr, ExprKind, SubjectTy, Ty, TyParamId, TypeId};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
-
-/// The meaning of a capitalised name in an expression.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum CtorOrKind {
-    Ctor(CtorRef),
-    Kind(KindId),
-}
 
 /// A constructor with the type parameters of its type instantiated.
 pub(super) struct CtorInstance {

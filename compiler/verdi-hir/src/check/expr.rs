@@ -1,6 +1,7 @@
 //! Expressions: one function for each form, the larger ones in files of their own.
 
 use super::body::{BodyChecker, Scope};
+use super::build::{error, make, unit};
 use super::cond;
 use crate::hir::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -13,18 +14,6 @@ pub(super) enum ValueUse<'t> {
     Used(Option<&'t Ty>),
     /// It is a statement, and its value is discarded.
     Discarded,
-}
-
-pub(super) fn unit() -> Ty {
-    Ty::Tuple(Vec::new())
-}
-
-pub(super) fn make(span: Span, ty: Ty, kind: ExprKind) -> Expr {
-    Expr { span, ty, kind }
-}
-
-pub(super) fn error(span: Span) -> Expr {
-    make(span, Ty::Error, ExprKind::Error)
 }
 
 impl BodyChecker<'_, '_> {

@@ -1,13 +1,13 @@
 //! Field access: records, packets, the state of nodes in properties, `n.index`.
 
 use super::body::{BodyChecker, Context};
+use super::build::{error, make};
 use super::cond::is_capital;
-use super::expr::{error, make};
 use super::foreign::Correction;
 use super::foreign_words::{self, Operands};
 use super::index::List;
 use super::infer::subst;
-use super::scope::Owner;
+use super::owner::Owner;
 use super::signatures::index_of;
 use super::suggest::{did_you_mean, listed};
 use crate::hir::{CtorRef, Durability, Expr, ExprKind, MachineOp, SubjectTy, Ty, TypeId};

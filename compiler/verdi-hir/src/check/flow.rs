@@ -1,7 +1,8 @@
 //! Blocks: their value, `return`, and unreachable code.
 
 use super::body::{BodyChecker, Context, Scope};
-use super::expr::{ValueUse, make, unit};
+use super::build::{make, unit};
+use super::expr::ValueUse;
 use crate::hir::{Condition, Expr, ExprKind, Stmt, StmtKind, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;

@@ -1,7 +1,8 @@
 //! Corrections for code that is written as in another language. The words are in `foreign_words`.
 
 use super::body::BodyChecker;
-use super::expr::{ValueUse, error};
+use super::build::error;
+use super::expr::ValueUse;
 use super::foreign_words::{self, Operands};
 use super::place::error_stmt;
 use crate::hir::{Expr, StmtKind, Ty};

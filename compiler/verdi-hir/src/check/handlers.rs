@@ -2,8 +2,8 @@
 
 use super::Checker;
 use super::body::{BodyChecker, Context, Env};
-use super::effects::BodyId;
-use super::scope::Owner;
+use super::owner::Owner;
+use super::summaries::BodyId;
 use super::usefulness::{Earlier, shadowing};
 use crate::hir::{CtorRef, Event, Expr, Handler, KindId, LocalId, Pattern, PatternKind, SubjectTy, Ty};
 use rustc_hash::{FxHashMap, FxHashSet};

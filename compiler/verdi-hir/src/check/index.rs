@@ -3,7 +3,7 @@
 //! The lists grow while the program is checked, and elaboration makes further ones. So an index is built on demand, and
 //! catches up with its list at each lookup. This relies on lists growing at the end only.
 
-use super::scope::Owner;
+use super::owner::Owner;
 use crate::hir::{
     Field, KindId, NetVar, NetworkId, Proc, Property, Rule, Timer, Ty, TypeId, Variant, declared_name,
 };

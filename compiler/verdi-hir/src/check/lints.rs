@@ -4,7 +4,8 @@
 use super::Checker;
 use super::handlers::Handled;
 use super::missing::any_of;
-use super::scope::{Owner, TypeName};
+use super::owner::Owner;
+use super::scope::TypeName;
 use super::signatures::index_of;
 use crate::hir::{Durability, KindId, Members};
 use rustc_hash::{FxHashMap, FxHashSet};

@@ -2,7 +2,7 @@
 
 use super::Checker;
 use super::infer::subst;
-use super::scope::Owner;
+use super::owner::Owner;
 use crate::hir::{KindId, Ty, Variant};
 use verdi_diagnostics::{Diagnostic, Span};
 use verdi_syntax::ast::{CheckDecl, NodeItem};

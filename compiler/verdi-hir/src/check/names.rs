@@ -1,14 +1,14 @@
 //! Names of values: variables, fields, parameters, kinds of nodes, and built-in names.
 
 use super::body::{BodyChecker, Context};
+use super::build::{error, make};
 use super::cond::is_capital;
-use super::ctor::CtorOrKind;
-use super::effects::NetVarRead;
-use super::expr::{error, make};
 use super::foreign_words;
-use super::scope::Owner;
+use super::owner::Owner;
+use super::scope::CtorOrKind;
 use super::signatures::index_of;
 use super::suggest::did_you_mean;
+use super::summaries::NetVarRead;
 use crate::hir::{Durability, Expr, ExprKind, FieldId, FnId, KindId, NetworkId, ProcId, Ty};
 use cranelift_entity::EntityRef;
 use smol_str::SmolStr;

@@ -3,9 +3,9 @@
 use super::Checker;
 use super::body::{BodyChecker, Context, Env};
 use super::collect::DeclaredNetwork;
-use super::effects::BodyId;
-use super::scope::Owner;
+use super::owner::Owner;
 use super::suggest::did_you_mean;
+use super::summaries::{BodyId, Effects};
 use crate::hir::{Code, Expr, ExprKind, NetVar, Network, NetworkId, Rule, Stmt, StmtKind, Ty};
 use smol_str::SmolStr;
 use verdi_core::{Fairness, PacketStore};
@@ -244,7 +244,7 @@ impl<'a> Checker<'a> {
         (code, element)
     }
 
-    fn rule_effects(&mut self, id: NetworkId, effects: super::effects::Effects) {
+    fn rule_effects(&mut self, id: NetworkId, effects: Effects) {
         if let Some(span) = effects.heads {
             self.declared.heads.push((id, span));
             self.heads_of_queues(id, span);

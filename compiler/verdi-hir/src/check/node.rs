@@ -2,11 +2,12 @@
 
 use super::Checker;
 use super::body::{BodyChecker, Context, Env};
+use super::build::unit;
 use super::collect::{DeclaredNode, DeclaredSystem, DeclaredTransformer};
-use super::effects::{BodyId, Effects};
-use super::expr::{ValueUse, unit};
-use super::scope::Owner;
+use super::expr::ValueUse;
+use super::owner::Owner;
 use super::signatures::param_tys;
+use super::summaries::{BodyId, Effects};
 use crate::hir::{Code, FieldId, KindId, LocalId, ProcId, Ty};
 use cranelift_entity::EntityRef;
 use indexmap::IndexMap;

@@ -4,7 +4,8 @@
 mod values;
 
 use super::Checker;
-use super::scope::{Owner, TypeName};
+use super::owner::Owner;
+use super::scope::TypeName;
 use super::types::TypeScope;
 use crate::editor::{Completion, Offer, OfferKind, Signature};
 use crate::hir::{KindId, NetworkId, SystemId};

@@ -1,7 +1,7 @@
 //! Operators. The types of the operands select the operation of [`verdi_core::Op`].
 
 use super::body::{BodyChecker, DeferredCheck};
-use super::expr::{error, make};
+use super::build::{error, make};
 use super::method::shape_fits;
 use crate::hir::{Expr, ExprKind, Ty};
 use verdi_core::{Op, Surface};

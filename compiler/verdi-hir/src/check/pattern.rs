@@ -1,7 +1,7 @@
 //! Patterns.
 
 use super::body::{BodyChecker, Context};
-use super::ctor::CtorOrKind;
+use super::scope::CtorOrKind;
 use super::suggest::did_you_mean;
 use crate::hir::{CtorRef, LocalId, Pattern, PatternKind, Ty};
 use smol_str::SmolStr;

@@ -1,7 +1,7 @@
 //! Places: what can be assigned, or changed by a method.
 
 use super::body::{BodyChecker, Context};
-use super::expr::unit;
+use super::build::unit;
 use crate::hir::{
     Durability, Expr, ExprKind, FieldId, Place, PlaceRoot, PlaceStep, PlaceStepKind, StmtKind, Ty,
 };

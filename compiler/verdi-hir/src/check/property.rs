@@ -2,9 +2,9 @@
 
 use super::Checker;
 use super::body::{BodyChecker, Context, Env};
-use super::effects::BodyId;
-use super::scope::Owner;
+use super::owner::Owner;
 use super::signatures::index_of;
+use super::summaries::BodyId;
 use crate::hir::{
     Binders, Code, Field, FieldId, KindId, Monitor, MonitorEvent, MonitorHandler, Pattern, Property,
     PropertyKind, Ty,

@@ -1,8 +1,9 @@
 //! Checks across bodies: recursion, reads of the world, reads of network variables, cyclic aliases of systems.
 
 use super::Checker;
-use super::effects::{BodyId, ContextClass, Effects, NetVarRead, REQUIREMENT_NOTE};
-use super::scope::Owner;
+use super::effects::REQUIREMENT_NOTE;
+use super::owner::Owner;
+use super::summaries::{BodyId, ContextClass, Effects, NetVarRead};
 use crate::hir::{FnId, KindId, NetworkId, ProcId, Subject};
 use cranelift_entity::SecondaryMap;
 use rustc_hash::{FxHashMap, FxHashSet};

@@ -2,6 +2,7 @@
 
 use super::Checker;
 use super::index::List;
+use super::owner::Owner;
 use crate::hir::{
     CtorRef, FnId, KindId, Members, NetworkId, ProcId, SystemId, TransformerId, Ty, TyParamId, TypeDef,
     TypeId, Variant,
@@ -12,29 +13,11 @@ use smol_str::SmolStr;
 use verdi_diagnostics::Span;
 use verdi_syntax::ast;
 
-/// What declares a name: a file, or one of its systems, transformers or networks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub(super) enum Owner {
-    Module,
-    System(SystemId),
-    Transformer(TransformerId),
-    Network(NetworkId),
-}
-
-impl Owner {
-    pub(super) fn system(self) -> Option<SystemId> {
-        match self {
-            Self::System(id) => Some(id),
-            Self::Module | Self::Transformer(_) | Self::Network(_) => None,
-        }
-    }
-
-    pub(super) fn transformer(self) -> Option<TransformerId> {
-        match self {
-            Self::Transformer(id) => Some(id),
-            Self::Module | Self::System(_) | Self::Network(_) => None,
-        }
-    }
+/// The meaning of a capitalised name in an expression.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum CtorOrKind {
+    Ctor(CtorRef),
+    Kind(KindId),
 }
 
 /// The meaning of a type's name: a data type, or an alias by position in [`Aliases::list`].

@@ -3,8 +3,8 @@
 use super::Checker;
 use super::collect::{DeclaredNode, DeclaredSystem, DeclaredTransformer, no_code};
 use super::index::List;
+use super::owner::Owner;
 use super::recursion::cycles;
-use super::scope::Owner;
 use super::types::TypeScope;
 use crate::hir::{
     Code, Durability, Field, FieldId, KindId, Local, Members, Param, Proc, Timer, Ty, TypeId, Variant,

@@ -1,8 +1,9 @@
 //! Statements.
 
 use super::body::{BodyChecker, Context, Scope};
+use super::build::{make, unit};
 use super::cond::is_capital;
-use super::expr::{ValueUse, make, unit};
+use super::expr::ValueUse;
 use super::place::error_stmt;
 use super::scope::SentMessage;
 use super::suggest::{did_you_mean, listed};

@@ -3,7 +3,8 @@
 use super::Checker;
 use super::body::{BodyChecker, Context, Env};
 use super::infer::subst;
-use super::scope::{Owner, OwnerScope, TypeName};
+use super::owner::Owner;
+use super::scope::{OwnerScope, TypeName};
 use super::suggest::did_you_mean;
 use crate::elaborate;
 use crate::hir::{Code, Param, Subject, SystemId, TransformerId, Ty, TyParamId};

@@ -2,11 +2,12 @@
 
 use super::Checker;
 use super::body::BodyChecker;
+use super::build::make;
 use super::checks::CheckScope;
-use super::effects::BodyId;
-use super::expr::make;
-use super::scope::{ModuleScope, Owner, OwnerScope, TypeName};
+use super::owner::Owner;
+use super::scope::{ModuleScope, OwnerScope, TypeName};
 use super::suggest::{did_you_mean, listed};
+use super::summaries::BodyId;
 use crate::hir::{
     Code, CtorRef, ExprKind, NetworkId, Program, Rule, Subject, Test, TestStep, TestStepKind, Ty,
 };

@@ -2,8 +2,8 @@
 
 use super::Checker;
 use super::body::{BodyChecker, Context, Env};
-use super::effects::BodyId;
-use super::scope::Owner;
+use super::owner::Owner;
+use super::summaries::BodyId;
 use crate::hir::{Code, SubjectTy, TransformerId, Ty};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_syntax::ast::{self, NodeHead, SystemItem, TypeKind};

@@ -1,10 +1,10 @@
 //! Resolving written types, and printing types in messages.
 
 use super::Checker;
-use super::ctor::CtorOrKind;
 use super::foreign_words;
 use super::infer::subst;
-use super::scope::{Owner, TypeName};
+use super::owner::Owner;
+use super::scope::{CtorOrKind, TypeName};
 use super::suggest::did_you_mean;
 use crate::hir::{Program, SubjectTy, Ty, TyParamId};
 use smol_str::SmolStr;

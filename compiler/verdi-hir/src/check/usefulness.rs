@@ -38,7 +38,7 @@ const WORK_MAX: u32 = 100_000;
 
 struct Matrix<'m, 'a> {
     checker: &'m Checker<'a>,
-    owner: super::scope::Owner,
+    owner: super::owner::Owner,
     work: u32,
 }
 
@@ -306,7 +306,7 @@ fn strip(pattern: &Pattern) -> Option<Pat> {
     })
 }
 
-fn owner_of(checker: &Checker<'_>) -> super::scope::Owner {
+fn owner_of(checker: &Checker<'_>) -> super::owner::Owner {
     checker.pattern_owner
 }
 

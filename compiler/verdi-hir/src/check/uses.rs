@@ -1,8 +1,8 @@
 //! Records what names refer to, for editors.
 
 use super::Checker;
-use super::ctor::CtorOrKind;
-use super::scope::Owner;
+use super::owner::Owner;
+use super::scope::CtorOrKind;
 use crate::editor::{KnownLocal, Names};
 use crate::hir::{FieldId, KindId, TyParamId};
 use rustc_hash::FxHashMap;

@@ -3,25 +3,10 @@
 
 use super::Elaboration;
 use super::build::{bind, block, define, get, read, tuple, update, variable};
-use super::mapper::{Context, Mapper};
+use super::mapper::{Context, EffectSink, Mapper};
 use crate::hir::{Condition, CtorRef, Expr, ExprKind, Local, LocalId, Stmt, StmtKind, Ty};
 use cranelift_entity::PrimaryMap;
 use verdi_core::{Op, Span};
-
-/// The variables that gather the effects of a piece of the subject's code, and how it returns them.
-#[derive(Clone)]
-pub(super) struct EffectSink {
-    /// The position of the subject's first field among those of the wrapping node.
-    pub(super) first_field: usize,
-    /// The position of the subject's first proc among those of the wrapping node.
-    pub(super) first_proc: usize,
-    /// Whether the code is a proc, which also returns a result of its own.
-    pub(super) proc: bool,
-    /// The list of sends, with receivers. A machine has none.
-    pub(super) sends: Option<LocalId>,
-    /// The list of outputs.
-    pub(super) outputs: LocalId,
-}
 
 impl Elaboration<'_> {
     pub(super) fn sends_ty(&self) -> Ty {

@@ -3,8 +3,7 @@
 
 use super::build::{any_of, bind, block_with, define, get, read, tuple, variable};
 use super::deferred::may_defer;
-use super::effects::EffectSink;
-use super::mapper::{Context, Mapper};
+use super::mapper::{Context, MachineLocals, Mapper};
 use super::{Elaboration, GeneratedFn, Origin};
 use crate::hir::{
     Code, CtorRef, Event, Expr, ExprKind, FieldId, FnId, Kind, KindId, Local, LocalId, MachineOp, Pattern,
@@ -14,14 +13,6 @@ use crate::reads::takers;
 use crate::visit::VisitorMut;
 use cranelift_entity::PrimaryMap;
 use verdi_core::Span;
-
-/// The variables of a function from state to state.
-#[derive(Clone)]
-pub(super) struct MachineLocals {
-    /// One for each field of the state.
-    pub(super) fields: Vec<LocalId>,
-    pub(super) sink: EffectSink,
-}
 
 impl Elaboration<'_> {
     /// The one kind of the subject.

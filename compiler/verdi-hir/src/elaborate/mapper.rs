@@ -2,8 +2,6 @@
 //! and what only a transformer can write becomes ordinary code.
 
 use super::build::variable;
-use super::effects::EffectSink;
-use super::machine::MachineLocals;
 use super::{Elaboration, Origin};
 use crate::hir::{
     Code, CtorRef, Expr, ExprKind, KindId, Local, LocalId, Pattern, Place, PlaceRoot, ProcId, Stmt, StmtKind,
@@ -36,6 +34,29 @@ impl Context {
             Self::World | Self::Monitor | Self::Transformer(_) => None,
         }
     }
+}
+
+/// The variables that gather the effects of a piece of the subject's code, and how it returns them.
+#[derive(Clone)]
+pub(super) struct EffectSink {
+    /// The position of the subject's first field among those of the wrapping node.
+    pub(super) first_field: usize,
+    /// The position of the subject's first proc among those of the wrapping node.
+    pub(super) first_proc: usize,
+    /// Whether the code is a proc, which also returns a result of its own.
+    pub(super) proc: bool,
+    /// The list of sends, with receivers. A machine has none.
+    pub(super) sends: Option<LocalId>,
+    /// The list of outputs.
+    pub(super) outputs: LocalId,
+}
+
+/// The variables of a function from state to state.
+#[derive(Clone)]
+pub(super) struct MachineLocals {
+    /// One for each field of the state.
+    pub(super) fields: Vec<LocalId>,
+    pub(super) sink: EffectSink,
 }
 
 /// Maps code in place.

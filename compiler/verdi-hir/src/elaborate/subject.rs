@@ -1,8 +1,7 @@
 //! The subject's code in the new system: its nodes, timers, history and procs.
 
 use super::build::{any_of, bind, is, read, unpack, update};
-use super::machine::MachineLocals;
-use super::mapper::{Context, Mapper, inner_field, inner_proc};
+use super::mapper::{Context, MachineLocals, Mapper, inner_field, inner_proc};
 use super::{Elaboration, Origin};
 use crate::hir::{
     Clauses, CtorRef, Expr, ExprKind, FieldId, KindId, Pattern, PatternKind, ProcId, Stmt, Ty, Variant,

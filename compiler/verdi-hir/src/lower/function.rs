@@ -1,6 +1,5 @@
 //! Construction of functions.
 
-use super::monitor::MonitorState;
 use super::{Lowering, types::Substitution};
 use crate::hir;
 use cranelift_entity::{PrimaryMap, SecondaryMap};
@@ -10,6 +9,15 @@ use verdi_core::{
     Value,
 };
 use verdi_diagnostics::{Diagnostic, codes};
+
+/// The state of a monitor in its own functions.
+#[derive(Clone)]
+pub(super) struct MonitorState {
+    /// The type of the tuple.
+    pub(super) ty: TyId,
+    /// The local of each field.
+    pub(super) fields: Vec<LocalId>,
+}
 
 /// A function that is being written. Statements go to the end of the innermost open block.
 pub(super) struct FunctionBuilder<'l, 'a> {

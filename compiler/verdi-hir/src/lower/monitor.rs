@@ -2,7 +2,7 @@
 //! after a step. Inside them, the fields are locals.
 
 use super::Lowering;
-use super::function::FunctionBuilder;
+use super::function::{FunctionBuilder, MonitorState};
 use super::types::Substitution;
 use crate::hir::{self, MonitorEvent, MonitorHandler};
 use verdi_core::{
@@ -13,15 +13,6 @@ use verdi_core::{
 /// The constructors of the event type.
 const INPUT: u32 = 0;
 const OUTPUT: u32 = 1;
-
-/// The state of a monitor in its own functions.
-#[derive(Clone)]
-pub(super) struct MonitorState {
-    /// The type of the tuple.
-    ty: TyId,
-    /// The local of each field.
-    fields: Vec<LocalId>,
-}
 
 impl<'a> Lowering<'a> {
     /// Adds a monitor, and the property that it does not fail.

@@ -1,0 +1,16 @@
+//! Constructors of typed expressions.
+
+use crate::hir::{Expr, ExprKind, Ty};
+use verdi_diagnostics::Span;
+
+pub(super) fn unit() -> Ty {
+    Ty::Tuple(Vec::new())
+}
+
+pub(super) fn make(span: Span, ty: Ty, kind: ExprKind) -> Expr {
+    Expr { span, ty, kind }
+}
+
+pub(super) fn error(span: Span) -> Expr {
+    make(span, Ty::Error, ExprKind::Error)
+}
