@@ -11,7 +11,6 @@ mod status;
 pub(crate) use admission::{Refusal, Taken};
 pub(crate) use counters::Counters;
 pub(crate) use meeting::{Visit, Welcome};
-pub(crate) use status::Status;
 
 use crate::disk::Disk;
 use crate::events::EventLog;

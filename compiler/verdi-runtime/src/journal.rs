@@ -15,7 +15,6 @@
 //! damage: in the second case, a later frame shows that the damaged part had been synced. For the very last frame this is impossible,
 //! as for any log on a single disk, unless it is the first of its segment.
 
-mod error;
 mod frame;
 mod identity;
 mod recovery;
@@ -25,15 +24,15 @@ mod successor;
 #[cfg(test)]
 mod tests;
 
-pub use error::JournalError;
+pub use crate::journal_error::JournalError;
 pub(crate) use snapshot::state_in;
 pub use snapshot::{Snapshot, Written};
 pub(crate) use successor::take_over;
 
 use crate::disk::{Disk, File};
+use crate::journal_error::Doing;
 use crate::node::{Batch, Node, Position};
 use crate::process::Process;
-use error::Doing;
 use frame::Frame;
 use identity::{Identity, Segment};
 use std::io::{Read, Write};

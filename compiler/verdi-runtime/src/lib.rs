@@ -40,6 +40,7 @@ mod fault;
 mod folders;
 mod identity;
 pub mod journal;
+mod journal_error;
 pub mod json;
 #[cfg(feature = "fuzz")]
 pub mod laws;
@@ -55,11 +56,14 @@ pub mod replay;
 pub mod serve;
 pub mod service;
 pub mod sim;
+#[cfg_attr(not(feature = "net"), allow(dead_code, reason = "only nodes on real machines use all of it"))]
+mod status;
 pub mod succession;
 #[cfg(any(test, feature = "fuzz"))]
 mod testing;
 #[cfg(feature = "net")]
 pub mod torture;
+mod translation;
 
 #[cfg(feature = "net")]
 pub use cli::main;

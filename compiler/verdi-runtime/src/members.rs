@@ -2,8 +2,8 @@
 //!
 //! Any system takes part that knows its [members](Process::HAS_MEMBERS) and has the inputs of the library's `raft`.
 
-use crate::engine::Status;
 use crate::process::{Identity, Process};
+use crate::status::Status;
 use serde_json::json;
 use std::fmt;
 

@@ -7,6 +7,7 @@ pub(crate) mod frame;
 pub(crate) mod handshake;
 pub(crate) mod operators;
 pub(crate) mod outbox;
+pub(crate) mod request;
 pub(crate) mod trust;
 
 use anyhow::{Context, Result};

@@ -5,7 +5,7 @@
 
 use crate::Fault;
 use crate::data::Data;
-use crate::succession::Translation;
+use crate::translation::Translation;
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;

@@ -5,7 +5,6 @@
 
 mod blocking;
 mod clients;
-mod datagrams;
 mod handle;
 mod http;
 mod log;

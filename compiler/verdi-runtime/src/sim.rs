@@ -6,6 +6,7 @@
 //! let outcome = Cluster::<Store>::new(Settings::new(seed, clients)).run();
 //! ```
 
+mod asker;
 mod clients;
 mod clock;
 mod failures;
@@ -30,7 +31,8 @@ use crate::engine::{Answer, PacketOf, Visit};
 use crate::folders::Standing;
 use crate::members::Change;
 use crate::process::{Identity, Process};
-use clients::{Asker, Crowd};
+use asker::Asker;
+use clients::Crowd;
 use network::Links;
 use operator::Operator;
 use referee::Referee;

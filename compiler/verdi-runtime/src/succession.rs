@@ -11,14 +11,15 @@
 
 mod versioned;
 
+pub use crate::translation::Translation;
 pub use versioned::{Continues, Versioned};
 
 use crate::disk::Folder;
 use crate::journal::{self, JournalError, Sizes};
 use crate::process::{Caller, Identity, Process, Wire};
+use crate::translation::Unreadable;
 use serde::ser::SerializeTuple;
 use serde::{Serialize, Serializer};
-use std::any::Any;
 
 /// A program that takes over from an earlier one. Each function returns `None` if the other program does not have such a value.
 pub trait Successor: Process {
@@ -48,42 +49,6 @@ pub trait Successor: Process {
 
     /// An output for the earlier program.
     fn output_before(output: &Self::Output) -> Option<<Self::Before as Process>::Output>;
-}
-
-/// Turns a value of one program into that of another, both in postcard's format.
-type Translate = fn(&[u8]) -> Option<Vec<u8>>;
-
-/// Does what [`read_state`] does, for a program whose type is not known.
-type ReadState = fn(u64, Vec<u8>) -> Result<Box<dyn Any>, Unreadable>;
-
-/// Why a snapshot gives no state.
-pub(crate) enum Unreadable {
-    /// Its bytes have changed.
-    Damaged,
-    /// The program cannot express the state.
-    NoPlace,
-    /// An initial value faults.
-    Fault(crate::Fault),
-}
-
-/// What a node needs to know of an earlier program, whatever its types are.
-#[derive(Clone, Copy, Debug)]
-pub struct Translation {
-    pub(crate) protocol: u64,
-    /// The numbers of nodes, before and now.
-    nodes: (usize, usize),
-    pub(crate) message: Translate,
-    pub(crate) message_before: Translate,
-    pub(crate) input: Translate,
-    pub(crate) input_before: Translate,
-    pub(crate) output: Translate,
-    pub(crate) output_before: Translate,
-    /// Takes over the data folder of the node with this index. Returns whether it was one of an earlier program.
-    pub(crate) take_over: fn(&Folder, &str, usize) -> Result<bool, JournalError>,
-    /// Whether a protocol is that of the earlier program, or of one before it.
-    knows: fn(u64) -> bool,
-    /// Reads a snapshot of one of these programs as a state of the new one.
-    state: ReadState,
 }
 
 impl Translation {

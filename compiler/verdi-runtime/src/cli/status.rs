@@ -1,7 +1,9 @@
 use crate::client;
 use crate::cluster::Cluster;
+use crate::net::request::Request;
 use crate::process::{Identity, Process};
-use crate::serve::operator::{Request, Status, ask};
+use crate::serve::operator::ask;
+use crate::status::Status;
 use anyhow::{Result, ensure};
 use futures_util::future::join_all;
 use std::io::Write;

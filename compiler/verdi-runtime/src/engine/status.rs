@@ -3,7 +3,7 @@
 use super::{Action, Engine, all};
 use crate::disk::Disk;
 use crate::process::{Identity, Process};
-use serde::{Deserialize, Serialize};
+use crate::status::{Status, field, some_node};
 use std::time::Duration;
 
 /// The interval at which changes of a node's condition are looked for.
@@ -14,52 +14,6 @@ const REPORTED_AFTER: Duration = Duration::from_secs(1);
 
 /// A node that has had no leader for this long is not ready, whomever it reaches. An election takes less.
 const LEADERLESS: Duration = Duration::from_secs(2);
-
-/// The condition of a node.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Status {
-    /// Why the node does not take part; empty if it does.
-    pub(crate) waits_for: String,
-    /// The number of events that it has seen.
-    pub(crate) events: u64,
-    /// The number of other nodes that it is connected with.
-    pub(crate) connected: usize,
-    /// The nodes that it relies on, such as the members of the system.
-    pub(crate) relies_on: Vec<String>,
-    /// The fields of its state with short values.
-    pub(crate) state: Vec<(String, String)>,
-}
-
-impl Status {
-    /// Whether the node counts another one among the members.
-    pub(crate) fn has_member(&self, name: &str) -> bool {
-        self.relies_on.iter().any(|member| member == name)
-    }
-
-    /// The term in which the node leads, if the system has leaders. One that was deposed may not know it yet.
-    pub(crate) fn leads(&self) -> Option<i64> {
-        field(&self.state, "role").filter(|role| *role == "Leader")?;
-        field(&self.state, "term")?.parse().ok()
-    }
-
-    /// The number of entries of the replicated log that the node has applied.
-    pub(crate) fn commit(&self) -> i64 {
-        field(&self.state, "commit").and_then(|commit| commit.parse().ok()).unwrap_or(0)
-    }
-
-    /// The node that this one is about to add to the members.
-    pub(crate) fn catching_up(&self) -> Option<&str> {
-        some_node(&self.state, "joining")
-    }
-}
-
-fn field<'s>(state: &'s [(impl AsRef<str>, String)], name: &str) -> Option<&'s str> {
-    state.iter().find(|(field, _)| field.as_ref() == name).map(|(_, value)| value.as_str())
-}
-
-fn some_node<'s>(state: &'s [(impl AsRef<str>, String)], name: &str) -> Option<&'s str> {
-    field(state, name)?.strip_prefix("Some(")?.strip_suffix(')')
-}
 
 /// What is logged whenever it changes.
 #[derive(Default)]

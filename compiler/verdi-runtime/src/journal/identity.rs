@@ -1,6 +1,6 @@
-use super::error::Doing;
 use super::{JournalError, Position};
 use crate::disk::{Disk, File};
+use crate::journal_error::Doing;
 use crate::process::Process;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -107,7 +107,7 @@ pub(super) fn read<D: Disk>(disk: &D) -> Result<Option<Identity>, JournalError> 
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         Err(error) => return Err(error).doing("read", disk, || IDENTITY.into()),
     }
-    let damaged = |_| JournalError::Damaged { file: super::error::path(disk, IDENTITY), offset: 0 };
+    let damaged = |_| JournalError::Damaged { file: crate::journal_error::path(disk, IDENTITY), offset: 0 };
     serde_json::from_str(&text).map(Some).map_err(damaged)
 }
 

@@ -1,8 +1,8 @@
-use super::error::{Doing, path};
 use super::frame::Frame;
 use super::identity::Identity;
 use super::{JournalError, LOG, Written, log_name, position, snapshot, successor};
 use crate::disk::Disk;
+use crate::journal_error::{Doing, path};
 use crate::node::{Event, Node, Position};
 use crate::process::Process;
 use std::io::Read;

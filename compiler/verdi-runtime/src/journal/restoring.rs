@@ -1,8 +1,8 @@
 //! The files that show how far a restore has come in a folder. Both are empty.
 
 use super::JournalError;
-use super::error::Doing;
 use crate::disk::{Disk, File};
+use crate::journal_error::Doing;
 
 /// Exists while the folder is being written.
 const UNFINISHED: &str = "restoring";

@@ -1,8 +1,8 @@
-use super::error::{Doing, path};
 use super::frame::checksum;
 use super::{JournalError, Position};
 use crate::data::apart::{self, Parts, PartsRead};
 use crate::disk::{Disk, File};
+use crate::journal_error::{Doing, path};
 use crate::node::Node;
 use crate::process::Process;
 use std::cell::RefCell;

@@ -1,8 +1,8 @@
-use super::error::Doing;
 use super::identity::{self, Identity};
 use super::snapshot::{self, Snapshot};
 use super::{Journal, JournalError, LOG, Opened, Sizes};
 use crate::disk::Disk;
+use crate::journal_error::Doing;
 use crate::process::Process;
 use crate::succession::Successor;
 

@@ -6,10 +6,9 @@
 
 use super::Stream;
 use super::frame::{self, Frames};
-use super::operators::Evidence;
-use super::trust::Trust;
+use super::trust::{Certificate, Trust};
 use crate::cluster::Cluster;
-use crate::succession::Translation;
+use crate::translation::Translation;
 use anyhow::{Context, Result, bail, ensure};
 use ring::hmac;
 use ring::rand::{SecureRandom, SystemRandom};
@@ -77,6 +76,16 @@ pub(crate) struct Greeted {
     pub(crate) backup: u64,
     /// What shows whether the end that connected is an operator.
     pub(crate) evidence: Evidence,
+}
+
+/// What a handshake has shown.
+pub(crate) struct Evidence {
+    /// The certificate of the other end, if that one connected with TLS.
+    pub(crate) certificate: Option<Certificate>,
+    /// The greeting of this end.
+    pub(super) own: Vec<u8>,
+    /// The greeting of the other end.
+    pub(super) other: Vec<u8>,
 }
 
 /// How an end of a connection introduces itself.

@@ -1,25 +1,15 @@
 //! Tells operators from others who may connect. An operator has one of the certificates that the cluster file lists, or proves that it
 //! knows the operators' secret, with an HMAC over the greetings of its connection.
 
-use super::handshake::{Greeted, proof, proves, send};
+use super::handshake::{Evidence, Greeted, proof, proves, send};
 use super::trust::{Certificate, Trust, certificates, is_same, key};
 use crate::cluster::Security;
 use crate::members::Change;
+use crate::net::request::Request;
 use crate::process::Process;
-use crate::serve::operator::Request;
 use anyhow::{Result, ensure};
 use ring::hmac;
 use std::fmt;
-
-/// What a handshake has shown.
-pub(crate) struct Evidence {
-    /// The certificate of the other end, if that one connected with TLS.
-    pub(crate) certificate: Option<Certificate>,
-    /// The greeting of this end.
-    pub(super) own: Vec<u8>,
-    /// The greeting of the other end.
-    pub(super) other: Vec<u8>,
-}
 
 /// Somebody who is not an operator has given a command of one.
 #[derive(Debug)]

@@ -3,7 +3,7 @@ use super::{Answer, Host, operator};
 use crate::net::frame::{decode, malformed};
 use crate::net::handshake::{Greeted, Incoming, Introduction, Party, UNKNOWN};
 use crate::process::{Process, Wire};
-use crate::succession::Translation;
+use crate::translation::Translation;
 use std::convert::Infallible;
 use std::io;
 use std::rc::Rc;

@@ -1,12 +1,13 @@
 //! Carries the visits of the [engine](crate::engine) to other nodes, at their ports for clients.
 
 use super::Host;
-use super::operator::{EarlierWelcome, Request, Status};
 use crate::engine::{Visit, Welcome};
 use crate::folders::{Meeting, Standing};
 use crate::net::frame::NO_MESSAGE;
 use crate::net::handshake::{Greeted, Introduction, Party, send};
+use crate::net::request::{CHUNK, EarlierWelcome, Request};
 use crate::process::{Identity, Process};
+use crate::status::Status;
 use anyhow::Result;
 use serde::de::DeserializeOwned;
 use std::io::ErrorKind;
@@ -75,7 +76,7 @@ impl Line {
 
     async fn ask<T: DeserializeOwned>(&mut self, request: &Request) -> std::io::Result<T> {
         send(&mut self.greeted.writer, request).await?;
-        self.greeted.frames.accept(super::operator::CHUNK);
+        self.greeted.frames.accept(CHUNK);
         self.greeted.frames.read().await
     }
 }

@@ -1,7 +1,8 @@
 use crate::engine::Packet;
 use crate::net::frame::{decode, malformed};
 use crate::process::Wire;
-use crate::succession::{Encoded, Translation};
+use crate::succession::Encoded;
+use crate::translation::Translation;
 use std::io;
 
 impl<M: Wire, O: Wire> Packet<M, O> {

@@ -1,12 +1,14 @@
+mod datagrams;
+
 use super::Host;
-use super::datagrams::Datagrams;
 use crate::cluster::{Cluster, Limits, Place};
 use crate::engine::{Counters, PacketOf};
 use crate::net::handshake::{Greeted, Incoming, Introduction, Party};
 use crate::net::outbox::Outbox;
 use crate::process::{Identity, Process};
-use crate::succession::Translation;
+use crate::translation::Translation;
 use anyhow::Result;
+use datagrams::Datagrams;
 use serde::Serialize;
 use std::cell::Cell;
 use std::io;

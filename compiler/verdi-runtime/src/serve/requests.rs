@@ -1,7 +1,8 @@
 use super::metrics::Stopwatch;
 use crate::engine::Answer;
 use crate::net::outbox::Outbox;
-use crate::succession::{Encoded, Translation};
+use crate::succession::Encoded;
+use crate::translation::Translation;
 use serde::Serialize;
 use std::cell::Cell;
 use std::rc::Rc;

@@ -1,3 +1,4 @@
+use super::asker::Asker;
 use super::server::Server;
 use super::{Arrival, Moment, Next, What, World};
 use crate::conversation::{self, CallError, Conversation, Payload, UNKNOWN};
@@ -64,19 +65,6 @@ impl<P: Process> Clients<P> {
             sessions: None,
         }
     }
-}
-
-/// The recipient of an answer.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Asker {
-    client: usize,
-    /// The connection of the client, and its number for the input. Operators have connection 0, and do not wait.
-    connection: u64,
-    number: u64,
-    /// The process that the client is connected to.
-    pub(super) life: u64,
-    /// The call that the input belongs to, unless it opens a session.
-    pub(super) call: Option<u64>,
 }
 
 /// The running clients. Each has the [`Conversation`] of a real one.

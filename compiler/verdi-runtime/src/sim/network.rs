@@ -1,4 +1,4 @@
-use super::clients::Asker;
+use super::asker::Asker;
 use super::{Arrival, Next, World};
 use crate::engine::{Answer, PacketOf};
 use crate::process::{Identity, Process};

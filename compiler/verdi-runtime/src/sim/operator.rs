@@ -1,15 +1,16 @@
 //! An operator who gives the commands of the guide in any order, and makes mistakes.
 
-use super::clients::Asker;
+use super::asker::Asker;
 use super::history::Restored;
 use super::server::{CLUSTER, SIZES, Server};
 use super::{Failure, Next, World};
 use crate::backup::beginning::Beginning;
 use crate::backup::format::{Head, Section, write_line};
 use crate::disk::{Disk, Simulated};
-use crate::engine::{self, Status};
+use crate::engine::{self};
 use crate::members::Change;
 use crate::process::{Identity, Process};
+use crate::status::Status;
 use anyhow::Result;
 use std::time::Duration;
 

@@ -1,6 +1,6 @@
 //! A machine of the simulated cluster. It drives the same [engine](crate::engine) as a real one.
 
-use super::clients::Asker;
+use super::asker::Asker;
 use super::clock::Clock;
 use super::{Arrival, Failure, Next, Stopped, World};
 use crate::disk::Simulated;

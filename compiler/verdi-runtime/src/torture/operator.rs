@@ -1,9 +1,11 @@
 use crate::client;
 use crate::cluster::Cluster;
 use crate::net::handshake::Introduction;
+use crate::net::request::Request;
 use crate::process::Identity;
-use crate::serve::operator::{Request, Status, ask, conditions};
+use crate::serve::operator::{ask, conditions};
 use crate::service::Service;
+use crate::status::Status;
 use anyhow::Result;
 use std::cell::Cell;
 use std::time::Duration;

@@ -1,8 +1,10 @@
 use super::*;
 use crate::cluster::{Cluster, Secret, Tls, template};
+use crate::net::request::Copied;
 use crate::process::{Effects, Handled, Identity};
-use crate::serve::operator::{Copied, Status, ask};
+use crate::serve::operator::ask;
 use crate::serve::{Answer, Handle, spawn};
+use crate::status::Status;
 use crate::testing::Server;
 use crate::{Caller, Fault, client};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};

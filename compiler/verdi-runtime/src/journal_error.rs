@@ -1,3 +1,5 @@
+//! The errors of journals. They are apart from the journal because the interface of a process mentions them.
+
 use crate::Fault;
 use crate::disk::Disk;
 use std::fmt;
@@ -124,7 +126,7 @@ impl std::error::Error for JournalError {
 }
 
 /// Adds the operation and the file to an error of the system.
-pub(super) trait Doing<T> {
+pub(crate) trait Doing<T> {
     fn doing<D: Disk>(
         self,
         action: &'static str,
@@ -145,6 +147,6 @@ impl<T> Doing<T> for io::Result<T> {
 }
 
 /// The path of a file, for messages.
-pub(super) fn path<D: Disk>(disk: &D, name: &str) -> String {
+pub(crate) fn path<D: Disk>(disk: &D, name: &str) -> String {
     format!("{disk}/{name}")
 }

@@ -1,11 +1,11 @@
-use super::peers::Peers;
-use super::{Host, listen_address};
+use super::Peers;
 use crate::cluster::{Cluster, Place};
 use crate::engine::{Counters, PacketOf};
 use crate::net::frame::malformed;
 use crate::net::handshake::Introduction;
 use crate::process::{Identity, Process};
-use crate::succession::Translation;
+use crate::serve::{Host, listen_address};
+use crate::translation::Translation;
 use anyhow::{Context, Result};
 use ring::hmac;
 use serde::Serialize;
@@ -34,7 +34,7 @@ type Received<P> = (<P as Process>::Node, PacketOf<P>);
 
 /// Sends each message as a datagram. It contains a proof that the sender belongs to the cluster, the protocol of the system, the index of
 /// the sender, and the message.
-pub(super) struct Datagrams {
+pub(in crate::serve) struct Datagrams {
     socket: UdpSocket,
     me: u32,
     protocol: u64,
@@ -91,12 +91,12 @@ impl Datagrams {
     }
 
     /// How to understand a node, if it runs the program before this one.
-    pub(super) fn before(&self, node: usize) -> Option<Translation> {
+    pub(in crate::serve) fn before(&self, node: usize) -> Option<Translation> {
         self.before.filter(|_| self.earlier.borrow().contains(&node))
     }
 
     /// Sets whether a node runs the program before this one.
-    pub(super) fn set_earlier(&self, node: usize, is_earlier: bool) {
+    pub(in crate::serve) fn set_earlier(&self, node: usize, is_earlier: bool) {
         let mut earlier = self.earlier.borrow_mut();
         if is_earlier {
             earlier.insert(node)
