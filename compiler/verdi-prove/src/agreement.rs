@@ -6,7 +6,8 @@ mod any_number;
 
 pub use any_number::compare_with_any_number;
 
-use crate::circuit::{Answer, Bit};
+use crate::bit::Bit;
+use crate::circuit::Answer;
 use crate::evaluator::{Evaluator, Refusal, Size};
 use crate::induction::Subject;
 use crate::instance::{Instance, Reader};

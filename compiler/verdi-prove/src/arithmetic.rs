@@ -4,7 +4,7 @@
 //! integer solution either. If a variable is not whole in a solution, and no equation is impossible because of what divides it, the caller
 //! excludes the numbers around the variable and tries again.
 
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::ops::{Add, Div, Mul, Neg, Rem, Sub};

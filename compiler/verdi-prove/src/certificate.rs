@@ -1,7 +1,7 @@
 //! Formulas that any SMT solver can check.
 
 use crate::arithmetic::Row;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 

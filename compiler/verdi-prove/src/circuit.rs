@@ -4,6 +4,7 @@
 //! the solver.
 
 use crate::arithmetic::{Arithmetic, Linear, Values};
+use crate::bit::Bit;
 use crate::certificate::{Requirement, formula};
 use crate::external::ExternalSolvers;
 use crate::work::{POLL_EVERY, Work};
@@ -11,45 +12,6 @@ use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 use std::cell::Cell;
-use std::ops::Not;
-
-/// A truth value: constant, a variable or a gate, or the negation of one of these.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub(crate) struct Bit(u32);
-
-impl Bit {
-    pub(crate) const TRUE: Self = Self(0);
-    pub(crate) const FALSE: Self = Self(1);
-
-    pub(crate) fn constant(value: bool) -> Self {
-        if value { Self::TRUE } else { Self::FALSE }
-    }
-
-    /// Its value, if it is constant.
-    pub(crate) fn known(self) -> Option<bool> {
-        match self {
-            Self::TRUE => Some(true),
-            Self::FALSE => Some(false),
-            _ => None,
-        }
-    }
-
-    pub(crate) fn variable(self) -> u32 {
-        self.0 >> 1
-    }
-
-    pub(crate) fn is_negated(self) -> bool {
-        self.0 & 1 == 1
-    }
-}
-
-impl Not for Bit {
-    type Output = Self;
-
-    fn not(self) -> Self {
-        Self(self.0 ^ 1)
-    }
-}
 
 /// Stops the solver after a number of conflicts, so that the result does not depend on the speed of the machine.
 #[derive(Debug)]
@@ -173,7 +135,7 @@ impl<'w> Circuit<'w> {
         part.arithmetic = self.arithmetic.clone();
         for (gate, meaning) in self.meanings.iter().enumerate() {
             if let Meaning::And(a, b) = *meaning {
-                part.define(Bit((gate as u32) << 1), a, b);
+                part.define(Bit::of_variable(gate as u32), a, b);
             }
         }
         // For each requirement that was added, a variable that switches it on.
@@ -228,7 +190,7 @@ impl<'w> Circuit<'w> {
 
     fn variable(&mut self, meaning: Meaning) -> Bit {
         self.meanings.push(meaning);
-        Bit((self.meanings.len() as u32 - 1) << 1)
+        Bit::of_variable(self.meanings.len() as u32 - 1)
     }
 
     /// A new integer variable.
@@ -364,7 +326,7 @@ impl<'w> Circuit<'w> {
         let atoms =
             self.arithmetic.atoms().map(|(atom, row, bound)| Requirement::AtMost(atom, row.clone(), bound));
         let gates = (0..).zip(&self.meanings).filter_map(|(gate, meaning)| match *meaning {
-            Meaning::And(a, b) => Some(Requirement::And(Bit(gate << 1), a, b)),
+            Meaning::And(a, b) => Some(Requirement::And(Bit::of_variable(gate), a, b)),
             Meaning::Any | Meaning::AtMost => None,
         });
         let all: Vec<_> =

@@ -13,7 +13,8 @@ pub(crate) use types::combinations;
 
 use crate::arguments::Arguments;
 use crate::arithmetic::Linear;
-use crate::circuit::{Bit, Circuit};
+use crate::bit::Bit;
+use crate::circuit::Circuit;
 use crate::induction::Subject;
 use crate::quantifier::Elsewhere;
 use crate::structure::{

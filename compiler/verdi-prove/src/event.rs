@@ -1,6 +1,6 @@
 //! Events at nodes: which handler runs, and what it and the event change.
 
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::totals::Effect;
 use crate::value::{Node, Value};

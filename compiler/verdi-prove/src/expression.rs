@@ -1,7 +1,7 @@
 //! Expressions and patterns.
 
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result, TOO_MUCH_WORK};
 use crate::value::{Key, Node, OneOf, Rest, Set, Value};
 use verdi_core::Span;

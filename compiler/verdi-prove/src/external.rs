@@ -1,7 +1,7 @@
 //! SMT solvers that are installed. They get the conditions that the built-in solver leaves undecided.
 
+use crate::bit::Bit;
 use crate::certificate::{Requirement, query};
-use crate::circuit::Bit;
 use crate::work::Work;
 use std::cell::{Cell, RefCell};
 use std::io::{self, BufRead, BufReader, Write};

@@ -1,8 +1,9 @@
 //! Which invariants hold at the start and are preserved by every step, of any number of nodes: the largest inductive set
 //! (C. Flanagan and K. Leino, "Houdini, an Annotation Assistant for ESC/Java", 2001).
 
+use crate::bit::Bit;
 use crate::certificate::Certificate;
-use crate::circuit::{Answer, Bit};
+use crate::circuit::Answer;
 use crate::evaluator::{Considered, Evaluator, Needs, Refusal, Result, Size};
 use crate::induction::{Condition, Induction, Subject, Truth};
 use crate::proof::Outcome;

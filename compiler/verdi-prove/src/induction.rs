@@ -2,8 +2,9 @@
 
 use crate::arguments::Arguments;
 use crate::arithmetic::Linear;
+use crate::bit::Bit;
 use crate::certificate::Certificate;
-use crate::circuit::{Answer, Bit};
+use crate::circuit::Answer;
 use crate::evaluator::{Considered, Evaluator, Needs, Other, Result, Size};
 use crate::external::ExternalSolvers;
 use crate::step::{Step, Used, reads_caller};

@@ -4,7 +4,7 @@ mod likeness;
 
 use crate::arguments::{constant, set_argument};
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Size};
 use crate::step::reads_caller;
 use crate::structure::listed_kind;

@@ -3,6 +3,7 @@
 pub mod agreement;
 mod arguments;
 mod arithmetic;
+mod bit;
 mod bounds;
 mod certificate;
 mod circuit;

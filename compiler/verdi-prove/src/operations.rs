@@ -7,7 +7,7 @@ mod positions;
 mod sets;
 
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::value::{Node, OneOf, Value};
 use verdi_core::{KindId, Op, Span};

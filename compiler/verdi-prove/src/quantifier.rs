@@ -7,7 +7,7 @@ mod elsewhere;
 mod single_fields;
 
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Needs, Other, Result};
 use crate::statement::has_effects;
 use crate::value::{Key, Node, OneOf, Value};

@@ -1,6 +1,6 @@
 //! Statements of handlers and rules.
 
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::Needs;
 use crate::evaluator::{Evaluator, Result};
 use crate::totals::Effect;

@@ -1,7 +1,7 @@
 //! The steps that a network allows.
 
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::quantifier::Drawn;
 use crate::statement::has_effects;

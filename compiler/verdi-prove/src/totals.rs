@@ -4,7 +4,8 @@
 //! totals before and after it differ by a known amount.
 
 use crate::arithmetic::Linear;
-use crate::circuit::{Answer, Bit};
+use crate::bit::Bit;
+use crate::circuit::Answer;
 use crate::evaluator::{Evaluator, Needs, Result};
 use crate::quantifier::{Reads, SingleField, single_fields_of};
 use crate::structure::shape;

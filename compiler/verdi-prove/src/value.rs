@@ -1,7 +1,8 @@
 //! Symbolic values: what an expression is in any of the worlds that are considered at once.
 
 use crate::arithmetic::Linear;
-use crate::circuit::{Bit, Circuit};
+use crate::bit::Bit;
+use crate::circuit::Circuit;
 use smallvec::{SmallVec, smallvec};
 use smol_str::SmolStr;
 use verdi_hir::hir::KindId;

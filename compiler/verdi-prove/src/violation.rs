@@ -1,6 +1,7 @@
 //! Steps that would violate an invariant, in words.
 
-use crate::circuit::{Bit, Solution};
+use crate::bit::Bit;
+use crate::circuit::Solution;
 use crate::evaluator::Evaluator;
 use crate::step::Step;
 use crate::value::{Key, Node, Value};

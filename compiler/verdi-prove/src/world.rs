@@ -1,7 +1,8 @@
 //! Worlds: the states of the nodes that are considered, the packets between them, and the network's variables.
 
 use crate::arithmetic::Linear;
-use crate::circuit::{Bit, Solution};
+use crate::bit::Bit;
+use crate::circuit::Solution;
 use crate::evaluator::{Evaluator, Result, combinations};
 use crate::totals::Change;
 use crate::value::{Key, Node, Value};

@@ -1,7 +1,7 @@
 //! What a proof knows of a world of an instance, of which it considers only a part.
 
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::Evaluator;
 use crate::value::{Key, List, Node, OneOf, Value};
 use crate::world::World;

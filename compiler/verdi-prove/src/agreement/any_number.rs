@@ -2,7 +2,8 @@
 
 use super::Compared;
 use super::abstraction::Names;
-use crate::circuit::{Answer, Bit};
+use crate::bit::Bit;
+use crate::circuit::Answer;
 use crate::evaluator::{Considered, Evaluator, Refusal, Size};
 use crate::induction::{Induction, Subject};
 use crate::instance::{Instance, next};

@@ -2,7 +2,7 @@
 
 use super::{Evaluator, Needs, Other, Result};
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::quantifier::Drawn;
 use crate::value::{OneOf, Value};
 use verdi_core::{KindId, Span};

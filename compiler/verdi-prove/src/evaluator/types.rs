@@ -1,7 +1,7 @@
 //! Types: their constructors, and the values that are considered one by one.
 
 use super::{DEPTH_MAX, Evaluator, KindSpace, Needs, Result, VALUES_MAX};
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::value::{Key, Node};
 use smol_str::SmolStr;
 use std::rc::Rc;

@@ -2,7 +2,7 @@
 
 use super::{DEPTH_MAX, Evaluator, Needs, Other, Part, Result, WINDOW, WINDOW_EXACT};
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::value::{Key, List, Map, Node, OneOf, Rest, Set, Value};
 use verdi_core::Span;
 use verdi_hir::hir::Ty;

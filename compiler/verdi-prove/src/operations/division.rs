@@ -1,7 +1,7 @@
 //! Division, which rounds towards 0.
 
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::value::{OneOf, Value};
 use verdi_core::Span;

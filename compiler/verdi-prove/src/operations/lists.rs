@@ -2,7 +2,7 @@
 
 use super::written;
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::value::{List, OneOf, Rest, Value};
 use verdi_core::{Op, Span};

@@ -1,7 +1,7 @@
 //! Operations on maps.
 
 use super::written;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::value::{Map, OneOf, Rest, Set, Value};
 use verdi_core::{Op, Span};

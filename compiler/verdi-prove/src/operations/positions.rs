@@ -1,7 +1,7 @@
 //! Lengths of lists, and what they have at positions that are considered.
 
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::value::{List, OneOf, Positions, Value};
 use verdi_core::Span;

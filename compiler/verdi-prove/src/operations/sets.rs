@@ -2,7 +2,8 @@
 
 use super::written;
 use crate::arithmetic::Linear;
-use crate::circuit::{Bit, Circuit};
+use crate::bit::Bit;
+use crate::circuit::Circuit;
 use crate::evaluator::{Evaluator, KindSpace, Needs, Other, Result, SizedSet};
 use crate::value::{Key, OneOf, Rest, Set, Value};
 use verdi_core::{KindId, Op, Span};

@@ -2,7 +2,7 @@
 
 use super::{Drawn, repeated_parts};
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Needs, Result};
 use crate::value::{OneOf, Rest, Set, Value};
 use verdi_core::Op;

@@ -4,7 +4,7 @@ use super::Drawn;
 use super::conditions::value_asked_for;
 use super::single_fields::{SingleField, single_fields_of};
 use crate::arithmetic::Linear;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result, SizedSet};
 use crate::totals::Summands;
 use crate::value::{OneOf, Rest, Value};

@@ -2,7 +2,7 @@
 //!
 //! A step changes only nodes that are considered. So as long as a quantifier reads the same from those, it says the same of the others.
 
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, combinations};
 use crate::structure::preorder_with_calls;
 use crate::value::Value;

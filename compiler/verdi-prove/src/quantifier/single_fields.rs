@@ -1,6 +1,6 @@
 //! Fields of single nodes that a count or a sum over other nodes reads.
 
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, combinations};
 use crate::value::{Map, Node, Set, Value};
 use std::collections::BTreeSet;

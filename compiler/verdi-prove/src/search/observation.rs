@@ -3,7 +3,7 @@
 use super::probe::{Packets, Probe};
 use super::seen::Seen;
 use super::step::{Memory, rows};
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::induction::Subject;
 use crate::instance::{Instance, Reader, orders};

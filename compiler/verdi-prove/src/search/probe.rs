@@ -1,7 +1,7 @@
 //! Evaluates the facts of a template.
 
 use super::seen::Row;
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::induction::Subject;
 use crate::structure::preorder_with_calls;

@@ -1,6 +1,6 @@
 //! The packets of the subject that are in flight in a world, as the `lift` of a transformer defines them.
 
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::value::{Key, Node, OneOf, Value};
 use crate::world::World;

@@ -1,7 +1,7 @@
 //! What is noted of a step of a transformed system: where handlers call those of the subject, what they do with the effects, and
 //! which packets come and go.
 
-use crate::circuit::Bit;
+use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
 use crate::value::Value;
 use verdi_core::Span;
