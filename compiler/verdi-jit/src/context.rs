@@ -162,8 +162,11 @@ impl Context {
     pub(crate) fn list(&mut self, len: usize, words: &[u64]) -> u64 {
         match self.scratch.object(words.len()) {
             Some(object) => {
-                object.buffer_mut()[..words.len()].copy_from_slice(words);
-                object.set_len(len, words.len());
+                // SAFETY: the object is new, and has space for the words.
+                unsafe {
+                    object.buffer_mut()[..words.len()].copy_from_slice(words);
+                    object.set_len(len, words.len());
+                }
                 object.share();
                 object.word()
             }
@@ -176,6 +179,10 @@ impl Context {
 const STACK_USUAL: usize = 64 << 10;
 
 /// Replaces the word of a collection by its canonical word.
-pub(crate) fn canonical(shared: &Shared, word: &mut u64) {
-    *word = shared.heap.canonical(Object::of(*word)).word();
+///
+/// # Safety
+/// `word` must be the address of a live object.
+pub(crate) unsafe fn canonical(shared: &Shared, word: &mut u64) {
+    // SAFETY: the caller guarantees it.
+    *word = shared.heap.canonical(unsafe { Object::of(*word) }).word();
 }

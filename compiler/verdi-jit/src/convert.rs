@@ -1,4 +1,5 @@
 //! Values as words, and back.
+#![expect(unsafe_code, reason = "conversion walks through the objects of a value")]
 
 use crate::layout::{Data, Kind, deeper};
 use crate::object::{Object, text_words};
@@ -29,7 +30,8 @@ impl Shared {
             Kind::Boxed(data) => {
                 let mut inside = Vec::with_capacity(data.words);
                 deeper(|| self.push_data(data, value, &mut inside));
-                words.push(self.make_box(data, &inside));
+                // SAFETY: `push_data` has made the words from a value, by this layout.
+                words.push(unsafe { self.make_box(data, &inside) });
             }
         }
     }
@@ -62,37 +64,47 @@ impl Shared {
     }
 
     /// The value that has these words.
-    pub(crate) fn to_value(&self, ty: TyId, words: &[u64]) -> Value {
+    ///
+    /// # Safety
+    /// `words` must be [valid](crate::object) for `ty`.
+    pub(crate) unsafe fn to_value(&self, ty: TyId, words: &[u64]) -> Value {
+        // SAFETY: the words are valid, and this is called only for types whose values are objects.
+        let object = || unsafe { Object::of(words[0]) };
         match &self.layouts.get(ty).kind {
             Kind::Scalar => self.scalar_value(ty, words[0]),
-            Kind::Str => Value::text(Object::of(words[0]).text()),
-            Kind::List(item) => Value::list(self.values(*item, Object::of(words[0]))),
+            // SAFETY: it is a string.
+            Kind::Str => Value::text(unsafe { object().text() }),
+            Kind::List(item) => Value::list(self.values(*item, object())),
             // The elements are in canonical order already.
-            Kind::Set(item) => Value::Set(self.values(*item, Object::of(words[0])).into()),
+            Kind::Set(item) => Value::Set(self.values(*item, object()).into()),
             Kind::Map(key, item) => {
-                let (object, split) = (Object::of(words[0]), self.words(*key));
+                let (object, split) = (object(), self.words(*key));
                 let width = split + self.words(*item);
                 let entry = |at: usize| {
                     let words = &object.words()[at * width..(at + 1) * width];
-                    (self.to_value(*key, &words[..split]), self.to_value(*item, &words[split..]))
+                    // SAFETY: these are parts of a valid map.
+                    unsafe { (self.to_value(*key, &words[..split]), self.to_value(*item, &words[split..])) }
                 };
                 Value::Map((0..object.len()).map(entry).collect::<Vec<_>>().into())
             }
             Kind::Flat(data) => deeper(|| self.data_value(data, words)),
-            Kind::Boxed(data) => deeper(|| self.data_value(data, Object::of(words[0]).words())),
+            Kind::Boxed(data) => deeper(|| self.data_value(data, object().words())),
         }
     }
 
     fn values(&self, item: TyId, object: Object) -> Vec<Value> {
         let width = self.words(item);
-        let value = |at: usize| self.to_value(item, &object.words()[at * width..(at + 1) * width]);
+        // SAFETY: only `to_value` leads here, with valid words, and these are parts of them.
+        let value = |at: usize| unsafe { self.to_value(item, &object.words()[at * width..(at + 1) * width]) };
         (0..object.len()).map(value).collect()
     }
 
     fn data_value(&self, data: &Data, words: &[u64]) -> Value {
         let tag = if data.tagged { words[0] } else { 0 };
         let fields = data.ctors[tag as usize].fields.iter();
-        let field = |(from, ty): &(usize, TyId)| self.to_value(*ty, &words[*from..from + self.words(*ty)]);
+        // SAFETY: only `to_value` leads here, with valid words, and these are parts of them.
+        let field =
+            |(from, ty): &(usize, TyId)| unsafe { self.to_value(*ty, &words[*from..from + self.words(*ty)]) };
         Value::data(tag as u32, fields.map(field).collect())
     }
 

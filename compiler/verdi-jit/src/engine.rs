@@ -1,3 +1,5 @@
+#![expect(unsafe_code, reason = "reads the words that compiled code has written")]
+
 mod surroundings;
 
 use crate::compile::{Entry, Functions};
@@ -102,12 +104,9 @@ impl Jit {
             if let Err(fault) = self.apply(context, env) {
                 return Some(Err(fault));
             }
-            Some(Ok(function.result.map(|ty| self.result(ty, &result))))
+            // SAFETY: the call came to its end and wrote its result, and the context still has its objects.
+            Some(Ok(function.result.map(|ty| unsafe { self.shared.to_value(ty, &result) })))
         })
-    }
-
-    fn result(&self, ty: TyId, words: &[u64]) -> Value {
-        self.shared.to_value(ty, words)
     }
 
     /// Applies what a call did to its environment, in order.
@@ -120,8 +119,10 @@ impl Jit {
             Some(taken)
         };
         while let Some(&[kind]) = take(1) {
-            let mut value =
-                |ty: TyId| take(shared.words(ty)).map_or(Value::Bool(false), |w| shared.to_value(ty, w));
+            // SAFETY: each record is read by the types that the call wrote it with, and the context still has its objects.
+            let mut value = |ty: TyId| {
+                take(shared.words(ty)).map_or(Value::Bool(false), |w| unsafe { shared.to_value(ty, w) })
+            };
             match kind {
                 record::SEND => {
                     let to = value(special.node).as_node();

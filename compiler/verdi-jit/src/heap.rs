@@ -34,7 +34,8 @@ struct Shard {
 impl Heap {
     pub(crate) fn new() -> Self {
         let shards = (0..SHARDS).map(|_| OwnLine::default()).collect();
-        let mut heap = Self { shards, bytes: AtomicU64::new(0), empty: Object::of(8) };
+        // SAFETY: the placeholder is replaced before anything uses it.
+        let mut heap = Self { shards, bytes: AtomicU64::new(0), empty: unsafe { Object::of(8) } };
         heap.empty = heap.intern(0, &[]);
         heap
     }
@@ -76,14 +77,16 @@ impl Shard {
             if word == 0 {
                 break;
             }
-            let known = Object::of(word);
+            // SAFETY: the table has only objects of this shard, which never frees them.
+            let known = unsafe { Object::of(word) };
             if known_hash == hash && known.len() == len as usize && known.words() == words {
                 return known;
             }
             at = (at + 1) & mask;
         }
         let place = self.place(HEADER + words.len(), bytes);
-        let object = Object::write_interned(place, len, words);
+        // SAFETY: `place` has reserved these words in a chunk, which lives as long as the heap.
+        let object = unsafe { Object::write_interned(place, len, words) };
         self.table[at] = (object.word(), hash);
         self.count += 1;
         object

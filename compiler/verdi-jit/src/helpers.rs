@@ -2,6 +2,9 @@
 //!
 //! Each operation means what its namesake in `verdi-values` means, on words. An operation that faults only reports that
 //! it did: the reference engine then runs the call again and finds out why.
+//!
+//! Only the `unsafe` entries of this file lead into the module. Compiled code passes them arguments that are
+//! [valid](crate::object) for their types, and all words that the helpers read are these arguments or parts of them.
 #![expect(unsafe_code, reason = "compiled code calls these")]
 
 mod collection;
@@ -16,6 +19,7 @@ use crate::layout::Kind;
 use crate::measure::Measure;
 use crate::object::Object;
 use crate::shared::Shared;
+use std::cmp::Ordering;
 use std::slice;
 use verdi_core::{Op, TyId};
 use verdi_values::FUEL_CHUNK;
@@ -76,12 +80,14 @@ pub(crate) unsafe extern "C" fn run(
 pub(crate) unsafe extern "C" fn intern(ctx: *mut Context, word: u64) -> u64 {
     // SAFETY: compiled code passes its own context.
     let shared = unsafe { &*ctx }.shared();
-    shared.heap.canonical(Object::of(word)).word()
+    // SAFETY: compiled code passes the word of a collection.
+    shared.heap.canonical(unsafe { Object::of(word) }).word()
 }
 
 /// Whether two collections are equal.
 pub(crate) unsafe extern "C" fn equal(_: *mut Context, a: u64, b: u64) -> u64 {
-    let (a, b) = (Object::of(a), Object::of(b));
+    // SAFETY: compiled code passes the words of two collections.
+    let (a, b) = unsafe { (Object::of(a), Object::of(b)) };
     let same = a.word() == b.word();
     let interned = a.is_interned() && b.is_interned();
     u64::from(same || !interned && a.len() == b.len() && a.words() == b.words())
@@ -120,7 +126,8 @@ impl<'a> Run<'a> {
     /// Takes the fuel that walking the arguments costs.
     fn charge(&mut self) {
         let collections = self.call.args.iter().filter(|arg| arg.is_collection);
-        let elements: usize = collections.map(|arg| Object::of(self.args[arg.from]).len()).sum();
+        // SAFETY: these arguments are collections.
+        let elements: usize = collections.map(|arg| unsafe { Object::of(self.args[arg.from]) }.len()).sum();
         self.ctx.fuel -= (elements / FUEL_CHUNK) as i64;
     }
 
@@ -211,8 +218,11 @@ impl<'a> Run<'a> {
     /// A list of the arguments.
     fn list_of(&mut self) -> Option<()> {
         let list = self.ctx.scratch.object(self.args.len())?;
-        list.buffer_mut().copy_from_slice(self.args);
-        list.set_len(self.call.args.len(), self.args.len());
+        // SAFETY: the list is new, and has space for the arguments.
+        unsafe {
+            list.buffer_mut().copy_from_slice(self.args);
+            list.set_len(self.call.args.len(), self.args.len());
+        }
         self.object_out(list)
     }
 
@@ -222,9 +232,11 @@ impl<'a> Run<'a> {
         words.push(tag);
         words.extend_from_slice(self.args);
         words.resize(data.words, 0);
-        let word = self.shared.make_box(data, &words);
+        // SAFETY: the arguments are the fields of this constructor.
+        let word = unsafe { self.shared.make_box(data, &words) };
         if data.recursive {
-            let measure = Measure::unpack(Object::of(word).len());
+            // SAFETY: the heap has just made this box.
+            let measure = Measure::unpack(unsafe { Object::of(word) }.len());
             if !measure.is_allowed() {
                 return None;
             }
@@ -244,14 +256,16 @@ impl<'a> Run<'a> {
     }
 
     fn object(&self, at: usize) -> Object {
-        Object::of(self.args[self.call.args[at].from])
+        // SAFETY: operations ask only for arguments that are objects by their verified signatures.
+        unsafe { Object::of(self.args[self.call.args[at].from]) }
     }
 
     /// An argument that becomes a part of a collection, or is compared with one.
     fn element(&mut self, at: usize) -> &[u64] {
         let arg = self.call.args[at];
         if arg.is_collection {
-            canonical(self.shared, &mut self.args[arg.from]);
+            // SAFETY: the argument is a collection.
+            unsafe { canonical(self.shared, &mut self.args[arg.from]) };
         }
         self.arg(at)
     }
@@ -274,7 +288,8 @@ impl<'a> Run<'a> {
             words[1..1 + value.len()].copy_from_slice(value);
         }
         if is_boxed {
-            self.out[0] = self.shared.make_box(data, &words);
+            // SAFETY: the words are an option of a part of an argument, or of an int.
+            self.out[0] = unsafe { self.shared.make_box(data, &words) };
         } else {
             self.out.copy_from_slice(&words);
         }
@@ -290,6 +305,13 @@ impl<'a> Run<'a> {
             }
         }
     }
+}
+
+/// The canonical order of two values of a type, which are arguments or parts of them.
+#[inline]
+fn cmp(shared: &Shared, ty: TyId, a: &[u64], b: &[u64]) -> Ordering {
+    // SAFETY: arguments are valid; see the module.
+    unsafe { shared.cmp(ty, a, b) }
 }
 
 /// An operation that compiled code never calls a helper for.

@@ -2,6 +2,10 @@
 //!
 //! [`IndexedMachine`] assigns the ids, keeps the values, and does everything that is rare. Here each id also
 //! has a representation as words, which native code reads. Steps between known worlds never create a value.
+//!
+//! Only ids and values enter this module. Its words come from [`Shared::to_words`](crate::shared::Shared::to_words) or
+//! from compiled code, and refer to interned objects only. So they are [valid](crate::object) as long as the engine lives.
+#![expect(unsafe_code, reason = "reads the words that compiled code has written")]
 
 mod anchored;
 mod column;
@@ -102,12 +106,14 @@ impl<'m> CompiledMachine<'m> {
 
     fn packet_id(&self, words: &[u64]) -> u32 {
         let (shared, ty) = (&self.jit.shared, self.jit.shared.program.special.packet);
-        self.packets.id(shared, words, || self.indexed.packet_to_id(shared.to_value(ty, words)))
+        // SAFETY: these are the words of a packet; see the module.
+        self.packets.id(shared, words, || self.indexed.packet_to_id(unsafe { shared.to_value(ty, words) }))
     }
 
     fn event_id(&self, words: &[u64]) -> u32 {
         let (shared, ty) = (&self.jit.shared, self.jit.shared.program.special.event);
-        self.events.id(shared, words, || self.indexed.event_to_id(shared.to_value(ty, words)))
+        // SAFETY: these are the words of an event; see the module.
+        self.events.id(shared, words, || self.indexed.event_to_id(unsafe { shared.to_value(ty, words) }))
     }
 
     fn event_words(&self, event: u32) -> &[u64] {
@@ -133,7 +139,8 @@ impl<'m> CompiledMachine<'m> {
             let vars = shared.program.network.vars.iter();
             let value = |(id, var): (_, &verdi_core::Var)| -> Value {
                 let (from, count) = shared.var(id);
-                shared.to_value(var.ty, &words[from..from + count])
+                // SAFETY: these are the words of this variable; see the module.
+                unsafe { shared.to_value(var.ty, &words[from..from + count]) }
             };
             self.indexed.vars_to_id(vars.map(value).collect())
         })

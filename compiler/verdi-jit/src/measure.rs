@@ -1,5 +1,6 @@
 //! How large values are. A value of a recursive type keeps its measure in its box, so that the limits on size and
 //! nesting are checked without walking it.
+#![expect(unsafe_code, reason = "measuring walks through the objects of a value")]
 
 use crate::layout::{Data, Kind};
 use crate::object::Object;
@@ -40,18 +41,23 @@ impl Measure {
 
 impl Shared {
     /// The word of a boxed value with these contents.
-    pub(crate) fn make_box(&self, data: &Data, words: &[u64]) -> u64 {
+    ///
+    /// # Safety
+    /// `words` must be [valid](crate::object) contents for `data`.
+    pub(crate) unsafe fn make_box(&self, data: &Data, words: &[u64]) -> u64 {
         let measure = self.measure_data(data, words);
         self.heap.intern(measure.pack(), words).word()
     }
 
     fn measure(&self, ty: TyId, words: &[u64]) -> Measure {
+        // SAFETY: only `make_box` leads here, with valid words, and this is called only for types whose values are objects.
+        let object = || unsafe { Object::of(words[0]) };
         match &self.layouts.get(ty).kind {
             Kind::Scalar | Kind::Str => Measure { parts: 1, height: 0 },
-            Kind::List(item) | Kind::Set(item) => self.measure_elements(&[*item], Object::of(words[0])),
-            Kind::Map(key, value) => self.measure_elements(&[*key, *value], Object::of(words[0])),
+            Kind::List(item) | Kind::Set(item) => self.measure_elements(&[*item], object()),
+            Kind::Map(key, value) => self.measure_elements(&[*key, *value], object()),
             Kind::Flat(data) => self.measure_data(data, words),
-            Kind::Boxed(_) => Measure::unpack(Object::of(words[0]).len()),
+            Kind::Boxed(_) => Measure::unpack(object().len()),
         }
     }
 

@@ -2,6 +2,7 @@
 //!
 //! A value is written as an [`Encoding`] in which all nodes of a group have the same name. The *place* of such a node is its position in
 //! that encoding. Together, the encoding and the places of each node determine the value.
+#![expect(unsafe_code, reason = "the writer walks through the objects of a value")]
 
 use crate::layout::{Data, Kind, deeper};
 use crate::object::Object;
@@ -40,9 +41,14 @@ impl<'a> MentionWriter<'a> {
         self.encoding.push(words);
     }
 
-    pub(crate) fn value(&mut self, ty: TyId, words: &[u64]) {
+    /// Writes a value.
+    ///
+    /// # Safety
+    /// `words` must be [valid](crate::object) for `ty`.
+    pub(crate) unsafe fn value(&mut self, ty: TyId, words: &[u64]) {
         let layouts = &self.shared.layouts;
-        let (layout, object) = (layouts.get(ty), || Object::of(words[0]));
+        // SAFETY: the words are valid, and `object` is called only for types whose values are objects.
+        let (layout, object) = (layouts.get(ty), || unsafe { Object::of(words[0]) });
         match &layout.kind {
             Kind::Scalar if layout.has_node => self.node(words[0]),
             Kind::Scalar => self.encoding.push(words),
@@ -70,7 +76,8 @@ impl<'a> MentionWriter<'a> {
         let tag = if data.tagged { words[0] } else { 0 };
         self.encoding.push(&[tag]);
         for (from, ty) in &data.ctors[tag as usize].fields {
-            self.value(*ty, &words[*from..from + self.shared.words(*ty)]);
+            // SAFETY: only `value` leads here, with valid words, and these are parts of them.
+            unsafe { self.value(*ty, &words[*from..from + self.shared.words(*ty)]) };
         }
     }
 
@@ -82,7 +89,8 @@ impl<'a> MentionWriter<'a> {
     fn element(&mut self, tys: &[TyId], mut words: &[u64]) {
         for ty in tys {
             let (value, rest) = words.split_at(self.shared.words(*ty));
-            self.value(*ty, value);
+            // SAFETY: only `value` leads here, with valid words, and these are parts of them.
+            unsafe { self.value(*ty, value) };
             words = rest;
         }
     }
@@ -100,7 +108,8 @@ impl<'a> MentionWriter<'a> {
         for element in self.elements(tys, object) {
             let mut writer = Self::new(self.shared, self.groups);
             let (key, value) = element.split_at(self.shared.words(tys[0]));
-            writer.value(tys[0], key);
+            // SAFETY: only `value` leads here, with valid words, and these are parts of them.
+            unsafe { writer.value(tys[0], key) };
             let has_plain_key = writer.places.iter().all(|place| *place == 0);
             writer.element(&tys[1..], value);
             let inner = writer.finish();

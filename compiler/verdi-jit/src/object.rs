@@ -4,6 +4,10 @@
 //! An object is either *interned* or *scratch*. An interned object lives in a [`crate::heap::Heap`] and is the only one
 //! with its contents. A scratch object is made by a call and dropped after it. Only interned objects are parts of other
 //! values, so that equal values have equal words.
+//!
+//! Words are *valid* for a type if they follow its layout, and each address among them is that of a live object whose
+//! words are valid in turn. So the parts of a valid value are valid. Conversion from values and compiled code make only
+//! valid words, and no public function of the crate takes words.
 #![expect(unsafe_code, reason = "compiled code and this crate share the layout of objects")]
 
 use std::slice;
@@ -30,8 +34,11 @@ const CAPACITY: u32 = 8;
 pub(crate) struct Object(u64);
 
 impl Object {
-    /// The object of a word, which must be of a type whose values are objects. Only this crate makes such words.
-    pub(crate) fn of(word: u64) -> Self {
+    /// The object of a word.
+    ///
+    /// # Safety
+    /// Whenever the result or a slice of it is used, `word` must be the address of a live object.
+    pub(crate) unsafe fn of(word: u64) -> Self {
         debug_assert!(word != 0 && word.is_multiple_of(8), "{word:#x} is no object");
         Self(word)
     }
@@ -88,36 +95,52 @@ impl Object {
     }
 
     /// All words that fit into a scratch object with one owner, used or not.
-    pub(crate) fn buffer_mut<'a>(self) -> &'a mut [u64] {
+    ///
+    /// # Safety
+    /// The object must be unique, and no other slice of it may be used while the result is.
+    pub(crate) unsafe fn buffer_mut<'a>(self) -> &'a mut [u64] {
         debug_assert!(self.is_unique());
-        // SAFETY: see `Object`; the object is unique, and callers hold no other slice of it.
+        // SAFETY: `capacity` words follow the header, and the caller guarantees that nothing else uses them.
         unsafe { slice::from_raw_parts_mut(self.at(DATA), self.capacity()) }
     }
 
     /// The text of a string.
-    pub(crate) fn text<'a>(self) -> &'a str {
-        // SAFETY: see `Object`; the object of a string holds valid UTF-8.
+    ///
+    /// # Safety
+    /// The object must be that of a string.
+    pub(crate) unsafe fn text<'a>(self) -> &'a str {
+        // SAFETY: the caller guarantees that this is a string, whose first `len` bytes are UTF-8.
         unsafe { std::str::from_utf8_unchecked(slice::from_raw_parts(self.at(DATA).cast(), self.len())) }
     }
 
-    /// Writes an interned object. Its header and words must fit at `place`.
-    pub(crate) fn write_interned(place: *mut u64, len: u32, words: &[u64]) -> Self {
+    /// Writes an interned object.
+    ///
+    /// # Safety
+    /// `place` must be unused memory for [`HEADER`] words and `words`, which stays where it is while the object is used.
+    pub(crate) unsafe fn write_interned(place: *mut u64, len: u32, words: &[u64]) -> Self {
         let object = Self(place as u64);
         object.write_header(len, words.len(), INTERNED);
-        // SAFETY: `place` is unused memory of a heap and large enough.
+        // SAFETY: the caller guarantees that the words fit after the header.
         unsafe { object.at(DATA).copy_from_nonoverlapping(words.as_ptr(), words.len()) };
         object
     }
 
-    /// Writes an empty scratch object. Its header and `capacity` words must fit at `place`.
-    pub(crate) fn write_scratch(place: *mut u64, capacity: usize) -> Self {
+    /// Writes an empty scratch object.
+    ///
+    /// # Safety
+    /// `place` must be unused, initialized memory for [`HEADER`] and `capacity` words, which stays where it is while the
+    /// object is used.
+    pub(crate) unsafe fn write_scratch(place: *mut u64, capacity: usize) -> Self {
         let object = Self(place as u64);
         object.write_header(0, 0, (capacity as u64) << CAPACITY | UNIQUE);
         object
     }
 
     /// Sets the numbers of elements and words in use of a scratch object.
-    pub(crate) fn set_len(self, len: usize, words: usize) {
+    ///
+    /// # Safety
+    /// The object must be unique, and `words` at most its capacity. Of a string, `len` must count the bytes of its text.
+    pub(crate) unsafe fn set_len(self, len: usize, words: usize) {
         debug_assert!(words <= self.capacity());
         self.write_header(len as u32, words, self.mark());
     }

@@ -1,4 +1,5 @@
 //! Renaming the nodes in values, for symmetry reduction.
+#![expect(unsafe_code, reason = "renaming walks through the objects of a value")]
 
 use crate::layout::{Data, Kind, deeper};
 use crate::object::Object;
@@ -7,7 +8,10 @@ use verdi_core::TyId;
 
 impl Shared {
     /// Replaces every node `n` in a value by `to[n]`, and makes the value canonical again.
-    pub(crate) fn rename(&self, ty: TyId, words: &mut [u64], to: &[u32]) {
+    ///
+    /// # Safety
+    /// `words` must be [valid](crate::object) for `ty`.
+    pub(crate) unsafe fn rename(&self, ty: TyId, words: &mut [u64], to: &[u32]) {
         let layout = self.layouts.get(ty);
         if !layout.has_node {
             return;
@@ -21,9 +25,11 @@ impl Shared {
             Kind::Map(key, value) => words[0] = self.rename_elements(&[*key, *value], words[0], to, true),
             Kind::Flat(data) => self.rename_fields(data, words, to),
             Kind::Boxed(data) => {
-                let mut inside = Object::of(words[0]).words().to_vec();
+                // SAFETY: the valid word of a box is an object.
+                let mut inside = unsafe { Object::of(words[0]) }.words().to_vec();
                 deeper(|| self.rename_fields(data, &mut inside, to));
-                words[0] = self.make_box(data, &inside);
+                // SAFETY: renamed contents are still valid.
+                words[0] = unsafe { self.make_box(data, &inside) };
             }
         }
     }
@@ -31,20 +37,23 @@ impl Shared {
     fn rename_fields(&self, data: &Data, words: &mut [u64], to: &[u32]) {
         let tag = if data.tagged { words[0] } else { 0 };
         for (from, ty) in &data.ctors[tag as usize].fields {
-            self.rename(*ty, &mut words[*from..from + self.words(*ty)], to);
+            // SAFETY: only `rename` leads here, with valid words, and these are parts of them.
+            unsafe { self.rename(*ty, &mut words[*from..from + self.words(*ty)], to) };
         }
     }
 
     /// Renames elements that are made of values of several types. `ordered` says that they are sorted by the first.
     fn rename_elements(&self, tys: &[TyId], word: u64, to: &[u32], ordered: bool) -> u64 {
-        let object = Object::of(word);
+        // SAFETY: only `rename` leads here, with the valid word of a collection.
+        let object = unsafe { Object::of(word) };
         let width: usize = tys.iter().map(|ty| self.words(*ty)).sum();
         let mut inside = object.words().to_vec();
         if width > 0 {
             for element in inside.chunks_mut(width) {
                 let mut from = 0;
                 for ty in tys {
-                    self.rename(*ty, &mut element[from..from + self.words(*ty)], to);
+                    // SAFETY: this is a part of that collection.
+                    unsafe { self.rename(*ty, &mut element[from..from + self.words(*ty)], to) };
                     from += self.words(*ty);
                 }
             }
@@ -52,7 +61,8 @@ impl Shared {
         if ordered && width > 0 {
             let key = self.words(tys[0]);
             let mut elements: Vec<&[u64]> = inside.chunks(width).collect();
-            elements.sort_by(|a, b| self.cmp(tys[0], &a[..key], &b[..key]));
+            // SAFETY: renamed keys are still valid.
+            elements.sort_by(|a, b| unsafe { self.cmp(tys[0], &a[..key], &b[..key]) });
             inside = elements.concat();
         }
         self.heap.intern(object.len(), &inside).word()

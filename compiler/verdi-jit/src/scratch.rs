@@ -1,4 +1,5 @@
 //! The memory for objects that live as long as one call.
+#![expect(unsafe_code, reason = "objects lie in memory that this module hands out")]
 
 use crate::object::{HEADER, Object};
 
@@ -37,7 +38,8 @@ impl Scratch {
         }
         let place = self.chunks[self.current].as_mut_ptr().wrapping_add(self.used);
         self.used += words;
-        Some(Object::write_scratch(place, capacity))
+        // SAFETY: these words of the chunk were unused, and are reserved until the next call begins.
+        Some(unsafe { Object::write_scratch(place, capacity) })
     }
 
     fn add_chunk(&mut self, words: usize) -> Option<()> {

@@ -1,4 +1,5 @@
 //! What everything that handles words needs: the program, how its values are laid out, and where interned ones are.
+#![expect(unsafe_code, reason = "comparison walks through the objects of a value")]
 
 use crate::heap::Heap;
 use crate::layout::{Data, Kind, Layouts, deeper};
@@ -86,19 +87,21 @@ impl Shared {
     }
 
     /// The canonical order of two values of a type. It compares what they contain, never the addresses in their words.
-    pub(crate) fn cmp(&self, ty: TyId, a: &[u64], b: &[u64]) -> Ordering {
+    ///
+    /// # Safety
+    /// `a` and `b` must be [valid](crate::object) for `ty`.
+    pub(crate) unsafe fn cmp(&self, ty: TyId, a: &[u64], b: &[u64]) -> Ordering {
+        // SAFETY: the words are valid, and this is called only for types whose values are objects.
+        let object = |words: &[u64]| unsafe { Object::of(words[0]) };
         match &self.layouts.get(ty).kind {
             Kind::Scalar => (a[0] as i64).cmp(&(b[0] as i64)),
             _ if a == b => Ordering::Equal,
-            Kind::Str => Object::of(a[0]).text().cmp(Object::of(b[0]).text()),
-            Kind::List(item) | Kind::Set(item) => {
-                self.cmp_sequences(&[*item], Object::of(a[0]), Object::of(b[0]))
-            }
-            Kind::Map(key, value) => self.cmp_sequences(&[*key, *value], Object::of(a[0]), Object::of(b[0])),
+            // SAFETY: both are strings.
+            Kind::Str => unsafe { object(a).text().cmp(object(b).text()) },
+            Kind::List(item) | Kind::Set(item) => self.cmp_sequences(&[*item], object(a), object(b)),
+            Kind::Map(key, value) => self.cmp_sequences(&[*key, *value], object(a), object(b)),
             Kind::Flat(data) => self.cmp_data(data, a, b),
-            Kind::Boxed(data) => {
-                deeper(|| self.cmp_data(data, Object::of(a[0]).words(), Object::of(b[0]).words()))
-            }
+            Kind::Boxed(data) => deeper(|| self.cmp_data(data, object(a).words(), object(b).words())),
         }
     }
 
@@ -109,7 +112,8 @@ impl Shared {
             let mut from = at * width;
             for ty in tys {
                 let to = from + self.words(*ty);
-                let order = self.cmp(*ty, &a_words[from..to], &b_words[from..to]);
+                // SAFETY: only `cmp` leads here, with valid words, and these are parts of them.
+                let order = unsafe { self.cmp(*ty, &a_words[from..to], &b_words[from..to]) };
                 if order.is_ne() {
                     return order;
                 }
@@ -126,7 +130,8 @@ impl Shared {
         }
         for (from, ty) in &data.ctors[tag as usize].fields {
             let to = from + self.words(*ty);
-            let order = self.cmp(*ty, &a[*from..to], &b[*from..to]);
+            // SAFETY: only `cmp` leads here, with valid words, and these are parts of them.
+            let order = unsafe { self.cmp(*ty, &a[*from..to], &b[*from..to]) };
             if order.is_ne() {
                 return order;
             }

@@ -97,7 +97,10 @@ impl Surroundings {
             let (from, words) = shared.field(kind, *field);
             let after = &self.state[from..from + words];
             if after != &self.before[from..from + words] {
-                env.store_field(*field, shared.to_value(program.kinds[kind].fields[*field].ty, after));
+                // SAFETY: the call has stored a value of the field's type, and its context still has the objects.
+                env.store_field(*field, unsafe {
+                    shared.to_value(program.kinds[kind].fields[*field].ty, after)
+                });
             }
         }
     }

@@ -1,7 +1,7 @@
 //! What the operations on lists, sets and maps have in common. All elements of a collection have the same number of
 //! words.
 
-use super::Run;
+use super::{Run, cmp};
 use crate::layout::Kind;
 use crate::object::Object;
 use crate::shared::Shared;
@@ -41,7 +41,7 @@ impl<'a> Elements<'a> {
             let order = if is_scalar {
                 (known(middle)[0] as i64).cmp(&(key[0] as i64))
             } else {
-                shared.cmp(ty, known(middle), key)
+                cmp(shared, ty, known(middle), key)
             };
             match order {
                 Ordering::Less => from = middle + 1,
@@ -67,13 +67,15 @@ impl<'a> Run<'a> {
         elements: impl Iterator<Item = &'b [u64]>,
     ) -> Option<Object> {
         let made = self.ctx.scratch.object(len_max * width)?;
-        let (buffer, mut len, mut at) = (made.buffer_mut(), 0, 0);
+        // SAFETY: the object is new.
+        let (buffer, mut len, mut at) = (unsafe { made.buffer_mut() }, 0, 0);
         for element in elements {
             buffer[at..at + width].copy_from_slice(element);
             at += width;
             len += 1;
         }
-        made.set_len(len, at);
+        // SAFETY: these words were written to the buffer of the unique object.
+        unsafe { made.set_len(len, at) };
         Some(made)
     }
 
@@ -88,8 +90,11 @@ impl<'a> Run<'a> {
         // A collection that grows in place will often grow again.
         let capacity = if self.call.in_place { (words.len() + more) * 2 } else { words.len() + more };
         let copy = self.ctx.scratch.object(capacity)?;
-        copy.buffer_mut()[..words.len()].copy_from_slice(words);
-        copy.set_len(object.len(), words.len());
+        // SAFETY: the copy is new, and has space for the words.
+        unsafe {
+            copy.buffer_mut()[..words.len()].copy_from_slice(words);
+            copy.set_len(object.len(), words.len());
+        }
         Some(copy)
     }
 
@@ -102,30 +107,34 @@ impl<'a> Run<'a> {
         self.one_of(0)
     }
 
-    /// Inserts an element, made of two parts, before the one at a position.
+    /// Inserts an element, made of two parts, before the one at a position. The parts must not lie in the collection.
     pub(super) fn insert_at(&mut self, at: usize, parts: [&[u64]; 2]) -> Option<()> {
         let width = parts[0].len() + parts[1].len();
         let object = self.changeable(width)?;
-        let (buffer, words) = (object.buffer_mut(), object.word_count());
+        // SAFETY: `changeable` returns a unique object, and no other slice of it is used from here on.
+        let (buffer, words) = (unsafe { object.buffer_mut() }, object.word_count());
         buffer.copy_within(at * width..words, (at + 1) * width);
         let (first, second) = buffer[at * width..(at + 1) * width].split_at_mut(parts[0].len());
         first.copy_from_slice(parts[0]);
         second.copy_from_slice(parts[1]);
-        object.set_len(object.len() + 1, words + width);
+        // SAFETY: these words were written to the buffer of the unique object.
+        unsafe { object.set_len(object.len() + 1, words + width) };
         self.object_out(object)
     }
 
     /// Removes the elements from one position up to another.
     pub(super) fn remove_range(&mut self, from: usize, to: usize, width: usize) -> Option<()> {
         let object = self.changeable(0)?;
-        let (buffer, words) = (object.buffer_mut(), object.word_count());
+        // SAFETY: `changeable` returns a unique object, and no other slice of it is used from here on.
+        let (buffer, words) = (unsafe { object.buffer_mut() }, object.word_count());
         buffer.copy_within(to * width..words, from * width);
-        object.set_len(object.len() - (to - from), words - (to - from) * width);
+        // SAFETY: the unique object only becomes shorter.
+        unsafe { object.set_len(object.len() - (to - from), words - (to - from) * width) };
         self.object_out(object)
     }
 }
 
 /// Sorts elements by their canonical order.
 pub(super) fn sort(shared: &Shared, ty: TyId, elements: &mut [&[u64]]) {
-    elements.sort_by(|a, b| shared.cmp(ty, a, b));
+    elements.sort_by(|a, b| cmp(shared, ty, a, b));
 }

@@ -1,7 +1,7 @@
 //! Lists.
 
-use super::Run;
 use super::collection::sort;
+use super::{Run, cmp};
 use verdi_values::{COLLECTION_MAX, list};
 
 impl Run<'_> {
@@ -11,10 +11,12 @@ impl Run<'_> {
         let len = i128::from(to) - i128::from(from) + i128::from(inclusive);
         let len = usize::try_from(len.max(0)).ok().filter(|len| *len <= COLLECTION_MAX)?;
         let list = self.ctx.scratch.object(len)?;
-        for (at, word) in list.buffer_mut()[..len].iter_mut().enumerate() {
+        // SAFETY: the object is new.
+        for (at, word) in unsafe { list.buffer_mut() }[..len].iter_mut().enumerate() {
             *word = from.wrapping_add(at as i64) as u64;
         }
-        list.set_len(len, len);
+        // SAFETY: these words were written to the buffer of the unique object.
+        unsafe { list.set_len(len, len) };
         self.object_out(list)
     }
 
@@ -37,7 +39,8 @@ impl Run<'_> {
 
     pub(super) fn list_take_bytes(&mut self) -> Option<()> {
         let (shared, item, elements) = (self.shared, self.item(0), self.elements(0));
-        let sizes = elements.iter().map(|words| shared.to_value(item, words).message_bytes());
+        // SAFETY: these are the elements of an argument.
+        let sizes = elements.iter().map(|words| unsafe { shared.to_value(item, words) }.message_bytes());
         let n = list::fitting(sizes, self.int(1)) as usize;
         self.part(0, n.min(elements.len))
     }
@@ -99,13 +102,13 @@ impl Run<'_> {
 
     pub(super) fn list_max(&mut self) -> Option<()> {
         let (shared, item) = (self.shared, self.item(0));
-        self.out.copy_from_slice(self.elements(0).iter().max_by(|a, b| shared.cmp(item, a, b))?);
+        self.out.copy_from_slice(self.elements(0).iter().max_by(|a, b| cmp(shared, item, a, b))?);
         Some(())
     }
 
     pub(super) fn list_min(&mut self) -> Option<()> {
         let (shared, item) = (self.shared, self.item(0));
-        self.out.copy_from_slice(self.elements(0).iter().min_by(|a, b| shared.cmp(item, a, b))?);
+        self.out.copy_from_slice(self.elements(0).iter().min_by(|a, b| cmp(shared, item, a, b))?);
         Some(())
     }
 
@@ -123,7 +126,8 @@ impl Run<'_> {
         let at = usize::try_from(self.int(1)).ok().filter(|at| *at < len)?;
         let x = self.element(2).to_vec();
         let object = self.changeable(0)?;
-        object.buffer_mut()[at * width..(at + 1) * width].copy_from_slice(&x);
+        // SAFETY: `changeable` returns a unique object, and no other slice of it is used from here on.
+        unsafe { object.buffer_mut()[at * width..(at + 1) * width].copy_from_slice(&x) };
         self.object_out(object)
     }
 
@@ -140,8 +144,12 @@ impl Run<'_> {
         }
         let object = self.changeable(more.words.len())?;
         let words = object.word_count();
-        object.buffer_mut()[words..words + more.words.len()].copy_from_slice(more.words);
-        object.set_len(len + more.len, words + more.words.len());
+        // SAFETY: `changeable` returns a unique object with this space. `more` is another one: a call is not in place if its
+        // first argument is also its second.
+        unsafe {
+            object.buffer_mut()[words..words + more.words.len()].copy_from_slice(more.words);
+            object.set_len(len + more.len, words + more.words.len());
+        }
         self.object_out(object)
     }
 

@@ -1,7 +1,7 @@
 //! Maps.
 
-use super::Run;
 use super::collection::Elements;
+use super::{Run, cmp};
 use crate::layout::Kind;
 use crate::object::Object;
 use crate::shared::Shared;
@@ -86,7 +86,10 @@ impl<'a> Run<'a> {
                 let value = self.element(2).to_vec();
                 let object = self.changeable(0)?;
                 let width = map.all.width;
-                object.buffer_mut()[at * width + map.split..(at + 1) * width].copy_from_slice(&value);
+                // SAFETY: `changeable` returns a unique object, and no other slice of it is used from here on.
+                unsafe {
+                    object.buffer_mut()[at * width + map.split..(at + 1) * width].copy_from_slice(&value)
+                };
                 self.object_out(object)
             }
             Err(_) if map.all.len >= COLLECTION_MAX => None,
@@ -110,8 +113,9 @@ impl<'a> Run<'a> {
         let (map, shared) = (self.entries()?, self.shared);
         let Kind::List(pair) = shared.layouts.get(self.call.result).kind else { return None };
         let Some((data, true)) = shared.layouts.data(pair) else { return self.unchanged() };
+        // SAFETY: an entry has the fields of a pair, whose only constructor is at position 0.
         let boxes: Vec<u64> =
-            map.all.iter().map(|entry| shared.make_box(data, &[&[0], entry].concat())).collect();
+            map.all.iter().map(|entry| unsafe { shared.make_box(data, &[&[0], entry].concat()) }).collect();
         let made = self.collect(map.all.len, 1, boxes.chunks(1))?;
         self.object_out(made)
     }
@@ -122,7 +126,7 @@ impl<'a> Run<'a> {
         let Kind::Map(key, value) = shared.layouts.get(self.call.result).kind else { return None };
         let split = shared.words(key);
         let mut entries: Vec<&[u64]> = list.iter().rev().map(|words| entry(shared, pair, words)).collect();
-        entries.sort_by(|a, b| shared.cmp(key, &a[..split], &b[..split]));
+        entries.sort_by(|a, b| cmp(shared, key, &a[..split], &b[..split]));
         entries.dedup_by(|later, first| later[..split] == first[..split]);
         let made = self.collect(entries.len(), split + shared.words(value), entries.into_iter())?;
         self.object_out(made)
@@ -132,7 +136,8 @@ impl<'a> Run<'a> {
 /// The words of a pair, boxed or not.
 fn entry<'a>(shared: &Shared, pair: TyId, words: &'a [u64]) -> &'a [u64] {
     match shared.layouts.data(pair) {
-        Some((_, true)) => &Object::of(words[0]).words()[1..],
+        // SAFETY: the pair is an element of an argument, and is boxed.
+        Some((_, true)) => &unsafe { Object::of(words[0]) }.words()[1..],
         Some((_, false)) | None => words,
     }
 }

@@ -1,11 +1,11 @@
 //! Comparisons of values that are not scalars.
 
-use super::Run;
+use super::{Run, cmp};
 use std::cmp::Ordering;
 
 impl Run<'_> {
     fn order(&self) -> Ordering {
-        self.shared.cmp(self.call.args[0].ty, self.arg(0), self.arg(1))
+        cmp(self.shared, self.call.args[0].ty, self.arg(0), self.arg(1))
     }
 
     /// Whether the canonical order of two values is a wanted one.

@@ -1,7 +1,7 @@
 //! Sets.
 
-use super::Run;
 use super::collection::sort;
+use super::{Run, cmp};
 use std::cmp::Ordering;
 use verdi_values::COLLECTION_MAX;
 
@@ -40,7 +40,7 @@ impl Run<'_> {
     pub(super) fn set_of(&mut self) -> Option<()> {
         let (list, item, shared) = (self.elements(0), self.item(0), self.shared);
         let mut elements: Vec<&[u64]> = list.iter().collect();
-        if elements.is_sorted_by(|a, b| shared.cmp(item, a, b).is_lt()) {
+        if elements.is_sorted_by(|a, b| cmp(shared, item, a, b).is_lt()) {
             return self.unchanged();
         }
         sort(shared, item, &mut elements);
@@ -65,7 +65,7 @@ impl Run<'_> {
             })
             .collect();
         let ty = self.call.args[0].ty;
-        all.sort_by(|a, b| shared.cmp(ty, &[*a], &[*b]));
+        all.sort_by(|a, b| cmp(shared, ty, &[*a], &[*b]));
         let made = self.collect(count, 1, all.chunks(1))?;
         self.object_out(made)
     }
@@ -77,14 +77,15 @@ impl Run<'_> {
         }
         let width = a.width;
         let made = self.ctx.scratch.object((a.len + b.len) * width)?;
-        let (buffer, mut len, mut next) = (made.buffer_mut(), 0, 0);
+        // SAFETY: the object is new.
+        let (buffer, mut len, mut next) = (unsafe { made.buffer_mut() }, 0, 0);
         let mut keep = |x: &[u64]| {
             buffer[len * width..(len + 1) * width].copy_from_slice(x);
             len += 1;
         };
         for x in a.iter() {
             while next < b.len {
-                match shared.cmp(item, b.get(next), x) {
+                match cmp(shared, item, b.get(next), x) {
                     Ordering::Less => keep(b.get(next)),
                     Ordering::Equal => {}
                     Ordering::Greater => break,
@@ -97,7 +98,8 @@ impl Run<'_> {
         if len > COLLECTION_MAX {
             return None;
         }
-        made.set_len(len, len * width);
+        // SAFETY: these words were written to the buffer of the unique object.
+        unsafe { made.set_len(len, len * width) };
         self.object_out(made)
     }
 
@@ -108,7 +110,7 @@ impl Run<'_> {
         let kept = a.iter().filter(|x| {
             let mut both = false;
             while next < b.len {
-                match shared.cmp(item, b.get(next), x) {
+                match cmp(shared, item, b.get(next), x) {
                     Ordering::Less => {}
                     Ordering::Equal => both = true,
                     Ordering::Greater => break,

@@ -52,7 +52,8 @@ impl KindLayout {
     pub(super) fn value(&self, shared: &Shared, words: &[u64]) -> NodeState {
         let field = |(id, info): (FieldId, &verdi_core::Field)| -> Value {
             let (from, count) = shared.field(self.id, id);
-            shared.to_value(info.ty, &words[from..from + count])
+            // SAFETY: these are the words of this field; see `indexed`.
+            unsafe { shared.to_value(info.ty, &words[from..from + count]) }
         };
         let fields = shared.program.kinds[self.id].fields.iter().map(field).collect();
         NodeState::new(fields, self.armed(words).collect())
@@ -347,7 +348,8 @@ impl CompiledMachine<'_> {
         let shared = &self.jit.shared;
         match shared.layouts.data(shared.program.special.packet) {
             Some((_, true)) => {
-                let inside = Object::of(words[0]).words();
+                // SAFETY: this is the word of a boxed packet; see `indexed`.
+                let inside = unsafe { Object::of(words[0]) }.words();
                 (inside[1], inside[2])
             }
             _ => (words[0], words[1]),
@@ -370,7 +372,8 @@ impl Shared {
         }
         words.resize(*count, 0);
         if is_boxed {
-            let word = self.make_box(data, words);
+            // SAFETY: the words are the fields of this constructor; see `indexed`.
+            let word = unsafe { self.make_box(data, words) };
             words.clear();
             words.push(word);
         }

@@ -210,7 +210,8 @@ impl CompiledMachine<'_> {
     fn put_in_order(&self, packets: &mut [(u64, u32)]) {
         let (shared, ty) = (&self.jit.shared, self.jit.shared.program.special.packet);
         packets.sort_unstable_by(|(a_key, a), (b_key, b)| {
-            let later = || shared.cmp(ty, self.packet_words(*a), self.packet_words(*b));
+            // SAFETY: these are the interned words of two packets.
+            let later = || unsafe { shared.cmp(ty, self.packet_words(*a), self.packet_words(*b)) };
             a_key.cmp(b_key).then_with(|| if a == b { std::cmp::Ordering::Equal } else { later() })
         });
     }
@@ -224,7 +225,8 @@ impl CompiledMachine<'_> {
             let (src, dst) = self.packet_ends(words);
             let tag = match (shared.layouts.data(special.packet), shared.layouts.data(special.message)) {
                 (Some((_, false)), Some((message, false))) if message.tagged => words[2],
-                (Some((_, false)), Some((_, true))) => Object::of(words[2]).words()[0],
+                // SAFETY: this is the word of the boxed message of a packet; see `indexed`.
+                (Some((_, false)), Some((_, true))) => unsafe { Object::of(words[2]) }.words()[0],
                 _ => 0,
             };
             src.min(0xffff) << 48 | dst.min(0xff_ffff) << 24 | tag.min(0xff_ffff)

@@ -12,7 +12,8 @@ impl CompiledMachine<'_> {
         let mut words = self.states.words(kind, state).to_vec();
         for (field, info) in &shared.program.kinds[id].fields {
             let (from, count) = shared.field(id, field);
-            shared.rename(info.ty, &mut words[from..from + count], renaming);
+            // SAFETY: these are the interned words of a value of this type.
+            unsafe { shared.rename(info.ty, &mut words[from..from + count], renaming) };
         }
         self.states.id_of(kind, &words)
     }
@@ -20,7 +21,8 @@ impl CompiledMachine<'_> {
     pub(super) fn rename_packet(&self, renaming: &[u32], packet: u32) -> u32 {
         let shared = &self.jit.shared;
         let mut words = self.packet_words(packet).to_vec();
-        shared.rename(shared.program.special.packet, &mut words, renaming);
+        // SAFETY: these are the interned words of a packet.
+        unsafe { shared.rename(shared.program.special.packet, &mut words, renaming) };
         self.packet_id(&words)
     }
 
@@ -29,7 +31,8 @@ impl CompiledMachine<'_> {
         let mut words = self.vars_words(vars).to_vec();
         for (var, info) in &shared.program.network.vars {
             let (from, count) = shared.var(var);
-            shared.rename(info.ty, &mut words[from..from + count], renaming);
+            // SAFETY: these are the interned words of a value of this type.
+            unsafe { shared.rename(info.ty, &mut words[from..from + count], renaming) };
         }
         self.vars_id(&words)
     }
@@ -68,7 +71,8 @@ impl CompiledMachine<'_> {
         for (ty, (from, count)) in values {
             debug_assert_eq!(from, end);
             end = from + count;
-            writer.value(ty, &words[from..end]);
+            // SAFETY: `mentions_of` passes interned words with the types of their values.
+            unsafe { writer.value(ty, &words[from..end]) };
         }
         // What belongs to no value, such as the armed timers, has no nodes.
         writer.words(&words[end..]);
