@@ -24,6 +24,7 @@
   "deadlock" "free" "refines" "linearizable" "as" "expect"
   "on" "reboot" "timeout" "when" "from" "to" "at" "inner"
   "let" "send" "broadcast" "start" "stop" "assert" "deliver" "crash"
+  (reduce_clause)
 ] @keyword
 
 ["fn" "proc"] @keyword.function
