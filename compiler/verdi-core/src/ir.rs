@@ -89,7 +89,7 @@ pub enum Operand {
     Const(ConstId),
 }
 
-/// The kinds of statements. Those marked `Node` or `Rule` occur only in functions of that [`Context`].
+/// The kinds of statements.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub enum StmtKind {
     /// `local = value`.
@@ -118,62 +118,77 @@ pub enum StmtKind {
     /// Faults with [`crate::FaultKind::Assert`] if the operand is false. The text is the reason that the program gives,
     /// or else the source of the asserted expression.
     Assert(Operand, SmolStr),
-    /// Node: writes a field of its own state.
+    /// An action of the node that runs the function.
+    Node(NodeAction),
+    /// An action of the rule that runs the function.
+    Rule(RuleAction),
+}
+
+/// What a node does. An action reads only its operands, assigns no local, and does not fault by itself. Passes rely
+/// on this when they treat all actions alike.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub enum NodeAction {
+    /// Writes a field of its own state.
     StoreField(FieldId, Operand),
-    /// Node: sends a message.
+    /// Sends a message.
     Send {
         /// The receiving node.
         to: Operand,
         /// The message, of the program's message type.
         body: Operand,
     },
-    /// Node: gives an output to a caller.
+    /// Gives an output to a caller.
     Output {
         /// The caller. Default: the caller whose input the handler runs for, or else the first caller.
         to: Option<Operand>,
         /// The output, of the program's output type.
         body: Operand,
     },
-    /// Node: arms a timer, which is a value of the program's timer type.
+    /// Arms a timer, which is a value of the program's timer type.
     StartTimer(Operand),
-    /// Node: disarms a timer.
+    /// Disarms a timer.
     StopTimer(Operand),
-    /// Rule: writes a variable of the network.
+}
+
+/// What the body of a rule does. It has the same guarantees as a [`NodeAction`].
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub enum RuleAction {
+    /// Writes a variable of the network.
     StoreVar(VarId, Operand),
-    /// Rule: puts a packet in flight.
+    /// Puts a packet in flight.
     AddPacket(Operand),
-    /// Rule: takes one copy of a packet out of flight, if there is one.
+    /// Takes one copy of a packet out of flight, if there is one.
     RemovePacket(Operand),
-    /// Rule: causes an event at a node. A run of a rule causes one at most.
+    /// Causes an event at a node. A run of a rule causes one at most.
     Fire(Fire),
 }
 
-/// An event that a rule causes.
+/// An event that a rule causes. Before lowering, its operands are expressions.
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub enum Fire {
+pub enum Fire<T = Operand> {
     /// A node receives an input.
     Input {
         /// The input and its caller, a value of the program's invocation type.
-        invocation: Operand,
+        invocation: T,
         /// The node.
-        at: Operand,
+        at: T,
     },
     /// A packet reaches its destination.
-    Deliver(Operand),
+    Deliver(T),
     /// A timer fires. An `after` timer is disarmed first.
     Timeout {
         /// The timer, a value of the program's timer type.
-        timer: Operand,
+        timer: T,
         /// The node.
-        at: Operand,
+        at: T,
     },
     /// A node loses its volatile state and its timers.
-    Crash(Operand),
+    Crash(T),
     /// A node comes back: its `every` timers are armed, and its reboot handler runs.
-    Reboot(Operand),
+    Reboot(T),
 }
 
-/// A value that can be assigned. Those marked `Node`, `Rule` or `World` occur only in functions of these [`Context`]s.
+/// A value that can be assigned.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub enum Rvalue {
     /// A copy.
@@ -190,29 +205,95 @@ pub enum Rvalue {
     Get(Operand, u32, u32),
     /// The result of a function.
     Call(FuncId, Vec<Operand>),
-    /// Node: the node that runs the function.
-    SelfNode,
-    /// Node: a field of its own state.
-    Field(FieldId),
-    /// World: a field of a node of this kind.
-    NodeField(Operand, KindId, FieldId),
     /// Whether a node is of this kind.
     NodeIs(Operand, KindId),
-    /// World, Rule: the armed timers of a node, as a list in declaration order.
+    /// A part of the function's surroundings.
+    Read(Ambient),
+}
+
+/// What a function reads of its surroundings. [`StmtKind::is_allowed_in`] says which functions can.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub enum Ambient {
+    /// The node that runs the function.
+    SelfNode,
+    /// A field of its own state.
+    Field(FieldId),
+    /// A field of a node of this kind.
+    NodeField(Operand, KindId, FieldId),
+    /// The armed timers of a node, as a list in declaration order.
     Timers(Operand),
-    /// World, Rule: the inputs that a node may be given, as a list of invocations.
+    /// The inputs that a node may be given, as a list of invocations.
     Inputs(Operand),
-    /// World, Rule: a variable of the network.
+    /// A variable of the network.
     Var(VarId),
-    /// World, Rule: the packets in flight with all copies, as a list in canonical order. Queued packets are sorted by
-    /// source and destination, and keep their order in the queue.
+    /// The packets in flight with all copies, as a list in canonical order. Queued packets are sorted by source and
+    /// destination, and keep their order in the queue.
     Packets,
-    /// World, Rule: each distinct packet in flight once, as a list in canonical order.
+    /// Each distinct packet in flight once, as a list in canonical order.
     DistinctPackets,
-    /// World, Rule: the first packet of each queue.
+    /// The first packet of each queue.
     Heads,
-    /// World: the history of clients' inputs and outputs, as a list of the program's event type.
+    /// The history of clients' inputs and outputs, as a list of the program's event type.
     Trace,
+}
+
+impl StmtKind {
+    /// Whether the statement itself can occur in a function of this context. For calls, see [`Function`].
+    pub fn is_allowed_in(&self, context: Context) -> bool {
+        let at_node = matches!(context, Context::Node(_));
+        let sees_network = matches!(context, Context::World | Context::Rule);
+        match self {
+            Self::Node(_) => at_node,
+            Self::Rule(_) => context == Context::Rule,
+            Self::Assign(_, Rvalue::Read(ambient)) => match ambient {
+                Ambient::SelfNode | Ambient::Field(_) => at_node,
+                Ambient::NodeField(..) | Ambient::Trace => context == Context::World,
+                Ambient::Timers(_) | Ambient::Inputs(_) | Ambient::Var(_) => sees_network,
+                Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads => sees_network,
+            },
+            Self::Assign(..) | Self::Call(..) | Self::Assert(..) => true,
+            Self::If(..) | Self::For { .. } | Self::Scope(..) | Self::Leave(_) | Self::Return(_) => true,
+        }
+    }
+}
+
+impl NodeAction {
+    /// The operands that it reads, in order.
+    pub fn operands(&self) -> Vec<Operand> {
+        match self {
+            Self::StoreField(_, operand) | Self::StartTimer(operand) | Self::StopTimer(operand) => {
+                vec![*operand]
+            }
+            Self::Send { to, body } => vec![*to, *body],
+            Self::Output { to, body } => to.iter().chain([body]).copied().collect(),
+        }
+    }
+}
+
+impl RuleAction {
+    /// The operands that it reads, in order.
+    pub fn operands(&self) -> Vec<Operand> {
+        match self {
+            Self::StoreVar(_, value) | Self::AddPacket(value) | Self::RemovePacket(value) => vec![*value],
+            Self::Fire(Fire::Input { invocation: what, at } | Fire::Timeout { timer: what, at }) => {
+                vec![*what, *at]
+            }
+            Self::Fire(Fire::Deliver(operand) | Fire::Crash(operand) | Fire::Reboot(operand)) => {
+                vec![*operand]
+            }
+        }
+    }
+}
+
+impl Ambient {
+    /// The operands that it reads, in order.
+    pub fn operands(&self) -> Vec<Operand> {
+        match self {
+            Self::NodeField(node, ..) | Self::Timers(node) | Self::Inputs(node) => vec![*node],
+            Self::SelfNode | Self::Field(_) | Self::Var(_) => Vec::new(),
+            Self::Packets | Self::DistinctPackets | Self::Heads | Self::Trace => Vec::new(),
+        }
+    }
 }
 
 /// A constant and its type.

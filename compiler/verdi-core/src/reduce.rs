@@ -18,7 +18,7 @@ pub use keyed::{Keyed, keyed};
 pub use machine::{distinguishes_callers, not_a_machine};
 pub use outcomes::{Outcome, StateChange, outcomes};
 pub use por::{
-    EventKind, HandlerEffects, Independence, NodeSet, PendingEvent, RuleAction, RuleEffects, VisibleState,
+    ActionAtNode, EventKind, HandlerEffects, Independence, NodeSet, PendingEvent, RuleEffects, VisibleState,
     independence,
 };
 pub use symmetry::{Group, Refused, Symmetry, symmetry, symmetry_of_refinement, with_strict_properties};

@@ -5,7 +5,7 @@
 //! and its `match` lists every kind of statement, so that a new kind is a compile error there.
 
 use crate::StmtKind::*;
-use crate::{Block, FuncId, Function, LocalId, Operand, Rvalue, Stmt};
+use crate::{Block, Fire, FuncId, Function, LocalId, Operand, RuleAction, Rvalue, Stmt};
 use std::iter;
 
 impl Block {
@@ -31,8 +31,11 @@ impl Block {
     }
 
     /// The events that its statements fire, in the order of [`Block::walk`]; not those of the functions that it calls.
-    pub fn fires(&self) -> impl Iterator<Item = &crate::Fire> {
-        self.walk().filter_map(|stmt| if let Fire(fire) = &stmt.kind { Some(fire) } else { None })
+    pub fn fires(&self) -> impl Iterator<Item = &Fire> {
+        self.walk().filter_map(|stmt| match &stmt.kind {
+            Rule(RuleAction::Fire(fire)) => Some(fire),
+            _ => None,
+        })
     }
 }
 
@@ -55,9 +58,7 @@ impl Stmt {
         let blocks = match &self.kind {
             If(_, then, other) => [Some(then), Some(other)],
             For { body, .. } | Scope(_, body) => [Some(body), None],
-            Assign(..) | Call(..) | Leave(_) | Return(_) | Assert(..) | Fire(_) => [None, None],
-            StoreField(..) | Send { .. } | Output { .. } | StartTimer(_) | StopTimer(_) => [None, None],
-            StoreVar(..) | AddPacket(_) | RemovePacket(_) => [None, None],
+            Assign(..) | Call(..) | Leave(_) | Return(_) | Assert(..) | Node(_) | Rule(_) => [None, None],
         };
         blocks.into_iter().flatten()
     }
@@ -67,9 +68,7 @@ impl Stmt {
         let blocks = match &mut self.kind {
             If(_, then, other) => [Some(then), Some(other)],
             For { body, .. } | Scope(_, body) => [Some(body), None],
-            Assign(..) | Call(..) | Leave(_) | Return(_) | Assert(..) | Fire(_) => [None, None],
-            StoreField(..) | Send { .. } | Output { .. } | StartTimer(_) | StopTimer(_) => [None, None],
-            StoreVar(..) | AddPacket(_) | RemovePacket(_) => [None, None],
+            Assign(..) | Call(..) | Leave(_) | Return(_) | Assert(..) | Node(_) | Rule(_) => [None, None],
         };
         blocks.into_iter().flatten()
     }
@@ -82,12 +81,8 @@ impl Stmt {
             If(operand, ..) | For { list: operand, .. } | Assert(operand, _) => vec![*operand],
             Scope(..) | Leave(_) => Vec::new(),
             Return(value) => value.iter().copied().collect(),
-            StoreField(_, operand) | StoreVar(_, operand) => vec![*operand],
-            Send { to, body } => vec![*to, *body],
-            Output { to, body } => to.iter().chain([body]).copied().collect(),
-            StartTimer(operand) | StopTimer(operand) => vec![*operand],
-            AddPacket(operand) | RemovePacket(operand) => vec![*operand],
-            Fire(fire) => fire.operands(),
+            Node(action) => action.operands(),
+            Rule(action) => action.operands(),
         }
     }
 
@@ -95,9 +90,7 @@ impl Stmt {
     pub fn assigns(&self) -> Option<LocalId> {
         match &self.kind {
             Assign(local, _) | For { element: local, .. } => Some(*local),
-            Call(..) | If(..) | Scope(..) | Leave(_) | Return(_) | Assert(..) | Fire(_) => None,
-            StoreField(..) | Send { .. } | Output { .. } | StartTimer(_) | StopTimer(_) => None,
-            StoreVar(..) | AddPacket(_) | RemovePacket(_) => None,
+            Call(..) | If(..) | Scope(..) | Leave(_) | Return(_) | Assert(..) | Node(_) | Rule(_) => None,
         }
     }
 
@@ -106,19 +99,7 @@ impl Stmt {
         match &self.kind {
             Assign(_, value) => value.callee(),
             Call(callee, _) => Some(*callee),
-            If(..) | For { .. } | Scope(..) | Leave(_) | Return(_) | Assert(..) | Fire(_) => None,
-            StoreField(..) | Send { .. } | Output { .. } | StartTimer(_) | StopTimer(_) => None,
-            StoreVar(..) | AddPacket(_) | RemovePacket(_) => None,
-        }
-    }
-}
-
-impl crate::Fire {
-    /// The operands that it reads, in order.
-    pub fn operands(&self) -> Vec<Operand> {
-        match self {
-            Self::Input { invocation: what, at } | Self::Timeout { timer: what, at } => vec![*what, *at],
-            Self::Deliver(operand) | Self::Crash(operand) | Self::Reboot(operand) => vec![*operand],
+            If(..) | For { .. } | Scope(..) | Leave(_) | Return(_) | Assert(..) | Node(_) | Rule(_) => None,
         }
     }
 }
@@ -130,10 +111,8 @@ impl Rvalue {
             Self::Op(_, operands) | Self::List(operands) => operands.clone(),
             Self::Make(_, operands) | Self::Call(_, operands) => operands.clone(),
             Self::Use(operand) | Self::Is(operand, _) | Self::Get(operand, ..) => vec![*operand],
-            Self::NodeField(node, ..) | Self::NodeIs(node, _) => vec![*node],
-            Self::Timers(node) | Self::Inputs(node) => vec![*node],
-            Self::SelfNode | Self::Field(_) | Self::Var(_) => Vec::new(),
-            Self::Packets | Self::DistinctPackets | Self::Heads | Self::Trace => Vec::new(),
+            Self::NodeIs(node, _) => vec![*node],
+            Self::Read(ambient) => ambient.operands(),
         }
     }
 
@@ -141,12 +120,8 @@ impl Rvalue {
     pub fn callee(&self) -> Option<FuncId> {
         match self {
             Self::Call(callee, _) => Some(*callee),
-            Self::Use(_) | Self::Op(..) | Self::List(_) | Self::Make(..) | Self::Is(..) | Self::Get(..) => {
-                None
-            }
-            Self::SelfNode | Self::Field(_) | Self::NodeField(..) | Self::NodeIs(..) => None,
-            Self::Timers(_) | Self::Inputs(_) | Self::Var(_) => None,
-            Self::Packets | Self::DistinctPackets | Self::Heads | Self::Trace => None,
+            Self::Use(_) | Self::Op(..) | Self::List(_) | Self::Make(..) => None,
+            Self::Is(..) | Self::Get(..) | Self::NodeIs(..) | Self::Read(_) => None,
         }
     }
 }

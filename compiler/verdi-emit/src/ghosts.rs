@@ -102,11 +102,7 @@ impl GhostRemover {
             | StmtKind::Return(_)
             | StmtKind::AddPacket(_)
             | StmtKind::RemovePacket(_)
-            | StmtKind::FireInput(..)
-            | StmtKind::FireDeliver(_)
-            | StmtKind::FireTimeout(..)
-            | StmtKind::FireCrash(_)
-            | StmtKind::FireReboot(_) => {}
+            | StmtKind::Fire(_) => {}
         }
     }
 
@@ -165,11 +161,7 @@ impl GhostRemover {
             | StmtKind::Return(_)
             | StmtKind::AddPacket(_)
             | StmtKind::RemovePacket(_)
-            | StmtKind::FireInput(..)
-            | StmtKind::FireDeliver(_)
-            | StmtKind::FireTimeout(..)
-            | StmtKind::FireCrash(_)
-            | StmtKind::FireReboot(_) => false,
+            | StmtKind::Fire(_) => false,
         }
     }
 

@@ -8,7 +8,7 @@ use crate::names::{NameScope, bare, snake};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use verdi_core::Durability;
-use verdi_hir::hir::{EventClass, Expr, Field, Kind, KindId, PlaceRoot, ProcId, Stmt, StmtKind};
+use verdi_hir::hir::{Effect, EventClass, Expr, Field, Kind, KindId, PlaceRoot, ProcId, Stmt};
 use verdi_hir::visit::{self, TreeNode};
 
 /// The methods that every kind has.
@@ -70,27 +70,7 @@ impl Procs {
 
 /// Whether a statement itself has effects outside the node, apart from the expressions in it.
 fn stmt_has_effects(stmt: &Stmt) -> bool {
-    match &stmt.kind {
-        StmtKind::Send(..)
-        | StmtKind::Broadcast(..)
-        | StmtKind::Output(..)
-        | StmtKind::Start(_)
-        | StmtKind::Stop(_)
-        | StmtKind::AddPacket(_)
-        | StmtKind::RemovePacket(_)
-        | StmtKind::FireInput(..)
-        | StmtKind::FireDeliver(_)
-        | StmtKind::FireTimeout(..)
-        | StmtKind::FireCrash(_)
-        | StmtKind::FireReboot(_) => true,
-        StmtKind::Let(..)
-        | StmtKind::Assign(..)
-        | StmtKind::Update(..)
-        | StmtKind::Expr(_)
-        | StmtKind::For(..)
-        | StmtKind::Assert(..)
-        | StmtKind::Return(_) => false,
-    }
+    !matches!(stmt.kind.effect(), Effect::None | Effect::State)
 }
 
 impl<'a> Emitter<'a> {

@@ -36,7 +36,7 @@ pub use systems::{
     Event, EventClass, Field, Handler, Kind, Lifting, Members, Param, Proc, System, Timer, Transformer,
 };
 pub use types::{CtorRef, SubjectTy, Ty, TypeDef, Variant};
-pub use verdi_core::{Durability, Expect, Fairness, FieldId, KindId, Span};
+pub use verdi_core::{Durability, Expect, Fairness, FieldId, Fire, KindId, Span};
 
 use cranelift_entity::PrimaryMap;
 use rustc_hash::FxHashMap;

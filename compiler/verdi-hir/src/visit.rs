@@ -8,7 +8,7 @@
 //! Every `match` lists all variants, so that a new statement or expression compiles only with its children listed here.
 
 use crate::hir::{
-    Clauses, Code, Condition, CtorRef, Expr, ExprKind, LocalId, Pattern, PatternKind, Place, PlaceRoot,
+    Clauses, Code, Condition, CtorRef, Expr, ExprKind, Fire, LocalId, Pattern, PatternKind, Place, PlaceRoot,
     PlaceStepKind, Stmt, StmtKind, Ty,
 };
 use verdi_diagnostics::Span;
@@ -216,13 +216,13 @@ macro_rules! visitor {
                     | StmtKind::Assert(expr, _)
                     | StmtKind::AddPacket(expr)
                     | StmtKind::RemovePacket(expr)
-                    | StmtKind::FireDeliver(expr)
-                    | StmtKind::FireCrash(expr)
-                    | StmtKind::FireReboot(expr) => self.visit_expr(expr),
+                    | StmtKind::Fire(Fire::Deliver(expr) | Fire::Crash(expr) | Fire::Reboot(expr)) => {
+                        self.visit_expr(expr)
+                    }
                     StmtKind::Send(what, node)
                     | StmtKind::Broadcast(what, node)
-                    | StmtKind::FireInput(what, node)
-                    | StmtKind::FireTimeout(what, node) => {
+                    | StmtKind::Fire(Fire::Input { invocation: what, at: node })
+                    | StmtKind::Fire(Fire::Timeout { timer: what, at: node }) => {
                         self.visit_expr(what);
                         self.visit_expr(node);
                     }

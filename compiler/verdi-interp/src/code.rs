@@ -1,4 +1,4 @@
-use verdi_core::{FieldId, Fire, FuncId, LocalId, Operand, Rvalue, Span, VarId};
+use verdi_core::{FieldId, FuncId, LocalId, NodeAction, Operand, RuleAction, Rvalue, Span};
 
 /// The instructions of a function. The last one is a [`Instr::Return`].
 #[derive(Clone, Debug, Default)]
@@ -46,19 +46,6 @@ pub(crate) enum Instr {
     },
     Return(Option<Operand>),
     Assert(Operand, smol_str::SmolStr),
-    StoreField(FieldId, Operand),
-    Send {
-        to: Operand,
-        body: Operand,
-    },
-    Output {
-        to: Option<Operand>,
-        body: Operand,
-    },
-    StartTimer(Operand),
-    StopTimer(Operand),
-    StoreVar(VarId, Operand),
-    AddPacket(Operand),
-    RemovePacket(Operand),
-    Fire(Fire),
+    Node(NodeAction),
+    Rule(RuleAction),
 }

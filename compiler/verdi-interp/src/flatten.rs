@@ -151,15 +151,8 @@ impl<'a> Layout<'a> {
             StmtKind::Call(func, args) => Instr::Call(None, *func, args.clone()),
             StmtKind::Return(value) => Instr::Return(*value),
             StmtKind::Assert(cond, why) => Instr::Assert(*cond, why.clone()),
-            StmtKind::StoreField(field, value) => Instr::StoreField(*field, *value),
-            StmtKind::Send { to, body } => Instr::Send { to: *to, body: *body },
-            StmtKind::Output { to, body } => Instr::Output { to: *to, body: *body },
-            StmtKind::StartTimer(timer) => Instr::StartTimer(*timer),
-            StmtKind::StopTimer(timer) => Instr::StopTimer(*timer),
-            StmtKind::StoreVar(var, value) => Instr::StoreVar(*var, *value),
-            StmtKind::AddPacket(packet) => Instr::AddPacket(*packet),
-            StmtKind::RemovePacket(packet) => Instr::RemovePacket(*packet),
-            StmtKind::Fire(fire) => Instr::Fire(fire.clone()),
+            StmtKind::Node(action) => Instr::Node(action.clone()),
+            StmtKind::Rule(action) => Instr::Rule(action.clone()),
         };
         self.emit(span, instr);
     }

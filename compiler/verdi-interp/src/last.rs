@@ -5,7 +5,7 @@
 //! function and the fields of its node. A fault reads no fields, because their values do not matter after it.
 
 use crate::code::{At, Code, Instr};
-use verdi_core::{Context, Function, LocalId, Program, Rvalue, Ty};
+use verdi_core::{Ambient, Context, Function, LocalId, NodeAction, Program, Rvalue, Ty};
 
 /// Restricts `code.last` to locals that are not read again, and turns reads of fields that are not read again into
 /// [`Instr::TakeField`].
@@ -19,7 +19,7 @@ pub(crate) fn find(program: &Program, function: &Function, code: &mut Code) {
             Ty::Str | Ty::List(_) | Ty::Set(_) | Ty::Map(..) | Ty::Data(_) => true,
         };
         code.last[at].retain(|local| !has(&after, local.as_u32()) && is_shared(*local));
-        if let Instr::Assign(local, Rvalue::Field(field)) = code.instrs[at]
+        if let Instr::Assign(local, Rvalue::Read(Ambient::Field(field))) = code.instrs[at]
             && !has(&after, live.locals + field.as_u32())
         {
             code.instrs[at] = Instr::TakeField(local, field);
@@ -82,7 +82,7 @@ impl Live {
         match &code.instrs[at] {
             Instr::Assign(local, value) => {
                 remove(bits, local.as_u32());
-                if let Rvalue::Field(field) = value {
+                if let Rvalue::Read(Ambient::Field(field)) = value {
                     add(bits, self.locals + field.as_u32());
                 }
             }
@@ -92,14 +92,12 @@ impl Live {
                     self.read_state(bits);
                 }
             }
-            Instr::StoreField(field, _) => remove(bits, self.locals + field.as_u32()),
+            Instr::Node(NodeAction::StoreField(field, _)) => remove(bits, self.locals + field.as_u32()),
             // `find` introduces it after this analysis.
             Instr::TakeField(..) => {}
             // `after` handles what these assign and where they lead.
             Instr::Jump { .. } | Instr::Branch { .. } | Instr::LoopNext { .. } | Instr::Return(_) => {}
-            Instr::LoopStart(_) | Instr::Assert(..) | Instr::Send { .. } | Instr::Output { .. } => {}
-            Instr::StartTimer(_) | Instr::StopTimer(_) | Instr::StoreVar(..) => {}
-            Instr::AddPacket(_) | Instr::RemovePacket(_) | Instr::Fire(_) => {}
+            Instr::LoopStart(_) | Instr::Assert(..) | Instr::Node(_) | Instr::Rule(_) => {}
         }
         code.last[at].iter().for_each(|local| add(bits, local.as_u32()));
     }
@@ -126,15 +124,8 @@ impl Live {
             | Instr::Call(..)
             | Instr::LoopStart(_)
             | Instr::Assert(..)
-            | Instr::StoreField(..)
-            | Instr::Send { .. }
-            | Instr::Output { .. }
-            | Instr::StartTimer(_)
-            | Instr::StopTimer(_)
-            | Instr::StoreVar(..)
-            | Instr::AddPacket(_)
-            | Instr::RemovePacket(_)
-            | Instr::Fire(_) => bits.copy_from_slice(self.known(at + 1)),
+            | Instr::Node(_)
+            | Instr::Rule(_) => bits.copy_from_slice(self.known(at + 1)),
         }
     }
 

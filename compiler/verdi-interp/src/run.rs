@@ -3,7 +3,10 @@ use crate::detail::detail;
 use crate::ops::{self, PARAMS_MAX};
 use crate::{Interp, Tracer};
 use smol_str::SmolStr;
-use verdi_core::{FaultKind, Fire, FuncId, LocalId, Op, Operand, Program, Rvalue, Span, Ty, TyId};
+use verdi_core::{
+    Ambient, FaultKind, Fire, FuncId, LocalId, NodeAction, Op, Operand, Program, RuleAction, Rvalue, Span,
+    Ty, TyId,
+};
 use verdi_machine::{Effect, Env, Fault};
 use verdi_values::{FUEL_CHUNK, FUEL_MAX, List, Value, nesting};
 
@@ -137,27 +140,40 @@ impl<'a, F: Tracer> Run<'a, F> {
                     return Err(Fault { kind: FaultKind::Assert, span, detail: why.clone() });
                 }
             }
-            Instr::StoreField(field, value) => {
+            Instr::Node(action) => self.node_action(action),
+            Instr::Rule(action) => self.rule_action(action)?,
+        }
+        Ok(Flow::Next)
+    }
+
+    fn node_action(&mut self, action: &NodeAction) {
+        match action {
+            NodeAction::StoreField(field, value) => {
                 self.env.store_field(*field, self.read(*value));
                 self.release();
             }
-            Instr::Send { to, body } => {
+            NodeAction::Send { to, body } => {
                 let effect = Effect::Send { to: self.get(*to).as_node(), body: self.read(*body) };
                 self.env.effect(effect);
             }
-            Instr::Output { to, body } => {
+            NodeAction::Output { to, body } => {
                 let to = to.map(|to| self.get(to).as_caller());
                 let effect = Effect::Output { to, body: self.read(*body) };
                 self.env.effect(effect);
             }
-            Instr::StartTimer(timer) => self.env.effect(Effect::StartTimer(self.get(*timer).tag())),
-            Instr::StopTimer(timer) => self.env.effect(Effect::StopTimer(self.get(*timer).tag())),
-            Instr::StoreVar(var, value) => self.env.store_var(*var, self.read(*value)),
-            Instr::AddPacket(packet) => self.env.add_packet(self.read(*packet)),
-            Instr::RemovePacket(packet) => self.env.remove_packet(&self.read(*packet)),
-            Instr::Fire(fire) => self.fire(fire)?,
+            NodeAction::StartTimer(timer) => self.env.effect(Effect::StartTimer(self.get(*timer).tag())),
+            NodeAction::StopTimer(timer) => self.env.effect(Effect::StopTimer(self.get(*timer).tag())),
         }
-        Ok(Flow::Next)
+    }
+
+    fn rule_action(&mut self, action: &RuleAction) -> Result<(), Fault> {
+        match action {
+            RuleAction::StoreVar(var, value) => self.env.store_var(*var, self.read(*value)),
+            RuleAction::AddPacket(packet) => self.env.add_packet(self.read(*packet)),
+            RuleAction::RemovePacket(packet) => self.env.remove_packet(&self.read(*packet)),
+            RuleAction::Fire(fire) => self.fire(fire)?,
+        }
+        Ok(())
     }
 
     fn fire(&mut self, fire: &Fire) -> Result<(), Fault> {
@@ -238,19 +254,21 @@ impl<'a, F: Tracer> Run<'a, F> {
             }
             Rvalue::Is(operand, tag) => Value::Bool(self.get(*operand).tag() == *tag),
             Rvalue::Get(operand, _, field) => self.get(*operand).fields()[*field as usize].clone(),
-            Rvalue::SelfNode => Value::Node(self.env.self_node()),
-            Rvalue::Field(field) => self.env.field(*field),
-            Rvalue::NodeField(node, kind, field) => {
-                self.env.node_field(self.get(*node).as_node(), *kind, *field)
-            }
             Rvalue::NodeIs(node, kind) => Value::Bool(self.program.node_is(self.get(*node).as_node(), *kind)),
-            Rvalue::Timers(node) => self.env.timers(self.get(*node).as_node()),
-            Rvalue::Inputs(node) => self.env.inputs(self.get(*node).as_node()),
-            Rvalue::Var(var) => self.env.var(*var),
-            Rvalue::Packets => self.env.packets(),
-            Rvalue::DistinctPackets => self.env.distinct_packets(),
-            Rvalue::Heads => self.env.heads(),
-            Rvalue::Trace => self.env.trace(),
+            Rvalue::Read(ambient) => match ambient {
+                Ambient::SelfNode => Value::Node(self.env.self_node()),
+                Ambient::Field(field) => self.env.field(*field),
+                Ambient::NodeField(node, kind, field) => {
+                    self.env.node_field(self.get(*node).as_node(), *kind, *field)
+                }
+                Ambient::Timers(node) => self.env.timers(self.get(*node).as_node()),
+                Ambient::Inputs(node) => self.env.inputs(self.get(*node).as_node()),
+                Ambient::Var(var) => self.env.var(*var),
+                Ambient::Packets => self.env.packets(),
+                Ambient::DistinctPackets => self.env.distinct_packets(),
+                Ambient::Heads => self.env.heads(),
+                Ambient::Trace => self.env.trace(),
+            },
             Rvalue::Op(..) | Rvalue::Call(..) => unreachable!("`Run::step` and `flatten` do these"),
         })
     }

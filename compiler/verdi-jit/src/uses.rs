@@ -2,7 +2,9 @@
 
 use cranelift_entity::PrimaryMap;
 use std::collections::BTreeSet;
-use verdi_core::{FieldId, FuncId, Function, KindId, Program, Rvalue, StmtKind, VarId};
+use verdi_core::{
+    Ambient, FieldId, FuncId, Function, KindId, NodeAction, Program, RuleAction, Rvalue, StmtKind, VarId,
+};
 
 /// The parts of the context that a function may read or write. All of them must be there when it runs.
 #[derive(Clone, Debug, Default)]
@@ -61,37 +63,37 @@ impl Uses {
             uses.stmts += 1;
             uses.callees.extend(stmt.callee());
             match &stmt.kind {
-                StmtKind::Assign(_, value) => uses.value(value),
-                StmtKind::StoreField(field, _) => {
+                StmtKind::Assign(_, Rvalue::Read(ambient)) => uses.read(ambient),
+                StmtKind::Node(NodeAction::StoreField(field, _)) => {
                     uses.fields.insert(*field);
                     uses.stores.insert(*field);
                 }
-                StmtKind::StoreVar(var, _) => drop(uses.vars.insert(*var)),
-                StmtKind::Call(..) | StmtKind::Assert(..) | StmtKind::Leave(_) | StmtKind::Return(_) => {}
+                StmtKind::Rule(RuleAction::StoreVar(var, _)) => drop(uses.vars.insert(*var)),
+                StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::Assert(..) => {}
+                StmtKind::Leave(_) | StmtKind::Return(_) => {}
                 StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => {}
                 // These are recorded, and read nothing but their operands.
-                StmtKind::Send { .. } | StmtKind::Output { .. } | StmtKind::Fire(_) => {}
-                StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => {}
-                StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => {}
+                StmtKind::Node(NodeAction::Send { .. } | NodeAction::Output { .. }) => {}
+                StmtKind::Node(NodeAction::StartTimer(_) | NodeAction::StopTimer(_)) => {}
+                StmtKind::Rule(RuleAction::AddPacket(_) | RuleAction::RemovePacket(_)) => {}
+                StmtKind::Rule(RuleAction::Fire(_)) => {}
             }
         }
         uses
     }
 
-    fn value(&mut self, value: &Rvalue) {
-        match value {
-            Rvalue::SelfNode => self.self_node = true,
-            Rvalue::Field(field) => drop(self.fields.insert(*field)),
-            Rvalue::NodeField(_, kind, field) => drop(self.node_fields.insert((*kind, *field))),
-            Rvalue::Var(var) => drop(self.vars.insert(*var)),
-            Rvalue::Timers(_) => self.timers = true,
-            Rvalue::Inputs(_) => self.inputs = true,
-            Rvalue::Packets => self.packets = true,
-            Rvalue::DistinctPackets => self.distinct = true,
-            Rvalue::Heads => self.heads = true,
-            Rvalue::Trace => self.trace = true,
-            Rvalue::Use(_) | Rvalue::Op(..) | Rvalue::List(_) | Rvalue::Make(..) => {}
-            Rvalue::Is(..) | Rvalue::Get(..) | Rvalue::Call(..) | Rvalue::NodeIs(..) => {}
+    fn read(&mut self, ambient: &Ambient) {
+        match ambient {
+            Ambient::SelfNode => self.self_node = true,
+            Ambient::Field(field) => drop(self.fields.insert(*field)),
+            Ambient::NodeField(_, kind, field) => drop(self.node_fields.insert((*kind, *field))),
+            Ambient::Var(var) => drop(self.vars.insert(*var)),
+            Ambient::Timers(_) => self.timers = true,
+            Ambient::Inputs(_) => self.inputs = true,
+            Ambient::Packets => self.packets = true,
+            Ambient::DistinctPackets => self.distinct = true,
+            Ambient::Heads => self.heads = true,
+            Ambient::Trace => self.trace = true,
         }
     }
 }

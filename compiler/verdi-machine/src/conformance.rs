@@ -1,7 +1,7 @@
 //! Conformance of recorded runs: finds the firing of a rule that explains a logged event.
 
 use crate::{Choice, Event, Fault, Machine, NodeEvent, World};
-use verdi_core::{Block, Fire, FuncId, Operand, Rule, RuleId, StmtKind, Value};
+use verdi_core::{Block, Fire, FuncId, Operand, Rule, RuleAction, RuleId, StmtKind, Value};
 
 /// An event of a recorded run.
 #[derive(Clone, Debug)]
@@ -51,15 +51,11 @@ impl LoggedEvent {
         let fires: Vec<&Fire> = body.fires().collect();
         let (mut adds, mut removes) = (Vec::new(), Vec::new());
         for stmt in body.walk() {
-            match &stmt.kind {
-                StmtKind::AddPacket(packet) => adds.push(*packet),
-                StmtKind::RemovePacket(packet) => removes.push(*packet),
-                StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::Assert(..) | StmtKind::Fire(_) => {}
-                StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => {}
-                StmtKind::Leave(_) | StmtKind::Return(_) | StmtKind::StoreVar(..) => {}
-                // Only nodes do these.
-                StmtKind::StoreField(..) | StmtKind::Send { .. } | StmtKind::Output { .. } => {}
-                StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => {}
+            let StmtKind::Rule(action) = &stmt.kind else { continue };
+            match action {
+                RuleAction::AddPacket(packet) => adds.push(*packet),
+                RuleAction::RemovePacket(packet) => removes.push(*packet),
+                RuleAction::StoreVar(..) | RuleAction::Fire(_) => {}
             }
         }
         match (self, fires.as_slice(), adds.as_slice(), removes.as_slice()) {

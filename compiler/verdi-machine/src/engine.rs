@@ -56,7 +56,7 @@ pub enum Effect {
     },
     /// Answers a caller.
     Output {
-        /// The caller; see `StmtKind::Output`. Always `Some` in what a step reports.
+        /// The caller; see `NodeAction::Output`. Always `Some` in what a step reports.
         to: Option<u32>,
         /// The output.
         body: Value,
@@ -106,7 +106,7 @@ pub trait Env {
     fn var(&self, _var: VarId) -> Value {
         Value::Bool(false)
     }
-    /// World, Rule: the packets in flight; see `Rvalue::Packets`.
+    /// World, Rule: the packets in flight; see `Ambient::Packets`.
     fn packets(&self) -> Value {
         Value::List(Vec::new().into())
     }

@@ -1,7 +1,7 @@
 //! The static facts about a program that partial-order reduction needs.
 
 use crate::Choice;
-use verdi_core::reduce::{EventKind, Independence, PendingEvent, Reason, RuleAction, independence};
+use verdi_core::reduce::{ActionAtNode, EventKind, Independence, PendingEvent, Reason, independence};
 use verdi_core::{ActsOn, KindId, Program};
 
 /// Bounds on the causal effects of firings, for partial-order reduction; see `verdi_core::reduce::por`.
@@ -49,7 +49,7 @@ impl Influences {
         };
         let events = self.independence.effects.keys().filter(|(of, _)| *of == kind).map(|(_, event)| *event);
         let pending: Vec<PendingEvent> = match (used.action, delivered) {
-            (RuleAction::Deliver, Some(packet)) => {
+            (ActionAtNode::Deliver, Some(packet)) => {
                 let sender = packet.fields()[0].as_node();
                 let event = EventKind::Message(packet.fields()[2].tag(), self.kinds[sender as usize]);
                 vec![PendingEvent { node, event, sender: Some(sender) }]
@@ -63,19 +63,19 @@ impl Influences {
         Influence {
             node: Some(node),
             reaches: pending.iter().fold(0, |all, pending| all | self.independence.reached(*pending)),
-            descends: used.action == RuleAction::Deliver && pending.iter().all(descends),
+            descends: used.action == ActionAtNode::Deliver && pending.iter().all(descends),
         }
     }
 }
 
 /// Whether a rule with this action can cause such an event.
-fn is_of(action: RuleAction, event: EventKind) -> bool {
+fn is_of(action: ActionAtNode, event: EventKind) -> bool {
     match action {
-        RuleAction::Input => matches!(event, EventKind::Input(_)),
-        RuleAction::Deliver => matches!(event, EventKind::Message(..)),
-        RuleAction::Timeout => matches!(event, EventKind::Timeout(_)),
-        RuleAction::Crash => event == EventKind::Crash,
-        RuleAction::Reboot => event == EventKind::Reboot,
-        RuleAction::Move | RuleAction::Nowhere => false,
+        ActionAtNode::Input => matches!(event, EventKind::Input(_)),
+        ActionAtNode::Deliver => matches!(event, EventKind::Message(..)),
+        ActionAtNode::Timeout => matches!(event, EventKind::Timeout(_)),
+        ActionAtNode::Crash => event == EventKind::Crash,
+        ActionAtNode::Reboot => event == EventKind::Reboot,
+        ActionAtNode::Move | ActionAtNode::Nowhere => false,
     }
 }

@@ -8,7 +8,7 @@ use crate::transformer::changes_world;
 use crate::value::{Key, Node, OneOf, Value};
 use verdi_core::{Op, Span};
 use verdi_hir::hir::{
-    Condition, EventClass, Expr, ExprKind, LocalId, Pattern, PatternKind, Place, PlaceRoot, PlaceStep,
+    Condition, EventClass, Expr, ExprKind, Fire, LocalId, Pattern, PatternKind, Place, PlaceRoot, PlaceStep,
     PlaceStepKind, Stmt, StmtKind, Ty,
 };
 use verdi_hir::visit::{TreeNode, preorder};
@@ -120,14 +120,14 @@ impl Evaluator<'_> {
                     self.remove_copy(position, here);
                 }
             }
-            StmtKind::FireInput(input, node) => {
+            StmtKind::Fire(Fire::Input { invocation: input, at: node }) => {
                 let (input, node) = (self.expr(input)?, self.single_node(node)?);
                 let (Some(caller), Some(body)) = (self.field(&input, 0, 0), self.field(&input, 0, 1)) else {
                     return self.refuse(span, "this input");
                 };
                 self.event(node, EventClass::Input, None, vec![caller, body])?;
             }
-            StmtKind::FireDeliver(packet) => {
+            StmtKind::Fire(Fire::Deliver(packet)) => {
                 let position = self.position_of(packet)?;
                 let packet = self.world.packets[position].value();
                 let parts = [0, 1, 2].map(|field| self.field(&packet, 0, field));
@@ -137,17 +137,17 @@ impl Evaluator<'_> {
                 let Some(dst) = dst.single().copied() else { return self.refuse(span, "this packet") };
                 self.event(dst, EventClass::Message, None, vec![src, body])?;
             }
-            StmtKind::FireTimeout(timer, node) => {
+            StmtKind::Fire(Fire::Timeout { timer, at: node }) => {
                 let (timer, node) = (self.expr(timer)?, self.single_node(node)?);
                 let Value::Data(timer) = timer else { return self.refuse(span, "this timer") };
                 let Some((timer, _)) = timer.single() else { return self.refuse(span, "this timer") };
                 self.expire(node, *timer)?;
             }
-            StmtKind::FireCrash(node) => {
+            StmtKind::Fire(Fire::Crash(node)) => {
                 let node = self.single_node(node)?;
                 self.crash(node)?;
             }
-            StmtKind::FireReboot(node) => {
+            StmtKind::Fire(Fire::Reboot(node)) => {
                 let node = self.single_node(node)?;
                 self.reboot(node)?;
             }

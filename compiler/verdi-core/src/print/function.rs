@@ -112,24 +112,30 @@ impl DisplayFunction<'_> {
                 write!(f, "assert {}, ", o(cond))?;
                 quote(f, reason)
             }
-            StmtKind::StoreField(field, value) => {
-                write!(f, "self.{} := {}", self.own_field(*field), o(value))
-            }
-            StmtKind::Send { to, body } => write!(f, "send {} to {}", o(body), o(to)),
-            StmtKind::Output { to: None, body } => write!(f, "output {}", o(body)),
-            StmtKind::Output { to: Some(to), body } => write!(f, "output {} to {}", o(body), o(to)),
-            StmtKind::StartTimer(timer) => write!(f, "start {}", o(timer)),
-            StmtKind::StopTimer(timer) => write!(f, "stop {}", o(timer)),
-            StmtKind::StoreVar(var, value) => write!(f, "{} := {}", self.var(*var), o(value)),
-            StmtKind::AddPacket(packet) => write!(f, "packets.add({})", o(packet)),
-            StmtKind::RemovePacket(packet) => write!(f, "packets.remove({})", o(packet)),
-            StmtKind::Fire(Fire::Input { invocation, at }) => {
-                write!(f, "input {} at {}", o(invocation), o(at))
-            }
-            StmtKind::Fire(Fire::Deliver(packet)) => write!(f, "deliver {}", o(packet)),
-            StmtKind::Fire(Fire::Timeout { timer, at }) => write!(f, "timeout {} at {}", o(timer), o(at)),
-            StmtKind::Fire(Fire::Crash(node)) => write!(f, "crash {}", o(node)),
-            StmtKind::Fire(Fire::Reboot(node)) => write!(f, "reboot {}", o(node)),
+            StmtKind::Node(action) => match action {
+                NodeAction::StoreField(field, value) => {
+                    write!(f, "self.{} := {}", self.own_field(*field), o(value))
+                }
+                NodeAction::Send { to, body } => write!(f, "send {} to {}", o(body), o(to)),
+                NodeAction::Output { to: None, body } => write!(f, "output {}", o(body)),
+                NodeAction::Output { to: Some(to), body } => write!(f, "output {} to {}", o(body), o(to)),
+                NodeAction::StartTimer(timer) => write!(f, "start {}", o(timer)),
+                NodeAction::StopTimer(timer) => write!(f, "stop {}", o(timer)),
+            },
+            StmtKind::Rule(action) => match action {
+                RuleAction::StoreVar(var, value) => write!(f, "{} := {}", self.var(*var), o(value)),
+                RuleAction::AddPacket(packet) => write!(f, "packets.add({})", o(packet)),
+                RuleAction::RemovePacket(packet) => write!(f, "packets.remove({})", o(packet)),
+                RuleAction::Fire(Fire::Input { invocation, at }) => {
+                    write!(f, "input {} at {}", o(invocation), o(at))
+                }
+                RuleAction::Fire(Fire::Deliver(packet)) => write!(f, "deliver {}", o(packet)),
+                RuleAction::Fire(Fire::Timeout { timer, at }) => {
+                    write!(f, "timeout {} at {}", o(timer), o(at))
+                }
+                RuleAction::Fire(Fire::Crash(node)) => write!(f, "crash {}", o(node)),
+                RuleAction::Fire(Fire::Reboot(node)) => write!(f, "reboot {}", o(node)),
+            },
         }
     }
 
@@ -145,19 +151,21 @@ impl DisplayFunction<'_> {
                 format!("{} as {}.{field}", o(operand), self.ctor(self.ty(*operand), *tag))
             }
             Rvalue::Call(func, args) => format!("{}({})", self.callee(*func), self.operands(args)),
-            Rvalue::SelfNode => "self".into(),
-            Rvalue::Field(field) => format!("self.{}", self.own_field(*field)),
-            Rvalue::NodeField(node, kind, field) => format!("{}.{}", o(node), self.field(*kind, *field)),
             Rvalue::NodeIs(node, kind) => {
                 format!("{} is {}", o(node), self.program.kinds.get(*kind).map_or("?", |kind| &kind.name))
             }
-            Rvalue::Timers(node) => format!("timers({})", o(node)),
-            Rvalue::Inputs(node) => format!("inputs({})", o(node)),
-            Rvalue::Var(var) => self.var(*var).into(),
-            Rvalue::Packets => "packets".into(),
-            Rvalue::DistinctPackets => "packets.distinct()".into(),
-            Rvalue::Heads => "packets.heads()".into(),
-            Rvalue::Trace => "trace".into(),
+            Rvalue::Read(ambient) => match ambient {
+                Ambient::SelfNode => "self".into(),
+                Ambient::Field(field) => format!("self.{}", self.own_field(*field)),
+                Ambient::NodeField(node, kind, field) => format!("{}.{}", o(node), self.field(*kind, *field)),
+                Ambient::Timers(node) => format!("timers({})", o(node)),
+                Ambient::Inputs(node) => format!("inputs({})", o(node)),
+                Ambient::Var(var) => self.var(*var).into(),
+                Ambient::Packets => "packets".into(),
+                Ambient::DistinctPackets => "packets.distinct()".into(),
+                Ambient::Heads => "packets.heads()".into(),
+                Ambient::Trace => "trace".into(),
+            },
         }
     }
 

@@ -1,8 +1,8 @@
 //! What each function reads and whether it may fault, its callees included.
 
 use crate::{
-    FaultKind, FieldId, FuncId, Function, KindId, LocalId, Op, Operand, Program, PropertyId, Rvalue, Span,
-    Stmt, StmtKind, Ty, TyId, Types, Value, VarId,
+    Ambient, FaultKind, FieldId, FuncId, Function, KindId, LocalId, Op, Operand, Program, PropertyId, Rvalue,
+    Span, Stmt, StmtKind, Ty, TyId, Types, Value, VarId,
 };
 use cranelift_entity::{EntitySet, SecondaryMap};
 use std::collections::{BTreeMap, BTreeSet};
@@ -46,23 +46,22 @@ impl Facts {
                 self.fault.get_or_insert(stmt.span);
             }
             StmtKind::Call(..) | StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => {}
-            StmtKind::Leave(_) | StmtKind::Return(_) | StmtKind::Fire(_) => {}
-            StmtKind::StoreField(..) | StmtKind::Send { .. } | StmtKind::Output { .. } => {}
-            StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => {}
-            StmtKind::StoreVar(..) | StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => {}
+            StmtKind::Leave(_) | StmtKind::Return(_) | StmtKind::Node(_) | StmtKind::Rule(_) => {}
         }
     }
 
     fn add_value(&mut self, program: &Program, overflows: bool, value: &Rvalue, span: Span) {
         let here = Some(span);
         match value {
-            Rvalue::Packets | Rvalue::DistinctPackets | Rvalue::Heads => self.packets = self.packets.or(here),
-            Rvalue::Trace => self.trace = self.trace.or(here),
-            Rvalue::Timers(_) => self.timers = self.timers.or(here),
-            Rvalue::NodeField(_, kind, field) => {
+            Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads) => {
+                self.packets = self.packets.or(here)
+            }
+            Rvalue::Read(Ambient::Trace) => self.trace = self.trace.or(here),
+            Rvalue::Read(Ambient::Timers(_)) => self.timers = self.timers.or(here),
+            Rvalue::Read(Ambient::NodeField(_, kind, field)) => {
                 self.fields.entry((*kind, *field)).or_insert(span);
             }
-            Rvalue::Var(var) => {
+            Rvalue::Read(Ambient::Var(var)) => {
                 self.vars.insert(*var);
             }
             Rvalue::Op(op, args) => {
@@ -79,8 +78,8 @@ impl Facts {
             }
             // The facts of a callee are added by `facts`.
             Rvalue::Use(_) | Rvalue::List(_) | Rvalue::Make(..) | Rvalue::Call(..) => {}
-            Rvalue::Is(..) | Rvalue::Get(..) => {}
-            Rvalue::SelfNode | Rvalue::Field(_) | Rvalue::NodeIs(..) | Rvalue::Inputs(_) => {}
+            Rvalue::Is(..) | Rvalue::Get(..) | Rvalue::NodeIs(..) => {}
+            Rvalue::Read(Ambient::SelfNode | Ambient::Field(_) | Ambient::Inputs(_)) => {}
         }
     }
 }

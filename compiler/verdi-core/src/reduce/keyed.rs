@@ -3,7 +3,10 @@
 //! history can be searched key by key (Horn and Kroening, "Faster linearizability checking via P-compositionality",
 //! 2015).
 
-use crate::{Context, FieldId, Function, LocalId, Op, Operand, Program, Rvalue, Stmt, StmtKind, Ty};
+use crate::{
+    Ambient, Context, FieldId, Function, LocalId, NodeAction, Op, Operand, Program, Rvalue, Stmt, StmtKind,
+    Ty,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The field of each input that is its key.
@@ -85,7 +88,7 @@ fn result(locals: &BTreeMap<LocalId, Origin>, stmt: &Stmt) -> Option<Origin> {
     let StmtKind::Assign(_, value) = &stmt.kind else { return Some(Origin::Other) };
     match value {
         Rvalue::Use(operand) => of(operand),
-        Rvalue::Field(field) => Some(Origin::State(*field)),
+        Rvalue::Read(Ambient::Field(field)) => Some(Origin::State(*field)),
         Rvalue::Get(operand, tag, field) => Some(match of(operand)? {
             Origin::Input => Origin::Part(BTreeSet::from([(*tag, *field)])),
             Origin::Part(_) | Origin::State(_) | Origin::Other | Origin::MaybeState => Origin::Other,
@@ -93,10 +96,11 @@ fn result(locals: &BTreeMap<LocalId, Origin>, stmt: &Stmt) -> Option<Origin> {
         Rvalue::Op(Op::MapInsert | Op::MapRemove, args) => of(&args[0]),
         // `is_at_key` rejects them if an operand is a map of the state.
         Rvalue::Op(..) | Rvalue::List(_) | Rvalue::Make(..) | Rvalue::Is(..) => Some(Origin::Other),
-        Rvalue::Call(..) | Rvalue::SelfNode | Rvalue::NodeIs(..) => Some(Origin::Other),
+        Rvalue::Call(..) | Rvalue::Read(Ambient::SelfNode) | Rvalue::NodeIs(..) => Some(Origin::Other),
         // Handlers do not read these.
-        Rvalue::NodeField(..) | Rvalue::Timers(_) | Rvalue::Inputs(_) | Rvalue::Var(_) => Some(Origin::Other),
-        Rvalue::Packets | Rvalue::DistinctPackets | Rvalue::Heads | Rvalue::Trace => Some(Origin::Other),
+        Rvalue::Read(Ambient::NodeField(..) | Ambient::Timers(_) | Ambient::Inputs(_)) => Some(Origin::Other),
+        Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads) => Some(Origin::Other),
+        Rvalue::Read(Ambient::Var(_) | Ambient::Trace) => Some(Origin::Other),
     }
 }
 
@@ -120,9 +124,11 @@ fn is_at_key(
         return false;
     }
     match &stmt.kind {
-        StmtKind::StoreField(field, value) => of(value) == Origin::State(*field),
+        StmtKind::Node(NodeAction::StoreField(field, value)) => of(value) == Origin::State(*field),
         StmtKind::Assign(_, Rvalue::Use(value)) => of(value) != Origin::MaybeState,
-        StmtKind::Assign(local, Rvalue::Field(_)) => of(&Operand::Local(*local)) != Origin::MaybeState,
+        StmtKind::Assign(local, Rvalue::Read(Ambient::Field(_))) => {
+            of(&Operand::Local(*local)) != Origin::MaybeState
+        }
         StmtKind::Assign(
             _,
             Rvalue::Op(
@@ -136,11 +142,8 @@ fn is_at_key(
         }
         StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::Assert(..) => no_map(),
         StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => no_map(),
-        StmtKind::Leave(_) | StmtKind::Return(_) => no_map(),
-        StmtKind::Send { .. } | StmtKind::Output { .. } => no_map(),
-        StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => no_map(),
-        // Only rules contain these.
-        StmtKind::StoreVar(..) | StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => no_map(),
-        StmtKind::Fire(_) => no_map(),
+        StmtKind::Leave(_) | StmtKind::Return(_) | StmtKind::Rule(_) => no_map(),
+        StmtKind::Node(NodeAction::Send { .. } | NodeAction::Output { .. }) => no_map(),
+        StmtKind::Node(NodeAction::StartTimer(_) | NodeAction::StopTimer(_)) => no_map(),
     }
 }

@@ -2,7 +2,7 @@
 //! and an input to the next state and the outputs.
 
 use super::Reason;
-use crate::{FuncId, LocalId, Operand, Program, Stmt, StmtKind};
+use crate::{FuncId, LocalId, NodeAction, Operand, Program, Stmt, StmtKind};
 use cranelift_entity::EntitySet;
 
 /// What keeps a program of one node from being a machine: messages that it sends, timers that it uses, and outputs that
@@ -20,21 +20,16 @@ pub fn not_a_machine(program: &Program) -> Vec<Reason> {
     let at_start = reached(program, program.kinds.values().filter_map(|kind| kind.on_start));
     for (id, function) in &program.functions {
         for stmt in function.body.walk() {
-            match stmt.kind {
-                StmtKind::Send { .. } => found.push(Reason::new(stmt.span, "this sends a message")),
-                StmtKind::StartTimer(_) => found.push(Reason::new(stmt.span, "this starts a timer")),
-                StmtKind::Output { .. } if at_start.contains(id) => {
-                    found
-                        .push(Reason::new(stmt.span, "this is an output at start, which no input asked for"));
+            let StmtKind::Node(action) = &stmt.kind else { continue };
+            let why = match action {
+                NodeAction::Send { .. } => "this sends a message",
+                NodeAction::StartTimer(_) => "this starts a timer",
+                NodeAction::Output { .. } if at_start.contains(id) => {
+                    "this is an output at start, which no input asked for"
                 }
-                StmtKind::Output { .. } | StmtKind::StopTimer(_) | StmtKind::StoreField(..) => {}
-                StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::Assert(..) => {}
-                StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => {}
-                StmtKind::Leave(_) | StmtKind::Return(_) => {}
-                // Only rules contain these.
-                StmtKind::StoreVar(..) | StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => {}
-                StmtKind::Fire(_) => {}
-            }
+                NodeAction::Output { .. } | NodeAction::StopTimer(_) | NodeAction::StoreField(..) => continue,
+            };
+            found.push(Reason::new(stmt.span, why));
         }
     }
     found
@@ -50,7 +45,7 @@ pub fn distinguishes_callers(program: &Program) -> bool {
 
 /// Whether a statement uses an operand for anything but the receiver of an output.
 fn computes_with(stmt: &Stmt, operand: Operand) -> bool {
-    if let StmtKind::Output { body, .. } = &stmt.kind {
+    if let StmtKind::Node(NodeAction::Output { body, .. }) = &stmt.kind {
         return *body == operand;
     }
     stmt.assigns().map(Operand::Local) == Some(operand) || stmt.operands().contains(&operand)

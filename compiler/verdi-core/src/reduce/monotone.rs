@@ -200,9 +200,7 @@ impl<'a> Walk<'_, 'a> {
             }
             StmtKind::Call(..) | StmtKind::Assert(..) => Ok(Some(state)),
             // World functions do not contain these.
-            StmtKind::StoreField(..) | StmtKind::Send { .. } | StmtKind::Output { .. } => Err(GaveUp),
-            StmtKind::StartTimer(_) | StmtKind::StopTimer(_) | StmtKind::StoreVar(..) => Err(GaveUp),
-            StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) | StmtKind::Fire(_) => Err(GaveUp),
+            StmtKind::Node(_) | StmtKind::Rule(_) => Err(GaveUp),
         }
     }
 
@@ -332,8 +330,8 @@ impl<'a> Walk<'_, 'a> {
             // That mark also says that a local was not assigned.
             Rvalue::Use(_) if first == Change::OtherRounds => Change::Unknown,
             Rvalue::Use(_) => return all[0],
-            Rvalue::Packets | Rvalue::DistinctPackets => Change::MorePackets,
-            Rvalue::Heads => Change::Unknown,
+            Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets) => Change::MorePackets,
+            Rvalue::Read(Ambient::Heads) => Change::Unknown,
             Rvalue::Call(func, _) if same => self.analysis.result(*func),
             Rvalue::Op(Op::Not, _) if first == Change::Decreasing => Change::Increasing,
             Rvalue::Op(Op::Not, _) if first == Change::Increasing => Change::Decreasing,
@@ -345,8 +343,9 @@ impl<'a> Walk<'_, 'a> {
             }
             // These depend on their operands, and on parts of the world that adding packets does not change.
             Rvalue::Op(..) | Rvalue::List(_) | Rvalue::Make(..) | Rvalue::Is(..) | Rvalue::Get(..) => equal,
-            Rvalue::Call(..) | Rvalue::NodeIs(..) | Rvalue::NodeField(..) | Rvalue::Timers(_) => equal,
-            Rvalue::Inputs(_) | Rvalue::SelfNode | Rvalue::Field(_) | Rvalue::Var(_) | Rvalue::Trace => equal,
+            Rvalue::Call(..) | Rvalue::NodeIs(..) => equal,
+            Rvalue::Read(Ambient::SelfNode | Ambient::Field(_) | Ambient::NodeField(..)) => equal,
+            Rvalue::Read(Ambient::Timers(_) | Ambient::Inputs(_) | Ambient::Var(_) | Ambient::Trace) => equal,
         };
         AbstractValue { change, value: None }
     }
@@ -402,9 +401,7 @@ fn closed(block: &Block, own: Option<Label>) -> bool {
             StmtKind::Leave(label) => left.push(label.0),
             StmtKind::Return(_) => return false,
             StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::If(..) | StmtKind::Assert(..) => {}
-            StmtKind::StoreField(..) | StmtKind::Send { .. } | StmtKind::Output { .. } => {}
-            StmtKind::StartTimer(_) | StmtKind::StopTimer(_) | StmtKind::StoreVar(..) => {}
-            StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) | StmtKind::Fire(_) => {}
+            StmtKind::Node(_) | StmtKind::Rule(_) => {}
         }
     }
     left.iter().all(|label| inside.contains(label))

@@ -1,7 +1,10 @@
 //! What a machine can do with each input, found by following every path through its handlers: what it answers, and
 //! whether the state after it depends on the state before.
 
-use crate::{Block, FieldId, Function, Label, LocalId, Op, Operand, Program, Rvalue, Stmt, StmtKind, Value};
+use crate::{
+    Ambient, Block, FieldId, Function, Label, LocalId, NodeAction, Op, Operand, Program, Rvalue, Stmt,
+    StmtKind, Value,
+};
 use std::collections::BTreeMap;
 
 /// One of the things that a machine can do with an input.
@@ -149,7 +152,7 @@ impl Walk<'_> {
                 let value = self.value(&mut path, value)?;
                 path.locals.insert(*local, value);
             }
-            StmtKind::StoreField(field, value) => {
+            StmtKind::Node(NodeAction::StoreField(field, value)) => {
                 let value = self.operand(&path, value);
                 let after = match value.map {
                     _ if !value.has_state => StateChange::Anew,
@@ -159,7 +162,7 @@ impl Walk<'_> {
                 };
                 path.written.insert(*field, after);
             }
-            StmtKind::Output { body, .. } => {
+            StmtKind::Node(NodeAction::Output { body, .. }) => {
                 let value = self.operand(&path, body);
                 path.reads_state |= value.has_state;
                 path.outputs.push((value.constructor, value.constructor.is_some() && value.begins.is_some()));
@@ -186,10 +189,7 @@ impl Walk<'_> {
             }
             StmtKind::Leave(label) => return Some(vec![(path, End::Leaves(*label))]),
             StmtKind::Return(_) => return Some(vec![(path, End::Returns)]),
-            StmtKind::Call(..) | StmtKind::Send { .. } => return None,
-            StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => return None,
-            StmtKind::StoreVar(..) | StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => return None,
-            StmtKind::Fire(_) => return None,
+            StmtKind::Call(..) | StmtKind::Node(_) | StmtKind::Rule(_) => return None,
         }
         Some(vec![(path, End::Falls)])
     }
@@ -199,8 +199,8 @@ impl Walk<'_> {
         Some(match value {
             Rvalue::Use(operand) => self.operand(path, operand),
             Rvalue::Op(op, args) => self.op(path, *op, args),
-            Rvalue::Field(field) if path.written.contains_key(field) => UNKNOWN,
-            Rvalue::Field(field) => AbstractValue {
+            Rvalue::Read(Ambient::Field(field)) if path.written.contains_key(field) => UNKNOWN,
+            Rvalue::Read(Ambient::Field(field)) => AbstractValue {
                 map: Some((*field, StateChange::Kept)),
                 begins: Some((*field, true)),
                 ..UNKNOWN
@@ -224,10 +224,8 @@ impl Walk<'_> {
             Rvalue::Call(callee, args) if self.program.functions[*callee].context == crate::Context::Pure => {
                 self.computed(path, args)
             }
-            Rvalue::SelfNode => AbstractValue::default(),
-            Rvalue::Call(..) | Rvalue::NodeField(..) | Rvalue::NodeIs(..) => return None,
-            Rvalue::Timers(_) | Rvalue::Inputs(_) | Rvalue::Var(_) | Rvalue::Trace => return None,
-            Rvalue::Packets | Rvalue::DistinctPackets | Rvalue::Heads => return None,
+            Rvalue::Read(Ambient::SelfNode) => AbstractValue::default(),
+            Rvalue::Call(..) | Rvalue::NodeIs(..) | Rvalue::Read(_) => return None,
         })
     }
 

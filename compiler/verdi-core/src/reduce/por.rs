@@ -48,7 +48,7 @@ mod rules;
 mod visible;
 
 pub use effects::{EventKind, HandlerEffects, NodeSet};
-pub use rules::{RuleAction, RuleEffects};
+pub use rules::{ActionAtNode, RuleEffects};
 pub use visible::VisibleState;
 
 use super::Reason;

@@ -97,7 +97,10 @@ impl<'a> Body<'_, 'a> {
     }
 
     fn stmt(&mut self, stmt: &StmtKind) {
-        let special = self.special();
+        let (special, context) = (self.special(), self.function.context);
+        if !stmt.is_allowed_in(context) {
+            return self.error(format!("{stmt:?} does not stand in a {context:?} function"));
+        }
         match stmt {
             StmtKind::Assign(local, value) => self.value(self.function.locals[*local].ty, value),
             StmtKind::Call(func, args) => self.call(*func, args, None),
@@ -110,44 +113,38 @@ impl<'a> Body<'_, 'a> {
             },
             StmtKind::Scope(..) | StmtKind::Leave(_) => {}
             StmtKind::Return(value) => self.ret(*value),
-            StmtKind::StoreField(field, value) => {
+            StmtKind::Node(NodeAction::StoreField(field, value)) => {
                 if let Some(ty) = self.own_field(*field) {
                     self.operand("the field's value", *value, ty);
                 }
             }
-            StmtKind::Send { to, body } => {
-                self.node_only("Send");
+            StmtKind::Node(NodeAction::Send { to, body }) => {
                 self.operand("the destination", *to, special.node);
                 self.operand("the message", *body, special.message);
             }
-            StmtKind::Output { to, body } => {
-                self.node_only("Output");
+            StmtKind::Node(NodeAction::Output { to, body }) => {
                 if let Some(to) = to {
                     self.operand("the caller", *to, special.caller);
                 }
                 self.operand("the output", *body, special.output);
             }
-            StmtKind::StartTimer(timer) | StmtKind::StopTimer(timer) => {
-                self.node_only("a timer");
+            StmtKind::Node(NodeAction::StartTimer(timer) | NodeAction::StopTimer(timer)) => {
                 self.operand("the timer", *timer, special.timer);
             }
-            StmtKind::StoreVar(var, value) => {
-                self.rule_only("StoreVar");
+            StmtKind::Rule(RuleAction::StoreVar(var, value)) => {
                 if let Some(ty) = self.var(*var) {
                     self.operand("the variable's value", *value, ty);
                 }
             }
-            StmtKind::AddPacket(packet) | StmtKind::RemovePacket(packet) => {
-                self.rule_only("moving a packet");
+            StmtKind::Rule(RuleAction::AddPacket(packet) | RuleAction::RemovePacket(packet)) => {
                 self.operand("the packet", *packet, special.packet);
             }
-            StmtKind::Fire(fire) => self.fire(fire),
+            StmtKind::Rule(RuleAction::Fire(fire)) => self.fire(fire),
         }
     }
 
     fn fire(&mut self, fire: &Fire) {
         let special = self.special();
-        self.rule_only("Fire");
         match fire {
             Fire::Input { invocation, at } => {
                 self.operand("the invocation", *invocation, special.invocation);
@@ -196,13 +193,8 @@ impl<'a> Body<'_, 'a> {
     }
 
     pub(super) fn own_field(&mut self, field: FieldId) -> Option<TyId> {
-        match self.function.context {
-            Context::Node(kind) => self.field(kind, field),
-            Context::Pure | Context::Rule | Context::World => {
-                self.error("an own field is used outside of a node");
-                None
-            }
-        }
+        let Context::Node(kind) = self.function.context else { return None };
+        self.field(kind, field)
     }
 
     pub(super) fn field(&mut self, kind: KindId, field: FieldId) -> Option<TyId> {
@@ -215,26 +207,5 @@ impl<'a> Body<'_, 'a> {
         let info = self.program().network.vars.get(var);
         self.verifier.check(info.is_some(), || format!("the network has no {var}"));
         info.map(|info| info.ty)
-    }
-
-    fn context(&mut self, allowed: bool, what: &str) {
-        let context = self.function.context;
-        self.verifier.check(allowed, || format!("{what} does not stand in a {context:?} function"));
-    }
-
-    pub(super) fn node_only(&mut self, what: &str) {
-        self.context(matches!(self.function.context, Context::Node(_)), what);
-    }
-
-    fn rule_only(&mut self, what: &str) {
-        self.context(self.function.context == Context::Rule, what);
-    }
-
-    pub(super) fn world_only(&mut self, what: &str) {
-        self.context(self.function.context == Context::World, what);
-    }
-
-    pub(super) fn network_only(&mut self, what: &str) {
-        self.context(matches!(self.function.context, Context::Rule | Context::World), what);
     }
 }

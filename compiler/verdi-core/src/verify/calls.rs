@@ -1,7 +1,7 @@
 //! The call graph.
 
 use super::Verifier;
-use crate::{Block, FuncId, StmtKind};
+use crate::{Block, FuncId, RuleAction, StmtKind};
 use cranelift_entity::SecondaryMap;
 
 impl Verifier<'_> {
@@ -46,7 +46,7 @@ impl Body {
         let mut found = Self::default();
         for stmt in body.walk() {
             found.calls.extend(stmt.callee());
-            found.fires |= matches!(stmt.kind, StmtKind::Fire(_));
+            found.fires |= matches!(stmt.kind, StmtKind::Rule(RuleAction::Fire(_)));
         }
         found
     }

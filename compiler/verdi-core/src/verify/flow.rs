@@ -1,7 +1,7 @@
 //! Control flow: on every path, what is assigned, returned and fired, and which scopes are left.
 
 use super::Verifier;
-use crate::{Block, FuncId, Function, Label, LocalId, Operand, Rvalue, Stmt, StmtKind};
+use crate::{Block, FuncId, Function, Label, LocalId, Operand, RuleAction, Rvalue, Stmt, StmtKind};
 use cranelift_entity::{EntitySet, SecondaryMap};
 
 /// What is known at a point of a function, over all paths that lead there.
@@ -87,11 +87,8 @@ impl<'p> Flow<'_, 'p> {
             }
             StmtKind::Assign(local, _) => assign(path, *local),
             StmtKind::Call(callee, _) => self.fire(path, self.fires[*callee]),
-            StmtKind::Fire(_) => self.fire(path, true),
-            StmtKind::Assert(..) | StmtKind::StoreField(..) | StmtKind::StoreVar(..) => path,
-            StmtKind::Send { .. } | StmtKind::Output { .. } => path,
-            StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => path,
-            StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => path,
+            StmtKind::Rule(RuleAction::Fire(_)) => self.fire(path, true),
+            StmtKind::Assert(..) | StmtKind::Node(_) | StmtKind::Rule(_) => path,
         }
     }
 

@@ -1,4 +1,4 @@
-//! The types of values that are assigned, and the contexts in which they can be read.
+//! The types of values that are assigned.
 
 use super::body::Body;
 use super::signature;
@@ -22,44 +22,42 @@ impl<'a> Body<'_, 'a> {
             }
             Rvalue::Get(operand, tag, field) => self.get(*operand, *tag, *field, dest),
             Rvalue::Call(func, args) => self.call(*func, args, Some(dest)),
-            Rvalue::SelfNode => {
-                self.node_only("SelfNode");
-                self.same("`self`", special.node, dest);
-            }
-            Rvalue::Field(field) => {
-                if let Some(ty) = self.own_field(*field) {
-                    self.same("the field", ty, dest);
-                }
-            }
-            Rvalue::NodeField(node, kind, field) => {
-                self.world_only("NodeField");
-                self.operand("the node", *node, special.node);
-                if let Some(ty) = self.field(*kind, *field) {
-                    self.same("the field", ty, dest);
-                }
-            }
             Rvalue::NodeIs(node, kind) => {
                 self.operand("the node", *node, special.node);
                 self.same("a test", special.bool, dest);
                 let known = self.program().kinds.is_valid(*kind);
                 self.verifier.check(known, || format!("there is no {kind}"));
             }
-            Rvalue::Timers(node) => self.list_at(*node, "Timers", special.timer, dest),
-            Rvalue::Inputs(node) => self.list_at(*node, "Inputs", special.invocation, dest),
-            Rvalue::Var(var) => {
-                self.network_only("Var");
+            Rvalue::Read(ambient) => self.ambient(dest, ambient),
+        }
+    }
+
+    fn ambient(&mut self, dest: TyId, ambient: &Ambient) {
+        let special = self.special();
+        match ambient {
+            Ambient::SelfNode => self.same("`self`", special.node, dest),
+            Ambient::Field(field) => {
+                if let Some(ty) = self.own_field(*field) {
+                    self.same("the field", ty, dest);
+                }
+            }
+            Ambient::NodeField(node, kind, field) => {
+                self.operand("the node", *node, special.node);
+                if let Some(ty) = self.field(*kind, *field) {
+                    self.same("the field", ty, dest);
+                }
+            }
+            Ambient::Timers(node) => self.list_at(*node, special.timer, dest),
+            Ambient::Inputs(node) => self.list_at(*node, special.invocation, dest),
+            Ambient::Var(var) => {
                 if let Some(ty) = self.var(*var) {
                     self.same("the variable", ty, dest);
                 }
             }
-            Rvalue::Packets | Rvalue::DistinctPackets | Rvalue::Heads => {
-                self.network_only("reading packets");
-                self.list_of(special.packet, dest);
+            Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads => {
+                self.list_of(special.packet, dest)
             }
-            Rvalue::Trace => {
-                self.world_only("Trace");
-                self.list_of(special.event, dest);
-            }
+            Ambient::Trace => self.list_of(special.event, dest),
         }
     }
 
@@ -107,8 +105,7 @@ impl<'a> Body<'_, 'a> {
     }
 
     /// A list that a World or Rule function reads of a node.
-    fn list_at(&mut self, node: Operand, what: &str, item: TyId, dest: TyId) {
-        self.network_only(what);
+    fn list_at(&mut self, node: Operand, item: TyId, dest: TyId) {
         self.operand("the node", node, self.special().node);
         self.list_of(item, dest);
     }

@@ -70,11 +70,11 @@ pub(crate) fn sample() -> Sample {
     let on_message =
         function(&mut program, "Counter.message", Context::Node(kind), &params, Some(int), |program, f| {
             let n = f.temp(int, Rvalue::Get(f.param(1), 0, 0));
-            let before = f.temp(int, Rvalue::Field(count));
+            let before = f.temp(int, Rvalue::Read(Ambient::Field(count)));
             let sum = f.op(int, Op::Add, &[before, n]);
-            f.stmt(StmtKind::StoreField(count, sum));
+            f.stmt(StmtKind::Node(NodeAction::StoreField(count, sum)));
             let again = f.temp(message, Rvalue::Make(0, vec![sum]));
-            f.stmt(StmtKind::Send { to: f.param(0), body: again });
+            f.stmt(StmtKind::Node(NodeAction::Send { to: f.param(0), body: again }));
             f.ret(program.int(0));
         });
     program.kinds.push(Kind {
@@ -101,12 +101,12 @@ pub(crate) fn sample() -> Sample {
     let init = always(&mut program, "down", Context::Pure, set, Value::set(vec![]));
     let down = program.network.vars.push(Var { name: "down".into(), ty: set, init });
     let domain = function(&mut program, "deliver.p", Context::World, &[], Some(packets), |_, f| {
-        let packets = f.temp(packets, Rvalue::DistinctPackets);
+        let packets = f.temp(packets, Rvalue::Read(Ambient::DistinctPackets));
         f.ret(packets);
     });
     let deliver = function(&mut program, "deliver", Context::Rule, &[("p", packet)], None, |_, f| {
-        f.stmt(StmtKind::RemovePacket(f.param(0)));
-        f.stmt(StmtKind::Fire(Fire::Deliver(f.param(0))));
+        f.stmt(StmtKind::Rule(RuleAction::RemovePacket(f.param(0))));
+        f.stmt(StmtKind::Rule(RuleAction::Fire(Fire::Deliver(f.param(0)))));
     });
     let rule = program.network.rules.push(Rule {
         name: "deliver".into(),
@@ -124,7 +124,7 @@ pub(crate) fn sample() -> Sample {
         let (limit, small) = (program.int(9), f.local("small", bool));
         f.assign(small, Rvalue::Use(program.bool(true)));
         f.each("n", node, all, |f, label, n| {
-            let count = f.temp(int, Rvalue::NodeField(n, kind, count));
+            let count = f.temp(int, Rvalue::Read(Ambient::NodeField(n, kind, count)));
             let next = f.temp(int, Rvalue::Call(next, vec![count]));
             f.assign(small, Rvalue::Op(Op::Le, vec![next, limit]));
             f.branch(Operand::Local(small), |_| {}, |f| f.stmt(StmtKind::Leave(label)));

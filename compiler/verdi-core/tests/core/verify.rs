@@ -73,10 +73,10 @@ fn types_that_do_not_fit() {
         prepend_value(s, s.next, int, Rvalue::Op(Op::Add, vec![local(0)]));
     });
     refused("the field's value is of type Message, not int", |s| {
-        prepend(s, s.on_message, StmtKind::StoreField(s.count, local(1)));
+        prepend(s, s.on_message, StmtKind::Node(NodeAction::StoreField(s.count, local(1))));
     });
     refused("the message is of type Node, not Message", |s| {
-        prepend(s, s.on_message, StmtKind::Send { to: local(0), body: local(0) });
+        prepend(s, s.on_message, StmtKind::Node(NodeAction::Send { to: local(0), body: local(0) }));
     });
     refused("an element is of type Node, not int", |s| {
         let int = s.program.special.int;
@@ -166,7 +166,7 @@ fn loops_that_share_an_element() {
 
 #[test]
 fn events_that_are_too_many() {
-    let deliver = || StmtKind::Fire(Fire::Deliver(local(0)));
+    let deliver = || StmtKind::Rule(RuleAction::Fire(Fire::Deliver(local(0))));
     refused("a path fires more than one event", |s| prepend(s, s.deliver, deliver()));
     refused("an event is fired in a loop", |s| {
         let node = s.program.special.node;
@@ -191,27 +191,27 @@ fn events_that_are_too_many() {
 
 #[test]
 fn what_a_context_does_not_have() {
-    refused("an own field is used outside of a node", |s| {
+    refused("does not stand in a World function", |s| {
         let int = s.program.special.int;
-        prepend_value(s, s.property, int, Rvalue::Field(s.count));
+        prepend_value(s, s.property, int, Rvalue::Read(Ambient::Field(s.count)));
     });
-    refused("Send does not stand in a Rule function", |s| {
+    refused("does not stand in a Rule function", |s| {
         let zero = s.program.constant(s.program.special.node, Value::Node(0));
         let add = s.program.constant(s.program.special.message, Value::data(0, vec![Value::Int(1)]));
-        prepend(s, s.deliver, StmtKind::Send { to: zero, body: add });
+        prepend(s, s.deliver, StmtKind::Node(NodeAction::Send { to: zero, body: add }));
     });
-    refused("NodeField does not stand in a Node(kind0) function", |s| {
+    refused("does not stand in a Node(kind0) function", |s| {
         let int = s.program.special.int;
-        prepend_value(s, s.on_message, int, Rvalue::NodeField(local(0), s.kind, s.count));
+        prepend_value(s, s.on_message, int, Rvalue::Read(Ambient::NodeField(local(0), s.kind, s.count)));
     });
-    refused("StoreVar does not stand in a World function", |s| {
+    refused("does not stand in a World function", |s| {
         let down = s.program.functions[s.property]
             .locals
             .push(Local { name: "".into(), ty: s.program.network.vars[s.down].ty });
-        prepend(s, s.property, StmtKind::StoreVar(s.down, Operand::Local(down)));
+        prepend(s, s.property, StmtKind::Rule(RuleAction::StoreVar(s.down, Operand::Local(down))));
     });
-    refused("Fire does not stand in a Pure function", |s| {
-        prepend(s, s.next, StmtKind::Fire(Fire::Crash(local(0))))
+    refused("does not stand in a Pure function", |s| {
+        prepend(s, s.next, StmtKind::Rule(RuleAction::Fire(Fire::Crash(local(0)))))
     });
     refused("it calls `deliver`, which is of another context", |s| {
         prepend(s, s.property, StmtKind::Call(s.deliver, vec![local(0)]));

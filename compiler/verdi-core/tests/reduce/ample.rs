@@ -3,7 +3,7 @@
 use crate::independent::{event, kind};
 use crate::programs::{Case, one, repository};
 use std::collections::{BTreeSet, HashSet, VecDeque};
-use verdi_core::reduce::{EventKind, Independence, PendingEvent, RuleAction, independence};
+use verdi_core::reduce::{ActionAtNode, EventKind, Independence, PendingEvent, independence};
 use verdi_core::{Program, PropertyId, PropertyKind, RuleId, Value};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Fired, Machine, Model, World};
@@ -47,7 +47,7 @@ impl<'a> Ample<'a> {
     fn can_fire(&self, rule: RuleId, enabled: &[Choice]) -> bool {
         let used = &self.found.rules[rule];
         let now = enabled.iter().any(|choice| choice.rule == rule);
-        !self.bounded_away(rule) && (now || used.action != RuleAction::Input || used.guarded)
+        !self.bounded_away(rule) && (now || used.action != ActionAtNode::Input || used.guarded)
     }
 
     /// The events that are pending at every node.
@@ -67,7 +67,7 @@ impl<'a> Ample<'a> {
                     events
                         .map(|(_, event)| *event)
                         .filter(|event| match (rule.action, event) {
-                            (RuleAction::Input, EventKind::Input(tag)) => {
+                            (ActionAtNode::Input, EventKind::Input(tag)) => {
                                 rule.guarded
                                     || enabled.iter().any(|choice| {
                                         choice.rule == id
@@ -78,8 +78,8 @@ impl<'a> Ample<'a> {
                                             })
                                     })
                             }
-                            (RuleAction::Crash, EventKind::Crash)
-                            | (RuleAction::Reboot, EventKind::Reboot) => true,
+                            (ActionAtNode::Crash, EventKind::Crash)
+                            | (ActionAtNode::Reboot, EventKind::Reboot) => true,
                             _ => false,
                         })
                         .map(at),

@@ -5,7 +5,7 @@ use super::rules::fires;
 use crate::coverage::RecordingEngine;
 use indexmap::IndexMap;
 use std::sync::Arc;
-use verdi_core::{Block, Fire, PacketStore, Program, Rule, RuleId, StmtKind};
+use verdi_core::{Block, Fire, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind};
 use verdi_machine::{Choice, Fired, Footprint, Machine, Model, PacketMove, World};
 
 /// In so many worlds near the first one, a firing is looked for that can be repeated for ever, by running so many statements.
@@ -117,8 +117,8 @@ enum Move {
 /// The most packets that a block adds, or the fewest that it removes. A loop may add any number.
 fn packets_moved(block: &Block, moved: Move) -> usize {
     let each = block.stmts.iter().map(|stmt| match &stmt.kind {
-        StmtKind::AddPacket(_) => usize::from(moved == Move::Add),
-        StmtKind::RemovePacket(_) => usize::from(moved == Move::Remove),
+        StmtKind::Rule(RuleAction::AddPacket(_)) => usize::from(moved == Move::Add),
+        StmtKind::Rule(RuleAction::RemovePacket(_)) => usize::from(moved == Move::Remove),
         StmtKind::If(_, yes, no) => {
             let (yes, no) = (packets_moved(yes, moved), packets_moved(no, moved));
             if moved == Move::Add { yes.max(no) } else { yes.min(no) }
@@ -133,13 +133,8 @@ fn packets_moved(block: &Block, moved: Move) -> usize {
         | StmtKind::Leave(_)
         | StmtKind::Return(_)
         | StmtKind::Assert(..)
-        | StmtKind::StoreField(..)
-        | StmtKind::StoreVar(..)
-        | StmtKind::Send { .. }
-        | StmtKind::Output { .. }
-        | StmtKind::StartTimer(_)
-        | StmtKind::StopTimer(_)
-        | StmtKind::Fire(_) => 0,
+        | StmtKind::Node(_)
+        | StmtKind::Rule(RuleAction::StoreVar(..) | RuleAction::Fire(_)) => 0,
     });
     each.fold(0, usize::saturating_add)
 }

@@ -38,10 +38,8 @@ fn class(stmt: &Stmt) -> Class {
         StmtKind::For { .. } => Class::Loop,
         StmtKind::Scope(..) => Class::Scope,
         StmtKind::Return(_) => Class::Return,
-        StmtKind::Call(..) | StmtKind::Leave(_) | StmtKind::Assert(..) | StmtKind::Fire(_) => Class::Other,
-        StmtKind::StoreField(..) | StmtKind::Send { .. } | StmtKind::Output { .. } => Class::Other,
-        StmtKind::StartTimer(_) | StmtKind::StopTimer(_) | StmtKind::StoreVar(..) => Class::Other,
-        StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => Class::Other,
+        StmtKind::Call(..) | StmtKind::Leave(_) | StmtKind::Assert(..) => Class::Other,
+        StmtKind::Node(_) | StmtKind::Rule(_) => Class::Other,
     }
 }
 

@@ -94,13 +94,9 @@ impl<'a> Body<'_, 'a> {
             }
             StmtKind::Return(None) if self.returns.in_result => "return Ok(());\n".to_owned(),
             StmtKind::Return(None) => "return;\n".to_owned(),
-            StmtKind::AddPacket(_)
-            | StmtKind::RemovePacket(_)
-            | StmtKind::FireInput(..)
-            | StmtKind::FireDeliver(_)
-            | StmtKind::FireTimeout(..)
-            | StmtKind::FireCrash(_)
-            | StmtKind::FireReboot(_) => self.unsupported_stmt(stmt, "a statement of a network's rule"),
+            StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) | StmtKind::Fire(_) => {
+                self.unsupported_stmt(stmt, "a statement of a network's rule")
+            }
         }
     }
 

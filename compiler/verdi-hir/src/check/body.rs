@@ -468,11 +468,7 @@ impl Visitor for PatternChecker<'_, '_> {
             | StmtKind::Return(_)
             | StmtKind::AddPacket(_)
             | StmtKind::RemovePacket(_)
-            | StmtKind::FireInput(..)
-            | StmtKind::FireDeliver(_)
-            | StmtKind::FireTimeout(..)
-            | StmtKind::FireCrash(_)
-            | StmtKind::FireReboot(_) => return,
+            | StmtKind::Fire(_) => return,
         };
         usefulness::check_irrefutable(self.checker, pattern, what);
     }

@@ -157,11 +157,7 @@ pub(super) fn diverges_stmt(stmt: &Stmt) -> bool {
         | StmtKind::Assert(..)
         | StmtKind::AddPacket(_)
         | StmtKind::RemovePacket(_)
-        | StmtKind::FireInput(..)
-        | StmtKind::FireDeliver(_)
-        | StmtKind::FireTimeout(..)
-        | StmtKind::FireCrash(_)
-        | StmtKind::FireReboot(_) => false,
+        | StmtKind::Fire(_) => false,
     }
 }
 

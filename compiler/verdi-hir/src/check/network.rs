@@ -396,11 +396,7 @@ fn events(e: &Expr, looped: bool) -> Result<usize, MisplacedEvent> {
 
 fn events_of(stmt: &Stmt, looped: bool) -> Result<usize, MisplacedEvent> {
     match &stmt.kind {
-        StmtKind::FireInput(..)
-        | StmtKind::FireDeliver(_)
-        | StmtKind::FireTimeout(..)
-        | StmtKind::FireCrash(_)
-        | StmtKind::FireReboot(_) => {
+        StmtKind::Fire(_) => {
             if looped {
                 return Err(MisplacedEvent {
                     span: stmt.span,

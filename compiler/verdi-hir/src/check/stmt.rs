@@ -6,7 +6,7 @@ use super::expr::{ValueUse, make, unit};
 use super::place::error_stmt;
 use super::scope::SentMessage;
 use super::suggest::{did_you_mean, listed};
-use crate::hir::{CtorRef, Expr, ExprKind, Pattern, PatternKind, Stmt, StmtKind, SubjectTy, Ty};
+use crate::hir::{CtorRef, Expr, ExprKind, Fire, Pattern, PatternKind, Stmt, StmtKind, SubjectTy, Ty};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
@@ -30,21 +30,23 @@ impl BodyChecker<'_, '_> {
             ast::StmtKind::Return(e) => self.return_stmt(s.span, e.as_ref()),
             ast::StmtKind::FireInput(input, node) => {
                 let input = (input, &Ty::Invocation, "the input");
-                self.fire_at(s.span, "`input … at …`", input, node, StmtKind::FireInput)
+                let make = |invocation, at| Fire::Input { invocation, at };
+                self.fire_at(s.span, "`input … at …`", input, node, make)
             }
             ast::StmtKind::FireTimeout(timer, node) => {
                 let timer = (timer, &Ty::Timer, "the timer");
-                self.fire_at(s.span, "`timeout … at …`", timer, node, StmtKind::FireTimeout)
+                let make = |timer, at| Fire::Timeout { timer, at };
+                self.fire_at(s.span, "`timeout … at …`", timer, node, make)
             }
             ast::StmtKind::FireDeliver(packet) => {
                 let packet = (packet, &Ty::Packet, "the delivered packet");
-                self.fire(s.span, "`deliver`", packet, StmtKind::FireDeliver)
+                self.fire(s.span, "`deliver`", packet, Fire::Deliver)
             }
             ast::StmtKind::FireCrash(node) => {
-                self.fire(s.span, "`crash`", (node, &Ty::Node, "the node"), StmtKind::FireCrash)
+                self.fire(s.span, "`crash`", (node, &Ty::Node, "the node"), Fire::Crash)
             }
             ast::StmtKind::FireReboot(node) => {
-                self.fire(s.span, "`reboot`", (node, &Ty::Node, "the node"), StmtKind::FireReboot)
+                self.fire(s.span, "`reboot`", (node, &Ty::Node, "the node"), Fire::Reboot)
             }
             ast::StmtKind::Error => {
                 self.holes = true;
@@ -390,10 +392,10 @@ impl BodyChecker<'_, '_> {
         span: Span,
         what: &str,
         (e, ty, role): (&ast::Expr, &Ty, &str),
-        make: fn(Expr) -> StmtKind,
+        make: fn(Expr) -> Fire<Expr>,
     ) -> StmtKind {
         match self.rule_statement(span, what) {
-            true => make(self.check(e, ty, format_args!("{role}"))),
+            true => StmtKind::Fire(make(self.check(e, ty, format_args!("{role}")))),
             false => error_stmt(span),
         }
     }
@@ -405,12 +407,12 @@ impl BodyChecker<'_, '_> {
         what: &str,
         (e, ty, role): (&ast::Expr, &Ty, &str),
         node: &ast::Expr,
-        make: fn(Expr, Expr) -> StmtKind,
+        make: fn(Expr, Expr) -> Fire<Expr>,
     ) -> StmtKind {
         if !self.rule_statement(span, what) {
             return error_stmt(span);
         }
         let event = self.check(e, ty, format_args!("{role}"));
-        make(event, self.check(node, &Ty::Node, format_args!("the node")))
+        StmtKind::Fire(make(event, self.check(node, &Ty::Node, format_args!("the node"))))
     }
 }

@@ -285,11 +285,7 @@ impl Mapper<'_, '_> {
             | StmtKind::Assert(..)
             | StmtKind::AddPacket(_)
             | StmtKind::RemovePacket(_)
-            | StmtKind::FireInput(..)
-            | StmtKind::FireDeliver(_)
-            | StmtKind::FireTimeout(..)
-            | StmtKind::FireCrash(_)
-            | StmtKind::FireReboot(_)) => same,
+            | StmtKind::Fire(_)) => same,
         }
     }
 }

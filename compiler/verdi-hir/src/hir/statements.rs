@@ -1,6 +1,6 @@
 //! Statements, and the places that they change.
 
-use super::{CtorRef, Expr, FieldId, LocalId, Pattern, Span, Ty};
+use super::{CtorRef, Expr, FieldId, Fire, LocalId, Pattern, Span, Ty};
 use smol_str::SmolStr;
 use verdi_core::Op;
 
@@ -44,16 +44,8 @@ pub enum StmtKind {
     AddPacket(Expr),
     /// In a rule: `packets.remove(p)`.
     RemovePacket(Expr),
-    /// In a rule: `input i at n`.
-    FireInput(Expr, Expr),
-    /// In a rule: `deliver p`.
-    FireDeliver(Expr),
-    /// In a rule: `timeout t at n`.
-    FireTimeout(Expr, Expr),
-    /// In a rule: `crash n`.
-    FireCrash(Expr),
-    /// In a rule: `reboot n`.
-    FireReboot(Expr),
+    /// In a rule: `input i at n`, `deliver p`, `timeout t at n`, `crash n` or `reboot n`.
+    Fire(Fire<Expr>),
 }
 
 /// What a statement itself does beyond its body: not what its expressions and nested statements do.
@@ -105,11 +97,11 @@ impl StmtKind {
             Self::Start(_) | Self::Stop(_) => Effect::Timer,
             Self::Output(..) => Effect::Output,
             Self::AddPacket(_) | Self::RemovePacket(_) => Effect::Packets,
-            Self::FireInput(..) => Effect::Fire(FiredEvent::Input),
-            Self::FireDeliver(_) => Effect::Fire(FiredEvent::Deliver),
-            Self::FireTimeout(..) => Effect::Fire(FiredEvent::Timeout),
-            Self::FireCrash(_) => Effect::Fire(FiredEvent::Crash),
-            Self::FireReboot(_) => Effect::Fire(FiredEvent::Reboot),
+            Self::Fire(Fire::Input { .. }) => Effect::Fire(FiredEvent::Input),
+            Self::Fire(Fire::Deliver(_)) => Effect::Fire(FiredEvent::Deliver),
+            Self::Fire(Fire::Timeout { .. }) => Effect::Fire(FiredEvent::Timeout),
+            Self::Fire(Fire::Crash(_)) => Effect::Fire(FiredEvent::Crash),
+            Self::Fire(Fire::Reboot(_)) => Effect::Fire(FiredEvent::Reboot),
         }
     }
 }

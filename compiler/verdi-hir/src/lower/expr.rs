@@ -3,7 +3,7 @@
 use super::function::FunctionBuilder;
 use crate::hir::{Expr, ExprKind, FieldId, FoldKind, KindId, LocalId, Ty};
 use smol_str::SmolStr;
-use verdi_core::{Context, Op, Operand, Rvalue, Span, Value};
+use verdi_core::{Ambient, Context, Op, Operand, Rvalue, Span, Value};
 
 impl<'a> FunctionBuilder<'_, 'a> {
     /// Computes an expression.
@@ -24,14 +24,14 @@ impl<'a> FunctionBuilder<'_, 'a> {
             ExprKind::NetVar(name) => self.read_net_var(expr, name),
             ExprKind::NodeField(node, kind, field) => self.read_world(expr, |builder| {
                 let node = builder.expr(node);
-                Rvalue::NodeField(node, *kind, *field)
+                Ambient::NodeField(node, *kind, *field)
             }),
-            ExprKind::Packets => self.read_world(expr, |_| Rvalue::Packets),
-            ExprKind::DistinctPackets => self.read_world(expr, |_| Rvalue::DistinctPackets),
-            ExprKind::Heads => self.read_world(expr, |_| Rvalue::Heads),
-            ExprKind::Timers(node) => self.read_world(expr, |builder| Rvalue::Timers(builder.expr(node))),
-            ExprKind::Inputs(node) => self.read_world(expr, |builder| Rvalue::Inputs(builder.expr(node))),
-            ExprKind::Trace => self.read_world(expr, |_| Rvalue::Trace),
+            ExprKind::Packets => self.read_world(expr, |_| Ambient::Packets),
+            ExprKind::DistinctPackets => self.read_world(expr, |_| Ambient::DistinctPackets),
+            ExprKind::Heads => self.read_world(expr, |_| Ambient::Heads),
+            ExprKind::Timers(node) => self.read_world(expr, |builder| Ambient::Timers(builder.expr(node))),
+            ExprKind::Inputs(node) => self.read_world(expr, |builder| Ambient::Inputs(builder.expr(node))),
+            ExprKind::Trace => self.read_world(expr, |_| Ambient::Trace),
             ExprKind::Tuple(elements) => self.tuple(expr, elements),
             ExprKind::List(elements) => self.list(expr, elements),
             ExprKind::Set(elements) => self.set_literal(expr, elements),
@@ -110,7 +110,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
     }
 
     pub(super) fn self_node(&mut self, span: Span) -> Operand {
-        self.assign(span, self.lowering.core.special.node, Rvalue::SelfNode)
+        self.assign(span, self.lowering.core.special.node, Rvalue::Read(Ambient::SelfNode))
     }
 
     fn single_node(&mut self, kind: KindId) -> Operand {
@@ -122,7 +122,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
         let ty = self.ty(&expr.ty);
         let value = match self.monitor_field(field) {
             Some(local) => Rvalue::Use(Operand::Local(local)),
-            None => Rvalue::Field(field),
+            None => Rvalue::Read(Ambient::Field(field)),
         };
         self.assign(expr.span, ty, value)
     }
@@ -135,7 +135,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
 
     fn read_net_var(&mut self, expr: &'a Expr, name: &SmolStr) -> Operand {
         match self.lowering.net_var(name) {
-            Some(var) => self.read_world(expr, |_| Rvalue::Var(var)),
+            Some(var) => self.read_world(expr, |_| Ambient::Var(var)),
             None => {
                 let ty = self.ty(&expr.ty);
                 self.lowering.no_net_var(expr.span, name);
@@ -145,13 +145,13 @@ impl<'a> FunctionBuilder<'_, 'a> {
     }
 
     /// Reads the world; reports code that runs before there is one. Rules see all of it but the state of nodes.
-    fn read_world(&mut self, expr: &'a Expr, value: impl FnOnce(&mut Self) -> Rvalue) -> Operand {
+    fn read_world(&mut self, expr: &'a Expr, value: impl FnOnce(&mut Self) -> Ambient) -> Operand {
         let ty = self.ty(&expr.ty);
         let value = value(self);
-        if self.context != Context::Rule || matches!(value, Rvalue::NodeField(..)) {
+        if self.context != Context::Rule || matches!(value, Ambient::NodeField(..)) {
             self.needs_world(expr.span);
         }
-        self.assign(expr.span, ty, value)
+        self.assign(expr.span, ty, Rvalue::Read(value))
     }
 
     // ---- data ----

@@ -6,8 +6,8 @@ use crate::hir;
 use cranelift_entity::{PrimaryMap, SecondaryMap};
 use smol_str::SmolStr;
 use verdi_core::{
-    Block, Context, FuncId, Function, Label, Local, LocalId, Op, Operand, Rvalue, Span, Stmt, StmtKind, TyId,
-    Value,
+    Ambient, Block, Context, FuncId, Function, Label, Local, LocalId, Op, Operand, Rvalue, Span, Stmt,
+    StmtKind, TyId, Value,
 };
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -121,7 +121,7 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
     }
 
     pub(super) fn set(&mut self, span: Span, local: LocalId, value: Rvalue) {
-        if let Rvalue::Trace = value {
+        if let Rvalue::Read(Ambient::Trace) = value {
             self.lowering.core.keeps_trace = true;
         }
         self.emit(span, StmtKind::Assign(local, value));

@@ -2,7 +2,9 @@
 
 use super::function::FunctionBuilder;
 use crate::hir::{Expr, Pattern, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind};
-use verdi_core::{self as core, Block, Fire, Op, Operand, Rvalue, Span, Value};
+use verdi_core::{
+    self as core, Ambient, Block, Fire, NodeAction, Op, Operand, RuleAction, Rvalue, Span, Value,
+};
 
 /// A step into a place, with its index computed.
 enum Access {
@@ -32,29 +34,33 @@ impl<'a> FunctionBuilder<'_, 'a> {
             StmtKind::Assert(test, reason) => core::StmtKind::Assert(self.expr(test), reason.clone()),
             StmtKind::Send(message, to) => {
                 let body = self.expr(message);
-                core::StmtKind::Send { to: self.expr(to), body }
+                core::StmtKind::Node(NodeAction::Send { to: self.expr(to), body })
             }
             StmtKind::Output(output, to) => {
                 let body = self.expr(output);
-                core::StmtKind::Output { to: to.as_ref().map(|to| self.expr(to)), body }
+                core::StmtKind::Node(NodeAction::Output { to: to.as_ref().map(|to| self.expr(to)), body })
             }
-            StmtKind::Start(timer) => core::StmtKind::StartTimer(self.timer(*timer)),
-            StmtKind::Stop(timer) => core::StmtKind::StopTimer(self.timer(*timer)),
-            StmtKind::AddPacket(packet) => core::StmtKind::AddPacket(self.expr(packet)),
-            StmtKind::RemovePacket(packet) => core::StmtKind::RemovePacket(self.expr(packet)),
-            StmtKind::FireInput(invocation, at) => {
-                let invocation = self.expr(invocation);
-                core::StmtKind::Fire(Fire::Input { invocation, at: self.expr(at) })
+            StmtKind::Start(timer) => core::StmtKind::Node(NodeAction::StartTimer(self.timer(*timer))),
+            StmtKind::Stop(timer) => core::StmtKind::Node(NodeAction::StopTimer(self.timer(*timer))),
+            StmtKind::AddPacket(packet) => core::StmtKind::Rule(RuleAction::AddPacket(self.expr(packet))),
+            StmtKind::RemovePacket(packet) => {
+                core::StmtKind::Rule(RuleAction::RemovePacket(self.expr(packet)))
             }
-            StmtKind::FireDeliver(packet) => core::StmtKind::Fire(Fire::Deliver(self.expr(packet))),
-            StmtKind::FireTimeout(timer, at) => {
-                let timer = self.expr(timer);
-                core::StmtKind::Fire(Fire::Timeout { timer, at: self.expr(at) })
-            }
-            StmtKind::FireCrash(node) => core::StmtKind::Fire(Fire::Crash(self.expr(node))),
-            StmtKind::FireReboot(node) => core::StmtKind::Fire(Fire::Reboot(self.expr(node))),
+            StmtKind::Fire(fire) => core::StmtKind::Rule(RuleAction::Fire(self.fire(fire))),
         };
         self.emit(span, kind);
+    }
+
+    fn fire(&mut self, fire: &'a Fire<Expr>) -> Fire {
+        match fire {
+            Fire::Input { invocation, at } => {
+                Fire::Input { invocation: self.expr(invocation), at: self.expr(at) }
+            }
+            Fire::Deliver(packet) => Fire::Deliver(self.expr(packet)),
+            Fire::Timeout { timer, at } => Fire::Timeout { timer: self.expr(timer), at: self.expr(at) },
+            Fire::Crash(node) => Fire::Crash(self.expr(node)),
+            Fire::Reboot(node) => Fire::Reboot(self.expr(node)),
+        }
     }
 
     fn for_loop(&mut self, pattern: &'a Pattern, source: &'a Expr, inner: &'a Expr) {
@@ -80,8 +86,9 @@ impl<'a> FunctionBuilder<'_, 'a> {
         self.for_each(span, nodes, |builder, element| {
             let to = Operand::Local(element);
             let is_self = builder.test(span, Op::Eq, vec![to, own]);
-            let send =
-                builder.block(|builder| builder.emit(span, core::StmtKind::Send { to, body: message }));
+            let send = builder.block(|builder| {
+                builder.emit(span, core::StmtKind::Node(NodeAction::Send { to, body: message }))
+            });
             builder.emit(span, core::StmtKind::If(is_self, Block::default(), send));
         });
     }
@@ -184,10 +191,10 @@ impl<'a> FunctionBuilder<'_, 'a> {
             PlaceRoot::Local(variable) => Operand::Local(self.variable(*variable)),
             PlaceRoot::Field(field) => match self.monitor_field(*field) {
                 Some(local) => Operand::Local(local),
-                None => self.assign(span, ty, Rvalue::Field(*field)),
+                None => self.assign(span, ty, Rvalue::Read(Ambient::Field(*field))),
             },
             PlaceRoot::NetVar(name) => match self.lowering.net_var(name) {
-                Some(var) => self.assign(span, ty, Rvalue::Var(var)),
+                Some(var) => self.assign(span, ty, Rvalue::Read(Ambient::Var(var))),
                 None => Operand::Local(self.temp(ty)),
             },
         }
@@ -201,10 +208,10 @@ impl<'a> FunctionBuilder<'_, 'a> {
             }
             PlaceRoot::Field(field) => match self.monitor_field(*field) {
                 Some(local) => self.set(span, local, Rvalue::Use(value)),
-                None => self.emit(span, core::StmtKind::StoreField(*field, value)),
+                None => self.emit(span, core::StmtKind::Node(NodeAction::StoreField(*field, value))),
             },
             PlaceRoot::NetVar(name) => match self.lowering.net_var(name) {
-                Some(var) => self.emit(span, core::StmtKind::StoreVar(var, value)),
+                Some(var) => self.emit(span, core::StmtKind::Rule(RuleAction::StoreVar(var, value))),
                 None => self.lowering.no_net_var(span, name),
             },
         }

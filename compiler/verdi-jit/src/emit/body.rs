@@ -6,7 +6,7 @@ use crate::layout::deeper;
 use crate::object;
 use cranelift_codegen::ir::condcodes::IntCC;
 use cranelift_codegen::ir::{self, InstBuilder, types::I64};
-use verdi_core::{Block, FuncId, Label, LocalId, Operand, Stmt, StmtKind};
+use verdi_core::{Block, FuncId, Label, LocalId, NodeAction, Operand, RuleAction, Stmt, StmtKind};
 
 impl Emit<'_, '_> {
     /// Compiles a block, up to the last statement that any path leads to.
@@ -37,15 +37,19 @@ impl Emit<'_, '_> {
                 let cond = self.read_word(*cond);
                 self.require(cond);
             }
-            StmtKind::StoreField(field, value) => self.store_field(*field, *value),
-            StmtKind::Send { to, body } => self.record(record::SEND, &[*to, *body]),
-            StmtKind::Output { to, body } => self.output(*to, *body),
-            StmtKind::StartTimer(timer) => self.record_timer(record::START_TIMER, *timer),
-            StmtKind::StopTimer(timer) => self.record_timer(record::STOP_TIMER, *timer),
-            StmtKind::StoreVar(var, value) => self.store_var(*var, *value),
-            StmtKind::AddPacket(packet) => self.move_packets(record::ADD_PACKET, &[*packet]),
-            StmtKind::RemovePacket(packet) => self.move_packets(record::REMOVE_PACKET, &[*packet]),
-            StmtKind::Fire(fire) => self.fire(fire),
+            StmtKind::Node(action) => match action {
+                NodeAction::StoreField(field, value) => self.store_field(*field, *value),
+                NodeAction::Send { to, body } => self.record(record::SEND, &[*to, *body]),
+                NodeAction::Output { to, body } => self.output(*to, *body),
+                NodeAction::StartTimer(timer) => self.record_timer(record::START_TIMER, *timer),
+                NodeAction::StopTimer(timer) => self.record_timer(record::STOP_TIMER, *timer),
+            },
+            StmtKind::Rule(action) => match action {
+                RuleAction::StoreVar(var, value) => self.store_var(*var, *value),
+                RuleAction::AddPacket(packet) => self.move_packets(record::ADD_PACKET, &[*packet]),
+                RuleAction::RemovePacket(packet) => self.move_packets(record::REMOVE_PACKET, &[*packet]),
+                RuleAction::Fire(fire) => self.fire(fire),
+            },
         }
     }
 

@@ -5,7 +5,7 @@ use crate::shared::Shared;
 use cranelift_codegen::ir::{self, InstBuilder, StackSlot, StackSlotData, StackSlotKind, types::I64};
 use cranelift_entity::{EntitySet, SecondaryMap};
 use cranelift_frontend::{FunctionBuilder, Variable};
-use verdi_core::{Function, LocalId, Operand, Rvalue, StmtKind};
+use verdi_core::{Ambient, Function, LocalId, Operand, Rvalue, StmtKind};
 
 /// Values of more words are kept in the frame.
 const VARIABLES_MAX: usize = 6;
@@ -54,13 +54,14 @@ pub(super) fn scratchy(shared: &Shared, function: &Function) -> EntitySet<LocalI
             let is = match value {
                 Rvalue::Use(Operand::Local(from)) => found.contains(*from),
                 Rvalue::Op(..) | Rvalue::List(_) | Rvalue::Call(..) => true,
-                Rvalue::Timers(_) | Rvalue::Packets | Rvalue::DistinctPackets => true,
-                Rvalue::Inputs(_) | Rvalue::Heads | Rvalue::Trace => true,
+                Rvalue::Read(Ambient::Timers(_) | Ambient::Packets | Ambient::DistinctPackets) => true,
+                Rvalue::Read(Ambient::Inputs(_) | Ambient::Heads | Ambient::Trace) => true,
                 // Constants and parts of values are interned.
                 Rvalue::Use(Operand::Const(_)) | Rvalue::Get(..) => false,
-                Rvalue::Field(_) | Rvalue::NodeField(..) | Rvalue::Var(_) => false,
+                Rvalue::Read(Ambient::Field(_) | Ambient::NodeField(..) | Ambient::Var(_)) => false,
                 // These are no collections.
-                Rvalue::Make(..) | Rvalue::Is(..) | Rvalue::SelfNode | Rvalue::NodeIs(..) => false,
+                Rvalue::Make(..) | Rvalue::Is(..) | Rvalue::NodeIs(..) => false,
+                Rvalue::Read(Ambient::SelfNode) => false,
             };
             let is = is && shared.layouts.is_collection(function.locals[local].ty);
             more |= is && found.insert(local);

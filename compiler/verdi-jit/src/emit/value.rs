@@ -6,7 +6,7 @@ use crate::helpers::{Arg, Helper, HelperCall};
 use crate::object;
 use cranelift_codegen::ir::condcodes::IntCC;
 use cranelift_codegen::ir::{self, InstBuilder};
-use verdi_core::{LocalId, Operand, Rvalue, TyId};
+use verdi_core::{Ambient, LocalId, Operand, Rvalue, TyId};
 
 impl Emit<'_, '_> {
     pub(super) fn assign(&mut self, dest: LocalId, value: &Rvalue) {
@@ -22,17 +22,19 @@ impl Emit<'_, '_> {
             Rvalue::Is(operand, tag) => vec![self.is(*operand, *tag)],
             Rvalue::Get(operand, tag, field) => self.get(*operand, *tag, *field),
             Rvalue::Call(func, args) => self.call(*func, args),
-            Rvalue::SelfNode => vec![self.load(self.ctx, at::SELF_NODE)],
-            Rvalue::Field(field) => self.own_field(*field),
-            Rvalue::NodeField(node, kind, field) => self.node_field(*node, *kind, *field),
             Rvalue::NodeIs(node, kind) => vec![self.node_is(*node, *kind)],
-            Rvalue::Timers(node) => vec![self.list_of_node(at::TIMERS, *node)],
-            Rvalue::Inputs(node) => vec![self.list_of_node(at::INPUTS, *node)],
-            Rvalue::Var(var) => self.var(*var),
-            Rvalue::Packets => vec![self.packets(at::PACKETS)],
-            Rvalue::DistinctPackets => vec![self.packets(at::DISTINCT)],
-            Rvalue::Heads => vec![self.packets(at::HEADS)],
-            Rvalue::Trace => vec![self.load(self.ctx, at::TRACE)],
+            Rvalue::Read(ambient) => match ambient {
+                Ambient::SelfNode => vec![self.load(self.ctx, at::SELF_NODE)],
+                Ambient::Field(field) => self.own_field(*field),
+                Ambient::NodeField(node, kind, field) => self.node_field(*node, *kind, *field),
+                Ambient::Timers(node) => vec![self.list_of_node(at::TIMERS, *node)],
+                Ambient::Inputs(node) => vec![self.list_of_node(at::INPUTS, *node)],
+                Ambient::Var(var) => self.var(*var),
+                Ambient::Packets => vec![self.packets(at::PACKETS)],
+                Ambient::DistinctPackets => vec![self.packets(at::DISTINCT)],
+                Ambient::Heads => vec![self.packets(at::HEADS)],
+                Ambient::Trace => vec![self.load(self.ctx, at::TRACE)],
+            },
         };
         self.write(dest, &words);
     }

@@ -241,7 +241,8 @@ fn with_ordered_packets(program: &Program) -> Program {
     let (bool, packet) = (program.special.bool, program.special.packet);
     let (list, set) = (program.types.intern(Ty::List(packet)), program.types.intern(Ty::Set(packet)));
     let mut f = FunctionBuilder::new("ordered", Context::World, &[], Some(bool), Span::default());
-    let (all, distinct) = (f.temp(list, Rvalue::Packets), f.temp(list, Rvalue::DistinctPackets));
+    let (all, distinct) =
+        (f.temp(list, Rvalue::Read(Ambient::Packets)), f.temp(list, Rvalue::Read(Ambient::DistinctPackets)));
     let sorted = f.op(set, Op::SetOf, &[all]);
     let sorted = f.op(list, Op::SetToList, &[sorted]);
     let equal = f.op(bool, Op::Eq, &[distinct, sorted]);

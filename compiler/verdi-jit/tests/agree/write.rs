@@ -57,7 +57,7 @@ impl<'w> Writer<'w> {
         writer.stmts(&mut body);
         if context == Context::Rule {
             let fire = writer.fire();
-            writer.push(&mut body, StmtKind::Fire(fire));
+            writer.push(&mut body, StmtKind::Rule(RuleAction::Fire(fire)));
             writer.left = writer.world.dice.below(3);
             writer.stmts(&mut body);
         }

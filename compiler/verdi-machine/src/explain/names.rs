@@ -25,9 +25,7 @@ pub(super) fn bindings(function: &Function, element: LocalId, value: Value) -> V
             Some(StmtKind::Scope(_, block)) => blocks.push(block.stmts.iter()),
             Some(StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::If(..) | StmtKind::For { .. }) => {}
             Some(StmtKind::Leave(_) | StmtKind::Return(_) | StmtKind::Assert(..)) => {}
-            Some(StmtKind::StoreField(..) | StmtKind::Send { .. } | StmtKind::Output { .. }) => {}
-            Some(StmtKind::StartTimer(_) | StmtKind::StopTimer(_) | StmtKind::StoreVar(..)) => {}
-            Some(StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) | StmtKind::Fire(_)) => {}
+            Some(StmtKind::Node(_) | StmtKind::Rule(_)) => {}
             None => drop(blocks.pop()),
         }
     }

@@ -1,7 +1,7 @@
 //! Classification of rules by the parts of a world that their firings depend on.
 
 use super::footprint::Footprint;
-use verdi_core::{FuncId, LocalId, Operand, Program, Rule, RuleId, Rvalue, StmtKind, Ty};
+use verdi_core::{Ambient, FuncId, LocalId, Operand, Program, Rule, RuleId, Rvalue, StmtKind, Ty};
 
 /// The parts of a world that decide which firings of a rule are enabled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -104,7 +104,7 @@ fn class(program: &Program, rule: &Rule, guard: Option<FuncId>, body: &Footprint
 /// Whether the domain of the last binder is exactly the inputs of a node.
 fn draws_inputs(program: &Program, rule: &Rule) -> bool {
     let domain = rule.binders.last().and_then(|binder| program.functions[binder.domain].sole_value());
-    matches!(domain, Some(Rvalue::Inputs(_)))
+    matches!(domain, Some(Rvalue::Read(Ambient::Inputs(_))))
 }
 
 /// Whether a function cannot fault: it has no calls and no loops, and none of its operations can fault.
@@ -115,9 +115,7 @@ fn is_total(program: &Program, func: FuncId) -> bool {
         StmtKind::Call(..) | StmtKind::For { .. } | StmtKind::Assert(..) => false,
         StmtKind::If(..) | StmtKind::Scope(..) | StmtKind::Leave(_) | StmtKind::Return(_) => true,
         // A guard does none of these.
-        StmtKind::StoreField(..) | StmtKind::Send { .. } | StmtKind::Output { .. } => false,
-        StmtKind::StartTimer(_) | StmtKind::StopTimer(_) | StmtKind::Fire(_) => false,
-        StmtKind::StoreVar(..) | StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => false,
+        StmtKind::Node(_) | StmtKind::Rule(_) => false,
     })
 }
 
@@ -125,8 +123,8 @@ fn is_total(program: &Program, func: FuncId) -> bool {
 /// `Some(false)` for each distinct packet.
 fn packets(program: &Program, func: FuncId) -> Option<bool> {
     match program.functions[func].sole_value()? {
-        Rvalue::DistinctPackets => Some(false),
-        Rvalue::Heads => Some(true),
+        Rvalue::Read(Ambient::DistinctPackets) => Some(false),
+        Rvalue::Read(Ambient::Heads) => Some(true),
         _ => None,
     }
 }

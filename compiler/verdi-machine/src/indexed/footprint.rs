@@ -7,7 +7,8 @@
 use rustc_hash::FxHashMap;
 use std::collections::BTreeSet;
 use verdi_core::{
-    FieldId, Fire, FuncId, Function, KindId, LocalId, NodeId, Op, Operand, Program, Rvalue, StmtKind, Value,
+    Ambient, FieldId, Fire, FuncId, Function, KindId, LocalId, NodeId, Op, Operand, Program, RuleAction,
+    Rvalue, StmtKind, Value,
 };
 
 /// The maximum depth of calls. The analysis assumes that deeper functions do everything.
@@ -225,14 +226,11 @@ impl FunctionPass<'_, '_> {
             StmtKind::Call(func, args) => {
                 self.call(*func, args);
             }
-            StmtKind::StoreVar(..) => self.walk.found.writes_vars = true,
-            StmtKind::Fire(fire) => self.fire(fire),
+            StmtKind::Rule(RuleAction::StoreVar(..)) => self.walk.found.writes_vars = true,
+            StmtKind::Rule(RuleAction::Fire(fire)) => self.fire(fire),
             StmtKind::Return(None) | StmtKind::Leave(_) | StmtKind::Assert(..) => {}
-            StmtKind::If(..) | StmtKind::Scope(..) => {}
-            StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => {}
-            // Only nodes do these.
-            StmtKind::StoreField(..) | StmtKind::Send { .. } | StmtKind::Output { .. } => {}
-            StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => {}
+            StmtKind::If(..) | StmtKind::Scope(..) | StmtKind::Node(_) => {}
+            StmtKind::Rule(RuleAction::AddPacket(_) | RuleAction::RemovePacket(_)) => {}
         }
         false
     }
@@ -250,22 +248,26 @@ impl FunctionPass<'_, '_> {
         match value {
             Rvalue::Use(operand) => return self.nodes(*operand),
             Rvalue::Call(func, args) => return self.call(*func, args),
-            Rvalue::NodeField(node, kind, field) => {
+            Rvalue::Read(Ambient::NodeField(node, kind, field)) => {
                 let nodes = self.nodes(*node);
                 self.walk.state(&nodes, StatePart::Field(*kind, *field));
                 return Nodes::Any;
             }
-            Rvalue::Timers(node) => {
+            Rvalue::Read(Ambient::Timers(node)) => {
                 let nodes = self.nodes(*node);
                 self.walk.state(&nodes, StatePart::Timers);
                 return Nodes::none();
             }
-            Rvalue::Var(_) => self.walk.found.reads_vars = true,
-            Rvalue::Packets | Rvalue::DistinctPackets | Rvalue::Heads => self.walk.found.reads_packets = true,
-            Rvalue::Trace => self.walk.found.reads_trace = true,
+            Rvalue::Read(Ambient::Var(_)) => self.walk.found.reads_vars = true,
+            Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads) => {
+                self.walk.found.reads_packets = true
+            }
+            Rvalue::Read(Ambient::Trace) => self.walk.found.reads_trace = true,
             // The history determines which callers have an open operation and cannot start another one.
-            Rvalue::Inputs(_) => self.walk.found.reads_trace |= self.walk.program.limits_operations(),
-            Rvalue::SelfNode | Rvalue::Field(_) => {}
+            Rvalue::Read(Ambient::Inputs(_)) => {
+                self.walk.found.reads_trace |= self.walk.program.limits_operations()
+            }
+            Rvalue::Read(Ambient::SelfNode | Ambient::Field(_)) => {}
             Rvalue::Op(..) | Rvalue::List(_) | Rvalue::Make(..) | Rvalue::Get(..) => {
                 if let Some(element) = self.element(value) {
                     return nodes_in(element);
@@ -318,8 +320,8 @@ fn reads_packet_contents(function: &Function) -> bool {
         })
     };
     function.body.walk().any(|stmt| match stmt.kind {
-        StmtKind::Assign(packets, Rvalue::Packets) => is_read(packets),
-        StmtKind::Assign(_, Rvalue::DistinctPackets | Rvalue::Heads) => true,
+        StmtKind::Assign(packets, Rvalue::Read(Ambient::Packets)) => is_read(packets),
+        StmtKind::Assign(_, Rvalue::Read(Ambient::DistinctPackets | Ambient::Heads)) => true,
         _ => false,
     })
 }

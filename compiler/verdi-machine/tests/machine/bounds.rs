@@ -1,7 +1,7 @@
 //! Bounds, constraints, and the parts of them that keys contain.
 
 use crate::support::{self, Sketch, invocation, machine, network::network, packet, probe::*, take};
-use verdi_core::{Context, Op, PacketStore, Rvalue, Ty, Value};
+use verdi_core::{Ambient, Context, Op, PacketStore, Rvalue, Ty, Value};
 use verdi_machine::{Choice, Machine, Model, Refusal};
 
 fn probes() -> Sketch {
@@ -96,7 +96,7 @@ fn a_constraint_says_what_is_expanded() {
     let special = sketch.program.special;
     let packets = sketch.program.types.intern(Ty::List(special.packet));
     let quiet = sketch.function("quiet", Context::World, &[], Some(special.bool), |_, f| {
-        let packets = f.temp(packets, Rvalue::Packets);
+        let packets = f.temp(packets, Rvalue::Read(Ambient::Packets));
         let empty = f.op(special.bool, Op::ListIsEmpty, &[packets]);
         f.ret(empty);
     });

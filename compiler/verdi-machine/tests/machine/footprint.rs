@@ -3,8 +3,8 @@
 use crate::support::Sketch;
 use std::collections::BTreeSet;
 use verdi_core::{
-    Context, Durability, FieldId, Fire, FuncId, FunctionBuilder, KindId, Operand, Program, Rvalue, StmtKind,
-    Ty, TyId, Value,
+    Ambient, Context, Durability, FieldId, Fire, FuncId, FunctionBuilder, KindId, Operand, Program,
+    RuleAction, Rvalue, StmtKind, Ty, TyId, Value,
 };
 use verdi_machine::{Footprint, NodeRef, StatePart};
 
@@ -76,7 +76,7 @@ fn a_loop_over_constant_nodes_reads_those() {
         let copy = f.local("d", node);
         f.each("c", node, some, |f, _, element| {
             f.assign(copy, Rvalue::Use(element));
-            f.temp(int, Rvalue::NodeField(Operand::Local(copy), client, number()));
+            f.temp(int, Rvalue::Read(Ambient::NodeField(Operand::Local(copy), client, number())));
         });
     });
     let found = model.footprint(func);
@@ -90,8 +90,8 @@ fn a_node_out_of_a_state_may_be_any_of_its_kind() {
     let ([server, client], int, node) = (model.kinds, model.int, model.node);
     let first = model.sketch.program.constant(node, Value::Node(0));
     let func = model.world("friend", &[], |_, f| {
-        let friend = f.temp(node, Rvalue::NodeField(first, server, friend()));
-        f.temp(int, Rvalue::NodeField(friend, client, number()));
+        let friend = f.temp(node, Rvalue::Read(Ambient::NodeField(first, server, friend())));
+        f.temp(int, Rvalue::Read(Ambient::NodeField(friend, client, number())));
     });
     let mut states = numbers(client, &[1, 2, 3]);
     states.insert((NodeRef::Node(0), StatePart::Field(server, friend())));
@@ -104,8 +104,8 @@ fn a_parameter_is_known_through_calls_unless_it_is_assigned() {
     let ([_, client], int, node) = (model.kinds, model.int, model.node);
     let timers = model.sketch.list(model.sketch.program.special.timer);
     let callee = model.world("callee", &[("n", int), ("c", node)], |_, f| {
-        f.temp(int, Rvalue::NodeField(f.param(1), client, number()));
-        f.temp(timers, Rvalue::Timers(f.param(1)));
+        f.temp(int, Rvalue::Read(Ambient::NodeField(f.param(1), client, number())));
+        f.temp(timers, Rvalue::Read(Ambient::Timers(f.param(1))));
     });
     let call = |program: &mut Program, f: &mut FunctionBuilder| {
         let zero = program.int(0);
@@ -134,7 +134,7 @@ fn an_event_happens_at_a_parameter_or_elsewhere() {
     let last = model.sketch.program.constant(node, Value::Node(3));
     let mut body = |name: &str, at: fn(&FunctionBuilder, Operand) -> Operand| {
         model.sketch.function(name, Context::Rule, &[("a", node), ("b", node)], None, |_, f| {
-            f.stmt(StmtKind::Fire(Fire::Crash(at(f, last))));
+            f.stmt(StmtKind::Rule(RuleAction::Fire(Fire::Crash(at(f, last)))));
         })
     };
     let (second, constant) = (body("second", |f, _| f.param(1)), body("constant", |_, last| last));

@@ -12,7 +12,7 @@ use crate::statement::has_effects;
 use cranelift_entity::PrimaryMap;
 use verdi_core::Span;
 use verdi_hir::hir::{
-    Code, CtorRef, Event, EventClass, Expr, ExprKind, Handler, Kind, KindId, Local, LocalId, Members,
+    Code, CtorRef, Event, EventClass, Expr, ExprKind, Fire, Handler, Kind, KindId, Local, LocalId, Members,
     Network, NetworkId, Param, Pattern, PatternKind, PlaceRoot, Program, Property, PropertyKind, Rule, Stmt,
     StmtKind, SubjectTy, System, SystemId, Transformer, TransformerId, Ty, Variant,
 };
@@ -358,8 +358,8 @@ fn any_input(span: Span) -> Rule {
     let nodes = expr(Ty::List(Box::new(Ty::Node)), ExprKind::Nodes(None));
     let inputs = ExprKind::Inputs(Box::new(read(node, Ty::Node)));
     let inputs = expr(Ty::List(Box::new(Ty::Invocation)), inputs);
-    let fire = StmtKind::FireInput(read(input, Ty::Invocation), read(node, Ty::Node));
-    let fire = ExprKind::Block(vec![Stmt { span, kind: fire }], None);
+    let fire = Fire::Input { invocation: read(input, Ty::Invocation), at: read(node, Ty::Node) };
+    let fire = ExprKind::Block(vec![Stmt { span, kind: StmtKind::Fire(fire) }], None);
     Rule {
         name: "any input".into(),
         span,

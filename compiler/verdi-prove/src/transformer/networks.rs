@@ -4,7 +4,7 @@ use crate::evaluator::{Refusal, Result};
 use smol_str::SmolStr;
 use verdi_core::{Op, PacketStore, Span};
 use verdi_hir::hir::{
-    Code, CtorRef, Effect, EventClass, Expr, ExprKind, FiredEvent, NetVar, Network, Pattern, Place,
+    Code, CtorRef, Effect, EventClass, Expr, ExprKind, Fire, FiredEvent, NetVar, Network, Pattern, Place,
     PlaceRoot, Rule, Stmt, StmtKind, Ty,
 };
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder};
@@ -150,11 +150,9 @@ fn is_drawn(rule: &Rule, expr: &Expr) -> bool {
 /// Whether a rule takes its packet out of flight, and delivers it.
 fn delivers(rule: &Rule) -> bool {
     let ExprKind::Block(stmts, None) = &rule.body.body.kind else { return false };
-    matches!(
-        stmts.as_slice(),
-        [Stmt { kind: StmtKind::RemovePacket(removed), .. }, Stmt { kind: StmtKind::FireDeliver(delivered), .. }]
-            if is_drawn(rule, removed) && is_drawn(rule, delivered)
-    )
+    let [first, second] = stmts.as_slice() else { return false };
+    matches!(&first.kind, StmtKind::RemovePacket(packet) if is_drawn(rule, packet))
+        && matches!(&second.kind, StmtKind::Fire(Fire::Deliver(packet)) if is_drawn(rule, packet))
 }
 
 /// Whether a network can always repeat any packet.
@@ -204,10 +202,7 @@ fn is_plain(rule: &Rule) -> bool {
     let is_plain_stmt = |stmt: &Stmt| match &stmt.kind {
         StmtKind::Assign(place, value) => place.path.is_empty() && reads_only_ends(value),
         StmtKind::Update(place, _, args) => place.path.is_empty() && args.iter().all(reads_only_ends),
-        StmtKind::FireInput(..)
-        | StmtKind::FireTimeout(..)
-        | StmtKind::FireCrash(_)
-        | StmtKind::FireReboot(_) => true,
+        StmtKind::Fire(Fire::Input { .. } | Fire::Timeout { .. } | Fire::Crash(_) | Fire::Reboot(_)) => true,
         _ => false,
     };
     let body = match &rule.body.body.kind {

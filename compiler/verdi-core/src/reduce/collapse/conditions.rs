@@ -34,7 +34,7 @@ impl<'a> Conditions<'a> {
     /// Whether a binder is drawn from all packets in flight.
     fn draws_packets(&self, binder: &RuleBinder) -> bool {
         let drawn = self.program.functions[binder.domain].sole_value();
-        matches!(drawn, Some(Rvalue::Packets | Rvalue::DistinctPackets))
+        matches!(drawn, Some(Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets)))
     }
 
     /// The rules of a sort.
@@ -47,9 +47,10 @@ impl<'a> Conditions<'a> {
                 [action, rest] => (action, Some(rest)),
                 _ => return false,
             };
+            let StmtKind::Rule(action) = &action.kind else { return false };
             let fits = match what {
-                PacketRule::Drops => matches!(action.kind, StmtKind::RemovePacket(packet) if packet == drawn),
-                PacketRule::Copies => matches!(action.kind, StmtKind::AddPacket(packet) if packet == drawn),
+                PacketRule::Drops => matches!(action, RuleAction::RemovePacket(packet) if *packet == drawn),
+                PacketRule::Copies => matches!(action, RuleAction::AddPacket(packet) if *packet == drawn),
             };
             let ends = rest.is_none_or(|rest| matches!(rest.kind, StmtKind::Return(None)));
             fits && ends && self.draws_packets(binder)
@@ -102,22 +103,21 @@ impl<'a> Conditions<'a> {
     /// Whether a statement may remove a packet that the rule has not drawn, or one packet several times.
     fn may_remove_others(&self, rule: &Rule, stmt: &Stmt) -> bool {
         match &stmt.kind {
-            StmtKind::RemovePacket(Operand::Local(local)) => {
+            StmtKind::Rule(RuleAction::RemovePacket(Operand::Local(local))) => {
                 !rule.binders.get(local.index()).is_some_and(|binder| self.draws_packets(binder))
             }
-            StmtKind::RemovePacket(Operand::Const(_)) => true,
+            StmtKind::Rule(RuleAction::RemovePacket(Operand::Const(_))) => true,
             StmtKind::For { body, .. } => {
-                body.walk().any(|stmt| matches!(stmt.kind, StmtKind::RemovePacket(_)))
+                body.walk().any(|stmt| matches!(stmt.kind, StmtKind::Rule(RuleAction::RemovePacket(_))))
             }
             StmtKind::Assign(..) | StmtKind::Call(..) => {
                 stmt.callee().is_some_and(|callee| self.program.functions[callee].context == Context::Rule)
             }
             StmtKind::If(..) | StmtKind::Scope(..) | StmtKind::Leave(_) | StmtKind::Return(_) => false,
-            StmtKind::Assert(..) | StmtKind::StoreVar(..) | StmtKind::AddPacket(_) => false,
-            StmtKind::Fire(_) => false,
-            // Only handlers contain these.
-            StmtKind::StoreField(..) | StmtKind::Send { .. } | StmtKind::Output { .. } => false,
-            StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => false,
+            StmtKind::Rule(RuleAction::StoreVar(..) | RuleAction::AddPacket(_) | RuleAction::Fire(_)) => {
+                false
+            }
+            StmtKind::Assert(..) | StmtKind::Node(_) => false,
         }
     }
 

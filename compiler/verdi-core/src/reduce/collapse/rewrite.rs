@@ -33,7 +33,9 @@ fn keep_packets(id: RuleId, program: &mut Program) -> Vec<usize> {
     let mut blocks = vec![&mut function.body];
     while let Some(block) = blocks.pop() {
         block.stmts.retain(|stmt| {
-            let StmtKind::RemovePacket(Operand::Local(local)) = stmt.kind else { return true };
+            let StmtKind::Rule(RuleAction::RemovePacket(Operand::Local(local))) = stmt.kind else {
+                return true;
+            };
             removed.push(local.index());
             false
         });

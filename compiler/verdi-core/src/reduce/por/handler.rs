@@ -200,15 +200,12 @@ impl<'a> Handler<'a> {
                 return false;
             }
             StmtKind::Call(callee, args) => self.call(func, *callee, args),
-            StmtKind::StoreField(field, value) => self.store(func, *field, *value),
-            StmtKind::Send { to, body } => self.send(func, *to, *body),
-            StmtKind::Output { .. } => self.effects.outputs = true,
-            StmtKind::StartTimer(timer) => self.start(func, *timer),
-            StmtKind::StopTimer(_) => self.effects.stops = true,
-            StmtKind::Assert(..) => {}
-            // Only rules contain these.
-            StmtKind::StoreVar(..) | StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => {}
-            StmtKind::Fire(_) => {}
+            StmtKind::Node(NodeAction::StoreField(field, value)) => self.store(func, *field, *value),
+            StmtKind::Node(NodeAction::Send { to, body }) => self.send(func, *to, *body),
+            StmtKind::Node(NodeAction::Output { .. }) => self.effects.outputs = true,
+            StmtKind::Node(NodeAction::StartTimer(timer)) => self.start(func, *timer),
+            StmtKind::Node(NodeAction::StopTimer(_)) => self.effects.stops = true,
+            StmtKind::Assert(..) | StmtKind::Rule(_) => {}
         }
         true
     }
@@ -271,8 +268,8 @@ impl<'a> Handler<'a> {
                 self.call(func, *callee, args);
                 return self.frames.get(&callee.as_u32())?.result.clone();
             }
-            Rvalue::SelfNode => known.nodes.itself = true,
-            Rvalue::Field(field) => {
+            Rvalue::Read(Ambient::SelfNode) => known.nodes.itself = true,
+            Rvalue::Read(Ambient::Field(field)) => {
                 self.effects.reads.insert(*field);
                 let kinds = self.references.fields.get(&(self.kind, *field));
                 known.nodes.kinds = kinds.cloned().unwrap_or_default();
@@ -280,8 +277,9 @@ impl<'a> Handler<'a> {
             // They contain no other nodes than their operands.
             Rvalue::Op(..) | Rvalue::List(_) | Rvalue::Get(..) => {}
             // Handlers do not read these.
-            Rvalue::NodeField(..) | Rvalue::Timers(_) | Rvalue::Inputs(_) | Rvalue::Var(_) => {}
-            Rvalue::Packets | Rvalue::DistinctPackets | Rvalue::Heads | Rvalue::Trace => {}
+            Rvalue::Read(Ambient::NodeField(..) | Ambient::Timers(_) | Ambient::Inputs(_)) => {}
+            Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads) => {}
+            Rvalue::Read(Ambient::Var(_) | Ambient::Trace) => {}
         }
         Some(known)
     }

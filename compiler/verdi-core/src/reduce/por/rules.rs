@@ -7,9 +7,9 @@ use crate::*;
 use cranelift_entity::{EntityRef, PrimaryMap, SecondaryMap};
 use std::collections::BTreeSet;
 
-/// What a rule does at the node that it actions on.
+/// What a rule does at the node that it acts on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RuleAction {
+pub enum ActionAtNode {
     /// It gives the node an input.
     Input,
     /// It delivers a packet to the node.
@@ -30,7 +30,7 @@ pub enum RuleAction {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RuleEffects {
     /// What it does at a node.
-    pub action: RuleAction,
+    pub action: ActionAtNode,
     /// The binder that is the node, or a packet to it. `None` if nothing happens at any node, or if the node is
     /// unknown, which is an obstacle.
     pub at: Option<ActsOn>,
@@ -64,14 +64,14 @@ pub(super) fn effects(
     let body = RuleBody::new(program, rule);
     let (action, at) = match (body.actions.as_slice(), body.moved.as_slice()) {
         ([(action, at)], _) => (*action, *at),
-        ([], [at, ..]) => (RuleAction::Move, *at),
-        ([], []) | ([_, _, ..], _) => (RuleAction::Nowhere, None),
+        ([], [at, ..]) => (ActionAtNode::Move, *at),
+        ([], []) | ([_, _, ..], _) => (ActionAtNode::Nowhere, None),
     };
     let one_place = body.moved.iter().all(|moved| *moved == at) && body.actions.len() <= 1;
     let why = |span: Span, text: &str| Some(Reason::new(span, format!("the rule `{}` {text}", rule.name)));
     let obstacle = if let Some(span) = body.forged {
         why(span, "puts a packet in flight that it has not drawn")
-    } else if (action != RuleAction::Nowhere && at.is_none()) || !one_place {
+    } else if (action != ActionAtNode::Nowhere && at.is_none()) || !one_place {
         why(rule.span, "does not act on one node that it draws")
     } else if let Some(span) = body.out_of_order(program.network.packets) {
         why(span, "moves packets so that the order of steps counts")
@@ -120,8 +120,8 @@ fn reads_more(
     };
     // A domain may be the packets, or the timers of the node that was drawn.
     let allowed = function.sole_value().is_some_and(|value| match value {
-        Rvalue::Packets | Rvalue::DistinctPackets | Rvalue::Heads => true,
-        Rvalue::Timers(node) => drawn(node),
+        Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads) => true,
+        Rvalue::Read(Ambient::Timers(node)) => drawn(node),
         _ => false,
     });
     if allowed && rule.binders.iter().any(|binder| binder.domain == func) {
@@ -134,7 +134,7 @@ fn reads_more(
 #[derive(Default)]
 struct RuleBody {
     /// The events that it causes, with the binder that determines the node.
-    actions: Vec<(RuleAction, Option<ActsOn>)>,
+    actions: Vec<(ActionAtNode, Option<ActsOn>)>,
     writes: BTreeSet<VarId>,
     /// For each packet that it adds or removes, the binder that it is.
     moved: Vec<Option<ActsOn>>,
@@ -187,32 +187,27 @@ impl RuleBody {
         };
         let node = |operand: &Operand| binder(operand).map(ActsOn::Node);
         let to = |operand: &Operand| binder(operand).map(ActsOn::PacketDst);
-        match &stmt.kind {
-            StmtKind::StoreVar(var, _) => {
+        let StmtKind::Rule(action) = &stmt.kind else { return };
+        match action {
+            RuleAction::StoreVar(var, _) => {
                 self.writes.insert(*var);
             }
-            StmtKind::AddPacket(packet) => {
+            RuleAction::AddPacket(packet) => {
                 self.moved.push(to(packet));
                 self.adds = self.adds.or(Some(stmt.span));
                 self.forged = self.forged.or(binder(packet).is_none().then_some(stmt.span));
             }
-            StmtKind::RemovePacket(packet) => {
+            RuleAction::RemovePacket(packet) => {
                 self.moved.push(to(packet));
                 self.removes = self.removes.or(Some(stmt.span));
             }
-            StmtKind::Fire(fire) => self.actions.push(match fire {
-                Fire::Input { at, .. } => (RuleAction::Input, node(at)),
-                Fire::Deliver(packet) => (RuleAction::Deliver, to(packet)),
-                Fire::Timeout { at, .. } => (RuleAction::Timeout, node(at)),
-                Fire::Crash(at) => (RuleAction::Crash, node(at)),
-                Fire::Reboot(at) => (RuleAction::Reboot, node(at)),
+            RuleAction::Fire(fire) => self.actions.push(match fire {
+                Fire::Input { at, .. } => (ActionAtNode::Input, node(at)),
+                Fire::Deliver(packet) => (ActionAtNode::Deliver, to(packet)),
+                Fire::Timeout { at, .. } => (ActionAtNode::Timeout, node(at)),
+                Fire::Crash(at) => (ActionAtNode::Crash, node(at)),
+                Fire::Reboot(at) => (ActionAtNode::Reboot, node(at)),
             }),
-            StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::Assert(..) => {}
-            StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => {}
-            StmtKind::Leave(_) | StmtKind::Return(_) => {}
-            // Only handlers contain these.
-            StmtKind::StoreField(..) | StmtKind::Send { .. } | StmtKind::Output { .. } => {}
-            StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => {}
         }
     }
 }

@@ -151,15 +151,8 @@ impl<'a> Analysis<'a> {
                 self.equivariant(span, *cond, &state)?;
                 self.may_fault(span, "this `assert` may fail");
             }
-            StmtKind::StoreField(..)
-            | StmtKind::StoreVar(..)
-            | StmtKind::Send { .. }
-            | StmtKind::AddPacket(_)
-            | StmtKind::RemovePacket(_)
-            | StmtKind::Output { .. }
-            | StmtKind::StartTimer(_)
-            | StmtKind::StopTimer(_)
-            | StmtKind::Fire(_) => self.effect(span, &stmt.kind, &mut state)?,
+            StmtKind::Node(action) => self.node_action(span, action, &mut state)?,
+            StmtKind::Rule(action) => self.rule_action(span, action, &mut state)?,
         }
         Ok(Some(state))
     }

@@ -22,7 +22,7 @@ impl<'a> Analysis<'a> {
             Rvalue::Op(op, args) => self.op(stmt, *op, args, ty, state),
             Rvalue::List(items) => self.list(span, items, state),
             Rvalue::Make(_, fields) => self.make(span, fields, state),
-            Rvalue::Is(operand, _) | Rvalue::NodeIs(operand, _) | Rvalue::Timers(operand) => {
+            Rvalue::Is(operand, _) | Rvalue::NodeIs(operand, _) | Rvalue::Read(Ambient::Timers(operand)) => {
                 self.equivariant(span, *operand, state)?;
                 Ok(AbstractValue::equivariant(false))
             }
@@ -50,26 +50,34 @@ impl<'a> Analysis<'a> {
                     _ => known,
                 })
             }
-            Rvalue::SelfNode => {
+            Rvalue::Read(Ambient::SelfNode) => {
                 let Context::Node(kind) = self.frame().function.context else {
                     return Ok(AbstractValue::equivariant(true));
                 };
                 Ok(AbstractValue::equivariant(self.program.kinds[kind].name == self.name))
             }
-            Rvalue::Field(field) => Ok(state.cells[Outside::Place(field.as_u32()).cell(self.places).0]),
-            Rvalue::Var(var) => Ok(state.cells[Outside::Place(var.as_u32()).cell(self.places).0]),
-            Rvalue::NodeField(node, ..) => {
+            Rvalue::Read(Ambient::Field(field)) => {
+                Ok(state.cells[Outside::Place(field.as_u32()).cell(self.places).0])
+            }
+            Rvalue::Read(Ambient::Var(var)) => {
+                Ok(state.cells[Outside::Place(var.as_u32()).cell(self.places).0])
+            }
+            Rvalue::Read(Ambient::NodeField(node, ..)) => {
                 self.equivariant(span, *node, state)?;
                 Ok(self.renamed(ty))
             }
-            Rvalue::Inputs(node) => {
+            Rvalue::Read(Ambient::Inputs(node)) => {
                 self.equivariant(span, *node, state)?;
                 let known = self.renamed(ty);
                 Ok(if known.has_nodes { known.with(Dependence::Shuffled(Distinct::No)) } else { known })
             }
-            Rvalue::Packets => self.packets(span, Distinct::No, state),
-            Rvalue::DistinctPackets | Rvalue::Heads => self.packets(span, Distinct::Elements, state),
-            Rvalue::Trace => self.refuse(span, "this reads the history, in which nodes are not renamed"),
+            Rvalue::Read(Ambient::Packets) => self.packets(span, Distinct::No, state),
+            Rvalue::Read(Ambient::DistinctPackets | Ambient::Heads) => {
+                self.packets(span, Distinct::Elements, state)
+            }
+            Rvalue::Read(Ambient::Trace) => {
+                self.refuse(span, "this reads the history, in which nodes are not renamed")
+            }
         }
     }
 
@@ -100,35 +108,30 @@ impl<'a> Analysis<'a> {
         operands.iter().map(|operand| self.equivariant(span, *operand, state)).collect()
     }
 
-    /// Follows a statement that acts on the world.
-    pub(super) fn effect(&mut self, span: Span, effect: &StmtKind, state: &mut State) -> Result<(), Reason> {
-        match effect {
-            StmtKind::StoreField(field, value) => self.store(span, field.as_u32(), *value, state)?,
-            StmtKind::StoreVar(var, value) => self.store(span, var.as_u32(), *value, state)?,
-            StmtKind::Send { to, body } => {
+    /// Follows an action of a node.
+    pub(super) fn node_action(
+        &mut self,
+        span: Span,
+        action: &NodeAction,
+        state: &mut State,
+    ) -> Result<(), Reason> {
+        match action {
+            NodeAction::StoreField(field, value) => self.store(span, field.as_u32(), *value, state)?,
+            NodeAction::Send { to, body } => {
                 let to = self.equivariant(span, *to, state)?;
                 self.equivariant(span, *body, state)?;
                 self.sent(span, to, state)?;
             }
-            StmtKind::AddPacket(packet) => {
-                self.equivariant(span, *packet, state)?;
-                self.sent(span, AbstractValue::equivariant(true), state)?;
-            }
-            StmtKind::RemovePacket(packet) => {
-                self.equivariant(span, *packet, state)?;
-                self.update(span, Outside::Packets, Update::Take, state);
-            }
-            StmtKind::StartTimer(timer) => {
+            NodeAction::StartTimer(timer) => {
                 self.equivariant(span, *timer, state)?;
                 self.update(span, Outside::Timers, Update::Start, state);
             }
-            StmtKind::StopTimer(timer) => {
+            NodeAction::StopTimer(timer) => {
                 self.equivariant(span, *timer, state)?;
                 self.update(span, Outside::Timers, Update::Stop, state);
             }
-            StmtKind::Output { to, body } => {
-                let operands: Vec<Operand> = to.iter().chain([body]).copied().collect();
-                self.all(span, &operands, state)?;
+            NodeAction::Output { .. } => {
+                self.all(span, &action.operands(), state)?;
                 if self.program.tells_events() && !self.loops.is_empty() {
                     return self.refuse_order(span, "clients get this");
                 }
@@ -136,13 +139,28 @@ impl<'a> Analysis<'a> {
                 let is_given = Dependence::Constant(ConstId::reserved_value());
                 state.cells[Outside::Outputs.cell(self.places).0].dependence = is_given;
             }
-            StmtKind::Fire(fire) => {
-                self.all(span, &fire.operands(), state)?;
+        }
+        Ok(())
+    }
+
+    /// Follows an action of a rule.
+    pub(super) fn rule_action(
+        &mut self,
+        span: Span,
+        action: &RuleAction,
+        state: &mut State,
+    ) -> Result<(), Reason> {
+        match action {
+            RuleAction::StoreVar(var, value) => self.store(span, var.as_u32(), *value, state)?,
+            RuleAction::AddPacket(packet) => {
+                self.equivariant(span, *packet, state)?;
+                self.sent(span, AbstractValue::equivariant(true), state)?;
             }
-            // `Analysis::stmt` follows these.
-            StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::Assert(..) => {}
-            StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => {}
-            StmtKind::Leave(_) | StmtKind::Return(_) => {}
+            RuleAction::RemovePacket(packet) => {
+                self.equivariant(span, *packet, state)?;
+                self.update(span, Outside::Packets, Update::Take, state);
+            }
+            RuleAction::Fire(_) => drop(self.all(span, &action.operands(), state)?),
         }
         Ok(())
     }

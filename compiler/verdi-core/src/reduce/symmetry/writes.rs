@@ -1,7 +1,7 @@
 //! Which cells a block may write.
 
 use super::domain::Cell;
-use crate::{Block, FuncId, Program, Stmt, StmtKind};
+use crate::{Block, FuncId, NodeAction, Program, RuleAction, Stmt, StmtKind};
 use cranelift_entity::SecondaryMap;
 use std::collections::BTreeSet;
 
@@ -34,13 +34,14 @@ impl Outside {
 
     fn of(stmt: &StmtKind) -> Option<Self> {
         match stmt {
-            StmtKind::StoreField(field, _) => Some(Self::Place(field.as_u32())),
-            StmtKind::StoreVar(var, _) => Some(Self::Place(var.as_u32())),
-            StmtKind::Send { .. } | StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => Some(Self::Packets),
-            StmtKind::StartTimer(_) | StmtKind::StopTimer(_) => Some(Self::Timers),
-            StmtKind::Output { .. } => Some(Self::Outputs),
+            StmtKind::Node(NodeAction::StoreField(field, _)) => Some(Self::Place(field.as_u32())),
+            StmtKind::Rule(RuleAction::StoreVar(var, _)) => Some(Self::Place(var.as_u32())),
+            StmtKind::Node(NodeAction::Send { .. }) => Some(Self::Packets),
+            StmtKind::Rule(RuleAction::AddPacket(_) | RuleAction::RemovePacket(_)) => Some(Self::Packets),
+            StmtKind::Node(NodeAction::StartTimer(_) | NodeAction::StopTimer(_)) => Some(Self::Timers),
+            StmtKind::Node(NodeAction::Output { .. }) => Some(Self::Outputs),
             // No loop contains an event.
-            StmtKind::Fire(_) => None,
+            StmtKind::Rule(RuleAction::Fire(_)) => None,
             StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::Assert(..) => None,
             StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => None,
             StmtKind::Leave(_) | StmtKind::Return(_) => None,

@@ -23,27 +23,31 @@ impl Writer<'_> {
         let field = FieldId::from_u32(self.world.dice.below(3) as u32);
         let ty = self.world.program.kinds[kind].fields[field].ty;
         match self.world.dice.below(8) {
-            0 => drop(self.assign(block, special.node, Rvalue::SelfNode)),
-            1 | 2 => drop(self.assign(block, ty, Rvalue::Field(field))),
+            0 => drop(self.assign(block, special.node, Rvalue::Read(Ambient::SelfNode))),
+            1 | 2 => drop(self.assign(block, ty, Rvalue::Read(Ambient::Field(field)))),
             3 | 4 => {
                 let value = self.operand(ty);
-                self.push(block, StmtKind::StoreField(field, value));
+                self.push(block, StmtKind::Node(NodeAction::StoreField(field, value)));
             }
             5 => {
                 let (to, body) = (self.operand(special.node), self.operand(special.message));
-                self.push(block, StmtKind::Send { to, body });
+                self.push(block, StmtKind::Node(NodeAction::Send { to, body }));
             }
             6 => {
                 let to = self.world.dice.one_in(2).then(|| self.operand(special.caller));
                 let body = self.operand(special.output);
-                self.push(block, StmtKind::Output { to, body });
+                self.push(block, StmtKind::Node(NodeAction::Output { to, body }));
             }
             _ => {
                 let timer = self.operand(special.timer);
                 let start = self.world.dice.one_in(2);
                 self.push(
                     block,
-                    if start { StmtKind::StartTimer(timer) } else { StmtKind::StopTimer(timer) },
+                    if start {
+                        StmtKind::Node(NodeAction::StartTimer(timer))
+                    } else {
+                        StmtKind::Node(NodeAction::StopTimer(timer))
+                    },
                 );
             }
         }
@@ -60,19 +64,19 @@ impl Writer<'_> {
                 let field = FieldId::from_u32(self.world.dice.below(3) as u32);
                 let ty = self.world.program.kinds[kind].fields[field].ty;
                 let node = self.world.program.constant(special.node, Value::Node(node));
-                self.assign(block, ty, Rvalue::NodeField(node, kind, field));
+                self.assign(block, ty, Rvalue::Read(Ambient::NodeField(node, kind, field)));
             }
             2 => {
                 let (ty, node) = (list(self, special.timer), self.operand(special.node));
-                self.assign(block, ty, Rvalue::Timers(node));
+                self.assign(block, ty, Rvalue::Read(Ambient::Timers(node)));
             }
             3 => {
                 let (ty, node) = (list(self, special.invocation), self.operand(special.node));
-                self.assign(block, ty, Rvalue::Inputs(node));
+                self.assign(block, ty, Rvalue::Read(Ambient::Inputs(node)));
             }
             4 => {
                 let ty = list(self, special.event);
-                self.assign(block, ty, Rvalue::Trace);
+                self.assign(block, ty, Rvalue::Read(Ambient::Trace));
             }
             _ => self.network_ambient(block),
         }
@@ -84,10 +88,10 @@ impl Writer<'_> {
         let var = VarId::from_u32(self.world.dice.below(2) as u32);
         let ty = self.world.program.network.vars[var].ty;
         match self.world.dice.below(4) {
-            0 => drop(self.assign(block, ty, Rvalue::Var(var))),
-            1 => drop(self.assign(block, packets, Rvalue::Packets)),
-            2 => drop(self.assign(block, packets, Rvalue::DistinctPackets)),
-            _ => drop(self.assign(block, packets, Rvalue::Heads)),
+            0 => drop(self.assign(block, ty, Rvalue::Read(Ambient::Var(var)))),
+            1 => drop(self.assign(block, packets, Rvalue::Read(Ambient::Packets))),
+            2 => drop(self.assign(block, packets, Rvalue::Read(Ambient::DistinctPackets))),
+            _ => drop(self.assign(block, packets, Rvalue::Read(Ambient::Heads))),
         }
     }
 
@@ -97,15 +101,15 @@ impl Writer<'_> {
         match self.world.dice.below(8) {
             0 => {
                 let value = self.operand(self.world.program.network.vars[var].ty);
-                self.push(block, StmtKind::StoreVar(var, value));
+                self.push(block, StmtKind::Rule(RuleAction::StoreVar(var, value)));
             }
             1 => {
                 let packet = self.operand(packet);
-                self.push(block, StmtKind::AddPacket(packet));
+                self.push(block, StmtKind::Rule(RuleAction::AddPacket(packet)));
             }
             2 => {
                 let packet = self.operand(packet);
-                self.push(block, StmtKind::RemovePacket(packet));
+                self.push(block, StmtKind::Rule(RuleAction::RemovePacket(packet)));
             }
             _ => self.network_ambient(block),
         }

@@ -44,23 +44,23 @@ fn server(sketch: &mut Sketch) {
             let locked = p.constant(special.message, Value::unit(LOCKED));
             let is_lock = f.temp(special.bool, Rvalue::Is(message, LOCK));
             f.when(is_lock, |f| {
-                let before = f.temp(queue_ty, Rvalue::Field(queue));
+                let before = f.temp(queue_ty, Rvalue::Read(Ambient::Field(queue)));
                 let empty = f.op(special.bool, Op::ListIsEmpty, &[before]);
-                f.when(empty, |f| f.stmt(StmtKind::Send { to: from, body: locked }));
+                f.when(empty, |f| f.stmt(StmtKind::Node(NodeAction::Send { to: from, body: locked })));
                 let after = f.op(queue_ty, Op::ListPush, &[before, from]);
-                f.stmt(StmtKind::StoreField(queue, after));
+                f.stmt(StmtKind::Node(NodeAction::StoreField(queue, after)));
                 f.ret(p.int(0));
             });
             let is_unlock = f.temp(special.bool, Rvalue::Is(message, UNLOCK));
             f.when(is_unlock, |f| {
-                let before = f.temp(queue_ty, Rvalue::Field(queue));
+                let before = f.temp(queue_ty, Rvalue::Read(Ambient::Field(queue)));
                 let after = f.op(queue_ty, Op::ListPopFront, &[before]);
-                f.stmt(StmtKind::StoreField(queue, after));
+                f.stmt(StmtKind::Node(NodeAction::StoreField(queue, after)));
                 let first = f.op(option, Op::ListFirst, &[after]);
                 let some = f.temp(special.bool, Rvalue::Is(first, 1));
                 f.when(some, |f| {
                     let next = f.temp(special.node, Rvalue::Get(first, 1, 0));
-                    f.stmt(StmtKind::Send { to: next, body: locked });
+                    f.stmt(StmtKind::Node(NodeAction::Send { to: next, body: locked }));
                 });
                 f.ret(p.int(1));
             });
@@ -81,21 +81,21 @@ fn client(sketch: &mut Sketch, clients: u32, times: Option<i64>) -> (KindId, Fie
             let acquire = f.temp(special.bool, Rvalue::Is(f.param(1), ACQUIRE));
             f.when(acquire, |f| {
                 if let Some(left) = left {
-                    let before = f.temp(special.int, Rvalue::Field(left));
+                    let before = f.temp(special.int, Rvalue::Read(Ambient::Field(left)));
                     let more = f.op(special.bool, Op::Gt, &[before, p.int(0)]);
                     f.branch(more, |_| {}, |f| f.ret(p.int(-1)));
                     let after = f.op(special.int, Op::Sub, &[before, p.int(1)]);
-                    f.stmt(StmtKind::StoreField(left, after));
+                    f.stmt(StmtKind::Node(NodeAction::StoreField(left, after)));
                 }
                 let body = p.constant(special.message, Value::unit(LOCK));
-                f.stmt(StmtKind::Send { to: server, body });
+                f.stmt(StmtKind::Node(NodeAction::Send { to: server, body }));
                 f.ret(p.int(0));
             });
-            let holds = f.temp(special.bool, Rvalue::Field(held));
+            let holds = f.temp(special.bool, Rvalue::Read(Ambient::Field(held)));
             f.when(holds, |f| {
                 let body = p.constant(special.message, Value::unit(UNLOCK));
-                f.stmt(StmtKind::StoreField(held, p.bool(false)));
-                f.stmt(StmtKind::Send { to: server, body });
+                f.stmt(StmtKind::Node(NodeAction::StoreField(held, p.bool(false))));
+                f.stmt(StmtKind::Node(NodeAction::Send { to: server, body }));
                 f.ret(p.int(1));
             });
             f.ret(p.int(-1));
@@ -106,8 +106,8 @@ fn client(sketch: &mut Sketch, clients: u32, times: Option<i64>) -> (KindId, Fie
             let locked = f.temp(special.bool, Rvalue::Is(f.param(1), LOCKED));
             f.when(locked, |f| {
                 let body = p.constant(special.output, Value::unit(0));
-                f.stmt(StmtKind::StoreField(held, p.bool(true)));
-                f.stmt(StmtKind::Output { to: None, body });
+                f.stmt(StmtKind::Node(NodeAction::StoreField(held, p.bool(true))));
+                f.stmt(StmtKind::Node(NodeAction::Output { to: None, body }));
                 f.ret(p.int(2));
             });
             f.ret(p.int(-1));
@@ -125,7 +125,8 @@ fn mutual_exclusion(sketch: &mut Sketch, client: KindId, held: FieldId) {
         let no = p.bool(false);
         f.each("a", special.node, clients, |f, _, a| {
             f.each("b", special.node, clients, |f, _, b| {
-                let both = [a, b].map(|n| f.temp(special.bool, Rvalue::NodeField(n, client, held)));
+                let both =
+                    [a, b].map(|n| f.temp(special.bool, Rvalue::Read(Ambient::NodeField(n, client, held))));
                 let differ = f.op(special.bool, Op::Ne, &[a, b]);
                 f.when(both[0], |f| f.when(both[1], |f| f.when(differ, |f| f.ret(no))));
             });

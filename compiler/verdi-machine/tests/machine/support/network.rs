@@ -9,18 +9,25 @@ pub(crate) fn network(sketch: &mut Sketch, packets: PacketStore, rules: &[&str])
     let special = sketch.program.special;
     for name in rules {
         match *name {
-            "input" => at_node(sketch, name, special.invocation, Rvalue::Inputs, |invocation, at| {
+            "input" => at_node(sketch, name, special.invocation, Ambient::Inputs, |invocation, at| {
                 Fire::Input { invocation, at }
             }),
             "timeout" => {
-                at_node(sketch, name, special.timer, Rvalue::Timers, |timer, at| Fire::Timeout { timer, at });
+                at_node(sketch, name, special.timer, Ambient::Timers, |timer, at| Fire::Timeout {
+                    timer,
+                    at,
+                });
             }
             "deliver" => on_packet(sketch, name, |f, packet| {
-                f.stmt(StmtKind::RemovePacket(packet));
-                f.stmt(StmtKind::Fire(Fire::Deliver(packet)));
+                f.stmt(StmtKind::Rule(RuleAction::RemovePacket(packet)));
+                f.stmt(StmtKind::Rule(RuleAction::Fire(Fire::Deliver(packet))));
             }),
-            "drop" => on_packet(sketch, name, |f, packet| f.stmt(StmtKind::RemovePacket(packet))),
-            "duplicate" => on_packet(sketch, name, |f, packet| f.stmt(StmtKind::AddPacket(packet))),
+            "drop" => {
+                on_packet(sketch, name, |f, packet| f.stmt(StmtKind::Rule(RuleAction::RemovePacket(packet))))
+            }
+            "duplicate" => {
+                on_packet(sketch, name, |f, packet| f.stmt(StmtKind::Rule(RuleAction::AddPacket(packet))))
+            }
             "crash" => crash(sketch),
             other => panic!("no rule {other}"),
         }
@@ -62,7 +69,7 @@ fn at_node(
     sketch: &mut Sketch,
     name: &str,
     item: TyId,
-    of: fn(Operand) -> Rvalue,
+    of: fn(Operand) -> Ambient,
     fire: fn(Operand, Operand) -> Fire,
 ) {
     let node = sketch.program.special.node;
@@ -70,11 +77,11 @@ fn at_node(
     let nodes = all_nodes(sketch, name);
     let domain =
         sketch.function(&format!("{name}.i"), Context::World, &[("n", node)], Some(items), |_, f| {
-            let list = f.temp(items, of(f.param(0)));
+            let list = f.temp(items, Rvalue::Read(of(f.param(0))));
             f.ret(list);
         });
     let body = sketch.function(name, Context::Rule, &[("n", node), ("i", item)], None, |_, f| {
-        f.stmt(StmtKind::Fire(fire(f.param(1), f.param(0))));
+        f.stmt(StmtKind::Rule(RuleAction::Fire(fire(f.param(1), f.param(0)))));
     });
     rule(sketch, name, &[("n", node, nodes), ("i", item, domain)], Some(ActsOn::Node(0)), body);
 }
@@ -83,8 +90,8 @@ fn on_packet(sketch: &mut Sketch, name: &str, write: impl FnOnce(&mut FunctionBu
     let packet = sketch.program.special.packet;
     let packets = sketch.list(packet);
     let from = match sketch.program.network.packets {
-        PacketStore::Fifo => Rvalue::Heads,
-        PacketStore::Bag | PacketStore::Set => Rvalue::DistinctPackets,
+        PacketStore::Fifo => Rvalue::Read(Ambient::Heads),
+        PacketStore::Bag | PacketStore::Set => Rvalue::Read(Ambient::DistinctPackets),
     };
     let domain = sketch.function(&format!("{name}.p"), Context::World, &[], Some(packets), |_, f| {
         let list = f.temp(packets, from);
@@ -102,7 +109,7 @@ fn crash(sketch: &mut Sketch) {
     let init = sketch.always("down", Context::Pure, set, Value::set(Vec::new()));
     let down = sketch.program.network.vars.push(Var { name: "down".into(), ty: set, init });
     let up = sketch.function("up", Context::World, &[("n", node)], Some(bool), |_, f| {
-        let down = f.temp(set, Rvalue::Var(down));
+        let down = f.temp(set, Rvalue::Read(Ambient::Var(down)));
         let is_down = f.op(bool, Op::SetContains, &[down, f.param(0)]);
         let is_up = f.op(bool, Op::Not, &[is_down]);
         f.ret(is_up);
@@ -115,7 +122,7 @@ fn crash(sketch: &mut Sketch) {
     sketch.program.network.rules[crash].guard = Some(up);
     let list = sketch.list(node);
     let domain = sketch.function("reboot.n", Context::World, &[], Some(list), |_, f| {
-        let down = f.temp(set, Rvalue::Var(down));
+        let down = f.temp(set, Rvalue::Read(Ambient::Var(down)));
         let down = f.op(list, Op::SetToList, &[down]);
         f.ret(down);
     });
@@ -152,9 +159,9 @@ fn change(
 ) -> FuncId {
     let node = sketch.program.special.node;
     sketch.function(name, Context::Rule, &[("n", node)], None, |_, f| {
-        let before = f.temp(set, Rvalue::Var(down));
+        let before = f.temp(set, Rvalue::Read(Ambient::Var(down)));
         let after = f.op(set, op, &[before, f.param(0)]);
-        f.stmt(StmtKind::StoreVar(down, after));
-        f.stmt(StmtKind::Fire(fire(f.param(0))));
+        f.stmt(StmtKind::Rule(RuleAction::StoreVar(down, after)));
+        f.stmt(StmtKind::Rule(RuleAction::Fire(fire(f.param(0)))));
     })
 }

@@ -32,7 +32,7 @@ pub(crate) fn probe() -> Sketch {
     let once = sketch.timer(kind, "once", false);
     let add = add_to_all(&mut sketch, kind);
     let on_start = sketch.function("P.start", context, &[], Some(int), |p, f| {
-        f.stmt(StmtKind::StartTimer(once));
+        f.stmt(StmtKind::Node(NodeAction::StartTimer(once)));
         f.ret(p.int(4));
     });
     let on_reboot = sketch.function("P.reboot", context, &[], Some(int), |p, f| {
@@ -64,18 +64,18 @@ fn on_input(sketch: &mut Sketch, kind: KindId) -> FuncId {
     let nodes = sketch.nodes(None);
     let params = [("caller", special.caller), ("input", special.input)];
     sketch.function("P.input", Context::Node(kind), &params, Some(special.int), |p, f| {
-        let me = f.temp(special.node, Rvalue::SelfNode);
+        let me = f.temp(special.node, Rvalue::Read(Ambient::SelfNode));
         f.each("peer", special.node, nodes, |f, _, peer| {
             let other = f.op(special.bool, Op::Ne, &[peer, me]);
             f.when(other, |f| {
                 for n in [1, 2] {
                     let body = p.constant(special.message, Value::data(0, vec![Value::Int(n)]));
-                    f.stmt(StmtKind::Send { to: peer, body });
+                    f.stmt(StmtKind::Node(NodeAction::Send { to: peer, body }));
                 }
             });
         });
         let body = p.constant(special.output, Value::unit(0));
-        f.stmt(StmtKind::Output { to: None, body });
+        f.stmt(StmtKind::Node(NodeAction::Output { to: None, body }));
         f.ret(p.int(0));
     })
 }
@@ -85,9 +85,9 @@ fn add_to_all(sketch: &mut Sketch, kind: KindId) -> FuncId {
     let int = sketch.program.special.int;
     sketch.function("P.add", Context::Node(kind), &[("n", int)], None, |_, f| {
         for field in [VOLATILE, DURABLE, GHOST].map(FieldId::from_u32) {
-            let before = f.temp(int, Rvalue::Field(field));
+            let before = f.temp(int, Rvalue::Read(Ambient::Field(field)));
             let after = f.op(int, Op::Add, &[before, f.param(0)]);
-            f.stmt(StmtKind::StoreField(field, after));
+            f.stmt(StmtKind::Node(NodeAction::StoreField(field, after)));
         }
     })
 }
