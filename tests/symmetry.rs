@@ -173,7 +173,7 @@ fn parts(model: &impl IndexedModel, max: usize) -> Vec<(u32, WorldPart)> {
             let driven = packets.iter().filter(|packet| model.ends(**packet).1 == node);
             let driven = driven.flat_map(|packet| model.driven(first.vars, *packet, true).firings);
             let firings: Vec<_> =
-                model.anchored(first.vars, node, state).firings.into_iter().chain(driven).collect();
+                model.anchored(first.vars, node, state).firings.iter().cloned().chain(driven).collect();
             for firing in firings.iter().filter(|firing| firing.target == Some(node)) {
                 let Ok(update) = model.update(firing.id, state) else { continue };
                 let next = (node, update.state.unwrap_or(state));

@@ -108,7 +108,7 @@ pub fn sample_indexed(
         Strategy::Uniform => Rounds::new(model, options, sampling, progress, Uniform).run(),
         Strategy::Pct { depth } => Rounds::new(model, options, sampling, progress, Pct::new(depth)).run(),
         Strategy::Coverage => Rounds::new(model, options, sampling, progress, Coverage::new()).run(),
-        Strategy::Novelty => Rounds::new(model, options, sampling, progress, Novelty::new()).run(),
+        Strategy::Novelty => { let has_queues = model.shape().packets == PacketStore::Fifo; Rounds::new(model, options, sampling, progress, Novelty::new(has_queues)).run() }
     }
 }
 

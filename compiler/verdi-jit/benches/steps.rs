@@ -87,7 +87,7 @@ impl Sample {
             next += 1;
             let mut firings = model.free(world.vars).firings;
             for (node, state) in world.nodes.iter().enumerate() {
-                firings.extend(model.anchored(world.vars, node as u32, *state).firings);
+                firings.extend(model.anchored(world.vars, node as u32, *state).firings.iter().cloned());
             }
             for packet in &world.packets {
                 firings.extend(model.driven(world.vars, *packet, true).firings);

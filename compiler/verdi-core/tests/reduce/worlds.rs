@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashSet, VecDeque};
 use verdi_core::{FieldId, Program, PropertyKind, Value};
-use verdi_explore::{Answer, Go, Options, Search, explore};
+use verdi_explore::{Answer, Go, Options, Order, explore};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Fired, Machine, Model, World};
 

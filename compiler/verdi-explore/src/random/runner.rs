@@ -5,7 +5,7 @@ use crate::cache::{Finding, Tally};
 use crate::cache::{IndexedView, PredicateCache};
 use crate::{FaultSite, Run};
 use verdi_core::PropertyKind;
-use verdi_machine::{Fault, IndexedModel, IndexedWorld, Shape, hash_words};
+use verdi_machine::{Fault, IndexedModel, Shape};
 
 /// Makes random runs and checks their worlds.
 pub(crate) struct Runner<'p> {
@@ -137,8 +137,7 @@ impl<'p> Runner<'p> {
                 StepOutcome::Moved(changes) => {
                     self.choices.push(candidate.choice);
                     let world = self.sampler.world();
-                    let view = &|| view(self.model, world);
-                    schedule.note_step(&TakenStep { candidate: &candidate, local, changes, world, view });
+                    schedule.note_step(&TakenStep { candidate: &candidate, local, changes, world });
                     self.check_world(changes);
                     return true;
                 }
@@ -209,14 +208,4 @@ impl<'p> Runner<'p> {
     pub(crate) fn bytes(&self) -> u64 {
         self.sampler.bytes() + self.predicates.bytes()
     }
-}
-
-/// A hash of what properties see of the nodes of a world.
-fn view(model: &dyn IndexedModel, world: &IndexedWorld) -> u64 {
-    let predicates =
-        (0..).zip(&model.shape().predicates).filter(|(_, predicate)| predicate.property.is_some());
-    let seen = predicates.flat_map(|(id, predicate)| {
-        predicate.nodes.iter().map(move |node| model.projection(id, *node, world.nodes[*node as usize]))
-    });
-    seen.fold(0, |all, seen| hash_words([all, seen.into()]))
 }

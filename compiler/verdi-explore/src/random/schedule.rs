@@ -57,8 +57,6 @@ pub(super) struct TakenStep<'a> {
     pub(super) changes: Changes,
     /// The world after it.
     pub(super) world: &'a IndexedWorld,
-    /// The hash of what properties see of that.
-    pub(super) view: &'a dyn Fn() -> u64,
 }
 
 /// Draws a rule, then one of its candidates, each with the same probability.
@@ -97,7 +95,6 @@ mod tests {
             local: candidate.choice.into(),
             changes,
             world,
-            view: &|| 0,
         });
     }
 

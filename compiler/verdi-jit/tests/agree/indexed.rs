@@ -42,8 +42,8 @@ fn firings(model: &impl IndexedModel, world: &IndexedWorld) -> Firable {
     let mut all = model.free(world.vars);
     for (node, state) in world.nodes.iter().enumerate() {
         let at = model.anchored(world.vars, node as u32, *state);
-        all.firings.extend(at.firings);
-        all.faults.extend(at.faults);
+        all.firings.extend(at.firings.iter().cloned());
+        all.faults.extend(at.faults.iter().cloned());
     }
     let is_queues = model.shape().packets == PacketStore::Fifo;
     let mut known = Vec::new();

@@ -1,42 +1,65 @@
 use super::{Candidate, RunRng, Schedule, Scheduler, TakenStep, draw};
+use crate::Changes;
 use rustc_hash::FxHashSet;
 use std::sync::Arc;
 use verdi_machine::hash_words;
+
+/// The proportion of runs that begin in the initial world, and are as long as they may be: one in this number.
+const FRESH_ONE_IN: usize = 64;
+
+/// Of so many places that are drawn, a run goes on from the one that was tried least.
+const TOURNAMENT: usize = 32;
+
+/// The number of changes of the world after that place.
+const TAIL: usize = 8;
+
+/// Those are mostly steps that became possible within at most so many steps before it.
+const RECENT: usize = 8;
+
+/// One in so many is any step.
+const ANY_ONE_IN: usize = 4;
+
+/// The maximum number of places. Beyond it, a new one replaces the oldest.
+const PLACES_MAX: usize = 1 << 20;
 
 fn knob(name: &str, default: usize) -> usize {
     std::env::var(name).ok().and_then(|text| text.parse().ok()).unwrap_or(default)
 }
 
 /// Runs that go on from where an earlier one has brought a node into a new state.
+///
+/// A state is new again with other bounds left, since a way to it that spares them leads further.
 pub(in crate::random) struct Novelty {
+    /// Whether packets wait in queues, where taking one out lets the next arrive.
+    has_queues: bool,
     seen: FxHashSet<u64>,
-    /// The runs to new situations: the steps of a run that changed something, and how many of them.
-    archive: Vec<Entry>,
-    /// By the hash of what properties see: positions in `archive`.
-    cells: indexmap::IndexMap<u64, Vec<u32>, rustc_hash::FxBuildHasher>,
-    tail: usize,
-    tournament: usize,
-    mode: usize,
-    select: usize,
+    places: Vec<Place>,
+    /// The number of places that there ever were, and of the steps to the present ones.
+    found: usize,
+    steps: usize,
+    knobs: [usize; 4],
 }
 
-struct Entry {
+/// The first `len` steps of a run.
+struct Place {
     steps: Arc<[u32]>,
-    len: u32,
+    len: usize,
     tries: u32,
 }
 
 impl Novelty {
-    pub(in crate::random) fn new() -> Self {
-        Self {
-            seen: FxHashSet::default(),
-            archive: Vec::new(),
-            cells: Default::default(),
-            tail: knob("N_TAIL", 24),
-            tournament: knob("N_TOUR", 4),
-            mode: knob("N_MODE", 3),
-            select: knob("N_SEL", 0),
+    pub(in crate::random) fn new(has_queues: bool) -> Self {
+        let knobs = [knob("N_TOUR", TOURNAMENT), knob("N_TAIL", TAIL), knob("N_RECENT", RECENT), knob("N_ANY", ANY_ONE_IN)];
+        Self { has_queues, seen: FxHashSet::default(), places: Vec::new(), found: 0, steps: 0, knobs }
+    }
+
+    fn add(&mut self, place: Place) {
+        self.steps += place.len;
+        match self.places.get_mut(self.found % PLACES_MAX) {
+            Some(oldest) => self.steps -= std::mem::replace(oldest, place).len,
+            None => self.places.push(place),
         }
+        self.found += 1;
     }
 }
 
@@ -44,118 +67,159 @@ impl Scheduler for Novelty {
     type Schedule = Continued;
 
     fn begin(&self, _steps: u64, rng: &mut RunRng) -> Continued {
-        let mut run = Continued {
-            from: None,
-            prefix: Arc::default(),
-            prefix_len: 0,
-            left: usize::MAX,
-            taken: Vec::new(),
-            mode: self.mode,
-            idle: Vec::new(),
-            packets: 0,
-            skips_idle: self.select & 4 != 0,
-        };
-        if self.archive.is_empty() || rng.below(64) == 0 {
-            return run;
+        let fresh = Continued { has_queues: self.has_queues, left: usize::MAX, any: self.knobs[3], ..Continued::default() };
+        if self.places.is_empty() || rng.below(FRESH_ONE_IN) == 0 {
+            return fresh;
         }
-        let one = |rng: &mut RunRng| match self.select & 1 {
-            0 => rng.below(self.archive.len()),
-            _ => {
-                let cell = &self.cells[rng.below(self.cells.len())];
-                cell[rng.below(cell.len())] as usize
-            }
-        };
-        let drawn = (0..self.tournament).map(|_| one(rng));
-        let at = drawn
-            .min_by_key(|at| {
-                (
-                    self.archive[*at].tries,
-                    if self.select & 2 == 0 { self.archive[*at].len as i64 } else { -(*at as i64) },
-                )
-            })
-            .unwrap_or(0);
-        let Entry { steps, len, .. } = &self.archive[at];
-        (run.from, run.prefix, run.prefix_len, run.left) =
-            (Some(at), Arc::clone(steps), *len as usize, self.tail);
-        run
+        let drawn = (0..self.knobs[0]).map(|_| rng.below(self.places.len()));
+        let at = drawn.min_by_key(|at| (self.places[*at].tries, self.places[*at].len)).unwrap_or(0);
+        let Place { steps, len, .. } = &self.places[at];
+        let recent_from = Some(len.saturating_sub(1 + rng.below(self.knobs[2])));
+        Continued { from: Some(at), prefix: Arc::clone(steps), prefix_len: *len, recent_from, left: self.knobs[1], ..fresh }
     }
 
     fn learn(&mut self, _steps: u64, run: Continued) {
-        run.from.into_iter().for_each(|at| self.archive[at].tries += 1);
-        let mut steps = None;
-        for (len, (_, situation, view)) in (1..).zip(&run.taken).skip(run.prefix_len) {
-            if situation.is_some_and(|situation| self.seen.insert(situation)) {
-                let steps =
-                    steps.get_or_insert_with(|| run.taken.iter().map(|step| step.0).collect::<Arc<[u32]>>());
-                self.cells.entry(*view).or_default().push(self.archive.len() as u32);
-                self.archive.push(Entry { steps: Arc::clone(steps), len, tries: 0 });
+        if let Some(at) = run.from {
+            self.places[at].tries += 1;
+        }
+        let mut steps: Option<Arc<[u32]>> = None;
+        for (len, situation) in &run.situations {
+            if self.seen.insert(*situation) {
+                let steps = Arc::clone(steps.get_or_insert_with(|| run.taken.as_slice().into()));
+                self.add(Place { steps, len: *len, tries: 0 });
             }
         }
     }
 
     fn bytes(&self) -> u64 {
-        self.archive.len() as u64 * 160
+        (self.places.len() * size_of::<Place>() + self.steps * 4 + self.seen.len() * 12) as u64
     }
 }
 
+#[derive(Default)]
 pub(in crate::random) struct Continued {
+    has_queues: bool,
+    any: usize,
+    /// The place where it goes on, and the steps to it.
     from: Option<usize>,
     prefix: Arc<[u32]>,
     prefix_len: usize,
+    /// The number of steps after which `old` is noted: the choices that were possible then.
+    recent_from: Option<usize>,
+    old: FxHashSet<u32>,
+    /// The choices that were seen to change nothing.
+    idle: FxHashSet<u32>,
+    /// How often it may still change the world.
     left: usize,
-    taken: Vec<(u32, Option<u64>, u64)>,
-    mode: usize,
+    /// The number of packets in flight.
     packets: usize,
-    idle: Vec<u32>,
-    skips_idle: bool,
+    /// The choices that are needed to repeat it.
+    taken: Vec<u32>,
+    /// Where a node has changed: the number of those choices, and the hash of its state and of the bounds that were left.
+    situations: Vec<(usize, u64)>,
 }
 
 impl Schedule for Continued {
     fn pick(&mut self, enabled: &[Candidate], rng: &mut RunRng) -> usize {
-        let next = self.prefix[..self.prefix_len].get(self.taken.len());
-        let found = next.and_then(|choice| enabled.iter().position(|candidate| candidate.choice == *choice));
-        if found.is_none() && self.skips_idle {
-            let others: Vec<usize> =
-                (0..enabled.len()).filter(|at| !self.idle.contains(&enabled[*at].choice)).collect();
-            if !others.is_empty() {
-                let candidates: Vec<Candidate> = others.iter().map(|at| enabled[*at]).collect();
-                return others[draw(&candidates, rng)];
-            }
-            self.left = 0;
+        if self.recent_from.take_if(|from| *from == self.taken.len()).is_some() {
+            self.old.extend(enabled.iter().map(|candidate| candidate.choice));
         }
-        found.unwrap_or_else(|| draw(enabled, rng))
+        let next = self.prefix[..self.prefix_len].get(self.taken.len());
+        if let Some(at) = next.and_then(|next| enabled.iter().position(|it| it.choice == *next)) {
+            return at;
+        }
+        let mut useful: Vec<usize> =
+            (0..enabled.len()).filter(|at| !self.idle.contains(&enabled[*at].choice)).collect();
+        if useful.is_empty() {
+            self.left = 0;
+            return draw(enabled, rng);
+        }
+        let is_recent = |at: &usize| !self.old.contains(&enabled[*at].choice);
+        if rng.below(self.any) != 0 && useful.iter().any(is_recent) {
+            useful.retain(is_recent);
+        }
+        let candidates: Vec<Candidate> = useful.iter().map(|at| enabled[*at]).collect();
+        useful[draw(&candidates, rng)]
     }
 
     fn note_step(&mut self, step: &TakenStep<'_>) {
-        if !step.changes.any() {
-            self.idle.push(step.candidate.choice);
+        let TakenStep { candidate, changes, world, .. } = *step;
+        if !changes.any() {
+            self.idle.insert(candidate.choice);
             return;
         }
-        let before = std::mem::replace(&mut self.packets, step.world.packets.len());
-        let only_packets = crate::Changes { packets: true, ..Default::default() };
-        if self.mode & 8 != 0 && step.changes == only_packets && self.packets < before {
+        // A run that leaves a packet in flight can still lose it later.
+        let is_loss = world.packets.len() < std::mem::replace(&mut self.packets, world.packets.len())
+            && changes == Changes { packets: true, ..Changes::default() };
+        if is_loss && !self.has_queues {
             return;
         }
-        if self.taken.len() < self.prefix_len {
-            return self.taken.push((step.candidate.choice, None, 0));
-        }
-        if step.changes.node.is_some() || step.changes.all || step.changes.vars || step.changes.trace {
-            self.idle.clear();
+        self.taken.push(candidate.choice);
+        if self.taken.len() <= self.prefix_len {
+            return;
         }
         self.left = self.left.saturating_sub(1);
-        let world = step.world;
-        let seen = (step.view)();
-        let situation = step.changes.node.map(|node| {
-            let budget = world.remaining.iter().fold(0, |all, left| hash_words([all, (*left).into()]));
-            let all = world.nodes.iter().fold(0, |all, state| hash_words([all, (*state).into()]));
-            let own = hash_words([node.into(), world.nodes[node as usize].into(), world.vars.into()]);
-            let on = |bit: usize, hash: u64| if self.mode & bit != 0 { hash } else { 0 };
-            hash_words([own, on(1, seen), on(2, budget), on(4, all)])
-        });
-        self.taken.push((step.candidate.choice, situation, seen));
+        if changes.node.is_some() || changes.all || changes.vars || changes.trace {
+            self.idle.clear();
+        }
+        let changed = (0..).zip(&world.nodes).filter(|(node, _)| changes.all || changes.node == Some(*node));
+        for (node, state) in changed {
+            let parts = [node, *state, world.vars].into_iter().chain(world.remaining.iter().copied());
+            let situation = parts.fold(0, |all, part| hash_words([all, part.into()]));
+            self.situations.push((self.taken.len(), situation));
+        }
     }
 
     fn is_over(&self) -> bool {
         self.left == 0
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::tests::{candidate, note};
+    use super::*;
+
+    /// A lock that opens after 24 right digits of six. A wrong one jams it. Returns how many were right.
+    fn try_lock(run: &mut Continued, rng: &mut RunRng) -> u32 {
+        let enabled: Vec<Candidate> = (0..6).map(|hash| candidate(0, hash)).collect();
+        let mut right = 0;
+        while right < 24 && !run.is_over() {
+            let digit = enabled[run.pick(&enabled, rng)];
+            if digit.choice != right * 5 % 6 {
+                note(run, &digit, Some(u32::MAX));
+                break;
+            }
+            right += 1;
+            note(run, &digit, Some(right));
+        }
+        right
+    }
+
+    #[test]
+    fn runs_go_on_from_new_states() {
+        let mut scheduler = Novelty::new(false);
+        let opens = (0..2_000).any(|number| {
+            let mut rng = RunRng::new(0, number);
+            let mut run = scheduler.begin(100, &mut rng);
+            let right = try_lock(&mut run, &mut rng);
+            scheduler.learn(0, run);
+            right == 24
+        });
+        assert!(opens);
+        assert_eq!(scheduler.places.len(), 25);
+    }
+
+    #[test]
+    fn a_run_ends_when_no_step_changes_anything() {
+        let enabled: Vec<Candidate> = (0..3).map(|hash| candidate(0, hash)).collect();
+        let mut rng = RunRng::new(0, 0);
+        let mut run = Novelty::new(false).begin(100, &mut rng);
+        for _ in 0..4 {
+            assert!(!run.is_over());
+            let at = run.pick(&enabled, &mut rng);
+            note(&mut run, &enabled[at], None);
+        }
+        assert!(run.is_over() && run.taken.is_empty());
     }
 }
