@@ -6,7 +6,7 @@ use crate::documents::Documents;
 use crate::navigation::uses;
 use crate::text::Encoding;
 use lsp_types::{TextEdit, Uri};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use verdi_diagnostics::{Diagnostic, FileId, Span};
 use verdi_driver::Session;
@@ -150,7 +150,10 @@ fn same_meaning(
     let mut expected: Vec<(Span, Span)> =
         analysis.session.names.uses.iter().map(|(place, to)| (moved(*place), moved(*to))).collect();
     expected.sort_unstable();
-    match after.session.names.uses.iter().find(|pair| expected.binary_search(pair).is_err()) {
+    // The name may be that of a transformer, whose module of the library is then loaded too.
+    let loaded: BTreeSet<FileId> = expected.iter().map(|(place, _)| place.file).collect();
+    let mut uses = after.session.names.uses.iter().filter(|(place, _)| loaded.contains(&place.file));
+    match uses.find(|pair| expected.binary_search(pair).is_err()) {
         Some((place, _)) => {
             let (line, _) = after.session.files.position(place.file, place.start);
             Err(format!(

@@ -153,6 +153,12 @@ fn a_program_with_other_types_takes_over_node_by_node() {
         let ping = |nodes: &Running| nodes.http(0, "POST /input", r#""Ping""#).0;
         assert_eq!(ping(&nodes), 503, "{transport}: another node does not know it");
         replace(&mut nodes, 2);
+        assert_eq!(
+            ping(&nodes),
+            503,
+            "{transport}: the node that is down may come back with the earlier program"
+        );
+        nodes.resume_as::<Next>(1);
         let since = Instant::now();
         while ping(&nodes) != 200 {
             assert!(
