@@ -173,7 +173,9 @@ impl Operator {
         }
         let mark = *servers[node].engine()?.standing().folder.marks.last.last()?;
         let Some((copy, _)) = self.copies[node].take().filter(|(_, copied)| *copied != mark) else {
-            self.copies[node] = Some((servers[node].disk.fork(), mark));
+            // The only member asks nobody, and goes on from any copy.
+            let is_alone = servers[node].engine()?.status(0).relies_on == [me.name()];
+            self.copies[node] = (!is_alone).then(|| (servers[node].disk.fork(), mark));
             servers[node].restart(world, |_| {});
             return Some(format!("stop {me}, and copy its folder"));
         };

@@ -125,7 +125,7 @@ fn other_parameters_of_raft_leave_old_folders_to_the_earlier_program() {
     for has_fingerprint in [true, false] {
         if !has_fingerprint {
             let system = folder.read("one/src/system.rs");
-            folder.file("one/src/system.rs", &system.replace("const HANDLERS", "const OTHER"));
+            folder.file("one/src/system.rs", system.replace("const HANDLERS", "const OTHER"));
         }
         let moved = format!("fn latest(n: int): int {{ n }}\n{}", counter("latest(2)", ""));
         assert!(!is_succession(&moved, "raft(sessions(Counter, clients: 5))"));
