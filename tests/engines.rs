@@ -108,6 +108,49 @@ fn no_search_goes_on_from_a_world_in_which_the_constraint_faults() {
     assert!(compare(&title, &program, 100, true));
 }
 
+/// The fast search lists the firings of such a rule without its condition, and asks that in each world.
+#[test]
+fn engines_agree_on_conditions_that_read_the_world() {
+    let system = "
+        system Relay {
+          message Pass(n: int)
+          node Peer[2] {
+            input Go(n: int)
+            output Got(n: int)
+            timer again every 1s
+            state last: int = 0
+            on input Go(n) { broadcast Pass(n) to Peer }
+            on message Pass(n) { last := last + n; output Got(n); assert last < 5 }
+            on timeout again when last > 0 { last := last - 1 }
+          }
+          invariant small: forall p in Peer: p.last < 3
+          invariant few: packets.len() < 3
+        }";
+    let rules = [("input(n, i)", "n"), ("deliver(p)", "p.dst"), ("timeout(n, t)", "n"), ("drop(p)", "p.src")];
+    let conditions = [
+        "packets.len() < 2",
+        "packets.is_empty()",
+        "forall q in packets: q.dst != NODE",
+        "count(q in packets if q.src == NODE) <= 1",
+        "6 / (2 - packets.len()) > 0",
+        "forall q in packets, r in packets: q.dst == r.dst",
+    ];
+    for (base, rules) in [("flaky", &rules[..]), ("sync", &rules[..2])] {
+        for ((rule, node), condition) in rules.iter().flat_map(|rule| conditions.map(|it| (rule, it))) {
+            let network = format!(
+                "network own extends {base} {{ restrict {rule} when {} }}",
+                condition.replace("NODE", node)
+            );
+            let check =
+                "check \"relay\" Relay { under own; domain Go.n = [1, 2]; bound input <= 3; bound depth <= 7
+                           violates small, few; deadlock free }";
+            let (_, program) =
+                models::of_text(&format!("{network}{system}\n{check}")).pop().expect("it has a check");
+            assert!(compare(&network, &program, 50_000, true) && compare(&network, &program, 50_000, false));
+        }
+    }
+}
+
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn engines_agree_on_larger_models() {

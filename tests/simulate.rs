@@ -14,7 +14,8 @@ use verdi_interp::Interp;
 use verdi_machine::{Choice, Fired, IndexedMachine, IndexedModel, Machine, Model, Refusal};
 use verdi_tests::{models, programs, shown};
 
-const STRATEGIES: [Strategy; 3] = [Strategy::Uniform, Strategy::Pct { depth: 3 }, Strategy::Coverage];
+const STRATEGIES: [Strategy; 4] =
+    [Strategy::Uniform, Strategy::Pct { depth: 3 }, Strategy::Coverage, Strategy::Novelty];
 
 fn machine(program: Program) -> Machine {
     Machine::new(Interp::new(program))

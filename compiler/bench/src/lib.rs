@@ -9,5 +9,6 @@ pub mod models;
 pub mod places;
 pub mod plot;
 pub mod race;
+pub mod slow;
 pub mod table;
 pub mod tools;

@@ -1,4 +1,4 @@
-//! `verdi-bench race` and `verdi-bench instructions`.
+//! `verdi-bench race`, `verdi-bench slow` and `verdi-bench instructions`.
 
 use std::fs;
 use std::io::{Write, stderr, stdout};
@@ -12,7 +12,7 @@ use verdi_bench::instructions::{self, Change, Cost};
 use verdi_bench::models::{MODELS, Model, Scale};
 use verdi_bench::race::{self, Clock, race};
 use verdi_bench::tools::{Build, Setup, TOOLS, Tool, build_verdic};
-use verdi_bench::{places, plot, table};
+use verdi_bench::{places, plot, slow, table};
 
 /// Races verdic against other model checkers
 #[derive(Parser)]
@@ -25,6 +25,8 @@ struct Cli {
 enum Command {
     /// Run every tool in turn on the same models, compare their counts, and print ratios
     Race(Race),
+    /// Run the models that are slow for their size, in turns with another build of verdic
+    Slow(Slow),
     /// Count the instructions that a transition costs verdic, against the recorded figures
     Instructions(Instructions),
 }
@@ -69,6 +71,18 @@ struct Race {
 }
 
 #[derive(Args)]
+struct Slow {
+    /// The other verdic
+    #[arg(long, value_name = "PATH")]
+    against: PathBuf,
+    /// How often each build runs on each model
+    #[arg(long, default_value_t = 3)]
+    rounds: usize,
+    #[command(flatten)]
+    places: Places,
+}
+
+#[derive(Args)]
 struct Instructions {
     /// Record the figures
     #[arg(long)]
@@ -104,6 +118,12 @@ impl Places {
 fn main() -> Result<ExitCode> {
     match Cli::parse().command {
         Command::Race(options) => run_race(options),
+        Command::Slow(Slow { against, rounds, places }) => {
+            let verdic = places.setup(Build::Release)?.verdic;
+            let rows = slow::compare([&against, &verdic], rounds.max(1), &mut stderr())?;
+            stdout().write_all(slow::show(&rows).as_bytes())?;
+            Ok(ExitCode::SUCCESS)
+        }
         Command::Instructions(options) => count_instructions(options),
     }
 }

@@ -27,6 +27,7 @@ use rounds::Rounds;
 use schedule::{Coverage, Novelty, Pct, Uniform};
 use std::fmt;
 use std::str::FromStr;
+use verdi_core::PacketStore;
 use verdi_machine::IndexedModel;
 
 /// How the next step of a random run is chosen.
@@ -108,7 +109,10 @@ pub fn sample_indexed(
         Strategy::Uniform => Rounds::new(model, options, sampling, progress, Uniform).run(),
         Strategy::Pct { depth } => Rounds::new(model, options, sampling, progress, Pct::new(depth)).run(),
         Strategy::Coverage => Rounds::new(model, options, sampling, progress, Coverage::new()).run(),
-        Strategy::Novelty => { let has_queues = model.shape().packets == PacketStore::Fifo; Rounds::new(model, options, sampling, progress, Novelty::new(has_queues)).run() }
+        Strategy::Novelty => {
+            let has_queues = model.shape().packets == PacketStore::Fifo;
+            Rounds::new(model, options, sampling, progress, Novelty::new(has_queues)).run()
+        }
     }
 }
 

@@ -114,7 +114,7 @@ impl Reductions {
         self.collapse.restore_runs(outcome)
     }
 
-    /// Notes about the reductions that were used or could be.
+    /// Notes about the reductions that were used.
     pub(crate) fn notes(&self, program: &Arc<Program>, stats: &Stats) -> Vec<String> {
         let mut notes = self.symmetry.notes(self.searched(program), stats);
         notes.extend(self.collapse.notes(program, stats));
@@ -122,6 +122,12 @@ impl Reductions {
         notes.extend(self.left_out.iter().cloned());
         notes.extend(collisions(stats));
         notes
+    }
+
+    /// Notes about those that could be.
+    pub(super) fn suggestions(&self, program: &Arc<Program>, stats: &Stats) -> Vec<String> {
+        let symmetry = self.symmetry.suggestion(self.searched(program), stats);
+        symmetry.into_iter().chain(self.collapse.suggestion(program, stats)).collect()
     }
 }
 

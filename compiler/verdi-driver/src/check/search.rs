@@ -96,9 +96,7 @@ pub(crate) fn run(
     notes.extend(symbolic_note(options.symbolic, &outcome.stats));
     notes.extend(swarm_notes);
     notes.extend(liveness_notes);
-    if let Coverage::Stopped(reason) = outcome.coverage {
-        notes.extend(adviser.notes(&outcome.stats, reason, &|| reporter.stop()));
-    }
+    notes.extend(adviser.notes(&outcome, &|| reporter.stop()));
     notes.extend(disk::note(&outcome.stats));
     notes.extend(checkpoint::note(options, &checkpoints, is_stopped));
     Ok(SearchResult { machine, outcome, implicit, notes })

@@ -11,7 +11,7 @@ use remedies::Trials;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::{Program, Span};
-use verdi_explore::{Go, Options, Phase, Stats, StopReason};
+use verdi_explore::{Coverage, Go, Options, Outcome, Phase, Stats, StopReason};
 use verdi_machine::Component;
 
 /// A search that has taken so long may have no end.
@@ -36,7 +36,14 @@ pub(super) struct Adviser<'a> {
     explore_with: &'a Options,
     span: Span,
     may_hint: bool,
-    measured: Option<Vec<String>>,
+    measured: Option<Measured>,
+}
+
+/// Notes on what multiplies the worlds most, and on the clause that would help most.
+#[derive(Clone, Default)]
+struct Measured {
+    multiplier: Option<String>,
+    remedy: Option<String>,
 }
 
 impl<'a> Adviser<'a> {
@@ -47,7 +54,7 @@ impl<'a> Adviser<'a> {
         span: Span,
     ) -> Self {
         let may_hint = matches!(options.search, SearchOrder::Bfs | SearchOrder::Dfs);
-        let measured = (!super::plan::is_fast(options)).then(Vec::new);
+        let measured = (!super::plan::is_fast(options)).then(Measured::default);
         Self { program, reductions, options, explore_with, span, may_hint, measured }
     }
 
@@ -68,21 +75,22 @@ impl<'a> Adviser<'a> {
         {
             return Vec::new();
         }
-        growth(stats).into_iter().chain(self.measured.iter().flatten().cloned()).collect()
+        let Measured { multiplier, remedy } = self.measured.clone().unwrap_or_default();
+        [growth(stats), multiplier, remedy].into_iter().flatten().collect()
     }
 
-    /// Notes on a search that has ended early.
-    pub(super) fn notes(
-        &mut self,
-        stats: &Stats,
-        reason: StopReason,
-        stop: &dyn Fn() -> bool,
-    ) -> Vec<String> {
+    /// Notes on a search that has ended. A clause whose gain was measured replaces all other advice.
+    pub(super) fn notes(&mut self, outcome: &Outcome, stop: &dyn Fn() -> bool) -> Vec<String> {
+        let stats = &outcome.stats;
+        let mut advice = self.reductions.suggestions(self.program, stats);
+        let Coverage::Stopped(reason) = outcome.coverage else { return advice };
         if matches!(reason, StopReason::Memory | StopReason::Worlds) {
             self.measure(stats, 0, stop);
         }
-        let bounds = bounds_note(self.reductions.searched(self.program));
-        growth(stats).into_iter().chain(self.measured.take().into_iter().flatten()).chain(bounds).collect()
+        let Measured { multiplier, remedy } = self.measured.take().unwrap_or_default();
+        advice.extend(bounds_note(self.reductions.searched(self.program)));
+        let advice = remedy.map_or(advice, |remedy| vec![remedy]);
+        growth(stats).into_iter().chain(multiplier).chain(advice).collect()
     }
 
     /// Makes the measurements, once. Returns whether it has.
@@ -106,7 +114,7 @@ impl<'a> Adviser<'a> {
         let multiplier = multiplier(self.reductions.searched(self.program), &limits, progress);
         let mut trials = Trials { program: self.program, limits, progress };
         let remedy = trials.best_remedy(self.reductions, self.options, self.span, stats);
-        self.measured = Some(multiplier.into_iter().chain(remedy).collect());
+        self.measured = Some(Measured { multiplier, remedy });
         true
     }
 }

@@ -3,9 +3,9 @@
 
 use super::rules::fires;
 use crate::coverage::RecordingEngine;
-use indexmap::IndexMap;
+use indexmap::{IndexMap, IndexSet};
 use std::sync::Arc;
-use verdi_core::{Block, Fire, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind};
+use verdi_core::{Block, Fire, FuncId, NodeAction, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind};
 use verdi_machine::{Choice, Fired, Footprint, Machine, Model, PacketMove, World};
 
 /// In so many worlds near the first one, a firing is looked for that can be repeated for ever, by running so many statements.
@@ -83,7 +83,7 @@ fn unbounded_rules(program: &Program) -> Vec<RuleId> {
 }
 
 /// Rules to bound if a search takes too long: [`unbounded_rules`], and rules without a bound that cause inputs and
-/// timeouts. Rules that deliver packets are suggested only if there are no others. Whether the number of worlds is
+/// timeouts. Rules that deliver packets are suggested only if there are no others, and messages lead to messages. Whether the number of worlds is
 /// infinite because of these rules depends on the states of the nodes.
 pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
     if program.depth_max.is_some() {
@@ -95,7 +95,23 @@ pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
         rules.filter(|id| unbounded.contains(id) || causes(program, *id)).collect()
     };
     let found = candidates(causes_handled_event);
-    if found.is_empty() { candidates(delivers) } else { found }
+    if found.is_empty() && answers_messages(program) { candidates(delivers) } else { found }
+}
+
+/// Whether a handler of a message may send another one.
+fn answers_messages(program: &Program) -> bool {
+    let mut reached: IndexSet<FuncId> = program.kinds.values().filter_map(|kind| kind.on_message).collect();
+    let mut next = 0;
+    while let Some(&func) = reached.get_index(next) {
+        next += 1;
+        for stmt in program.functions[func].body.walk() {
+            if matches!(stmt.kind, StmtKind::Node(NodeAction::Send { .. })) {
+                return true;
+            }
+            reached.extend(stmt.callee());
+        }
+    }
+    false
 }
 
 fn is_bounded(program: &Program, rule: RuleId) -> bool {

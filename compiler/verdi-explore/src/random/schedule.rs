@@ -90,12 +90,7 @@ mod tests {
         let nodes = state.into_iter().collect();
         let world = &IndexedWorld { nodes, vars: 0, trace: 0, remaining: Vec::new(), packets: Vec::new() };
         let changes = Changes { node: state.map(|_| 0), ..Changes::default() };
-        schedule.note_step(&TakenStep {
-            candidate,
-            local: candidate.choice.into(),
-            changes,
-            world,
-        });
+        schedule.note_step(&TakenStep { candidate, local: candidate.choice.into(), changes, world });
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use crate::toys::Grid;
 use crate::{breadth_first, depth_first, search};
 use std::time::{Duration, Instant};
-use verdi_explore::{Coverage, Go, Limits, Options, Outcome, Order, StopReason, explore};
+use verdi_explore::{Coverage, Go, Limits, Options, Order, Outcome, StopReason, explore};
 
 /// A model with infinitely many worlds.
 fn endless() -> Grid {

@@ -11,7 +11,7 @@ mod shrinking;
 mod toys;
 mod walk;
 
-use verdi_explore::{Answer, Go, Options, Outcome, Run, Order};
+use verdi_explore::{Answer, Go, Options, Order, Outcome, Run};
 use verdi_machine::Model;
 
 /// Searches without a time limit.

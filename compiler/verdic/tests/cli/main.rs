@@ -21,6 +21,7 @@ mod hosts;
 #[cfg(unix)]
 mod interrupts;
 mod large_programs;
+mod large_searches;
 mod layer;
 #[cfg(target_os = "linux")]
 mod limits;

@@ -129,7 +129,6 @@ impl CollapseReduction {
             });
         }
         match self.requested {
-            CollapseUse::Off if stats.distinct >= SUGGEST_FROM => suggestion(program),
             CollapseUse::Dead if stats.dead_packets == 0 => {
                 Some("`--collapse dead` had no effect: it took no packet out of flight".to_owned())
             }
@@ -137,6 +136,12 @@ impl CollapseReduction {
             CollapseUse::Drops => Some(no_effect("drops")),
             CollapseUse::Duplicates => Some(no_effect("duplicates")),
         }
+    }
+
+    /// Suggests a flag, if none was given.
+    pub(super) fn suggestion(&self, program: &Program, stats: &Stats) -> Option<String> {
+        let is_open = self.collapsed.is_none() && self.requested == CollapseUse::Off;
+        (is_open && stats.distinct >= SUGGEST_FROM).then(|| suggestion(program)).flatten()
     }
 }
 

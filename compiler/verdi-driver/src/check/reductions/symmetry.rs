@@ -134,11 +134,10 @@ impl SymmetryReduction {
         self.used.iter().any(|group| !group.provisos.is_empty())
     }
 
-    /// Notes about the kinds that were used, or could be.
+    /// Notes about the kinds that were used.
     pub(super) fn notes(&self, program: &Program, stats: &Stats) -> Vec<String> {
         let mut notes = Vec::new();
-        let used: Vec<KindId> = self.used.iter().map(|group| group.kind).collect();
-        if !used.is_empty() {
+        if !self.used.is_empty() {
             let of = describe(program, &self.used);
             notes.push(format!("worlds that differ only by swapping {of} are counted as one"));
             let proviso = "whether a property faults was tested in several orders of these nodes, not in all";
@@ -152,19 +151,21 @@ impl SymmetryReduction {
                 "{visited} of these worlds were visited: the others differ only by swapping {of}"
             ));
         }
+        notes
+    }
+
+    /// Suggests a clause for kinds that could be used.
+    pub(super) fn suggestion(&self, program: &Program, stats: &Stats) -> Option<String> {
         if !self.is_planned || stats.omitted > 0 || stats.sets > 0 || stats.distinct < SUGGEST_FROM {
-            return notes;
+            return None;
         }
         let mut others = reduce::symmetry(program).suggestion(program);
-        others.retain(|kind| !used.contains(kind));
-        if !others.is_empty() {
-            let first = &program.kinds[others[0]].name;
-            notes.push(format!(
-                "the nodes of {} are interchangeable: `symmetric {first}` in the check would make the search smaller",
-                names(program, others.iter().copied())
-            ));
-        }
-        notes
+        others.retain(|kind| self.used.iter().all(|group| group.kind != *kind));
+        let first = &program.kinds[*others.first()?].name;
+        Some(format!(
+            "the nodes of {} are interchangeable: `symmetric {first}` in the check would make the search smaller",
+            names(program, others.iter().copied())
+        ))
     }
 }
 

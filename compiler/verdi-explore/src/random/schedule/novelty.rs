@@ -49,7 +49,12 @@ struct Place {
 
 impl Novelty {
     pub(in crate::random) fn new(has_queues: bool) -> Self {
-        let knobs = [knob("N_TOUR", TOURNAMENT), knob("N_TAIL", TAIL), knob("N_RECENT", RECENT), knob("N_ANY", ANY_ONE_IN)];
+        let knobs = [
+            knob("N_TOUR", TOURNAMENT),
+            knob("N_TAIL", TAIL),
+            knob("N_RECENT", RECENT),
+            knob("N_ANY", ANY_ONE_IN),
+        ];
         Self { has_queues, seen: FxHashSet::default(), places: Vec::new(), found: 0, steps: 0, knobs }
     }
 
@@ -67,7 +72,12 @@ impl Scheduler for Novelty {
     type Schedule = Continued;
 
     fn begin(&self, _steps: u64, rng: &mut RunRng) -> Continued {
-        let fresh = Continued { has_queues: self.has_queues, left: usize::MAX, any: self.knobs[3], ..Continued::default() };
+        let fresh = Continued {
+            has_queues: self.has_queues,
+            left: usize::MAX,
+            any: self.knobs[3],
+            ..Continued::default()
+        };
         if self.places.is_empty() || rng.below(FRESH_ONE_IN) == 0 {
             return fresh;
         }
@@ -75,7 +85,14 @@ impl Scheduler for Novelty {
         let at = drawn.min_by_key(|at| (self.places[*at].tries, self.places[*at].len)).unwrap_or(0);
         let Place { steps, len, .. } = &self.places[at];
         let recent_from = Some(len.saturating_sub(1 + rng.below(self.knobs[2])));
-        Continued { from: Some(at), prefix: Arc::clone(steps), prefix_len: *len, recent_from, left: self.knobs[1], ..fresh }
+        Continued {
+            from: Some(at),
+            prefix: Arc::clone(steps),
+            prefix_len: *len,
+            recent_from,
+            left: self.knobs[1],
+            ..fresh
+        }
     }
 
     fn learn(&mut self, _steps: u64, run: Continued) {
