@@ -20,7 +20,7 @@
 //! | `disk`, `checkpoint` | searches larger than memory, and searches that are resumed |
 //! | `shared`, `link` | searches that several processes share |
 //! | `counterexamples` | rebuilds runs from the parents of worlds |
-//! | `retrace`, `guide` | finds the runs to what a search found that recorded no parents |
+//! | `retrace`, `guide`, `local_steps` | finds the runs to what a search found that recorded no parents |
 //!
 //! Answers, counts and counterexamples are the same for any number of workers. A search begins sequentially and records
 //! the parent of each world. If it finds something later, a second, sequential search over a fresh model rebuilds the runs. After a large search,
@@ -36,6 +36,7 @@ mod futile;
 mod guide;
 mod levels;
 mod link;
+mod local_steps;
 mod memo;
 mod outgrown;
 mod pace;

@@ -10,47 +10,10 @@ use crate::cache::{Goal, Tally};
 use crate::vec_map::entry;
 use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 use std::hash::Hasher;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, PoisonError};
 use verdi_core::PropertyKind;
 use verdi_machine::{IndexedModel, Shape, WorldPart};
-
-/// The steps of single nodes that a search has learned.
-#[derive(Debug)]
-pub(super) struct LocalSteps {
-    /// By kind: the pairs of states between which a step leads, in any order and more than once.
-    kinds: Vec<Mutex<Vec<(u32, u32)>>>,
-    /// Whether the search has noted its steps from the beginning. One that was resumed has not.
-    is_whole: AtomicBool,
-}
-
-impl LocalSteps {
-    pub(super) fn new(shape: &Shape) -> Self {
-        let kinds = shape.kinds.iter().max().map_or(0, |last| last + 1);
-        Self { kinds: (0..kinds).map(|_| Mutex::default()).collect(), is_whole: AtomicBool::new(true) }
-    }
-
-    pub(super) fn add(&self, kind: u32, before: u32, after: u32) {
-        if before != after {
-            self.kinds[kind as usize].lock().unwrap_or_else(PoisonError::into_inner).push((before, after));
-        }
-    }
-
-    /// Forgets all steps, because a search begins; `is_whole` if that is not in the middle.
-    pub(super) fn begin(&self, is_whole: bool) {
-        self.kinds.iter().for_each(|steps| steps.lock().unwrap_or_else(PoisonError::into_inner).clear());
-        self.is_whole.store(is_whole, Ordering::Relaxed);
-    }
-
-    /// The number of steps of each kind.
-    pub(super) fn counts(&self) -> Vec<usize> {
-        self.kinds.iter().map(|steps| steps.lock().unwrap_or_else(PoisonError::into_inner).len()).collect()
-    }
-
-    pub(super) fn bytes(&self) -> u64 {
-        self.counts().iter().sum::<usize>() as u64 * 8
-    }
-}
 
 /// How far it is to the goals. States are named by hashes that are the same for every model of the program.
 #[derive(Debug)]

@@ -5,8 +5,9 @@ use super::checkpoint::{Checkpoints, RestoredSearch, SearchState, save_large_cou
 use super::crew::{Crew, wait_until};
 use super::disk::Disk;
 use super::futile::FutileSteps;
-use super::guide::{Compass, Guide, LocalSteps};
+use super::guide::{Compass, Guide};
 use super::link::{Interruption, Link};
+use super::local_steps::LocalSteps;
 use super::pace::LevelProgress;
 use super::packed::Overflow;
 use super::run::{PausedSearch, SearchResult, Settings};

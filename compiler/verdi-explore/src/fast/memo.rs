@@ -1,6 +1,6 @@
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::futile::FutileSteps;
-use super::guide::LocalSteps;
+use super::local_steps::LocalSteps;
 use super::queues::Queues;
 use super::symmetry_guard::SymmetryGuard;
 use crate::{Options, StopReason};

@@ -129,7 +129,9 @@ fn without_dead_packets(
                 return Ok(Some(result));
             }
             Err(RestartReason::DeadPackets) => {}
-            Err(RestartReason::Width | RestartReason::Memory | RestartReason::Mentions) => { encodings.next(); }
+            Err(RestartReason::Width | RestartReason::Memory | RestartReason::Mentions) => {
+                encodings.next();
+            }
         }
     }
     Ok(None)

@@ -50,7 +50,13 @@ impl Memo<'_> {
 
     /// The step of a firing that is no self-loop. It has no `update` if that would be empty.
     #[inline(never)]
-    fn classify(&self, firing: &Firing, state: u32, update: Option<Result<Update, Fault>>, only_counted: bool) -> Step {
+    fn classify(
+        &self,
+        firing: &Firing,
+        state: u32,
+        update: Option<Result<Update, Fault>>,
+        only_counted: bool,
+    ) -> Step {
         let shape = self.model.shape();
         let mut update = match update {
             None if shape.never_allows(firing) => return Step::Disabled,
