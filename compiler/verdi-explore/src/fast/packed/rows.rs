@@ -1,7 +1,6 @@
 //! What can happen at a node in a state, as steps on packed worlds.
 
 mod build;
-mod compile;
 mod outline;
 
 use build::Buffers;

@@ -1,6 +1,7 @@
 //! Builds rows. A row is added when its state first occurs, and extended when further packets occur.
 
-use super::compile::CompiledFiring;
+mod compile;
+
 use super::{Delta, ExtraSteps, Outline, Row, Rows, find};
 use crate::fast::memo::Memo;
 use crate::fast::packed::layout::{Group, Layout, Overflow};
@@ -9,6 +10,7 @@ use crate::fast::slow::SlowStep;
 use crate::fast::steps::Step;
 use crate::fast::word::Word;
 use crate::vec_map::entry;
+use compile::CompiledFiring;
 use verdi_machine::Shape;
 
 /// Adds the rows of a group to a table.

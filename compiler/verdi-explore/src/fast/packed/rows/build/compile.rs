@@ -1,8 +1,8 @@
 //! Compiles firings into deltas on packed worlds.
 
-use super::build::RowBuilder;
-use super::{Delta, Effect, Rows, SLOW};
+use super::RowBuilder;
 use crate::fast::packed::layout::{Layout, Overflow};
+use crate::fast::packed::rows::{Delta, Effect, Rows, SLOW};
 use crate::fast::packed::sleep::SleepSet;
 use crate::fast::slow::SlowStep;
 use crate::fast::steps::{Step, is_observed};
