@@ -10,12 +10,13 @@
 //! | --- | --- |
 //! | `layout` | the bits of a word that each part of a world occupies |
 //! | `rows` | what can happen at a node in a state, as precomputed deltas |
-//! | `expand`, `plain`, `queued`, `native` | takes the steps of the worlds of a chunk |
+//! | `context`, `expand`, `plain`, `queued`, `native` | takes the steps of the worlds of a chunk |
 //! | `sleep` | steps that need not be taken, because another order of the same steps is |
 //! | `slow` | steps that are no addition |
 //! | `sink`, `chunk` | looks successors up |
 
 mod chunk;
+mod context;
 mod expand;
 mod layout;
 mod native;
@@ -37,7 +38,8 @@ use super::word::Word;
 use super::worker::{SharedState, WorkerExit};
 use crate::tuning::{REPACKED_MIN, SPLIT_MIN};
 use chunk::Chunk;
-use expand::{ExpansionContext, Worker, unpack};
+use context::{ExpansionContext, unpack};
+use expand::Worker;
 use layout::Layout;
 use sleep::{SleepId, SleepSets};
 use std::io;

@@ -4,26 +4,23 @@
 //! steps cost a few operations on words.
 
 use super::chunk::Chunk;
+use super::context::{ExpansionContext, PackedView};
 use super::layout::{Group, Layout, Overflow};
 use super::native::natively;
 use super::queued::EnabledSteps;
 use super::rows::{Delta, Row, RowBuilder, Rows, SLOW, rank_of_lowest};
 use super::sink::{Halted, Sink};
-use super::sleep::SleepSets;
 use crate::cache::WorldView;
-use crate::fast::memo::Memo;
 use crate::fast::prefetch::prefetch;
-use crate::fast::queues::Queues;
 use crate::fast::slow::SlowPath;
 use crate::fast::space::LevelWorker;
 use crate::fast::steps::Usage;
-use crate::fast::visited::Slots;
 use crate::fast::word::Word;
 use crate::fast::worker::{SharedState, WorkerExit, WorkerState};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use verdi_core::PacketStore;
-use verdi_machine::{Firings, IndexedWorld, Shape};
+use verdi_machine::{Firings, Shape};
 
 /// How many worlds before its own the rows of a world are prefetched.
 pub(super) const ROWS_AHEAD: usize = 12;
@@ -96,90 +93,7 @@ pub(super) struct CurrentWorld<W> {
     pub(super) skips_successors: bool,
 }
 
-/// What an expansion reads besides the worker.
-pub(super) struct ExpansionContext<'a, W: Word> {
-    pub(super) memo: &'a Memo<'a>,
-    pub(super) queues: &'a Queues,
-    pub(super) shape: &'a Shape,
-    pub(super) layout: &'a Layout<W>,
-    pub(super) slots: Slots<'a, W::Key>,
-    pub(super) sleep_sets: &'a SleepSets<W>,
-    /// By predicate: the bits that it reads.
-    pub(super) reads: &'a [W],
-    /// The bits that any property reads.
-    pub(super) reads_any: W,
-    /// The bits of the packets in flight.
-    pub(super) packet_bits: W,
-    /// Whether packets are a set.
-    pub(super) is_set: bool,
-    /// Whether observers may read the world that a step leads to.
-    pub(super) has_observers: bool,
-    /// The bits that they read, and those of their own states.
-    pub(super) observed: W,
-    pub(super) shared: &'a SharedState,
-}
-
-/// A packed world as properties see it.
-pub(super) struct PackedView<'a, W: Word> {
-    pub(super) context: &'a ExpansionContext<'a, W>,
-    pub(super) word: W,
-}
-
-impl<W: Word> WorldView for PackedView<'_, W> {
-    #[inline]
-    fn state(&self, node: u32) -> u32 {
-        self.context.layout.nodes[node as usize].get(self.word)
-    }
-
-    #[inline]
-    fn joint(&self, group: usize) -> u32 {
-        self.context.layout.groups[group].reader.get(self.word)
-    }
-
-    fn vars(&self) -> u32 {
-        self.context.layout.vars.get(self.word)
-    }
-
-    fn trace(&self) -> u32 {
-        self.context.layout.trace.get(self.word)
-    }
-
-    fn packet_count(&self) -> u32 {
-        self.context.packet_count(&self.word) as u32
-    }
-
-    fn write_packets(&self, to: &mut Vec<u32>) {
-        let packets = self.word & self.context.packet_bits;
-        to.extend((0..W::BITS / u32::BITS).map(|part| (packets >> (part * u32::BITS)).low_u32()));
-    }
-
-    fn indexed(&self) -> IndexedWorld {
-        self.context.unpack(self.word)
-    }
-}
-
-/// The world that a word stands for.
-pub(super) fn unpack<W: Word>(layout: &Layout<W>, queues: &Queues, word: W) -> IndexedWorld {
-    let (mut world, contents) = layout.unpack(word);
-    if !contents.is_empty() {
-        world.packets = queues.join(&contents);
-    }
-    world
-}
-
 impl<W: Word> ExpansionContext<'_, W> {
-    pub(super) fn unpack(&self, word: W) -> IndexedWorld {
-        unpack(self.layout, self.queues, word)
-    }
-
-    pub(super) fn pack(&self, world: &IndexedWorld) -> Result<W, Overflow> {
-        if self.shape.packets != PacketStore::Fifo {
-            return self.layout.pack(world, &[]);
-        }
-        let queues = self.queues.split(&world.packets, |packet| self.memo.model.ends(packet));
-        self.layout.pack(world, &queues)
-    }
-
     /// Expands the worlds of a chunk. If it returns early, the chunk says how many worlds are done.
     pub(super) fn expand(
         &self,

@@ -1,7 +1,8 @@
 //! The loop in which a large search spends most of its time. It expands worlds for which there is nothing to learn or to ask.
 
 use super::chunk::Chunk;
-use super::expand::{ExpansionContext, ROWS_AHEAD, Worker};
+use super::context::ExpansionContext;
+use super::expand::{ROWS_AHEAD, Worker};
 use super::queued::EnabledSteps;
 use crate::fast::prefetch::prefetch;
 use crate::fast::space::LOOKUP_BATCH;

@@ -3,7 +3,7 @@
 //! The slot of a successor is prefetched as soon as its key is known. It is pending while further ones are computed.
 
 use super::chunk::Chunk;
-use super::expand::{ExpansionContext, PackedView};
+use super::context::{ExpansionContext, PackedView};
 use super::layout::Overflow;
 use super::native::natively;
 use super::queued::QueuedSteps;

@@ -1,6 +1,7 @@
 //! The slow path of packed worlds, and the steps that packets in queues drive.
 
-use super::expand::{CurrentWorld, ExpansionContext, PackedView, QueueFirings, Worker};
+use super::context::{ExpansionContext, PackedView};
+use super::expand::{CurrentWorld, QueueFirings, Worker};
 use super::layout::Overflow;
 use super::rows::Rows;
 use super::sink::{Halted, Sink};

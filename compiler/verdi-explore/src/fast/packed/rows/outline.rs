@@ -12,7 +12,7 @@ use std::hint::select_unpredictable;
 pub(in crate::fast::packed) struct Outline<W> {
     /// The packets that the row covers.
     pub(in crate::fast::packed) known: W,
-    /// The packets with which [`expand_plain`](crate::fast::packed::expand::ExpansionContext::expand_plain) can take its steps, and the lowest
+    /// The packets with which [`expand_plain`](crate::fast::packed::context::ExpansionContext::expand_plain) can take its steps, and the lowest
     /// bit if it can at all.
     pub(in crate::fast::packed) plain_with: W,
     /// The covered packets that drive a step here which changes something.
