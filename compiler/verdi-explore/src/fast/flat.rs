@@ -10,7 +10,7 @@
 //! | `fingerprints` | the hash of each part of a world, and their sum |
 //! | `steps` | steps as precomputed deltas |
 //! | `listing` | finds the steps of several worlds at once |
-//! | `context`, `expand`, `take` | takes the steps of the worlds of a chunk |
+//! | `expand`, `take`, `view` | takes the steps of the worlds of a chunk |
 //! | `dead` | takes packets out of flight that have no effect any more |
 //! | `share` | the part of the worlds that this process has, if several share the search |
 //! | `observed` | takes slow steps as deltas where observers do not change |
@@ -19,7 +19,6 @@
 
 mod checked;
 mod chunk;
-mod context;
 mod dead;
 mod deltas;
 mod expand;
@@ -33,6 +32,7 @@ mod sink;
 mod steps;
 mod symmetry;
 mod take;
+mod view;
 
 use super::attempts::{self, SymmetryStrategy};
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
@@ -40,23 +40,30 @@ use super::crew::Crew;
 use super::link::Interruption;
 use super::memo::Memo;
 use super::packed::Overflow;
+use super::queues::Queues;
+use super::recent_keys::RecentKeys;
 use super::space::{Arrival, HOMES, LevelEnd, LevelWorker, RestartReason, StateSpace};
-use super::visited::VisitedSet;
-use super::worker::{SharedState, WorkerExit};
+use super::steps::Usage;
+use super::visited::{Slots, VisitedSet};
+use super::worker::{SharedState, WorkerExit, WorkerState};
 use crate::Options;
 use crate::cache::Tally;
 use crate::progress::Progress;
+use checked::CheckedWorlds;
 use chunk::Chunk;
-use context::{ExpansionContext, Worker};
-use dead::AfterLevel;
 pub(super) use dead::DeadPackets;
+use dead::{AfterLevel, DeadCache};
 pub(crate) use deltas::{Deltas, ListedWorlds, WorldSteps};
+use expand::Batch;
+use por::StepSummaries;
 pub(crate) use record::RecordLayout;
-use share::Share;
+use share::{Outgoing, Share};
+use sink::{BuiltWorld, Successor};
 use std::convert::Infallible;
 use std::io;
 pub(crate) use steps::{Delta, NONE};
-use symmetry::{Classes, Columns, Renamings, Symmetry};
+use steps::{StepBuilder, StepTable};
+use symmetry::{ClassFingerprinter, Classes, Columns, Renamings, Symmetry, SymmetrySums};
 use verdi_machine::{IndexedWorld, Influences, Shape};
 
 /// The expected number of pairs among `worlds` distinct worlds that share a fingerprint. Each pair does with
@@ -291,5 +298,119 @@ impl StateSpace for Flat<'_> {
 
     fn load(&mut self, worlds: u64, from: &mut WordReader) -> Result<(), CheckpointError> {
         self.table.load(worlds, from)
+    }
+}
+
+/// What a worker keeps between levels.
+#[derive(Debug)]
+pub(crate) struct Worker {
+    pub(in crate::fast) local: WorkerState,
+    steps: StepTable,
+    usage: Usage,
+    summaries: StepSummaries,
+    symmetry: SymmetrySums,
+    dead: DeadCache,
+    pending: Vec<Successor>,
+    recent: RecentKeys<u64>,
+    checked: CheckedWorlds,
+    /// Successors that found the table full.
+    unplaced: Vec<BuiltWorld>,
+    new_worlds: Vec<Chunk>,
+    outgoing: Outgoing,
+    batch: Batch,
+    /// Memory for a record, to be used again.
+    scratch: Vec<u32>,
+}
+
+impl Worker {
+    fn new(shape: &Shape, records_parents: bool) -> Self {
+        Self {
+            local: WorkerState::new(shape, records_parents),
+            steps: StepTable::default(),
+            usage: Usage::default(),
+            summaries: StepSummaries::default(),
+            symmetry: SymmetrySums::default(),
+            dead: DeadCache::default(),
+            pending: Vec::new(),
+            recent: RecentKeys::default(),
+            checked: CheckedWorlds::new(shape),
+            unplaced: Vec::new(),
+            new_worlds: Vec::new(),
+            outgoing: Outgoing::default(),
+            batch: Batch::default(),
+            scratch: Vec::new(),
+        }
+    }
+}
+
+impl LevelWorker for Worker {
+    type Chunk = Chunk;
+
+    fn local(&mut self) -> &mut WorkerState {
+        &mut self.local
+    }
+
+    fn new_worlds(&mut self) -> &mut Vec<Chunk> {
+        &mut self.new_worlds
+    }
+
+    fn bytes(&self) -> u64 {
+        self.steps.bytes() + self.symmetry.bytes() + self.dead.bytes() + self.local.bytes()
+    }
+}
+
+/// What an expansion reads besides the worker.
+struct ExpansionContext<'a> {
+    memo: &'a Memo<'a>,
+    queues: &'a Queues,
+    shape: &'a Shape,
+    layout: RecordLayout,
+    symmetry: &'a Symmetry,
+    slots: Slots<'a, u64>,
+    shared: &'a SharedState,
+    /// Given if the search uses partial-order reduction.
+    influences: Option<&'a Influences>,
+    /// Given if the search takes dead packets out of flight.
+    dead: Option<&'a DeadPackets<'a>>,
+    /// Whether one of these two is planned, even if it does nothing so far.
+    keeps_steps: bool,
+    /// Whether it uses symmetry reduction.
+    is_symmetric: bool,
+    /// Given if other processes have a part of the worlds.
+    share: Option<&'a Share>,
+}
+
+impl ExpansionContext<'_> {
+    fn step_builder(&self) -> StepBuilder<'_> {
+        // Reductions look at the effects of steps, and keep what they have learned.
+        let only_counts = self.shared.skips_successors && !self.keeps_steps;
+        StepBuilder {
+            memo: self.memo,
+            shape: self.shape,
+            layout: self.layout,
+            lists_self_loops: false,
+            only_counts,
+        }
+    }
+
+    fn class_fingerprinter(&self) -> ClassFingerprinter<'_> {
+        let Self { shape, queues, symmetry, layout, .. } = *self;
+        ClassFingerprinter { model: self.memo.model, shape, queues, symmetry, layout }
+    }
+
+    /// The number of worlds that one stands for.
+    fn class_size(&self, worker: &mut Worker, record: &[u32]) -> u64 {
+        let fingerprinter = self.class_fingerprinter();
+        fingerprinter.set_current(&mut worker.symmetry, record);
+        fingerprinter.class_size(&worker.symmetry)
+    }
+
+    fn insert_initial(&self, worker: &mut Worker, world: &IndexedWorld) {
+        let mut record = self.layout.encode(world, self.queues, self.memo.model);
+        if let Some(dead) = self.dead {
+            dead.begin(world.vars);
+            worker.dead.strip(dead, self.layout, &mut record, 0);
+        }
+        self.insert_world(worker, &record, 0, 0);
     }
 }

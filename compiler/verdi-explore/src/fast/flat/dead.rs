@@ -26,7 +26,7 @@ mod local_steps;
 mod restarts;
 mod taken;
 
-use super::context::Worker;
+use super::Worker;
 use super::steps::StepTable;
 use crate::Options;
 use crate::cache::Tally;

@@ -1,11 +1,12 @@
 //! Expands the worlds of a chunk, in batches: it lists the steps of several worlds (`listing`), and then takes them (`take`).
 
 use super::chunk::Chunk;
-use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::listing::{Listing, Totals};
 use super::por::Ample;
 use super::steps::StepTable;
 use super::symmetry::Depth;
+use super::view::{CurrentWorld, RecordView};
+use super::{ExpansionContext, Worker};
 use crate::fast::prefetch::prefetch;
 use crate::fast::slow::SlowPath;
 use crate::fast::worker::{SharedState, WorkerExit};

@@ -1,8 +1,9 @@
 //! Steps that are slow only because they need something of the world, or observers or the history may notice them. If it is there and these
 //! stay as they are, the step is a delta after all.
 
-use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::steps::{Delta, NONE};
+use super::view::{CurrentWorld, RecordView};
+use super::{ExpansionContext, Worker};
 use crate::cache::WorldView;
 use crate::fast::slow::{SlowPath, SlowStep};
 use verdi_machine::IndexedWorld;

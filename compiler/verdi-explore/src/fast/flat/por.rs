@@ -17,8 +17,8 @@
 //!
 //! The ample set depends on the world alone. The reduced graph is therefore the same for any number of workers.
 
-use super::context::{ExpansionContext, Worker};
 use super::steps::{NONE, Source, StepKind, StepTable};
+use super::{ExpansionContext, Worker};
 use crate::fast::slow::SlowStep;
 use verdi_core::{PacketStore, PropertyKind};
 use verdi_machine::{Influence, Influences, PacketOp};

@@ -6,8 +6,8 @@
 //! Every process numbers the parts of worlds itself. A world is sent with the numbers of its sender, which explains each of them to a receiver
 //! before it uses it there.
 
-use super::context::{ExpansionContext, Worker};
 use super::record::RecordLayout;
+use super::{ExpansionContext, Worker};
 use crate::fast::memo::Memo;
 use crate::fast::recent_keys::RecentKeys;
 use crate::fast::space::Arrival;

@@ -3,10 +3,10 @@
 //! The slot of a successor is prefetched as soon as its fingerprint is known. It is pending while further ones are computed.
 
 use super::chunk::Chunk;
-use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::dead::DeadCache;
-use super::fingerprints;
 use super::steps::{ListedStep, NONE, StepTable};
+use super::view::{CurrentWorld, RecordView};
+use super::{ExpansionContext, Worker, fingerprints};
 use crate::fast::recent_keys::RecentSlots;
 use crate::fast::visited::Inserted;
 use crate::fast::worker::{SharedState, WorkerState};

@@ -3,10 +3,10 @@
 //! A step is almost always a delta. The fingerprint of the successor follows from the delta; the successor itself is built only if it is new
 //! (see `sink`).
 
-use super::context::{CurrentWorld, ExpansionContext, RecordView, Worker};
 use super::dead::DeadCache;
-use super::fingerprints;
 use super::steps::{Delta, NONE, StepKind, StepTable};
+use super::view::{CurrentWorld, RecordView};
+use super::{ExpansionContext, Worker, fingerprints};
 use crate::cache::WorldView;
 use crate::fast::queues::QueueCache;
 use crate::fast::slow::SlowPath;

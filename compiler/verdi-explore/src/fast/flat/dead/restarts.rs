@@ -2,7 +2,7 @@
 
 use super::{DeadCache, DeadPackets};
 use crate::cache::Tally;
-use crate::fast::flat::context::Worker;
+use crate::fast::flat::Worker;
 use crate::fast::flat::steps::StepTable;
 use crate::fast::space::LevelEnd;
 use crate::progress::Progress;
