@@ -9,7 +9,7 @@
 //! | `run`, `levels`, `worker`, `work_queue`, `crew`, `pace` | expands one level after the other, each on all cores |
 //! | `attempts`, `search`, `outgrown` | the encodings and reductions that are tried, and the change from one to the next |
 //! | `steps` | classifies steps, for both encodings |
-//! | `space` | what a representation of worlds has to offer |
+//! | `space`, `overflow` | what a representation of worlds has to offer |
 //! | `packed` | worlds as words of 64 or 128 bits; the visited set is exact |
 //! | `flat` | worlds as records of ids; the visited set stores fingerprints |
 //! | `slow` | steps that are no precomputed delta, for both representations |
@@ -39,6 +39,7 @@ mod link;
 mod local_steps;
 mod memo;
 mod outgrown;
+mod overflow;
 mod pace;
 mod packed;
 mod prefetch;

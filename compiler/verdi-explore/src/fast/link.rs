@@ -4,10 +4,10 @@
 //! second, they send each other their results, so that all of them decide the same.
 
 use super::levels::Levels;
-use super::space::{Arrival, LevelWorker, RestartReason, StateSpace};
+use super::space::{Arrival, Interruption, LevelWorker, RestartReason, StateSpace};
 use crate::cache::{Finding, Tally};
 use crate::peers::{PeerLost, Peers, Received};
-use crate::{Asymmetry, Coverage, StopReason};
+use crate::{Asymmetry, StopReason};
 use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -41,13 +41,6 @@ pub(super) struct Elsewhere {
     pub(super) bytes: u64,
 }
 
-/// Why a process cannot go on with a search.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Interruption {
-    Stop(StopReason),
-    RestartReason(RestartReason),
-}
-
 /// The interruptions that processes tell each other, by number.
 const INTERRUPTIONS: [Interruption; 9] = [
     Interruption::Stop(StopReason::PeerLost),
@@ -60,38 +53,6 @@ const INTERRUPTIONS: [Interruption; 9] = [
     Interruption::Stop(StopReason::Asymmetry(Asymmetry::Distinguished)),
     Interruption::Stop(StopReason::Asymmetry(Asymmetry::Faults)),
 ];
-
-impl Interruption {
-    /// The result of a search that ends with this.
-    pub(super) fn into_result(self) -> Result<Option<Coverage>, RestartReason> {
-        self.into_reason().map(|reason| Some(Coverage::Stopped(reason)))
-    }
-
-    pub(super) fn into_reason(self) -> Result<StopReason, RestartReason> {
-        match self {
-            Self::Stop(reason) => Ok(reason),
-            Self::RestartReason(restart_reason) => Err(restart_reason),
-        }
-    }
-}
-
-impl From<PeerLost> for Interruption {
-    fn from(PeerLost: PeerLost) -> Self {
-        Self::Stop(StopReason::PeerLost)
-    }
-}
-
-impl From<StopReason> for Interruption {
-    fn from(reason: StopReason) -> Self {
-        Self::Stop(reason)
-    }
-}
-
-impl From<RestartReason> for Interruption {
-    fn from(restart_reason: RestartReason) -> Self {
-        Self::RestartReason(restart_reason)
-    }
-}
 
 /// The results of a process for one level.
 struct Results {

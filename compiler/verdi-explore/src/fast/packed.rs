@@ -27,11 +27,12 @@ mod sink;
 mod sleep;
 mod slow;
 
-pub(super) use layout::{BitMoves, Census, Overflow};
+pub(super) use layout::{BitMoves, Census};
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::crew::Crew;
 use super::memo::Memo;
+use super::overflow::Overflow;
 use super::space::{HOMES, RestartReason, StateSpace};
 use super::visited::VisitedSet;
 use super::word::Word;

@@ -2,14 +2,15 @@
 
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::crew::Crew;
-use super::link::Interruption;
 use super::memo::Memo;
-use super::packed::Overflow;
+use super::overflow::Overflow;
 use super::visited::VisitedSet;
 use super::word::Key;
 use super::worker::{SharedState, WorkerExit, WorkerState};
 use crate::cache::Tally;
+use crate::peers::PeerLost;
 use crate::progress::Progress;
+use crate::{Coverage, StopReason};
 use std::io;
 use verdi_machine::IndexedWorld;
 
@@ -176,6 +177,45 @@ pub(super) enum RestartReason {
     Mentions,
     /// Packets were taken out of flight that were not dead.
     DeadPackets,
+}
+
+/// Why a process cannot go on with a search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Interruption {
+    Stop(StopReason),
+    RestartReason(RestartReason),
+}
+
+impl Interruption {
+    /// The result of a search that ends with this.
+    pub(super) fn into_result(self) -> Result<Option<Coverage>, RestartReason> {
+        self.into_reason().map(|reason| Some(Coverage::Stopped(reason)))
+    }
+
+    pub(super) fn into_reason(self) -> Result<StopReason, RestartReason> {
+        match self {
+            Self::Stop(reason) => Ok(reason),
+            Self::RestartReason(restart_reason) => Err(restart_reason),
+        }
+    }
+}
+
+impl From<PeerLost> for Interruption {
+    fn from(PeerLost: PeerLost) -> Self {
+        Self::Stop(StopReason::PeerLost)
+    }
+}
+
+impl From<StopReason> for Interruption {
+    fn from(reason: StopReason) -> Self {
+        Self::Stop(reason)
+    }
+}
+
+impl From<RestartReason> for Interruption {
+    fn from(restart_reason: RestartReason) -> Self {
+        Self::RestartReason(restart_reason)
+    }
 }
 
 /// How many homes a visited set has at first.

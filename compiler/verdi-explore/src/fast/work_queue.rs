@@ -1,4 +1,4 @@
-use super::packed::Overflow;
+use super::overflow::Overflow;
 use super::space::{LevelChunk, LevelWorker, StateSpace};
 use super::worker::{SharedState, WorkerExit};
 use crate::vec_map::entry;

@@ -1,8 +1,8 @@
 //! What a worker keeps whatever its worlds look like, and what workers share while they expand a level.
 
 use super::guide::Compass;
+use super::overflow::Overflow;
 use super::pace::{LevelProgress, Pace};
-use super::packed::Overflow;
 use super::queues::QueueCache;
 use crate::FaultSite;
 use crate::cache::ObserverCache;

@@ -5,7 +5,7 @@ use super::sorted_runs::Runs;
 use crate::StopReason;
 use crate::cache::Tally;
 use crate::fast::levels::{Levels, VISITED_PER_CHECK};
-use crate::fast::packed::Overflow;
+use crate::fast::overflow::Overflow;
 use crate::fast::space::{LevelChunk, LevelWorker, RestartReason, StateSpace};
 use crate::fast::worker::WorkerState;
 use std::sync::Arc;

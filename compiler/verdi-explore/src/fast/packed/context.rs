@@ -1,9 +1,10 @@
 //! What the expansion of packed worlds reads, and how properties see such a world.
 
-use super::layout::{Layout, Overflow};
+use super::layout::Layout;
 use super::sleep::SleepSets;
 use crate::cache::WorldView;
 use crate::fast::memo::Memo;
+use crate::fast::overflow::Overflow;
 use crate::fast::queues::Queues;
 use crate::fast::slow::SlowPath;
 use crate::fast::visited::Slots;

@@ -5,12 +5,13 @@
 
 use super::chunk::Chunk;
 use super::context::{ExpansionContext, PackedView};
-use super::layout::{Group, Layout, Overflow};
+use super::layout::{Group, Layout};
 use super::native::natively;
 use super::queued::EnabledSteps;
 use super::rows::{Delta, Row, RowBuilder, Rows, SLOW, rank_of_lowest};
 use super::sink::{Halted, Sink};
 use crate::cache::WorldView;
+use crate::fast::overflow::Overflow;
 use crate::fast::prefetch::prefetch;
 use crate::fast::slow::SlowPath;
 use crate::fast::space::LevelWorker;

@@ -5,11 +5,12 @@ mod field;
 mod moves;
 mod saved;
 
-pub(crate) use census::{Census, Overflow};
+pub(crate) use census::Census;
 pub(crate) use field::{Field, FieldReader};
 pub(crate) use moves::BitMoves;
 
 use super::super::word::Word;
+use crate::fast::overflow::Overflow;
 use verdi_core::PacketStore;
 use verdi_machine::{IndexedWorld, Shape};
 

@@ -4,11 +4,11 @@
 
 use super::chunk::Chunk;
 use super::context::{ExpansionContext, PackedView};
-use super::layout::Overflow;
 use super::native::natively;
 use super::queued::QueuedSteps;
 use super::rows::Rows;
 use super::sleep::SleepId;
+use crate::fast::overflow::Overflow;
 use crate::fast::prefetch::prefetch_to_write;
 use crate::fast::recent_keys::RecentKeys;
 use crate::fast::space::LOOKUP_BATCH;

@@ -2,11 +2,11 @@
 
 use super::context::{ExpansionContext, PackedView};
 use super::expand::{CurrentWorld, QueueFirings, Worker};
-use super::layout::Overflow;
 use super::rows::Rows;
 use super::sink::{Halted, Sink};
 use super::sleep::SleepId;
 use crate::cache::WorldView;
+use crate::fast::overflow::Overflow;
 use crate::fast::slow::{SlowPath, SlowStep};
 use crate::fast::steps::Step;
 use crate::fast::word::Word;

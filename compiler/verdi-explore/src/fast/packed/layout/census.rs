@@ -1,3 +1,4 @@
+use crate::fast::overflow::Overflow;
 use verdi_core::PacketStore;
 use verdi_machine::Shape;
 
@@ -14,21 +15,6 @@ pub(crate) struct Census {
     pub(crate) queues: Vec<u32>,
     /// The maximum number of copies of each packet.
     pub(crate) copies: Vec<u32>,
-}
-
-/// An id that does not fit into its field.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Overflow {
-    /// A state of a kind of node.
-    State { kind: u32, id: u32 },
-    /// A row of variables.
-    Vars(u32),
-    /// A trace.
-    Trace(u32),
-    /// The content of a queue.
-    Queue { queue: u32, id: u32 },
-    /// The number of copies of a packet.
-    Copies { packet: u32, copies: u32 },
 }
 
 impl Census {

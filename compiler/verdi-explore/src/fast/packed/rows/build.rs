@@ -4,7 +4,8 @@ mod compile;
 
 use super::{Delta, ExtraSteps, Outline, Row, Rows, find};
 use crate::fast::memo::Memo;
-use crate::fast::packed::layout::{Group, Layout, Overflow};
+use crate::fast::overflow::Overflow;
+use crate::fast::packed::layout::{Group, Layout};
 use crate::fast::packed::sleep::SleepSets;
 use crate::fast::slow::SlowStep;
 use crate::fast::steps::Step;

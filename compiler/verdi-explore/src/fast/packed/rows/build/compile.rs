@@ -1,7 +1,8 @@
 //! Compiles firings into deltas on packed worlds.
 
 use super::RowBuilder;
-use crate::fast::packed::layout::{Layout, Overflow};
+use crate::fast::overflow::Overflow;
+use crate::fast::packed::layout::Layout;
 use crate::fast::packed::rows::{Delta, Effect, Rows, SLOW};
 use crate::fast::packed::sleep::SleepSet;
 use crate::fast::slow::SlowStep;
