@@ -1,9 +1,17 @@
 //! When workers poll, and what they tell of a level before it has ended.
 
-use super::worker::{POLL_BATCH, SharedState};
 use crate::progress::next_stride;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
+
+/// After how many worlds of a chunk a worker polls, at the latest.
+const POLL_BATCH: usize = 256;
+
+/// The position in a chunk at which `SharedState::may_continue` has to be called again at the latest, after `done`.
+#[inline]
+pub(super) fn next_poll(done: usize) -> usize {
+    done + POLL_BATCH - (done + 1) % POLL_BATCH
+}
 
 /// What all workers have done since they were last started.
 #[derive(Debug, Default)]
@@ -64,8 +72,7 @@ impl Pace {
             self.expanded += (done - before) as u64;
             level.expanded.fetch_add((done - before) as u64, Ordering::Relaxed);
         }
-        (self.poll_at, self.last_poll) =
-            ((done + self.stride as usize).min(SharedState::next_poll(done)), now);
+        (self.poll_at, self.last_poll) = ((done + self.stride as usize).min(next_poll(done)), now);
         let more = transitions - std::mem::replace(&mut self.transitions, transitions);
         let more = u64::try_from(more).unwrap_or(u64::MAX);
         if level.transitions.fetch_add(more, Ordering::Relaxed).checked_add(more).is_none() {

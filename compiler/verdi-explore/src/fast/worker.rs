@@ -354,9 +354,6 @@ const FULL_CHUNKS_FROM: u64 = 1 << 16;
 /// Chunks are at most so many times smaller.
 const CHUNK_DIVISOR_MAX: u64 = 16;
 
-/// After how many worlds of a chunk a worker polls, at the latest.
-pub(super) const POLL_BATCH: usize = 256;
-
 impl SharedState {
     /// The size of the next level's chunks, given their full size. Those of small levels are smaller, so that all workers end together.
     pub(super) fn chunk_size(&self, full: usize) -> usize {
@@ -403,12 +400,6 @@ impl SharedState {
             self.halt.store(true, Ordering::Relaxed);
         }
         goes_on
-    }
-
-    /// The position in a chunk at which [`Self::may_continue`] has to be called again at the latest, after `done`.
-    #[inline]
-    pub(super) fn next_poll(done: usize) -> usize {
-        done + POLL_BATCH - (done + 1) % POLL_BATCH
     }
 
     /// Adds the new worlds of a worker to the shared count.

@@ -7,9 +7,10 @@ use super::steps::StepTable;
 use super::symmetry::Depth;
 use super::view::{CurrentWorld, RecordView};
 use super::{ExpansionContext, Worker};
+use crate::fast::pace::next_poll;
 use crate::fast::prefetch::prefetch;
 use crate::fast::slow::SlowPath;
-use crate::fast::worker::{SharedState, WorkerExit};
+use crate::fast::worker::WorkerExit;
 
 /// From so many deltas on, they are prefetched with what they contribute to the sums of symmetric worlds.
 const MANY_DELTAS: usize = 1 << 13;
@@ -77,7 +78,7 @@ impl ExpansionContext<'_> {
         let (builder, done) = (self.step_builder(), chunk.done as usize);
         let mut ahead = listing.begin(self.layout, &worker.steps, &chunk.words[chunk.next..]);
         worlds.clear();
-        for record in chunk.records(self.layout).take(SharedState::next_poll(done) - done) {
+        for record in chunk.records(self.layout).take(next_poll(done) - done) {
             ahead.prefetch(&builder, &worker.steps);
             // Which worlds are skipped depends on their order, so only a sequential search skips any.
             let admission =

@@ -12,12 +12,13 @@ use super::rows::{Delta, Row, RowBuilder, Rows, SLOW, rank_of_lowest};
 use super::sink::{Halted, Sink};
 use crate::cache::WorldView;
 use crate::fast::overflow::Overflow;
+use crate::fast::pace::next_poll;
 use crate::fast::prefetch::prefetch;
 use crate::fast::slow::SlowPath;
 use crate::fast::space::LevelWorker;
 use crate::fast::steps::Usage;
 use crate::fast::word::Word;
-use crate::fast::worker::{SharedState, WorkerExit, WorkerState};
+use crate::fast::worker::{WorkerExit, WorkerState};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use verdi_core::PacketStore;
@@ -135,7 +136,7 @@ impl<W: Word> ExpansionContext<'_, W> {
             if !self.shared.may_continue(&mut worker.sink.local, chunk.done, poll) {
                 return Err(WorkerExit::Halt);
             }
-            let until = chunk.worlds.len().min(SharedState::next_poll(chunk.done));
+            let until = chunk.worlds.len().min(next_poll(chunk.done));
             if has_plain_worlds {
                 chunk.done = natively(
                     #[inline(always)]
