@@ -8,6 +8,7 @@
 //! | --- | --- |
 //! | `run`, `levels`, `worker`, `work_queue`, `crew`, `pace` | expands one level after the other, each on all cores |
 //! | `attempts`, `search`, `outgrown` | the encodings and reductions that are tried, and the change from one to the next |
+//! | `search_result` | what a search has found |
 //! | `steps` | classifies steps, for both encodings |
 //! | `space`, `overflow` | what a representation of worlds has to offer |
 //! | `packed` | worlds as words of 64 or 128 bits; the visited set is exact |
@@ -18,7 +19,7 @@
 //! | `memo`, `queues` | what workers share of the model |
 //! | `visited`, `word`, `prefetch`, `recent_keys` | the lock-free hash table behind the visited set, and its keys |
 //! | `disk`, `checkpoint` | searches larger than memory, and searches that are resumed |
-//! | `shared`, `link` | searches that several processes share |
+//! | `shared`, `levels::link` | searches that several processes share |
 //! | `counterexamples` | rebuilds runs from the parents of worlds |
 //! | `retrace`, `guide`, `local_steps` | finds the runs to what a search found that recorded no parents |
 //!
@@ -35,7 +36,6 @@ mod flat;
 mod futile;
 mod guide;
 mod levels;
-mod link;
 mod local_steps;
 mod memo;
 mod outgrown;
@@ -48,6 +48,7 @@ mod recent_keys;
 mod retrace;
 mod run;
 mod search;
+mod search_result;
 mod shared;
 mod slow;
 mod space;
@@ -74,9 +75,10 @@ pub use checkpoint::{CheckpointError, Checkpoints, LevelFiles, SavedLevel, Searc
 use counterexamples::rebuild;
 pub use disk::{DiskFolder, FolderError};
 pub use flat::expected_collisions;
+use levels::Settings;
 use retrace::retrace;
-use run::{SearchResult, Settings};
 use search::search;
+use search_result::SearchResult;
 pub use shared::{explore_if_small, explore_with_peers};
 use std::cell::RefCell;
 use verdi_core::PropertyId;

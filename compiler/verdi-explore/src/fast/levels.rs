@@ -1,33 +1,63 @@
 //! The breadth-first search, level by level. The worlds of a level are divided among workers; the worlds that
 //! they visit for the first time are the next level.
 
+pub(super) mod link;
+
 use super::checkpoint::{Checkpoints, RestoredSearch, SearchState, save_large_counts};
 use super::crew::{Crew, wait_until};
 use super::disk::Disk;
 use super::futile::FutileSteps;
 use super::guide::{Compass, Guide};
-use super::link::Link;
 use super::local_steps::LocalSteps;
 use super::overflow::Overflow;
 use super::pace::LevelProgress;
-use super::run::{PausedSearch, SearchResult, Settings};
+use super::search_result::SearchResult;
 use super::space::{Interruption, LevelChunk, LevelEnd, LevelWorker, RestartReason, StateSpace};
 use super::visited::VisitedSet;
 use super::work_queue::WorkQueue;
 use super::worker::SharedState;
 use crate::cache::{Finding, Tally};
 use crate::progress::Progress;
-use crate::{Coverage, FaultSite, Stats, StopReason};
+use crate::{Coverage, FaultSite, Options, Stats, StopReason};
+use link::Link;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
-use verdi_machine::Fault;
+use verdi_machine::{Fault, Shape};
 
 /// Fewer worlds are not worth a thread.
 const SHARE_MIN: usize = 256;
 
 /// After how many new worlds the memory is checked.
 pub(super) const VISITED_PER_CHECK: u64 = 1 << 20;
+
+/// How to run the levels.
+pub(super) struct Settings<'a> {
+    pub(super) shape: &'a Shape,
+    pub(super) options: &'a Options,
+    /// The number of threads.
+    pub(super) workers: usize,
+    /// Parents are recorded up to this many worlds. While they are, the search is sequential, so that
+    /// counterexamples do not depend on the number of workers.
+    pub(super) parents_max: u64,
+    /// Leads the search to what another one has found.
+    pub(super) guide: Option<&'a Arc<Guide>>,
+    /// Whether the search can end.
+    pub(super) done: &'a dyn Fn(&Tally) -> bool,
+}
+
+/// A search between two portions of a level, which another one can continue.
+pub(super) struct PausedSearch<S: StateSpace> {
+    pub(super) space: S,
+    pub(super) search: RestoredSearch<S::Chunk>,
+    pub(super) disk: Option<Disk<S>>,
+    /// The number of worlds after each level.
+    pub(super) worlds: Vec<u64>,
+    /// The parents in memory and the number of the first of these worlds, if parents are recorded.
+    pub(super) parents: Option<(Vec<(u32, u32)>, u32)>,
+    /// Whether it writes a checkpoint when it is stopped.
+    pub(super) is_saved: bool,
+}
 
 pub(super) struct Levels<'a, 'w, S: StateSpace> {
     pub(super) space: S,

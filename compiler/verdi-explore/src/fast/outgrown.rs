@@ -2,9 +2,9 @@
 
 use super::attempts::{Symmetry, SymmetryStrategy};
 use super::flat::{self, Flat};
+use super::levels::PausedSearch;
 use super::memo::Memo;
 use super::packed::{Census, Packed, widen_chunk};
-use super::run::PausedSearch;
 use super::space::StateSpace;
 use super::word::Word;
 use crate::progress::Progress;

@@ -2,8 +2,9 @@
 
 use super::attempts::{Storage, plan};
 use super::checkpoint::{CheckpointError, Checkpoints};
-use super::run::{SearchResult, Settings};
+use super::levels::Settings;
 use super::search::search;
+use super::search_result::SearchResult;
 use crate::cache::Tally;
 use crate::plan::Feature;
 use crate::progress::Progress;

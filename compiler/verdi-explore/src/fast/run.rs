@@ -3,86 +3,13 @@
 use super::checkpoint::{
     CheckpointError, Checkpoints, RestoredSearch, WordReader, load_large_counts, restore,
 };
-use super::disk::{Disk, ParentLog};
-use super::guide::Guide;
-use super::levels::Levels;
-use super::link::Link;
+use super::disk::Disk;
+use super::levels::link::Link;
+use super::levels::{Levels, PausedSearch, Settings};
+use super::search_result::SearchResult;
 use super::space::{LevelWorker, RestartReason, StateSpace};
-use crate::cache::Tally;
 use crate::peers::Peers;
 use crate::progress::Progress;
-use crate::{Coverage, Options, Stats, StopReason};
-use std::sync::Arc;
-use verdi_machine::Shape;
-
-/// The result of a search.
-#[derive(Debug)]
-pub(super) struct SearchResult {
-    pub(super) tally: Tally,
-    pub(super) coverage: Coverage,
-    pub(super) stats: Stats,
-    /// The number of worlds after each level that was completed.
-    pub(super) worlds: Vec<u64>,
-    /// Whether there were too many worlds to record parents, whether it did or not.
-    pub(super) is_large: bool,
-    /// The parents of all worlds; `None` if there were too many worlds to record them.
-    pub(super) parents: Option<ParentLog>,
-    /// The way to what was found, if parents were not recorded but the search noted enough.
-    pub(super) guide: Option<Guide>,
-}
-
-impl SearchResult {
-    /// Adds what a search had found that this one began again, if it was stopped before it found the same. The runs are left to another
-    /// search, because worlds had other numbers.
-    pub(super) fn recall(&mut self, mut begun: Tally) {
-        if matches!(self.coverage, Coverage::Stopped(_)) && !self.tally.covers(&begun) {
-            self.tally.absorb(&mut begun);
-            (self.parents, self.guide) = (None, None);
-        }
-    }
-
-    /// The result of a search that ends before it begins.
-    pub(super) fn stopped(reason: StopReason, shape: &Shape, progress: &Progress<'_>) -> Self {
-        let stats = Stats { elapsed: progress.elapsed(), ..Stats::default() };
-        Self {
-            tally: Tally::new(shape),
-            coverage: Coverage::Stopped(reason),
-            stats,
-            worlds: Vec::new(),
-            is_large: false,
-            parents: None,
-            guide: None,
-        }
-    }
-}
-
-/// A search between two portions of a level, which another one can continue.
-pub(super) struct PausedSearch<S: StateSpace> {
-    pub(super) space: S,
-    pub(super) search: RestoredSearch<S::Chunk>,
-    pub(super) disk: Option<Disk<S>>,
-    /// The number of worlds after each level.
-    pub(super) worlds: Vec<u64>,
-    /// The parents in memory and the number of the first of these worlds, if parents are recorded.
-    pub(super) parents: Option<(Vec<(u32, u32)>, u32)>,
-    /// Whether it writes a checkpoint when it is stopped.
-    pub(super) is_saved: bool,
-}
-
-/// How to run the levels.
-pub(super) struct Settings<'a> {
-    pub(super) shape: &'a Shape,
-    pub(super) options: &'a Options,
-    /// The number of threads.
-    pub(super) workers: usize,
-    /// Parents are recorded up to this many worlds. While they are, the search is sequential, so that
-    /// counterexamples do not depend on the number of workers.
-    pub(super) parents_max: u64,
-    /// Leads the search to what another one has found.
-    pub(super) guide: Option<&'a Arc<Guide>>,
-    /// Whether the search can end.
-    pub(super) done: &'a dyn Fn(&Tally) -> bool,
-}
 
 /// Explores every world, from the initial world or from a checkpoint.
 ///
@@ -192,42 +119,4 @@ fn begin<'a, 'w, S: StateSpace>(
     levels.link = link;
     disk.into_iter().for_each(|disk| levels.use_disk(disk));
     Ok((levels, restored))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::cache::Finding;
-
-    #[test]
-    fn a_search_that_begins_again_forgets_nothing() {
-        let tally = |found: [bool; 2]| Tally {
-            transitions: 0,
-            reduced: 0,
-            dead_packets: 0,
-            omitted: 0,
-            answers: found
-                .map(|found| found.then_some(Finding { world: 7, choice: None, fault: None }))
-                .into(),
-            goals: vec![None; 2],
-            undecided: vec![false; 2],
-            fault: None,
-            held_back: Vec::new(),
-            packets: false,
-            depth: false,
-            constraint: false,
-        };
-        let stopped = Coverage::Stopped(StopReason::Time);
-        let mut result = SearchResult {
-            tally: tally([false, true]),
-            coverage: stopped,
-            stats: Stats::default(),
-            worlds: Vec::new(),
-            is_large: false,
-            parents: None,
-            guide: None,
-        };
-        result.recall(tally([true, false]));
-        assert!(result.tally.answers.iter().all(Option::is_some));
-    }
 }

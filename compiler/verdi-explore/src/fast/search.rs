@@ -3,10 +3,12 @@
 use super::attempts::{Attempt, Encoding, Storage, attempts, plan, within};
 use super::checkpoint::{CheckpointError, Checkpoints, SavedSearch};
 use super::flat::{DeadPackets, Flat};
+use super::levels::Settings;
 use super::memo::Memo;
 use super::outgrown;
 use super::packed::{Census, Packed};
-use super::run::{self, SearchResult, Settings};
+use super::run;
+use super::search_result::SearchResult;
 use super::space::{RestartReason, StateSpace};
 use super::symmetry_guard::SymmetryGuard;
 use crate::plan::Feature;

@@ -3,9 +3,9 @@
 //! Each level has two rounds of messages. In the first, processes expand their worlds, and send each other those that the others have. In the
 //! second, they send each other their results, so that all of them decide the same.
 
-use super::levels::Levels;
-use super::space::{Arrival, Interruption, LevelWorker, RestartReason, StateSpace};
+use super::Levels;
 use crate::cache::{Finding, Tally};
+use crate::fast::space::{Arrival, Interruption, LevelWorker, RestartReason, StateSpace};
 use crate::peers::{PeerLost, Peers, Received};
 use crate::{Asymmetry, StopReason};
 use std::sync::atomic::Ordering;
@@ -22,7 +22,7 @@ const INTERRUPTION: u8 = 1;
 const RESULTS: u8 = 2;
 
 /// The connection to the other processes.
-pub(super) struct Link<'p> {
+pub(in crate::fast) struct Link<'p> {
     peers: &'p mut dyn Peers,
     last_exchange: Instant,
     pub(super) elsewhere: Elsewhere,
@@ -64,7 +64,7 @@ struct Results {
 }
 
 impl<'p> Link<'p> {
-    pub(super) fn new(peers: &'p mut dyn Peers) -> Self {
+    pub(in crate::fast) fn new(peers: &'p mut dyn Peers) -> Self {
         Self { peers, last_exchange: Instant::now(), elsewhere: Elsewhere::default(), saves: false }
     }
 
