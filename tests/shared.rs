@@ -102,7 +102,7 @@ impl Peers for Process<'_> {
 }
 
 /// Several processes that search a program together.
-struct Search<'a> {
+struct DistributedSearch<'a> {
     machine: &'a Machine,
     options: &'a Options,
     anchors: &'a [u32],
@@ -111,7 +111,7 @@ struct Search<'a> {
     folder: &'a Path,
 }
 
-impl Search<'_> {
+impl DistributedSearch<'_> {
     /// The outcomes of all processes, which lose each other after `rounds_max` rounds. `go` is what the progress callback of the first one returns.
     fn run(&self, rounds_max: u64, go: Go) -> Vec<Outcome> {
         let Self { machine, options, anchors, processes, folder } = *self;
@@ -166,7 +166,7 @@ fn compare(place: &str, program: &Program) -> bool {
     for (processes, options) in [(1, &options), (2, &options), (3, &options), (3, &without_symmetry)] {
         let options = Options { workers: 1 + processes % 2, ..options.clone() };
         let folder = tempfile::tempdir().expect("there is a place for files");
-        let search = Search {
+        let search = DistributedSearch {
             machine: &machine,
             options: &options,
             anchors: &anchors,
@@ -226,7 +226,8 @@ fn all_processes_stop_if_one_does() {
     let machine = Machine::new(Interp::new(program));
     let folder = tempfile::tempdir().expect("there is a place for files");
     let options = &Options::default();
-    let search = Search { machine: &machine, options, anchors: &[0], processes: 2, folder: folder.path() };
+    let search =
+        DistributedSearch { machine: &machine, options, anchors: &[0], processes: 2, folder: folder.path() };
     let outcomes = search.run(u64::MAX, Go::Stop);
     for outcome in outcomes {
         assert_eq!(outcome.coverage, Coverage::Stopped(StopReason::Interrupted));

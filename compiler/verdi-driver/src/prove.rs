@@ -27,7 +27,7 @@ use text::{SystemText, arguments_text, one_line};
 use transformed::prove_transformed;
 use verdi_core::PacketStore;
 use verdi_hir::hir::{Check, Members, NetworkId};
-use verdi_prove::{ExternalSolvers, Search, Subject, Work, is_within, sizes};
+use verdi_prove::{ExternalSolvers, SearchOptions, Subject, Work, is_within, sizes};
 use watch::Watch;
 
 pub use certificates::Certified;
@@ -253,8 +253,12 @@ fn prove_directly(
         .transpose()?
         .filter(|known| !known.is_empty())
         .unwrap_or_else(|| target.hints.clone());
-    let search =
-        Search { check: target.check, network: target.network, extend: &extend, remembered: &remembered };
+    let search = SearchOptions {
+        check: target.check,
+        network: target.network,
+        extend: &extend,
+        remembered: &remembered,
+    };
     let wanted = |name: &str| target.wants(name) && !violated.contains(name);
     let (proof, certified) = with_certificates(options, &name, watch, |certify| {
         let task = format!("proving {} under {}", system.name, network.name);

@@ -8,7 +8,7 @@ use crate::induction::Subject;
 use crate::instance::{Instance, Reader};
 use crate::laws::{sizes, text_of_sides};
 use crate::numbers::Numbers;
-use crate::proof::Search;
+use crate::proof::SearchOptions;
 use crate::vocabulary::quantities;
 use crate::world::routes;
 use std::collections::BTreeSet;
@@ -24,8 +24,8 @@ const WORLDS_MAX: usize = 100;
 const NODES: [u32; 3] = [1, 2, 3];
 
 /// Such sums, each with the value that it begins with, in Verdi.
-pub(crate) fn bounds(subject: Subject<'_>, search: Search<'_>) -> Result<Vec<String>> {
-    let Search { check, network, extend, .. } = search;
+pub(crate) fn bounds(subject: Subject<'_>, search: SearchOptions<'_>) -> Result<Vec<String>> {
+    let SearchOptions { check, network, extend, .. } = search;
     let quantities = quantities(subject.program, subject.system, subject.network);
     let Some(numbers) = Numbers::read(subject, quantities.iter(), extend) else { return Ok(Vec::new()) };
     let mut changes = BTreeSet::new();

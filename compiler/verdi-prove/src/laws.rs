@@ -6,7 +6,7 @@
 use crate::evaluator::Result;
 use crate::induction::Subject;
 use crate::numbers::Numbers;
-use crate::proof::Search;
+use crate::proof::SearchOptions;
 use crate::search::{NODES_MAX, observations};
 use crate::vocabulary::quantities;
 use std::collections::BTreeSet;
@@ -27,8 +27,8 @@ const KIND_NETWORK: &str = "async";
 
 /// What holds in all worlds that were looked at, in Verdi. On a network that loses packets, an equation may still hold in one
 /// direction.
-pub(crate) fn laws(subject: Subject<'_>, search: Search<'_>) -> Result<Vec<String>> {
-    let Search { check, network, extend, .. } = search;
+pub(crate) fn laws(subject: Subject<'_>, search: SearchOptions<'_>) -> Result<Vec<String>> {
+    let SearchOptions { check, network, extend, .. } = search;
     let quantities = quantities(subject.program, subject.system, subject.network);
     let constants = constants(subject.system);
     let Some(numbers) = Numbers::read(subject, quantities.iter().chain(&constants), extend) else {

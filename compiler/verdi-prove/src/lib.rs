@@ -40,7 +40,7 @@ pub use evaluator::{Refusal, TOO_MUCH_WORK};
 pub use external::{ExternalSolvers, SmtSolver};
 pub use induction::Subject;
 pub use instance::small_check;
-pub use proof::{Certify, Outcome, Proof, PropertyProof, Search, SearchEnd, prove};
+pub use proof::{Certify, Outcome, Proof, PropertyProof, SearchEnd, SearchOptions, prove};
 pub use search::Extend;
 pub use self_test::{Claimed, Refutation, Tested, self_test};
 pub use transformer::{TransformerProof, is_within, prove_transformer, speaks_of_nodes};

@@ -62,7 +62,7 @@ pub enum Outcome {
 
 /// How invariants are looked for.
 #[derive(Clone, Copy)]
-pub struct Search<'s> {
+pub struct SearchOptions<'s> {
     /// A check of the system. It says how to make small instances.
     pub check: &'s hir::Check,
     /// The network.
@@ -83,7 +83,7 @@ pub type Certify<'c> = &'c mut dyn FnMut(&str, Certificate);
 pub fn prove(
     subject: Subject<'_>,
     wanted: &dyn Fn(&str) -> bool,
-    search: Option<Search<'_>>,
+    search: Option<SearchOptions<'_>>,
     certify: Option<Certify<'_>>,
 ) -> Result<Proof, Refusal> {
     let invariants = invariants(&subject.system.members);
@@ -152,7 +152,7 @@ fn certify_again(
     result: &Inductive,
     own: &[Goal<'_>],
     found: &[Found],
-    search: Option<Search<'_>>,
+    search: Option<SearchOptions<'_>>,
     certify: Certify<'_>,
 ) -> bool {
     let work = subject.work.afresh();
@@ -202,7 +202,7 @@ pub(crate) fn confirm(
     subject: Subject<'_>,
     found: &[Found],
     declared: usize,
-    search: Search<'_>,
+    search: SearchOptions<'_>,
 ) -> Option<(Inductive, Vec<Found>)> {
     let prove = |subject: Subject<'_>, goals: &[Goal<'_>]| inductive(subject, goals, &mut |_| {}).ok();
     let result = extended(subject, found, declared, search, prove)??;
@@ -221,7 +221,7 @@ pub(crate) fn extended<T>(
     subject: Subject<'_>,
     found: &[Found],
     declared: usize,
-    search: Search<'_>,
+    search: SearchOptions<'_>,
     f: impl FnOnce(Subject<'_>, &[Goal<'_>]) -> T,
 ) -> Option<T> {
     let texts = texts_of(found);

@@ -5,7 +5,7 @@ use crate::evaluator;
 use crate::houdini::{Goal, Inductive, inductive};
 use crate::induction::Subject;
 use crate::laws::laws;
-use crate::proof::{Search, SearchEnd, confirm, extended, texts_of};
+use crate::proof::{SearchEnd, SearchOptions, confirm, extended, texts_of};
 use crate::search::{Found, Properties, Scope, find};
 use crate::structure::{has_quorums, shape};
 use crate::vocabulary::{signs, votes};
@@ -33,7 +33,7 @@ struct Attempt {
 
 struct Support<'s> {
     subject: Subject<'s>,
-    search: Search<'s>,
+    search: SearchOptions<'s>,
     /// How many invariants the system declares.
     declared: usize,
     /// Those of them that are proved.
@@ -53,7 +53,7 @@ struct Support<'s> {
 pub(crate) fn support(
     subject: Subject<'_>,
     open: &[usize],
-    search: Search<'_>,
+    search: SearchOptions<'_>,
     result: &mut Inductive,
 ) -> (SearchEnd, Vec<Found>) {
     let mut end = SearchEnd::Complete;
