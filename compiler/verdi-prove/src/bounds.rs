@@ -4,11 +4,11 @@
 //! decreases. The proof shows whether no step ever increases it.
 
 use crate::evaluator::{Evaluator, Result};
-use crate::induction::Subject;
 use crate::instance::{Instance, Reader};
 use crate::laws::{sizes, text_of_sides};
 use crate::numbers::Numbers;
-use crate::proof::SearchOptions;
+use crate::options::SearchOptions;
+use crate::subject::Subject;
 use crate::vocabulary::quantities;
 use crate::world::routes;
 use std::collections::BTreeSet;

@@ -15,12 +15,12 @@ use crate::arguments::Arguments;
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
 use crate::circuit::Circuit;
-use crate::induction::Subject;
 use crate::quantifier::Elsewhere;
 use crate::structure::{
     OrderOfLists, adds_to_sizes, can_be_empty, compares_sizes, declares_any_nodes, has_totals, is_ring,
     listed_kind,
 };
+use crate::subject::Subject;
 use crate::totals::{Signs, Total};
 use crate::transformer::SubjectUse;
 use crate::value::{Key, List, Node, OneOf, Rest, Value};

@@ -1,42 +1,21 @@
 //! Whether a step preserves an invariant, for any number of nodes.
 
-use crate::arguments::Arguments;
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
 use crate::certificate::Certificate;
 use crate::circuit::Answer;
 use crate::evaluator::{Considered, Evaluator, Needs, Other, Result, Size};
-use crate::external::ExternalSolvers;
 use crate::step::{Step, Used, reads_caller};
 use crate::structure::{compares_positions, names_positions, occurrences};
+use crate::subject::Subject;
 use crate::value::{Node, Value};
 use crate::violation::Violation;
-use crate::work::Work;
 use crate::world::{Route, World, routes};
 use rustc_hash::FxHashSet;
 use smol_str::SmolStr;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::KindId;
-use verdi_hir::hir::{self, Code, ExprKind, FoldKind, Ty};
-
-/// A system under a network.
-#[derive(Clone, Copy, Debug)]
-pub struct Subject<'a> {
-    /// The program that they are of.
-    pub program: &'a hir::Program,
-    /// The system, with the members that transformers gave it.
-    pub system: &'a hir::System,
-    /// The network.
-    pub network: &'a hir::Network,
-    /// The arguments that the proof is for.
-    pub arguments: &'a Arguments,
-    /// How much was done to prove it: a proof ends at a limit that does not depend on the speed of the machine.
-    pub work: &'a Work<'a>,
-    /// Whether formulas are recorded for certificates.
-    pub certifies: bool,
-    /// Who is asked about what the built-in solver leaves undecided.
-    pub external: &'a ExternalSolvers,
-}
+use verdi_hir::hir::{Code, ExprKind, FoldKind, Ty};
 
 /// A step from any world. Each step has a solver of its own, which then stays small.
 pub(crate) struct Induction<'a> {
@@ -76,13 +55,6 @@ pub(crate) enum Condition {
 }
 
 impl Subject<'_> {
-    /// The same system in a program that declares the same things.
-    pub(crate) fn system_in<'p>(&self, program: &'p hir::Program) -> Option<&'p hir::System> {
-        let mut systems = self.program.systems.iter();
-        let (id, _) = systems.find(|(_, system)| std::ptr::eq(*system, self.system))?;
-        program.systems.get(id).filter(|system| system.name == self.system.name)
-    }
-
     /// What has to be considered for each firing of a rule and each property.
     pub(crate) fn considered(&self, properties: &[&Code]) -> Result<Considered> {
         let kinds = &self.system.members.kinds;

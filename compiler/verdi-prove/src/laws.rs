@@ -4,10 +4,10 @@
 //! equation that holds in all of these worlds, and the proof shows whether it always does.
 
 use crate::evaluator::Result;
-use crate::induction::Subject;
 use crate::numbers::Numbers;
-use crate::proof::SearchOptions;
+use crate::options::SearchOptions;
 use crate::search::{NODES_MAX, observations};
+use crate::subject::Subject;
 use crate::vocabulary::quantities;
 use std::collections::BTreeSet;
 use verdi_hir::hir::{self, ExprKind, Ty};

@@ -2,8 +2,8 @@
 
 use crate::arithmetic::Linear;
 use crate::evaluator::{Evaluator, Result};
-use crate::induction::Subject;
-use crate::search::Extend;
+use crate::options::Extend;
+use crate::subject::Subject;
 use crate::value::Value;
 use crate::world::World;
 use verdi_hir::hir::{Code, ExprKind, PropertyKind};

@@ -3,75 +3,15 @@
 use crate::certificate::Certificate;
 use crate::evaluator::Refusal;
 use crate::houdini::{Goal, Inductive, inductive};
-use crate::induction::Subject;
-use crate::search::{Extend, Found};
+use crate::options::SearchOptions;
+use crate::outcome::{Proof, PropertyProof, SearchEnd};
+use crate::search::Found;
+use crate::subject::Subject;
 use crate::support::support;
-use crate::violation::Violation;
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_core::Span;
 use verdi_hir::hir::{self, Code, PropertyKind};
-
-/// What was found about the invariants of a system.
-#[derive(Clone, Debug)]
-pub struct Proof {
-    /// One for each invariant, in source order.
-    pub properties: Vec<PropertyProof>,
-    /// The invariants that the proofs need besides those of the system, in Verdi.
-    pub found: Vec<String>,
-    /// How the search for them ended.
-    pub search: SearchEnd,
-    /// Whether there are certificates for all that is proved, if they were asked for.
-    pub certified: bool,
-}
-
-/// How the search for more invariants ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SearchEnd {
-    /// Everything was tried that the search can say.
-    Complete,
-    /// It reached its limit.
-    Limit,
-    /// What it would say of this system cannot be read.
-    Failed,
-    /// There was none: the system has no text to which invariants can be added.
-    NotTried,
-}
-
-/// What was found about an invariant.
-#[derive(Clone, Debug)]
-pub struct PropertyProof {
-    /// Its name.
-    pub name: SmolStr,
-    /// Where it is declared.
-    pub span: Span,
-    /// The result.
-    pub outcome: Outcome,
-}
-
-/// See [`PropertyProof`].
-#[derive(Clone, Debug)]
-pub enum Outcome {
-    /// It holds in every world of a run without faults, for any number of nodes.
-    Proved,
-    /// No proof was found; a step that would violate it, if one is known.
-    Open(Option<Box<Violation>>),
-    /// It uses something that cannot be translated.
-    Refused(Refusal),
-}
-
-/// How invariants are looked for.
-#[derive(Clone, Copy)]
-pub struct SearchOptions<'s> {
-    /// A check of the system. It says how to make small instances.
-    pub check: &'s hir::Check,
-    /// The network.
-    pub network: hir::NetworkId,
-    /// Reads the program with additional invariants at the end of the system.
-    pub extend: Extend<'s>,
-    /// Invariants that an earlier proof needed, and that may help again.
-    pub remembered: &'s [String],
-}
 
 /// Gets the name of each invariant with its certificates.
 pub type Certify<'c> = &'c mut dyn FnMut(&str, Certificate);

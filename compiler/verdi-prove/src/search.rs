@@ -17,10 +17,11 @@ mod seen;
 mod step;
 
 use crate::evaluator::{Result, Size};
-use crate::induction::Subject;
 use crate::instance::Instance;
-use crate::proof::SearchEnd;
+use crate::options::Extend;
+use crate::outcome::SearchEnd;
 use crate::structure::is_ring;
+use crate::subject::Subject;
 use crate::vocabulary::{FREE_MAX, Vocabulary, templates};
 use crate::world::World;
 use observation::Observation;
@@ -32,9 +33,6 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use step::{Broken, StepSearch, Target};
 use verdi_hir::hir::{self, Code};
-
-/// Returns the program with additional invariants, or nothing if they cannot be read.
-pub type Extend<'e> = &'e dyn Fn(&[String]) -> Option<hir::Program>;
 
 /// The most nodes of each kind in instances whose worlds are looked at.
 pub(crate) const NODES_MAX: u32 = 4;

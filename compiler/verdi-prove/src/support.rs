@@ -3,11 +3,13 @@
 use crate::bounds::bounds;
 use crate::evaluator;
 use crate::houdini::{Goal, Inductive, inductive};
-use crate::induction::Subject;
 use crate::laws::laws;
-use crate::proof::{SearchEnd, SearchOptions, confirm, extended, texts_of};
+use crate::options::SearchOptions;
+use crate::outcome::SearchEnd;
+use crate::proof::{confirm, extended, texts_of};
 use crate::search::{Found, Properties, Scope, find};
 use crate::structure::{has_quorums, shape};
+use crate::subject::Subject;
 use crate::vocabulary::{signs, votes};
 
 /// The part of the work that finds out which conservation law would help, and the part that then tries to prove it.

@@ -5,9 +5,10 @@
 //! compare nodes, the search looks for the weakest condition on later nodes under which they have the value of a node that has reached
 //! something: a flag is set, or it has a majority.
 
-use super::{Extend, InvariantSearch};
+use super::InvariantSearch;
 use crate::evaluator::Result;
-use crate::induction::Subject;
+use crate::options::Extend;
+use crate::subject::Subject;
 use crate::vocabulary::{Vocabulary, renamed};
 use std::cmp::Reverse;
 use verdi_core::KindId;

@@ -3,8 +3,8 @@
 use super::seen::Row;
 use crate::bit::Bit;
 use crate::evaluator::{Evaluator, Result};
-use crate::induction::Subject;
 use crate::structure::preorder_with_calls;
+use crate::subject::Subject;
 use crate::value::{Key, Node, Value};
 use crate::vocabulary::{Element, Fact, FieldFact, Named, Template, Term};
 use crate::world::World;
