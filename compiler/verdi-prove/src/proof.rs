@@ -6,12 +6,10 @@ use crate::houdini::{Goal, Inductive, inductive};
 use crate::options::SearchOptions;
 use crate::outcome::{Proof, PropertyProof, SearchEnd};
 use crate::search::Found;
+use crate::structure::{Declared, invariants};
 use crate::subject::Subject;
-use crate::support::support;
-use smol_str::SmolStr;
-use std::collections::BTreeSet;
-use verdi_core::Span;
-use verdi_hir::hir::{self, Code, PropertyKind};
+use crate::support::{extended, support};
+use verdi_hir::hir::Code;
 
 /// Gets the name of each invariant with its certificates.
 pub type Certify<'c> = &'c mut dyn FnMut(&str, Certificate);
@@ -51,18 +49,6 @@ pub fn prove(
     });
     let found = found.into_iter().map(|found| found.text).collect();
     Ok(Proof { properties: properties.collect(), found, search: end, certified })
-}
-
-/// The invariants that the proofs of some need, with those that these need.
-pub(crate) fn needed(result: &Inductive, of: impl Iterator<Item = usize>) -> BTreeSet<usize> {
-    let mut needed = BTreeSet::new();
-    let mut open: Vec<usize> = of.filter(|position| result.proved[*position]).collect();
-    while let Some(position) = open.pop() {
-        if needed.insert(position) {
-            open.extend(result.uses[position].iter().copied());
-        }
-    }
-    needed
 }
 
 /// Gives up the proofs of `inductive` invariants that need others.
@@ -113,69 +99,4 @@ fn certify_again(
     again.is_some_and(|again| {
         (0..own.len()).all(|position| again.proved[position] || !result.proved[position])
     })
-}
-
-/// A declared invariant.
-#[derive(Clone, Copy)]
-pub(crate) struct Declared<'s> {
-    pub(crate) name: &'s SmolStr,
-    pub(crate) span: Span,
-    pub(crate) code: &'s Code,
-    /// Whether no other invariants may help to prove it but those that are inductive, too.
-    inductive: bool,
-}
-
-/// The invariants of a system or transformer.
-pub(crate) fn invariants(members: &hir::Members) -> Vec<Declared<'_>> {
-    let declared = members.properties.iter();
-    let invariants = declared.filter_map(|property| match &property.kind {
-        PropertyKind::Invariant { code, inductive } => {
-            Some(Declared { name: &property.name, span: property.span, code, inductive: *inductive })
-        }
-        PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => None,
-    });
-    invariants.collect()
-}
-
-/// Proves the first `declared` invariants with others. Returns those that are needed.
-pub(crate) fn confirm(
-    subject: Subject<'_>,
-    found: &[Found],
-    declared: usize,
-    search: SearchOptions<'_>,
-) -> Option<(Inductive, Vec<Found>)> {
-    let prove = |subject: Subject<'_>, goals: &[Goal<'_>]| inductive(subject, goals, &mut |_| {}).ok();
-    let result = extended(subject, found, declared, search, prove)??;
-    let needed = needed(&result, 0..declared);
-    let found = found.iter().enumerate().filter(|(position, _)| needed.contains(&(declared + position)));
-    let found = found.map(|(_, found)| found.clone()).collect();
-    Some((result, found))
-}
-
-pub(crate) fn texts_of(found: &[Found]) -> Vec<String> {
-    found.iter().map(|found| found.text.clone()).collect()
-}
-
-/// Calls `f` with the first `declared` invariants and others, which are read from their text.
-pub(crate) fn extended<T>(
-    subject: Subject<'_>,
-    found: &[Found],
-    declared: usize,
-    search: SearchOptions<'_>,
-    f: impl FnOnce(Subject<'_>, &[Goal<'_>]) -> T,
-) -> Option<T> {
-    let texts = texts_of(found);
-    let program = (search.extend)(&texts)?;
-    let system = subject.system_in(&program)?;
-    let extended =
-        Subject { program: &program, system, network: &program.networks[search.network], ..subject };
-    let goals =
-        invariants(&system.members).into_iter().enumerate().map(|(position, Declared { code, .. })| {
-            let needs = position.checked_sub(declared).and_then(|it| found[it].needs.as_ref()).map(|needs| {
-                let others = texts.iter().enumerate().filter(|(_, text)| needs.contains(*text));
-                (0..declared).chain(others.map(|(at, _)| declared + at)).collect()
-            });
-            Goal { code, needs, is_given: false }
-        });
-    Some(f(extended, &goals.collect::<Vec<_>>()))
 }

@@ -1,10 +1,12 @@
-//! What the declarations of a system say of its nodes, before anything is evaluated.
+//! What the declarations of a system say of its nodes and invariants, before anything is evaluated.
 
 use rustc_hash::FxHashSet;
+use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_core::{KindId, Op, Span};
 use verdi_hir::hir::{
-    self, Expr, ExprKind, FoldKind, LocalId, Pattern, PatternKind, PlaceStep, PlaceStepKind, PropertyKind, Ty,
+    self, Code, Expr, ExprKind, FoldKind, LocalId, Pattern, PatternKind, PlaceStep, PlaceStepKind,
+    PropertyKind, Ty,
 };
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder};
 
@@ -282,4 +284,26 @@ fn names_ends(condition: Option<&Expr>) -> bool {
         }
     });
     whole || ends.len() == 2
+}
+
+/// A declared invariant.
+#[derive(Clone, Copy)]
+pub(crate) struct Declared<'s> {
+    pub(crate) name: &'s SmolStr,
+    pub(crate) span: Span,
+    pub(crate) code: &'s Code,
+    /// Whether no other invariants may help to prove it but those that are inductive, too.
+    pub(crate) inductive: bool,
+}
+
+/// The invariants of a system or transformer.
+pub(crate) fn invariants(members: &hir::Members) -> Vec<Declared<'_>> {
+    let declared = members.properties.iter();
+    let invariants = declared.filter_map(|property| match &property.kind {
+        PropertyKind::Invariant { code, inductive } => {
+            Some(Declared { name: &property.name, span: property.span, code, inductive: *inductive })
+        }
+        PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => None,
+    });
+    invariants.collect()
 }

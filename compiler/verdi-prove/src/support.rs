@@ -6,11 +6,11 @@ use crate::houdini::{Goal, Inductive, inductive};
 use crate::laws::laws;
 use crate::options::SearchOptions;
 use crate::outcome::SearchEnd;
-use crate::proof::{confirm, extended, texts_of};
 use crate::search::{Found, Properties, Scope, find};
-use crate::structure::{has_quorums, shape};
+use crate::structure::{Declared, has_quorums, invariants, shape};
 use crate::subject::Subject;
 use crate::vocabulary::{signs, votes};
+use std::collections::BTreeSet;
 
 /// The part of the work that finds out which conservation law would help, and the part that then tries to prove it.
 const SHARE_OF_LAWS: f64 = 0.02;
@@ -326,4 +326,59 @@ impl Support<'_> {
             (*result, self.found) = (better, needed);
         }
     }
+}
+
+/// Proves the first `declared` invariants with others. Returns those that are needed.
+fn confirm(
+    subject: Subject<'_>,
+    found: &[Found],
+    declared: usize,
+    search: SearchOptions<'_>,
+) -> Option<(Inductive, Vec<Found>)> {
+    let prove = |subject: Subject<'_>, goals: &[Goal<'_>]| inductive(subject, goals, &mut |_| {}).ok();
+    let result = extended(subject, found, declared, search, prove)??;
+    let needed = needed(&result, 0..declared);
+    let found = found.iter().enumerate().filter(|(position, _)| needed.contains(&(declared + position)));
+    let found = found.map(|(_, found)| found.clone()).collect();
+    Some((result, found))
+}
+
+/// The invariants that the proofs of some need, with those that these need.
+fn needed(result: &Inductive, of: impl Iterator<Item = usize>) -> BTreeSet<usize> {
+    let mut needed = BTreeSet::new();
+    let mut open: Vec<usize> = of.filter(|position| result.proved[*position]).collect();
+    while let Some(position) = open.pop() {
+        if needed.insert(position) {
+            open.extend(result.uses[position].iter().copied());
+        }
+    }
+    needed
+}
+
+fn texts_of(found: &[Found]) -> Vec<String> {
+    found.iter().map(|found| found.text.clone()).collect()
+}
+
+/// Calls `f` with the first `declared` invariants and others, which are read from their text.
+pub(crate) fn extended<T>(
+    subject: Subject<'_>,
+    found: &[Found],
+    declared: usize,
+    search: SearchOptions<'_>,
+    f: impl FnOnce(Subject<'_>, &[Goal<'_>]) -> T,
+) -> Option<T> {
+    let texts = texts_of(found);
+    let program = (search.extend)(&texts)?;
+    let system = subject.system_in(&program)?;
+    let extended =
+        Subject { program: &program, system, network: &program.networks[search.network], ..subject };
+    let goals =
+        invariants(&system.members).into_iter().enumerate().map(|(position, Declared { code, .. })| {
+            let needs = position.checked_sub(declared).and_then(|it| found[it].needs.as_ref()).map(|needs| {
+                let others = texts.iter().enumerate().filter(|(_, text)| needs.contains(*text));
+                (0..declared).chain(others.map(|(at, _)| declared + at)).collect()
+            });
+            Goal { code, needs, is_given: false }
+        });
+    Some(f(extended, &goals.collect::<Vec<_>>()))
 }
