@@ -19,6 +19,7 @@ mod numbers;
 mod operations;
 mod options;
 mod outcome;
+mod packet_rules;
 mod proof;
 mod quantifier;
 mod search;

@@ -36,7 +36,6 @@ use verdi_hir::hir::{Code, EventClass, NetworkId, Program, Transformer, Transfor
 
 pub use machine::speaks_of_nodes;
 pub use networks::is_within;
-pub(crate) use networks::repeats_packets;
 pub(crate) use subject_use::{SubjectUse, changes_world};
 
 /// What was found about a transformer, around any system.

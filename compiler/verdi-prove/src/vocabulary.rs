@@ -9,10 +9,10 @@ mod template;
 mod values;
 mod votes;
 
+use crate::packet_rules::repeats_packets;
 use crate::structure::{
     OrderOfLists, handler_parts, invariant_parts, is_ring, occurrences, preorder_with_calls,
 };
-use crate::transformer::repeats_packets;
 use crate::world::{Route, routes};
 pub(crate) use quantities::quantities;
 use somebody::parts_of_exists;

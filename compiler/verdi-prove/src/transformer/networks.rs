@@ -1,6 +1,7 @@
 //! Whether the steps of a transformed system under one network are steps that the subject may take under another.
 
 use crate::evaluator::{Refusal, Result};
+use crate::packet_rules::{PacketRule, delivers, packet_rule};
 use smol_str::SmolStr;
 use verdi_core::{Op, PacketStore, Span};
 use verdi_hir::hir::{
@@ -18,13 +19,6 @@ pub(super) struct Allowed {
     pub(super) reboots: bool,
     /// The rules that lose or repeat a packet, by name.
     pub(super) packet_rules: Vec<(SmolStr, PacketRule)>,
-}
-
-/// What a rule does to a packet that it draws, if it does nothing else.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum PacketRule {
-    Lose,
-    Repeat,
 }
 
 impl Allowed {
@@ -139,38 +133,6 @@ pub(super) fn event_class(rule: &Rule) -> Option<EventClass> {
         FiredEvent::Timeout => Some(EventClass::Timeout),
         FiredEvent::Reboot => Some(EventClass::Reboot),
         FiredEvent::Crash => None,
-    }
-}
-
-/// Whether an expression is the only thing that a rule draws.
-fn is_drawn(rule: &Rule, expr: &Expr) -> bool {
-    matches!((&expr.kind, rule.body.params.as_slice()), (ExprKind::Local(it), [drawn]) if it == drawn)
-}
-
-/// Whether a rule takes its packet out of flight, and delivers it.
-fn delivers(rule: &Rule) -> bool {
-    let ExprKind::Block(stmts, None) = &rule.body.body.kind else { return false };
-    let [first, second] = stmts.as_slice() else { return false };
-    matches!(&first.kind, StmtKind::RemovePacket(packet) if is_drawn(rule, packet))
-        && matches!(&second.kind, StmtKind::Fire(Fire::Deliver(packet)) if is_drawn(rule, packet))
-}
-
-/// Whether a network can always repeat any packet.
-pub(crate) fn repeats_packets(network: &Network) -> bool {
-    let repeats = |rule: &Rule| rule.guards.is_empty() && packet_rule(rule) == Some(PacketRule::Repeat);
-    network.rules.iter().any(repeats)
-}
-
-fn packet_rule(rule: &Rule) -> Option<PacketRule> {
-    let ExprKind::Block(stmts, None) = &rule.body.body.kind else { return None };
-    match stmts.as_slice() {
-        [Stmt { kind: StmtKind::RemovePacket(packet), .. }] if is_drawn(rule, packet) => {
-            Some(PacketRule::Lose)
-        }
-        [Stmt { kind: StmtKind::AddPacket(packet), .. }] if is_drawn(rule, packet) => {
-            Some(PacketRule::Repeat)
-        }
-        _ => None,
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::any_subject::{AnySubject, Input};
 use super::lifted::Lifted;
-use super::networks::{Allowed, PacketRule, event_class};
+use super::networks::{Allowed, event_class};
 use super::subject_use::{Call, CopyChange, Loop, SubjectUse};
 use crate::bit::Bit;
 use crate::certificate::Certificate;
@@ -10,6 +10,7 @@ use crate::circuit::Answer;
 use crate::evaluator::{Considered, Evaluator, Needs, Result, Size};
 use crate::houdini::SPARE_MAX;
 use crate::induction::{Condition, Induction};
+use crate::packet_rules::PacketRule;
 use crate::step::Used;
 use crate::subject::Subject;
 use crate::value::Value;

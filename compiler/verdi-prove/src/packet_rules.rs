@@ -1,0 +1,42 @@
+//! Recognizes the rules of a network that deliver, lose or repeat a packet.
+
+use verdi_hir::hir::{Expr, ExprKind, Fire, Network, Rule, Stmt, StmtKind};
+
+/// What a rule does to a packet that it draws, if it does nothing else.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PacketRule {
+    Lose,
+    Repeat,
+}
+
+pub(crate) fn packet_rule(rule: &Rule) -> Option<PacketRule> {
+    let ExprKind::Block(stmts, None) = &rule.body.body.kind else { return None };
+    match stmts.as_slice() {
+        [Stmt { kind: StmtKind::RemovePacket(packet), .. }] if is_drawn(rule, packet) => {
+            Some(PacketRule::Lose)
+        }
+        [Stmt { kind: StmtKind::AddPacket(packet), .. }] if is_drawn(rule, packet) => {
+            Some(PacketRule::Repeat)
+        }
+        _ => None,
+    }
+}
+
+/// Whether a network can always repeat any packet.
+pub(crate) fn repeats_packets(network: &Network) -> bool {
+    let repeats = |rule: &Rule| rule.guards.is_empty() && packet_rule(rule) == Some(PacketRule::Repeat);
+    network.rules.iter().any(repeats)
+}
+
+/// Whether a rule takes its packet out of flight, and delivers it.
+pub(crate) fn delivers(rule: &Rule) -> bool {
+    let ExprKind::Block(stmts, None) = &rule.body.body.kind else { return false };
+    let [first, second] = stmts.as_slice() else { return false };
+    matches!(&first.kind, StmtKind::RemovePacket(packet) if is_drawn(rule, packet))
+        && matches!(&second.kind, StmtKind::Fire(Fire::Deliver(packet)) if is_drawn(rule, packet))
+}
+
+/// Whether an expression is the only thing that a rule draws.
+fn is_drawn(rule: &Rule, expr: &Expr) -> bool {
+    matches!((&expr.kind, rule.body.params.as_slice()), (ExprKind::Local(it), [drawn]) if it == drawn)
+}
