@@ -8,15 +8,15 @@ pub use any_number::compare_with_any_number;
 
 use crate::bit::Bit;
 use crate::circuit::Answer;
+use crate::evaluator::step::Step;
+use crate::evaluator::world::{Route, World, routes};
 use crate::evaluator::{Evaluator, Refusal, Size};
 use crate::instance::{Instance, Reader};
 use crate::outcome::Outcome;
 use crate::proof::prove;
-use crate::step::Step;
 use crate::structure::occurrences;
 use crate::subject::Subject;
 use crate::value::Value;
-use crate::world::{Route, World, routes};
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_core::{FaultKind, PacketStore};

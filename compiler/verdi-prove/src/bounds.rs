@@ -3,6 +3,7 @@
 //! Each begins with one quantity. If a step that small instances take increases the sum, it gets another quantity, which this step
 //! decreases. The proof shows whether no step ever increases it.
 
+use crate::evaluator::world::routes;
 use crate::evaluator::{Evaluator, Result};
 use crate::instance::{Instance, Reader};
 use crate::laws::{sizes, text_of_sides};
@@ -10,7 +11,6 @@ use crate::numbers::Numbers;
 use crate::options::SearchOptions;
 use crate::subject::Subject;
 use crate::vocabulary::quantities;
-use crate::world::routes;
 use std::collections::BTreeSet;
 use verdi_machine::{Fired, Model};
 

@@ -4,9 +4,21 @@
 //! property would be about. All others may be in any state. So a formula about the few that has no solution shows that
 //! no system of any size has such a step. In a small instance, the nodes that are considered are all that exist.
 
+mod elsewhere;
+mod event;
+mod expression;
 mod node_lists;
+mod operations;
+mod quantifier;
+mod show;
+mod single_fields;
+pub(crate) mod statement;
+pub(crate) mod step;
+pub(crate) mod subject_use;
+mod totals;
 mod types;
 mod unknown;
+pub(crate) mod world;
 
 pub(crate) use node_lists::NodeList;
 pub(crate) use types::combinations;
@@ -15,20 +27,20 @@ use crate::arguments::Arguments;
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
 use crate::circuit::Circuit;
-use crate::quantifier::Elsewhere;
 use crate::structure::{
     OrderOfLists, adds_to_sizes, can_be_empty, compares_sizes, declares_any_nodes, has_totals, is_ring,
     listed_kind,
 };
 use crate::subject::Subject;
-use crate::totals::{Signs, Total};
-use crate::transformer::SubjectUse;
 use crate::value::{Key, List, Node, OneOf, Rest, Value};
-use crate::world::World;
+use elsewhere::Elsewhere;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::rc::Rc;
+use subject_use::SubjectUse;
+use totals::{Signs, Total};
 use verdi_core::{KindId, Span};
 use verdi_hir::hir::{self, Code, FieldId, Ty, TyParamId};
+use world::World;
 
 /// Something that cannot be translated.
 #[derive(Clone, Debug, PartialEq, Eq)]

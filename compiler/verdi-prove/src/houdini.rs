@@ -4,12 +4,12 @@
 use crate::bit::Bit;
 use crate::certificate::Certificate;
 use crate::circuit::Answer;
+use crate::evaluator::world::routes;
 use crate::evaluator::{Considered, Evaluator, Needs, Refusal, Result, Size};
 use crate::induction::{Condition, Induction, Truth};
 use crate::outcome::Outcome;
 use crate::subject::Subject;
 use crate::violation::Violation;
-use crate::world::routes;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_hir::hir::Code;
 

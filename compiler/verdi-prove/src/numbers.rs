@@ -1,11 +1,11 @@
 //! Numbers that are written in Verdi, and their values in the worlds of small instances.
 
 use crate::arithmetic::Linear;
+use crate::evaluator::world::World;
 use crate::evaluator::{Evaluator, Result};
 use crate::options::Extend;
 use crate::subject::Subject;
 use crate::value::Value;
-use crate::world::World;
 use verdi_hir::hir::{Code, ExprKind, PropertyKind};
 
 /// Some numbers, as the type checker read them: in a list that a property has.

@@ -16,6 +16,7 @@ mod probe;
 mod seen;
 mod step;
 
+use crate::evaluator::world::World;
 use crate::evaluator::{Result, Size};
 use crate::instance::Instance;
 use crate::options::Extend;
@@ -23,7 +24,6 @@ use crate::outcome::SearchEnd;
 use crate::structure::is_ring;
 use crate::subject::Subject;
 use crate::vocabulary::{FREE_MAX, Vocabulary, templates};
-use crate::world::World;
 use observation::Observation;
 pub(crate) use observation::observations;
 use probe::{Probe, probes};

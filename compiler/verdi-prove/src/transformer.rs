@@ -14,7 +14,6 @@ mod machine;
 mod networks;
 mod refinement;
 mod signs;
-mod subject_use;
 mod unsupported;
 
 use crate::arguments::Arguments;
@@ -36,7 +35,6 @@ use verdi_hir::hir::{Code, EventClass, NetworkId, Program, Transformer, Transfor
 
 pub use machine::speaks_of_nodes;
 pub use networks::is_within;
-pub(crate) use subject_use::{SubjectUse, changes_world};
 
 /// What was found about a transformer, around any system.
 #[derive(Clone, Debug)]

@@ -3,9 +3,9 @@
 use crate::bit::Bit;
 use crate::circuit::Solution;
 use crate::evaluator::Evaluator;
-use crate::step::Step;
+use crate::evaluator::step::Step;
+use crate::evaluator::world::World;
 use crate::value::{Key, Node, Value};
-use crate::world::World;
 use smol_str::SmolStr;
 use verdi_hir::hir::{Effect, FiredEvent, Rule, Ty};
 use verdi_hir::visit::{TreeNode, preorder};

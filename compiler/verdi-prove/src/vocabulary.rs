@@ -9,11 +9,11 @@ mod template;
 mod values;
 mod votes;
 
+use crate::evaluator::world::{Route, routes};
 use crate::packet_rules::repeats_packets;
 use crate::structure::{
     OrderOfLists, handler_parts, invariant_parts, is_ring, occurrences, preorder_with_calls,
 };
-use crate::world::{Route, routes};
 pub(crate) use quantities::quantities;
 use somebody::parts_of_exists;
 use std::collections::BTreeSet;

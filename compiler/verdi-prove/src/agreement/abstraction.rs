@@ -3,8 +3,8 @@
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
 use crate::evaluator::Evaluator;
+use crate::evaluator::world::World;
 use crate::value::{Key, List, Node, OneOf, Value};
-use crate::world::World;
 use std::collections::BTreeMap;
 use verdi_core::{KindId, NodeId, Program, Value as CoreValue};
 use verdi_hir::hir::Ty;

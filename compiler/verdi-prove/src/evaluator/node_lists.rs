@@ -1,9 +1,9 @@
 //! Parameters with an element for each node of a kind, such as `ids` in `node Process[ids.len()]`.
 
+use super::quantifier::Drawn;
 use super::{Evaluator, Needs, Other, Result};
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
-use crate::quantifier::Drawn;
 use crate::value::{OneOf, Value};
 use verdi_core::{KindId, Span};
 use verdi_hir::hir::{Code, Expr, ExprKind, Ty};

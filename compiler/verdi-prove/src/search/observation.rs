@@ -4,11 +4,11 @@ use super::probe::{Packets, Probe};
 use super::seen::Seen;
 use super::step::{Memory, rows};
 use crate::bit::Bit;
+use crate::evaluator::world::{World, routes};
 use crate::evaluator::{Evaluator, Result};
 use crate::instance::{Instance, Reader, orders};
 use crate::numbers::Numbers;
 use crate::subject::Subject;
-use crate::world::{World, routes};
 use rustc_hash::{FxHashMap, FxHashSet};
 use verdi_hir::hir::{self, Code};
 

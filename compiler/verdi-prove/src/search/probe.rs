@@ -2,12 +2,12 @@
 
 use super::seen::Row;
 use crate::bit::Bit;
+use crate::evaluator::world::World;
 use crate::evaluator::{Evaluator, Result};
 use crate::structure::preorder_with_calls;
 use crate::subject::Subject;
 use crate::value::{Key, Node, Value};
 use crate::vocabulary::{Element, Fact, FieldFact, Named, Template, Term};
-use crate::world::World;
 use rustc_hash::{FxHashMap, FxHasher};
 use std::hash::{Hash, Hasher};
 use verdi_hir::hir::{self, Code, Expr, ExprKind, LocalId, PropertyKind};
@@ -158,7 +158,7 @@ impl Probe {
                     && end(variable.src, packet.src)
                     && end(variable.dst, packet.dst)
             });
-            let of_message: Vec<(usize, &crate::world::Packet)> = of_message.collect();
+            let of_message: Vec<(usize, &crate::evaluator::world::Packet)> = of_message.collect();
             bindings = bindings
                 .iter()
                 .flat_map(|binding| {

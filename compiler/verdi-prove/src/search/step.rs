@@ -6,10 +6,10 @@ use super::seen::{Literals, Row};
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
 use crate::circuit::{Answer, Solution};
+use crate::evaluator::world::World;
 use crate::evaluator::{Evaluator, Result, Size};
 use crate::induction::Induction;
 use crate::subject::Subject;
-use crate::world::World;
 use rustc_hash::FxHashMap;
 use std::collections::hash_map::Entry;
 

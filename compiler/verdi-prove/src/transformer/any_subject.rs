@@ -7,8 +7,8 @@
 
 use super::signs::signs;
 use super::unsupported::Unsupported;
+use crate::evaluator::statement::has_effects;
 use crate::evaluator::{Refusal, Result};
-use crate::statement::has_effects;
 use cranelift_entity::PrimaryMap;
 use verdi_core::Span;
 use verdi_hir::hir::{

@@ -1,9 +1,9 @@
 //! The packets of the subject that are in flight in a world, as the `lift` of a transformer defines them.
 
 use crate::bit::Bit;
+use crate::evaluator::world::World;
 use crate::evaluator::{Evaluator, Result};
 use crate::value::{Key, Node, OneOf, Value};
-use crate::world::World;
 use verdi_hir::hir::{Clauses, Code, CtorRef, Expr, ExprKind, Ty};
 
 /// A packet of the subject.

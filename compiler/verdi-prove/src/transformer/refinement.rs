@@ -3,19 +3,19 @@
 use super::any_subject::{AnySubject, Input};
 use super::lifted::Lifted;
 use super::networks::{Allowed, event_class};
-use super::subject_use::{Call, CopyChange, Loop, SubjectUse};
 use crate::bit::Bit;
 use crate::certificate::Certificate;
 use crate::circuit::Answer;
+use crate::evaluator::step::Used;
+use crate::evaluator::subject_use::{Call, CopyChange, Loop, SubjectUse};
+use crate::evaluator::world::routes;
 use crate::evaluator::{Considered, Evaluator, Needs, Result, Size};
 use crate::houdini::SPARE_MAX;
 use crate::induction::{Condition, Induction};
 use crate::packet_rules::PacketRule;
-use crate::step::Used;
 use crate::subject::Subject;
 use crate::value::Value;
 use crate::violation::Violation;
-use crate::world::routes;
 use std::collections::BTreeMap;
 use verdi_hir::hir::{Code, EventClass, Ty};
 

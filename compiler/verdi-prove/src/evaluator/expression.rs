@@ -1,8 +1,8 @@
 //! Expressions and patterns.
 
+use super::{Evaluator, Result, TOO_MUCH_WORK};
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
-use crate::evaluator::{Evaluator, Result, TOO_MUCH_WORK};
 use crate::value::{Key, Node, OneOf, Rest, Set, Value};
 use verdi_core::Span;
 use verdi_hir::hir::{Code, Condition, CtorRef, Expr, ExprKind, FoldKind, LocalId, Pattern, PatternKind, Ty};

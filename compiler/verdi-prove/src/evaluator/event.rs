@@ -1,10 +1,10 @@
 //! Events at nodes: which handler runs, and what it and the event change.
 
+use super::totals::Effect;
+use super::world::Copies;
+use super::{Evaluator, Result};
 use crate::bit::Bit;
-use crate::evaluator::{Evaluator, Result};
-use crate::totals::Effect;
 use crate::value::{Node, Value};
-use crate::world::Copies;
 use verdi_core::{Durability, PacketStore};
 use verdi_hir::hir::{Event, EventClass, Expr, Handler};
 

@@ -1,8 +1,8 @@
 //! What is noted of a step of a transformed system: where handlers call those of the subject, what they do with the effects, and
 //! which packets come and go.
 
+use super::{Evaluator, Result};
 use crate::bit::Bit;
-use crate::evaluator::{Evaluator, Result};
 use crate::value::Value;
 use verdi_core::Span;
 use verdi_hir::hir::{Effect, EventClass, Expr, Stmt};
@@ -10,33 +10,33 @@ use verdi_hir::hir::{Effect, EventClass, Expr, Stmt};
 /// What was noted while a step was evaluated.
 #[derive(Default)]
 pub(crate) struct SubjectUse {
-    pub(super) calls: Vec<Call>,
-    pub(super) loops: Vec<Loop>,
-    pub(super) copies: Vec<CopyChange>,
+    pub(crate) calls: Vec<Call>,
+    pub(crate) loops: Vec<Loop>,
+    pub(crate) copies: Vec<CopyChange>,
     /// The number of loops before the current event.
     loops_before: usize,
 }
 
 /// A call of the subject's handlers.
-pub(super) struct Call {
-    pub(super) when: Bit,
-    pub(super) class: EventClass,
-    pub(super) args: Vec<Value>,
+pub(crate) struct Call {
+    pub(crate) when: Bit,
+    pub(crate) class: EventClass,
+    pub(crate) args: Vec<Value>,
 }
 
 /// A loop over effects of the subject.
-pub(super) struct Loop {
-    pub(super) when: Bit,
+pub(crate) struct Loop {
+    pub(crate) when: Bit,
     /// The field of `S.Effects`.
-    pub(super) field: u32,
+    pub(crate) field: u32,
 }
 
 /// One more copy of a packet, or one less.
-pub(super) struct CopyChange {
+pub(crate) struct CopyChange {
     /// The position of the packet.
-    pub(super) position: usize,
-    pub(super) adds: bool,
-    pub(super) when: Bit,
+    pub(crate) position: usize,
+    pub(crate) adds: bool,
+    pub(crate) when: Bit,
 }
 
 impl SubjectUse {

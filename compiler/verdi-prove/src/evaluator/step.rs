@@ -1,13 +1,13 @@
 //! The steps that a network allows.
 
+use super::quantifier::Drawn;
+use super::statement::has_effects;
+use super::subject_use::SubjectUse;
+use super::world::World;
+use super::{Evaluator, Result};
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
-use crate::evaluator::{Evaluator, Result};
-use crate::quantifier::Drawn;
-use crate::statement::has_effects;
-use crate::transformer::SubjectUse;
 use crate::value::{Key, Node, Value};
-use crate::world::World;
 use smol_str::SmolStr;
 use std::cell::Cell;
 use verdi_hir::hir::{self, Code, Event, Expr, ExprKind, LocalId, Rule, Stmt, StmtKind, Ty};

@@ -2,8 +2,8 @@
 //!
 //! A step changes only nodes that are considered. So as long as a quantifier reads the same from those, it says the same of the others.
 
+use super::{Evaluator, combinations};
 use crate::bit::Bit;
-use crate::evaluator::{Evaluator, combinations};
 use crate::structure::preorder_with_calls;
 use crate::value::Value;
 use std::collections::BTreeSet;

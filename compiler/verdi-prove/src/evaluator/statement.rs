@@ -1,10 +1,10 @@
 //! Statements of handlers and rules.
 
+use super::Needs;
+use super::subject_use::changes_world;
+use super::totals::Effect;
+use super::{Evaluator, Result};
 use crate::bit::Bit;
-use crate::evaluator::Needs;
-use crate::evaluator::{Evaluator, Result};
-use crate::totals::Effect;
-use crate::transformer::changes_world;
 use crate::value::{Key, Node, OneOf, Value};
 use verdi_core::{Op, Span};
 use verdi_hir::hir::{

@@ -6,9 +6,9 @@ mod maps;
 mod positions;
 mod sets;
 
+use super::{Evaluator, Result};
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
-use crate::evaluator::{Evaluator, Result};
 use crate::value::{Node, OneOf, Value};
 use verdi_core::{KindId, Op, Span};
 use verdi_hir::hir::{Expr, ExprKind, Ty};

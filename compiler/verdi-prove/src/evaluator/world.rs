@@ -1,10 +1,10 @@
 //! Worlds: the states of the nodes that are considered, the packets between them, and the network's variables.
 
+use super::totals::Change;
+use super::{Evaluator, Result, combinations};
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
 use crate::circuit::Solution;
-use crate::evaluator::{Evaluator, Result, combinations};
-use crate::totals::Change;
 use crate::value::{Key, Node, Value};
 use crate::work::POLL_EVERY;
 use std::cell::RefCell;

@@ -2,11 +2,11 @@
 
 use super::Drawn;
 use super::conditions::value_asked_for;
-use super::single_fields::{SingleField, single_fields_of};
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
+use crate::evaluator::single_fields::{SingleField, single_fields_of};
+use crate::evaluator::totals::Summands;
 use crate::evaluator::{Evaluator, Result, SizedSet};
-use crate::totals::Summands;
 use crate::value::{OneOf, Rest, Value};
 use verdi_core::KindId;
 use verdi_hir::hir::{Clauses, Expr, ExprKind, Pattern};

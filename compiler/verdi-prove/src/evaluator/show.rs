@@ -1,6 +1,6 @@
 //! Values in words.
 
-use crate::evaluator::Evaluator;
+use super::Evaluator;
 use crate::value::{Key, Value};
 use verdi_hir::hir::{Ty, Variant};
 

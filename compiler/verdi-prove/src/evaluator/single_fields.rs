@@ -1,7 +1,7 @@
 //! Fields of single nodes that a count or a sum over other nodes reads.
 
+use super::{Evaluator, combinations};
 use crate::bit::Bit;
-use crate::evaluator::{Evaluator, combinations};
 use crate::value::{Map, Node, Set, Value};
 use std::collections::BTreeSet;
 use std::rc::Rc;

@@ -3,11 +3,12 @@
 //! A proof considers only a few packets and nodes, so it does not know a total. But a step says what it sends and takes, so
 //! totals before and after it differ by a known amount.
 
+use super::elsewhere::Reads;
+use super::single_fields::{SingleField, single_fields_of};
+use super::{Evaluator, Needs, Result};
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
 use crate::circuit::Answer;
-use crate::evaluator::{Evaluator, Needs, Result};
-use crate::quantifier::{Reads, SingleField, single_fields_of};
 use crate::structure::shape;
 use crate::value::{Node, OneOf, Value};
 use verdi_core::{KindId, Op, PacketStore};

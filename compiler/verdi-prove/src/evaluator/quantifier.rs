@@ -3,21 +3,16 @@
 mod comprehension;
 mod conditions;
 mod counting;
-mod elsewhere;
-mod single_fields;
 
+use super::statement::has_effects;
+use super::world::Packet;
+use super::{Evaluator, Needs, Other, Result};
 use crate::arithmetic::Linear;
 use crate::bit::Bit;
-use crate::evaluator::{Evaluator, Needs, Other, Result};
-use crate::statement::has_effects;
 use crate::value::{Key, Node, OneOf, Value};
-use crate::world::Packet;
 use conditions::{by_variable, ends_of_others, is_part_of_another, message_of};
 use verdi_core::{KindId, Op, Span};
 use verdi_hir::hir::{Clauses, Expr, ExprKind, Pattern, Ty};
-
-pub(crate) use elsewhere::{Elsewhere, Reads};
-pub(crate) use single_fields::{SingleField, single_fields_of};
 
 /// The elements of a collection.
 pub(crate) struct Drawn {

@@ -1,7 +1,7 @@
 //! What the conditions of a quantifier say about its variables.
 
+use crate::evaluator::statement::keys;
 use crate::evaluator::{Evaluator, Needs, Result};
-use crate::statement::keys;
 use crate::structure::preorder_with_calls;
 use crate::value::Value;
 use std::collections::BTreeMap;
@@ -156,7 +156,7 @@ impl Evaluator<'_> {
         }
         let kinds = &self.system.members.kinds;
         let open = |kind: KindId| kinds[kind].count.is_some();
-        let routes = crate::world::routes(&self.system.members);
+        let routes = crate::evaluator::world::routes(&self.system.members);
         Ok(pinned.all
             || routes.into_iter().all(|(message, from, to)| {
                 let fields = &self.system.members.messages[message as usize].fields;
