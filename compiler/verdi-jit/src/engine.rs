@@ -83,17 +83,22 @@ impl Jit {
     ///
     /// # Errors
     /// The fault of an event that a rule fired.
+    ///
+    /// # Panics
+    /// If the number of arguments differs from the number of parameters.
     pub fn call_natively(
         &self,
         func: FuncId,
         args: &[Value],
         env: &mut dyn Env,
     ) -> Option<Result<Option<Value>, Fault>> {
+        let function = &self.shared.program.functions[func];
+        // Compiled code reads its parameters through a pointer, without a check of bounds.
+        assert_eq!(args.len(), function.params, "wrong number of arguments for `{}`", function.name);
         let entry = self.entry(func)?;
         self.with_context(|context| {
             let mut world = Surroundings::read(self, func, env);
             world.lend(self, func, env, context);
-            let function = &self.shared.program.functions[func];
             let mut words = Vec::new();
             for (local, arg) in function.locals.values().zip(args) {
                 self.shared.push_words(local.ty, arg, &mut words);

@@ -39,6 +39,13 @@ fn loops() -> (Program, FuncId) {
 }
 
 #[test]
+#[should_panic(expected = "wrong number of arguments for `main`")]
+fn a_missing_argument_does_not_reach_compiled_code() {
+    let (program, func) = loops();
+    let _ = Jit::new(program).call_natively(func, &[Value::Int(1)], &mut Nothing);
+}
+
+#[test]
 fn fuel_runs_out_at_the_same_place() {
     let (program, func) = loops();
     // Two ranges, a loop over 1000 and its last round, the return; each round is a step into the loop inside, its
