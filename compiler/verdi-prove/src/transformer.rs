@@ -14,7 +14,6 @@ mod machine;
 mod networks;
 mod refinement;
 mod signs;
-mod subject_use;
 mod unsupported;
 
 use crate::arguments::Arguments;
@@ -22,8 +21,10 @@ use crate::certificate::Certificate;
 use crate::evaluator::{Refusal, Result};
 use crate::external::ExternalSolvers;
 use crate::houdini::{Goal, inductive};
-use crate::induction::Subject;
-use crate::proof::{Certify, Declared, Outcome, invariants, keep_inductive};
+use crate::outcome::Outcome;
+use crate::proof::{Certify, keep_inductive};
+use crate::structure::{Declared, invariants};
+use crate::subject::Subject;
 use crate::work::Work;
 use any_subject::{AnySubject, Input};
 use machine::{has_only_reached_states, refines_machine};
@@ -34,8 +35,6 @@ use verdi_hir::hir::{Code, EventClass, NetworkId, Program, Transformer, Transfor
 
 pub use machine::speaks_of_nodes;
 pub use networks::is_within;
-pub(crate) use networks::repeats_packets;
-pub(crate) use subject_use::{SubjectUse, changes_world};
 
 /// What was found about a transformer, around any system.
 #[derive(Clone, Debug)]

@@ -3,12 +3,12 @@
 //! The slot of a successor is prefetched as soon as its key is known. It is pending while further ones are computed.
 
 use super::chunk::Chunk;
-use super::expand::{ExpansionContext, PackedView};
-use super::layout::Overflow;
+use super::context::{ExpansionContext, PackedView};
 use super::native::natively;
 use super::queued::QueuedSteps;
 use super::rows::Rows;
 use super::sleep::SleepId;
+use crate::fast::overflow::Overflow;
 use crate::fast::prefetch::prefetch_to_write;
 use crate::fast::recent_keys::RecentKeys;
 use crate::fast::space::LOOKUP_BATCH;

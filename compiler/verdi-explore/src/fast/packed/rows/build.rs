@@ -1,14 +1,17 @@
 //! Builds rows. A row is added when its state first occurs, and extended when further packets occur.
 
-use super::compile::CompiledFiring;
+mod compile;
+
 use super::{Delta, ExtraSteps, Outline, Row, Rows, find};
 use crate::fast::memo::Memo;
-use crate::fast::packed::layout::{Group, Layout, Overflow};
+use crate::fast::overflow::Overflow;
+use crate::fast::packed::layout::{Group, Layout};
 use crate::fast::packed::sleep::SleepSets;
 use crate::fast::slow::SlowStep;
 use crate::fast::steps::Step;
 use crate::fast::word::Word;
 use crate::vec_map::entry;
+use compile::CompiledFiring;
 use verdi_machine::Shape;
 
 /// Adds the rows of a group to a table.
