@@ -77,6 +77,9 @@ pub(crate) fn run(
         options: options.clone(),
     };
     let (program, options) = (Arc::new(lowered.program), &options.for_check(check));
+    if check.reduce && !options.reduce {
+        report.notes.push("the clause `reduce` gives way to `--symmetry` and `--collapse`".to_owned());
+    }
     let reductions = match Reductions::of(&program, options, check.span) {
         Ok(reductions) => reductions,
         Err(unsound) => return Ok(Err(unsound)),

@@ -102,7 +102,7 @@ const ALL_SYMMETRY: &[Feature] = &[Symmetry, AutomaticSymmetry];
 const FEWER_PACKETS: &[Feature] = &[DeadPacketsIfWorthwhile, FutileSteps];
 const ALL_SYMBOLIC: &[Feature] = &[Symbolic, SymbolicRuns];
 
-const ONLY_FAST: &str = "it requires a breadth-first search with `--engine jit`";
+const ONLY_FAST: &str = "that requires a breadth-first search with `--engine jit`";
 const ALL_STEPS: &str = "a claim about whole runs needs every world and every step";
 const NOT_SAVED: &str = "a checkpoint does not say which packets still have an effect";
 const NOT_SHARED: &str = "machines that share a search keep all packets in flight";
@@ -129,7 +129,11 @@ const EXCLUSIONS: &[Exclusion] = &[
         ONLY_FAST,
     ),
     leave_out(ALL_SYMMETRY, &[History], "the nodes in a history are not renamed"),
-    leave_out(&[Disk], &[Hosts], "each machine keeps its part in memory"),
+    leave_out(
+        &[Disk],
+        &[Hosts],
+        "each machine keeps its part in memory; only the search for a run goes on disk",
+    ),
     leave_out(PARTIAL_ORDERS, &[Hosts], "no machine knows which worlds the others have visited"),
     leave_out(FEWER_PACKETS, &[Checkpoint], NOT_SAVED),
     leave_out(FEWER_PACKETS, &[Hosts], NOT_SHARED),

@@ -77,12 +77,8 @@ pub(super) fn notes(plan: &Plan, is_asked: impl Fn(Feature) -> bool) -> Vec<Stri
     let asked: Vec<&LeftOut> = plan.left_out.iter().filter(|left_out| is_asked(left_out.feature)).collect();
     let note = |same: &[&LeftOut]| {
         let names: Vec<&str> = same.iter().map(|left_out| name(left_out.feature)).collect();
-        format!(
-            "with {}, the search goes without {}: {}",
-            name(same[0].obstacle),
-            names.join(" and without "),
-            same[0].reason
-        )
+        let LeftOut { obstacle, reason, .. } = same[0];
+        format!("with {}, the search goes without {}: {reason}", name(*obstacle), names.join(" or "))
     };
     asked.chunk_by(|one, next| (one.obstacle, one.reason) == (next.obstacle, next.reason)).map(note).collect()
 }

@@ -14,6 +14,7 @@ use super::prepare::assert_verified;
 use super::reductions::worthwhile;
 use super::search::explore_options;
 use super::verdict::{PropertyVerdict, limits, verdict_of};
+use crate::numbers::grouped;
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict, Work};
@@ -63,7 +64,9 @@ pub(super) fn check(
         reporter.progress(&title, stats);
         if reporter.stop() { Go::Stop } else { Go::On }
     };
-    let outcome = search(&refining, &machine, (&program, refinement), options, &mut progress);
+    let facts = [(Feature::Refinement, true), (Feature::History, program.keeps_trace)];
+    let plan = Plan::new(plan::wanted(options).into_iter().chain(facts));
+    let outcome = search(&refining, &machine, (&program, refinement), (&plan, options), &mut progress);
     let refines = PropertyId::from_u32(REFINES);
     let PropertyVerdict { mut verdict, mut expected, mut reason } = verdict_of(&program, &outcome, refines);
     let has_fault = matches!(outcome.answers[NO_FAULT as usize], Answer::Found(_));
@@ -82,7 +85,10 @@ pub(super) fn check(
     };
     let row = Row { reason, trace, ..Row::new(&program.properties[refines], verdict, expected) };
     let limits = limits(&program, &outcome.coverage);
-    let mut notes: Vec<String> = Vec::new();
+    // The search for the other properties says what goes with them.
+    let is_own =
+        |feature| plan.left_out.iter().any(|it| (it.feature, it.obstacle) == (feature, Feature::Refinement));
+    let mut notes = plan::notes(&plan, is_own);
     let mut carried = Vec::new();
     if matches!(verdict, Verdict::Exhaustive | Verdict::Bounded) {
         notes.push(theorem(refinement, &program, outcome.stats.transitions));
@@ -171,12 +177,10 @@ fn search(
     refining: &RefinementMachine<'_>,
     machine: &Machine,
     (program, refinement): (&Arc<Program>, &Refinement),
-    options: &CheckOptions,
+    (plan, options): (&Plan, &CheckOptions),
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Outcome {
     let general = Options { background: vec![PropertyId::from_u32(NO_FAULT)], ..explore_options(options) };
-    let facts = [(Feature::Refinement, true), (Feature::History, program.keeps_trace)];
-    let plan = Plan::new(plan::wanted(options).into_iter().chain(facts));
     if plan.is_fast() {
         let refines = PropertyId::from_u32(REFINES);
         let mut search_with = |interchangeable| {
@@ -264,9 +268,10 @@ fn theorem(refinement: &Refinement, program: &Program, steps: u128) -> String {
         false => "with the same inputs and outputs",
     };
     format!(
-        "each of the {steps} steps of {} corresponds to at most {STEPS_MAX} steps of {of} under {network} {same}: \
+        "each of the {} steps of {} corresponds to at most {STEPS_MAX} steps of {of} under {network} {same}: \
          whatever holds in every world of {of} under {network}, regardless of the order and number of its packets, \
          also holds in the lifted worlds here",
+        grouped(steps),
         program.name
     )
 }

@@ -119,7 +119,9 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
             result.tally.forget_findings();
         }
         let plan = plan(model.shape(), options, Storage::Shared);
-        finish(Box::new(model), result, &|| Box::new(make()), (&plan, &within(&plan, options)), progress)
+        // The search for the runs is not shared, so it can use the disk.
+        let alone = Options { disk: options.disk.clone(), ..within(&plan, options) };
+        finish(Box::new(model), result, &|| Box::new(make()), (&plan, &alone), progress)
     });
     outcome.unwrap_or_else(|error| unreachable!("its checksum was right: {error}"))
 }
