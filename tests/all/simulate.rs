@@ -1,8 +1,6 @@
 //! Random runs. They take the steps of the machine, find the bugs of the examples, and do not depend on the number of
 //! workers.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 use verdi_core::{Expect, Program, PropertyId, PropertyKind};

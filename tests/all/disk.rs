@@ -1,7 +1,5 @@
 //! A search that moves worlds to the disk ends with the same results as one in memory.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -1,7 +1,5 @@
 //! The analysis of symmetry, its guard and its hashes, on programs that were written to break them. The plain search is the judge.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::ops::Range;
 use std::panic::catch_unwind;
 use std::sync::Arc;

@@ -1,7 +1,5 @@
 //! Checks the properties of the fuzz targets on mutations of programs, with fixed seeds.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::fs;
 
 use verdi_tests::mutate::{Random, mutate};

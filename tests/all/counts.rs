@@ -1,7 +1,5 @@
 //! The numbers of worlds agree with a naive second implementation, and with other tools.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::path::Path;
 
 use verdi_explore::{Answer, Coverage, Go, Options, Outcome, explore, explore_indexed};

@@ -1,8 +1,6 @@
 //! The reference search and the fast search have the same counts and results, with interpreted and compiled steps, and with
 //! one and two workers.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::path::Path;
 use verdi_core::Program;
 use verdi_diagnostics::FileId;

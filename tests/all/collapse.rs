@@ -1,8 +1,6 @@
 //! Searches that leave out drops and duplicates find the same results, and their counterexamples are runs of
 //! the original program.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::path::{Path, PathBuf};
 use verdi_driver::commands::{check_all, replay_trace};
 use verdi_driver::fs::{Disk, FileSystem, Memory};

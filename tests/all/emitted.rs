@@ -2,8 +2,6 @@
 //!
 //! All systems are written into a few crates, which are built side by side. They then repeat runs of the model, event by event.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::fmt::Write;

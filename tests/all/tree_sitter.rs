@@ -1,7 +1,5 @@
 //! The tree-sitter grammar for editors: its corpus, its highlight tests, and all programs of the repository.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::ops::Range;
@@ -13,7 +11,7 @@ use verdi_tests::mutate::{Random, mutate};
 use verdi_tests::words::{Keywords, Kind, words};
 use verdi_tests::{book, grammar, right_programs, root, run, shown};
 
-const HIGHLIGHTS: &str = include_str!("../editors/tree-sitter-verdi/queries/highlights.scm");
+const HIGHLIGHTS: &str = include_str!("../../editors/tree-sitter-verdi/queries/highlights.scm");
 
 fn language() -> Language {
     Language::new(grammar())

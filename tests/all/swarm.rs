@@ -1,8 +1,6 @@
 //! Bitstate searches. With enough bits they find the same as an exact search; with fewer they estimate their
 //! coverage. The runs that they report can always be replayed.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::time::{Duration, Instant};
 use verdi_core::{Program, PropertyKind};
 use verdi_explore::{

@@ -1,7 +1,5 @@
 //! The programs of the repository are formatted, and the formatter works on all of them.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::fs;
 use std::path::PathBuf;
 

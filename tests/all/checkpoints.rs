@@ -1,7 +1,5 @@
 //! A search that is interrupted and resumed ends with the same results as an uninterrupted one.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};

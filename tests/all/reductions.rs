@@ -1,7 +1,5 @@
 //! Every reduction that is shown to be sound, alone and together with others, gives the answers of the reference search.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::panic::catch_unwind;

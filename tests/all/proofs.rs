@@ -1,7 +1,5 @@
 //! Proofs for any number of nodes: what has a bug is never proved, and the protocols of `tests/proofs` are.
 
-#![allow(clippy::unwrap_used, clippy::expect_used, reason = "what fails here fails the test")]
-
 use std::path::{Path, PathBuf};
 use verdi_core::Expect;
 use verdi_driver::options::CheckOptions;

@@ -1,7 +1,5 @@
 //! All searches have the same counts and results on random systems.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::panic::catch_unwind;

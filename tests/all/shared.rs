@@ -1,7 +1,5 @@
 //! A search that several processes share has the results of the reference search.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
-
 use std::ops::Range;
 use std::path::Path;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};

@@ -1,0 +1,25 @@
+//! The tests that compare engines, searches, proofs and emitted code with each other. As one executable, they are linked once and run side
+//! by side.
+
+#![expect(clippy::unwrap_used, clippy::expect_used, reason = "what fails here fails the test")]
+
+mod ast_interpreter;
+mod checkpoints;
+mod collapse;
+mod counts;
+mod disk;
+mod emitted;
+mod engines;
+mod formatting;
+mod mutations;
+mod por;
+mod proofs;
+mod random_systems;
+mod reductions;
+mod shared;
+mod shortcuts;
+mod simulate;
+mod swarm;
+mod symmetry;
+mod translation;
+mod tree_sitter;
