@@ -29,23 +29,18 @@ opt-level = 1
 /// The tests need the types of the emitted crate, so they are compiled as its own.
 const TESTS: &str = include_str!("deployed/operator.rs");
 
-/// What a cluster of the second release has written.
-const RELEASE_FILES: &str = "compiler/verdic/tests/cli/deployed/release-2";
+/// The folder with what clusters of the releases have written.
+const RELEASE_FILES: &str = "compiler/verdic/tests/cli/deployed";
 
 #[test]
-fn event_logs_of_the_release_are_explained() {
-    let logs = [0, 1, 2].map(|node| format!("{RELEASE_FILES}/data/replica-{node}.events.jsonl"));
-    let ended = verdic(&[
-        "trace",
-        "check",
-        "examples/kv_raft.verdi",
-        "--system",
-        SYSTEM,
-        &logs[0],
-        &logs[1],
-        &logs[2],
-    ]);
-    assert!(ended.code == 0 && ended.out.contains("101 events of 3 nodes"), "{}{}", ended.out, ended.err);
+fn event_logs_of_the_releases_are_explained() {
+    for (release, events) in [(1, "132 events of 3 nodes"), (2, "101 events of 3 nodes")] {
+        let logs = [0, 1, 2]
+            .map(|node| format!("{RELEASE_FILES}/release-{release}/data/replica-{node}.events.jsonl"));
+        let check = ["trace", "check", "examples/kv_raft.verdi", "--system", SYSTEM];
+        let ended = verdic(&[&check[..], &logs.each_ref().map(String::as_str)].concat());
+        assert!(ended.code == 0 && ended.out.contains(events), "{}{}", ended.out, ended.err);
+    }
 }
 
 #[test]
@@ -67,5 +62,5 @@ fn an_operator_changes_restores_and_overloads_a_store() {
         .output()
         .expect("there is a cargo");
     let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    assert!(output.status.success() && out.contains("9 passed"), "{out}{err}");
+    assert!(output.status.success() && out.contains("11 passed"), "{out}{err}");
 }

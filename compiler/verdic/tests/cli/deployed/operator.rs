@@ -295,17 +295,48 @@ fn the_simulated_operator_does_no_harm() {
     }
 }
 
-/// The second release wrote these files: `put a 1`, a backup, `put a 2`, and `kill -9`. The zeros at the ends of its logs are cut off.
-#[test]
-fn folders_and_backups_of_the_release_open() {
-    let (mut store, files) = (Store::new(), PathBuf::from(std::env::var_os("RELEASE_FILES").unwrap()));
-    assert!(Command::new("cp").arg("-R").arg(files.join("data")).arg(store.folder.path()).status().unwrap().success());
+fn release_files(name: &str) -> PathBuf {
+    PathBuf::from(std::env::var_os("RELEASE_FILES").unwrap()).join(name)
+}
+
+/// A store whose nodes run on copies of the folders that a release has written. The zeros at the ends of their logs were cut off.
+fn store_of_release(name: &str) -> Store {
+    let (mut store, data) = (Store::new(), release_files(name).join("data"));
+    assert!(Command::new("cp").arg("-R").arg(data).arg(store.folder.path()).status().unwrap().success());
     for node in 0..3 {
-        let log = std::fs::File::options().write(true).open(store.data(node).join("log-00000000000000000001"));
-        log.unwrap().set_len(32 << 20).unwrap();
+        let Ok(files) = std::fs::read_dir(store.data(node)) else { continue };
+        for log in files.map(Result::unwrap).filter(|file| file.file_name().to_string_lossy().starts_with("log-")) {
+            std::fs::File::options().write(true).open(log.path()).unwrap().set_len(32 << 20).unwrap();
+        }
         store.serve(node);
     }
+    store
+}
+
+/// It ran `put a 1`, `put a 2`, and `kill -9`.
+#[test]
+fn folders_of_the_first_release_open() {
+    assert_eq!(store_of_release("release-1").eventually(&["get", "a"]), "Found(value: \"2\")\n");
+}
+
+/// It ran `put early 1`, enough puts for a snapshot, `put a 2`, and `kill -9`. Only one folder is kept.
+#[test]
+fn a_snapshot_of_the_first_release_opens() {
+    let mut store = store_of_release("release-1/with-snapshot");
+    let since = Instant::now();
+    while !store.run(&["backup", "saved", "--without", "0", "--without", "2"]).1 {
+        assert!(since.elapsed() < PATIENCE);
+    }
+    store.restore("saved");
+    assert_eq!(store.eventually(&["get", "early"]), "Found(value: \"1\")\n");
     assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"2\")\n");
-    store.restore(files.join("backup").to_str().unwrap());
+}
+
+/// It ran `put a 1`, a backup, `put a 2`, and `kill -9`.
+#[test]
+fn folders_and_backups_of_the_second_release_open() {
+    let mut store = store_of_release("release-2");
+    assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"2\")\n");
+    store.restore(release_files("release-2/backup").to_str().unwrap());
     assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"1\")\n");
 }
