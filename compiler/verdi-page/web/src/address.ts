@@ -1,33 +1,72 @@
-// The part of the address after `#`. It names a world, so a link leads to it, and the browser can go back and forth.
+// The part of the address after `#`. It names a run and a position in it, so that links and the browser's history work.
 
-export type Tab = 'explore' | 'results' | 'source' | 'ladder' | 'proofs';
+import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
+import type { Path } from './api.ts';
 
-export const TABS: readonly Tab[] = ['explore', 'results', 'source', 'ladder', 'proofs'];
+export const TABS = ['explore', 'results', 'source', 'ladder', 'proofs'] as const;
+
+export type Tab = (typeof TABS)[number];
 
 export interface Address {
-  check: number;
-  path: readonly number[];
+  /** `null` stands for any check that has a counterexample. */
+  check: number | null;
+  /** The run. `null` asks for a counterexample. */
+  path: Path | null;
+  /** The number of steps before the cursor. `null` is the end of the run. */
+  at: number | null;
   tab: Tab;
 }
 
-const number = (text: string): number | null => (/^\d{1,9}$/.test(text) ? Number(text) : null);
+const number = (text: string | null): number | null => (text !== null && /^\d{1,9}$/.test(text) ? Number(text) : null);
 
-/** Reads an address. What cannot be read is left out. */
+function parsePath(text: string): Path {
+  const steps = text.split('.').filter(Boolean).map(number);
+  return steps.every((step) => step !== null) ? steps : [];
+}
+
+/** Reads an address, and ignores the parts that are malformed. */
 export function parse(hash: string): Address {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
-  const steps = (fields.get('steps') ?? '').split('.').filter(Boolean).map(number);
-  const path = steps.every((step) => step !== null) ? (steps as number[]) : [];
-  const tab = TABS.find((tab) => tab === fields.get('tab')) ?? 'explore';
-  return { check: number(fields.get('check') ?? '') ?? 0, path, tab };
+  const steps = fields.get('steps');
+  const path = steps === null ? null : parsePath(steps);
+  const at = number(fields.get('at'));
+  return {
+    check: number(fields.get('check')),
+    path,
+    at: path && at !== null && at < path.length ? at : null,
+    tab: TABS.find((tab) => tab === fields.get('tab')) ?? 'explore',
+  };
 }
 
-/** An address without steps names no world, and asks for a counterexample: of its check, or of any if it has none. */
-export function wanted(hash: string): { check: number | null } | null {
-  const fields = new URLSearchParams(hash.replace(/^#/, ''));
-  return fields.has('steps') ? null : { check: number(fields.get('check') ?? '') };
+export function format({ check, path, at, tab }: Address): string {
+  const fields = [
+    check !== null && `check=${check}`,
+    path && `steps=${path.join('.')}`,
+    path && at !== null && at < path.length && `at=${at}`,
+    tab !== 'explore' && `tab=${tab}`,
+  ];
+  return `#${fields.filter(Boolean).join('&')}`;
 }
 
-export function format({ check, path, tab }: Address): string {
-  const shown = tab === 'explore' ? '' : `&tab=${tab}`;
-  return `#check=${check}&steps=${path.join('.')}${shown}`;
+/** Changes the address. A function receives the latest address, which may be newer than the one that is rendered. */
+export type Navigate = (change: Partial<Address> | ((address: Address) => Partial<Address>)) => void;
+
+/** The current address. `push` adds an entry to the browser's history, and `replace` overwrites the current one. */
+export function useAddress(): { address: Address; push: Navigate; replace: Navigate } {
+  const [address, setAddress] = useState(() => parse(location.hash));
+  // Browsers ignore very frequent changes of the history, so `location` can lag behind while a key is held.
+  const latest = useRef(address);
+  useEffect(() => {
+    const follow = () => setAddress((latest.current = parse(location.hash)));
+    addEventListener('hashchange', follow);
+    return () => removeEventListener('hashchange', follow);
+  }, []);
+  const navigate = (method: 'pushState' | 'replaceState'): Navigate => (change) => {
+    const before = latest.current;
+    const hash = format({ ...before, ...(typeof change === 'function' ? change(before) : change) });
+    if (hash === format(before)) return;
+    setAddress((latest.current = parse(hash)));
+    history[method](null, '', hash);
+  };
+  return { address, push: useCallback(navigate('pushState'), []), replace: useCallback(navigate('replaceState'), []) };
 }

@@ -30,6 +30,7 @@ export interface Act {
   packet?: Packet;
   node?: string;
   body?: string;
+  caller?: number;
   timer?: string;
 }
 
@@ -48,11 +49,17 @@ export interface Step {
   event: 'start' | 'input' | 'deliver' | 'timeout' | 'crash' | 'reboot' | 'network' | 'folded';
   node?: string;
   body?: string;
+  caller?: number;
+  timer?: string;
   packet?: Packet;
+  handlers: { node: string; handler: string }[];
   acts: Act[];
   changes: Change[];
+  /** The line of the first handler. It may be in a file that the page does not have. */
   line?: number | null;
   ignored?: boolean;
+  /** In the run of an inner system: whether it received a packet that was not in flight. */
+  unsent?: boolean;
   fault?: string;
 }
 
@@ -76,13 +83,19 @@ export interface World {
   packets: { src: string; dst: string; body: string; copies: number }[];
 }
 
+/** Why a property is violated or reached. */
+export interface Explanation {
+  headline: string;
+  details: string[];
+}
+
 export interface Property {
   name: string;
   reach: boolean;
   source: string | null;
   /** Its truth in each world of the path. */
   truth: (boolean | null)[];
-  why: { headline: string; details: string[] } | null;
+  why: Explanation | null;
 }
 
 export interface PossibleStep {
@@ -103,7 +116,7 @@ export interface View {
   fault: string | null;
   world: World | null;
   /** The worlds that `refines` compares this one with. */
-  subjects: ({ title: string; world: World; changes: Change[] } | null)[];
+  subjects: ({ title: string; world: World } | null)[];
   properties: Property[];
   possible: { steps: PossibleStep[]; heldBack: string[] } | null;
 }
@@ -127,8 +140,10 @@ export interface Row {
   distinct: number;
   elapsed_ms: number;
   length?: number;
+  /** For an infinite run: the number of steps before those that repeat. */
   loop?: number;
   trace?: Step[];
+  ending?: Explanation;
 }
 
 export interface Coverage {
@@ -180,6 +195,9 @@ export interface Job {
   error?: string;
 }
 
+/** The verdicts of a finished check, one for each property. */
+export const rowsOf = (job: Job | null): Row[] => (job?.result?.found as { checks: Row[] } | undefined)?.checks ?? [];
+
 export interface Questions {
   program: [Record<string, never>, Program];
   state: [Record<string, never>, { version: number; job: Job | null }];
@@ -204,7 +222,7 @@ export async function ask<Q extends keyof Questions>(name: Q, question: Question
       body: JSON.stringify(question),
     });
   } catch {
-    throw new Error('`verdic explore` has ended: start it again, and reload this page');
+    throw new Error('verdic explore has stopped. Start it again and reload this page.');
   }
   if (!response.ok) throw new Error(await response.text());
   return (await response.json()) as Questions[Q][1];

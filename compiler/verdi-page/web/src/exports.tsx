@@ -43,11 +43,11 @@ export function Exports({ check, path, properties, fail }: ExportsProps) {
       </button>
       <dialog ref={dialog} onClose={() => setTest(null)} aria-label="Test">
         <h2>A test that takes these steps</h2>
-        <p>Add it to the program. It has been run, and passes.</p>
+        <p>Add it to the program. The test has been run and passes.</p>
         <label>
           It expects{' '}
           <select value={property} onChange={(event) => write(event.currentTarget.value)}>
-            <option value="">nothing but the steps</option>
+            <option value="">only that the steps are possible</option>
             {properties.map((property) => (
               <option key={property.name} value={property.name}>
                 that {property.name} is {property.truth.at(-1) ? 'true' : 'false'} at the end

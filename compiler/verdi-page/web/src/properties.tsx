@@ -1,13 +1,10 @@
-// The properties of the check: whether each is true now and was in every world before, and why it is false.
+// The properties of the check: their values along the run, and why one is false at the cursor.
 
-import type { Property } from './api.ts';
-
-interface PropertiesProps {
-  properties: Property[];
-  pinned: string[];
-  pin: (name: string) => void;
-  visit: (length: number) => void;
-}
+import { useState } from 'preact/hooks';
+import type { Explanation, Property } from './api.ts';
+import type { Ending } from './run/ending.ts';
+import type { Frame } from './run/walk.ts';
+import { Code } from './source/code.tsx';
 
 const word = (property: Property, value: boolean | null | undefined): string => {
   if (value === null || value === undefined) return 'unknown';
@@ -21,11 +18,11 @@ const look = (property: Property, value: boolean | null | undefined): string => 
   return value ? 'good' : 'bad';
 };
 
-/** With more worlds than this, those in a row that have the same value share a square. */
+/** In a run with more worlds than this, consecutive worlds with the same value share a square. */
 const WORLDS_MAX = 60;
 
 /** Worlds of a run in which a property has the same value, by their numbers of steps. */
-export interface Stretch {
+interface Stretch {
   value: boolean | null;
   first: number;
   last: number;
@@ -44,56 +41,101 @@ export function stretches(truth: readonly (boolean | null)[]): Stretch[] {
 
 const when = ({ first, last }: Stretch): string => (first === last ? `after step ${first}` : `after steps ${first} to ${last}`);
 
-export function Properties({ properties, pinned, pin, visit }: PropertiesProps) {
-  const isPinned = (property: Property) => pinned.includes(property.name);
-  const sorted = [...properties.filter(isPinned), ...properties.filter((property) => !isPinned(property))];
+type Visit = (at: number) => void;
+
+function History({ property, at, visit }: { property: Property; at: number; visit: Visit }) {
+  return (
+    <div class="history" role="group" aria-label={`${property.name} in each world`}>
+      {stretches(property.truth).map((stretch) => {
+        const text = `${when(stretch)}: ${word(property, stretch.value)}`;
+        return (
+          <button
+            type="button"
+            key={stretch.first}
+            class={`${look(property, stretch.value)}${stretch.first === stretch.last ? '' : ' many'}`}
+            aria-current={stretch.first <= at && at <= stretch.last}
+            aria-label={text}
+            title={text}
+            onClick={() => visit(stretch.first)}
+          />
+        );
+      })}
+    </div>
+  );
+}
+
+/** A line of an explanation. Code is highlighted, and the steps that it mentions are links. */
+function Detail({ text, visit }: { text: string; visit: Visit }) {
+  const parts = text.split(/(`[^`]*`|\bstep \d+)/).map((part, at) => {
+    if (at % 2 === 0) return part;
+    if (part.startsWith('`')) return <Code key={at} text={part.slice(1, -1)} />;
+    return (
+      <button key={at} type="button" class="link" onClick={() => visit(Number(part.slice('step '.length)))}>
+        {part}
+      </button>
+    );
+  });
+  return <li>{parts}</li>;
+}
+
+function Why({ why, formula, visit }: { why: Explanation; formula: string | null; visit: Visit }) {
+  return (
+    <div class="why">
+      <p>{why.headline}</p>
+      {formula ? <Code text={formula} /> : null}
+      <ul>
+        {why.details.map((detail) => (
+          <Detail key={detail} text={detail} visit={visit} />
+        ))}
+      </ul>
+    </div>
+  );
+}
+
+/** The names of the properties that the user keeps at the top, and a function that adds or removes one. */
+function usePins() {
+  const [pinned, setPinned] = useState(() => JSON.parse(localStorage.getItem('pinned') ?? '[]') as string[]);
+  const toggle = (name: string) => {
+    const now = pinned.includes(name) ? pinned.filter((known) => known !== name) : [...pinned, name];
+    localStorage.setItem('pinned', JSON.stringify(now));
+    setPinned(now);
+  };
+  return [pinned, toggle] as const;
+}
+
+export function Properties({ frame: { at, run, now }, ending, visit }: { frame: Frame; ending: Ending | null; visit: Visit }) {
+  const [pinned, togglePin] = usePins();
+  // The order depends on the run and not on the cursor, so that nothing jumps while the user steps.
+  const rank = ({ name, reach, truth }: Property) => (pinned.includes(name) ? 0 : !reach && truth.includes(false) ? 1 : 2);
+  const isExplained = ending?.loop === null && run.properties.some((property) => property.why);
   return (
     <section class="properties panel" aria-label="Properties">
-      <h2>Properties</h2>
-      {properties.length === 0 ? <p class="quiet">This check names no property of single worlds.</p> : null}
-      <ul>
-        {sorted.map((property) => {
-          const now = property.truth.at(-1);
-          return (
-            <li key={property.name} class={isPinned(property) ? 'pinned' : ''}>
-              <div class="property">
-                <button type="button" aria-pressed={isPinned(property)} title="Keep it at the top" onClick={() => pin(property.name)}>
-                  <span aria-hidden="true">{isPinned(property) ? '★' : '☆'}</span>
-                  <span class="spoken">Pin {property.name}</span>
-                </button>
-                <b title={property.source ?? ''}>{property.name}</b>
-                <span class={`verdict ${look(property, now)}`}>{word(property, now)}</span>
-              </div>
-              <div class="history" role="group" aria-label={`${property.name} in each world`}>
-                {stretches(property.truth).map((stretch) => (
-                  <button
-                    type="button"
-                    key={stretch.first}
-                    class={`${look(property, stretch.value)}${stretch.first === stretch.last ? '' : ' many'}`}
-                    aria-current={stretch.last === property.truth.length - 1}
-                    title={`${when(stretch)}: ${word(property, stretch.value)}`}
-                    onClick={() => visit(stretch.first)}
-                  >
-                    <span class="spoken">
-                      {when(stretch)}: {word(property, stretch.value)}
-                    </span>
+      <div class="head">
+        <h2>Properties</h2>
+      </div>
+      <div class="body" tabIndex={0} role="group" aria-label="Values and explanations">
+        {ending && !isExplained ? <Why why={ending} formula={null} visit={visit} /> : null}
+        {run.properties.length === 0 && !ending ? <p class="quiet">This check has no properties of single worlds.</p> : null}
+        {run.properties
+          .toSorted((a, b) => rank(a) - rank(b))
+          .map((property) => {
+            const { name, source, truth } = property;
+            const why = now.properties.find((other) => other.name === name)?.why;
+            return (
+              <div key={name}>
+                <div class="property">
+                  <button type="button" class="pin" aria-pressed={pinned.includes(name)} aria-label={`Pin ${name}`} title="Pin to the top" onClick={() => togglePin(name)}>
+                    {pinned.includes(name) ? '★' : '☆'}
                   </button>
-                ))}
-              </div>
-              {property.why ? (
-                <div class="why" role="status">
-                  <p>{property.why.headline}</p>
-                  <ul>
-                    {property.why.details.map((detail) => (
-                      <li key={detail}>{detail}</li>
-                    ))}
-                  </ul>
+                  <b title={source ?? ''}>{name}</b>
+                  <span class={`verdict ${look(property, truth[at])}`}>{word(property, truth[at])}</span>
                 </div>
-              ) : null}
-            </li>
-          );
-        })}
-      </ul>
+                <History property={property} at={at} visit={visit} />
+                {why ? <Why why={why} formula={source} visit={visit} /> : null}
+              </div>
+            );
+          })}
+      </div>
     </section>
   );
 }

@@ -1,82 +1,95 @@
-// The steps that are possible in the current world, grouped by rule.
+// The steps that are possible at the cursor. Taking one that the run does not take starts a new branch.
 
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { PossibleStep } from './api.ts';
+import { useKeys } from './keys.ts';
+import { reveal } from './reveal.ts';
+import type { Frame } from './run/walk.ts';
 
-/** How many steps of a rule are shown at first, and how many more each time. */
+/** How many steps of a rule are shown at first, and how many more on request. */
 const AT_ONCE = 50;
 
-export interface Numbered {
+interface Choice {
   step: PossibleStep;
   /** Its position among all possible steps. */
-  at: number;
+  index: number;
+  /** Whether the run continues with it. */
+  isNext: boolean;
+  key: string | null;
 }
 
-/** The steps that are shown, in the order of their keys. */
-export function shown(steps: PossibleStep[], wanted: (text: string) => boolean, idle: boolean): Numbered[] {
-  const numbered = steps.map((step, at) => ({ step, at }));
-  return numbered.filter(({ step }) => (idle || step.outcome !== 'idle') && wanted(`${step.text} ${step.nodes.join(' ')}`));
+type Take = (index: number) => void;
+
+/** The steps to list, with keys for the first nine. The step that the run takes next is always among them. */
+function choices({ at, run, now }: Frame, wanted: (text: string) => boolean, withIdle: boolean): Choice[] {
+  return (now.possible?.steps ?? [])
+    .map((step, index) => ({ step, index, isNext: run.path[at] === index }))
+    .filter(({ step, isNext }) => isNext || ((withIdle || step.outcome !== 'idle') && wanted(`${step.text} ${step.nodes.join(' ')}`)))
+    .map((choice, at) => ({ ...choice, key: at < 9 && choice.step.outcome !== 'held back' ? String(at + 1) : null }));
 }
 
-interface StepsProps {
-  steps: Numbered[];
-  all: number;
-  heldBack: string[];
-  take: (at: number) => void;
-}
-
-export function Steps({ steps, all, heldBack, take }: StepsProps) {
-  const rules = [...new Set(steps.map(({ step }) => step.rule))];
+function StepButton({ choice: { step, index, isNext, key }, take }: { choice: Choice; take: Take }) {
   return (
-    <section class="steps panel" aria-label="Possible steps">
-      <h2>Possible steps</h2>
-      {steps.length === 0 ? (
-        <p class="quiet">{all === 0 ? 'No step is possible: the run ends here.' : 'None match the filter.'}</p>
-      ) : null}
-      {rules.map((rule) => (
-        <Rule key={rule} rule={rule} steps={steps} take={take} />
-      ))}
-      {heldBack.length > 0 ? <p class="quiet">Held back by the check: {heldBack.join(', ')}</p> : null}
-    </section>
+    <button type="button" class={`step ${step.outcome === 'idle' ? 'idle' : ''} ${isNext ? 'next' : ''}`} disabled={step.outcome === 'held back'} onClick={() => take(index)}>
+      {key === null ? null : <kbd aria-hidden="true">{key}</kbd>}
+      <span>
+        {step.text} {isNext ? <em>next in this run</em> : null}
+        {step.breaks.length > 0 ? <em class="bad">breaks {step.breaks.join(', ')}</em> : null}
+        {step.reaches.length > 0 ? <em class="good">reaches {step.reaches.join(', ')}</em> : null}
+        {step.outcome === 'idle' ? <em>changes nothing</em> : null}
+        {step.outcome === 'fault' ? <em class="bad">runtime error</em> : null}
+        {step.outcome === 'held back' ? <em>too many packets</em> : null}
+      </span>
+    </button>
   );
 }
 
-function Rule({ rule, steps, take }: { rule: string; steps: Numbered[]; take: (at: number) => void }) {
+function Rule({ rule, choices, take }: { rule: string; choices: Choice[]; take: Take }) {
   const [most, setMost] = useState(AT_ONCE);
-  const keyed = steps.map((numbered, key) => ({ ...numbered, key })).filter(({ step }) => step.rule === rule);
-  const matters = (step: PossibleStep) => step.breaks.length > 0 || step.reaches.length > 0 || step.outcome === 'fault';
-  const first = keyed.slice(0, most);
-  const listed = [...first, ...keyed.slice(most).filter(({ step }) => matters(step)).slice(0, AT_ONCE)];
+  const matters = ({ step, isNext }: Choice) => isNext || step.breaks.length > 0 || step.reaches.length > 0 || step.outcome === 'fault';
+  const listed = [...choices.slice(0, most), ...choices.slice(most).filter(matters).slice(0, AT_ONCE)];
   return (
-    <fieldset>
-      <legend>{rule}</legend>
-      {listed.map(({ step, at, key }) => (
-        <StepButton key={at} step={step} hint={key < 9 ? key + 1 : null} take={() => take(at)} />
+    <div class="rule" role="group" aria-label={rule}>
+      {listed.map((choice) => (
+        <StepButton key={choice.index} choice={choice} take={take} />
       ))}
-      {listed.length < keyed.length ? (
-        <button type="button" class="quiet" onClick={() => setMost(most + AT_ONCE)}>
-          Show more of {keyed.length} steps, or filter them
+      {listed.length < choices.length ? (
+        <button type="button" class="link" onClick={() => setMost(most + AT_ONCE)}>
+          Show more of the {choices.length} “{rule}” steps
         </button>
       ) : null}
-    </fieldset>
+    </div>
   );
 }
 
-function StepButton({ step, hint, take }: { step: PossibleStep; hint: number | null; take: () => void }) {
-  // The rule is the title of the group.
-  const text = step.text.startsWith(`${step.rule} `) ? step.text.slice(step.rule.length + 1) : step.text;
+export function Steps({ frame, wanted, take }: { frame: Frame; wanted: (text: string) => boolean; take: Take }) {
+  const [withIdle, setWithIdle] = useState(false);
+  const { steps, heldBack } = frame.now.possible ?? { steps: [], heldBack: [] };
+  const listed = choices(frame, wanted, withIdle);
+  const rules = [...new Set(listed.map(({ step }) => step.rule))];
+  const body = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    body.current?.scrollTo(0, 0);
+    reveal(body.current, '.next', { top: 0, left: 0 });
+  }, [frame]);
+  useKeys(Object.fromEntries(listed.flatMap(({ key, index }) => (key === null ? [] : [[key, () => take(index)]]))));
   return (
-    <button type="button" class={step.outcome === 'idle' ? 'step idle' : 'step'} disabled={step.outcome === 'held back'} onClick={take}>
-      <span>
-        <span class="spoken">{step.rule} </span>
-        {text}
-      </span>
-      {step.breaks.length > 0 ? <em class="bad">breaks {step.breaks.join(', ')}</em> : null}
-      {step.reaches.length > 0 ? <em class="good">reaches {step.reaches.join(', ')}</em> : null}
-      {step.outcome === 'idle' ? <em>changes nothing</em> : null}
-      {step.outcome === 'fault' ? <em class="bad">faults</em> : null}
-      {step.outcome === 'held back' ? <em>too many packets</em> : null}
-      {hint === null ? null : <kbd aria-hidden="true">{hint}</kbd>}
-    </button>
+    <section class="steps panel" aria-label="Next steps">
+      <div class="head">
+        <h2>Next steps</h2>
+        {steps.some(({ outcome }) => outcome === 'idle') ? (
+          <label class="options">
+            <input type="checkbox" checked={withIdle} onChange={(event) => setWithIdle(event.currentTarget.checked)} /> Steps that change nothing
+          </label>
+        ) : null}
+      </div>
+      <div ref={body} class="body" tabIndex={0} role="group" aria-label="Steps by rule">
+        {listed.length === 0 ? <p class="quiet">{steps.length === 0 ? 'No step is possible here.' : 'All possible steps are filtered out.'}</p> : null}
+        {rules.map((rule) => (
+          <Rule key={rule} rule={rule} choices={listed.filter(({ step }) => step.rule === rule)} take={take} />
+        ))}
+        {heldBack.length > 0 ? <p class="quiet">Bounds prevent other steps: {heldBack.join(', ')}</p> : null}
+      </div>
+    </section>
   );
 }

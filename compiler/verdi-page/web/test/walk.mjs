@@ -1,22 +1,23 @@
-// Walks through the lock server in a browser, from the start to the violation, and checks the test that the page writes.
+// Uses the page in a browser.
 //
-// Usage: npm run walk [-- FOLDER]   with Chromium on the path, or in the variable CHROMIUM, and `verdic` built.
+// Usage: npm run walk [-- FOLDER]   with Chromium on the path, or in the variable CHROMIUM, and `verdic` built, or in the variable VERDIC.
 // Screenshots are written to FOLDER.
 
 import axe from 'axe-core';
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { explored, root, verdic } from './explored.mjs';
+import { after, test } from 'node:test';
+import { explored, launch, verdic } from './explored.mjs';
+import { assertFits, backAndForth, button, cursor, example, marked, panel } from './page.mjs';
+import { LARGE, MAP } from './programs.mjs';
 
 const shots = process.argv[2];
+const browser = await launch();
+after(() => browser.close());
 
-const file = join(mkdtempSync(join(tmpdir(), 'verdi-')), 'lock_server.verdi');
-copyFileSync(join(root, 'examples/lock_server.verdi'), file);
-
-const VIEWS = ['Explore', 'Results', 'Source', 'Fault ladder', 'Proofs'];
+const LOCK_SERVER = example('lock_server');
 
 const RUN = [
   'input Acquire at Client[0]',
@@ -31,111 +32,203 @@ const RUN = [
   'deliver Locked from Server to Client[1]',
 ];
 
-/** Opens a view, with the results of the work that it offers. */
-async function open(page, view) {
-  await page.getByRole('link', { name: view }).click();
-  await page.getByRole('main').locator('*').first().waitFor();
-  const start = page.getByRole('button', { name: /^(Climb the ladder|Prove)$/ });
-  if (await start.count()) await start.click();
-  await page.waitForTimeout(700);
+const fails = (page) => panel(page, 'Properties').getByText('mutual_exclusion fails');
+const take = (page, step) => panel(page, 'Next steps').getByRole('button', { name: step }).click();
+const open = (page, view) => page.getByRole('link', { name: view }).click();
+
+test('the page opens on the counterexample, and the cursor keeps the run', () =>
+  explored(browser, LOCK_SERVER, async (page, url) => {
+    await page.goto(url);
+    await fails(page).waitFor();
+    assert.equal(await page.getByLabel('Check', { exact: true }).locator(':checked').innerText(), 'a duplicated Locked breaks it');
+    assert.match(await panel(page, 'Properties').innerText(), /Client\[0\]\.held = true/);
+    await assertFits(page);
+    await backAndForth(page, 10);
+
+    await button(panel(page, 'Run'), /^Step 4:/).click();
+    await cursor(page, 4, 10);
+    assert.deepEqual(await marked(page), { removed: [], added: ['Client[1]'] });
+    assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*on message Lock [^]*queue\.push\(c\)\s*}$/);
+    await page.reload();
+    await cursor(page, 4, 10);
+
+    // The run's own step keeps it, another step branches, and the browser's history undoes both.
+    await take(page, RUN[4]);
+    await cursor(page, 5, 10);
+    await take(page, 'input Acquire at Client[1]');
+    await cursor(page, 6, 6);
+    for (const at of [5, 4, 10]) {
+      await page.goBack();
+      await cursor(page, at, 10);
+    }
+    await page.goForward();
+    await cursor(page, 4, 10);
+
+    // Keys that come before the answer to the last one are not lost.
+    for (const key of ['Home', 'ArrowLeft', 'ArrowRight', 'ArrowRight', 'ArrowRight']) await page.keyboard.press(key);
+    await cursor(page, 3, 10);
+  }));
+
+test('a run can be built by hand, survives a change of the program, and becomes a test', () =>
+  explored(browser, LOCK_SERVER, async (page, url, file) => {
+    await page.goto(`${url}#check=2&steps=`);
+    for (const [at, step] of RUN.entries()) {
+      await take(page, step);
+      await cursor(page, at + 1, at + 1);
+    }
+    await fails(page).waitFor();
+
+    // Another order of the inputs gives the steps other numbers.
+    await page.keyboard.press('ArrowLeft');
+    await cursor(page, 9, 10);
+    const address = page.url();
+    writeFileSync(file, LOCK_SERVER.replace('input Acquire | Release', 'input Release | Acquire'));
+    await page.waitForURL((now) => String(now) !== address);
+    await panel(page, 'Source').getByText('input Release | Acquire').waitFor();
+    await cursor(page, 9, 10);
+    assert.equal(await page.getByText('no longer possible').count(), 0);
+
+    await button(page, 'Write a test').click();
+    const text = await page.getByRole('dialog').locator('pre').innerText();
+    assert.match(text, /expect !\(forall a in Client/);
+    appendFileSync(file, `\n${text}`);
+    assert.match(execFileSync(verdic, ['check', file], { encoding: 'utf8' }), /test {2}"mutual_exclusion fails" {2}✓ passed/);
+    await button(page, 'Close').click();
+
+    writeFileSync(file, LOCK_SERVER.replaceAll('bound duplicate <= 1', 'bound duplicate <= 0'));
+    await page.getByText('step 5 is no longer possible').waitFor();
+    await cursor(page, 4, 4);
+
+    // Keys that come before the answer to the last one take no wrong step.
+    await page.keyboard.press('Home');
+    for (const key of '131212311213') await page.keyboard.press(key);
+    await page.waitForTimeout(500);
+    assert.equal(await page.getByRole('alert').count(), 0);
+  }));
+
+test('a counterexample of Raft has whole labels, and its replicas share a table', () =>
+  explored(browser, example('kv_raft_bug'), async (page, url) => {
+    await page.goto(url);
+    await panel(page, 'Run').getByText('election_safety fails').waitFor();
+    await assertFits(page);
+    await backAndForth(page, 8);
+    const table = panel(page, 'World').getByRole('table').first();
+    assert.deepEqual(await table.getByRole('columnheader').allInnerTexts(), ['Replica[0]', 'Replica[1]', 'Replica[2]']);
+    assert.match(await table.getByRole('row', { name: /^role/ }).innerText(), /Candidate Leader/);
+    const label = await button(panel(page, 'Run'), /^Step 3:/).locator('.labels').innerText();
+    assert.equal(label.replace(/\s+/g, ' '), 'RequestVote(term: 1, last: Position(index: 0, term: 0), pre: false)');
+    assert.equal(await panel(page, 'Run').locator('.flight.delivered').count(), 4);
+  }));
+
+test('a liveness counterexample shows its loop', () =>
+  explored(browser, example('lock_server_live_bug'), async (page, url) => {
+    const loop = page.getByText('steps 5 to 9 repeat forever');
+    await page.goto(url);
+    await loop.waitFor();
+    assert.deepEqual(await panel(page, 'Run').locator('.repeats .number').allInnerTexts(), ['5', '6', '7', '8', '9']);
+    await backAndForth(page, 9);
+    await button(page, 'Next').click();
+    await cursor(page, 5, 9);
+    await button(panel(page, 'Properties').getByRole('listitem').filter({ hasText: 'fair: timeout' }), 'step 6').click();
+    await cursor(page, 6, 9);
+
+    await page.keyboard.press('Home');
+    await take(page, 'input Acquire at Client[1]');
+    await loop.waitFor({ state: 'detached' });
+    await page.goBack();
+    await loop.waitFor();
+
+    // Another check opens on its own counterexample, if it has one.
+    await page.getByLabel('Check', { exact: true }).selectOption({ label: 'it is still safe' });
+    await cursor(page, 0, 0);
+    await page.getByLabel('Check', { exact: true }).selectOption({ label: 'one may wait for ever' });
+    await loop.waitFor();
+  }));
+
+test('changes are marked inside a large value, and a runtime error ends the run', () =>
+  explored(browser, MAP, async (page, url) => {
+    await page.goto(url);
+    await panel(page, 'World').getByText('The run ends in a runtime error').waitFor();
+    await backAndForth(page, 3);
+    await button(panel(page, 'Run'), /^Step 1:/).click();
+    await cursor(page, 1, 3);
+    assert.deepEqual(await marked(page), { removed: ['2000'], added: ['2001', '20: 0'] });
+    await button(panel(page, 'World'), /13 items/).click();
+    assert.deepEqual(await marked(page), { removed: [], added: [] });
+    await page.keyboard.press('ArrowRight');
+    await cursor(page, 2, 3);
+    assert.deepEqual(await marked(page), { removed: ['2001'], added: ['2002'] });
+  }));
+
+test('large worlds and long runs can be explored', () =>
+  explored(browser, LARGE, async (page, url) => {
+    await page.goto(`${url}#check=1&tab=results`);
+    await button(page, 'Check').click();
+    await button(page, 'Open the run (400 steps)').click();
+    await cursor(page, 400, 400);
+    await page.keyboard.press('ArrowLeft');
+    await cursor(page, 399, 400);
+    await assertFits(page);
+    await page.goto(`${url}#check=0&steps=`);
+    for (const at of [0, 1, 2]) {
+      await cursor(page, at, at);
+      await page.keyboard.press('1');
+    }
+    await cursor(page, 3, 3);
+  }));
+
+/** Checks the current view with axe, and that it is not too wide for a small or a large window. */
+async function audit(page, name) {
+  await page.evaluate(axe.source);
+  const { violations } = await page.evaluate(() => axe.run());
+  assert.deepEqual(
+    violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`)),
+    [],
+    name,
+  );
+  for (const width of [400, 1280]) {
+    await page.setViewportSize({ width, height: 800 });
+    await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth);
+    if (shots) await page.screenshot({ path: join(shots, `${name}-${width}.png`), fullPage: true });
+  }
 }
 
-await explored(file, async (browser, url) => {
-  const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
-  page.setDefaultTimeout(5000);
-  const problems = [];
-  page.on('pageerror', (error) => problems.push(String(error)));
-  page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
-  await page.goto(url);
+const JOBS = [
+  { view: 'Results', start: 'Check' },
+  { view: 'Fault ladder', start: 'Run the ladder' },
+  { view: 'Proofs', start: 'Prove' },
+];
 
-  // The page opens at the end of the counterexample. The first world has an address of its own.
-  const properties = page.getByRole('region', { name: 'Properties' });
-  await properties.getByText('mutual_exclusion fails').waitFor();
-  assert.equal(await page.getByLabel('Check', { exact: true }).locator(':checked').innerText(), 'a duplicated Locked breaks it');
-  await page.getByRole('button', { name: 'Start again' }).click();
-  await page.reload();
-  await page.getByRole('region', { name: 'Possible steps' }).waitFor();
-  assert.match(page.url(), /&steps=$/);
-
-  for (const [at, step] of RUN.entries()) {
-    await page.getByRole('region', { name: 'Possible steps' }).getByRole('button', { name: step }).click();
-    await page.getByRole('region', { name: 'Run', exact: true }).getByRole('button', { name: `Step ${at + 1}:` }).waitFor();
-  }
-  await properties.getByText('mutual_exclusion fails').waitFor();
-  assert.match(await properties.innerText(), /Client\[0\]\.held = true/);
-
-  const world = page.url();
-  await page.goBack();
-  await properties.getByText('mutual_exclusion fails').waitFor({ state: 'detached' });
-  await page.goForward();
-  await properties.getByText('mutual_exclusion fails').waitFor();
-  await page.reload();
-  await properties.getByText('mutual_exclusion fails').waitFor();
-  assert.equal(page.url(), world);
-
-  // Another order of the inputs gives the steps other numbers.
-  const source = readFileSync(file, 'utf8');
-  writeFileSync(file, source.replace('input Acquire | Release', 'input Release | Acquire'));
-  await page.waitForURL((now) => String(now) !== world);
-  await properties.getByText('mutual_exclusion fails').waitFor();
-  assert.equal(await page.getByRole('status').filter({ hasText: 'not possible' }).count(), 0);
-  writeFileSync(file, source);
-  await page.waitForURL(world);
-
-  // Keys that come before the answer to the last one take no wrong step.
-  const hasty = await browser.newPage();
-  await hasty.goto(`${url}#check=0&steps=`);
-  await hasty.getByRole('region', { name: 'Possible steps' }).waitFor();
-  for (const key of '131212311213') await hasty.keyboard.press(key);
-  await hasty.waitForTimeout(500);
-  assert.equal(await hasty.getByRole('alert').count(), 0);
-  await hasty.close();
-
-  await page.getByRole('button', { name: 'Write a test' }).click();
-  const text = await page.getByRole('dialog').locator('pre').innerText();
-  assert.match(text, /expect !\(forall a in Client/);
-  appendFileSync(file, `\n${text}`);
-  const report = execFileSync(verdic, ['check', file], { encoding: 'utf8' });
-  assert.match(report, /test {2}"mutual_exclusion fails" {2}✓ passed/);
-  await page.getByRole('button', { name: 'Close' }).click();
-
-  // The search finds a run of the same length, which can be walked.
-  await page.getByRole('link', { name: 'Results' }).click();
-  await page.getByRole('button', { name: 'Check' }).click();
-  await page.getByRole('button', { name: 'Walk through 10 steps' }).click();
-  await properties.getByText('mutual_exclusion fails').waitFor();
-
-  // People who use a screen reader or see little can use every view. The page's own policy would block the script that tests this.
-  for (const colorScheme of ['light', 'dark']) {
-    const context = await browser.newContext({ bypassCSP: true, colorScheme });
-    const visitor = await context.newPage();
-    await visitor.goto(world);
-    for (const tab of VIEWS) {
-      await open(visitor, tab);
-      await visitor.evaluate(axe.source);
-      const { violations } = await visitor.evaluate(() => axe.run());
-      const found = violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
-      assert.deepEqual(found, [], `${tab}, ${colorScheme}`);
-    }
-    await context.close();
-  }
-
-  if (shots) {
-    mkdirSync(shots, { recursive: true });
+test('every view is accessible and fits the window', async () => {
+  const inBothSchemes = async (page, name) => {
     for (const colorScheme of ['light', 'dark']) {
       await page.emulateMedia({ colorScheme });
-      for (const width of [400, 1280, 2000]) {
-        await page.setViewportSize({ width, height: 900 });
-        for (const tab of VIEWS) {
-          await open(page, tab);
-          const name = `${tab.toLowerCase().replace(' ', '-')}-${width}-${colorScheme}.png`;
-          await page.screenshot({ path: join(shots, name), fullPage: tab !== 'Source' });
-          const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-          assert.ok(wide <= 0, `${name}: the page is ${wide} pixels too wide`);
-        }
-      }
+      await audit(page, `${name}-${colorScheme}`);
     }
-  }
-  assert.deepEqual(problems, []);
-  console.log(`walked ${RUN.length} steps to the violation, and its test passes`);
+  };
+  // The page's own policy would block axe.
+  const options = { bypassCSP: true };
+  const views = async (page, url) => {
+    await page.goto(url);
+    await fails(page).waitFor();
+    await inBothSchemes(page, 'explore');
+    for (const { view, start } of JOBS) {
+      await open(page, view);
+      await button(page, start).click();
+      await button(page, `${start} again`).waitFor({ timeout: 60_000 });
+      await inBothSchemes(page, view.toLowerCase().replace(' ', '-'));
+    }
+    await open(page, 'Source');
+    await page.getByText('Red lines never ran').waitFor();
+    await inBothSchemes(page, 'source');
+  };
+  const loop = async (page, url) => {
+    await page.goto(url);
+    await page.getByText('repeat forever').waitFor();
+    await button(page, 'Previous').click();
+    await cursor(page, 8, 9);
+    await inBothSchemes(page, 'loop');
+  };
+  await explored(browser, LOCK_SERVER, views, options);
+  await explored(browser, example('lock_server_live_bug'), loop, options);
 });

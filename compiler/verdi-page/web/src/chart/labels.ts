@@ -1,0 +1,80 @@
+// The text that a sequence chart shows for a step.
+
+import type { Act, Packet, Step } from '../api.ts';
+
+/** A message that is longer than this is abbreviated in notes, if it does not fit on the line. */
+const BODY_MAX = 32;
+const INDENT = '  ';
+
+export interface Label {
+  kind: 'event' | 'output' | 'change' | 'note' | 'bad';
+  text: string;
+  /** What is shown instead of a text that needs more than one line. */
+  brief?: string;
+}
+
+/** The act of a step in which the network only drops or duplicates one packet. */
+export function networkAct({ event, acts }: Step): Act | undefined {
+  return event === 'network' && acts.length === 1 ? acts[0] : undefined;
+}
+
+/** The step's text without the nodes, which its place in the chart shows. */
+function eventText(step: Step): string {
+  switch (step.event) {
+    case 'input':
+      return `${step.rule} ${step.body}${step.caller ? ` from caller ${step.caller}` : ''}`;
+    case 'deliver':
+      return `${step.rule === 'deliver' ? '' : `${step.rule} `}${step.packet?.body}`;
+    case 'timeout':
+      return `${step.rule} ${step.timer}`;
+    case 'crash':
+    case 'reboot':
+      return step.rule;
+    default: {
+      const packet = networkAct(step)?.packet;
+      return packet ? `${step.rule} ${packet.body}` : step.text;
+    }
+  }
+}
+
+/** One label for each message among some packets, so that a broadcast takes one line. The world lists these packets in full. */
+function byMessage(kind: Label['kind'], verb: string, packets: Packet[]): Label[] {
+  return [...new Set(packets.map(({ body }) => body))].map((body) => {
+    const receivers = packets.filter((packet) => packet.body === body).map(({ dst }) => dst);
+    const to = receivers.length > 1 ? `${receivers.length} nodes` : receivers.join();
+    const brief = body.length > BODY_MAX ? body.replace(/\(.*/, '(…)') : body;
+    return { kind, text: `${verb} ${body} to ${to}`, brief: `${verb} ${brief} to ${to}` };
+  });
+}
+
+/**
+ * The labels of a step, beginning with its event. A packet is named by the step that receives or drops it. `pending` are the packets of this step
+ * for which the run has no such step.
+ */
+export function labels(step: Step, pending: Packet[], withChanges: boolean): Label[] {
+  const found: Label[] = [];
+  const add = (kind: Label['kind'], text: string) => found.push({ kind, text });
+  const isBad = step.event === 'crash' || networkAct(step)?.act === 'lose';
+  add(isBad ? 'bad' : step.event === 'folded' ? 'note' : 'event', eventText(step));
+  for (const { field, before, after } of withChanges ? step.changes : []) add('change', `${field}: ${before} → ${after}`);
+  for (const { act, body, caller } of step.acts) {
+    if (act === 'output') add('output', `output ${body}${caller ? ` to caller ${caller}` : ''}`);
+  }
+  if (!networkAct(step)) {
+    const lost = step.acts.flatMap(({ act, packet }) => (act === 'lose' && packet ? [packet] : []));
+    found.push(...byMessage('note', 'send', pending), ...byMessage('bad', 'drop', lost));
+  }
+  if (step.ignored) add('note', 'no handler accepts it');
+  if (step.unsent) add('bad', 'no such message was in flight');
+  if (step.fault) add('bad', step.fault);
+  return found;
+}
+
+/** Breaks a text into lines of at most `room` characters, after commas or at spaces where possible. It is cut only if it needs more than `lines_max` lines. */
+export function wrap(text: string, room: number, lines_max: number): string[] {
+  if (text.length <= room) return [text];
+  if (lines_max === 1) return [`${text.slice(0, room - 1)}…`];
+  const [comma, space] = [text.lastIndexOf(', ', room - 1) + 1, text.lastIndexOf(' ', room)];
+  const end = comma > room / 2 ? comma : space > INDENT.length ? space : room;
+  return [text.slice(0, end), ...wrap(INDENT + text.slice(end).trimStart(), room, lines_max - 1)];
+}

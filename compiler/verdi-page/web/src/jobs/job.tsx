@@ -1,0 +1,65 @@
+// Starts and stops a job of the server, and shows its progress.
+
+import type { Job, Progress } from '../api.ts';
+import { count, size } from './numbers.ts';
+
+function Live({ progress }: { progress: Progress | null | undefined }) {
+  if (!progress) return <p role="status">Starting…</p>;
+  const facts: [string, string][] = [
+    ['worlds', count(progress.worlds)],
+    ['worlds per second', count(progress.rate)],
+    ['depth', count(progress.depth)],
+    ['still to visit', count(progress.queue)],
+    ['memory', size(progress.bytes)],
+    ['seconds', progress.seconds.toFixed(1)],
+  ];
+  return (
+    <dl class="facts">
+      {facts.map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+export interface JobProps {
+  /** The last job of this kind for the current check. */
+  job: Job | null;
+  /** The current version of the program. */
+  version: number;
+  start: () => void;
+  stop: () => void;
+}
+
+export function JobState({ job, version, start, stop, what }: JobProps & { what: string }) {
+  return (
+    <div>
+      <p>
+        {job?.running ? (
+          <button type="button" onClick={stop}>
+            Stop
+          </button>
+        ) : (
+          <button type="button" class="main" onClick={start}>
+            {job ? `${what} again` : what}
+          </button>
+        )}
+      </p>
+      {job && job.version !== version ? (
+        <p class="open" role="status">
+          The program has changed since this was started.
+        </p>
+      ) : null}
+      {job?.running ? <Live progress={job.progress} /> : null}
+      {job?.error ? <pre class="bad" role="alert">{job.error}</pre> : null}
+      {job?.result?.notes.map((note) => (
+        <p class="quiet" key={note}>
+          {note}
+        </p>
+      ))}
+    </div>
+  );
+}

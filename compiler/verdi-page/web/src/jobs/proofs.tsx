@@ -1,0 +1,75 @@
+// Proofs for any number of nodes, and the step that breaks the induction if one fails.
+
+import type { Proofs } from '../api.ts';
+import { type JobProps, JobState } from './job.tsx';
+
+export function ProofsPanel(state: JobProps) {
+  const proofs = (state.job?.result?.found as Proofs | undefined)?.proofs;
+  return (
+    <main class="panel report">
+      <h2>Proofs for any number of nodes</h2>
+      <JobState {...state} what="Prove" />
+      {proofs?.map((proof) => (
+        <section key={`${proof.system} ${proof.network}`}>
+          <h3>
+            {proof.system} under {proof.network}
+          </h3>
+          {proof.refused ? <Refused {...proof.refused} /> : null}
+          <ul class="proofs">
+            {proof.properties.map((property) => (
+              <li key={property.name}>
+                <b>{property.name}</b>{' '}
+                <span class={`verdict ${property.verdict === 'proved' ? 'good' : property.verdict === 'violated' ? 'bad' : 'open'}`}>{property.verdict}</span>
+                {property.refused ? <Refused {...property.refused} /> : null}
+                {property.violation ? (
+                  <div class="induction">
+                    <p class="quiet">
+                      This step breaks the induction. The world before it may be unreachable; if so, add an invariant that excludes it.
+                    </p>
+                    <WorldLines title="Before" lines={property.violation.before} other={property.violation.after} />
+                    <p class="arrow">{property.violation.step}</p>
+                    <WorldLines title="After" lines={property.violation.after} other={property.violation.before} />
+                  </div>
+                ) : null}
+              </li>
+            ))}
+          </ul>
+          {proof.found.length > 0 ? (
+            <details>
+              <summary>{proof.found.length === 1 ? '1 supporting invariant was' : `${proof.found.length} supporting invariants were`} found</summary>
+              <pre>{proof.found.join('\n')}</pre>
+            </details>
+          ) : null}
+          {proof.notes.map((note) => (
+            <p class="quiet" key={note}>
+              {note}
+            </p>
+          ))}
+        </section>
+      ))}
+    </main>
+  );
+}
+
+function Refused({ file, line, what }: { file: string; line: number; what: string }) {
+  return (
+    <p class="quiet">
+      No proof is possible: {what} ({file}:{line})
+    </p>
+  );
+}
+
+function WorldLines({ title, lines, other }: { title: string; lines: string[]; other: string[] }) {
+  return (
+    <div>
+      <h4>{title}</h4>
+      <ul>
+        {lines.map((line) => (
+          <li key={line} class={other.includes(line) ? '' : 'changed'}>
+            <code>{line}</code>
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}

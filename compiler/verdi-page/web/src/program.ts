@@ -1,0 +1,38 @@
+// The program and the server's jobs, kept up to date by polling.
+
+import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
+import { type Job, type JobKind, type Program, ask } from './api.ts';
+
+/** The program, the last job of each kind, and a function that asks for both now. */
+export function useProgram(fail: (error: Error | null) => void) {
+  const [program, setProgram] = useState<Program | null>(null);
+  const [jobs, setJobs] = useState<Partial<Record<JobKind, Job>>>({});
+  const version = useRef(0);
+  const running = useRef(false);
+  const refresh = useCallback(async () => {
+    try {
+      const state = await ask('state', {});
+      if (state.version !== version.current) {
+        const program = await ask('program', {});
+        version.current = program.version;
+        setProgram(program);
+        fail(null);
+      }
+      const { job } = state;
+      running.current = job?.running ?? false;
+      if (job) setJobs((jobs) => (JSON.stringify(jobs[job.kind]) === JSON.stringify(job) ? jobs : { ...jobs, [job.kind]: job }));
+    } catch (error) {
+      fail(error as Error);
+    }
+  }, [fail]);
+  useEffect(() => {
+    let timer = 0;
+    const poll = async () => {
+      if (!document.hidden) await refresh();
+      timer = window.setTimeout(poll, running.current ? 250 : 1000);
+    };
+    poll();
+    return () => clearTimeout(timer);
+  }, [refresh]);
+  return { program, jobs, refresh };
+}

@@ -1,0 +1,76 @@
+// The text of the program. It follows the cursor to the handler of each step, and shows what ran in the last search.
+
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import type { Coverage, Program, Step } from '../api.ts';
+import { Code } from './code.tsx';
+import { type Lines, handlerLines, linesOf } from './handler.ts';
+
+interface ListingProps {
+  file: Program['files'][number];
+  handler: Lines | null;
+  coverage: Coverage | undefined;
+}
+
+function Listing({ file, handler, coverage }: ListingProps) {
+  const covered = coverage?.files.find((covered) => covered.file === file.name);
+  const ran = new Map(covered?.lines.map(({ line, ran }) => [line, ran]));
+  const never = new Set(covered?.never.map(({ line }) => line));
+  const items = linesOf(file.text).map((text, at) => {
+    const runs = ran.get(at + 1);
+    return (
+      <div key={at} class={runs === 0 || never.has(at + 1) ? 'line never' : 'line'} data-number={at + 1}>
+        {coverage ? <span class="runs">{runs ? runs.toLocaleString('en') : ''}</span> : null}
+        <Code text={text} />
+      </div>
+    );
+  });
+  const [start, end] = handler?.file === file.name ? [handler.first - 1, handler.last] : [0, 0];
+  return (
+    <div class="listing">
+      {items.slice(0, start)}
+      {end > start ? <div class="handler">{items.slice(start, end)}</div> : null}
+      {items.slice(end)}
+    </div>
+  );
+}
+
+function caption(step: Step | undefined, handler: Lines | null): string {
+  if (!step) return '';
+  if (handler) return `${handler.file.split(/[\\/]/).at(-1)}:${handler.first}`;
+  const name = step.handlers[0]?.handler;
+  return name ? `“${name}” is in an imported file` : 'No handler ran in this step';
+}
+
+interface SourceProps {
+  files: Program['files'];
+  /** The step at the cursor. */
+  step: Step | undefined;
+  coverage?: Coverage | undefined;
+  note?: string;
+}
+
+export function Source({ files, step, coverage, note }: SourceProps) {
+  const body = useRef<HTMLDivElement>(null);
+  const handler = useMemo(() => handlerLines(files, step), [files, step]);
+  useLayoutEffect(() => {
+    const [panel, block] = [body.current, body.current?.querySelector<HTMLElement>('.handler')];
+    if (panel && block) panel.scrollTo(0, block.offsetTop - Math.max(0, (panel.clientHeight - block.offsetHeight) / 2));
+  }, [handler]);
+  return (
+    <section class="source panel" aria-label="Source">
+      <div class="head">
+        <h2>Source</h2>
+        <p class="quiet">{caption(step, handler)}</p>
+        {note ? <p class="options">{note}</p> : null}
+      </div>
+      <div ref={body} class="body" tabIndex={0} role="group" aria-label="Program text">
+        {files.map((file) => (
+          <div key={file.name}>
+            {files.length > 1 ? <h3>{file.name}</h3> : null}
+            <Listing file={file} handler={handler} coverage={coverage} />
+          </div>
+        ))}
+      </div>
+    </section>
+  );
+}

@@ -1,0 +1,28 @@
+// Splits a line of Verdi into tokens for syntax highlighting. No token spans lines.
+
+import keywords from '../../../../../editors/keywords.json';
+
+export interface Token {
+  kind: 'comment' | 'string' | 'literal' | 'keyword' | 'type' | 'plain';
+  text: string;
+}
+
+const HARD = new Set([...keywords.hard, 'self']);
+const SOFT = new Set(keywords.soft);
+
+const TOKEN = /\/\/.*|"(?:[^"\\]|\\.)*"?|\w+|[^\w"/]+|\//g;
+/** After a soft keyword, these show that it is used as a name. */
+const USED_AS_NAME = /^(?:[.,()[\]:]|\s*(?:[:=!<>+-]=|[=<>+-]\s))/;
+
+function kindOf(text: string, before: string, after: string): Token['kind'] {
+  if (text.startsWith('//')) return 'comment';
+  if (text.startsWith('"')) return 'string';
+  if (/^(?:\d|true$|false$)/.test(text)) return 'literal';
+  if (/^[A-Z]/.test(text)) return 'type';
+  if (HARD.has(text)) return 'keyword';
+  return SOFT.has(text) && !/(?:\.|\b(?:state|let|var|rule|fn) +)$/.test(before) && !USED_AS_NAME.test(after) ? 'keyword' : 'plain';
+}
+
+export function tokens(line: string): Token[] {
+  return [...line.matchAll(TOKEN)].map(({ 0: text, index }) => ({ kind: kindOf(text, line.slice(0, index), line.slice(index + text.length)), text }));
+}

@@ -1,0 +1,50 @@
+// What the browser tests do on the page, and read from it.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from './explored.mjs';
+
+export const example = (name) => readFileSync(join(root, `examples/${name}.verdi`), 'utf8');
+
+export const panel = (page, name) => page.getByRole('region', { name, exact: true });
+
+export const button = (within, name) => within.getByRole('button', { name, exact: typeof name === 'string' });
+
+/** Waits until the cursor is after step `at` of a run with `length` steps. */
+export const cursor = (page, at, length) => page.getByText(`Step ${at} of ${length}`, { exact: true }).waitFor();
+
+/** The texts that are marked as removed and as added in the tables of the world. */
+export async function marked(page) {
+  const texts = (tag) => panel(page, 'World').locator(`table ${tag}`).allInnerTexts();
+  return { removed: await texts('del'), added: await texts('ins') };
+}
+
+/** Steps from the end of a run to its start and back. The run must stay, and each world must look the same in both directions. */
+export async function backAndForth(page, length) {
+  const worlds = [];
+  const look = async (at) => {
+    await cursor(page, at, length);
+    const [run, world] = [panel(page, 'Run'), await panel(page, 'World').innerText()];
+    assert.equal(await run.getByRole('listitem').count(), length + 1);
+    assert.equal(await run.locator('[aria-current] .number').innerText(), String(at));
+    assert.equal(world, (worlds[at] ??= world));
+  };
+  for (let at = length; at > 0; at--) {
+    await look(at);
+    await button(page, 'Previous').click();
+  }
+  for (let at = 0; at < length; at++) {
+    await look(at);
+    await page.keyboard.press('ArrowRight');
+  }
+  await look(length);
+}
+
+/** The chart and the world are side by side, and nothing is outside the window. */
+export async function assertFits(page) {
+  const [run, world] = [await panel(page, 'Run').boundingBox(), await panel(page, 'World').boundingBox()];
+  assert.ok(run.x + run.width <= world.x && run.y === world.y && run.height > 400);
+  const overflow = await page.evaluate(() => [document.documentElement.scrollWidth - innerWidth, document.documentElement.scrollHeight - innerHeight]);
+  assert.deepEqual(overflow, [0, 0]);
+}
