@@ -22,7 +22,7 @@ export function App() {
   const { program, jobs, refresh } = useProgram(setError);
   const { address, push, replace } = useAddress();
   const { frame, lost } = useWalk(program, address, replace, setError);
-  const opening = useOpening(address, replace, setError);
+  const opening = useOpening(address, program?.version, replace, setError);
   // The check in which the user has last taken a step of their own.
   const [branched, setBranched] = useState<number | null>(null);
   const check = address.check ?? 0;

@@ -88,7 +88,7 @@ export function Steps({ frame, wanted, take }: { frame: Frame; wanted: (text: st
         {rules.map((rule) => (
           <Rule key={rule} rule={rule} choices={listed.filter(({ step }) => step.rule === rule)} take={take} />
         ))}
-        {heldBack.length > 0 ? <p class="quiet">Bounds prevent other steps: {heldBack.join(', ')}</p> : null}
+        {heldBack.length > 0 ? <p class="quiet">Bounds that prevent steps: {heldBack.join(', ')}</p> : null}
       </div>
     </section>
   );

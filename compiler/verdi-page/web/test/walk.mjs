@@ -160,6 +160,14 @@ test('changes are marked inside a large value, and a runtime error ends the run'
     assert.deepEqual(await marked(page), { removed: ['2001'], added: ['2002'] });
   }));
 
+test('a program with errors opens on its counterexample once it is fixed', () =>
+  explored(browser, LOCK_SERVER.replace('held := true', 'held := tru'), async (page, url, file) => {
+    await page.goto(url);
+    await page.getByRole('alert').getByText('there is no `tru`').waitFor();
+    writeFileSync(file, LOCK_SERVER);
+    await fails(page).waitFor();
+  }));
+
 test('large worlds and long runs can be explored', () =>
   explored(browser, LARGE, async (page, url) => {
     await page.goto(`${url}#check=1&tab=results`);

@@ -35,20 +35,24 @@ function outline(arrow: Arrow): { shaft: string; head: string } {
 export function Drawing({ layout: { width, height, lanes, rows, arrows }, cursor }: { layout: Layout; cursor: number }) {
   const tense = (first: number, last: number) => (first === cursor || last === cursor ? 'present' : first > cursor ? 'future' : '');
   return (
-    <svg width={width} height={height} aria-hidden="true">
-      <path class="lifelines" d={lanes.map((x) => `M${x},0V${height}`).join('')} />
-      {arrows.map((arrow, at) => {
-        const { shaft, head } = outline(arrow);
-        return (
-          <g key={at} class={`flight ${arrow.fate} ${arrow.isCopy ? 'copy' : ''} ${tense(arrow.sent, arrow.ended)}`}>
-            <path class="shaft" d={shaft} />
-            <path d={head} />
-          </g>
-        );
-      })}
-      {rows.map(({ step, point, hasDot }, at) =>
-        hasDot ? <circle key={at} class={`${step?.event} ${tense(at, at)}`} cx={point.x} cy={point.y} r={DOT_PX} /> : null,
-      )}
-    </svg>
+    <>
+      <svg width={width} height={height} aria-hidden="true">
+        {arrows.map((arrow, at) => {
+          const { shaft, head } = outline(arrow);
+          return (
+            <g key={at} class={`flight ${arrow.fate} ${arrow.isCopy ? 'copy' : ''} ${tense(arrow.sent, arrow.ended)}`}>
+              <path class="shaft" d={shaft} />
+              <path d={head} />
+            </g>
+          );
+        })}
+        {rows.map(({ step, point, hasDot }, at) =>
+          hasDot ? <circle key={at} class={`${step?.event} ${tense(at, at)}`} cx={point.x} cy={point.y} r={DOT_PX} /> : null,
+        )}
+      </svg>
+      <svg class="lifelines" width={width} height={height} aria-hidden="true">
+        <path d={lanes.map((x) => `M${x},0V${height}`).join('')} />
+      </svg>
+    </>
   );
 }

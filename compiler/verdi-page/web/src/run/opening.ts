@@ -6,15 +6,15 @@ import { ask } from '../api.ts';
 
 /**
  * Navigates to a counterexample if the address names no run. The first world is shown during the search, and a user who takes a step from there
- * keeps their own run. Returns a notice about the search.
+ * keeps their own run. Until then, each `version` of the program is searched again. Returns a notice about the search.
  */
-export function useOpening({ check, path }: Address, replace: Navigate, fail: (error: Error) => void): string | null {
+export function useOpening({ check, path }: Address, version: number | undefined, replace: Navigate, fail: (error: Error) => void): string | null {
   const [notice, setNotice] = useState<string | null>(null);
   const searches = path === null;
 
   useEffect(() => {
     setNotice(searches ? 'Searching for a counterexample…' : null);
-    if (!searches) return;
+    if (!searches || version === undefined) return;
     let current = true;
     const open = async () => {
       const { found, decided } = await ask('opening', { check });
@@ -30,7 +30,7 @@ export function useOpening({ check, path }: Address, replace: Navigate, fail: (e
     return () => {
       current = false;
     };
-  }, [check, searches]);
+  }, [check, searches, version]);
 
   return notice;
 }
