@@ -202,6 +202,8 @@ impl IndexedModel for CompiledMachine<'_> {
     }
 
     fn evaluate(&self, predicate: u32, world: &IndexedWorld) -> Result<bool, Fault> {
+        // Its code would read arguments.
+        assert!(!self.shape().guards.contains(&predicate), "a guard is evaluated by `guard_holds`");
         match self.answer(predicate, &[], world) {
             Some(answer) => Ok(answer),
             None => self.indexed.evaluate(predicate, world),

@@ -170,8 +170,10 @@ impl<'m> Pair<'m> {
             if shape.observer_reads == Some(id) {
                 continue;
             }
-            let (expected, found) = (self.naive.evaluate(id, naive), self.native.evaluate(id, native));
-            assert_eq!(expected, found, "{}, question {at}", self.name);
+            if !shape.guards.contains(&id) {
+                let (expected, found) = (self.naive.evaluate(id, naive), self.native.evaluate(id, native));
+                assert_eq!(expected, found, "{}, question {at}", self.name);
+            }
             for node in &predicate.nodes {
                 let kind = shape.kinds[*node as usize];
                 let here = self.naive.projection(id, *node, naive.nodes[*node as usize]);

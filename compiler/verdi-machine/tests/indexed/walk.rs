@@ -132,9 +132,8 @@ impl<'m> Walk<'m> {
         let constraint = program.constraint.map(|func| (None, Some(func)));
         let funcs: Vec<(Option<PropertyId>, Option<FuncId>)> = indexed.chain(constraint).collect();
         let shape = self.indexed.shape();
-        // The predicate for the reads of observers is never evaluated.
-        let predicates =
-            &shape.predicates[..shape.observer_reads.map_or(shape.predicates.len(), |at| at as usize)];
+        // The predicates for the reads of observers and guards are never evaluated.
+        let predicates = &shape.predicates[..shape.observer_reads.unwrap_or(shape.guards.start) as usize];
         assert_eq!(predicates.len(), funcs.len());
         for (id, (predicate, (property, func))) in predicates.iter().zip(funcs).enumerate() {
             assert_eq!(predicate.property, property);
