@@ -15,7 +15,27 @@ impl<'a> Emitter<'a> {
         let Some(Shape::Variant(command, _)) = self.command(kind).map(|ctor| self.shape(ctor)) else {
             return String::new();
         };
-        crate::external::fill(TEXT, &[("command", &command), ("kind", &self.names.kinds[&id].ty)])
+        let changes = match self
+            .command(kind)
+            .and_then(|command| self.change_of_members(command))
+            .map(|ctor| self.shape(ctor))
+        {
+            Some(Shape::Variant(members, _)) => crate::external::fill(CHANGES, &[("members", &members)]),
+            _ => String::new(),
+        };
+        crate::external::fill(
+            &(TEXT.to_owned() + &changes),
+            &[("command", &command), ("kind", &self.names.kinds[&id].ty)],
+        )
+    }
+
+    /// The constructor beside that for requests whose entries change the members, if there is one.
+    fn change_of_members(&self, command: CtorRef) -> Option<CtorRef> {
+        let CtorRef::Data(item, _) = command else { return None };
+        let (at, members) =
+            (0..).zip(&self.program.types[item].ctors).find(|(_, item)| item.name == "Members")?;
+        matches!(field(members, "replicas")?, Ty::Set(node) if is_node(node))
+            .then_some(CtorRef::Data(item, at))
     }
 
     /// The constructor for a request in the log of a kind. `None` if anything is missing that [`TEXT`] uses.
@@ -85,5 +105,16 @@ fn copy_for(&self, node: Node) -> Option<Self> {
     copy.me = node;
     copy.durable.reserved = used + 1_000_000;
     Some(Self::<kind>(copy))
+}
+";
+
+const CHANGES: &str = "
+fn last_change(&self, after: i64) -> Option<(i64, bool)> {
+    let Self::<kind>(node) = self;
+    let (base, log) = (&node.durable.base, &node.durable.log);
+    (after.max(base.index) + 1..=base.index + log.len()).rev().find_map(|index| match &log.get(index - base.index - 1)?.item {
+        <members> { replicas, .. } => Some((index, replicas.contains(&node.me))),
+        _ => None,
+    })
 }
 ";

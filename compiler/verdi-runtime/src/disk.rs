@@ -4,6 +4,8 @@
 mod folder;
 mod simulated;
 
+#[cfg(feature = "net")]
+pub(crate) use folder::sync_folder;
 pub use folder::{Appender, Folder};
 pub use simulated::{Simulated, SimulatedFile};
 

@@ -7,6 +7,8 @@ mod counters;
 mod meeting;
 mod requests;
 mod status;
+#[cfg(test)]
+mod tests;
 
 pub(crate) use admission::{Refusal, Taken};
 pub(crate) use counters::Counters;
@@ -123,6 +125,9 @@ pub(crate) struct Engine<P: Process, D: Disk, A> {
     /// Whether the node has never run. It waits until the others have accepted its folder.
     is_new: bool,
     is_writing: bool,
+    /// The last event that is in the journal, and the one with which a node that joins has become a member.
+    stored: Position,
+    joined_at: Option<Position>,
     /// No timer fires before this time, because a long message is arriving. It shows that its sender is alive, and may be what a timer
     /// waits for.
     timers_from: Duration,
@@ -151,6 +156,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         folders.admit_program(&settings.logic, members.map(Identity::name))?;
         let mut engine = Self {
             requests: Requests::new(me, settings.started_us),
+            stored: node.at(),
+            joined_at: None,
             node,
             folders,
             settings,
@@ -173,7 +180,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         Ok(engine)
     }
 
-    /// Drops the volatile state of the node, as a crash does. The folder keeps how far it knew the log to be committed.
+    /// Drops the volatile state of a node that has replayed its journal. The folder keeps how far it knew the log to be committed.
     fn reboot(&mut self, now: Duration) {
         let process = self.node.process();
         if let Some(end) = process.replicated_log()
@@ -315,15 +322,21 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         Ok([own, sweep, visit, self.next_timer()].into_iter().flatten().min())
     }
 
-    /// When the next timer fires. Those of a node that joins do not: it would act on members that it only believes to have.
+    /// When the next timer fires. Those of a node that joins do not, unless its log makes it a member: it would act on members that it only
+    /// believes to have.
     fn next_timer(&self) -> Option<Duration> {
-        self.node.deadline().filter(|_| self.folders.joins().is_none()).map(|at| at.max(self.timers_from))
+        self.node
+            .deadline()
+            .filter(|_| self.folders.joins().is_none() || self.added_at().is_some())
+            .map(|at| at.max(self.timers_from))
     }
 
     /// Reports that the last batch, which ends at this position, is in the journal.
     pub(crate) fn stored(&mut self, up_to: Position) {
         self.is_writing = false;
         self.node.stored(up_to);
+        self.stored = up_to;
+        self.finish_joining();
     }
 
     /// Releases effects as if the events up to a position were in the journal. This is a deliberate error, to test that a simulation finds it.
@@ -391,9 +404,12 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     }
 
     /// Lets the node stand still for a backup. While all nodes do, their states together are one state of the cluster. Returns false if it
-    /// does not take part, since its data may be of another cluster, or stands still for somebody else.
+    /// does not take part or is joining, since its data may be of another cluster or missing, or if it stands still for somebody else.
     pub(crate) fn hold(&mut self, now: Duration) -> bool {
-        let can = self.waits_for().is_empty() && self.stop.is_none() && self.held(now).is_none();
+        let can = self.waits_for().is_empty()
+            && self.folders.joins().is_none()
+            && self.stop.is_none()
+            && self.held(now).is_none();
         if can {
             self.held_until = now + HOLD_MAX;
         }

@@ -19,6 +19,9 @@ use std::io::{ErrorKind, Read, Write};
 /// The number of marks that a folder keeps. A node that missed more starts of another one cannot compare them.
 const MARKS: usize = 16;
 
+/// A folder that replaces another counts so many more starts, so that it is out of sight also for a node that has seen more of the old one.
+const REPLACED: u64 = 1 << 16;
+
 pub(crate) const FILE: &str = "folders";
 
 /// The marks of a folder, as its node shows them to others.
@@ -72,10 +75,29 @@ pub(crate) struct Standing {
     pub(crate) is_joining: bool,
     /// What it has seen of the others.
     pub(crate) seen: BTreeMap<String, Seen>,
+    /// See [`Contents::origins`].
+    pub(crate) origins: BTreeMap<String, u64>,
     /// The members that it knows, whether it leads them, and how far it knows the log to be committed.
     pub(crate) relies_on: Vec<String>,
     pub(crate) leads: bool,
     pub(crate) commit: i64,
+    /// Whether the members change after that.
+    pub(crate) is_changing: bool,
+}
+
+impl Standing {
+    /// Checks that a node which has run is of the cluster that a backup and some [origins](Contents::origins) belong to.
+    pub(crate) fn is_of_cluster(&self, backup: u64, origins: &BTreeMap<String, u64>) -> Result<(), String> {
+        let differs = |(name, origin)| origins.get(name).is_some_and(|other| other != origin);
+        let why = if self.folder.marks.backup != backup {
+            "only one of the two was restored from this backup"
+        } else if self.origins.iter().any(differs) {
+            "the backup was restored more than once"
+        } else {
+            return Ok(());
+        };
+        Err(format!("the data folder of {} is of another cluster: {why}", self.folder.node))
+    }
 }
 
 /// The file. Folders of earlier versions lack the fields that have defaults.
@@ -96,6 +118,29 @@ struct Contents {
     joins: Option<i64>,
     #[serde(default)]
     committed: Option<(i64, i64)>,
+    /// In a restored cluster: for each node that is known, a random number of the folder that was restored for it. Nodes tell each other what
+    /// they know. Two majorities have a node in common, so two clusters from one backup differ here.
+    #[serde(default)]
+    origins: BTreeMap<String, u64>,
+}
+
+impl Contents {
+    fn read<D: Disk>(disk: &D) -> Result<Self, JournalError> {
+        let (file, mut text) = (format!("{disk}/{FILE}"), String::new());
+        match disk.open(FILE).and_then(|mut file| file.read_to_string(&mut text)) {
+            Ok(_) => serde_json::from_str(&text).map_err(|_| JournalError::Damaged { file, offset: 0 }),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(Self { shown: true, ..Self::default() }),
+            Err(source) => Err(JournalError::Disk { action: "read", file, source }),
+        }
+    }
+}
+
+/// Checks that a program with these logics has what the node of a folder has promised. It changes nothing.
+pub(crate) fn check_program<D: Disk>(disk: &D, logic: &[u64]) -> Result<(), JournalError> {
+    match logic.starts_with(&Contents::read(disk)?.promised) {
+        true => Ok(()),
+        false => Err(JournalError::OtherLogic { folder: disk.to_string() }),
+    }
 }
 
 /// The file in the folder of a node that has its marks and promises, and those that the node has seen. Every method that changes them
@@ -109,17 +154,7 @@ pub(crate) struct Folders<D: Disk> {
 impl<D: Disk> Folders<D> {
     /// Opens the file, or creates it, and marks a start. `is_new` is whether the node has never run.
     pub(crate) fn open(disk: D, mark: u64, is_new: bool) -> Result<Self, JournalError> {
-        let failed = |action, source| JournalError::Disk { action, file: format!("{disk}/{FILE}"), source };
-        let mut text = String::new();
-        let contents: Contents = match disk.open(FILE).and_then(|mut file| file.read_to_string(&mut text)) {
-            Ok(_) => serde_json::from_str(&text)
-                .map_err(|_| JournalError::Damaged { file: format!("{disk}/{FILE}"), offset: 0 })?,
-            Err(error) if error.kind() == ErrorKind::NotFound => {
-                Contents { shown: true, ..Contents::default() }
-            }
-            Err(error) => return Err(failed("read", error)),
-        };
-        let mut folders = Self { disk, contents };
+        let mut folders = Self { contents: Contents::read(&disk)?, disk };
         folders.change(|contents| {
             if is_new {
                 // Without data, it has nothing to stand by.
@@ -148,6 +183,8 @@ impl<D: Disk> Folders<D> {
         random: u64,
     ) -> Result<(), JournalError> {
         let seen = |node: &str| Seen { start: 1, mark: first_mark(backup, node), ..Seen::default() };
+        // A folder that is not used must not bring back an epoch that the others have had.
+        let own = first_mark(random, me);
         let others = nodes.iter().filter(|node| **node != me).map(|node| ((*node).to_owned(), seen(node)));
         let contents = Contents {
             marks: Marks { backup, starts: 1, last: vec![first_mark(backup, me)] },
@@ -155,7 +192,8 @@ impl<D: Disk> Folders<D> {
             others: others.collect(),
             promised: logic.to_vec(),
             generation: logic.len().saturating_sub(1),
-            epoch: Some(epoch(random)),
+            epoch: Some(epoch(own)),
+            origins: [(me.to_owned(), own)].into(),
             ..Contents::default()
         };
         Self { disk, contents }.write()
@@ -168,9 +206,7 @@ impl<D: Disk> Folders<D> {
         logic: &[u64],
         members: impl Iterator<Item = &'n str>,
     ) -> Result<(), JournalError> {
-        if !logic.starts_with(&self.contents.promised) {
-            return Err(JournalError::OtherLogic { folder: self.disk.to_string() });
-        }
+        check_program(&self.disk, logic)?;
         if self.contents.promised.is_empty() {
             let known = members.map(|name| self.logics_of(name)).min().unwrap_or(usize::MAX);
             self.switch_to(&logic[..known.max(1).min(logic.len())])?;
@@ -193,6 +229,7 @@ impl<D: Disk> Folders<D> {
             epoch: self.epoch(),
             is_joining: self.joins().is_some(),
             seen: self.contents.others.clone(),
+            origins: self.contents.origins.clone(),
             ..Standing::default()
         }
     }
@@ -273,7 +310,7 @@ impl<D: Disk> Folders<D> {
             contents.others = leader.seen.iter().map(unknown).chain(of_leader).collect();
             let own = contents.others.remove(me).map_or(0, |seen| seen.start);
             contents.marks.starts = contents.marks.starts.max(own);
-            contents.marks.backup = leader.folder.marks.backup;
+            (contents.marks.backup, contents.origins) = (leader.folder.marks.backup, leader.origins.clone());
             (contents.epoch, contents.joins) = (Some(leader.epoch), Some(leader.commit));
         })
     }
@@ -307,7 +344,7 @@ impl<D: Disk> Folders<D> {
         }
         let is_empty = other.folder.is_new || other.is_joining;
         let start = match seen {
-            Some(seen) if is_empty && !marks.last.contains(&seen.mark) => seen.start + MARKS as u64,
+            Some(seen) if is_empty && !marks.last.contains(&seen.mark) => seen.start + REPLACED,
             Some(seen) => seen.start,
             None => 0,
         };
@@ -318,8 +355,11 @@ impl<D: Disk> Folders<D> {
             promised: other.promised,
             replaces: is_empty && (!relies_on || seen.is_some_and(|seen| seen.replaces)),
         };
-        if self.contents.others.get(node) != Some(&newest) {
-            self.contents.others.insert(node.clone(), newest);
+        let has_news = !is_new && other.origins.keys().any(|name| !self.contents.origins.contains_key(name));
+        if has_news {
+            self.contents.origins.extend(other.origins.clone());
+        }
+        if self.contents.others.insert(node.clone(), newest) != Some(newest) || has_news {
             self.write()?;
         }
         Ok(Ok(()))
@@ -328,10 +368,8 @@ impl<D: Disk> Folders<D> {
     fn judge_folder(&self, other: &Standing, seen: Option<Seen>, relies_on: bool) -> Result<(), String> {
         let Meeting { node, is_new, marks, .. } = &other.folder;
         let is_same = seen.is_some_and(|seen| marks.last.contains(&seen.mark));
-        if !is_new && marks.backup != self.contents.marks.backup {
-            return Err(format!(
-                "the data folder of {node} is of another cluster: only one of the two was restored from this backup"
-            ));
+        if !is_new {
+            other.is_of_cluster(self.contents.marks.backup, &self.contents.origins)?;
         }
         if *is_new || other.is_joining {
             let is_founder = *is_new && seen.is_none_or(|seen| is_same && !seen.replaces);

@@ -58,7 +58,8 @@ impl<N: Identity> Change<N> {
         let members = || active().filter(|(name, status)| status.has_member(name));
         let is_pending = all().any(|(_, status)| status.catching_up() == Some(node.name()));
         // Nodes that were removed may still agree on the members that they knew.
-        let mut deciding = members().filter(|(name, _)| leader.is_none_or(|leader| leader == **name));
+        let mut deciding = members()
+            .filter(|(name, status)| status.knows_members() && leader.is_none_or(|leader| leader == **name));
         !is_pending
             && deciding.any(|(_, one)| {
                 let knowing = members().filter(|(name, status)| one.has_member(name) && agrees(status));
@@ -118,6 +119,19 @@ mod tests {
         let mut all = nodes(&[Some(&[0]), Some(&[0, 1, 2]), Some(&[0, 1, 2])]);
         all[0].as_mut().unwrap().state = vec![("role".into(), "Leader".into()), ("term".into(), "1".into())];
         assert!(!Change::Add(Server(1)).is_done(&all) && Change::Remove(Server(1)).is_done(&all));
+    }
+
+    #[test]
+    fn only_a_leader_that_has_committed_a_change_knows_the_members() {
+        let mut all = nodes(&[Some(&[0, 1, 2]), None, Some(&[0, 1, 2])]);
+        let mut is_done = |fields: &[(&str, &str)]| {
+            all[2].as_mut().unwrap().state = vec![("role".into(), "Follower".into())];
+            all[0].as_mut().unwrap().state =
+                fields.iter().map(|(name, value)| ((*name).into(), (*value).into())).collect();
+            Change::Add(Server(2)).is_done(&all)
+        };
+        let leads = [("role", "Leader"), ("term", "1"), (crate::status::CHANGING, "true")];
+        assert!(!is_done(&[("role", "Follower")]) && !is_done(&leads) && is_done(&leads[..2]));
     }
 
     #[test]

@@ -260,6 +260,11 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         None
     }
 
+    /// The index of the last change of members after an index of the replicated log, and whether this node is a member then.
+    fn last_change(&self, _after: i64) -> Option<(i64, bool)> {
+        None
+    }
+
     /// The state with which a node of a restored cluster begins, if all of them can begin with the replicated log of this one.
     fn copy_for(&self, _node: Self::Node) -> Option<Self> {
         None

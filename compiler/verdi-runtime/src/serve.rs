@@ -147,12 +147,24 @@ async fn run<P: Process>(
 
     let folder = Folder::create(&place.data)
         .with_context(|| format!("cannot create the data folder `{}`", place.data.display()))?;
-    if let Some(before) = P::BEFORE
-        && (before.take_over)(&folder, &cluster.name, me.index())?
-    {
-        tracing::info!("took over the data of the program before this one");
+    if let Some(before) = P::BEFORE {
+        // The program before this one cannot use the folder afterwards.
+        crate::folders::check_program(&folder, P::LOGIC)?;
+        if (before.take_over)(&folder, &cluster.name, me.index())? {
+            tracing::info!("took over the data of the program before this one");
+        }
     }
     let Opened { node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
+    if place.spare && !fresh {
+        tracing::warn!(
+            "{me} has run: remove its `spare = true` from the cluster files, or emptied nodes may found another cluster without it"
+        );
+    }
+    if cluster.transport == Transport::Udp && node.process().replicated_log().is_some() {
+        tracing::warn!(
+            "a replicated log needs `transport = \"tcp\"`: entries that do not fit into a datagram never arrive"
+        );
+    }
     let latencies = Latencies::new()?;
     let mut log = Log::new(journal, latencies.clone())?;
     let settings = engine::Settings {

@@ -2,6 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
+/// A field that the runtime adds to the state while a change of members is not known to be committed.
+pub(crate) const CHANGING: &str = "members_change";
+
 /// The condition of a node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Status {
@@ -27,6 +30,12 @@ impl Status {
     pub(crate) fn leads(&self) -> Option<i64> {
         field(&self.state, "role").filter(|role| *role == "Leader")?;
         field(&self.state, "term")?.parse().ok()
+    }
+
+    /// Whether its word on the members counts: that of a leader who has committed the last change, if the system has leaders.
+    pub(crate) fn knows_members(&self) -> bool {
+        field(&self.state, "role").is_none_or(|role| role == "Leader")
+            && field(&self.state, CHANGING).is_none()
     }
 
     /// The number of entries of the replicated log that the node has applied.

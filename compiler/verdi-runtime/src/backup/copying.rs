@@ -3,6 +3,8 @@
 use super::format::{Head, Section, write_line};
 use crate::client;
 use crate::cluster::Cluster;
+use crate::disk::sync_folder;
+use crate::folders::Standing;
 use crate::net::handshake::{Greeted, Introduction, send};
 use crate::net::operators::Credentials;
 use crate::net::request::{CHUNK, Copied, Request};
@@ -44,7 +46,7 @@ pub fn backup<P: Process>(
             let connections = connect(cluster, &operator, &nodes).await?;
             match copy_at_once(connections).await {
                 Ok(copies) => {
-                    let logic = needed_logic::<P>(cluster, &operator, &nodes).await;
+                    let logic = needed_logic::<P>(cluster, &operator, &nodes).await?;
                     let head = Head::new::<P>(&cluster.name, crate::serve::seed()?, &nodes, &logic);
                     return write::<P>(&head, path, &nodes, copies, report).await;
                 }
@@ -91,7 +93,8 @@ async fn copy_at_once(mut connections: Vec<Greeted>) -> Result<Vec<Copy>> {
     for stands_still in holds.await {
         ensure!(
             stands_still?,
-            "a node does not take part (`status` shows which, and `--without` leaves it out), or another backup is being made"
+            "a node does not take part or is not a member yet (`status` shows which, and `--without` leaves it out), another backup is \
+             being made, or only operators may make one"
         );
     }
     let copies = connections.into_iter().map(async |mut node| -> Result<Copy> {
@@ -103,10 +106,29 @@ async fn copy_at_once(mut connections: Vec<Greeted>) -> Result<Vec<Copy>> {
 }
 
 /// The logics that the nodes have promised, which may not be those of this program. For nodes that do not say, they are taken to be.
-async fn needed_logic<P: Process>(cluster: &Cluster, operator: &Introduction, nodes: &[P::Node]) -> Vec<u64> {
-    let asked = nodes.iter().map(|node| ask::<Vec<u64>>(operator, cluster, node.index(), &Request::Logic));
-    let all = join_all(asked).await.into_iter().map(|logic| logic.unwrap_or_else(|_| P::LOGIC.to_vec()));
-    all.max_by_key(Vec::len).unwrap_or_default()
+///
+/// # Errors
+/// If the nodes are not of one cluster.
+async fn needed_logic<P: Process>(
+    cluster: &Cluster,
+    operator: &Introduction,
+    nodes: &[P::Node],
+) -> Result<Vec<u64>> {
+    let asked = nodes.iter().map(|node| ask::<Standing>(operator, cluster, node.index(), &Request::Standing));
+    let standings: Vec<Option<Standing>> = join_all(asked).await.into_iter().map(Result::ok).collect();
+    for (one, other) in
+        standings.iter().flatten().flat_map(|one| standings.iter().flatten().map(move |other| (one, other)))
+    {
+        ensure!(
+            other.is_of_cluster(one.folder.marks.backup, &one.origins).is_ok(),
+            "{} and {} are of different clusters. Leave the one that is out of date out with `--without`",
+            one.folder.node,
+            other.folder.node
+        );
+    }
+    let promised = |it: &Standing| it.folder.logic.iter().copied().take(it.promised).collect();
+    let all = standings.iter().map(|standing| standing.as_ref().map_or_else(|| P::LOGIC.to_vec(), promised));
+    Ok(all.max_by_key(Vec::len).unwrap_or_default())
 }
 
 async fn write<P: Process>(
@@ -138,5 +160,8 @@ async fn write<P: Process>(
     }
     let file = file.into_inner().map_err(|error| error.into_error()).with_context(cannot)?;
     file.sync_all().with_context(cannot)?;
-    std::fs::rename(&unfinished, path).with_context(|| format!("cannot write `{}`", path.display()))
+    let cannot = || format!("cannot write `{}`", path.display());
+    std::fs::rename(&unfinished, path).with_context(cannot)?;
+    let folder = path.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    sync_folder(folder).with_context(cannot)
 }

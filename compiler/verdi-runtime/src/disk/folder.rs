@@ -96,7 +96,7 @@ impl Disk for Folder {
 }
 
 /// Only Unix needs this. Elsewhere, folders cannot be opened.
-fn sync_folder(path: &Path) -> Result<()> {
+pub(crate) fn sync_folder(path: &Path) -> Result<()> {
     if cfg!(unix) { fs::File::open(path)?.sync_all() } else { Ok(()) }
 }
 

@@ -154,6 +154,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                     ),
                 }))
             }
+            Change::Lead(node) if !self.node.process().relies_on(node) => {
+                Err(Refusal::NotNow(format!("{node} is not a member")))
+            }
             Change::Add(node) | Change::Lead(node) if !self.is_present(node) => {
                 Err(Refusal::NotNow(format!("{node} is down, or does not take part")))
             }
@@ -173,7 +176,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// A leader gives up an addition only with its role. So it reboots, which every checked system survives.
     fn withdraw(&mut self, now: Duration) -> Taken {
         self.actions.push(Action::Info("steps down, to give up adding a node".into()));
-        self.reboot(now);
+        self.happen(Event::Reboot, now);
         Taken::Done
     }
 }

@@ -89,12 +89,29 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             relies_on: self.relied_on(),
             leads: self.leads(),
             commit: self.commit(),
+            is_changing: self.is_changing(),
             ..self.folders.standing(self.node.me().name(), self.is_new, &self.settings.logic)
         }
     }
 
-    fn commit(&self) -> i64 {
+    pub(super) fn commit(&self) -> i64 {
         self.node.process().replicated_log().map_or(0, |end| end.commit)
+    }
+
+    /// Whether its log has a change of members that it does not know to be committed.
+    pub(super) fn is_changing(&self) -> bool {
+        self.node.process().last_change(self.commit()).is_some()
+    }
+
+    /// The commit index of a leader that this node talks to.
+    pub(super) fn leaders_commit(&self) -> Option<i64> {
+        self.accepted().filter(|other| other.leads).map(|leader| leader.commit).max()
+    }
+
+    /// If the node joins: the index of the entry in its log that makes it a member.
+    pub(super) fn added_at(&self) -> Option<i64> {
+        let (index, is_member) = self.node.process().last_change(self.folders.joins()?)?;
+        is_member.then_some(index)
     }
 
     /// The number by which clients tell this cluster from one that was restored or founded again. `None` until the node has started.
@@ -316,15 +333,22 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.happen(Event::Start, now);
     }
 
-    /// A node has joined when its log is past the point at which it was no member, and has it as one again.
-    fn finish_joining(&mut self) {
-        let me = self.node.me();
-        let counts_it =
-            |other: &Standing| !other.folder.is_new && other.relies_on.iter().any(|name| name == me.name());
-        if self.folders.joins().is_some_and(|since| self.commit() >= since)
-            && self.node.process().relies_on(me)
-            && self.peers.iter().filter_map(|peer| peer.standing.as_ref()).any(counts_it)
+    /// A node has joined when it has committed the entry that makes it a member. Until then, it may fall back on the first members of its program,
+    /// which need not be those of the cluster. If a snapshot has replaced the entry, a leader says that it is there.
+    pub(super) fn finish_joining(&mut self) {
+        let (Some(since), me, commit) = (self.folders.joins(), self.node.me(), self.commit()) else { return };
+        let counts_it = |other: &Standing| {
+            other.leads && !other.is_changing && other.relies_on.iter().any(|name| name == me.name())
+        };
+        let is_confirmed =
+            self.accepted().any(|other| counts_it(other) && (since..=commit).contains(&other.commit));
+        if self.added_at().is_some_and(|index| index <= commit)
+            || is_confirmed && self.node.process().relies_on(me)
         {
+            self.joined_at.get_or_insert(self.node.at());
+        }
+        // A crash must not take the entry away.
+        if self.joined_at.is_some_and(|at| at <= self.stored || !self.is_writing && !self.node.needs_disk()) {
             let written = self.folders.joined();
             self.check(written);
         }

@@ -3,7 +3,7 @@
 use super::{Action, Engine, all};
 use crate::disk::Disk;
 use crate::process::{Identity, Process};
-use crate::status::{Status, field, some_node};
+use crate::status::{CHANGING, Status, field, some_node};
 use std::time::Duration;
 
 /// The interval at which changes of a node's condition are looked for.
@@ -12,7 +12,7 @@ const LOOK: Duration = Duration::from_millis(50);
 /// A node that has waited for this long says so. The others may just be starting.
 const REPORTED_AFTER: Duration = Duration::from_secs(1);
 
-/// A node that has had no leader for this long is not ready, whomever it reaches. An election takes less.
+/// A node that has had no leader, or has not come closer to it, for this long is not ready, whomever it reaches. An election takes less.
 const LEADERLESS: Duration = Duration::from_secs(2);
 
 /// What is logged whenever it changes.
@@ -23,11 +23,14 @@ pub(super) struct Condition {
     members: String,
     /// Since when it has had no leader.
     leaderless: Option<Duration>,
+    /// If it is behind its leader: its commit index, and since when it has that.
+    behind: Option<(i64, Duration)>,
 }
 
 impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(crate) fn status(&self, connected: usize) -> Status {
-        let state = self.node.process().summary();
+        let mut state = self.node.process().summary();
+        state.extend(self.is_changing().then(|| (CHANGING, "true".to_owned())));
         Status {
             waits_for: self.waits_for(),
             events: self.node.at(),
@@ -41,7 +44,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(crate) fn unready(&self) -> Option<String> {
         let (condition, looked_at) = &self.reported;
         let is_leaderless = condition.leaderless.is_some_and(|since| since + LEADERLESS < *looked_at);
+        let is_stuck = condition.behind.is_some_and(|(_, since)| since + LEADERLESS < *looked_at);
         let reason = self.cannot_serve().or(is_leaderless.then_some("it has no leader"));
+        let reason = reason.or(is_stuck.then_some("it does not catch up with its leader"));
         Some(self.waits_for()).filter(|reason| !reason.is_empty()).or(reason.map(Into::into))
     }
 
@@ -82,6 +87,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                     format!("{me} has no leader in term {term}")
                 }
             };
+            let commit = self.commit();
+            if self.leaders_commit().is_some_and(|leaders| leaders > commit) {
+                condition.behind =
+                    self.reported.0.behind.filter(|(at, _)| *at == commit).or(Some((commit, now)));
+            }
             if self.folders.joins().is_none() {
                 condition.members = format!("the members are {}", self.relied_on().join(", "));
             }

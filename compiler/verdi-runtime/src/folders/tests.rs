@@ -88,3 +88,33 @@ fn restored_clusters_stay_apart() {
     assert!(!meets(&mut a, &mut restored(8, "b", 40), false, true), "another backup");
     assert!(!meets(&mut running(4), &mut b, false, true), "another cluster");
 }
+
+#[test]
+fn two_restores_of_a_backup_stay_apart_though_their_nodes_have_never_met() {
+    let restored = |me, random| {
+        let disk = Simulated::new(0);
+        Folders::restore(disk.clone(), 7, me, &["a", "b", "c"], &[], random).unwrap();
+        open(&disk, random, false)
+    };
+    let accepts = |own: &mut Node, name, other: &Node| {
+        own.judge(&other.standing(name, false, &[]), false, true, &[]).unwrap()
+    };
+    let (mut b, mut c, unused) = (restored("b", 10), restored("c", 20), restored("c", 30));
+    assert_ne!(restored("a", 30).epoch(), unused.epoch(), "each folder has its own");
+    accepts(&mut b, "a", &restored("a", 10)).unwrap();
+    accepts(&mut c, "a", &restored("a", 20)).unwrap();
+    assert!(accepts(&mut b, "c", &c).unwrap_err().contains("restored more than once"));
+    accepts(&mut b, "c", &unused).unwrap();
+}
+
+#[test]
+fn a_replacement_is_accepted_by_a_node_that_has_seen_more_starts_than_the_leader() {
+    let (mut leader, mut away, disk) = (running(1), running(2), Simulated::new(0));
+    assert!(meets(&mut leader, &mut open(&disk, 3, false), false, true));
+    (4..9).for_each(|mark| assert!(meets(&mut away, &mut open(&disk, mark, false), false, true)));
+    let mut new = open(&Simulated::new(0), 9, true);
+    assert!(meets(&mut leader, &mut new, true, false));
+    new.join("b", &leader.standing("a", false, &[])).unwrap();
+    new.joined().unwrap();
+    assert!(meets(&mut away, &mut new, false, true));
+}

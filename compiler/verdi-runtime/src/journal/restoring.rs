@@ -12,16 +12,26 @@ fn unused(backup: u64) -> String {
     format!("restored-{backup:016x}.new")
 }
 
+/// What a folder has, besides what a new file system begins with.
+fn own_files<D: Disk>(disk: &D) -> Result<Vec<String>, JournalError> {
+    Ok(disk
+        .list()
+        .doing("list", disk, String::new)?
+        .into_iter()
+        .filter(|name| name != "lost+found")
+        .collect())
+}
+
 /// Whether a folder has nothing that restoring the backup with this number would destroy.
 pub(crate) fn is_free<D: Disk>(disk: &D, backup: u64) -> Result<bool, JournalError> {
-    let names = disk.list().doing("list", disk, String::new)?;
+    let names = own_files(disk)?;
     Ok(names.is_empty() || names.iter().any(|name| name == UNFINISHED || *name == unused(backup)))
 }
 
 /// Keeps nodes from using a [free](is_free) folder, and removes what an earlier attempt has left.
 pub(crate) fn begin<D: Disk>(disk: &D) -> Result<(), JournalError> {
     create(disk, UNFINISHED)?;
-    for name in disk.list().doing("list", disk, String::new)? {
+    for name in own_files(disk)? {
         if name != UNFINISHED {
             disk.remove(&name).doing("remove", disk, || name)?;
         }

@@ -27,8 +27,8 @@ pub(crate) enum Request {
     Visit(Box<Standing>),
     /// As `Input`, but the answer says why it was not accepted. Earlier versions do not know this.
     Instruct(Vec<u8>),
-    /// The answer is the logics that a program needs to go on from the state of the node. Earlier versions do not know this.
-    Logic,
+    /// The answer is the [`Standing`] of the node. Earlier versions do not know this.
+    Standing,
 }
 
 /// How a node answers another one that shows its folder.

@@ -63,9 +63,9 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
             }
             Request::Hold if !is_operator => send(&mut writer, &false).await?,
             Request::Copy if !is_operator => send(&mut writer, &Copied::Err(NoOperator.to_string())).await?,
-            Request::Logic => {
-                let logic = host.engine.borrow().promised().to_vec();
-                send(&mut writer, &logic).await?;
+            Request::Standing => {
+                let standing = host.engine.borrow().standing();
+                send(&mut writer, &standing).await?;
             }
             Request::Meet(other) => send(&mut writer, &meet_earlier(host, other)).await?,
             Request::Visit(other) => {

@@ -5,7 +5,7 @@ use crate::store::{Input, Message, Output, Retry, Server, Store};
 use crate::{found, get, put};
 use serde::{Deserialize, Serialize};
 use std::time::{Duration, Instant};
-use verdi_runtime::process::{Effects, Handled};
+use verdi_runtime::process::{Effects, Handled, Identity};
 use verdi_runtime::succession::{Successor, Translation};
 use verdi_runtime::{Caller, Fault, Process};
 
@@ -182,4 +182,26 @@ fn the_earlier_program_does_not_back_up_a_later_one() {
     let file = nodes.folder.path().join("backup");
     let error = verdi_runtime::backup::backup::<Store>(&nodes.cluster, &file, &[], |_, _| {}).unwrap_err();
     assert!(format!("{error:#}").contains("make the backup with that one") && !file.exists(), "{error:#}");
+}
+
+#[test]
+fn a_program_that_is_refused_leaves_the_folder_to_the_earlier_one() {
+    let mut nodes = Running::start("");
+    assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
+    nodes.stop(0).unwrap();
+    // It has promised to stay with another successor.
+    let file = nodes.cluster.nodes[0].data.join("folders");
+    let own = std::fs::read_to_string(&file).unwrap();
+    let mut other: serde_json::Value = serde_json::from_str(&own).unwrap();
+    other["promised"] = serde_json::json!([1, 3]);
+    std::fs::write(&file, other.to_string()).unwrap();
+    let refused = verdi_runtime::serve::serve_until::<Next>(
+        nodes.cluster.clone(),
+        Server::from_index(0).unwrap(),
+        std::future::ready(()),
+    );
+    assert!(refused.is_err());
+    std::fs::write(&file, own).unwrap();
+    nodes.resume(0);
+    assert_eq!(nodes.call(get("a")), Ok(found("1")));
 }

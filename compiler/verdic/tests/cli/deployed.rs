@@ -62,5 +62,5 @@ fn an_operator_changes_restores_and_overloads_a_store() {
         .output()
         .expect("there is a cargo");
     let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    assert!(output.status.success() && out.contains("11 passed"), "{out}{err}");
+    assert!(output.status.success() && out.contains("12 passed"), "{out}{err}");
 }

@@ -9,7 +9,7 @@ use crate::translation::Translation;
 use anyhow::{Context, Result};
 use ring::hmac;
 use serde::Serialize;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::HashSet;
 use std::io;
 use std::net::SocketAddr;
@@ -21,7 +21,7 @@ use tokio::net::UdpSocket;
 const LONGEST: usize = 65_507;
 /// The length of a datagram's proof, in bytes: half of an HMAC-SHA256.
 const PROOF: usize = 16;
-/// The interval at which the names of nodes are resolved again.
+
 const LOOK_UP: Duration = Duration::from_secs(30);
 
 /// The address to use for a name that has several. All nodes must choose the same kind, because a socket has only one.
@@ -45,6 +45,8 @@ pub(in crate::serve) struct Datagrams {
     key: hmac::Key,
     nodes: RefCell<Vec<Option<SocketAddr>>>,
     scratch: RefCell<Vec<u8>>,
+    /// Whether a message was too long.
+    has_dropped: Cell<bool>,
 }
 
 impl Datagrams {
@@ -68,6 +70,7 @@ impl Datagrams {
             key: introduction.trust.secret.clone().unwrap_or_else(name),
             nodes: RefCell::new(vec![None; P::Node::NAMES.len()]),
             scratch: RefCell::default(),
+            has_dropped: Cell::new(false),
         })
     }
 
@@ -87,6 +90,12 @@ impl Datagrams {
         match address.map(|address| self.socket.try_send_to(&datagram, address)) {
             Some(Ok(_)) => counters.messages_sent.add(1),
             _ => counters.messages_dropped.add(1),
+        }
+        if datagram.len() > LONGEST && !self.has_dropped.replace(true) {
+            let len = datagram.len();
+            tracing::error!(
+                "a message of {len} bytes does not fit into a datagram, and is not sent: use `transport = \"tcp\"`"
+            );
         }
     }
 

@@ -295,6 +295,21 @@ fn the_simulated_operator_does_no_harm() {
     }
 }
 
+#[test]
+fn a_backup_does_not_mix_a_restored_cluster_with_the_one_before() {
+    let mut store = Store::start();
+    store.eventually(&["put", "a", "1"]);
+    store.succeeds(&["backup", "first"]);
+    (0..3).for_each(|node| store.kill(node));
+    (0..2).for_each(|node| std::fs::remove_dir_all(store.data(node)).unwrap());
+    std::fs::create_dir_all(store.data(0).join("lost+found")).unwrap();
+    store.succeeds(&["restore", "first", "--node", "0", "--node", "1"]);
+    (1..3).for_each(|node| store.serve(node));
+    store.wait("takes part", 2);
+    let (told, is_made) = store.run(&["backup", "second", "--without", "0"]);
+    assert!(!is_made && told.contains("are of different clusters"), "{told}");
+}
+
 fn release_files(name: &str) -> PathBuf {
     PathBuf::from(std::env::var_os("RELEASE_FILES").unwrap()).join(name)
 }

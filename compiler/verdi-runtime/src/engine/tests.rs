@@ -1,0 +1,179 @@
+use super::*;
+use crate::disk::Simulated;
+use crate::process::{Effects, Handled, LogEnd};
+use crate::testing::{Resend, Server};
+
+/// What a replica knows of its log. A message replaces it. The program counts all nodes as members at first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+struct Replica {
+    /// The index of an entry that makes it a member.
+    added_at: Option<i64>,
+    commit: i64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+enum Input {
+    AddServer { replica: String },
+}
+
+impl Process for Replica {
+    type Node = Server;
+    type Message = Self;
+    type Input = Input;
+    type Output = ();
+    type Timer = Resend;
+
+    const SYSTEM: &'static str = "Replica";
+    const PROTOCOL: u64 = 1;
+    const DURABLE: bool = true;
+    const HAS_MEMBERS: bool = true;
+
+    fn new(_: Server) -> Result<Self, Fault> {
+        Ok(Self::default())
+    }
+
+    fn timers(&self) -> &'static [Resend] {
+        &[Resend]
+    }
+
+    fn start(&mut self, _: &mut Effects<Self>) -> Handled {
+        Ok(true)
+    }
+
+    fn input(&mut self, _: Input, _: Caller, _: &mut Effects<Self>) -> Handled {
+        Ok(false)
+    }
+
+    fn message(&mut self, new: Self, _: Server, fx: &mut Effects<Self>) -> Handled {
+        *self = new;
+        fx.timers.push((Resend, true));
+        Ok(true)
+    }
+
+    fn timeout(&mut self, _: Resend, _: &mut Effects<Self>) -> Handled {
+        Ok(true)
+    }
+
+    fn reboot(&mut self, _: &mut Effects<Self>) -> Handled {
+        Ok(true)
+    }
+
+    fn crash(&mut self) -> Result<(), Fault> {
+        Ok(())
+    }
+
+    fn take_changed(&mut self) -> bool {
+        true
+    }
+
+    fn replicated_log(&self) -> Option<LogEnd> {
+        Some(LogEnd { term: 1, index: 9, commit: self.commit })
+    }
+
+    fn last_change(&self, after: i64) -> Option<(i64, bool)> {
+        self.added_at.filter(|index| *index > after).map(|index| (index, true))
+    }
+}
+
+/// The last node, which has begun to join at index 3.
+struct Joiner(Engine<Replica, Simulated, ()>);
+
+const NOW: Duration = Duration::ZERO;
+
+impl Joiner {
+    fn new() -> Self {
+        let settings = Settings {
+            logic: Vec::new(),
+            spare: Vec::new(),
+            request_time: Duration::from_secs(1),
+            pending_bytes: 1,
+            started_us: 1,
+            mark: 1,
+            events: None,
+            forgetful: false,
+        };
+        let mut this =
+            Self(Engine::start(Node::new(Server(2), 0).unwrap(), true, Simulated::new(0), settings).unwrap());
+        this.meet(2, 3, false);
+        assert_eq!(this.0.folders.joins(), Some(3));
+        this.meet(2, 3, false);
+        this
+    }
+
+    /// It visits the others, which count the first nodes as members. The very first leads.
+    fn meet(&mut self, members: usize, commit: i64, is_changing: bool) {
+        for other in 0..2 {
+            let relies_on = Server::NAMES[..members].iter().map(|name| (*name).to_owned()).collect();
+            let folder = Folders::open(Simulated::new(0), 7, false).unwrap().standing(
+                Server(other).name(),
+                false,
+                &[],
+            );
+            let own = Standing { relies_on, leads: other == 0, commit, is_changing, ..folder };
+            self.0.visited(Server(other), Visit::Answered(Box::new(Welcome { own, refusal: None })), NOW);
+        }
+    }
+
+    fn learn(&mut self, added_at: Option<i64>, commit: i64) {
+        self.0.packet(Server(0), Packet::Message(Replica { added_at, commit }), NOW);
+    }
+
+    /// Takes a turn, and stores its events.
+    fn turn(&mut self, now: Duration) {
+        let mut actions = Vec::new();
+        self.0.turn(now, &mut actions).unwrap();
+        for action in actions {
+            if let Action::Write(batch) = action {
+                self.0.stored(batch.up_to);
+            }
+        }
+    }
+
+    fn is_joining(&self) -> bool {
+        self.0.standing().is_joining
+    }
+}
+
+#[test]
+fn a_node_joins_until_its_addition_is_committed_and_stored() {
+    let mut joiner = Joiner::new();
+    joiner.learn(Some(4), 3);
+    joiner.meet(3, 3, true);
+    joiner.turn(NOW);
+    assert!(joiner.is_joining() && !joiner.0.hold(NOW));
+    assert!(joiner.0.next_timer().is_some(), "the others may need it as their leader");
+    joiner.learn(None, 5);
+    joiner.turn(NOW);
+    assert!(joiner.is_joining() && joiner.0.next_timer().is_none(), "a new leader has dropped the entry");
+    joiner.learn(Some(6), 6);
+    joiner.meet(3, 6, false);
+    assert!(joiner.is_joining());
+    joiner.turn(NOW);
+    assert!(!joiner.is_joining() && joiner.0.hold(NOW));
+}
+
+#[test]
+fn a_node_that_gets_its_addition_in_a_snapshot_believes_a_leader() {
+    let mut joiner = Joiner::new();
+    joiner.learn(None, 7);
+    joiner.turn(NOW);
+    joiner.meet(3, 8, false);
+    assert!(joiner.is_joining(), "it may lack the entry");
+    joiner.meet(3, 7, false);
+    assert!(!joiner.is_joining());
+}
+
+#[test]
+fn a_member_that_does_not_catch_up_is_not_ready() {
+    let mut member = Joiner::new();
+    member.learn(Some(4), 4);
+    member.meet(3, 9, false);
+    let mut unready_at = |seconds, commit| {
+        member.learn(Some(4), commit);
+        member.turn(Duration::from_secs(seconds));
+        member.0.unready()
+    };
+    assert_eq!([unready_at(1, 4), unready_at(4, 5)], [None, None]);
+    assert_eq!(unready_at(7, 5).as_deref(), Some("it does not catch up with its leader"));
+    assert_eq!(unready_at(10, 9), None);
+}
