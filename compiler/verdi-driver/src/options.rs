@@ -58,7 +58,7 @@ pub enum SymmetryUse {
 /// without them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum CollapseUse {
-    /// Explore every fault.
+    /// Explore every fault, unless a check says `reduce`.
     #[default]
     Off,
     /// Explore no drops, because a packet can stay in flight for ever instead.

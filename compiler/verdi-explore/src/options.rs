@@ -90,6 +90,8 @@ pub struct Options {
     /// Properties that are checked as long as the search runs, but for which it does not continue: it stops once all
     /// others are answered.
     pub background: Vec<PropertyId>,
+    /// Whether the fast search ends at its first fault.
+    pub ends_at_fault: bool,
     /// Where a breadth-first search of an indexed model continues when memory is full.
     pub disk: Option<Arc<DiskFolder>>,
 }
@@ -118,6 +120,7 @@ impl Default for Options {
             influences: None,
             count_all: false,
             background: Vec::new(),
+            ends_at_fault: false,
             disk: None,
         }
     }
@@ -138,7 +141,8 @@ impl Options {
 
     /// Whether a search that has found this can end.
     pub(crate) fn is_done(&self, shape: &Shape, found: &Tally) -> bool {
-        self.is_decided(shape.properties.len(), |property| found.answers[property].is_some())
+        self.ends_at_fault && found.fault.is_some()
+            || self.is_decided(shape.properties.len(), |property| found.answers[property].is_some())
     }
 
     /// Whether the search can end: some properties are awaited, and all of these are answered.

@@ -100,15 +100,14 @@ fn name(feature: Feature) -> &'static str {
         Feature::Hosts => "`--hosts`",
         Feature::WorldLimit => "`--max-worlds`",
         Feature::Collapse => "`--collapse`",
-        Feature::CollapseIfSound => "`--collapse auto`",
+        Feature::CollapseIfSound => "leaving out drops and duplicates",
         Feature::PartialOrder => "`--por on`",
         Feature::PartialOrderIfSound => "`--por auto`",
         Feature::DeadPackets => "`--collapse dead`",
         Feature::DeadPacketsIfWorthwhile => "removing dead packets",
         Feature::FutileSteps => "skipping futile steps",
-        Feature::Symmetry | Feature::AutomaticSymmetry | Feature::WiderSymmetry | Feature::Columns => {
-            "symmetry"
-        }
+        Feature::Symmetry | Feature::AutomaticSymmetry | Feature::Columns => "symmetry",
+        Feature::WiderSymmetry => "a part of its symmetry",
         Feature::Symbolic | Feature::SymbolicRuns => "`--symbolic`",
         Feature::SecondTry => "a second try",
         Feature::Words => "packed worlds",

@@ -45,13 +45,20 @@ impl Reductions {
         }
         let collapse = CollapseReduction::of(program, options, &plan, span)?;
         let searched = collapse.searched(program);
-        let symmetry =
-            SymmetryReduction::of(searched, options, &plan, collapse.dead_packets != DeadPacketUse::Keep);
+        let takes_out_dead = collapse.dead_packets != DeadPacketUse::Keep;
+        let symmetry = SymmetryReduction::of(searched, options, &plan, takes_out_dead);
+        let wants_symmetry = options.reduce || options.symmetry == SymmetryUse::Auto;
+        let could_be_wider = || {
+            let unsaved =
+                plan::plan(program, &CheckOptions { checkpoint: None, resume: None, ..options.clone() });
+            SymmetryReduction::of(searched, options, &unsaved, takes_out_dead).orders() > symmetry.orders()
+        };
         let por = PartialOrderReduction::of(searched, &plan, span)?;
         let left_out = plan::notes(&plan, |feature| match feature {
-            Feature::Symmetry => options.reduce || options.symmetry == SymmetryUse::Auto,
+            Feature::Symmetry => wants_symmetry,
+            Feature::WiderSymmetry => wants_symmetry && could_be_wider(),
             Feature::DeadPacketsIfWorthwhile | Feature::FutileSteps => collapse.may_leave_out_packets,
-            Feature::WiderSymmetry | Feature::SecondTry => false,
+            Feature::SecondTry => false,
             _ => true,
         });
         Ok(Self { collapse, symmetry, por, left_out })
@@ -69,8 +76,10 @@ impl Reductions {
         let [own, other] = [self, &more].map(|reductions| reductions.applied_to(Options::default()));
         let nodes =
             |options: &Options| options.symmetric.iter().chain(&options.interchangeable).flatten().count();
-        (more.collapse.leaves_out_rules() || other.skips_futile || nodes(&other) > nodes(&own))
-            .then_some(more)
+        let has_messages =
+            program.types.as_data(program.special.message).is_some_and(|it| !it.1.ctors.is_empty());
+        let skips_steps = other.skips_futile && (has_messages || !program.bounds.is_empty());
+        (more.collapse.leaves_out_rules() || skips_steps || nodes(&other) > nodes(&own)).then_some(more)
     }
 
     /// The same without the symmetry that needs strict properties, if there is any.

@@ -67,6 +67,8 @@ pub(crate) fn run(
             SymbolicChoice::On => SymbolicUse::Always,
             SymbolicChoice::Auto => SymbolicUse::IfFaster,
         },
+        // Other machines would not know that it ends.
+        ends_at_fault: reductions.without_strict_properties().is_some() && options.hosts.is_none(),
         disk: disk::open(options)?,
         worlds_max: general.worlds_max.or(target.worlds_max),
         ..general

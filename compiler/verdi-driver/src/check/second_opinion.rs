@@ -13,7 +13,8 @@ use crate::reporter::Reporter;
 use std::sync::Arc;
 use verdi_core::{Program, PropertyKind};
 use verdi_explore::{
-    Answer, Asymmetry, Coverage, Feature, Go, Options, Outcome, SamplingOptions, StopReason, Strategy,
+    Answer, Asymmetry, Coverage, FaultSite, Feature, Go, Options, Outcome, Run, SamplingOptions, StopReason,
+    Strategy,
 };
 
 /// There is one random run for every so many worlds that a search has visited, within limits.
@@ -100,7 +101,10 @@ pub(crate) fn search(
     if has_fault(&program, &result.outcome)
         && let Some(plain) = reductions.without_strict_properties()
     {
-        return search(program, &plain, target, options, reporter);
+        let mut again = search(program, &plain, target, options, reporter)?;
+        let is_own = |run: &Run| !matches!(run.fault, Some((_, FaultSite::Property(_))));
+        keep_findings(&mut again.outcome, &result.outcome, is_own);
+        return Ok(again);
     }
     if result.outcome.coverage == Coverage::Stopped(StopReason::Memory) {
         return with_reduce(result, reductions, target, options, reporter, program);
@@ -123,8 +127,22 @@ pub(crate) fn search(
     Ok(result)
 }
 
+/// Adds the runs of another search to one that was stopped before it answered their properties.
+fn keep_findings(outcome: &mut Outcome, other: &Outcome, is_kept: impl Fn(&Run) -> bool) {
+    if !matches!(outcome.coverage, Coverage::Stopped(_)) {
+        return;
+    }
+    for ((answer, other), property) in outcome.answers.iter_mut().zip(&other.answers).zip(0..) {
+        if *answer == Answer::NotFound && matches!(other, Answer::Found(run) if is_kept(run)) {
+            answer.clone_from(other);
+            outcome.untraced.retain(|it| it.as_u32() != property);
+            outcome.undecided.retain(|it| it.as_u32() != property);
+        }
+    }
+}
+
 /// Whether anything has faulted in a search.
-fn has_fault(program: &Program, outcome: &Outcome) -> bool {
+pub(super) fn has_fault(program: &Program, outcome: &Outcome) -> bool {
     let mut no_fault =
         program.properties.iter().filter(|(_, property)| property.kind == PropertyKind::NoFault);
     outcome.fault.is_some()
@@ -134,7 +152,7 @@ fn has_fault(program: &Program, outcome: &Outcome) -> bool {
         })
 }
 
-/// The result of a search with `--reduce`, if that may be tried and comes further than one that has run out of memory.
+/// The result of a search with `--reduce`, if that may be tried and ends. Otherwise that of the one that has run out of memory, with all findings.
 fn with_reduce(
     mut first: SearchResult,
     reductions: &Reductions,
@@ -154,14 +172,9 @@ fn with_reduce(
         second.notes.insert(0, note.to_owned());
         return Ok(second);
     };
-    let findings = |result: &SearchResult| {
-        let Outcome { answers, untraced, .. } = &result.outcome;
-        answers.iter().filter(|answer| matches!(answer, Answer::Found(_))).count() + untraced.len()
-    };
-    if findings(&second) > findings(&first) {
-        second.notes.insert(0, "the memory was full, so the search began again with `--reduce`".to_owned());
-        return Ok(second);
-    }
+    keep_findings(&mut first.outcome, &second.outcome, |_| true);
+    // It need not be advised any more.
+    first.notes.retain(|note| !note.contains("reduce`"));
     first.notes.push(format!("a second try with `--reduce` did not end either: {}", stop_reason(reason)));
     Ok(first)
 }

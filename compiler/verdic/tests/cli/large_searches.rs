@@ -157,3 +157,36 @@ fn a_large_refinement_swaps_nodes_and_counts_all_worlds() {
     assert_eq!((swapped.code, results(&swapped)), (0, results(&ended)), "{}", swapped.err);
     assert!(notes(&swapped).contains("by swapping `Asker` nodes"), "{}", swapped.out);
 }
+
+/// A system without an end, whose sum keeps its symmetry only as long as nothing faults.
+fn endless_sum(step: &str) -> String {
+    format!(
+        "system Purses {{
+           node P[4] {{ input Up; state x: int = 0; on input Up {{ {step} }} }}
+           invariant total: sum(p.x for p in P) >= 0
+           invariant low: forall p in P: p.x < 200000000000
+         }}
+         check \"endless\" Purses {{ under async; holds total, low }}"
+    )
+}
+
+#[test]
+fn a_violation_is_kept_when_a_search_gives_up_the_symmetry_of_a_sum() {
+    for step in ["assert x < 2; x := x + 1", "x := x + 100000000000"] {
+        let ended = check(&endless_sum(step), &["--time", "1", "--workers", "1"]);
+        assert_eq!(ended.code, 1, "{step}: {}", ended.out);
+    }
+}
+
+#[test]
+fn symmetry_that_would_be_given_up_is_not_advised() {
+    let notes = notes(&check(&endless_sum("x := x + 1000000000000"), &["--max-worlds", "100000"]));
+    assert!(!notes.contains("`reduce`") && notes.contains("no bound on `input`"), "{notes}");
+}
+
+#[test]
+fn symmetry_that_a_checkpoint_cannot_have_is_named() {
+    let (folder, text) = (Folder::new(), endless_sum("x := 1"));
+    let ended = check(&text, &["--reduce", "--checkpoint", &folder.path("saved")]);
+    assert!(notes(&ended).contains("a part of its symmetry"), "{}", ended.out);
+}

@@ -109,7 +109,8 @@ impl SymmetryReduction {
         }
     }
 
-    fn orders(&self) -> u64 {
+    /// The number of orders of nodes that a search may treat as one.
+    pub(super) fn orders(&self) -> u64 {
         renaming_count(sizes(&self.used).chain(sizes(&self.automatic)))
     }
 

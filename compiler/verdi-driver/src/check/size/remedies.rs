@@ -1,6 +1,8 @@
 //! Tries clauses on the first levels of a search, to find the one that would help most.
 
+use super::WORLDS_MAX;
 use crate::check::reductions::Reductions;
+use crate::check::second_opinion::has_fault;
 use crate::check::verdict::bound_text;
 use crate::numbers::grouped;
 use crate::options::CheckOptions;
@@ -38,12 +40,16 @@ impl Trials<'_> {
                 all / worlds
             )
         };
-        if let Some(more) = reductions.with_reduce(self.program, options, span) {
-            let searched = more.searched(self.program);
-            let whole = self.search(searched, &more, None);
-            if matches!(whole.coverage, Coverage::Complete(_))
-                && 2 * whole.stats.visited() <= so_far.visited()
+        if let Some(mut more) = reductions.with_reduce(self.program, options, span) {
+            let mut whole = self.whole_search(&more, so_far);
+            // The real search would give up this symmetry, too.
+            if has_fault(self.program, &whole)
+                && let Some(plain) = more.without_strict_properties()
             {
+                (whole, more) = (self.whole_search(&plain, so_far), plain);
+            }
+            let searched = more.searched(self.program);
+            if matches!(whole.coverage, Coverage::Complete(_)) {
                 return Some(format!(
                     "with `reduce`, this search would visit only {} worlds",
                     grouped(whole.stats.visited())
@@ -64,7 +70,15 @@ impl Trials<'_> {
                 Some((clause, self.worlds(&Arc::new(program), reductions, depth)?))
             });
         let (clause, worlds) = lowered.min_by(|one, other| one.1.total_cmp(&other.1))?;
-        (worlds <= BOUND_PART * all).then(|| smaller(&clause, worlds))
+        (worlds <= BOUND_PART * all).then(|| smaller(&clause, worlds) + ". It would cover fewer runs")
+    }
+
+    /// A search without a bound on depth. It may have half as many worlds as the large one has so far.
+    fn whole_search(&mut self, reductions: &Reductions, so_far: &Stats) -> Outcome {
+        let limits =
+            Options { worlds_max: Some(WORLDS_MAX.min(so_far.visited() / 2)), ..self.limits.clone() };
+        let mut trials = Trials { program: self.program, limits, progress: self.progress };
+        trials.search(reductions.searched(self.program), reductions, None)
     }
 
     /// How many worlds are visited for runs of up to some length.
