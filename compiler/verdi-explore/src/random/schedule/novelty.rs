@@ -22,10 +22,6 @@ const ANY_ONE_IN: usize = 4;
 /// The maximum number of places. Beyond it, a new one replaces the oldest.
 const PLACES_MAX: usize = 1 << 20;
 
-fn knob(name: &str, default: usize) -> usize {
-    std::env::var(name).ok().and_then(|text| text.parse().ok()).unwrap_or(default)
-}
-
 /// Runs that go on from where an earlier one has brought a node into a new state.
 ///
 /// A state is new again with other bounds left, since a way to it that spares them leads further.
@@ -37,7 +33,6 @@ pub(in crate::random) struct Novelty {
     /// The number of places that there ever were, and of the steps to the present ones.
     found: usize,
     steps: usize,
-    knobs: [usize; 4],
 }
 
 /// The first `len` steps of a run.
@@ -49,13 +44,7 @@ struct Place {
 
 impl Novelty {
     pub(in crate::random) fn new(has_queues: bool) -> Self {
-        let knobs = [
-            knob("N_TOUR", TOURNAMENT),
-            knob("N_TAIL", TAIL),
-            knob("N_RECENT", RECENT),
-            knob("N_ANY", ANY_ONE_IN),
-        ];
-        Self { has_queues, seen: FxHashSet::default(), places: Vec::new(), found: 0, steps: 0, knobs }
+        Self { has_queues, seen: FxHashSet::default(), places: Vec::new(), found: 0, steps: 0 }
     }
 
     fn add(&mut self, place: Place) {
@@ -72,25 +61,20 @@ impl Scheduler for Novelty {
     type Schedule = Continued;
 
     fn begin(&self, _steps: u64, rng: &mut RunRng) -> Continued {
-        let fresh = Continued {
-            has_queues: self.has_queues,
-            left: usize::MAX,
-            any: self.knobs[3],
-            ..Continued::default()
-        };
+        let fresh = Continued { has_queues: self.has_queues, left: usize::MAX, ..Continued::default() };
         if self.places.is_empty() || rng.below(FRESH_ONE_IN) == 0 {
             return fresh;
         }
-        let drawn = (0..self.knobs[0]).map(|_| rng.below(self.places.len()));
+        let drawn = (0..TOURNAMENT).map(|_| rng.below(self.places.len()));
         let at = drawn.min_by_key(|at| (self.places[*at].tries, self.places[*at].len)).unwrap_or(0);
         let Place { steps, len, .. } = &self.places[at];
-        let recent_from = Some(len.saturating_sub(1 + rng.below(self.knobs[2])));
+        let recent_from = Some(len.saturating_sub(1 + rng.below(RECENT)));
         Continued {
             from: Some(at),
             prefix: Arc::clone(steps),
             prefix_len: *len,
             recent_from,
-            left: self.knobs[1],
+            left: TAIL,
             ..fresh
         }
     }
@@ -116,7 +100,6 @@ impl Scheduler for Novelty {
 #[derive(Default)]
 pub(in crate::random) struct Continued {
     has_queues: bool,
-    any: usize,
     /// The place where it goes on, and the steps to it.
     from: Option<usize>,
     prefix: Arc<[u32]>,
@@ -152,7 +135,7 @@ impl Schedule for Continued {
             return draw(enabled, rng);
         }
         let is_recent = |at: &usize| !self.old.contains(&enabled[*at].choice);
-        if rng.below(self.any) != 0 && useful.iter().any(is_recent) {
+        if rng.below(ANY_ONE_IN) != 0 && useful.iter().any(is_recent) {
             useful.retain(is_recent);
         }
         let candidates: Vec<Candidate> = useful.iter().map(|at| enabled[*at]).collect();
