@@ -12,7 +12,7 @@ use verdi_explore::{
 };
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine};
-use verdi_tests::{models, on_all_cores, programs, root, shown};
+use verdi_tests::{effort, models, on_all_cores, programs, root, shown};
 
 /// A file that belongs to one test.
 fn checkpoint_file(name: &str) -> PathBuf {
@@ -93,7 +93,11 @@ fn compare(what: &str, machine: &Machine, max: u64, parts: u64, file: &Path) -> 
 fn resumed_searches_end_with_the_same_results() {
     let mut kinds_found: BTreeMap<u64, usize> = BTreeMap::new();
     let (mut queues, mut bounded) = (0, 0);
-    let folders = [("examples", 5_000, 3), ("tests/suite/net", 5_000, 3), ("tests/suite/peers", 60_000, 2)];
+    let folders = [
+        ("examples", effort(1_000, 5_000), 3),
+        ("tests/suite/net", 5_000, 3),
+        ("tests/suite/peers", effort(10_000, 60_000), 2),
+    ];
     let paths = |(folder, max, parts)| programs(folder).into_iter().map(move |path| (path, max, parts));
     let searches = folders.into_iter().flat_map(paths).flat_map(|(path, max, parts)| {
         let place = shown(&path);

@@ -5,7 +5,7 @@ use std::path::Path;
 use verdi_explore::{Answer, Coverage, Go, Options, Outcome, explore, explore_indexed};
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine};
-use verdi_tests::{agree, models, oracle, programs, root, shown};
+use verdi_tests::{agree, effort, models, oracle, programs, root, shown};
 
 /// Compares the counts of every check with at most `max` worlds. Returns the number of checks that were
 /// compared.
@@ -29,7 +29,7 @@ fn compare_folder(folder: &str, max: u64) -> usize {
 
 #[test]
 fn the_oracle_agrees_on_the_examples() {
-    let compared = compare_folder("examples", 10_000);
+    let compared = compare_folder("examples", effort(2_000, 10_000));
     assert!(compared >= 20, "only {compared} checks are small enough");
 }
 

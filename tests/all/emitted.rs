@@ -15,7 +15,7 @@ use verdi_driver::trace::values::emitted::to_plain;
 use verdi_driver::{Session, script};
 use verdi_interp::Interp;
 use verdi_machine::{Event, Machine, Model, NodeEvent};
-use verdi_tests::{models, operations, programs, root, shown, systems};
+use verdi_tests::{effort, models, operations, programs, root, shown, systems};
 
 /// The number of random runs of each check, and the greatest number of steps in a run.
 const RUNS: u64 = 8;
@@ -358,7 +358,7 @@ fn batch(name: &str, folders: &[&str], generated: Range<u64>, small: Range<u64>)
 
 #[test]
 fn emitted_handlers_do_what_the_interpreter_does() {
-    let mut batch = batch("emitted", &["examples", "tests/suite/lang"], 0..8, 0..60);
+    let mut batch = batch("emitted", &["examples", "tests/suite/lang"], 0..effort(3, 8), 0..effort(20, 60));
     batch.add_operations();
     batch.add_order();
     batch.add_successor();

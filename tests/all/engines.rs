@@ -7,7 +7,7 @@ use verdi_diagnostics::FileId;
 use verdi_driver::options::{CheckOptions, CollapseUse, EngineKind, PorUse, SearchOrder, SymmetryUse};
 use verdi_syntax::ast::{Clause, ClauseKind, Item};
 use verdi_tests::run::check_with;
-use verdi_tests::{agree, models, programs, shown};
+use verdi_tests::{agree, effort, models, programs, shown};
 
 /// Compares all searches of a program. Returns `false` if it has more than `worlds_max` worlds.
 fn compare(place: &str, program: &Program, worlds_max: u64, count_all: bool) -> bool {
@@ -37,7 +37,7 @@ fn compare_folder(folder: &str, worlds_max: u64) -> usize {
 
 #[test]
 fn engines_agree_on_the_examples() {
-    let compared = compare_folder("examples", 10_000);
+    let compared = compare_folder("examples", effort(2_000, 10_000));
     assert!(compared >= 25, "only {compared} checks are small enough");
 }
 

@@ -15,7 +15,7 @@ use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{IndexedMachine, Influences, Machine, Model, Refusal};
 use verdi_tests::run::check_text;
-use verdi_tests::{models, programs, shown};
+use verdi_tests::{effort, models, programs, shown};
 
 /// The results that both searches must agree on: the answered and the undecided properties, faults, and
 /// coverage.
@@ -137,7 +137,7 @@ fn compare_all(folders: &[&str], worlds_max: u64) -> BTreeMap<&'static str, Tota
 
 #[test]
 fn examples_have_the_same_verdicts() {
-    let all = compare_all(&["examples"], 6_000);
+    let all = compare_all(&["examples"], effort(1_500, 6_000));
     println!("{all:#?}");
     assert!(all.values().map(|totals| totals.checks).sum::<usize>() >= 20, "{all:?}");
     assert!(all.values().map(|totals| totals.found).sum::<usize>() >= 20, "{all:?}");
@@ -145,7 +145,8 @@ fn examples_have_the_same_verdicts() {
 
 #[test]
 fn the_suite_has_the_same_verdicts() {
-    let all = compare_all(&["tests/suite/lang", "tests/suite/net", "tests/suite/peers"], 3_000);
+    let all =
+        compare_all(&["tests/suite/lang", "tests/suite/net", "tests/suite/peers"], effort(1_000, 3_000));
     println!("{all:#?}");
     assert!(all.values().map(|totals| totals.checks).sum::<usize>() >= 100, "{all:?}");
     assert!(all.values().any(|totals| totals.reduced_worlds < totals.full_worlds), "{all:?}");

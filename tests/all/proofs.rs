@@ -13,7 +13,7 @@ use verdi_driver::{
 };
 use verdi_hir::hir::{Claim, ClaimKind, PropertyRef};
 use verdi_prove::{Arguments, Claimed, Tested, self_test};
-use verdi_tests::{on_all_cores, programs, shown};
+use verdi_tests::{effort, on_all_cores, programs, shown};
 
 /// Protocols of which every invariant is proved within a few seconds, with nothing written by hand.
 const QUICK: [&str; 45] = [
@@ -100,7 +100,7 @@ fn prove(path: &PathBuf, options: &ProveOptions) -> Vec<(String, ProofVerdict)> 
 }
 
 fn all_are_proved(names: &[&str]) {
-    for name in names {
+    for name in names.iter().step_by(effort(3, 1)) {
         let path = verdi_tests::root().join(format!("tests/proofs/{name}.verdi"));
         for (invariant, verdict) in prove(&path, &ProveOptions::default()) {
             assert!(matches!(verdict, ProofVerdict::Proved), "{name}: {invariant}: {verdict:?}");
@@ -177,7 +177,7 @@ fn protocols_with_a_bug_are_not_proved() {
     ];
     let names = names.map(|name| format!("/{name}_bug.verdi"));
     let quick = |path: &PathBuf| names.iter().any(|name| shown(path).ends_with(name));
-    nothing_wrong_is_proved(programs("tests/proofs").into_iter().filter(quick));
+    nothing_wrong_is_proved(programs("tests/proofs").into_iter().filter(quick).step_by(effort(3, 1)));
 }
 
 #[test]

@@ -12,7 +12,7 @@ use verdi_explore::{
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Influences, Machine, what_sees_dead_packets};
 use verdi_tests::systems::System;
-use verdi_tests::{agree, models, on_all_cores, programs, shown, systems};
+use verdi_tests::{agree, effort, models, on_all_cores, programs, shown, systems};
 
 /// The maximum number of worlds. The depth of larger systems is limited.
 const WORLDS_MAX: u64 = 1_500;
@@ -181,6 +181,7 @@ fn programs_have_the_same_answers() {
     let paths: Vec<_> = ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"]
         .into_iter()
         .flat_map(programs)
+        .step_by(effort(4, 1))
         .collect();
     let gains = sum(on_all_cores(&paths, |path| {
         let bounds = [("input", 1), ("timeout", 1), ("drop", 1), ("duplicate", 1), ("crash", 1)];
@@ -195,7 +196,7 @@ fn programs_have_the_same_answers() {
         });
         sum(gains)
     }));
-    assert!(gains.len() == 6 && gains.values().all(|searches| *searches > 50), "{gains:?}");
+    assert!(gains.len() == 6 && gains.values().all(|searches| *searches > effort(5, 50)), "{gains:?}");
 }
 
 /// `gaining` are the reductions that have to make more than one in ten searches smaller.

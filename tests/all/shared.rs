@@ -13,7 +13,7 @@ use verdi_explore::{
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{IndexedMachine, Machine};
-use verdi_tests::{agree, models, on_all_cores, programs, shown, systems};
+use verdi_tests::{agree, effort, models, on_all_cores, programs, shown, systems};
 
 /// The maximum number of worlds.
 const WORLDS_MAX: u64 = 3_000;
@@ -187,12 +187,12 @@ fn compare(place: &str, program: &Program) -> bool {
 #[test]
 fn programs_have_the_same_results() {
     let folders = ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"];
-    let paths: Vec<_> = folders.into_iter().flat_map(programs).collect();
+    let paths: Vec<_> = folders.into_iter().flat_map(programs).step_by(effort(3, 1)).collect();
     let compared = on_all_cores(&paths, |path| {
         let programs = models::of(path).into_iter();
         programs.filter(|(title, program)| compare(&format!("{}: {title}", shown(path)), program)).count()
     });
-    assert!(compared.iter().sum::<usize>() > 50, "{compared:?}");
+    assert!(compared.iter().sum::<usize>() > effort(15, 50), "{compared:?}");
 }
 
 fn compare_systems(seeds: Range<u64>) {
@@ -207,7 +207,7 @@ fn compare_systems(seeds: Range<u64>) {
 
 #[test]
 fn random_systems_have_the_same_results() {
-    compare_systems(0..150);
+    compare_systems(0..effort(50, 150));
 }
 
 #[test]

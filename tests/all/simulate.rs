@@ -285,7 +285,8 @@ check \"it\" Traps {
     for strategy in STRATEGIES {
         let sampling = SamplingOptions { strategy, runs: 10, steps: 30 };
         let outcome = sample(&machine, &sampling, &Options { count_all: true, ..Options::default() });
-        assert_eq!(outcome.stats.transitions, 10 * 30, "{strategy:?}");
+        // Novelty ends a run when no step changes anything.
+        assert!(outcome.stats.transitions == 10 * 30 || strategy == Strategy::Novelty, "{strategy:?}");
         let Answer::Found(run) = &outcome.answers[no_fault.expect("the check has the property")] else {
             panic!("{strategy:?}: no fault is found");
         };

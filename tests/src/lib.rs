@@ -29,6 +29,11 @@ pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap_or(Path::new("."))
 }
 
+/// How much a test does: what is `quick`, unless the variable `VERDI_THOROUGH` is set, as it is in `tests/long`.
+pub fn effort<T>(quick: T, thorough: T) -> T {
+    if std::env::var_os("VERDI_THOROUGH").is_some() { thorough } else { quick }
+}
+
 /// The `.verdi` files below a folder of the repository, sorted by path. Empty if there is no such folder.
 pub fn programs(folder: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
