@@ -128,6 +128,8 @@ pub(crate) struct Engine<P: Process, D: Disk, A> {
     /// The last event that is in the journal, and the one with which a node that joins has become a member.
     stored: Position,
     joined_at: Option<Position>,
+    /// Since when others need its vote, while it follows a leader that is gone.
+    needed_since: Option<Duration>,
     /// No timer fires before this time, because a long message is arriving. It shows that its sender is alive, and may be what a timer
     /// waits for.
     timers_from: Duration,
@@ -158,6 +160,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             requests: Requests::new(me, settings.started_us),
             stored: node.at(),
             joined_at: None,
+            needed_since: None,
             node,
             folders,
             settings,

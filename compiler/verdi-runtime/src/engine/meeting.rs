@@ -6,12 +6,16 @@ use crate::disk::Disk;
 use crate::folders::Standing;
 use crate::node::Event;
 use crate::process::{Identity, Process, named};
+use crate::status::some_node;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The pause between two visits of a node, at first and later. Each is twice as long as the one before.
 const PAUSE: (Duration, Duration) = (Duration::from_millis(20), Duration::from_millis(300));
+
+/// How long a node that is no member believes in a leader of which no visit shows anything.
+const LOYALTY: Duration = Duration::from_secs(1);
 
 /// How a node answers a visit.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -225,6 +229,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             self.begin(now);
         } else {
             self.finish_joining();
+            self.forget_lost_leader(now);
         }
         if before != (self.is_new, self.folders.promised(), self.folders.generation(), self.folders.joins()) {
             self.hurry(self.others(), now);
@@ -351,6 +356,24 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         if self.joined_at.is_some_and(|at| at <= self.stored || !self.is_writing && !self.node.needs_disk()) {
             let written = self.folders.joined();
             self.check(written);
+        }
+    }
+
+    /// A node that does not know of its addition has no election timer, so it would stay loyal to a leader that is gone, and refuse the votes
+    /// that the others need of it. A reboot makes it forget that leader.
+    fn forget_lost_leader(&mut self, now: Duration) {
+        let (me, process) = (self.node.me(), self.node.process());
+        let present = || {
+            let nodes = self.others().filter(|node| self.is_present(*node));
+            nodes.filter_map(|node| self.peers[node.index()].standing.as_ref())
+        };
+        let is_needed = (self.folders.joins().is_some() || !process.relies_on(me))
+            && present().any(|other| other.relies_on.iter().any(|name| name == me.name()))
+            && !present().any(|other| other.leads)
+            && some_node(&process.summary(), "leader").is_some();
+        self.needed_since = self.needed_since.or(Some(now)).filter(|_| is_needed);
+        if self.needed_since.take_if(|since| *since + LOYALTY < now).is_some() {
+            self.happen(Event::Reboot, now);
         }
     }
 

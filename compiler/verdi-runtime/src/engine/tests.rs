@@ -9,6 +9,7 @@ struct Replica {
     /// The index of an entry that makes it a member.
     added_at: Option<i64>,
     commit: i64,
+    follows: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -54,7 +55,12 @@ impl Process for Replica {
         Ok(true)
     }
 
+    fn summary(&self) -> Vec<(&'static str, String)> {
+        vec![("leader", format!("{:?}", self.follows.then_some(0)))]
+    }
+
     fn reboot(&mut self, _: &mut Effects<Self>) -> Handled {
+        self.follows = false;
         Ok(true)
     }
 
@@ -115,7 +121,7 @@ impl Joiner {
     }
 
     fn learn(&mut self, added_at: Option<i64>, commit: i64) {
-        self.0.packet(Server(0), Packet::Message(Replica { added_at, commit }), NOW);
+        self.0.packet(Server(0), Packet::Message(Replica { added_at, commit, follows: true }), NOW);
     }
 
     /// Takes a turn, and stores its events.
@@ -176,4 +182,19 @@ fn a_member_that_does_not_catch_up_is_not_ready() {
     assert_eq!([unready_at(1, 4), unready_at(4, 5)], [None, None]);
     assert_eq!(unready_at(7, 5).as_deref(), Some("it does not catch up with its leader"));
     assert_eq!(unready_at(10, 9), None);
+}
+
+#[test]
+fn a_node_that_has_missed_its_addition_forgets_a_leader_that_is_gone() {
+    let mut joiner = Joiner::new();
+    joiner.learn(None, 3);
+    joiner.meet(3, 3, true);
+    let mut follows_at = |seconds, is_gone| {
+        if is_gone {
+            joiner.0.disconnected(Server(0));
+        }
+        joiner.0.reconsider(Duration::from_secs(seconds));
+        joiner.0.node().process().follows
+    };
+    assert!(follows_at(0, false) && follows_at(5, false) && follows_at(6, true) && !follows_at(8, true));
 }
