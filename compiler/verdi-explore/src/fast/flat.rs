@@ -15,9 +15,8 @@
 //! | `share` | the part of the worlds that this process has, if several share the search |
 //! | `observed` | takes slow steps as deltas where observers do not change |
 //! | `deltas` | the same steps for the search for liveness |
-//! | `sink`, `chunk`, `checked` | looks successors up and builds the new ones |
+//! | `sink`, `chunk` | looks successors up and builds the new ones |
 
-mod checked;
 mod chunk;
 mod dead;
 mod deltas;
@@ -48,7 +47,6 @@ use super::worker::{SharedState, WorkerExit, WorkerState};
 use crate::Options;
 use crate::cache::Tally;
 use crate::progress::Progress;
-use checked::CheckedWorlds;
 use chunk::Chunk;
 pub(super) use dead::DeadPackets;
 use dead::{AfterLevel, DeadCache};
@@ -311,7 +309,6 @@ pub(crate) struct Worker {
     dead: DeadCache,
     pending: Vec<Successor>,
     recent: RecentKeys<u64>,
-    checked: CheckedWorlds,
     /// Successors that found the table full.
     unplaced: Vec<BuiltWorld>,
     new_worlds: Vec<Chunk>,
@@ -332,7 +329,6 @@ impl Worker {
             dead: DeadCache::default(),
             pending: Vec::new(),
             recent: RecentKeys::default(),
-            checked: CheckedWorlds::new(shape),
             unplaced: Vec::new(),
             new_worlds: Vec::new(),
             outgoing: Outgoing::default(),

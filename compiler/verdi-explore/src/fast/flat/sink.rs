@@ -183,7 +183,7 @@ impl ExpansionContext<'_> {
     /// Builds new worlds, and evaluates the properties that their steps may have changed.
     #[inline(never)]
     fn add_successors(&self, worker: &mut Worker, words: &[u32], new: &[Successor]) {
-        let Worker { local, steps, dead, checked, new_worlds, .. } = worker;
+        let Worker { local, steps, dead, new_worlds, .. } = worker;
         if new.is_empty() {
             return;
         }
@@ -202,14 +202,11 @@ impl ExpansionContext<'_> {
             let number = local.add_world(successor.parent, delta.choice);
             chunk.fingerprints.push(successor.fingerprint);
             chunk.worlds += 1;
-            let key = checked.key(view.record);
-            if local.predicates.is_empty() || key.is_some_and(|key| checked.contains(key)) {
+            if local.predicates.is_empty() {
                 continue;
             }
             let same = |predicate: usize| !delta.may_change(&self.shape.predicates[predicate]);
-            if !local.check_world(self.shared, self.memo.model, &view, number, same) {
-                key.into_iter().for_each(|key| checked.insert(key));
-            }
+            local.check_world(self.shared, self.memo.model, &view, number, same);
         }
     }
 
