@@ -174,8 +174,9 @@ impl Operator {
         }
         let mark = *servers[node].engine()?.standing().folder.marks.last.last()?;
         let Some((copy, _)) = self.copies[node].take().filter(|(_, copied)| *copied != mark) else {
-            // The only member asks nobody, and goes on from any copy.
-            let is_alone = servers[node].engine()?.status(0).relies_on == [me.name()];
+            // The only member asks nobody, and goes on from any copy. A change in its log may make it that.
+            let standing = servers[node].engine()?.standing();
+            let is_alone = standing.relies_on == [me.name()] || standing.is_changing;
             self.copies[node] = (!is_alone).then(|| (servers[node].disk.fork(), mark));
             servers[node].restart(world, |_| {});
             return Some(format!("stop {me}, and copy its folder"));
