@@ -41,6 +41,10 @@ const TIMERS_HELD: Duration = Duration::from_millis(200);
 /// How long a node stands still for a backup at most. A leader that is silent for longer might be replaced.
 pub(crate) const HOLD_MAX: Duration = Duration::from_millis(200);
 
+/// Why a node stops that has more than its leader.
+const LOST: &str = "this node has committed entries that the others have lost, because a majority has come back with old data. To keep \
+                    the entries, start this node alone, back it up, and restore the cluster from that. To drop them, replace this node";
+
 /// What a node sends to another.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) enum Packet<M, O> {
@@ -233,10 +237,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         if let Some((index, term)) = self.folders.committed()
             && self.node.process().term_at(index).is_some_and(|found| found != term)
         {
-            let reason = "this node has committed entries that the others have lost, because a majority has come back with old \
-                          data. To keep the entries, start this node alone, back it up, and restore the cluster from that. To drop \
-                          them, replace this node";
-            return Err(FaultKind::Assert(reason).here());
+            return Err(FaultKind::Assert(LOST).here());
         }
         Ok(())
     }

@@ -83,6 +83,8 @@ pub(crate) struct Standing {
     pub(crate) commit: i64,
     /// Whether the members change after that.
     pub(crate) is_changing: bool,
+    /// Its term, if it says.
+    pub(crate) term: Option<i64>,
 }
 
 impl Standing {

@@ -1,12 +1,13 @@
 //! Nodes visit each other all the time, and show their [`Standing`]. Two nodes talk only after each has accepted the other's folder and
 //! program; [`folders`](crate::folders) has the rules for that.
 
-use super::{Action, Engine, all};
+use super::{Action, Engine, LOST, Stop, all};
+use crate::FaultKind;
 use crate::disk::Disk;
-use crate::folders::Standing;
+use crate::folders::{Meeting, Standing};
 use crate::node::Event;
 use crate::process::{Identity, Process, named};
-use crate::status::some_node;
+use crate::status::{field, some_node};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -94,12 +95,33 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             leads: self.leads(),
             commit: self.commit(),
             is_changing: self.is_changing(),
+            term: self.term(),
             ..self.folders.standing(self.node.me().name(), self.is_new, &self.settings.logic)
         }
     }
 
     pub(super) fn commit(&self) -> i64 {
         self.node.process().replicated_log().map_or(0, |end| end.commit)
+    }
+
+    fn term(&self) -> Option<i64> {
+        field(&self.node.process().summary(), "term")?.parse().ok()
+    }
+
+    /// Whether a node leads the term of the last entry here, though this node has not met it since it started. No leader keeps its term through a
+    /// restart, so the term has had two, and entries with the same index and term may differ.
+    fn leads_again(&self, other: &Standing) -> bool {
+        let Meeting { node, marks, .. } = &other.folder;
+        other.leads
+            && self
+                .node
+                .process()
+                .replicated_log()
+                .is_some_and(|end| [self.term(), other.term] == [Some(end.term); 2])
+            && self
+                .folders
+                .mark_of(node)
+                .is_some_and(|seen| marks.last.contains(&seen) && marks.last.last() != Some(&seen))
     }
 
     /// Whether its log has a change of members that it does not know to be committed.
@@ -197,6 +219,10 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// Decides whether to talk to a node.
     fn judge(&mut self, node: P::Node, other: Standing) -> Result<(), String> {
+        if self.leads_again(&other) {
+            self.stop = Some(Stop::Fault(FaultKind::Assert(LOST).here()));
+            return Err("it has entries that the leader has lost".into());
+        }
         let relies_on = self.node.process().relies_on(node) || self.catching_up() == Some(node);
         let judged = match self.settings.forgetful {
             true => Ok(Ok(())),

@@ -56,7 +56,7 @@ impl Process for Replica {
     }
 
     fn summary(&self) -> Vec<(&'static str, String)> {
-        vec![("leader", format!("{:?}", self.follows.then_some(0)))]
+        vec![("leader", format!("{:?}", self.follows.then_some(0))), ("term", "1".into())]
     }
 
     fn reboot(&mut self, _: &mut Effects<Self>) -> Handled {
@@ -197,4 +197,16 @@ fn a_node_that_has_missed_its_addition_forgets_a_leader_that_is_gone() {
         joiner.0.node().process().follows
     };
     assert!(follows_at(0, false) && follows_at(5, false) && follows_at(6, true) && !follows_at(8, true));
+}
+
+#[test]
+fn a_node_stops_if_its_term_has_a_second_leader() {
+    for (term, stops) in [(2, false), (1, true)] {
+        let Joiner(mut engine) = Joiner::new();
+        let mut leader =
+            Folders::open(Simulated::new(0), 7, false).unwrap().standing(Server(0).name(), false, &[]);
+        leader.folder.marks.last.push(8);
+        engine.receive(Standing { leads: true, term: Some(term), ..leader }, NOW);
+        assert_eq!(engine.turn(NOW, &mut Vec::new()).is_err(), stops, "term {term}");
+    }
 }
