@@ -10,6 +10,7 @@ mod counts;
 mod disk;
 mod emitted;
 mod engines;
+mod exact;
 mod formatting;
 mod mutations;
 mod por;

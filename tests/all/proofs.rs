@@ -550,8 +550,8 @@ check \"two\" primary_backup(Counter) {
   holds grows, stays, backup_is_level
 }",
     );
-    for report in reports {
-        assert_eq!(with_verdict(&report, "proved"), ["grows"], "{report:?}");
+    for (report, proved) in reports.iter().zip([&["grows"][..], &["backup_is_level", "grows"]]) {
+        assert_eq!(with_verdict(report, "proved"), proved, "{report:?}");
     }
     // What is said of the machine is not said of states that it never had.
     let given: Change = (

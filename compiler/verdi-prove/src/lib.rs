@@ -2,13 +2,9 @@
 
 pub mod agreement;
 mod arguments;
-mod arithmetic;
-mod bit;
 mod bounds;
-mod certificate;
-mod circuit;
 mod evaluator;
-mod external;
+mod exact;
 mod houdini;
 mod induction;
 mod instance;
@@ -27,7 +23,8 @@ mod transformer;
 mod value;
 mod violation;
 mod vocabulary;
-mod work;
+
+use verdi_logic::solver::{arithmetic, bit, certificate, circuit, external, work};
 
 pub use arguments::{Arguments, sizes, without_aliases};
 pub use certificate::Certificate;

@@ -18,6 +18,13 @@ pub struct Proof {
     pub certified: bool,
 }
 
+impl Proof {
+    /// The names of those that are proved.
+    pub(crate) fn proved(&self) -> impl Iterator<Item = &SmolStr> {
+        self.properties.iter().filter(|it| matches!(it.outcome, Outcome::Proved)).map(|it| &it.name)
+    }
+}
+
 /// How the search for more invariants ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchEnd {

@@ -2,9 +2,10 @@
 
 use crate::certificate::Certificate;
 use crate::evaluator::Refusal;
+use crate::exact::{self, Certificates, Effort};
 use crate::houdini::{Goal, Inductive, inductive};
 use crate::options::SearchOptions;
-use crate::outcome::{Proof, PropertyProof, SearchEnd};
+use crate::outcome::{Outcome, Proof, PropertyProof, SearchEnd};
 use crate::search::Found;
 use crate::structure::{Declared, invariants};
 use crate::subject::Subject;
@@ -16,9 +17,59 @@ pub type Certify<'c> = &'c mut dyn FnMut(&str, Certificate);
 
 /// Proves the invariants of a system that are `wanted`. Afterwards, each condition is passed to `certify`.
 ///
+/// The exact translation is tried first. If the invariants are not inductive as they are, more are looked for. If that fails, the exact
+/// translation is tried for each of them, with all solvers.
+///
 /// # Errors
-/// If its handlers or the network cannot be translated.
+/// If nothing is proved, and the search cannot translate the handlers or the network.
 pub fn prove(
+    subject: Subject<'_>,
+    wanted: &dyn Fn(&str) -> bool,
+    search: Option<SearchOptions<'_>>,
+    certify: Option<Certify<'_>>,
+) -> Result<Proof, Refusal> {
+    let exactly = |effort| exact::prove(subject, wanted, effort, certify.is_some());
+    let (proof, certificates) =
+        match exactly(Effort::Quick).filter(|(proof, _)| proof.proved().count() == proof.properties.len()) {
+            Some((proof, certificates)) => (Ok(proof), certificates),
+            None => {
+                let mut certificates = Certificates::new();
+                let mut keep = |name: &str, certificate| certificates.push((name.to_owned(), certificate));
+                let searched = with_search(subject, wanted, search, certify.is_some().then_some(&mut keep));
+                let is_complete =
+                    searched.as_ref().is_ok_and(|proof| proof.proved().count() == proof.properties.len());
+                let exact = (!is_complete).then(|| exactly(Effort::Full)).flatten();
+                match exact.and_then(|(exact, own)| Some((if_better(exact, &searched)?, own))) {
+                    Some((proof, own)) => (Ok(proof), own),
+                    None => (searched, certificates),
+                }
+            }
+        };
+    if let Some(certify) = certify {
+        certificates.into_iter().for_each(|(name, certificate)| certify(&name, certificate));
+    }
+    proof
+}
+
+/// A proof, if it has all that the search has proved, and more. It gets what the search says of the other invariants.
+fn if_better(mut proof: Proof, searched: &Result<Proof, Refusal>) -> Option<Proof> {
+    let before: Vec<_> = searched.iter().flat_map(Proof::proved).collect();
+    if proof.proved().count() <= before.len()
+        || !before.iter().all(|name| proof.proved().any(|own| own == *name))
+    {
+        return None;
+    }
+    for (at, property) in
+        proof.properties.iter_mut().enumerate().filter(|(_, it)| !matches!(it.outcome, Outcome::Proved))
+    {
+        property.outcome = searched
+            .as_ref()
+            .map_or_else(|refusal| Outcome::Refused(refusal.clone()), |it| it.properties[at].outcome.clone());
+    }
+    Some(Proof { search: searched.as_ref().map_or(SearchEnd::NotTried, |it| it.search), ..proof })
+}
+
+fn with_search(
     subject: Subject<'_>,
     wanted: &dyn Fn(&str) -> bool,
     search: Option<SearchOptions<'_>>,

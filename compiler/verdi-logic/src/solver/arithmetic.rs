@@ -4,7 +4,7 @@
 //! integer solution either. If a variable is not whole in a solution, and no equation is impossible because of what divides it, the caller
 //! excludes the numbers around the variable and tries again.
 
-use crate::bit::Bit;
+use crate::solver::bit::Bit;
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::ops::{Add, Div, Mul, Neg, Rem, Sub};
@@ -16,38 +16,41 @@ const SPLIT_FACTOR_MAX: i64 = 100;
 
 /// A sum of variables with coefficients, and a constant.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub(crate) struct Linear {
+pub struct Linear {
     /// Variables in ascending order, with coefficients that are not 0.
     terms: Vec<(u32, i64)>,
     constant: i64,
 }
 
 /// The terms of an inequality, with coefficients without a common factor, the first of them positive.
-pub(crate) type Row = Vec<(u32, i64)>;
+pub(super) type Row = Vec<(u32, i64)>;
 
 impl Linear {
-    pub(crate) fn constant(constant: i64) -> Self {
+    /// A sum without variables.
+    pub fn constant(constant: i64) -> Self {
         Self { terms: Vec::new(), constant }
     }
 
-    pub(crate) fn variable(variable: u32) -> Self {
+    /// A single variable.
+    pub fn variable(variable: u32) -> Self {
         Self { terms: vec![(variable, 1)], constant: 0 }
     }
 
     /// The value, given those of the variables.
-    pub(crate) fn within(&self, values: &[Option<i64>]) -> Self {
+    pub fn within(&self, values: &[Option<i64>]) -> Self {
         let term =
             |(variable, factor): &(u32, i64)| values.get(*variable as usize).copied()??.checked_mul(*factor);
         let sum = self.terms.iter().try_fold(self.constant, |sum, it| sum.checked_add(term(it)?));
         sum.map_or_else(|| self.clone(), Self::constant)
     }
 
-    pub(crate) fn constant_value(&self) -> Option<i64> {
+    /// Its value, if it has no variables.
+    pub fn constant_value(&self) -> Option<i64> {
         self.terms.is_empty().then_some(self.constant)
     }
 
     /// `self + other * factor`. `None` if a number is so large that the simplex method may overflow.
-    pub(crate) fn plus(&self, other: &Self, factor: i64) -> Option<Self> {
+    pub fn plus(&self, other: &Self, factor: i64) -> Option<Self> {
         let mut terms = self.terms.clone();
         for (variable, coefficient) in &other.terms {
             let added = coefficient.checked_mul(factor)?;
@@ -62,12 +65,13 @@ impl Linear {
         numbers.all(|it| it.unsigned_abs() <= NUMBER_MAX as u64).then_some(Self { terms, constant })
     }
 
-    pub(crate) fn times(&self, factor: i64) -> Option<Self> {
+    /// `self * factor`, or `None` as for [`Linear::plus`].
+    pub fn times(&self, factor: i64) -> Option<Self> {
         Self::default().plus(self, factor)
     }
 
     /// The same inequality `self <= 0` as `row <= bound`, or as its negation if the last part is `false`.
-    pub(crate) fn normalized(&self) -> (Row, i64, bool) {
+    pub(super) fn normalized(&self) -> (Row, i64, bool) {
         let common = self.terms.iter().fold(0, |common, (_, it)| greatest_divisor(common, *it)).max(1);
         let positive = self.terms.first().is_some_and(|(_, it)| *it > 0);
         let sign = if positive { 1 } else { -1 };
@@ -93,32 +97,32 @@ fn greatest_divisor<T: Copy + Default + PartialEq + PartialOrd + Neg<Output = T>
 
 /// The inequalities of a problem.
 #[derive(Clone, Default)]
-pub(crate) struct Arithmetic {
+pub(super) struct Arithmetic {
     variables: u32,
     /// For each row, the truth values that stand for `row <= bound`.
     atoms: BTreeMap<Row, BTreeMap<i64, Bit>>,
 }
 
 impl Arithmetic {
-    pub(crate) fn fresh(&mut self) -> u32 {
+    pub(super) fn fresh(&mut self) -> u32 {
         self.variables += 1;
         self.variables - 1
     }
 
     /// The truth value that stands for `row <= bound`.
-    pub(crate) fn atom(&self, row: &Row, bound: i64) -> Option<Bit> {
+    pub(super) fn atom(&self, row: &Row, bound: i64) -> Option<Bit> {
         self.atoms.get(row)?.get(&bound).copied()
     }
 
     /// All inequalities: the truth value that stands for each, its row and its bound.
-    pub(crate) fn atoms(&self) -> impl Iterator<Item = (Bit, &Row, i64)> {
+    pub(super) fn atoms(&self) -> impl Iterator<Item = (Bit, &Row, i64)> {
         self.atoms
             .iter()
             .flat_map(|(row, bounds)| bounds.iter().map(move |(bound, atom)| (*atom, row, *bound)))
     }
 
     /// Adds one. Returns those with the next lower and the next higher bound.
-    pub(crate) fn add_atom(&mut self, row: Row, bound: i64, atom: Bit) -> [Option<Bit>; 2] {
+    pub(super) fn add_atom(&mut self, row: Row, bound: i64, atom: Bit) -> [Option<Bit>; 2] {
         let bounds = self.atoms.entry(row).or_default();
         let lower = bounds.range(..bound).next_back().map(|(_, bit)| *bit);
         let upper = bounds.range(bound..).next().map(|(_, bit)| *bit);
@@ -128,7 +132,7 @@ impl Arithmetic {
 
     /// Values of the variables with these truth values of inequalities, as far as they are given. The error has inequalities that
     /// exclude one another.
-    pub(crate) fn solve(&self, value: impl Fn(Bit) -> Option<bool>) -> Result<Values, Vec<Bit>> {
+    pub(super) fn solve(&self, value: impl Fn(Bit) -> Option<bool>) -> Result<Values, Vec<Bit>> {
         let mut simplex = Simplex::new(self.variables as usize);
         for (row, bounds) in &self.atoms {
             // Only the tightest bounds matter.
@@ -160,7 +164,7 @@ impl Arithmetic {
     }
 
     /// The truth values of the inequalities, as far as they are known.
-    pub(crate) fn truths(&self, values: &Values) -> impl Iterator<Item = (Bit, bool)> {
+    pub(super) fn truths(&self, values: &Values) -> impl Iterator<Item = (Bit, bool)> {
         self.atoms.iter().filter(|_| values.exact).flat_map(|(row, bounds)| {
             let sum = row.iter().fold(Fraction::ZERO, |sum, (variable, factor)| {
                 sum + values.values[*variable as usize] * Fraction::whole(*factor)
@@ -172,21 +176,21 @@ impl Arithmetic {
 }
 
 /// Values of all variables.
-pub(crate) struct Values {
+pub(super) struct Values {
     values: Vec<Fraction>,
     /// Whether no number was too large.
     exact: bool,
     /// If some are not whole: a sum of variables that is not, minus the next lower number.
-    pub(crate) fractional: Option<Linear>,
+    pub(super) fractional: Option<Linear>,
 }
 
 impl Values {
-    pub(crate) fn are_whole(&self) -> bool {
+    pub(super) fn are_whole(&self) -> bool {
         self.exact && self.values.iter().all(|value| value.as_whole().is_some())
     }
 
     /// Those that are whole.
-    pub(crate) fn whole(&self) -> Vec<Option<i64>> {
+    pub(super) fn whole(&self) -> Vec<Option<i64>> {
         self.values.iter().map(|value| value.as_whole()).collect()
     }
 }
@@ -510,8 +514,8 @@ fn plus(a: &Sum, b: &Sum, factor: Fraction) -> Sum {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::circuit::{Answer, Circuit};
-    use crate::work::Work;
+    use crate::solver::circuit::{Answer, Circuit};
+    use crate::solver::work::Work;
     use proptest::prelude::*;
 
     /// `a * x + b * y + c * z + constant <= 0`.

@@ -7,7 +7,7 @@ use std::fmt;
 const WORK_MAX: u64 = 180_000_000;
 
 /// Of the smallest steps of a proof, one in so many asks whether to stop.
-pub(crate) const POLL_EVERY: u64 = 64;
+pub const POLL_EVERY: u64 = 64;
 
 /// What a proof has done so far: a measure of time that does not depend on the machine. The caller can also stop the proof, which then
 /// ends as if it had reached its limit.
@@ -23,34 +23,40 @@ impl<'a> Work<'a> {
     }
 
     /// For a part of the proof that has a limit of its own.
-    pub(crate) fn afresh(&self) -> Self {
+    pub fn afresh(&self) -> Self {
         Self::new(self.stop)
     }
 
-    pub(crate) fn add(&self, amount: u64) {
+    /// Counts some work.
+    pub fn add(&self, amount: u64) {
         self.done.set(self.done.get() + amount);
     }
 
     /// Counts one of the smallest steps. Returns whether the proof may go on.
-    pub(crate) fn step(&self) -> bool {
+    pub fn step(&self) -> bool {
         self.add(1);
         let done = self.done.get();
         done <= WORK_MAX && !(done.is_multiple_of(POLL_EVERY) && self.is_stopped())
     }
 
     /// Whether the caller has stopped the proof.
-    pub(crate) fn is_stopped(&self) -> bool {
+    pub fn is_stopped(&self) -> bool {
         (self.stop)()
     }
 
     /// Whether the proof has done as much as it may.
-    pub(crate) fn is_exhausted(&self) -> bool {
+    pub fn is_exhausted(&self) -> bool {
         self.done.get() > WORK_MAX || self.is_stopped()
     }
 
     /// Does something that may take a part of the work that is left.
-    pub(crate) fn with_share<T>(&self, part: f64, f: impl FnOnce(&Self) -> T) -> T {
-        let share = (WORK_MAX.saturating_sub(self.done.get()) as f64 * part) as u64;
+    pub fn with_share<T>(&self, part: f64, f: impl FnOnce(&Self) -> T) -> T {
+        self.with_at_most((WORK_MAX.saturating_sub(self.done.get()) as f64 * part) as u64, f)
+    }
+
+    /// Does something that may take so much of it.
+    pub(crate) fn with_at_most<T>(&self, amount: u64, f: impl FnOnce(&Self) -> T) -> T {
+        let share = amount.min(WORK_MAX.saturating_sub(self.done.get()));
         let own = Self { done: Cell::new(WORK_MAX - share), stop: self.stop };
         let result = f(&own);
         self.add(own.done.get() - (WORK_MAX - share));

@@ -1,7 +1,7 @@
 //! Formulas that any SMT solver can check.
 
-use crate::arithmetic::Row;
-use crate::bit::Bit;
+use crate::solver::arithmetic::Row;
+use crate::solver::bit::Bit;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
@@ -9,7 +9,7 @@ use std::fmt::Write;
 #[derive(Clone, Debug)]
 pub struct Certificate {
     /// The position of the invariant among those that are proved together.
-    pub(crate) invariant: usize,
+    pub invariant: usize,
     /// 0 for the initial world, and from 1 on for the steps.
     pub number: usize,
     /// Where the invariant holds, in words.
@@ -20,7 +20,7 @@ pub struct Certificate {
 
 /// What is required of every solution.
 #[derive(Clone, Debug)]
-pub(crate) enum Requirement {
+pub(super) enum Requirement {
     /// The first holds if both others do, and only then.
     And(Bit, Bit, Bit),
     /// The truth value of `row <= bound`.
@@ -30,7 +30,7 @@ pub(crate) enum Requirement {
 }
 
 /// A formula that has a solution if one of some combinations can hold.
-pub(crate) fn formula(requirements: &[Requirement], combinations: &[Vec<Bit>]) -> String {
+pub(super) fn formula(requirements: &[Requirement], combinations: &[Vec<Bit>]) -> String {
     let mut text = assertions(requirements, &combinations.concat()) + "(assert (or false";
     for combination in combinations {
         let _ = write!(text, "\n  (and true {})", words(combination));
@@ -39,7 +39,7 @@ pub(crate) fn formula(requirements: &[Requirement], combinations: &[Vec<Bit>]) -
 }
 
 /// Asks which assumptions contradict the requirements. They are called `a0`, `a1` and so on.
-pub(crate) fn query(requirements: &[Requirement], assumptions: &[Bit]) -> String {
+pub(super) fn query(requirements: &[Requirement], assumptions: &[Bit]) -> String {
     let mut text =
         "(set-option :produce-unsat-cores true)\n".to_owned() + &assertions(requirements, assumptions);
     for (position, assumption) in assumptions.iter().enumerate() {

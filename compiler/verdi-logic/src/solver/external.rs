@@ -1,8 +1,8 @@
 //! SMT solvers that are installed. They get the conditions that the built-in solver leaves undecided.
 
-use crate::bit::Bit;
-use crate::certificate::{Requirement, query};
-use crate::work::Work;
+use crate::solver::bit::Bit;
+use crate::solver::certificate::{Requirement, query};
+use crate::solver::work::Work;
 use std::cell::{Cell, RefCell};
 use std::io::{self, BufRead, BufReader, Write};
 use std::process::{Child, Command, Stdio};
@@ -132,29 +132,51 @@ impl ExternalSolvers {
     }
 
     /// Some assumptions that contradict the requirements, if a solver finds any.
-    pub(crate) fn refute(
+    pub(super) fn refute(
         &self,
         requirements: &[Requirement],
         assumptions: &[Bit],
         work: &Work<'_>,
     ) -> Option<Vec<Bit>> {
+        let core =
+            self.ask(|_| query(requirements, assumptions), |answer| core_of(answer, assumptions), work);
+        self.has_undecided.set(self.has_undecided.get() || core.is_none());
+        core.flatten()
+    }
+
+    /// Whether a solver answers `unsat` to a script.
+    pub(crate) fn refutes(&self, script: impl Fn() -> String, work: &Work<'_>) -> bool {
+        let limited = |solver| match solver {
+            // With quantifiers, it uses up its limit whenever there is a solution.
+            SmtSolver::Z3 => "(set-option :rlimit 2000000)\n".to_owned() + &script(),
+            SmtSolver::Cvc5 => script(),
+        };
+        self.ask(limited, |answer| (answer.trim() == "unsat").then_some(()), work).flatten().is_some()
+    }
+
+    /// What `refutation` makes of the first answer that decides a script, which is nothing if it has a solution.
+    fn ask<T>(
+        &self,
+        script: impl Fn(SmtSolver) -> String,
+        refutation: impl Fn(&str) -> Option<T>,
+        work: &Work<'_>,
+    ) -> Option<Option<T>> {
         for connection in self.solvers.borrow_mut().iter_mut() {
             let Some(mut process) = connection.process.take().or_else(|| connection.solver.start().ok())
             else {
                 continue;
             };
             work.add(WORK_OF_QUESTION);
-            let Ok(answer) = process.answer(&query(requirements, assumptions), work) else { continue };
+            let Ok(answer) = process.answer(&script(connection.solver), work) else { continue };
             connection.process = Some(process);
             if answer.lines().next() == Some("sat") {
-                return None;
+                return Some(None);
             }
-            if let Some(core) = core_of(&answer, assumptions) {
+            if let Some(refutation) = refutation(&answer) {
                 connection.has_refuted = true;
-                return Some(core);
+                return Some(Some(refutation));
             }
         }
-        self.has_undecided.set(true);
         None
     }
 }

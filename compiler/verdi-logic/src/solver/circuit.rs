@@ -3,11 +3,11 @@
 //! Formulas are built as gates. Whatever is constant is folded at once, so a formula about a concrete world never reaches
 //! the solver.
 
-use crate::arithmetic::{Arithmetic, Linear, Values};
-use crate::bit::Bit;
-use crate::certificate::{Requirement, formula};
-use crate::external::ExternalSolvers;
-use crate::work::{POLL_EVERY, Work};
+use crate::solver::arithmetic::{Arithmetic, Linear, Values};
+use crate::solver::bit::Bit;
+use crate::solver::certificate::{Requirement, formula};
+use crate::solver::external::ExternalSolvers;
+use crate::solver::work::{POLL_EVERY, Work};
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
@@ -38,7 +38,7 @@ impl Callbacks for Budget<'_> {
 
 /// The answer to a query.
 #[derive(Clone, Debug)]
-pub(crate) enum Answer {
+pub enum Answer {
     /// No world satisfies it. The assumptions that were needed.
     Unsatisfiable(Vec<Bit>),
     /// The truth values of a solution.
@@ -49,13 +49,15 @@ pub(crate) enum Answer {
 
 /// A solution: a value for every variable.
 #[derive(Clone, Debug)]
-pub(crate) struct Solution {
+pub struct Solution {
     bits: Vec<bool>,
-    pub(crate) ints: Vec<Option<i64>>,
+    /// The values of the ints, as far as they are whole.
+    pub ints: Vec<Option<i64>>,
 }
 
 impl Solution {
-    pub(crate) fn value(&self, bit: Bit) -> bool {
+    /// Whether a bit is true in it.
+    pub fn value(&self, bit: Bit) -> bool {
         self.bits.get(bit.variable() as usize).copied().unwrap_or(false) ^ bit.is_negated()
     }
 }
@@ -67,6 +69,8 @@ const REFUTATIONS_MAX: usize = 20_000;
 /// How often a sum that was found to lie between two whole numbers is set apart from both in one query. Without a limit, the search may
 /// not end.
 const SPLITS_MAX: usize = 50;
+/// The same in a circuit that [accepts fractions](Circuit::accepts_fractions).
+const SPLITS_BEFORE_FRACTIONS: usize = 4;
 /// How many requirements are added at once where a part of them may suffice.
 const ADDED_AT_ONCE: usize = 50;
 
@@ -80,12 +84,15 @@ enum Meaning {
     AtMost,
 }
 
-pub(crate) struct Circuit<'w> {
+/// Gates and inequalities, and what is required of them.
+pub struct Circuit<'w> {
     /// What the whole proof has done so far.
-    pub(crate) work: &'w Work<'w>,
+    pub work: &'w Work<'w>,
     solver: Option<Solver<Budget<'w>>>,
     /// Who is asked about what `solver` leaves undecided.
-    pub(crate) external: Option<&'w ExternalSolvers>,
+    pub external: Option<&'w ExternalSolvers>,
+    /// Whether a solution may have ints that are not whole, if no other is found soon.
+    pub(super) accepts_fractions: bool,
     meanings: Vec<Meaning>,
     gates: FxHashMap<(Bit, Bit), Bit>,
     arithmetic: Arithmetic,
@@ -100,11 +107,13 @@ pub(crate) struct Circuit<'w> {
 }
 
 impl<'w> Circuit<'w> {
-    pub(crate) fn new(work: &'w Work<'w>) -> Self {
+    /// A circuit of which nothing is required.
+    pub fn new(work: &'w Work<'w>) -> Self {
         Self {
             work,
             solver: None,
             external: None,
+            accepts_fractions: false,
             // Variable 0 is the constant.
             meanings: vec![Meaning::Any],
             gates: FxHashMap::default(),
@@ -117,12 +126,12 @@ impl<'w> Circuit<'w> {
     }
 
     /// Records everything that is required from now on.
-    pub(crate) fn start_record(&mut self) {
+    pub fn start_record(&mut self) {
         self.record = Some(Vec::new());
     }
 
     /// A formula that has a solution if one of these combinations can hold. Empty if nothing was recorded.
-    pub(crate) fn formula(&self, combinations: &[Vec<Bit>]) -> String {
+    pub fn formula(&self, combinations: &[Vec<Bit>]) -> String {
         let Some(record) = &self.record else { return String::new() };
         formula(&self.sufficient(record, combinations), combinations)
     }
@@ -179,12 +188,12 @@ impl<'w> Circuit<'w> {
     }
 
     /// Whether the whole proof has done as much as it may.
-    pub(crate) fn is_exhausted(&self) -> bool {
+    pub fn is_exhausted(&self) -> bool {
         self.work.is_exhausted()
     }
 
     /// A new variable.
-    pub(crate) fn fresh(&mut self) -> Bit {
+    pub fn fresh(&mut self) -> Bit {
         self.variable(Meaning::Any)
     }
 
@@ -194,23 +203,25 @@ impl<'w> Circuit<'w> {
     }
 
     /// A new integer variable.
-    pub(crate) fn fresh_int(&mut self) -> Linear {
+    pub fn fresh_int(&mut self) -> Linear {
         Linear::variable(self.arithmetic.fresh())
     }
 
     /// Requires that one of these holds.
-    pub(crate) fn require_any(&mut self, clause: &[Bit]) {
+    pub fn require_any(&mut self, clause: &[Bit]) {
         if !clause.contains(&Bit::TRUE) {
             self.record.iter_mut().for_each(|record| record.push(Requirement::Any(clause.to_vec())));
             self.required.push(clause.iter().copied().filter(|bit| *bit != Bit::FALSE).collect());
         }
     }
 
-    pub(crate) fn require(&mut self, bit: Bit) {
+    /// Requires that this holds.
+    pub fn require(&mut self, bit: Bit) {
         self.require_any(&[bit]);
     }
 
-    pub(crate) fn and(&mut self, a: Bit, b: Bit) -> Bit {
+    /// `a && b`.
+    pub fn and(&mut self, a: Bit, b: Bit) -> Bit {
         let (a, b) = if a <= b { (a, b) } else { (b, a) };
         if a == Bit::TRUE || a == b {
             return b;
@@ -233,11 +244,13 @@ impl<'w> Circuit<'w> {
         self.clauses.extend([smallvec![!gate, a], smallvec![!gate, b], smallvec![gate, !a, !b]]);
     }
 
-    pub(crate) fn or(&mut self, a: Bit, b: Bit) -> Bit {
+    /// `a || b`.
+    pub fn or(&mut self, a: Bit, b: Bit) -> Bit {
         !self.and(!a, !b)
     }
 
-    pub(crate) fn all(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
+    /// Whether all of these hold.
+    pub fn all(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
         let mut all = Bit::TRUE;
         for bit in bits {
             all = self.and(all, bit);
@@ -245,7 +258,8 @@ impl<'w> Circuit<'w> {
         all
     }
 
-    pub(crate) fn any(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
+    /// Whether one of these holds.
+    pub fn any(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
         let mut none = Bit::TRUE;
         for bit in bits {
             none = self.and(none, !bit);
@@ -254,7 +268,7 @@ impl<'w> Circuit<'w> {
     }
 
     /// `if condition { yes } else { no }`.
-    pub(crate) fn select(&mut self, condition: Bit, yes: Bit, no: Bit) -> Bit {
+    pub fn select(&mut self, condition: Bit, yes: Bit, no: Bit) -> Bit {
         match condition.known() {
             Some(true) => return yes,
             Some(false) => return no,
@@ -265,12 +279,13 @@ impl<'w> Circuit<'w> {
         self.or(one, other)
     }
 
-    pub(crate) fn iff(&mut self, a: Bit, b: Bit) -> Bit {
+    /// `a == b`.
+    pub fn iff(&mut self, a: Bit, b: Bit) -> Bit {
         self.select(a, b, !b)
     }
 
     /// Whether a sum is at most 0.
-    pub(crate) fn at_most_zero(&mut self, sum: &Linear) -> Bit {
+    pub fn at_most_zero(&mut self, sum: &Linear) -> Bit {
         if let Some(value) = sum.constant_value() {
             return Bit::constant(value <= 0);
         }
@@ -296,7 +311,7 @@ impl<'w> Circuit<'w> {
     }
 
     /// Whether a solution of everything that is required exists in which all assumptions hold.
-    pub(crate) fn solve(&mut self, assumptions: &[Bit]) -> Answer {
+    pub fn solve(&mut self, assumptions: &[Bit]) -> Answer {
         if assumptions.contains(&Bit::FALSE) {
             return Answer::Unsatisfiable(vec![Bit::FALSE]);
         }
@@ -337,12 +352,7 @@ impl<'w> Circuit<'w> {
 
     /// Leaves out assumptions that a contradiction does not need, from the last to the first. Together with those that are `fixed`
     /// they have no solution, because of the `core`. Returns the ones that are left, and their core.
-    pub(crate) fn needed(
-        &mut self,
-        fixed: &[Bit],
-        assumed: &[Bit],
-        mut core: Vec<Bit>,
-    ) -> (Vec<Bit>, Vec<Bit>) {
+    pub fn needed(&mut self, fixed: &[Bit], assumed: &[Bit], mut core: Vec<Bit>) -> (Vec<Bit>, Vec<Bit>) {
         let mut needed: Vec<Bit> = assumed.iter().copied().filter(|bit| core.contains(bit)).collect();
         let mut position = needed.len();
         while position > 0 {
@@ -400,7 +410,8 @@ impl<'w> Circuit<'w> {
             let value = |bit: Bit| reasons[bit.variable() as usize].then(|| solution.value(bit));
             match self.arithmetic.solve(value) {
                 Ok(values) => {
-                    if !values.are_whole() {
+                    let is_enough = self.accepts_fractions && splits.len() >= SPLITS_BEFORE_FRACTIONS;
+                    if !values.are_whole() && !is_enough {
                         let Some(sum) = values.fractional.as_ref().filter(|_| splits.len() < SPLITS_MAX)
                         else {
                             return Answer::Unknown;

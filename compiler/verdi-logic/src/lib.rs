@@ -1,0 +1,19 @@
+//! Translates a system to first-order logic, and decides whether some invariants are inductive.
+//!
+//! | module | job |
+//! | --- | --- |
+//! | `logic` | terms, totals such as the sizes of sets, and SMT-LIB |
+//! | `value` | Verdi's values as terms |
+//! | `translate` | expressions, statements, worlds and steps |
+//! | [`solver`] | the built-in procedure, and external solvers |
+//! | `induction` | the conditions of a proof |
+//! | [`agreement`] | comparisons with an engine, for tests |
+
+pub mod agreement;
+mod induction;
+mod logic;
+pub mod solver;
+mod translate;
+mod value;
+
+pub use induction::{Condition, Problem, Proof, Request, Verdict, prove};

@@ -1,0 +1,171 @@
+//! Totals: the sum of a weight over all values of some variables. The size of a set is the total of a weight that is 1 for its elements.
+//!
+//! A weight is 0 for all but finitely many values, and stays so if a condition in it is replaced by a constant: it has a guard that is made of
+//! memberships, ranges and equations.
+
+use super::{Family, Head, Sort, Substitution, Term, all, any, exists, forall};
+
+/// So many times a total is split into cases.
+const SPLITS_MAX: u32 = 8;
+
+/// The number of values of some variables for which a formula holds.
+pub(crate) fn count(variables: &[Term], formula: Term) -> Term {
+    total(variables, formula.select(Term::ONE, Term::ZERO))
+}
+
+pub(crate) fn total(variables: &[Term], weight: Term) -> Term {
+    split(variables, weight, SPLITS_MAX)
+}
+
+/// A step changes a weight for one value, under some conditions. Without these, it is the weight before the step, and has the same symbol.
+fn split(variables: &[Term], weight: Term, splits: u32) -> Term {
+    if variables.is_empty() || weight == Term::ZERO {
+        return weight;
+    }
+    if let [only] = variables
+        && let Some(size) = only.sort().size().filter(|_| !weight.mentions(variables))
+    {
+        return size.times(weight);
+    }
+    if splits == 0 {
+        return symbol(variables, weight);
+    }
+    let is_outer = |term: Term| is_outer(term, variables);
+    let subterms = weight.subterms(|term| !is_outer(term));
+    let with = |formula: Term, value: Term| weight.replace(&[(formula, value)]);
+    let point = |formula: &Term| {
+        let node = formula.node();
+        let sides = (node.head == Head::Equal)
+            .then(|| [(node.args[0], node.args[1]), (node.args[1], node.args[0])])?;
+        Some((
+            *formula,
+            sides.into_iter().find(|(variable, value)| variables.contains(variable) && is_outer(*value))?,
+        ))
+    };
+    if let Some((formula, (variable, value))) = subterms.iter().find_map(point) {
+        let (elsewhere, at) = (with(formula, Term::FALSE), [(variable, value)]);
+        let others: Vec<Term> = variables.iter().copied().filter(|it| *it != variable).collect();
+        let there = |weight: Term| split(&others, weight.replace(&at), splits - 1);
+        return split(variables, elsewhere, splits - 1) + there(weight) - there(elsewhere);
+    }
+    let is_condition = |it: &Term| it.sort() == Sort::Bool && is_outer(*it);
+    match subterms.into_iter().find(is_condition) {
+        Some(condition) => {
+            let [yes, no] =
+                [Term::TRUE, Term::FALSE].map(|it| split(variables, with(condition, it), splits - 1));
+            condition.select(yes, no)
+        }
+        None => symbol(variables, weight),
+    }
+}
+
+/// Whether a part of a weight has one value in the whole total.
+fn is_outer(term: Term, variables: &[Term]) -> bool {
+    term.node().free.iter().all(|it| !variables.contains(it) && matches!(it.node().head, Head::Variable(_)))
+}
+
+/// Weights that differ only in their other variables and in the nodes that they name have one symbol, of which these are the arguments.
+fn symbol(variables: &[Term], weight: Term) -> Term {
+    let is_argument = |term: Term| {
+        is_outer(term, variables) && (matches!(term.sort(), Sort::Opaque(_)) || term.node().free == [term])
+    };
+    let args: Vec<Term> =
+        weight.subterms(|it| !is_argument(it)).into_iter().filter(|it| is_argument(*it)).collect();
+    let numbered = |(term, number): (&Term, u32)| (*term, Term::numbered_variable(number, term.sort()));
+    let pairs: Substitution = args.iter().chain(variables).zip(0..).map(numbered).collect();
+    let (weight, new): (Term, Vec<Term>) = (weight.replace(&pairs), pairs.iter().map(|it| it.1).collect());
+    let (parameters, variables) = new.split_at(args.len());
+    let (family, _) = Family::named(&format!("total {weight:?} {parameters:?} {variables:?}"), parameters);
+    family.set_summand(variables.to_vec(), weight);
+    family.apply("", &args, Sort::Int)
+}
+
+/// A total with its weight.
+#[derive(Clone)]
+pub(crate) struct Total {
+    value: Term,
+    variables: Vec<Term>,
+    weight: Term,
+}
+
+impl Total {
+    /// `None` if a term is not the symbol of a total.
+    pub(crate) fn of(value: Term) -> Option<Self> {
+        let node = value.node();
+        let Head::Apply(symbol) = node.head else { return None };
+        let family = symbol.data().family;
+        let (variables, weight) = family.summand()?;
+        let args: Substitution = family.parameters().into_iter().zip(node.args.iter().copied()).collect();
+        Some(Self { value, variables, weight: weight.replace(&args) })
+    }
+
+    fn fresh(&self) -> Vec<Term> {
+        self.variables.iter().map(|it| Term::variable(it.sort())).collect()
+    }
+
+    fn at(&self, values: &[Term]) -> Term {
+        self.weight.replace(&self.variables.iter().copied().zip(values.iter().copied()).collect::<Vec<_>>())
+    }
+
+    /// The total of a multiple of this weight and a multiple of another.
+    fn plus(&self, own: i128, other: &Self, factor: i128) -> Self {
+        let sum = |a: Term, b: Term| Term::sum([(own, a), (factor, b)], 0);
+        let weight = sum(self.weight, other.at(&self.variables));
+        Self { value: sum(self.value, other.value), variables: self.variables.clone(), weight }
+    }
+
+    fn negated(&self) -> Self {
+        self.plus(-1, self, 0)
+    }
+
+    /// The number of all values, if it is finite.
+    fn everything(&self) -> Option<Self> {
+        let [only] = self.variables.as_slice() else { return None };
+        Some(Self { value: only.sort().size()?, variables: self.variables.clone(), weight: Term::ONE })
+    }
+
+    /// If the total without some different values is positive, then so is the weight of another one. It is among a few witnesses, which are the
+    /// same whatever is left out.
+    fn has_positive_weight(&self, left_out: usize) -> Term {
+        let [values, witnesses] =
+            [left_out, left_out + 1].map(|count| (0..count).map(|_| self.fresh()).collect::<Vec<_>>());
+        let is_none_of = |value: &[Term], others: &[Vec<Term>]| {
+            all(others.iter().map(|other| !all(other.iter().zip(value).map(|(a, b)| a.equals(*b)))))
+        };
+        let are_different = all((0..left_out).map(|at| is_none_of(&values[at], &values[..at])));
+        let rest = values.iter().fold(self.value, |rest, value| rest - self.at(value));
+        let has_other =
+            any(witnesses.iter().map(|it| is_none_of(it, &values) & Term::ZERO.less_than(self.at(it))));
+        let claim = (are_different & Term::ZERO.less_than(rest)).implies(has_other);
+        match left_out {
+            0 => Term::ZERO.less_than(rest).implies(exists(&witnesses[0], has_other)),
+            _ => exists(&witnesses.concat(), forall(&values.concat(), claim)),
+        }
+    }
+
+    /// What is known of it alone.
+    pub(crate) fn lemmas(&self) -> Vec<Term> {
+        let mut lemmas: Vec<Term> = (0..2).map(|left_out| self.has_positive_weight(left_out)).collect();
+        lemmas.extend((0..4).map(|left_out| self.negated().has_positive_weight(left_out)));
+        if let Some(everything) = self.everything() {
+            let beyond = self.plus(1, &everything, -1);
+            lemmas.extend([
+                beyond.has_positive_weight(0),
+                beyond.has_positive_weight(1),
+                beyond.negated().has_positive_weight(0),
+            ]);
+        }
+        lemmas
+    }
+
+    /// What is known of it and another one: the larger set has an element that the other lacks, and two majorities have one in common.
+    pub(crate) fn lemmas_with(&self, other: &Self) -> Vec<Term> {
+        if !self.variables.iter().map(|it| it.sort()).eq(other.variables.iter().map(|it| it.sort())) {
+            return Vec::new();
+        }
+        let difference = self.plus(1, other, -1);
+        let overlap = self.everything().map(|everything| self.plus(1, other, 1).plus(1, &everything, -1));
+        let larger = [difference.negated(), difference].map(|it| it.has_positive_weight(0));
+        larger.into_iter().chain(overlap.map(|it| it.has_positive_weight(1))).collect()
+    }
+}

@@ -1,0 +1,302 @@
+//! The built-in procedure. As long as the circuit has a solution, it adds formulas that follow from the given ones and that the solution may not
+//! fulfil: laws of equality, instances of quantifiers, and what is known of functions. Any choice of them is sound.
+
+use super::circuit::Answer;
+use super::ground::Ground;
+use super::model::{Element, Model};
+use super::work::Work;
+use crate::logic::total::Total;
+use crate::logic::{Family, Head, Sort, Substitution, Symbol, Term, take_work};
+use indexmap::IndexMap;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use std::collections::BTreeMap;
+
+/// The oldest terms are tried first, and none of a later generation than this.
+const GENERATION_MAX: u32 = 3;
+
+/// It gives up after so many solutions, or with so many terms in the circuit.
+const ROUNDS_MAX: usize = 1_000;
+const TERMS_MAX: usize = 30_000;
+
+/// So many combinations of values are tried for a quantifier in one solution.
+const TRIES_MAX: usize = 5_000;
+
+/// A formula that holds if a term is relevant and, if it is a quantifier, has this truth value.
+struct Consequence {
+    of: (Term, bool),
+    formula: Term,
+    generation: u32,
+    /// Whether the solution makes it false.
+    is_violated: bool,
+}
+
+/// Whether some formulas are found to contradict each other.
+pub(crate) fn refutes(formulas: &[Term], work: &Work<'_>) -> bool {
+    let (mut ground, mut chooser) = (Ground::new(work), Chooser::default());
+    let mut consequences: FxHashMap<(Term, bool), Vec<Term>> = FxHashMap::default();
+    formulas.iter().for_each(|formula| ground.require_if(Term::TRUE, *formula, 0));
+    for _ in 0..ROUNDS_MAX {
+        let solution = match ground.circuit.solve(&[]) {
+            Answer::Unsatisfiable(_) => return true,
+            Answer::Satisfiable(solution) if ground.generations.len() < TERMS_MAX => solution,
+            Answer::Satisfiable(_) | Answer::Unknown => return false,
+        };
+        let model = Model::new(&ground, solution, formulas.to_vec(), &consequences);
+        work.add(model.relevant.len() as u64 + take_work());
+        let new = if model.broken.is_empty() { chooser.choose(&model, work) } else { Vec::new() };
+        let laws = model.broken;
+        if laws.is_empty() && new.is_empty() {
+            return false;
+        }
+        laws.into_iter().for_each(|law| ground.require(law, 0));
+        for Consequence { of: (term, holds), formula, generation, .. } in new {
+            let premise =
+                if term.node().head == Head::Forall { term.equals(Term::bool(holds)) } else { Term::TRUE };
+            ground.require_if(premise, formula, generation);
+            consequences.entry((term, holds)).or_default().push(formula);
+        }
+    }
+    false
+}
+
+/// Where the values of a variable come from.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Source {
+    /// The terms that are this argument of a function, minus an int.
+    Argument(Symbol, usize, Option<Term>),
+    Term(Term),
+}
+
+#[derive(Default)]
+struct Chooser {
+    generation: u32,
+    added: FxHashSet<((Term, bool), Term)>,
+    /// For each variable of a quantifier.
+    sources: FxHashMap<Term, Vec<Vec<Source>>>,
+    /// What is known of an application, or of two totals together.
+    facts: FxHashMap<(Term, Option<Term>), Vec<Term>>,
+    counterexamples: FxHashMap<Term, Term>,
+}
+
+impl Chooser {
+    /// What a solution violates, or else what it does not determine. Later generations are tried if there is nothing.
+    fn choose(&mut self, model: &Model<'_, '_>, work: &Work<'_>) -> Vec<Consequence> {
+        loop {
+            let mut found = self.consequences(model, work);
+            if found.iter().any(|it| it.is_violated) {
+                found.retain(|it| it.is_violated);
+            }
+            found.retain(|it| self.added.insert((it.of, it.formula)));
+            if !found.is_empty() || self.generation == GENERATION_MAX {
+                return found;
+            }
+            self.generation += 1;
+        }
+    }
+
+    fn consequences(&mut self, model: &Model<'_, '_>, work: &Work<'_>) -> Vec<Consequence> {
+        let (mut found, mut known) = (Vec::new(), FxHashMap::default());
+        let mut applications: BTreeMap<Symbol, Vec<Term>> = BTreeMap::new();
+        let (mut totals, limit) = (Vec::new(), self.generation);
+        for (symbol, term) in model.applications() {
+            applications.entry(symbol).or_default().push(term);
+            let (generation, total) = (model.generation(term), Total::of(term));
+            let others = totals
+                .iter()
+                .filter(|other| total.is_some() && generation.max(model.generation(**other)) < limit);
+            for other in [None].into_iter().chain(others.copied().map(Some)).filter(|_| generation <= limit) {
+                let pair = other.map_or((term, None), |other: Term| (term.max(other), Some(term.min(other))));
+                for formula in self.facts.entry(pair).or_insert_with(|| facts(pair)).iter().copied() {
+                    let value = model.value(formula, &mut known);
+                    if value != Some(Element::Bool(true)) {
+                        let generation = generation.max(other.map_or(0, |it| model.generation(it))) + 1;
+                        found.push(Consequence {
+                            of: (pair.0, true),
+                            formula,
+                            generation,
+                            is_violated: value.is_some(),
+                        });
+                    }
+                }
+            }
+            totals.extend(total.map(|_| term));
+        }
+        for quantifier in model.relevant.iter().copied().filter(|it| it.node().head == Head::Forall) {
+            if model.is_true(quantifier) {
+                self.add_instances(quantifier, (model, &applications), work, &mut found);
+            } else {
+                let formula =
+                    *self.counterexamples.entry(quantifier).or_insert_with(|| counterexample(quantifier));
+                found.push(Consequence {
+                    of: (quantifier, false),
+                    formula,
+                    generation: model.generation(quantifier),
+                    is_violated: true,
+                });
+            }
+        }
+        found.retain(|it| !self.added.contains(&(it.of, it.formula)));
+        found
+    }
+
+    fn add_instances(
+        &mut self,
+        quantifier: Term,
+        (model, applications): (&Model<'_, '_>, &BTreeMap<Symbol, Vec<Term>>),
+        work: &Work<'_>,
+        found: &mut Vec<Consequence>,
+    ) {
+        let node = quantifier.node();
+        let Some((body, variables)) = node.args.split_last() else { return };
+        let sources = self
+            .sources
+            .entry(quantifier)
+            .or_insert_with(|| variables.iter().map(|it| sources(*it, *body)).collect());
+        let candidates: Vec<_> = variables
+            .iter()
+            .zip(sources)
+            .map(|(it, sources)| candidates(it.sort(), sources, model, applications))
+            .collect();
+        let mut next: Vec<Vec<Candidate>> = vec![Vec::new()];
+        for _ in 0..TRIES_MAX {
+            let Some(chosen) = next.pop() else { return };
+            let mut known =
+                variables.iter().zip(&chosen).map(|(variable, it)| (*variable, it.value)).collect();
+            let value = model.value(*body, &mut known);
+            work.add(known.len() as u64);
+            let generation =
+                chosen.iter().map(|it| it.generation).max().unwrap_or(0).max(model.generation(quantifier));
+            match candidates.get(chosen.len()) {
+                _ if value == Some(Element::Bool(true)) => {}
+                Some(further) => next.extend(further.iter().rev().map(|it| [&chosen[..], &[*it]].concat())),
+                None if value.is_some() || generation <= self.generation => {
+                    let pairs: Substitution =
+                        variables.iter().zip(&chosen).map(|(variable, it)| (*variable, it.term)).collect();
+                    let formula = body.replace(&pairs);
+                    found.push(Consequence {
+                        of: (quantifier, true),
+                        formula,
+                        generation: generation + 1,
+                        is_violated: value.is_some(),
+                    });
+                }
+                None => {}
+            }
+        }
+    }
+}
+
+/// What is known of an application, or of two totals together.
+fn facts((term, other): (Term, Option<Term>)) -> Vec<Term> {
+    let node = term.node();
+    let facts = match (Total::of(term), other.and_then(Total::of), &node.head) {
+        (Some(total), Some(other), _) => total.lemmas_with(&other),
+        (Some(total), None, _) => total.lemmas(),
+        (None, _, Head::Apply(symbol)) => {
+            let family = symbol.data().family;
+            let args: Substitution = family.parameters().into_iter().zip(node.args.iter().copied()).collect();
+            family.facts().into_iter().map(|fact| fact.replace(&args)).collect()
+        }
+        (None, ..) => Vec::new(),
+    };
+    facts.into_iter().flat_map(Term::conjuncts).collect()
+}
+
+/// That the body of a quantifier is false for some new constants.
+fn counterexample(quantifier: Term) -> Term {
+    let node = quantifier.node();
+    let Some((body, variables)) = node.args.split_last() else { return Term::TRUE };
+    !body.replace(
+        &variables
+            .iter()
+            .map(|it| (*it, Family::fresh("witness", &[]).apply("", &[], it.sort())))
+            .collect::<Vec<_>>(),
+    )
+}
+
+/// The places at which a formula has a variable, and the terms that it compares it with.
+fn sources(variable: Term, body: Term) -> Vec<Source> {
+    // The value for which a sum is 0.
+    let root = |sum: Term| [variable - sum, variable + sum].into_iter().find(|it| it.node().free.is_empty());
+    let mut sources = Vec::new();
+    for node in body
+        .subterms(|it| it.mentions(&[variable]))
+        .into_iter()
+        .filter(|it| it.mentions(&[variable]))
+        .map(Term::node)
+    {
+        match node.head {
+            Head::Apply(symbol) => {
+                for (at, arg) in node.args.iter().enumerate() {
+                    if *arg == variable {
+                        sources.push(Source::Argument(symbol, at, None));
+                    } else if variable.sort() == Sort::Int
+                        && arg.sort() == Sort::Int
+                        && (*arg - variable).node().free.is_empty()
+                    {
+                        sources.push(Source::Argument(symbol, at, Some(*arg - variable)));
+                    }
+                }
+            }
+            Head::Equal if node.args.contains(&variable) => {
+                sources.extend(
+                    node.args.iter().filter(|it| it.node().free.is_empty()).copied().map(Source::Term),
+                );
+            }
+            Head::AtMostZero if variable.sort() == Sort::Int => {
+                sources.extend(root(node.args[0]).map(Source::Term))
+            }
+            _ => {}
+        }
+    }
+    sources.sort_unstable();
+    sources.dedup();
+    sources
+}
+
+#[derive(Clone, Copy)]
+struct Candidate {
+    term: Term,
+    value: Option<Element>,
+    generation: u32,
+}
+
+/// The oldest term for each value that a variable may get. If it is no argument of a function that has any, they are all those of its sort.
+fn candidates(
+    sort: Sort,
+    sources: &[Source],
+    model: &Model<'_, '_>,
+    applications: &BTreeMap<Symbol, Vec<Term>>,
+) -> Vec<Candidate> {
+    let mut terms: Vec<(u32, Term)> = Vec::new();
+    for source in sources {
+        match *source {
+            Source::Term(term) => terms.push((model.generation(term), term)),
+            Source::Argument(symbol, at, offset) => {
+                let args = applications.get(&symbol).into_iter().flatten().map(|it| it.node().args[at]);
+                terms.extend(
+                    args.map(|arg| (model.generation(arg), offset.map_or(arg, |offset| arg - offset))),
+                );
+            }
+        }
+    }
+    let is_argument = sources.iter().any(|it| matches!(it, Source::Argument(..)));
+    if (terms.is_empty() || !is_argument) && sort != Sort::Int {
+        terms.extend(
+            model.relevant.iter().filter(|it| it.sort() == sort).map(|it| (model.generation(*it), *it)),
+        );
+    }
+    if terms.is_empty() {
+        terms.push((
+            1,
+            if sort == Sort::Int { Term::ZERO } else { Family::named("filler", &[]).0.apply("", &[], sort) },
+        ));
+    }
+    terms.sort_unstable();
+    let (mut distinct, mut known) = (IndexMap::<_, _, FxBuildHasher>::default(), FxHashMap::default());
+    for (generation, term) in terms {
+        let value = model.value(term, &mut known);
+        distinct.entry(value.ok_or(term)).or_insert(Candidate { term, value, generation });
+    }
+    distinct.into_values().collect()
+}

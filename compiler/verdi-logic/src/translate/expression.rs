@@ -1,0 +1,336 @@
+//! Expressions.
+
+use super::Translator;
+use super::loops::Writes;
+use super::types::{first_caller, string};
+use crate::logic::total::total;
+use crate::logic::{Term, all, any, exists, forall, give_up, solved, take_work};
+use crate::value::{List, Part, Table, Type, Value, contains, size};
+use verdi_hir::hir::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, Pattern, Ty};
+
+/// What is computed for each combination of the binders of a quantifier or comprehension.
+type Body<'b, 'p> = &'b dyn Fn(&mut Translator<'p>) -> Value;
+
+impl<'p> Translator<'p> {
+    pub(super) fn expr(&mut self, expr: &Expr) -> Value {
+        self.problem.work.add(take_work());
+        if !self.problem.work.step() {
+            give_up("so much work");
+        }
+        if self.path == Term::FALSE {
+            return self.ty(&expr.ty).filler();
+        }
+        let value = self.evaluate(expr);
+        // A value that is not used, or a block that ends with `return`.
+        let has_none = expr.ty == Ty::Tuple(Vec::new()) || matches!(expr.kind, ExprKind::Block(_, None));
+        if has_none || self.path == Term::FALSE { self.ty(&expr.ty).filler() } else { value }
+    }
+
+    pub(super) fn exprs(&mut self, exprs: &[Expr]) -> Vec<Value> {
+        exprs.iter().map(|expr| self.expr(expr)).collect()
+    }
+
+    pub(super) fn test(&mut self, expr: &Expr) -> Term {
+        self.expr(expr).term()
+    }
+
+    /// The value of an expression that is evaluated if a condition holds. `None` if its end is never reached.
+    pub(super) fn branch(&mut self, condition: Term, expr: &Expr) -> Option<Value> {
+        self.when(condition, |this| Some(this.expr(expr)).filter(|_| this.path != Term::FALSE))
+    }
+
+    fn evaluate(&mut self, expr: &Expr) -> Value {
+        let Self { problem, .. } = *self;
+        match &expr.kind {
+            ExprKind::Int(number) => Term::int(*number).into(),
+            ExprKind::Bool(truth) => Term::bool(*truth).into(),
+            ExprKind::Str(text) => string(text),
+            ExprKind::FirstCaller => first_caller(),
+            ExprKind::Local(local) => Self::known(self.frame.locals[local.as_u32() as usize].clone()),
+            ExprKind::Param(at) => Self::known(self.params.get(*at as usize).cloned()),
+            ExprKind::SelfNode => Self::known(self.node.as_ref().map(|it| it.node.clone())),
+            ExprKind::Field(field) => {
+                Self::known(self.node.as_ref().and_then(|it| it.state.get(field.as_u32() as usize).cloned()))
+            }
+            ExprKind::NetVar(name) => {
+                Self::known(self.net_var(name).and_then(|at| self.world.vars.get(at).cloned()))
+            }
+            ExprKind::NodeField(node, kind, field) => match self.expr(node).case(kind.as_u32()) {
+                Some(node) => Self::known(self.world.read(node, field.as_u32() as usize)),
+                None => self.ty(&expr.ty).filler(),
+            },
+            ExprKind::NodeIs(node, kind) => {
+                self.expr(node).case(kind.as_u32()).map_or(Term::FALSE, |it| it.when).into()
+            }
+            ExprKind::SingleNode(kind) => Value::data(kind.as_u32(), Vec::new()),
+            ExprKind::Nodes(Some(kind)) => self.nodes(*kind).into(),
+            ExprKind::Nodes(None) => {
+                let all = problem
+                    .system
+                    .members
+                    .kinds
+                    .keys()
+                    .map(|kind| self.nodes(kind))
+                    .reduce(|a, b| a.concat(&b));
+                Self::known(all.map(Value::from))
+            }
+            ExprKind::Packets | ExprKind::DistinctPackets | ExprKind::Heads => {
+                self.packet_list(&expr.kind).into()
+            }
+            ExprKind::Timers(node) => {
+                let node = self.expr(node);
+                self.armed_timers(&node).into()
+            }
+            ExprKind::Inputs(node) => {
+                let node = self.expr(node);
+                self.inputs(&node)
+            }
+            ExprKind::Trace => self.world.trace.clone(),
+            ExprKind::Tuple(fields) => Value::tuple(self.exprs(fields)),
+            ExprKind::Make(ctor, fields) => Value::data(ctor.tag(), self.exprs(fields)),
+            ExprKind::List(elements) => List::of(&self.element_type(&expr.ty), &self.exprs(elements)).into(),
+            ExprKind::Set(elements) => {
+                let parts: Vec<Part> =
+                    self.exprs(elements).into_iter().map(|it| Part::single(Term::TRUE, it)).collect();
+                Table::set_of(&self.element_type(&expr.ty), &parts).into()
+            }
+            ExprKind::Map(entries) => entries.iter().fold(self.ty(&expr.ty).filler(), |map, (key, value)| {
+                map.table().with(&self.expr(key), Some(&self.expr(value))).into()
+            }),
+            ExprKind::Get(value, ctor, at) => match self.expr(value).case(ctor.tag()) {
+                Some(case) => case.fields[*at as usize].clone(),
+                None => self.ty(&expr.ty).filler(),
+            },
+            ExprKind::Copy(ctor, base, changes) => {
+                let Some(mut case) =
+                    self.expr(base).case(ctor.tag()).cloned().filter(|it| it.when == Term::TRUE)
+                else {
+                    give_up("a copy of a value that may have another constructor");
+                };
+                changes.iter().for_each(|(at, value)| case.fields[*at as usize] = self.expr(value));
+                Value::data(case.tag, case.fields)
+            }
+            ExprKind::Op(op, args) => {
+                let args = self.exprs(args);
+                self.operation(*op, &args)
+            }
+            ExprKind::And(a, b) => {
+                let a = self.test(a);
+                (a & self.when(a, |this| this.test(b))).into()
+            }
+            ExprKind::Or(a, b) => {
+                let a = self.test(a);
+                (a | self.when(!a, |this| this.test(b))).into()
+            }
+            ExprKind::Implies(a, b) => {
+                let a = self.test(a);
+                a.implies(self.when(a, |this| this.test(b))).into()
+            }
+            ExprKind::Is(value, pattern) => {
+                let value = self.expr(value);
+                self.bind(pattern, &value).into()
+            }
+            ExprKind::If(condition, yes, no) => self.conditional(expr, condition, yes, no.as_deref()),
+            ExprKind::Match(value, arms) => self.arms(expr, value, arms),
+            ExprKind::Block(statements, last) => {
+                statements.iter().for_each(|statement| self.statement(statement));
+                last.as_ref().map_or_else(Value::unit, |last| self.expr(last))
+            }
+            ExprKind::Call(id, types, args) => {
+                let function = &problem.program.fns[*id];
+                let types =
+                    function.type_params.iter().copied().zip(types.iter().map(|ty| self.ty(ty))).collect();
+                let args = self.exprs(args);
+                self.call(&function.code, args, types)
+            }
+            ExprKind::CallProc(id, args) => {
+                let args = self.exprs(args);
+                let code =
+                    self.node.as_ref().map(|it| &problem.system.members.kinds[it.kind].procs[*id].code);
+                let result = code.map(|code| self.invoke(code, args, Vec::new()));
+                Self::known(result)
+            }
+            ExprKind::Quantifier(is_forall, clauses, body) => {
+                let parts = self.draw(expr, clauses, false, &|this| this.expr(body));
+                let claim = |it: &Part| it.element.term().equals(Term::bool(*is_forall));
+                let holds = all(parts.iter().map(|it| forall(&it.variables, it.guard.implies(claim(it)))));
+                holds.equals(Term::bool(*is_forall)).into()
+            }
+            ExprKind::Count(clauses) => size(&self.draw(expr, clauses, true, &|_| Value::unit())).into(),
+            ExprKind::Fold(FoldKind::Sum, summand, clauses) => {
+                let parts = self.draw(expr, clauses, true, &|this| this.expr(summand));
+                let totals = parts
+                    .iter()
+                    .map(|it| (1, total(&it.variables, it.guard.select(it.element.term(), Term::ZERO))));
+                Term::sum(totals, 0).into()
+            }
+            ExprKind::Fold(kind, element, clauses) => {
+                let parts = self.draw(expr, clauses, false, &|this| this.expr(element));
+                self.extreme(&self.ty(&expr.ty), &parts, *kind == FoldKind::Max)
+            }
+            ExprKind::Comprehension(element, clauses) => self.comprehension(expr, element, clauses),
+            ExprKind::MapComprehension(key, value, clauses) => {
+                let parts =
+                    self.draw(expr, clauses, false, &|this| Value::tuple([this.expr(key), this.expr(value)]));
+                self.map_of(&self.ty(&expr.ty), &parts)
+            }
+            ExprKind::EffectsField(..)
+            | ExprKind::InnerState(_)
+            | ExprKind::InnerHandler(..)
+            | ExprKind::Machine(..)
+            | ExprKind::Error => give_up("a transformer without its subject"),
+        }
+    }
+
+    fn known(value: Option<Value>) -> Value {
+        value.unwrap_or_else(|| give_up("a name that has no value here"))
+    }
+
+    fn element_type(&self, ty: &Ty) -> Type {
+        ty.parts().next().map_or_else(Type::unit, |ty| self.ty(ty))
+    }
+
+    fn conditional(&mut self, expr: &Expr, condition: &Condition, yes: &Expr, no: Option<&Expr>) -> Value {
+        let holds = match condition {
+            Condition::Expr(test) => self.test(test),
+            Condition::Let(pattern, value) => {
+                let value = self.expr(value);
+                self.bind(pattern, &value)
+            }
+        };
+        let first = self.branch(holds, yes).filter(|_| yes.ty != Ty::Tuple(Vec::new()));
+        let second = no.and_then(|no| self.branch(!holds, no).filter(|_| no.ty != Ty::Tuple(Vec::new())));
+        self.first_of(expr, vec![(holds, first), (Term::TRUE, second)])
+    }
+
+    fn arms(&mut self, expr: &Expr, value: &Expr, arms: &[Arm]) -> Value {
+        let (value, mut none_yet, mut results) = (self.expr(value), Term::TRUE, Vec::new());
+        for Arm { pattern, body } in arms {
+            let matches = self.bind(pattern, &value);
+            results.push((
+                matches,
+                self.branch(none_yet & matches, body).filter(|_| body.ty != Ty::Tuple(Vec::new())),
+            ));
+            none_yet = none_yet & !matches;
+        }
+        self.first_of(expr, results)
+    }
+
+    /// The value of the first branch whose condition holds. It does not matter if this has none.
+    fn first_of(&self, expr: &Expr, branches: Vec<(Term, Option<Value>)>) -> Value {
+        let values = branches.into_iter().rev().filter_map(|(holds, value)| Some((holds, value?)));
+        let values = values.filter(|_| expr.ty != Ty::Tuple(Vec::new()));
+        let first = values.reduce(|(_, later), (holds, own)| (holds, Value::select(holds, &own, &later)));
+        first.map_or_else(|| self.ty(&expr.ty).filler(), |it| it.1)
+    }
+
+    /// The elements of a collection, as a loop gets them.
+    pub(super) fn parts(value: &Value, ty: &Ty) -> Vec<Part> {
+        match ty {
+            Ty::Set(_) => value.table().keys(),
+            Ty::Map(..) => value.table().parts(|key, value| Value::tuple([key, value.clone()])),
+            _ => value.list().parts(),
+        }
+    }
+
+    /// The same of an expression. Unless they are `counted`, some may occur more often than they do.
+    pub(super) fn elements(&mut self, source: &Expr, counted: bool) -> Vec<Part> {
+        match &source.kind {
+            ExprKind::Block(statements, Some(last)) if statements.is_empty() => self.elements(last, counted),
+            ExprKind::Packets | ExprKind::DistinctPackets if !counted => self.world.packets.clone(),
+            _ => Self::parts(&self.expr(source), &source.ty),
+        }
+    }
+
+    /// The values of a body for all combinations of some binders.
+    fn draw(&mut self, whole: &Expr, clauses: &Clauses, counted: bool, body: Body<'_, 'p>) -> Vec<Part> {
+        if !Writes::of(self, whole).are_none() {
+            give_up("effects in a quantifier or comprehension");
+        }
+        self.draw_binders(&clauses.binders, clauses.filter.as_deref(), counted, body)
+    }
+
+    fn draw_binders(
+        &mut self,
+        binders: &[(Pattern, Expr)],
+        filter: Option<&Expr>,
+        counted: bool,
+        body: Body<'_, 'p>,
+    ) -> Vec<Part> {
+        let Some(((pattern, source), others)) = binders.split_first() else {
+            let passes = filter.map_or(Term::TRUE, |filter| self.test(filter));
+            return vec![Part::single(passes, self.when(passes, body))];
+        };
+        let mut drawn = Vec::new();
+        for part in self.elements(source, counted).iter().map(Part::opened) {
+            let part = part.only_if(self.bind(pattern, &part.element));
+            if self.path & part.guard != Term::FALSE {
+                let inner = self.for_all(&part, |this| this.draw_binders(others, filter, counted, body));
+                let variables = |inner: &Part| [&part.variables[..], &inner.variables].concat();
+                drawn.extend(
+                    inner
+                        .iter()
+                        .map(|inner| Part { variables: variables(inner), ..inner.only_if(part.guard) }),
+                );
+            }
+        }
+        drawn
+    }
+
+    fn comprehension(&mut self, expr: &Expr, element: &Expr, clauses: &Clauses) -> Value {
+        let (ty, is_list) = (self.element_type(&expr.ty), matches!(expr.ty, Ty::List(_)));
+        let parts = self.draw(expr, clauses, is_list, &|this| this.expr(element));
+        if !is_list {
+            return Table::set_of(&ty, &parts).into();
+        }
+        // If no element of a list is left out, each keeps its position.
+        if let ([(pattern, source @ Expr { ty: Ty::List(_), .. })], None) =
+            (clauses.binders.as_slice(), &clauses.filter)
+        {
+            let list = self.expr(source).list();
+            let part = list.by_position().opened();
+            if self.bind(pattern, &part.element) == Term::TRUE {
+                let value = self.for_all(&part, |this| this.expr(element));
+                let mapped =
+                    List::new(list.start(), list.end(), |at| value.replace(&[(part.variables[0], at)]));
+                return if list.has_parts() { mapped.with_parts(parts) } else { mapped }.into();
+            }
+        }
+        List::unordered(&ty, parts, &self.scope).into()
+    }
+
+    /// The map of some pairs. Of those with the same key, it is not known which one is the last.
+    fn map_of(&self, ty: &Type, pairs: &[Part]) -> Value {
+        let filler = ty.filler().table();
+        let keys: Vec<Part> =
+            pairs.iter().map(|it| Part { element: it.element.field(0), ..it.clone() }).collect();
+        let value_type = pairs.iter().fold(filler.value_type(), |ty, it| ty.join(&it.element.field(1).ty()));
+        let key_type = keys.iter().fold(filler.key.clone(), |ty, it| ty.join(&it.element.ty()));
+        Value::from(Table::new(&key_type, |key, variables| {
+            let has = contains(&keys, key);
+            if let [only] = pairs {
+                let only = only.opened();
+                let values = solved(&only.variables, only.element.field(0).equals(key));
+                if values.len() == only.variables.len() {
+                    return (has, only.element.field(1).replace(&values));
+                }
+            }
+            let (value, family) = value_type.unknown("value", &[&self.scope, variables].concat());
+            family.add_fact(has.implies(contains(pairs, &Value::tuple([key.clone(), value.clone()]))));
+            (has, value)
+        }))
+    }
+
+    /// The greatest or the least of some values.
+    pub(super) fn extreme(&mut self, ty: &Type, parts: &[Part], is_greatest: bool) -> Value {
+        let has_any = any(parts.iter().map(|it| exists(&it.variables, it.guard)));
+        self.fault_if(!has_any);
+        let (result, family) = ty.unknown("extreme", &self.scope);
+        family.add_fact(has_any.implies(contains(parts, &result)));
+        for Part { variables, guard, element } in parts.iter().map(Part::opened) {
+            let (low, high) = if is_greatest { (&element, &result) } else { (&result, &element) };
+            family.add_fact(forall(&variables, guard.implies(!super::operation::precedes(high, low))));
+        }
+        result
+    }
+}

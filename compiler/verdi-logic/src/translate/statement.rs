@@ -1,0 +1,178 @@
+//! Statements, and the variables that they change.
+
+use super::Translator;
+use crate::logic::{Term, give_up};
+use crate::value::{Part, Value};
+use verdi_core::Op;
+use verdi_hir::hir::{Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind};
+
+/// Something that can be assigned as a whole.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Slot {
+    Local(usize),
+    /// A field or timer of the node that runs.
+    State(usize),
+    NetVar(usize),
+}
+
+/// A step into a value.
+enum Access {
+    Field(usize),
+    Index(Value),
+    Key(Value),
+}
+
+impl Translator<'_> {
+    pub(super) fn statement(&mut self, statement: &Stmt) {
+        if self.path == Term::FALSE {
+            return;
+        }
+        match &statement.kind {
+            StmtKind::Let(pattern, value) => {
+                let value = self.expr(value);
+                self.bind(pattern, &value);
+            }
+            StmtKind::Assign(place, value) => {
+                let (accesses, value) = (self.accesses(place), self.expr(value));
+                self.change(place, &accesses, None, &[value]);
+            }
+            StmtKind::Update(place, op, args) => {
+                let (accesses, args) = (self.accesses(place), self.exprs(args));
+                self.change(place, &accesses, Some(*op), &args);
+            }
+            StmtKind::Expr(expr) => _ = self.expr(expr),
+            StmtKind::Send(message, to) => {
+                let (message, to) = (self.expr(message), self.expr(to));
+                self.send(&message, &Part::single(Term::TRUE, to), true);
+            }
+            StmtKind::Broadcast(message, to) => {
+                let (message, nodes) = (self.expr(message), self.elements(to, true));
+                nodes.iter().for_each(|nodes| self.send(&message, &nodes.opened(), false));
+            }
+            StmtKind::Output(body, to) => {
+                let (body, to) = (self.expr(body), to.as_ref().map(|to| self.expr(to)));
+                let Some(running) = &self.node else { give_up("an output outside a handler") };
+                self.add_to_trace(Value::data(
+                    1,
+                    vec![running.node.clone(), to.unwrap_or(running.caller.clone()), body],
+                ));
+            }
+            StmtKind::Start(timer) => self.assign(self.timer_slot(*timer), &Term::TRUE.into()),
+            StmtKind::Stop(timer) => self.assign(self.timer_slot(*timer), &Term::FALSE.into()),
+            StmtKind::For(pattern, source, body) => self.for_loop(pattern, source, body),
+            StmtKind::Assert(test, _) => {
+                let holds = self.test(test);
+                self.fault_if(!holds);
+            }
+            StmtKind::Return(value) => {
+                let value = value.as_ref().map(|value| self.expr(value));
+                self.return_with(value);
+            }
+            StmtKind::AddPacket(packet) => {
+                let packet = self.expr(packet);
+                self.world.packets.push(Part::single(self.path, packet));
+            }
+            StmtKind::RemovePacket(packet) => {
+                let packet = self.expr(packet);
+                self.remove_packet(&packet);
+            }
+            StmtKind::Fire(event) => self.fire(event),
+        }
+    }
+
+    pub(super) fn return_with(&mut self, value: Option<Value>) {
+        if let Some(value) = value.filter(|_| self.path != Term::FALSE) {
+            let earlier = self.frame.result.take().unwrap_or_else(|| value.clone());
+            self.frame.result = Some(Value::select(self.frame.returned, &earlier, &value));
+        }
+        self.frame.returned = self.frame.returned | std::mem::replace(&mut self.path, Term::FALSE);
+    }
+
+    fn send(&mut self, message: &Value, to: &Part, may_be_own: bool) {
+        let Some(running) = &self.node else { give_up("a message outside a handler") };
+        let is_allowed = if may_be_own { Term::TRUE } else { !to.element.equals(&running.node) };
+        let element = Value::tuple([running.node.clone(), to.element.clone(), message.clone()]);
+        self.world.packets.push(Part { element, ..to.only_if(self.path & is_allowed) });
+    }
+
+    pub(super) fn net_var(&self, name: &str) -> Option<usize> {
+        self.problem.network.vars.iter().position(|var| var.name == name)
+    }
+
+    pub(super) fn slot(&self, root: &PlaceRoot) -> Slot {
+        match root {
+            PlaceRoot::Local(local) => Slot::Local(local.as_u32() as usize),
+            PlaceRoot::Field(field) => Slot::State(field.as_u32() as usize),
+            PlaceRoot::NetVar(name) => Slot::NetVar(self.net_var(name).unwrap_or(usize::MAX)),
+        }
+    }
+
+    pub(super) fn timer_slot(&self, timer: u32) -> Slot {
+        let fields =
+            self.node.as_ref().map_or(0, |it| self.problem.system.members.kinds[it.kind].fields.len());
+        Slot::State(fields + timer as usize)
+    }
+
+    /// `None` if it has no value yet.
+    pub(super) fn stored(&mut self, slot: Slot) -> Option<&mut Value> {
+        match slot {
+            Slot::Local(at) => self.frame.locals.get_mut(at)?.as_mut(),
+            Slot::State(at) => self.node.as_mut()?.state.get_mut(at),
+            Slot::NetVar(at) => self.world.vars.get_mut(at),
+        }
+    }
+
+    pub(super) fn assign(&mut self, slot: Slot, value: &Value) {
+        let path = self.path;
+        match self.stored(slot) {
+            Some(stored) => *stored = Value::select(path, value, stored),
+            None => give_up("a name that has no value here"),
+        }
+    }
+
+    fn accesses(&mut self, place: &Place) -> Vec<Access> {
+        let access = |step: &verdi_hir::hir::PlaceStep| match &step.kind {
+            PlaceStepKind::Field(_, at) => Access::Field(*at as usize),
+            PlaceStepKind::ListIndex(index) => Access::Index(self.expr(index)),
+            PlaceStepKind::MapKey(key) => Access::Key(self.expr(key)),
+        };
+        place.path.iter().map(access).collect()
+    }
+
+    /// Applies an operation to a place. Without one, the only argument is the new value.
+    fn change(&mut self, place: &Place, accesses: &[Access], op: Option<Op>, args: &[Value]) {
+        let slot = self.slot(&place.root);
+        if let (Slot::Local(at), [], None) = (slot, accesses, op) {
+            // Elaboration makes variables that have no `let`.
+            self.frame.locals[at].get_or_insert_with(|| args[0].clone());
+        }
+        let Some(root) = self.stored(slot).cloned() else { give_up("a name that has no value here") };
+        let changed = self.changed(root, accesses, op, args);
+        self.assign(slot, &changed);
+    }
+
+    fn changed(&mut self, old: Value, accesses: &[Access], op: Option<Op>, args: &[Value]) -> Value {
+        let (index, read, write) = match accesses.first() {
+            None => {
+                return op.map_or_else(|| args[0].clone(), |op| self.operation(op, &[&[old], args].concat()));
+            }
+            Some(Access::Field(at)) => {
+                let (inner, mut case) =
+                    (self.changed(old.field(*at), &accesses[1..], op, args), old.cases()[0].clone());
+                case.fields[*at] = inner;
+                return Value::data(case.tag, case.fields);
+            }
+            Some(Access::Index(index)) => (index, Op::ListIndex, Op::ListSet),
+            Some(Access::Key(key)) => (key, Op::MapIndex, Op::MapInsert),
+        };
+        // `m[k] := v` does not need the key.
+        let inner = match (accesses.len(), op) {
+            (1, None) => args[0].clone(),
+            _ => {
+                let inner = self.operation(read, &[old.clone(), index.clone()]);
+                self.changed(inner, &accesses[1..], op, args)
+            }
+        };
+        self.operation(write, &[old, index.clone(), inner])
+    }
+}

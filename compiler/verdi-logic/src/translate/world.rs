@@ -1,0 +1,184 @@
+//! Worlds, and what code reads of them.
+
+use super::Translator;
+use crate::logic::{Family, Sort, Term, all, exists, give_up};
+use crate::value::{Case, List, Part, Table, Type, Value};
+use verdi_core::PacketStore;
+use verdi_hir::hir::{ExprKind, KindId, Ty};
+
+#[derive(Clone)]
+pub(crate) struct World {
+    /// By kind.
+    pub(super) nodes: Vec<States>,
+    pub(crate) vars: Vec<Value>,
+    /// An element for each copy. The order in queues is not known, and if the network keeps a set, the number of copies means nothing.
+    pub(crate) packets: Vec<Part>,
+    pub(super) trace: Value,
+}
+
+/// The states of the nodes of a kind.
+#[derive(Clone)]
+pub(super) struct States {
+    /// The variable for the node, unless it is a single one.
+    pub(super) variables: Vec<Term>,
+    /// The fields, and then for each timer of the system whether it is armed.
+    pub(super) state: Vec<Value>,
+}
+
+impl World {
+    pub(super) fn empty() -> Self {
+        Self { nodes: Vec::new(), vars: Vec::new(), packets: Vec::new(), trace: Value::unit() }
+    }
+
+    /// A part of the state of a node.
+    pub(crate) fn read(&self, node: &Case, at: usize) -> Option<Value> {
+        let States { variables, state } = self.nodes.get(node.tag as usize)?;
+        let pairs: Vec<(Term, Term)> =
+            variables.iter().copied().zip(node.fields.iter().map(Value::term)).collect();
+        Some(state.get(at)?.replace(&pairs))
+    }
+}
+
+impl Translator<'_> {
+    pub(crate) fn any_world(&self) -> World {
+        let (members, any) = (&self.problem.system.members, |ty: &Ty, name: &str, args: &[Term]| {
+            self.ty(ty).unknown(name, args).0
+        });
+        let states = |(id, kind): (KindId, &verdi_hir::hir::Kind)| {
+            let variables = self.any_node(id).variables;
+            let fields =
+                kind.fields.values().map(|it| any(&it.ty, &format!("{}.{}", kind.name, it.name), &variables));
+            let timers = members
+                .timers
+                .iter()
+                .map(|it| any(&Ty::Bool, &format!("{}.{}", kind.name, it.name), &variables));
+            States { state: fields.chain(timers).collect(), variables }
+        };
+        World {
+            nodes: members.kinds.iter().map(states).collect(),
+            vars: self.problem.network.vars.iter().map(|var| any(&var.ty, &var.name, &[])).collect(),
+            packets: self.any_packets(),
+            trace: self.unknown(&self.trace_type(), "trace"),
+        }
+    }
+
+    /// Each copy in flight is a value of a sort of its own.
+    pub(super) fn any_packets(&self) -> Vec<Part> {
+        let copy = Term::variable(Sort::named("packet"));
+        let args = [&self.scope[..], &[copy]].concat();
+        let guard = Type::Atom(Sort::Bool).unknown("in_flight", &args).0.term();
+        let packets =
+            Part { variables: vec![copy], guard, element: self.ty(&Ty::Packet).unknown("packet", &args).0 };
+        if self.problem.system.members.messages.is_empty() { Vec::new() } else { vec![packets] }
+    }
+
+    /// For each message and each kind: that no such packet comes from it, and that none goes to it.
+    pub(crate) fn routes(&self, world: &World) -> Vec<Term> {
+        let members = &self.problem.system.members;
+        let packets: Vec<Part> = world.packets.iter().map(Part::opened).collect();
+        let is_absent = |message: u32, end: usize, kind: u32| {
+            let has = |packet: &Value, field: usize, tag: u32| {
+                packet.field(field).case(tag).map_or(Term::FALSE, |it| it.when)
+            };
+            all(packets.iter().map(|it| {
+                !exists(&it.variables, it.guard & has(&it.element, 2, message) & has(&it.element, end, kind))
+            }))
+        };
+        let ends = || (0..members.kinds.len() as u32).flat_map(|kind| [(0, kind), (1, kind)]);
+        (0..members.messages.len() as u32)
+            .flat_map(|message| ends().map(move |(end, kind)| is_absent(message, end, kind)))
+            .collect()
+    }
+
+    pub(super) fn trace_type(&self) -> Type {
+        Type::List(self.ty(&Ty::Event).into())
+    }
+
+    pub(super) fn add_to_trace(&mut self, event: Value) {
+        let longer = self.world.trace.list().concat(&List::of(&event.ty(), &[event]));
+        self.world.trace = Value::select(self.path, &longer.into(), &self.world.trace);
+    }
+
+    /// `packets`, the distinct ones, or the first ones of their queues.
+    pub(super) fn packet_list(&self, which: &ExprKind) -> List {
+        let (ty, packets) = (self.ty(&Ty::Packet), &self.world.packets);
+        let is_first = |part: &Part| {
+            let part = part.opened();
+            part.only_if(
+                Type::Atom(Sort::Bool)
+                    .unknown("is_first", &[&self.scope[..], &part.variables].concat())
+                    .0
+                    .term(),
+            )
+        };
+        let parts = match which {
+            ExprKind::Heads => packets.iter().map(is_first).collect(),
+            ExprKind::Packets if self.problem.network.packets != PacketStore::Set => packets.clone(),
+            _ => Table::set_of(&ty, packets).keys(),
+        };
+        List::unordered(&ty, parts, &self.scope)
+    }
+
+    /// Removes one copy, if there is any.
+    pub(super) fn remove_packet(&mut self, packet: &Value) {
+        let mut packets: Vec<Part> = self.world.packets.iter().map(Part::opened).collect();
+        let is_among =
+            |part: &Part, values: &[Term]| all(part.variables.iter().zip(values).map(|(a, b)| a.equals(*b)));
+        let is_copy = |part: &Part| part.guard & part.element.equals(packet);
+        let drawn = self
+            .cases
+            .drawn
+            .iter()
+            .flat_map(|values| (0..packets.len()).map(move |at| (at, values)))
+            .find(|(at, values)| {
+                let fits =
+                    packets[*at].variables.iter().map(|it| it.sort()).eq(values.iter().map(|it| it.sort()));
+                fits && self.cases.is_given(is_copy(&packets[*at].at(values)))
+            });
+        if self.problem.network.packets == PacketStore::Set {
+            packets
+                .iter_mut()
+                .for_each(|part| *part = part.only_if(!(self.path & part.element.equals(packet))));
+        } else if let Some((at, values)) = drawn {
+            packets[at] = packets[at].only_if(!(self.path & is_among(&packets[at], values)));
+        } else {
+            let mut is_wanted = self.path;
+            for part in &mut packets {
+                let (is_there, family) =
+                    (exists(&part.variables, is_copy(part)), Family::fresh("removed", &self.scope));
+                let value = |(at, it): (usize, &Term)| family.apply(&at.to_string(), &self.scope, it.sort());
+                let values: Vec<Term> = part.variables.iter().enumerate().map(value).collect();
+                family.add_fact(is_there.implies(is_copy(&part.at(&values))));
+                *part = part.only_if(!(is_wanted & is_there & is_among(part, &values)));
+                is_wanted = is_wanted & !is_there;
+            }
+        }
+        self.world.packets = packets;
+    }
+
+    pub(super) fn armed_timers(&self, node: &Value) -> List {
+        let mut parts = Vec::new();
+        for case in node.cases() {
+            let kind = &self.problem.system.members.kinds[KindId::from_u32(case.tag)];
+            for timer in &kind.timers {
+                let armed = self.world.read(case, kind.fields.len() + *timer as usize);
+                let armed = armed.unwrap_or_else(|| give_up("timers outside a world"));
+                parts.push(Part::single(case.when & armed.term(), Value::data(*timer, Vec::new())));
+            }
+        }
+        List::unordered(&self.ty(&Ty::Timer), parts, &self.scope)
+    }
+
+    /// Any list of inputs of a node with their callers, so that a proof covers all domains.
+    pub(super) fn inputs(&self, node: &Value) -> Value {
+        let members = &self.problem.system.members;
+        node.by_case(|case| {
+            let inputs = &members.kinds[KindId::from_u32(case.tag)].inputs;
+            if inputs.is_empty() {
+                return List::of(&self.ty(&Ty::Invocation), &[]).into();
+            }
+            let input = self.variants(inputs.iter().map(|tag| (*tag, &members.inputs[*tag as usize])), &[]);
+            self.unknown(&Type::List(Type::tuple([self.ty(&Ty::Caller), input]).into()), "inputs")
+        })
+    }
+}

@@ -1,0 +1,218 @@
+//! The exact translation agrees with the interpreter, and proves what is inductive.
+
+use verdi_core::Value;
+use verdi_driver::Session;
+use verdi_driver::fs::{Disk, Memory};
+use verdi_hir::hir::{Check, Code, PropertyKind};
+use verdi_interp::Interp;
+use verdi_logic::agreement::{Claim, Sample, excludes};
+use verdi_logic::{Problem, Request, Verdict};
+use verdi_machine::{Fired, Machine, Model, World};
+use verdi_prove::{Arguments, ExternalSolvers, Work};
+use verdi_tests::mutate::Random;
+use verdi_tests::{effort, models, on_all_cores, operations, programs, provable, root, shown, systems};
+
+/// Calls a function for the system of a check, with all its arguments or with none. `None` if the check has no network.
+fn with_problem<T>(
+    session: &Session,
+    check: &Check,
+    has_arguments: bool,
+    f: impl FnOnce(Problem<'_>) -> T,
+) -> Option<T> {
+    let program = &session.program;
+    let (system, network) =
+        (&program.systems[program.system_of(&check.subject)?], &program.networks[check.network?]);
+    let arguments = Arguments::all(program, &check.subject);
+    let arguments: Vec<_> =
+        (0..system.params.len()).map(|at| arguments.get(at).filter(|_| has_arguments)).collect();
+    Some(f(Problem {
+        program,
+        system,
+        network,
+        arguments: &arguments,
+        work: &Work::default(),
+        external: &ExternalSolvers::default(),
+    }))
+}
+
+fn invariants<'p>(problem: Problem<'p>) -> Vec<(&'p str, &'p Code)> {
+    let invariant = |property: &'p verdi_hir::hir::Property| match &property.kind {
+        PropertyKind::Invariant { code, .. } => Some((property.name.as_str(), code)),
+        _ => None,
+    };
+    problem.system.members.properties.iter().filter_map(invariant).collect()
+}
+
+fn sample(machine: &Machine, world: &World) -> Sample {
+    let program = machine.program();
+    let state = |node: u32| {
+        let fields = program.kind_of(node).fields.keys().map(|field| world.node(node).field(field).clone());
+        fields
+            .chain(
+                (0..program.timers.len() as u32)
+                    .map(|timer| Value::Bool(world.node(node).armed().contains(&timer))),
+            )
+            .collect()
+    };
+    Sample {
+        states: (0..world.node_count()).map(state).collect(),
+        vars: program.network.vars.keys().map(|var| world.var(var).clone()).collect(),
+        packets: world.packets().to_vec(),
+    }
+}
+
+/// How many true claims were not excluded, and how many of the false ones were.
+#[derive(Clone, Copy, Debug, Default)]
+struct Counts {
+    allowed: usize,
+    wrong: usize,
+    excluded: usize,
+}
+
+/// Walks through the instance of a check at random. Nothing that happens may be excluded. If the walk `restarts`, each step is from the first world.
+fn walk(
+    problem: Problem<'_>,
+    machine: &Machine,
+    (steps, restarts): (usize, bool),
+    counts: &mut Counts,
+) -> Result<(), String> {
+    let program = machine.program();
+    let nodes: Vec<usize> = program.kinds.values().map(|kind| kind.nodes.len()).collect();
+    let Some(mut world) = machine.initial().ok().filter(|_| !nodes.contains(&0)) else { return Ok(()) };
+    let mut ask =
+        |claim: Claim<'_>, is_true: bool| match (excludes(problem, &nodes, claim), is_true) {
+            (Ok(true), true) => Err(format!("{:.2000}", format!("this is true, and excluded: {claim:?}"))),
+            (Ok(false), true) => Ok(counts.allowed += 1),
+            (Ok(is_excluded), false) => Ok((counts.wrong, counts.excluded) =
+                (counts.wrong + 1, counts.excluded + usize::from(is_excluded))),
+            (Err(_), _) => Ok(()),
+        };
+    let (first, mut random) = (sample(machine, &world), Random::new(steps as u64));
+    ask(Claim::Start(&first), true)?;
+    let all_choices = machine.choices(&world).enabled;
+    for step in 0..steps {
+        let before = sample(machine, &world);
+        let choices = if restarts { all_choices.clone() } else { machine.choices(&world).enabled };
+        let fired =
+            (0..8).filter_map(|_| random.of(&choices)).map(|choice| (choice, machine.fire(&world, choice)));
+        let successors =
+            fired.filter_map(
+                |(choice, fired)| if let Fired::World(after) = fired { Some((choice, after)) } else { None },
+            );
+        let Some((choice, after)) = successors.max_by_key(|(_, after)| sample(machine, after) != before)
+        else {
+            break;
+        };
+        let reached = sample(machine, &after);
+        ask(Claim::Step(&before, &reached), true).map_err(|error| format!("{choice:?}: {error}"))?;
+        if step == 0 && reached != first {
+            ask(Claim::Start(&reached), false)?;
+        }
+        for (name, code) in invariants(problem).into_iter().filter(|_| step % 3 == 2) {
+            let Some(property) = program.properties.values().find(|it| it.name == name) else { continue };
+            let parts = property.parts.iter().map(|part| machine.evaluate(&after, part.func, &[]));
+            // A fault may be an overflow, which proofs do not consider.
+            let Ok(parts) = parts.collect::<Result<Vec<Value>, _>>() else { continue };
+            let holds = !parts.contains(&Value::Bool(false));
+            ask(Claim::Invariant(&reached, code, holds), true)
+                .map_err(|error| format!("`{name}` is {holds}: {error}"))?;
+            ask(Claim::Invariant(&reached, code, !holds), false)?;
+        }
+        if !restarts {
+            world = after;
+        }
+    }
+    Ok(())
+}
+
+/// Compares the first checks of some programs, each with its name and text.
+fn compare(texts: &[(String, String)], walk_of: (usize, bool)) -> Counts {
+    let all = on_all_cores(texts, |(name, text)| {
+        let session =
+            Session::load(&Memory::new().with("program.verdi", text.as_str()), &["program.verdi".into()]);
+        let mut counts = Counts::default();
+        if session.has_errors() {
+            return counts;
+        }
+        for (check, (_, program)) in session.checks().zip(models::of_text(text)).take(2) {
+            let machine = Machine::new(Interp::new(program));
+            let walked =
+                with_problem(&session, check, true, |problem| walk(problem, &machine, walk_of, &mut counts));
+            walked.transpose().unwrap_or_else(|error| panic!("{name}, \"{}\": {error}\n{text}", check.title));
+        }
+        counts
+    });
+    let sum = |of: fn(&Counts) -> usize| all.iter().map(of).sum();
+    let counts =
+        Counts { allowed: sum(|it| it.allowed), wrong: sum(|it| it.wrong), excluded: sum(|it| it.excluded) };
+    println!("{counts:?}");
+    // A translation that knows nothing would exclude nothing.
+    assert!(counts.allowed > texts.len() && 3 * counts.excluded >= 2 * counts.wrong, "{counts:?}");
+    counts
+}
+
+fn files(folder: &str, every: usize) -> Vec<(String, String)> {
+    programs(folder)
+        .iter()
+        .step_by(every)
+        .map(|path| (shown(path), std::fs::read_to_string(path).unwrap()))
+        .collect()
+}
+
+fn generated(write: fn(u64) -> String, seeds: u64) -> Vec<(String, String)> {
+    (0..seeds).map(|seed| (format!("seed {seed}"), write(seed))).collect()
+}
+
+#[test]
+fn programs_take_steps_that_the_translation_allows() {
+    let folders = [
+        ("tests/suite/lang", effort(2, 1)),
+        ("tests/suite/net", effort(2, 1)),
+        ("tests/proofs", effort(12, 1)),
+    ];
+    compare(
+        &folders.into_iter().flat_map(|(folder, every)| files(folder, every)).collect::<Vec<_>>(),
+        (6, false),
+    );
+}
+
+#[test]
+fn generated_systems_take_steps_that_the_translation_allows() {
+    compare(&generated(provable::write, effort(20, 500)), (6, false));
+    compare(&generated(|seed| systems::write_small(seed).text, effort(20, 500)), (6, false));
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn operations_have_results_that_the_translation_allows() {
+    compare(&[("operations".to_owned(), operations::program())], (300, true));
+}
+
+/// The invariants that are proved of the first check of a file.
+fn proved(path: &std::path::Path) -> Vec<String> {
+    let session = Session::load(&Disk, &[path.to_owned()]);
+    let proved = with_problem(&session, session.checks().next().unwrap(), false, |problem| {
+        let (names, invariants): (Vec<&str>, Vec<&Code>) = invariants(problem).into_iter().unzip();
+        let proof = verdi_logic::prove(
+            problem,
+            Request { invariants: &invariants, wanted: &[], least: 0, with_conditions: false },
+        );
+        let verdicts =
+            names.into_iter().zip(proof.unwrap_or_else(|what| panic!("{}: {what}", shown(path))).verdicts);
+        verdicts.filter(|(_, verdict)| *verdict != Verdict::Open).map(|(name, _)| name.to_owned()).collect()
+    });
+    proved.unwrap()
+}
+
+/// In these programs, the invariants whose names begin with `false_` are violated, and the others are inductive.
+#[test]
+fn what_is_inductive_is_proved_and_nothing_that_is_false() {
+    for path in programs("tests/exact") {
+        let text = std::fs::read_to_string(root().join(&path)).unwrap();
+        let names = text.split("invariant ").skip(1).filter_map(|rest| Some(rest.split_once(':')?.0));
+        let (wrong, right): (Vec<&str>, Vec<&str>) = names.partition(|name| name.starts_with("false_"));
+        assert_eq!(proved(&path), right, "{}", shown(&path));
+        assert!(wrong.iter().all(|name| text.contains(&format!("violates {name}"))), "{}", shown(&path));
+        assert_eq!(verdi_tests::run::check(&path).surprises(), Vec::<String>::new(), "{}", shown(&path));
+    }
+}
