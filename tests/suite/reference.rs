@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use verdi_core::{Op, Surface};
 use verdi_diagnostics::FileId;
 use verdi_diagnostics::codes::V0208;
-use verdi_driver::stdlib::{MODULES, Visibility};
+use verdi_driver::stdlib::{MODULES, PROOFS, Visibility};
 use verdi_syntax::ast::Item;
 use verdi_tests::{programs, root, shown};
 
@@ -65,7 +65,7 @@ fn every_file_of_the_library_is_embedded_documented_and_tested() {
     let mut missing = Vec::new();
     for path in programs("stdlib") {
         let path = shown(&path);
-        if !MODULES.iter().any(|module| module.path == path) {
+        if !MODULES.iter().chain(PROOFS).any(|module| module.path == path) {
             missing.push(format!("{path} has no row in verdi-driver/src/session/stdlib.rs"));
         }
         let Some(name) =
@@ -100,7 +100,7 @@ fn declared(item: &Item) -> Option<&str> {
         Item::System(item) => &item.name,
         Item::Network(item) => &item.name,
         Item::Transformer(item) => &item.name,
-        Item::Use(_) | Item::Check(_) | Item::Test(_) | Item::Error(_) => return None,
+        Item::Use(_) | Item::Proof(_) | Item::Check(_) | Item::Test(_) | Item::Error(_) => return None,
     };
     Some(&name.text)
 }

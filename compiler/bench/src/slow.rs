@@ -72,7 +72,8 @@ fn measure(file: &Path, builds: [&Path; 2], rounds: usize, log: &mut dyn Write) 
 
 fn check(verdic: &Path, file: &Path) -> Result<(Run, Report)> {
     let run = run(Command::new(verdic).args(["check", "--json", "--workers", "1"]).arg(file), LIMIT)?;
-    if let Some(failure) = &run.failure {
+    // A model may have a violation.
+    if let Some(failure) = run.failure.as_ref().filter(|it| *it != "exit code 1") {
         bail!("{} on {}: {failure}\n{}", verdic.display(), file.display(), run.output);
     }
     // The other lines tell of progress.

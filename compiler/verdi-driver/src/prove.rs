@@ -1,5 +1,6 @@
 //! `verdic prove`: invariants for any number of nodes.
 
+mod by_hand;
 mod cache;
 mod certificates;
 mod instances;
@@ -201,21 +202,37 @@ fn prove(
     external: &ExternalSolvers,
     watch: &Watch<'_>,
 ) -> anyhow::Result<ProofReport> {
-    let mut report = match prove_transformed(session, target, options, external, watch)? {
+    if let Some(report) = by_hand::of_system(session, target, options, external, watch)? {
+        return Ok(described(session, target, watch, report));
+    }
+    let report = match prove_transformed(session, target, options, external, watch)? {
         Ok(report) => report,
         Err(why) => prove_directly(session, target, options, external, why.into_iter().collect(), watch)?,
     };
+    Ok(described(session, target, watch, report))
+}
+
+/// Tests the proofs of a report, and adds what they cover.
+fn described(
+    session: &Session,
+    target: &Target<'_>,
+    watch: &Watch<'_>,
+    mut report: ProofReport,
+) -> ProofReport {
     test_proofs(session, target, watch, &mut report);
+    let mut assumptions = assumptions(session, &session.program.systems[target.system].members);
+    let own: Vec<String> = report.assumptions.drain(..).filter(|it| !assumptions.contains(it)).collect();
+    assumptions.extend(own);
     let system = &session.program.systems[target.system];
     let sizes = sizes(&session.program, system);
     let is_open = |position: &usize| !sizes.contains(position) && target.arguments.get(*position).is_none();
-    Ok(ProofReport {
+    ProofReport {
         arguments: arguments_text(session, target.system, &target.arguments),
         open: (0..system.params.len()).filter(is_open).map(|at| system.params[at].name.clone()).collect(),
         has_any_size: !sizes.is_empty(),
-        assumptions: assumptions(session, &system.members),
+        assumptions,
         ..report
-    })
+    }
 }
 
 /// What a system or transformer requires of its parameters, each on one line.

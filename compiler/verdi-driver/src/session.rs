@@ -14,6 +14,7 @@ use smol_str::SmolStr;
 use std::io::ErrorKind;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use stdlib::Visibility;
 use verdi_diagnostics::{Diagnostic, FileId, Files, Span, codes};
 use verdi_hir::editor::{Completion, Names};
@@ -36,6 +37,9 @@ pub struct Session {
     /// The files that the command names. Others are used by them.
     pub roots: Vec<FileId>,
     units: Vec<Unit>,
+    /// The proofs of the library's modules that are loaded. They are read when the first proof begins.
+    library_proofs: Vec<FileId>,
+    with_proofs: OnceLock<Option<hir::Program>>,
 }
 
 /// A loaded file.
@@ -69,6 +73,8 @@ impl Session {
             names: Names::default(),
             roots: Vec::new(),
             units: Vec::new(),
+            library_proofs: Vec::new(),
+            with_proofs: OnceLock::new(),
         };
         let library: Vec<_> =
             stdlib::in_scope().map(|module| (module, session.files.add(module.path, module.text))).collect();
@@ -210,9 +216,15 @@ impl Session {
             .filter(|(module, _)| stdlib::is_needed(module, &names))
             .map(|(_, file)| *file)
             .collect();
+        // A user's proof takes the place of the library's.
+        let items = || self.units.iter().flat_map(|unit| &unit.module.items);
+        let has_own = |name: &str| items().any(|it| matches!(it, Item::Proof(it) if it.subject.text == name));
+        let proved = stdlib::transformers().filter(|it| names.contains(it) && !has_own(it)).collect();
         let opened = std::mem::take(&mut self.units);
         needed.into_iter().for_each(|file| self.parse(file, None, false));
         self.units.extend(opened);
+        let proofs = stdlib::PROOFS.iter().filter(|proof| stdlib::is_needed(proof, &proved));
+        self.library_proofs = proofs.map(|proof| self.files.add(proof.path, proof.text)).collect();
     }
 
     /// Opens a module of the library for a `use`, unless it is already open or in scope everywhere.
@@ -256,8 +268,37 @@ impl Session {
             .collect()
     }
 
+    /// The program with its proofs by hand, if it has any. See [`verdi_hir::check_proofs`].
+    pub(crate) fn with_proofs(&self) -> Option<&hir::Program> {
+        let of_library = || {
+            let checked = (!self.library_proofs.is_empty()).then(|| self.check_proofs(&self.names))?;
+            (!checked.diagnostics.iter().any(Diagnostic::is_error)).then_some(checked.program)
+        };
+        self.with_proofs.get_or_init(of_library).as_ref()
+    }
+
+    fn check_proofs(&self, without_proofs: &Names) -> Checked {
+        let parse = |file: &FileId| (*file, verdi_syntax::parse(*file, self.files.text(*file)).module);
+        let library: Vec<(FileId, Module)> = self.library_proofs.iter().map(parse).collect();
+        let mut sources = self.sources();
+        sources.extend(library.iter().map(|(file, module)| Source {
+            file: *file,
+            module,
+            text: self.files.text(*file),
+            imports: Vec::new(),
+            role: Role::Library,
+            root: false,
+        }));
+        verdi_hir::check_proofs(&sources, without_proofs)
+    }
+
     fn analyse(&mut self) {
-        let Checked { program, diagnostics, names } = verdi_hir::check(&self.sources());
+        let Checked { program, mut diagnostics, mut names, has_proofs } = verdi_hir::check(&self.sources());
+        if has_proofs && !self.has_errors() && !diagnostics.iter().any(Diagnostic::is_error) {
+            let checked = self.check_proofs(&names);
+            (diagnostics, names) = (checked.diagnostics, checked.names);
+            self.with_proofs = Some(checked.program).into();
+        }
         self.program = program;
         self.names = names;
         // A declaration that could not be parsed may contain what a warning misses.

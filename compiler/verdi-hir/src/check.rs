@@ -23,6 +23,7 @@ mod fields;
 mod flow;
 mod foreign;
 mod foreign_words;
+mod ghost_code;
 mod handlers;
 mod holes;
 mod imports;
@@ -39,6 +40,7 @@ mod operators;
 mod owner;
 mod pattern;
 mod place;
+mod proof;
 mod property;
 mod recursion;
 mod scope;
@@ -97,31 +99,52 @@ pub struct Checked {
     pub diagnostics: Vec<Diagnostic>,
     /// What its names refer to.
     pub names: Names,
+    /// Whether a file has anything for a proof.
+    pub has_proofs: bool,
 }
 
-/// Checks all files of a session.
+/// Checks all files of a session, as if they had nothing for proofs.
 pub fn check(sources: &[Source<'_>]) -> Checked {
-    let mut checker = run(Checker::new(sources));
-    holes::forgive(sources, &mut checker.diagnostics);
+    checked(Checker::new(sources), None)
+}
+
+/// The same with their proofs, given the names that [`check()`] has found. This program is only for proving. Its declared systems, its transformers and its
+/// networks have the same ids as in the other one, and its checks the same positions.
+pub fn check_proofs(sources: &[Source<'_>], without_proofs: &Names) -> Checked {
+    let mut checker = Checker::new(sources);
+    checker.proofs.are_checked = true;
+    checked(checker, Some(without_proofs))
+}
+
+fn checked(checker: Checker<'_>, without_proofs: Option<&Names>) -> Checked {
+    let mut checker = run(checker);
+    let names = std::mem::take(&mut checker.uses).finish();
+    without_proofs.into_iter().for_each(|without| checker.hidden_names(&names, without));
+    holes::forgive(checker.sources, &mut checker.diagnostics);
     verdi_diagnostics::sort(&mut checker.diagnostics);
-    Checked { program: checker.program, diagnostics: checker.diagnostics, names: checker.uses.finish() }
+    let has_proofs = !checker.proofs.text.is_empty();
+    Checked { program: checker.program, diagnostics: checker.diagnostics, names, has_proofs }
 }
 
 /// What can be written at the place of a name, whether or not the name that stands there exists.
 pub fn complete(sources: &[Source<'_>], name: Span) -> Completion {
     let mut checker = Checker::new(sources);
     checker.cursor = Some(offers::Cursor::new(name));
+    checker.proofs.are_checked = true;
     run(checker).cursor.map(offers::Cursor::finish).unwrap_or_default()
 }
 
 fn run(mut checker: Checker<'_>) -> Checker<'_> {
     checker.collect();
     checker.import();
+    checker.collect_proofs();
     checker.resolve_aliases();
     checker.signatures();
     checker.index_constructors();
     checker.networks();
+    checker.proof_state();
     checker.bodies();
+    checker.proof_claims();
     checker.externs();
     checker.apply_transformers();
     checker.checks_and_tests();
@@ -165,6 +188,7 @@ struct Checker<'a> {
     refused: Vec<(hir::TransformerId, hir::SystemId)>,
     /// The system or transformer that declares the messages and inputs in the patterns that are being checked.
     pattern_owner: Owner,
+    proofs: proof::Proofs<'a>,
 }
 
 impl<'a> Checker<'a> {
@@ -185,6 +209,7 @@ impl<'a> Checker<'a> {
             applications: Vec::new(),
             refused: Vec::new(),
             pattern_owner: Owner::Module,
+            proofs: proof::Proofs::default(),
         };
         checker.declare_builtins();
         checker

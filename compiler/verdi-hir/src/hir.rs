@@ -17,6 +17,7 @@ mod functions;
 mod ids;
 mod networks;
 mod patterns;
+mod proofs;
 mod properties;
 mod statements;
 mod systems;
@@ -30,6 +31,7 @@ pub use functions::{Code, FnDef, Local};
 pub use ids::{FnId, LocalId, NetworkId, ProcId, SystemId, TransformerId, TyParamId, TypeId};
 pub use networks::{NetVar, Network, Rule};
 pub use patterns::{Pattern, PatternKind};
+pub use proofs::{Annotations, Keeps, Proof, ProofClaim};
 pub use properties::{Binders, Monitor, MonitorEvent, MonitorHandler, Property, PropertyKind};
 pub use statements::{Effect, FiredEvent, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind};
 pub use systems::{

@@ -10,7 +10,7 @@ mod reads;
 mod replicated;
 pub mod visit;
 
-pub use check::{Checked, Role, Source, check, check_steps, complete};
+pub use check::{Checked, Role, Source, check, check_proofs, check_steps, complete};
 pub use elaborate::reads_caller;
 pub use reads::{may_answer, only_reads};
 pub use replicated::{Replicated, innermost};

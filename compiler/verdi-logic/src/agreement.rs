@@ -39,7 +39,8 @@ pub enum Claim<'c> {
 pub fn excludes(problem: Problem<'_>, counts: &[usize], claim: Claim<'_>) -> Result<bool, &'static str> {
     with_store(|| {
         let mut translator = Translator::new(problem);
-        let (before, instance) = (translator.any_world(), Instance::new(&translator, counts));
+        let before = translator.any_world();
+        let instance = Instance::new(&translator, counts);
         let cases: Vec<Term> = match claim {
             Claim::Start(world) => vec![instance.is(&translator.start().after, world)],
             Claim::Invariant(world, code, holds) => {

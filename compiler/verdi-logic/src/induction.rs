@@ -2,14 +2,14 @@
 
 use crate::logic::smtlib::script;
 use crate::logic::{Term, all, give_up, with_store};
-use crate::solver::external::ExternalSolvers;
+use crate::solver::external::{Attempt, ExternalSolvers};
 use crate::solver::refutes;
 use crate::solver::work::Work;
-use crate::translate::{Step, Translator};
+use crate::translate::{Step, Translator, World};
 use verdi_hir::hir::{Code, Network, Program, System};
 
 /// The most work of the built-in procedure for one condition. It takes about a second.
-const WORK_OF_CONDITION: u64 = 6_000_000;
+pub(crate) const WORK_OF_CONDITION: u64 = 6_000_000;
 
 /// A system under a network.
 #[derive(Clone, Copy, Debug)]
@@ -75,6 +75,9 @@ pub struct Proof {
 /// The system has something that cannot be translated, or no instance. The text says what.
 pub fn prove(problem: Problem<'_>, request: Request<'_>) -> Result<Proof, &'static str> {
     let Request { invariants, wanted, least, with_conditions } = request;
+    if problem.system.members.proof.is_some() {
+        return Err("a system with a proof by hand");
+    }
     with_store(|| {
         let mut translator = Translator::new(problem);
         let before = translator.any_world();
@@ -83,16 +86,12 @@ pub fn prove(problem: Problem<'_>, request: Request<'_>) -> Result<Proof, &'stat
         let mut values: Vec<Vec<Term>> = worlds()
             .map(|world| invariants.iter().map(|code| translator.holds(code, world)).collect())
             .collect();
-        let routes: Vec<Vec<Term>> = worlds().map(|world| translator.routes(world)).collect();
         if problem.work.with_at_most(WORK_OF_CONDITION, |work| refutes(&translator.requirements, work)) {
             give_up("requirements that no instance fulfils");
         }
         let (requirements, steps) = (&translator.requirements, &steps);
-        let alone = Problem { external: &ExternalSolvers::default(), ..problem };
-        let unused = Induction { problem: alone, requirements, steps, values: &routes }.open(&[], 0);
-        for (values, routes) in values.iter_mut().zip(&routes) {
-            values.push(all(routes.iter().zip(&unused).filter(|(_, open)| !**open).map(|it| *it.0)));
-        }
+        let routes = routes_of(&translator, std::slice::from_ref(&before), steps);
+        values.iter_mut().zip(routes).for_each(|(values, routes)| values.push(routes));
         let induction = Induction { problem, requirements, steps, values: &values };
         let open = induction.open(wanted, least);
         let verdict = |at: usize| match open[at] {
@@ -108,12 +107,21 @@ pub fn prove(problem: Problem<'_>, request: Request<'_>) -> Result<Proof, &'stat
     })
 }
 
+/// The invariant about the routes of packets, in each world that steps begin with and then after each step.
+pub(crate) fn routes_of(translator: &Translator<'_>, worlds: &[World], steps: &[Step]) -> Vec<Term> {
+    let worlds = worlds.iter().chain(steps.iter().map(|step| &step.after));
+    let values: &Vec<Vec<Term>> = &worlds.map(|world| translator.routes(world)).collect();
+    let problem = Problem { external: &ExternalSolvers::default(), ..translator.problem };
+    let used = Induction { problem, requirements: &translator.requirements, steps, values }.open(&[], 0);
+    values.iter().map(|routes| all(routes.iter().zip(&used).filter(|it| !*it.1).map(|it| *it.0))).collect()
+}
+
 struct Induction<'i> {
     problem: Problem<'i>,
     requirements: &'i [Term],
     /// The first is the start.
     steps: &'i [Step],
-    /// The invariants before a step, and then after each of them.
+    /// The invariants in the worlds that steps begin with, and then after each step.
     values: &'i [Vec<Term>],
 }
 
@@ -130,7 +138,9 @@ impl Induction<'_> {
                 break;
             }
             unchecked -= 1;
-            if !open[at] && !self.holds(step, self.values[step + 1][at], &open) {
+            if !open[at]
+                && !self.holds(step, self.values[self.values.len() - self.steps.len() + step][at], &open)
+            {
                 (open[at], unchecked) = (true, conditions.len());
                 if wanted.iter().filter(|at| !open[**at]).count() < least {
                     open.fill(true);
@@ -142,7 +152,8 @@ impl Induction<'_> {
 
     /// Formulas that contradict each other if a goal holds after a step.
     fn condition(&self, step: usize, goal: Term, open: &[bool]) -> Vec<Term> {
-        let assumed = self.values[0].iter().zip(open).filter(|(_, open)| step > 0 && !**open).map(|it| *it.0);
+        let before = self.steps[step].since.into_iter().flat_map(|world| &self.values[world]);
+        let assumed = before.zip(open).filter(|it| !*it.1).map(|it| *it.0);
         let formulas = self.requirements.iter().copied().chain(assumed).chain([self.steps[step].given]);
         formulas.flat_map(Term::conjuncts).chain([!goal]).collect()
     }
@@ -153,7 +164,7 @@ impl Induction<'_> {
             let formulas = self.condition(step, part, open);
             formulas.contains(&part)
                 || work.with_at_most(WORK_OF_CONDITION, |work| refutes(&formulas, work))
-                || !work.is_exhausted() && external.refutes(|| script(&formulas), work)
+                || !work.is_exhausted() && external.refutes_with(&formulas, Attempt::WITH_TOTALS, work)
         })
     }
 }

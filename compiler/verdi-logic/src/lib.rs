@@ -7,13 +7,17 @@
 //! | `translate` | expressions, statements, worlds and steps |
 //! | [`solver`] | the built-in procedure, and external solvers |
 //! | `induction` | the conditions of a proof |
+//! | `by_hand` | those of a proof with lemmas and ghost code |
 //! | [`agreement`] | comparisons with an engine, for tests |
 
 pub mod agreement;
+mod by_hand;
 mod induction;
 mod logic;
 pub mod solver;
 mod translate;
 mod value;
 
+pub use by_hand::{Finding, Gap, fulfils, prove_by_hand};
 pub use induction::{Condition, Problem, Proof, Request, Verdict, prove};
+pub use translate::around_any_machine;

@@ -4,7 +4,9 @@
 //! not followed exactly becomes an *unknown*: a function of which less is known than is true. That costs proofs, and never soundness.
 
 mod expression;
+mod ghost;
 mod loops;
+mod machine;
 mod operation;
 mod pattern;
 mod statement;
@@ -12,17 +14,21 @@ mod step;
 mod types;
 mod world;
 
+pub(crate) use ghost::{Assertion, Obligations};
+pub use machine::around_any_machine;
 pub(crate) use step::Step;
 pub(crate) use types::{first_caller, string};
 pub(crate) use world::World;
 
 use crate::Problem;
-use crate::logic::{Term, all, any, exists, give_up};
+use crate::logic::{Head, Sort, Term, all, any, exists, forall, give_up};
 use crate::solver::refutes;
 use crate::value::{Part, Type, Value};
+use ghost::Known;
+use std::cell::Cell;
 use step::Cases;
 use verdi_core::Op;
-use verdi_hir::hir::{Code, Expr, ExprKind, KindId, TyParamId};
+use verdi_hir::hir::{Code, Expr, ExprKind, FieldId, KindId, Pattern, PatternKind, ProofClaim, TyParamId};
 
 pub(crate) struct Translator<'p> {
     pub(crate) problem: Problem<'p>,
@@ -41,9 +47,20 @@ pub(crate) struct Translator<'p> {
     scope: Vec<Term>,
     faults: Faults,
     cases: Cases,
+    depth_of_type: Cell<u32>,
+    known: Known,
+    pub(crate) obligations: Obligations,
+    /// Whether the first world is being made, whether ghost code runs, and whether the code is in no function.
+    is_start: bool,
+    is_ghost: bool,
+    is_in_handler: bool,
 }
 
+/// What code can change.
+struct Saved(World, Option<Running>, Frame, Term, Faults, Known);
+
 /// A node while it handles an event.
+#[derive(Clone)]
 struct Running {
     kind: KindId,
     node: Value,
@@ -54,6 +71,7 @@ struct Running {
 }
 
 /// The call of a function, a proc or a handler.
+#[derive(Clone)]
 struct Frame {
     locals: Vec<Option<Value>>,
     types: Vec<(TyParamId, Type)>,
@@ -81,6 +99,11 @@ impl Faults {
 
 impl<'p> Translator<'p> {
     pub(crate) fn new(problem: Problem<'p>) -> Self {
+        Self::with_requirements(problem, problem.system.members.proof.as_ref().map_or(&[], |it| &it.requires))
+    }
+
+    /// With some requirements besides those of the system.
+    pub(crate) fn with_requirements(problem: Problem<'p>, of_proof: &[Code]) -> Self {
         let mut this = Self {
             problem,
             params: Vec::new(),
@@ -93,6 +116,12 @@ impl<'p> Translator<'p> {
             scope: Vec::new(),
             faults: Faults::NONE,
             cases: Cases::default(),
+            depth_of_type: Cell::new(0),
+            known: Known::default(),
+            obligations: Obligations::default(),
+            is_start: false,
+            is_ghost: false,
+            is_in_handler: true,
         };
         for (param, argument) in problem.system.params.iter().zip(problem.arguments) {
             let value = match argument {
@@ -114,22 +143,60 @@ impl<'p> Translator<'p> {
             give_up("a kind that may have no nodes");
         }
         this.declare_kinds();
-        for code in &problem.system.members.requires {
+        for code in problem.system.members.requires.iter().chain(of_proof) {
             let required = this.call(code, Vec::new(), Vec::new()).term();
             this.requirements.push(required);
+        }
+        // A parameter that can have only one value gets it.
+        for required in all(this.requirements.iter().copied()).conjuncts() {
+            let node = required.node();
+            let sides = match node.head {
+                Head::Equal => [node.args[0], node.args[1]],
+                Head::Not => [node.args[0], Term::FALSE],
+                _ => [required, Term::TRUE],
+            };
+            for [param, value] in [sides, [sides[1], sides[0]]] {
+                let is_constant = [Term::TRUE, Term::FALSE].contains(&value) || value.as_int().is_some();
+                let own = this.params.iter_mut().filter(|it| is_constant && **it == param.into());
+                own.for_each(|it| *it = value.into());
+            }
         }
         this
     }
 
     /// Whether an invariant is true in a world, and cannot fault there.
     pub(crate) fn holds(&mut self, invariant: &Code, world: &World) -> Term {
+        let parameter = Term::variable(Sort::Int);
+        forall(&[parameter], self.holds_for(invariant, world, parameter))
+    }
+
+    /// The same with a variable for the parameter that a lemma may have.
+    pub(crate) fn holds_for(&mut self, claim: &Code, world: &World, parameter: Term) -> Term {
         self.begin(world);
-        self.call(invariant, Vec::new(), Vec::new()).term() & !self.faults.possible
+        self.scope.extend(claim.params.first().map(|_| parameter));
+        let holds = self.call(claim, vec![parameter.into()], Vec::new()).term() & !self.faults.possible;
+        self.scope.clear();
+        holds
+    }
+
+    fn saved(&self) -> Saved {
+        Saved(
+            self.world.clone(),
+            self.node.clone(),
+            self.frame.clone(),
+            self.path,
+            self.faults,
+            self.known.clone(),
+        )
+    }
+
+    fn restore(&mut self, saved: Saved) {
+        Saved(self.world, self.node, self.frame, self.path, self.faults, self.known) = saved;
     }
 
     fn begin(&mut self, world: &World) {
         (self.world, self.path, self.faults) = (world.clone(), Term::TRUE, Faults::NONE);
-        self.frame = Frame::new(0, Vec::new());
+        (self.frame, self.known) = (Frame::new(0, Vec::new()), Known::default());
     }
 
     fn fault_if(&mut self, condition: Term) {
@@ -155,6 +222,7 @@ impl<'p> Translator<'p> {
     fn for_all<T>(&mut self, part: &Part, run: impl FnOnce(&mut Self) -> T) -> T {
         let (path, depth, sent) = (self.path, self.scope.len(), self.world.packets.len());
         let faults = std::mem::replace(&mut self.faults, Faults::NONE);
+        let facts = self.known.facts.len();
         self.path = path & part.guard;
         self.scope.extend(&part.variables);
         let result = run(self);
@@ -162,6 +230,7 @@ impl<'p> Translator<'p> {
         self.path = path;
         self.faults =
             Faults { possible: faults.possible | exists(&part.variables, self.faults.possible), ..faults };
+        self.known.facts.iter_mut().skip(facts).for_each(|fact| *fact = forall(&part.variables, *fact));
         for packets in self.world.packets.iter_mut().skip(sent) {
             packets.variables.extend(&part.variables);
         }
@@ -204,9 +273,10 @@ impl<'p> Translator<'p> {
         let outer = (
             std::mem::replace(&mut self.path, Term::TRUE),
             std::mem::replace(&mut self.faults, Faults::NONE),
+            std::mem::replace(&mut self.is_in_handler, false),
         );
         let (result, own) = (self.invoke(code, args, types), self.faults);
-        (self.path, self.faults) = outer;
+        (self.path, self.faults, self.is_in_handler) = outer;
         self.add_faults(own);
         result
     }
@@ -215,6 +285,29 @@ impl<'p> Translator<'p> {
     fn unknown(&self, ty: &Type, name: &str) -> Value {
         ty.unknown(name, &self.scope).0
     }
+}
+
+/// The fields that an invariant of a proof defines: each with the pattern for its node, and its value.
+pub(crate) fn definitions(claim: &ProofClaim) -> Vec<(&Pattern, KindId, FieldId, &Expr)> {
+    let ExprKind::Quantifier(true, clauses, body) = &claim.code.body.kind else { return Vec::new() };
+    let ([(pattern, source)], None, false) =
+        (&clauses.binders[..], &clauses.filter, claim.is_lemma || claim.is_of_system)
+    else {
+        return Vec::new();
+    };
+    let definition = |(place, value)| {
+        let Expr { kind: ExprKind::NodeField(node, kind, field), ty, .. } = place else { return None };
+        let is_of_node =
+            matches!((&pattern.kind, &node.kind), (PatternKind::Bind(a), ExprKind::Local(b)) if a == b);
+        let is_for_all = matches!(source.kind, ExprKind::Nodes(Some(all)) if all == kind);
+        let value: &Expr = value;
+        (is_of_node && is_for_all && ty == value.ty).then_some((pattern, kind, field, value))
+    };
+    ghost::equations(body)
+        .into_iter()
+        .map(|(place, value)| (place.clone(), value))
+        .filter_map(definition)
+        .collect()
 }
 
 /// Whether a number is a parameter, or the length of one.

@@ -33,6 +33,32 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "lift { … }",
         "Defines which world of the subject a world of the transformed system stands for.",
     ),
+    (
+        "proof",
+        "proof Name { … }",
+        "Declares what only the proof of a system needs. Checks and emitted code do not have it.",
+    ),
+    (
+        "lemma",
+        "lemma name uses a, b: condition",
+        "In a proof: states what follows from the invariants in the same world.",
+    ),
+    (
+        "uses",
+        "invariant name uses a, b: condition",
+        "In a proof: names the invariants and lemmas that a solver gets first.",
+    ),
+    (
+        "without",
+        "without name, Input",
+        "In a proof: leaves out invariants of the system, or runs with an input.",
+    ),
+    (
+        "before",
+        "before \"statement\" { … }",
+        "In a proof: adds ghost code to the statement that begins with this text.",
+    ),
+    ("keeps", "keeps condition", "For a proof: states what holds before and after each round of a loop."),
     ("inner", "inner", "The wrapped node, in the handlers of a transformer."),
     (
         "requires",

@@ -3,7 +3,7 @@
 use verdi_diagnostics::Span;
 use verdi_syntax::ast::{
     Doc, FieldDecl, FnDecl, Item, Module, MonitorDecl, Name, NetworkItem, NodeDecl, NodeHead, NodeItem,
-    Param, ProcDecl, StateDecl, SystemBody, SystemItem, TypeBody, TypeDecl, VariantDecl,
+    Param, ProcDecl, ProofItem, StateDecl, SystemBody, SystemItem, TypeBody, TypeDecl, VariantDecl,
 };
 
 /// What a declaration declares.
@@ -29,6 +29,7 @@ pub(crate) enum Kind {
     Handler,
     Property,
     Monitor,
+    Proof,
     Check,
     Test,
 }
@@ -109,6 +110,14 @@ impl Outline<'_> {
                 let children = decl.items.iter().filter_map(|item| self.network_item(item)).collect();
                 self.named(Kind::Network, &decl.name, decl.span, &decl.doc, children)
             }
+            Item::Proof(decl) => {
+                let children = decl.items.iter().filter_map(|item| self.proof_item(item)).collect();
+                let name = Name {
+                    text: format!("proof {}", decl.subject.text).into(),
+                    span: Span { end: decl.subject.span.start, ..decl.span },
+                };
+                self.named(Kind::Proof, &name, decl.span, &decl.doc, children)
+            }
             Item::Check(decl) => {
                 let name = Name { text: decl.title.0.clone(), span: decl.title.1 };
                 self.named(Kind::Check, &name, decl.span, &decl.doc, Vec::new())
@@ -162,6 +171,22 @@ impl Outline<'_> {
         let head = self.before(decl.span, decl.body.span);
         let children = self.params(&decl.params);
         Declaration { head, ..self.named(Kind::Proc, &decl.name, decl.span, &decl.doc, children) }
+    }
+
+    fn proof_item(&self, item: &ProofItem) -> Option<Declaration> {
+        match item {
+            ProofItem::Type(decl) => Some(self.ty(decl)),
+            ProofItem::Fn(decl) => Some(self.function(decl)),
+            ProofItem::State(decl) => Some(self.state(decl)),
+            ProofItem::Claim(decl) => {
+                Some(self.named(Kind::Property, &decl.name, decl.span, &decl.doc, Vec::new()))
+            }
+            ProofItem::Node(..)
+            | ProofItem::Requires(_)
+            | ProofItem::Without(_)
+            | ProofItem::Annotation(_)
+            | ProofItem::Error(_) => None,
+        }
     }
 
     fn member(&self, item: &SystemItem, into: &mut Vec<Declaration>) {

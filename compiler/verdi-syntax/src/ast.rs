@@ -12,6 +12,7 @@ mod networks;
 mod nodes;
 mod operators;
 mod patterns;
+mod proofs;
 mod properties;
 mod statements;
 mod systems;
@@ -29,6 +30,7 @@ pub use nodes::{
 };
 pub use operators::{BinaryOp, UnaryOp};
 pub use patterns::{Pattern, PatternArg, PatternKind};
+pub use proofs::{Annotation, ClaimDecl, Position, ProofDecl, ProofItem, ProofStmt};
 pub use properties::{MonitorDecl, MonitorEvent, MonitorHandler, PropertyDecl, PropertyKind};
 pub use statements::{Block, Stmt, StmtKind};
 pub use systems::{LiftDecl, SystemBody, SystemDecl, SystemItem, TransformerDecl};
@@ -71,6 +73,8 @@ pub enum Item {
     Network(NetworkDecl),
     /// `transformer name(S: system, …) from a to b { … }`.
     Transformer(TransformerDecl),
+    /// `proof Name { … }`.
+    Proof(ProofDecl),
     /// `check "…" system { … }`.
     Check(CheckDecl),
     /// `test "…" for system under network { … }`.

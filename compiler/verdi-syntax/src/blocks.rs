@@ -17,6 +17,8 @@ pub(crate) enum BlockKind {
     Monitor,
     /// Lines of a `lift`.
     Lift,
+    /// Members of a proof.
+    Proof,
     /// Clauses of a check.
     Check,
     /// Steps of a test or script.
@@ -29,17 +31,26 @@ pub(crate) enum BlockKind {
 
 impl BlockKind {
     /// The blocks in which every line begins with a keyword.
-    pub(crate) const DECLARATIONS: [Self; 7] =
-        [Self::File, Self::System, Self::Node, Self::Network, Self::Monitor, Self::Lift, Self::Check];
+    pub(crate) const DECLARATIONS: [Self; 8] = [
+        Self::File,
+        Self::System,
+        Self::Node,
+        Self::Network,
+        Self::Monitor,
+        Self::Lift,
+        Self::Check,
+        Self::Proof,
+    ];
 
     /// The kind of a block that belongs to a line of this block. The line begins with `head`.
     pub(crate) fn nested(self, head: Option<Tok>) -> Self {
         match (self, head) {
             (Self::File, Some(Tok::KwExtern | Tok::KwSystem | Tok::KwTransformer)) => Self::System,
             (Self::File, Some(Tok::KwNetwork)) => Self::Network,
+            (Self::File, Some(Tok::KwProof)) => Self::Proof,
             (Self::File, Some(Tok::KwCheck)) => Self::Check,
             (Self::File, Some(Tok::KwTest)) => Self::Steps,
-            (Self::System, Some(Tok::KwNode)) => Self::Node,
+            (Self::System | Self::Proof, Some(Tok::KwNode)) => Self::Node,
             (Self::System, Some(Tok::KwMonitor)) => Self::Monitor,
             (Self::System, Some(Tok::KwLift)) => Self::Lift,
             (Self::Network, Some(Tok::KwRule | Tok::KwFair | Tok::KwStrong)) | (Self::Rules, _) => {
@@ -58,6 +69,7 @@ impl BlockKind {
             Self::Network => Tok::StartNetwork,
             Self::Monitor => Tok::StartMonitor,
             Self::Lift => Tok::StartLift,
+            Self::Proof => Tok::StartProof,
             Self::Check => Tok::StartClause,
             Self::Steps => Tok::StartStep,
             Self::Statements | Self::Rules => Tok::StartStmt,
@@ -76,6 +88,7 @@ impl BlockKind {
                 Tok::KwTransformer,
                 Tok::KwCheck,
                 Tok::KwTest,
+                Tok::KwProof,
             ],
             Self::System => &[
                 Tok::KwType,
@@ -101,6 +114,17 @@ impl BlockKind {
             Self::Network => &[Tok::KwPackets, Tok::KwFair, Tok::KwStrong, Tok::KwRule, Tok::KwRestrict],
             Self::Monitor => &[Tok::KwState, Tok::KwDurable, Tok::KwGhost, Tok::KwOn],
             Self::Lift => &[Tok::KwState, Tok::KwPackets],
+            Self::Proof => &[
+                Tok::KwType,
+                Tok::KwGhost,
+                Tok::KwNode,
+                Tok::KwRequires,
+                Tok::KwWithout,
+                Tok::KwInvariant,
+                Tok::KwLemma,
+                Tok::KwBefore,
+                Tok::KwAfter,
+            ],
             Self::Check => &[
                 Tok::KwUnder,
                 Tok::KwBound,
@@ -131,6 +155,7 @@ impl BlockKind {
             Self::Network => "a member of a network",
             Self::Monitor => "a member of a monitor",
             Self::Lift => "a line of a `lift`",
+            Self::Proof => "a member of a proof",
             Self::Check => "a clause",
             Self::Steps => "a step",
             Self::Statements | Self::Rules => "a statement",

@@ -60,6 +60,7 @@ pub fn first_words(text: &str, offset: u32) -> Option<Vec<&'static str>> {
 fn other_words(block: BlockKind) -> &'static [&'static str] {
     match block {
         BlockKind::File | BlockKind::System | BlockKind::Node | BlockKind::Network => &["fn"],
+        BlockKind::Proof => &["fn", "for"],
         BlockKind::Monitor | BlockKind::Lift | BlockKind::Check | BlockKind::Steps => &[],
         BlockKind::Statements => &[
             "let",

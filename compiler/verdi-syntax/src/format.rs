@@ -296,6 +296,9 @@ fn starts_block(tok: Tok) -> bool {
             | Tok::KwNetwork
             | Tok::KwMonitor
             | Tok::KwLift
+            | Tok::KwProof
+            | Tok::KwBefore
+            | Tok::KwAfter
             | Tok::KwCheck
             | Tok::KwTest
     )

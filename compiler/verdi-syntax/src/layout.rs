@@ -28,7 +28,7 @@
 //! 5. A word is a keyword after a keyword that requires it: `extern system`, `fair rule`, `durable state`, `on
 //!    message`, `per node`, …
 //! 6. `from to at under per as every after extends` are keywords after a token that ends an operand, since two operands
-//!    never follow one another.
+//!    never follow one another. So is `uses`, in the lines of proofs that can have it, which it also continues.
 //! 7. `set[`, `map[`, and `count(` with an `in` among its arguments, are literals and comprehensions.
 
 use crate::blocks::BlockKind;
@@ -216,7 +216,7 @@ impl<'a> Layout<'a> {
                 let soft = matches!(
                     self.slice(lexeme),
                     "from" | "to" | "at" | "per" | "every" | "after" | "as" | "extends"
-                );
+                ) || self.slice(lexeme) == "uses" && self.can_have_uses();
                 soft && next.is_some_and(|n| {
                     matches!(
                         n.tok,
@@ -365,7 +365,7 @@ impl<'a> Layout<'a> {
         match line.map(|f| f.kind) {
             Some(BracketKind::Block(BlockKind::Steps)) if at_start => return self.step_word(soft),
             Some(BracketKind::Block(block @ (BlockKind::Statements | BlockKind::Rules)))
-                if at_start || last == Some(Tok::FatArrow) =>
+                if at_start || matches!(last, Some(Tok::FatArrow | Tok::KwGhost)) =>
             {
                 return soft
                     .filter(|s| self.starts_statement(*s, block, lexeme, next))
@@ -449,10 +449,13 @@ impl<'a> Layout<'a> {
         let Some(next) = next.filter(|n| !n.starts_line) else { return false };
         let apart = next.start > lexeme.end;
         let after = self.tokens.get(self.at + 2);
+        let is_in_proof = self.frames.iter().any(|f| f.kind == BracketKind::Block(BlockKind::Proof));
         match next.tok {
+            Tok::LParen | Tok::LSquare | Tok::Minus if starter == Starter::OfProofs => apart && is_in_proof,
+            Tok::Let | Tok::Var | Tok::For => word == Tok::KwGhost,
             Tok::LParen => match starter {
                 Starter::Certain => true,
-                Starter::Possible => false,
+                Starter::Possible | Starter::OfProofs => false,
                 Starter::OfRules => block == BlockKind::Rules,
             },
             Tok::LSquare => apart,
@@ -513,6 +516,9 @@ impl<'a> Layout<'a> {
 
     /// Rule 6: whether the word is a keyword between two operands.
     fn is_between_operands(&self, word: Tok, last: Option<Tok>) -> bool {
+        if word == Tok::KwUses {
+            return last.is_some_and(ends_operand) && self.can_have_uses();
+        }
         matches!(
             word,
             Tok::KwFrom
@@ -525,6 +531,14 @@ impl<'a> Layout<'a> {
                 | Tok::KwAfter
                 | Tok::KwExtends
         ) && last.is_some_and(|l| ends_operand(l) || l == Tok::Gt && self.can_end_in_type())
+    }
+
+    /// Whether the current line is one of a proof that can say what it `uses`.
+    fn can_have_uses(&self) -> bool {
+        self.frames.last().is_some_and(|f| match f.head {
+            Some(Tok::KwProof | Tok::KwLemma | Tok::KwKeeps | Tok::KwAssert | Tok::KwGhost) => true,
+            head => head == Some(Tok::KwInvariant) && f.kind == BracketKind::Block(BlockKind::Proof),
+        })
     }
 
     /// Whether a type can end an operand in this line, as in `on input Get from c: Set<Node> at n`.
@@ -560,6 +574,8 @@ pub(crate) enum Starter {
     Possible,
     /// In a rule of a network. Elsewhere, it is a name before a parenthesis.
     OfRules,
+    /// Outside a `proof`, it is a name before a bracket or a sign.
+    OfProofs,
 }
 
 /// Whether statements start with a soft keyword.
@@ -567,6 +583,7 @@ pub(crate) fn statement_starter(word: Tok) -> Option<Starter> {
     match word {
         Tok::KwSend | Tok::KwBroadcast | Tok::KwAssert | Tok::KwOutput => Some(Starter::Certain),
         Tok::KwStart | Tok::KwStop => Some(Starter::Possible),
+        Tok::KwGhost | Tok::KwKeeps => Some(Starter::OfProofs),
         Tok::KwInput | Tok::KwDeliver | Tok::KwTimeout | Tok::KwCrash | Tok::KwReboot => {
             Some(Starter::OfRules)
         }

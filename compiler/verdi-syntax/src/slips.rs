@@ -226,6 +226,7 @@ impl Failure<'_> {
                 | Tok::KwTransformer
                 | Tok::KwMonitor
                 | Tok::KwLift
+                | Tok::KwProof
                 | Tok::KwCheck
                 | Tok::KwTest
         )

@@ -105,6 +105,7 @@ tokens! {
         KwMessage "message", KwNode "node", KwInvariant "invariant", KwInductive "inductive",
         KwLiveness "liveness", KwEventually "eventually", KwMonitor "monitor", KwLift "lift",
         KwRequires "requires",
+        KwProof "proof", KwLemma "lemma", KwUses "uses", KwWithout "without", KwBefore "before", KwKeeps "keeps",
         KwInput "input", KwOutput "output", KwState "state", KwDurable "durable", KwGhost "ghost",
         KwTimer "timer", KwEvery "every", KwAfter "after", KwOn "on", KwProc "proc",
         KwStart "start", KwStop "stop", KwTimeout "timeout", KwReboot "reboot", KwStep "step", KwInner "inner",
@@ -128,7 +129,7 @@ tokens! {
         PacketRule "the name of a rule",
         ErrExpr "an error", ErrLine "an error",
         StartItem "", StartSystem "", StartNode "", StartNetwork "", StartMonitor "", StartLift "",
-        StartClause "", StartStep "", StartStmt "",
+        StartProof "", StartClause "", StartStep "", StartStmt "",
     }
 }
 

@@ -102,6 +102,7 @@ impl<'a> Evaluator<'a> {
                     return fault(why.as_deref().unwrap_or("an assertion failed"));
                 }
             }
+            StmtKind::Proof(_) => {}
             StmtKind::Return(e) => {
                 let value = e.as_ref().map_or_else(|| Ok(Value::unit()), |e| self.value(e))?;
                 return Err(Stop::Return(value));

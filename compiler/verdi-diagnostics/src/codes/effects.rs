@@ -79,4 +79,18 @@ system Ring(ids: List<int>) {
 ```
 
 Write an `invariant` for what must hold in every world."#;
+    V0418 "a part of a proof does not fit" r#"A `proof` is about a system or transformer, and refers to it in
+several ways. `uses` names invariants and lemmas, and a lemma can only use the lemmas before it. `without` names
+invariants and inputs of the system. `before`, `after` and `for` give the beginning of the text of exactly one
+statement:
+
+```verdi
+proof Election {
+  ghost state ballots: Map<Voter, int> = map[]
+  after "voted := true" in "on message Ask" { ballots[self] := term }
+  for "v in votes" { keeps total == rounds }
+}
+```
+
+`ghost` statements stand in handlers and procs, and `keeps` directly in the body of a loop."#;
 }

@@ -38,7 +38,10 @@ pub fn load(files: &[PathBuf], name: &str) -> anyhow::Result<Session> {
     }
     let declared = session.file_of(transformer.span);
     let used = files.iter().find(|file| file.display().to_string() == declared);
-    Ok(with(text(program, transformer, (from, to), used), &[], &[]))
+    // The other files may have its proof.
+    let others = files.iter().filter(|file| Some(*file) != used);
+    let others: String = others.map(|file| format!("use {:?}.{{}}\n", file.display().to_string())).collect();
+    Ok(with(others + &text(program, transformer, (from, to), used), &[], &[]))
 }
 
 fn with(text: String, files: &[PathBuf], needed: &[&str]) -> Session {

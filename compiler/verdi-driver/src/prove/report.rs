@@ -45,6 +45,8 @@ pub struct ProofReport {
     pub faults: bool,
     /// What the system requires of its parameters, as it is written. Proofs take it for granted.
     pub assumptions: Vec<String>,
+    /// The inputs that proofs assume not to occur.
+    pub without: Vec<SmolStr>,
     /// The solvers that the proofs rest on besides the built-in one.
     pub solvers: Vec<&'static str>,
     /// What else is to be known about the results.
@@ -71,6 +73,7 @@ impl ProofReport {
             certified: None,
             faults: false,
             assumptions: Vec::new(),
+            without: Vec::new(),
             solvers: Vec::new(),
             notes: Vec::new(),
         }
@@ -104,9 +107,10 @@ impl ProofReport {
             _ => " for all arguments".to_owned(),
         };
         let assumed: String = self.assumptions.iter().map(|it| format!(", assume `{it}`")).collect();
+        let without: String = self.without.iter().map(|it| format!(" or the input `{it}`")).collect();
         let solvers: String = self.solvers.iter().map(|it| format!(" and `{it}`")).collect();
         Some(format!(
-            "cover runs without a fault{values}{assumed}, ignore the overflow of ints, and trust the translation and solver of \
+            "cover runs without a fault{without}{values}{assumed}, ignore the overflow of ints, and trust the translation and solver of \
              `verdic`{solvers}"
         ))
     }

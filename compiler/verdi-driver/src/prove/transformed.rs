@@ -56,10 +56,12 @@ pub(super) fn prove_transformed(
     let lifted: Vec<(&Property, &Property)> =
         lifted.iter().zip(&inner.members.properties).filter(|(outer, _)| target.wants(&outer.name)).collect();
     let of_transformer = match (declared.machine, own.is_empty()) {
-        (true, _) if lifted.is_empty() => return Ok(Err(None)),
         (true, false) => Some(prove_own(session, target, &own, options, external, watch)?),
         _ => None,
     };
+    if declared.machine && lifted.is_empty() {
+        return Ok(of_transformer.map(|own| with_others(own, target)).ok_or(None));
+    }
     let check =
         Check { subject: inner_subject(program, &target.check.subject, subject), ..target.check.clone() };
     let check = small_check(program, inner, &check, 2);
@@ -97,23 +99,33 @@ pub(super) fn prove_transformed(
         search: SearchEnd::NotTried,
         ..ProofReport::new(&inner.name, inner.span, &network.name)
     });
-    let (certified_own, counterexample) = match of_transformer {
-        Some(own) => (own.certified, own.counterexample),
-        None => (certified, None),
-    };
+    let own = of_transformer
+        .unwrap_or(ProofReport { certified, ..ProofReport::new(&inner.name, inner.span, &network.name) });
     Ok(Ok(ProofReport {
-        certified: together(certified_own, report.certified),
+        certified: together(own.certified, report.certified),
         system: system.name.clone(),
         network: network.name.clone(),
         properties,
         // One of the subject would be no run of this system.
-        counterexample,
-        notes: report.notes.iter().cloned().chain([note]).collect(),
+        counterexample: own.counterexample,
+        notes: own.notes.into_iter().chain(report.notes.iter().cloned()).chain([note]).collect(),
+        assumptions: [own.assumptions, report.assumptions.clone()].concat(),
+        without: [own.without, report.without.clone()].concat(),
         ..report
     }))
 }
 
-/// Proves invariants of a transformer that takes a machine. They may depend on the machine, so they are proved for this one.
+/// A report with a row for each property that is no invariant.
+fn with_others(mut report: ProofReport, target: &Target<'_>) -> ProofReport {
+    let row = |(name, span, what): (&SmolStr, _, &str)| ProofRow {
+        name: name.clone(),
+        verdict: ProofVerdict::Refused(span, what.to_owned()),
+    };
+    report.properties.extend(target.others().map(row));
+    report
+}
+
+/// Proves invariants of a transformer that takes a machine: by its proof for any machine if it has one, and otherwise for this one.
 fn prove_own(
     session: &Session,
     target: &Target<'_>,
@@ -125,7 +137,10 @@ fn prove_own(
     let names = own.iter().map(|property| &property.name);
     let target =
         Target::of(target.system, target.network, target.check, names).within(&session.program, target);
-    super::prove_directly(session, &target, options, external, Vec::new(), watch)
+    match super::by_hand::of_machine_transformer(session, &target, options, external, watch)? {
+        Some(report) => Ok(report),
+        None => super::prove_directly(session, &target, options, external, Vec::new(), watch),
+    }
 }
 
 /// The verdict on an invariant of a transformer: the one for this system, if there is one.
@@ -236,6 +251,11 @@ fn generic_report(
     };
     let row = |(name, outcome): (SmolStr, Outcome)| ProofRow { name, verdict: outcome.into() };
     report.properties = proof.invariants.into_iter().map(row).collect();
+    if let Some(own) = super::by_hand::around_any_machine(session, id, options, external, watch)? {
+        report.assumptions.extend(own.assumptions);
+        (report.properties, report.without, report.notes) = (own.properties, own.without, own.notes);
+        (report.certified, report.search) = (own.certified, own.search);
+    }
     let from = &program.networks[proof.from].name;
     report.properties.push(row((claim_name(&transformer.subject, from), proof.refines)));
     // The session has one check: that of the transformer around the most general system.

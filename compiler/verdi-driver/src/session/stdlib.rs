@@ -62,6 +62,10 @@ pub const MODULES: &[LibraryModule] = &[
     module!("std.transformers.ghost", "transformers/ghost.verdi", Visibility::Named(&["ghost"])),
 ];
 
+/// The proofs of the library's transformers. No program can import them.
+pub const PROOFS: &[LibraryModule] =
+    &[module!("std.proofs.raft", "proofs/raft.verdi", Visibility::Named(&["raft"]))];
+
 /// The modules whose names are in scope without a `use`. Their texts are the first files of every session, in this
 /// order.
 pub fn in_scope() -> impl Iterator<Item = &'static LibraryModule> {

@@ -2,6 +2,7 @@
 
 use super::Checker;
 use super::build::unit;
+use super::ghost_code::GhostCode;
 use super::infer::{Infer, PARTS_MAX, subst};
 use super::owner::Owner;
 use super::summaries::Effects;
@@ -9,8 +10,8 @@ use super::types::{TypeScope, size};
 use super::usefulness;
 use crate::editor::KnownLocal;
 use crate::hir::{
-    Code, Condition, Expr, ExprKind, KindId, Local, LocalId, NetworkId, Pattern, ProcId, Stmt, StmtKind, Ty,
-    TyParamId,
+    Annotations, Code, Condition, Expr, ExprKind, Keeps, KindId, Local, LocalId, NetworkId, Pattern, ProcId,
+    Stmt, StmtKind, Ty, TyParamId,
 };
 use crate::visit::{Visitor, VisitorMut};
 use cranelift_entity::{PrimaryMap, SecondaryMap};
@@ -102,6 +103,8 @@ pub(super) struct LocalInfo {
     /// If its value depends on ghost state: where that was read.
     pub(super) ghost: Option<Span>,
     pub(super) parameter: bool,
+    /// Whether ghost code of a proof declares it.
+    pub(super) of_proof: bool,
     /// Whether a statement binds it without stating its type.
     pub(super) inferred: bool,
 }
@@ -143,6 +146,7 @@ pub(super) struct BodyChecker<'c, 'a> {
     pub(super) holes: bool,
     /// Expressions written as in another language that were reported, in order.
     pub(super) corrections: Vec<super::foreign::Correction>,
+    pub(super) ghost: GhostCode,
     /// The number of diagnostics before this body.
     reported: usize,
 }
@@ -152,6 +156,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         let reported = checker.diagnostics.len();
         Self {
             holes: false,
+            ghost: GhostCode::default(),
             corrections: Vec::new(),
             reported,
             checker,
@@ -204,6 +209,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             ty
         };
         let id = self.locals.push(Local { name: name.into(), span, ty, mutable });
+        self.info[id].of_proof = self.ghost.is_current;
         self.info[id].exempt = name.starts_with('_') || name.is_empty();
         id
     }
@@ -345,6 +351,11 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             }
             exprs.iter_mut().for_each(|expr| resolver.visit_expr(expr));
             patterns.iter_mut().for_each(|pattern| resolver.visit_pattern(pattern));
+            let Annotations { statements, loops } = &mut self.ghost.annotations;
+            statements.values_mut().flatten().for_each(|(_, stmt)| resolver.visit_stmt(stmt));
+            for Keeps { conditions, olds, .. } in loops.values_mut() {
+                olds.iter_mut().map(|it| &mut it.1).chain(conditions).for_each(|it| resolver.visit_expr(it));
+            }
             if let Some(span) = resolver.too_large {
                 self.checker.report(Diagnostic::error(
                     codes::V0318,
@@ -358,6 +369,10 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         self.checker.pattern_owner = self.env.owner;
         let mut matches = PatternChecker { checker: self.checker };
         exprs.iter().for_each(|expr| matches.visit_expr(expr));
+        let Annotations { statements, loops } = &self.ghost.annotations;
+        statements.values().flatten().for_each(|(_, stmt)| matches.visit_stmt(stmt));
+        loops.values().flat_map(|it| &it.conditions).for_each(|it| matches.visit_expr(it));
+        self.hand_over_ghost_code();
     }
 
     fn check_deferred(&mut self) {

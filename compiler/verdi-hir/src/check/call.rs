@@ -139,6 +139,9 @@ impl BodyChecker<'_, '_> {
             );
             return self.failed(span, args);
         }
+        if let Some(old) = self.old(span, name, args) {
+            return old;
+        }
         if let Some(proc) = self.find_proc(&name.text) {
             return self.call_proc(span, name, proc, args);
         }
@@ -244,6 +247,7 @@ impl BodyChecker<'_, '_> {
             let message = format!("the proc `{}` cannot be called here", name.text);
             let note = "a proc may change the node's state, so only handlers and procs can call one, and not in a \
                         guard or a comprehension";
+            let note = if self.ghost.is_current { super::ghost_code::GHOST_NOTE } else { note };
             self.report(Diagnostic::error(codes::V0401, name.span, message).note(note));
             return self.failed(span, args);
         }

@@ -121,6 +121,10 @@ impl<'a> Checker<'a> {
             Item::System(decl) => self.collect_system(module, decl),
             Item::Network(decl) => self.collect_network(module, decl),
             Item::Transformer(decl) => self.collect_transformer(module, decl),
+            Item::Proof(decl) => {
+                self.proofs.text.push(decl.span);
+                self.proofs.declared.extend(self.proofs.are_checked.then_some((module, decl)));
+            }
             Item::Check(decl) => self.declared.checks.push((module, decl)),
             Item::Test(decl) => self.declared.tests.push((module, decl)),
             Item::Error(_) => {}
@@ -313,16 +317,7 @@ impl<'a> Checker<'a> {
     fn collect_members(&mut self, module: usize, owner: Owner, items: &'a [SystemItem]) {
         for item in items {
             match item {
-                SystemItem::Type(decl) => {
-                    let name = self.collect_type(module, owner, decl);
-                    let known = self.owner(owner).and_then(|scope| scope.types.get(&decl.name.text).copied());
-                    let known = known.map(|known| self.type_name_span(known));
-                    if self.is_new(known, &decl.name, "type")
-                        && let Some(scope) = self.owner_mut(owner)
-                    {
-                        scope.types.insert(decl.name.text.clone(), name);
-                    }
-                }
+                SystemItem::Type(decl) => self.collect_owned_type(module, owner, decl),
                 SystemItem::Fn(decl) => self.collect_owned_fn(module, owner, decl),
                 SystemItem::Node(decl) => self.collect_node(module, owner, decl),
                 SystemItem::Message(_)
@@ -335,7 +330,18 @@ impl<'a> Checker<'a> {
         }
     }
 
-    fn collect_owned_fn(&mut self, module: usize, owner: Owner, decl: &'a ast::FnDecl) {
+    pub(super) fn collect_owned_type(&mut self, module: usize, owner: Owner, decl: &'a ast::TypeDecl) {
+        let name = self.collect_type(module, owner, decl);
+        let known = self.owner(owner).and_then(|scope| scope.types.get(&decl.name.text).copied());
+        let known = known.map(|known| self.type_name_span(known));
+        if self.is_new(known, &decl.name, "type")
+            && let Some(scope) = self.owner_mut(owner)
+        {
+            scope.types.insert(decl.name.text.clone(), name);
+        }
+    }
+
+    pub(super) fn collect_owned_fn(&mut self, module: usize, owner: Owner, decl: &'a ast::FnDecl) {
         let id = self.collect_fn(module, owner, None, decl);
         let known = self.owner(owner).and_then(|scope| scope.fns.get(&decl.name.text));
         let known = known.map(|id| self.program.fns[*id].span);

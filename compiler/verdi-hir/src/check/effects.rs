@@ -2,6 +2,7 @@
 //! on it. Everything that is not ghost is called *real*.
 
 use super::body::{BodyChecker, Context};
+use super::ghost_code::GHOST_NOTE;
 use super::summaries::ContextClass;
 use crate::hir::{KindId, ProcId};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -106,6 +107,7 @@ impl BodyChecker<'_, '_> {
         }
         let report = Diagnostic::error(codes::V0401, span, format!("{what} is not allowed here"));
         self.report(match self.env.context {
+            _ if self.ghost.is_current => report.label("in ghost code").note(GHOST_NOTE),
             Context::Fn => report.label("in a function").note(
                 "a function only computes a value; the actions of a node belong in a handler or a `proc`",
             ),

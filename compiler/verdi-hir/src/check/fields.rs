@@ -123,6 +123,9 @@ impl BodyChecker<'_, '_> {
             return self.field_of_any_node(span, name);
         };
         let Some((field, field_ty, durability)) = self.checker.field_named(owner, kind, &name.text) else {
+            if let Some(timer) = self.timer_as_field(kind, name) {
+                return make(span, Ty::Bool, ExprKind::NodeField(Box::new(node), kind, timer));
+            }
             let known: Vec<SmolStr> = self
                 .checker
                 .members(owner)

@@ -5,7 +5,7 @@ use super::build::{make, unit};
 use super::expr::ValueUse;
 use crate::hir::{Condition, Expr, ExprKind, Stmt, StmtKind, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
-use verdi_syntax::ast;
+use verdi_syntax::ast::{self, Position};
 
 impl BodyChecker<'_, '_> {
     #[inline(never)]
@@ -13,7 +13,12 @@ impl BodyChecker<'_, '_> {
         self.scopes.push(Scope::default());
         let mut stmts = Vec::new();
         let mut ended: Option<Span> = None;
+        let mut ghosts = Vec::new();
         for stmt in &block.stmts {
+            if self.takes_for_proof(stmt, stmts.len(), &mut ghosts) {
+                continue;
+            }
+            self.annotate(stmt.span, Position::Before, stmts.len(), &mut ghosts);
             if let Some(span) = ended {
                 self.unreachable(stmt.span, span);
                 ended = None;
@@ -22,13 +27,22 @@ impl BodyChecker<'_, '_> {
             if diverges_stmt(&stmt) {
                 ended = Some(stmt.span);
             }
+            self.annotate(stmt.span, Position::After, stmts.len() + 1, &mut ghosts);
             stmts.push(stmt);
         }
+        let last = block.result.as_ref().map(|result| (result.span, stmts.len()));
+        last.into_iter().for_each(|(span, at)| self.annotate(span, Position::Before, at, &mut ghosts));
+        // Nothing comes after the value of a block.
+        let last = last.filter(|_| matches!(value_use, ValueUse::Discarded));
         let broken = block.stmts.iter().any(|stmt| matches!(stmt.kind, ast::StmtKind::Error));
         if let (Some(span), Some(result)) = (ended, &block.result) {
             self.unreachable(result.span, span);
         }
         let expr = self.finish_block(block, stmts, value_use, ended.is_some() || broken);
+        last.into_iter().for_each(|(span, at)| self.annotate(span, Position::After, at + 1, &mut ghosts));
+        if !ghosts.is_empty() {
+            self.ghost.annotations.statements.insert(block.span, ghosts);
+        }
         self.scopes.pop();
         expr
     }

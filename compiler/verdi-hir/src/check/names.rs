@@ -88,6 +88,9 @@ impl BodyChecker<'_, '_> {
         if name.text == "self" {
             return self.self_node(span);
         }
+        if let Some((name, ty)) = self.ghost_state(name) {
+            return make(span, ty, ExprKind::NetVar(name));
+        }
         if let Some(expr) =
             self.own_field(name).or_else(|| self.value_param(name)).or_else(|| self.net_var(name))
         {

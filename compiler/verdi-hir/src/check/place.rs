@@ -2,6 +2,7 @@
 
 use super::body::{BodyChecker, Context};
 use super::build::unit;
+use super::ghost_code::GHOST_NOTE;
 use crate::hir::{
     Durability, Expr, ExprKind, FieldId, Place, PlaceRoot, PlaceStep, PlaceStepKind, StmtKind, Ty,
 };
@@ -92,9 +93,19 @@ impl BodyChecker<'_, '_> {
                 self.immutable(name, id);
                 return None;
             }
+            if self.ghost.is_current && !self.info[id].of_proof {
+                let message = format!("`{}` is a variable of the system", name.text);
+                self.report(Diagnostic::error(codes::V0409, name.span, message).note(GHOST_NOTE));
+                return None;
+            }
             let ty = self.locals[id].ty.clone();
-            let ghost = self.info[id].ghost.is_some();
+            let ghost = self.info[id].ghost.is_some() || self.info[id].of_proof;
             return Some(target(PlaceRoot::Local(id), ty, ghost));
+        }
+        if self.ghost.is_current
+            && let Some((name, ty)) = self.ghost_state(name)
+        {
+            return Some(target(PlaceRoot::NetVar(name), ty, true));
         }
         if self.env.context == Context::Monitor
             && let Some(at) = self.env.monitor.iter().position(|(field, ..)| *field == name.text)
@@ -106,7 +117,10 @@ impl BodyChecker<'_, '_> {
         if let Some(kind) = self.env.kind
             && let Some((id, ty, durability)) = self.checker.field_named(self.env.owner, kind, &name.text)
         {
-            if !self.node_statement(name.span, "changing the state of a node") {
+            let declaration = self.checker.members(self.env.owner).map(|it| it.kinds[kind].fields[id].span);
+            let is_of_proof =
+                self.ghost.is_current && declaration.is_some_and(|it| self.checker.is_in_proof(it));
+            if !is_of_proof && !self.node_statement(name.span, "changing the state of a node") {
                 return None;
             }
             self.checker.refer_to_field(name.span, self.env.owner, kind, id);

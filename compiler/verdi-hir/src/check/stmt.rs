@@ -26,7 +26,8 @@ impl BodyChecker<'_, '_> {
             ast::StmtKind::Output(e, to) => self.output(s.span, e, to.as_ref()),
             ast::StmtKind::Start(timer) => self.timer(s.span, timer, true),
             ast::StmtKind::Stop(timer) => self.timer(s.span, timer, false),
-            ast::StmtKind::For(pattern, e, body) => self.for_stmt(pattern, e, body),
+            ast::StmtKind::For(pattern, e, body) => self.for_stmt(s.span, pattern, e, body),
+            ast::StmtKind::Proof(stmt) => self.proof_stmt(s.span, stmt),
             ast::StmtKind::Assert(e, why) => self.assert(e, why.as_ref()),
             ast::StmtKind::Return(e) => self.return_stmt(s.span, e.as_ref()),
             ast::StmtKind::FireInput(input, node) => {
@@ -332,9 +333,10 @@ impl BodyChecker<'_, '_> {
         None
     }
 
-    fn for_stmt(&mut self, pattern: &ast::Pattern, e: &ast::Expr, body: &ast::Block) -> StmtKind {
+    fn for_stmt(&mut self, span: Span, pattern: &ast::Pattern, e: &ast::Expr, body: &ast::Block) -> StmtKind {
         let (domain, ghost) = self.tracking_ghost(|b| b.domain(e));
         let element = self.element_ty(&domain, "loop over");
+        self.keeps(span, &domain, body);
         let control = self.ghost_control;
         self.ghost_control = control.or(ghost);
         self.scopes.push(Scope::default());
@@ -365,7 +367,7 @@ impl BodyChecker<'_, '_> {
                 expr
             })
         });
-        if matches!(self.env.context, Context::Handler | Context::Proc(_)) {
+        if matches!(self.env.context, Context::Handler | Context::Proc(_)) && !self.ghost.is_current {
             self.real_effect(e.span, "an assertion");
             self.real_value(e.span, ghost, "an assertion");
         }

@@ -1,8 +1,8 @@
 //! Systems and transformers: kinds of nodes with their state, timers, procs and handlers.
 
 use super::{
-    Code, Expr, FieldId, FnId, KindId, Monitor, NetworkId, Pattern, ProcId, Property, PropertyRef, Span,
-    Subject, SystemId, TransformerId, Ty, TyParamId, TypeId, Variant,
+    Code, Expr, FieldId, FnId, KindId, Monitor, NetworkId, Pattern, ProcId, Proof, Property, PropertyRef,
+    Span, Subject, SystemId, TransformerId, Ty, TyParamId, TypeId, Variant,
 };
 use cranelift_entity::PrimaryMap;
 use smol_str::SmolStr;
@@ -104,6 +104,8 @@ pub struct Members {
     pub properties: Vec<Property>,
     /// Its monitors.
     pub monitors: Vec<Monitor>,
+    /// Its proof by hand. Only the program of [`check_proofs`](crate::check_proofs) has any.
+    pub proof: Option<Box<Proof>>,
 }
 
 impl Members {

@@ -14,6 +14,11 @@ struct Assertion {
 
 /// A script that asks whether some formulas can hold together.
 pub(crate) fn script(formulas: &[Term]) -> String {
+    script_with(formulas, true)
+}
+
+/// The same, or one in which totals are unknown functions.
+pub(crate) fn script_with(formulas: &[Term], knows_totals: bool) -> String {
     let plain = |formula: Term| Assertion { formula, patterns: Vec::new() };
     let mut assertions: Vec<Assertion> = formulas.iter().copied().map(plain).collect();
     let (mut symbols, mut families, mut sorts) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
@@ -35,7 +40,7 @@ pub(crate) fn script(formulas: &[Term]) -> String {
             if data.is_natural {
                 assertions.push(Assertion { formula: Term::ZERO.at_most(any), patterns: vec![any] });
             }
-            let Some(total) = Total::of(any) else { continue };
+            let Some(total) = Total::of(any).filter(|_| knows_totals) else { continue };
             assertions.push(Assertion { formula: all(total.lemmas()), patterns: vec![any] });
             totals.push(symbol);
             for other in totals.iter().copied().map(any_application) {

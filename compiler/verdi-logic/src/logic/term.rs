@@ -279,6 +279,31 @@ impl Term {
         }
     }
 
+    /// Formulas that are all true, whatever their new constants are, only if this one is.
+    pub(crate) fn parts(self) -> Vec<Self> {
+        let node = self.node();
+        match (&node.head, node.args.split_last()) {
+            (Head::And, _) => node.args.iter().flat_map(|it| it.parts()).collect(),
+            (Head::Forall, Some((body, variables))) => {
+                let any = |it: &Self| (*it, Family::fresh("any", &[]).apply("", &[], it.sort()));
+                body.replace(&variables.iter().map(any).collect::<Substitution>()).parts()
+            }
+            (Head::Not, Some((denied, _))) if denied.node().head == Head::And => {
+                // Of an implication, the conclusion is made last.
+                let mut premises = denied.conjuncts();
+                let is_conclusion = |it: &Self| matches!((!*it).node().head, Head::And | Head::Forall);
+                let Some(at) = premises.iter().rposition(is_conclusion) else { return vec![self] };
+                let conclusion = !premises.remove(at);
+                conclusion.parts().into_iter().map(|it| all(premises.iter().copied()).implies(it)).collect()
+            }
+            _ => vec![self],
+        }
+    }
+
+    pub(crate) fn has_quantifier(self) -> bool {
+        self.node().height > 0
+    }
+
     pub(crate) fn mentions(self, variables: &[Self]) -> bool {
         self.node().free.iter().any(|it| variables.contains(it))
     }

@@ -1,5 +1,7 @@
 //! SMT solvers that are installed. They get the conditions that the built-in solver leaves undecided.
 
+use crate::logic::Term;
+use crate::logic::smtlib::script_with;
 use crate::solver::bit::Bit;
 use crate::solver::certificate::{Requirement, query};
 use crate::solver::work::Work;
@@ -16,6 +18,23 @@ const END: &str = "end of the answer";
 const WORK_OF_QUESTION: u64 = 1_000_000;
 /// How often a proof that waits for an answer asks whether to stop.
 const POLL: Duration = Duration::from_millis(20);
+
+/// A way to ask. With quantifiers, a solver that is lost in one attempt often ends at once in another.
+#[derive(Clone, Copy)]
+pub(crate) struct Attempt {
+    /// In the units of z3, which takes about a second for two million.
+    limit: u32,
+    seed: u32,
+    /// Whether it is told what is known of sizes and sums. Most conditions are easier without.
+    knows_totals: bool,
+}
+
+impl Attempt {
+    pub(crate) const QUICK: Self = Self { limit: 300_000, seed: 0, knows_totals: false };
+    pub(crate) const WITH_TOTALS: Self = Self { limit: 2_000_000, seed: 0, knows_totals: true };
+    pub(crate) const THOROUGH: [Self; 2] =
+        [Self { limit: 1_000_000, seed: 1, knows_totals: false }, Self::WITH_TOTALS];
+}
 
 /// An SMT solver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -144,11 +163,16 @@ impl ExternalSolvers {
         core.flatten()
     }
 
-    /// Whether a solver answers `unsat` to a script.
-    pub(crate) fn refutes(&self, script: impl Fn() -> String, work: &Work<'_>) -> bool {
+    /// Whether a solver answers that some formulas contradict each other.
+    pub(crate) fn refutes_with(&self, formulas: &[Term], attempt: Attempt, work: &Work<'_>) -> bool {
+        let Attempt { limit, seed, knows_totals } = attempt;
+        let script = || script_with(formulas, knows_totals);
         let limited = |solver| match solver {
-            // With quantifiers, it uses up its limit whenever there is a solution.
-            SmtSolver::Z3 => "(set-option :rlimit 2000000)\n".to_owned() + &script(),
+            // With quantifiers, it uses up its limit whenever there is a solution. After `push`, it does not rewrite them first.
+            SmtSolver::Z3 => format!(
+                "(set-option :rlimit {limit})\n(set-option :smt.random_seed {seed})\n{}",
+                script().replacen('\n', "\n(push 1)\n", 1)
+            ),
             SmtSolver::Cvc5 => script(),
         };
         self.ask(limited, |answer| (answer.trim() == "unsat").then_some(()), work).flatten().is_some()

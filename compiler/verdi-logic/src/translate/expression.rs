@@ -50,10 +50,11 @@ impl<'p> Translator<'p> {
             ExprKind::Param(at) => Self::known(self.params.get(*at as usize).cloned()),
             ExprKind::SelfNode => Self::known(self.node.as_ref().map(|it| it.node.clone())),
             ExprKind::Field(field) => {
-                Self::known(self.node.as_ref().and_then(|it| it.state.get(field.as_u32() as usize).cloned()))
+                let state = self.node.as_ref().and_then(|it| it.state.get(field.as_u32() as usize));
+                self.on_path(Self::known(state.cloned()))
             }
             ExprKind::NetVar(name) => {
-                Self::known(self.net_var(name).and_then(|at| self.world.vars.get(at).cloned()))
+                self.on_path(Self::known(self.net_var(name).and_then(|at| self.world.vars.get(at).cloned())))
             }
             ExprKind::NodeField(node, kind, field) => match self.expr(node).case(kind.as_u32()) {
                 Some(node) => Self::known(self.world.read(node, field.as_u32() as usize)),
@@ -133,7 +134,11 @@ impl<'p> Translator<'p> {
             ExprKind::If(condition, yes, no) => self.conditional(expr, condition, yes, no.as_deref()),
             ExprKind::Match(value, arms) => self.arms(expr, value, arms),
             ExprKind::Block(statements, last) => {
-                statements.iter().for_each(|statement| self.statement(statement));
+                for (position, statement) in statements.iter().enumerate() {
+                    self.ghost_code(expr.span, position);
+                    self.statement(statement);
+                }
+                self.ghost_code(expr.span, statements.len());
                 last.as_ref().map_or_else(Value::unit, |last| self.expr(last))
             }
             ExprKind::Call(id, types, args) => {
@@ -174,6 +179,10 @@ impl<'p> Translator<'p> {
                     self.draw(expr, clauses, false, &|this| Value::tuple([this.expr(key), this.expr(value)]));
                 self.map_of(&self.ty(&expr.ty), &parts)
             }
+            ExprKind::Machine(op, args) if self.has_machine() => {
+                let args = self.exprs(args);
+                self.machine_operation(*op, &args, &expr.ty)
+            }
             ExprKind::EffectsField(..)
             | ExprKind::InnerState(_)
             | ExprKind::InnerHandler(..)
@@ -197,6 +206,11 @@ impl<'p> Translator<'p> {
                 let value = self.expr(value);
                 self.bind(pattern, &value)
             }
+        };
+        let holds = match no {
+            _ if self.never_runs(holds, yes) => Term::FALSE,
+            Some(no) if self.never_runs(!holds, no) => Term::TRUE,
+            _ => holds,
         };
         let first = self.branch(holds, yes).filter(|_| yes.ty != Ty::Tuple(Vec::new()));
         let second = no.and_then(|no| self.branch(!holds, no).filter(|_| no.ty != Ty::Tuple(Vec::new())));

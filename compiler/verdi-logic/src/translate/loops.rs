@@ -1,7 +1,8 @@
 //! Loops. One round runs for all elements at once, and begins with unknown values in what the loop assigns.
 //!
 //! Afterwards, the packets that were sent are known exactly. An int has changed by the total of its changes. A set or map that each round changes
-//! only at its own element has the entries that these rounds have left. Whatever else the loop assigns is unknown.
+//! only at its own element has the entries that these rounds have left. Whatever else the loop changes is unknown, but for what it
+//! `keeps`.
 
 use super::Translator;
 use super::statement::Slot;
@@ -11,7 +12,7 @@ use crate::value::{Part, Table, Type, Value, contains};
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::Op;
 use verdi_hir::hir::{
-    Expr, ExprKind, LocalId, Pattern, PatternKind, Place, PlaceStepKind, ProcId, StmtKind, Ty,
+    Expr, ExprKind, Keeps, LocalId, Pattern, PatternKind, Place, PlaceStepKind, ProcId, StmtKind, Ty,
 };
 use verdi_hir::visit::{TreeNode, preorder};
 
@@ -19,19 +20,19 @@ use verdi_hir::visit::{TreeNode, preorder};
 #[derive(Default)]
 pub(super) struct Writes {
     /// Each with its type, and the variable that is the only key at which it changes, if there is one.
-    slots: BTreeMap<Slot, (Type, Option<LocalId>)>,
+    pub(super) slots: BTreeMap<Slot, (Type, Option<LocalId>)>,
     sends: bool,
     outputs: bool,
     /// Whether a rule adds or removes packets.
     packets: bool,
     fires: bool,
-    returns: bool,
+    pub(super) returns: bool,
 }
 
 impl Writes {
     pub(super) fn of(translator: &Translator<'_>, code: &Expr) -> Self {
         let mut writes = Self::default();
-        writes.add(translator, code, true, &mut BTreeSet::new());
+        writes.add(translator, code, None, &mut BTreeSet::new());
         writes
     }
 
@@ -39,20 +40,38 @@ impl Writes {
         self.slots.is_empty() && !(self.sends || self.outputs || self.packets || self.fires || self.returns)
     }
 
-    /// Code that is not `own` is that of a proc, and has other variables.
-    fn add(&mut self, translator: &Translator<'_>, code: &Expr, is_own: bool, called: &mut BTreeSet<ProcId>) {
+    /// The code of a proc has other variables. Some of its parameters are `passed` those of the first code.
+    fn add(
+        &mut self,
+        translator: &Translator<'_>,
+        code: &Expr,
+        passed: Option<&Passed>,
+        called: &mut BTreeSet<(ProcId, Passed)>,
+    ) {
+        let is_own = passed.is_none();
         let (mut declared, mut procs) = (Vec::new(), Vec::new());
-        preorder(code, |node| match node {
+        let (mut ghost_code, mut next) = (Vec::new(), vec![TreeNode::Expr(code)]);
+        preorder(code, |node| {
+            if let (TreeNode::Expr(Expr { span, kind: ExprKind::Block(..), .. }), Some(proof)) =
+                (node, translator.proof())
+            {
+                ghost_code.extend(proof.annotations.statements.get(span).into_iter().flatten());
+            }
+        });
+        next.extend(ghost_code.into_iter().map(|it| TreeNode::Stmt(&it.1)));
+        let mut visit = |node: TreeNode<'_>| match node {
             TreeNode::Pattern(Pattern { kind: PatternKind::Bind(local), .. }) => {
                 declared.push(local.as_u32() as usize)
             }
-            TreeNode::Expr(Expr { kind: ExprKind::CallProc(id, _), .. }) => procs.push(*id),
+            TreeNode::Expr(Expr { kind: ExprKind::CallProc(id, args), .. }) => {
+                procs.push((*id, Vec::from_iter(args.iter().map(|arg| variable(arg, passed)))));
+            }
             TreeNode::Expr(_) | TreeNode::Pattern(_) | TreeNode::Place(_) => {}
             TreeNode::Stmt(statement) => match &statement.kind {
-                StmtKind::Assign(place, _) => self.add_place(translator, place, None, is_own),
+                StmtKind::Assign(place, _) => self.add_place(translator, place, None, passed),
                 StmtKind::Update(place, op, args) => {
                     let has_key = matches!(op, Op::SetInsert | Op::SetRemove | Op::MapInsert | Op::MapRemove);
-                    self.add_place(translator, place, args.first().filter(|_| has_key), is_own);
+                    self.add_place(translator, place, args.first().filter(|_| has_key), passed);
                 }
                 StmtKind::Start(timer) | StmtKind::Stop(timer) => {
                     self.slots.insert(translator.timer_slot(*timer), (Type::Atom(Sort::Bool), None));
@@ -64,12 +83,16 @@ impl Writes {
                 StmtKind::Return(_) => self.returns |= is_own,
                 StmtKind::Let(..) | StmtKind::Expr(_) | StmtKind::For(..) | StmtKind::Assert(..) => {}
             },
-        });
+        };
+        next.into_iter().for_each(|tree| preorder(tree, &mut visit));
         self.slots.retain(|slot, _| !matches!(slot, Slot::Local(at) if is_own && declared.contains(at)));
         let kind = translator.node.as_ref().map(|it| &translator.problem.system.members.kinds[it.kind]);
-        for id in procs {
-            if let Some(kind) = kind.filter(|_| called.insert(id)) {
-                self.add(translator, &kind.procs[id].code.body, false, called);
+        for (id, args) in procs {
+            let Some(code) = kind.map(|kind| &kind.procs[id].code) else { continue };
+            let passed: Passed =
+                code.params.iter().zip(args).filter_map(|(param, arg)| Some((*param, arg?))).collect();
+            if called.insert((id, passed.clone())) {
+                self.add(translator, &code.body, Some(&passed), called);
             }
         }
     }
@@ -80,23 +103,28 @@ impl Writes {
         translator: &Translator<'_>,
         place: &Place,
         argument: Option<&Expr>,
-        is_own: bool,
+        passed: Option<&Passed>,
     ) {
         let key = match place.path.first().map(|step| &step.kind) {
             None => argument,
             Some(PlaceStepKind::MapKey(key)) => Some(key),
             Some(PlaceStepKind::Field(..) | PlaceStepKind::ListIndex(_)) => None,
         };
-        let key = match key.map(|key| &key.kind) {
-            Some(ExprKind::Local(local)) if is_own => Some(*local),
-            _ => None,
-        };
-        let slot = translator.slot(&place.root);
-        if is_own || !matches!(slot, Slot::Local(_)) {
+        let (key, slot) = (key.and_then(|key| variable(key, passed)), translator.slot(&place.root));
+        if passed.is_none() || !matches!(slot, Slot::Local(_)) {
             let known = &mut self.slots.entry(slot).or_insert_with(|| (translator.ty(&place.ty), key)).1;
             *known = known.filter(|known| Some(*known) == key);
         }
     }
+}
+
+/// Parameters of a proc, each with the variable of the first code whose value it has.
+type Passed = BTreeMap<LocalId, LocalId>;
+
+/// The variable of the first code that an expression reads.
+fn variable(expr: &Expr, passed: Option<&Passed>) -> Option<LocalId> {
+    let ExprKind::Local(local) = expr.kind else { return None };
+    passed.map_or(Some(local), |passed| passed.get(&local).copied())
 }
 
 /// Something that a loop assigns.
@@ -116,6 +144,19 @@ struct Rounds {
     values: Vec<(Value, Value)>,
     /// Those that return, with their results as elements.
     returning: Part,
+    facts: Vec<Term>,
+}
+
+#[derive(Clone, Copy)]
+struct Loop<'l> {
+    pattern: &'l Pattern,
+    parts: &'l [Part],
+    body: &'l Expr,
+    writes: &'l Writes,
+    /// See [`key_of`].
+    key: Option<LocalId>,
+    /// The conditions that it keeps, with its collection and whether that is a map.
+    kept: Option<(&'l Keeps, &'l Value, bool)>,
 }
 
 impl Translator<'_> {
@@ -130,7 +171,47 @@ impl Translator<'_> {
             }
             return;
         }
+        let keeps = self.proof().and_then(|proof| proof.annotations.loops.get(&body.span));
         let (writes, key) = (Writes::of(self, body), key_of(pattern, source));
+        let parts = match &collection {
+            Value::List(list) if keeps.is_some() => vec![list.by_position()],
+            _ => Self::parts(&collection, &source.ty),
+        };
+        let kept = keeps
+            .filter(|it| !it.conditions.is_empty())
+            .map(|keeps| (keeps, &collection, matches!(source.ty, Ty::Map(..))));
+        let this_loop = Loop { pattern, parts: &parts, body, writes: &writes, key, kept };
+        if keeps.is_none() || kept.is_some() {
+            self.run_loop(&this_loop);
+            return;
+        }
+        // A loop that only sends needs no cut.
+        let (before, assertions) = (self.saved(), self.obligations.assertions.len());
+        if self.run_loop(&this_loop) {
+            self.restore(before);
+            self.obligations.assertions.truncate(assertions);
+            self.cut(pattern, &parts, body, &writes);
+        }
+    }
+
+    /// Proves what a loop keeps, when it has come so far.
+    fn demand_kept(&mut self, keeps: &Keeps, progress: Value, when: &str) {
+        self.frame.locals[keeps.progress.as_u32() as usize] = Some(progress);
+        if self.path != Term::FALSE {
+            keeps.conditions.iter().for_each(|claim| _ = self.demand(claim, when));
+        }
+    }
+
+    /// Returns whether it may change a variable or field.
+    fn run_loop(&mut self, this_loop: &Loop<'_>) -> bool {
+        let Loop { pattern, parts, writes, key, kept, .. } = *this_loop;
+        if let Some((keeps, collection, _)) = kept {
+            for (local, value) in &keeps.olds {
+                let (faults, value) = (self.faults, self.expr(value));
+                (self.faults, self.frame.locals[local.as_u32() as usize]) = (faults, Some(value));
+            }
+            self.demand_kept(keeps, whole_progress(collection).ty().filler(), ", before the loop");
+        }
         if writes.fires {
             give_up("an event in a loop");
         }
@@ -148,40 +229,63 @@ impl Translator<'_> {
         let (returns, family) = Type::Atom(Sort::Bool).unknown("returns", &self.scope);
         let returns = if writes.returns { returns.term() } else { Term::FALSE };
         let mut rounds = Vec::new();
-        for part in Self::parts(&collection, &source.ty).iter().map(Part::opened) {
+        for part in parts.iter().map(Part::opened) {
             let part = part.only_if(self.bind(pattern, &part.element));
             if part.guard != Term::FALSE {
-                rounds.push(self.rounds(&part, body, (&writes, &assigned), key, returns));
+                rounds.push(self.rounds(&part, this_loop, &assigned, returns));
             }
         }
-        for (at, it) in assigned.iter().enumerate() {
-            let after = self.after_loop(it, at, &rounds);
-            self.stored(it.slot).into_iter().for_each(|stored| stored.clone_from(&it.before));
-            self.assign(it.slot, &after);
+        // The rounds of one part may come after those of another, so only now their facts are known. Only packets and results mention them.
+        if writes.sends || writes.returns {
+            self.known.facts.extend(rounds.iter().flat_map(|it| it.facts.iter().copied()));
         }
-        self.forget_world(&writes);
+        let mut changed = Vec::new();
+        for (at, it) in assigned.iter().enumerate() {
+            let is_changed = rounds.iter().any(|rounds| rounds.values[at].0 != rounds.values[at].1);
+            let after = if is_changed { self.after_loop(it, at, &rounds) } else { it.before.clone() };
+            self.stored(it.slot).into_iter().for_each(|stored| stored.clone_from(&after));
+            changed.extend(is_changed.then_some((it, after)));
+        }
+        if let Some((keeps, collection, _)) = kept {
+            self.frame.locals[keeps.progress.as_u32() as usize] = Some(whole_progress(collection));
+            let slots: Vec<Slot> = changed.iter().map(|it| it.0.slot).collect();
+            self.when(!returns, |this| this.assume_kept(keeps, &slots));
+        }
+        for (it, after) in &changed {
+            let (path, stored) = (self.path, self.stored(it.slot));
+            stored.into_iter().for_each(|kept| {
+                *kept = Value::select(path, &Value::select(returns, after, kept), &it.before)
+            });
+        }
+        self.forget_world(writes);
+        if let (Some(_), true) = (kept, writes.returns) {
+            // The round that returns leaves the last values.
+            let last = |it: &Rounds| Part {
+                element: Value::tuple(Vec::from_iter(it.values.iter().map(|it| it.1.clone()))),
+                ..it.returning.clone()
+            };
+            let now =
+                Value::tuple(Vec::from_iter(assigned.iter().filter_map(|it| self.stored(it.slot).cloned())));
+            self.known.facts.push(
+                (self.path & returns).implies(contains(&Vec::from_iter(rounds.iter().map(last)), &now)),
+            );
+        }
         if writes.returns {
             let returning: Vec<Part> =
                 rounds.into_iter().map(|it| it.returning).filter(|it| it.guard != Term::FALSE).collect();
             family.add_fact(returns.equals(any(returning.iter().map(|it| exists(&it.variables, it.guard)))));
-            let Some(ty) = returning.iter().map(|it| it.element.ty()).reduce(|all, ty| all.join(&ty)) else {
-                return;
-            };
-            let (result, family) = ty.unknown("result", &self.scope);
-            family.add_fact(returns.implies(contains(&returning, &result)));
-            self.when(returns, |this| this.return_with(Some(result)));
+            if let Some(ty) = returning.iter().map(|it| it.element.ty()).reduce(|all, ty| all.join(&ty)) {
+                let (result, family) = ty.unknown("result", &self.scope);
+                family.add_fact(returns.implies(contains(&returning, &result)));
+                self.when(returns, |this| this.return_with(Some(result)));
+            }
         }
+        !changed.is_empty()
     }
 
     /// `returns`: whether any round of the loop does. Then it is not known which ones run.
-    fn rounds(
-        &mut self,
-        part: &Part,
-        body: &Expr,
-        (writes, assigned): (&Writes, &[Assigned]),
-        key: Option<LocalId>,
-        returns: Term,
-    ) -> Rounds {
+    fn rounds(&mut self, part: &Part, this_loop: &Loop<'_>, assigned: &[Assigned], returns: Term) -> Rounds {
+        let (Loop { body, writes, key, kept, .. }, facts) = (*this_loop, self.known.facts.len());
         let outer = (std::mem::replace(&mut self.frame.returned, Term::FALSE), self.frame.result.take());
         let key =
             key.and_then(|key| self.frame.locals[key.as_u32() as usize].clone()).unwrap_or_else(Value::unit);
@@ -193,15 +297,30 @@ impl Translator<'_> {
             for (it, start) in assigned.iter().zip(&starts) {
                 this.stored(it.slot).into_iter().for_each(|stored| stored.clone_from(start));
             }
+            let kept =
+                kept.map(|(keeps, collection, is_map)| (keeps, this.progress(collection, part, is_map)));
+            if let Some((keeps, [before, _])) = &kept {
+                this.frame.locals[keeps.progress.as_u32() as usize] = Some(before.clone());
+                this.assume_kept(keeps, &Vec::from_iter(assigned.iter().map(|it| it.slot)));
+            }
+            let values = |this: &mut Self| {
+                Vec::from_iter(
+                    assigned
+                        .iter()
+                        .map(|it| this.stored(it.slot).cloned().unwrap_or_else(|| it.before.clone())),
+                )
+            };
+            let starts = values(this);
             this.expr(body);
-            let ends =
-                assigned.iter().map(|it| this.stored(it.slot).cloned().unwrap_or_else(|| it.before.clone()));
-            (runs, starts.into_iter().zip(ends).collect())
+            if let Some((keeps, [_, after])) = kept {
+                this.demand_kept(keeps, after, ", after a round of the loop");
+            }
+            (runs, starts.into_iter().zip(values(this)).collect())
         });
         let of = |guard, element| Part { variables: part.variables.clone(), guard, element };
         let returning = of(self.frame.returned, self.frame.result.take().unwrap_or_else(Value::unit));
         (self.frame.returned, self.frame.result) = outer;
-        Rounds { keys: of(runs, key), values, returning }
+        Rounds { keys: of(runs, key), values, returning, facts: self.known.facts.split_off(facts) }
     }
 
     fn forget_world(&mut self, writes: &Writes) {
@@ -252,6 +371,14 @@ impl Translator<'_> {
             )
         });
         if is_exact { after.into() } else { self.unknown(&it.ty, "assigned") }
+    }
+}
+
+/// `rounds` or `visited` after a loop.
+fn whole_progress(collection: &Value) -> Value {
+    match collection {
+        Value::List(list) => list.len().into(),
+        _ => Table::set(&collection.table().key, |key| collection.table().has(key)).into(),
     }
 }
 

@@ -137,7 +137,31 @@ impl Translator<'_> {
         Value::option(is_there, index.into())
     }
 
+    /// Sorted ints. At least as many are not less than one of them as there are from its position on.
+    fn ranked(&self, list: &List) -> List {
+        let (parts, [position, earlier]) = (list.parts(), [(); 2].map(|()| Term::variable(Sort::Int)));
+        let family = Family::fresh("ranked", &[&self.scope[..], &[position]].concat());
+        let at = |position: Term| family.apply("", &[&self.scope[..], &[position]].concat(), Sort::Int);
+        let not_less: Vec<Part> =
+            parts.iter().map(|it| it.only_if(at(position).at_most(it.element.term()))).collect();
+        let facts = [
+            contains(&parts, &at(position).into()),
+            (size(&parts) - position).at_most(size(&not_less)),
+            forall(
+                &[earlier],
+                earlier.is_within(Term::ZERO, position).implies(at(earlier).at_most(at(position))),
+            ),
+        ];
+        facts
+            .into_iter()
+            .for_each(|it| family.add_fact(position.is_within(Term::ZERO, size(&parts)).implies(it)));
+        List::new(Term::ZERO, list.len(), |position| at(position).into()).with_parts(parts)
+    }
+
     fn sorted(&self, list: &List) -> List {
+        if list.element_type() == Type::Atom(Sort::Int) {
+            return self.ranked(list);
+        }
         let (any, family) = Type::List(list.element_type().into()).unknown("sorted", &self.scope);
         let sorted = any.list().between(Term::ZERO, list.len());
         let [a, b] = [(); 2].map(|()| sorted.by_position().opened());

@@ -1,10 +1,11 @@
 //! Statements, and the variables that they change.
 
 use super::Translator;
+use super::machine::OF_MACHINE;
 use crate::logic::{Term, give_up};
 use crate::value::{Part, Value};
 use verdi_core::Op;
-use verdi_hir::hir::{Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind};
+use verdi_hir::hir::{Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty};
 
 /// Something that can be assigned as a whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,8 +50,13 @@ impl Translator<'_> {
                 let (message, nodes) = (self.expr(message), self.elements(to, true));
                 nodes.iter().for_each(|nodes| self.send(&message, &nodes.opened(), false));
             }
-            StmtKind::Output(body, to) => {
-                let (body, to) = (self.expr(body), to.as_ref().map(|to| self.expr(to)));
+            StmtKind::Output(output, to) => {
+                let (mut body, mut to) = (self.expr(output), to.as_ref().map(|to| self.expr(to)));
+                // An output of the machine is a body with the caller that it names.
+                if let Ty::Subject(_) = output.ty {
+                    body = Value::data(OF_MACHINE, vec![self.unknown(&body.ty(), "body")]);
+                    to = to.or_else(|| Some(self.unknown(&self.ty(&Ty::Caller), "caller")));
+                }
                 let Some(running) = &self.node else { give_up("an output outside a handler") };
                 self.add_to_trace(Value::data(
                     1,
@@ -60,6 +66,7 @@ impl Translator<'_> {
             StmtKind::Start(timer) => self.assign(self.timer_slot(*timer), &Term::TRUE.into()),
             StmtKind::Stop(timer) => self.assign(self.timer_slot(*timer), &Term::FALSE.into()),
             StmtKind::For(pattern, source, body) => self.for_loop(pattern, source, body),
+            StmtKind::Assert(claim, _) if self.is_ghost => self.ghost_assert(claim),
             StmtKind::Assert(test, _) => {
                 let holds = self.test(test);
                 self.fault_if(!holds);
@@ -96,7 +103,7 @@ impl Translator<'_> {
     }
 
     pub(super) fn net_var(&self, name: &str) -> Option<usize> {
-        self.problem.network.vars.iter().position(|var| var.name == name)
+        self.vars().position(|var| var.name == name)
     }
 
     pub(super) fn slot(&self, root: &PlaceRoot) -> Slot {

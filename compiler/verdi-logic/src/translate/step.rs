@@ -1,17 +1,20 @@
 //! The first world, and the steps that a network allows.
 
+use super::machine::OF_MACHINE;
 use super::statement::Slot;
 use super::types::first_caller;
 use super::world::States;
 use super::{Running, Translator, World};
 use crate::logic::{Term, all, give_up};
 use crate::value::{Case, Part, Type, Value};
-use verdi_hir::hir::{Durability, Event, EventClass, Expr, Fire, Handler, Kind, KindId, Rule};
+use verdi_hir::hir::{Durability, Event, EventClass, Expr, Fire, Handler, Kind, KindId, Rule, SubjectTy, Ty};
 
 /// Some of the ways to reach a world.
 pub(crate) struct Step {
     /// Which they are, in words.
     pub(crate) title: String,
+    /// The position of the world in which the invariants held last: 0 for that before the step, others for those after cuts. `None` at the start.
+    pub(crate) since: Option<usize>,
     pub(crate) given: Term,
     pub(crate) after: World,
 }
@@ -23,7 +26,7 @@ pub(super) struct Cases {
     chosen: Vec<(usize, usize)>,
     reached: usize,
     /// What holds in this case.
-    given: Vec<Term>,
+    pub(super) given: Vec<Term>,
     /// For each binder, the values of the variables of the part that it draws from.
     pub(super) drawn: Vec<Vec<Term>>,
     words: Vec<String>,
@@ -48,6 +51,10 @@ impl Cases {
         Some(Self { chosen: self.chosen, ..Self::default() })
     }
 
+    pub(super) fn title(&self) -> String {
+        self.words.concat()
+    }
+
     pub(super) fn is_given(&self, formula: Term) -> bool {
         formula.conjuncts().iter().all(|it| self.given.contains(it))
     }
@@ -56,15 +63,11 @@ impl Cases {
 impl<'p> Translator<'p> {
     pub(crate) fn start(&mut self) -> Step {
         self.begin(&World { trace: self.trace_type().filler(), ..World::empty() });
-        self.world.vars = self
-            .problem
-            .network
-            .vars
-            .iter()
-            .map(|var| self.call(&var.init, Vec::new(), Vec::new()))
-            .collect();
+        (self.is_start, self.cases) =
+            (true, Cases { words: vec!["at the start".to_owned()], ..Cases::default() });
+        self.world.vars = self.vars().map(|var| self.call(&var.init, Vec::new(), Vec::new())).collect();
         for (id, kind) in &self.problem.system.members.kinds {
-            let (nodes, trace) = (self.any_node(id), self.world.trace.clone());
+            let (nodes, World { trace, vars, .. }) = (self.any_node(id), self.world.clone());
             let state = self.for_all(&nodes, |this| {
                 this.node = Some(Running {
                     kind: id,
@@ -83,12 +86,17 @@ impl<'p> Translator<'p> {
                 this.handle(kind, EventClass::Start, None, &[], false);
                 this.node.take().map_or(state, |running| running.state)
             });
+            if self.world.vars != vars && !nodes.variables.is_empty() {
+                give_up("ghost state of a proof that `on start` changes at several nodes");
+            }
             if self.world.trace != trace && !nodes.variables.is_empty() {
                 self.world.trace = self.unknown(&self.trace_type(), "trace");
             }
             self.world.nodes.push(States { variables: nodes.variables, state });
         }
-        Step { title: "at the start".to_owned(), given: Term::TRUE, after: self.world.clone() }
+        self.is_start = false;
+        let (title, given) = (std::mem::take(&mut self.cases).title(), all(self.known.facts.iter().copied()));
+        Step { title, since: None, given, after: self.world.clone() }
     }
 
     /// All steps from a world that do not fault.
@@ -99,12 +107,10 @@ impl<'p> Translator<'p> {
             while let Some(cases) = next {
                 self.begin(before);
                 self.cases = cases;
+                self.cases.words.push(format!("after `{}`", rule.name));
                 self.run_rule(rule);
-                let given = all(self.cases.given.iter().copied()) & !self.faults.certain;
-                if given != Term::FALSE {
-                    let title = format!("after `{}`{}", rule.name, self.cases.words.concat());
-                    steps.push(Step { title, given, after: self.world.clone() });
-                }
+                self.path = Term::TRUE;
+                steps.extend(self.steps_so_far(""));
                 next = std::mem::take(&mut self.cases).next();
             }
         }
@@ -215,25 +221,37 @@ impl<'p> Translator<'p> {
 
     fn at_node(&mut self, node: &Value, caller: &Value, run: &dyn Fn(&mut Self, &'p Kind)) {
         self.in_each_case(node, &|this, case| {
-            let (id, at) = (KindId::from_u32(case.tag), case.tag as usize);
+            let id = KindId::from_u32(case.tag);
             let kind = &this.problem.system.members.kinds[id];
-            let before: Vec<Value> = (0..).map_while(|field| this.world.read(case, field)).collect();
             let node = Value::data(case.tag, case.fields.clone());
-            this.node = Some(Running { kind: id, node, caller: caller.clone(), state: before.clone() });
+            this.node = Some(Running { kind: id, node, caller: caller.clone(), state: Vec::new() });
+            this.load_node();
             if this.path == Term::TRUE {
                 this.cases.words.push(format!(" at `{}`", kind.name));
             }
             run(this, kind);
-            let (after, States { variables, state }) =
-                (this.node.take().map(|it| it.state), &mut this.world.nodes[at]);
-            let is_own =
-                all(variables.iter().zip(&case.fields).map(|(variable, id)| variable.equals(id.term())));
-            for ((stored, before), after) in state.iter_mut().zip(before).zip(after.unwrap_or_default()) {
-                if after != before {
-                    *stored = Value::select(is_own, &after, stored);
-                }
-            }
+            this.store_node();
+            this.node = None;
         });
+    }
+
+    /// Gives the node that runs the state that the world has for it. Returns the values of its fields before and after.
+    pub(super) fn load_node(&mut self) -> Vec<(Value, Value)> {
+        let Some(Running { node, state, .. }) = &mut self.node else { return Vec::new() };
+        let loaded: Vec<Value> = (0..).map_while(|field| self.world.read(&node.cases()[0], field)).collect();
+        std::mem::replace(state, loaded.clone()).into_iter().zip(loaded).collect()
+    }
+
+    /// Gives the world the state of the node that runs.
+    pub(super) fn store_node(&mut self) {
+        let Some(case) = self.node.as_ref().map(|it| it.node.cases()[0].clone()) else { return };
+        let changes = self.load_node();
+        let States { variables, state } = &mut self.world.nodes[case.tag as usize];
+        let is_own = all(variables.iter().zip(&case.fields).map(|(variable, id)| variable.equals(id.term())));
+        for (stored, (own, _)) in state.iter_mut().zip(changes).filter(|(_, (own, stored))| own != stored) {
+            *stored = Value::select(is_own, &own, stored);
+        }
+        self.load_node();
     }
 
     /// Runs the first handler that takes an event. If it `may_split`, and one runs anyway, each handler is a case of the rule, and so is none.
@@ -276,6 +294,9 @@ impl<'p> Translator<'p> {
 
     fn takes(&mut self, handler: &Handler, args: &[Value]) -> Term {
         let fits = match &handler.event {
+            Event::Input(pattern) if pattern.ty == Ty::Subject(SubjectTy::Input) => {
+                args[1].case(OF_MACHINE).map_or(Term::FALSE, |it| it.when & self.bind(pattern, &it.fields[0]))
+            }
             Event::Input(pattern) | Event::Message(pattern, None) => self.bind(pattern, &args[1]),
             Event::Message(pattern, Some(from)) => {
                 args[0].case(from.as_u32()).map_or(Term::FALSE, |it| it.when) & self.bind(pattern, &args[1])

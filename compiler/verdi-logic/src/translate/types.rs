@@ -1,12 +1,16 @@
 //! Types, and the nodes of each kind.
 
 use super::Translator;
+use super::machine::{OF_MACHINE, machine_type};
 use crate::logic::{Family, Sort, Term, any, forall, give_up};
 use crate::value::{List, Part, Type, Value};
-use verdi_hir::hir::{KindId, Ty, TyParamId, Variant};
+use verdi_hir::hir::{KindId, SubjectTy, Ty, TyParamId, Variant};
 
 /// The greatest [size](Type::size) of a type.
 const SIZE_MAX: usize = 5_000;
+
+/// The most types around a type.
+const DEPTH_MAX: u32 = 64;
 
 pub(super) fn string_sort() -> Sort {
     Sort::named("string")
@@ -43,6 +47,10 @@ impl Translator<'_> {
     }
 
     fn ty_with(&self, ty: &Ty, params: &[(TyParamId, Type)]) -> Type {
+        // Transformers can put an input into an input.
+        if self.depth_of_type.replace(self.depth_of_type.get() + 1) > DEPTH_MAX {
+            give_up("a type that contains itself");
+        }
         let (program, members) = (self.problem.program, &self.problem.system.members);
         let of = |ty: &Ty| self.ty_with(ty, params);
         let translated = match ty {
@@ -64,8 +72,18 @@ impl Translator<'_> {
                 self.variants((0..).zip(&program.types[*id].ctors), &params)
             }
             Ty::Message => self.variants((0..).zip(&members.messages), &[]),
-            Ty::Input => self.variants((0..).zip(&members.inputs), &[]),
-            Ty::Output => self.variants((0..).zip(&members.outputs), &[]),
+            Ty::Input => {
+                self.variants_or((0..).zip(&members.inputs), self.has_machine().then_some(SubjectTy::Input))
+            }
+            Ty::Output => {
+                self.variants_or((0..).zip(&members.outputs), self.has_machine().then_some(SubjectTy::Output))
+            }
+            Ty::Wrapper(_, kind) if self.has_machine() => self.node_type([*kind]),
+            Ty::Subject(ty @ (SubjectTy::State | SubjectTy::Input | SubjectTy::Output))
+                if self.has_machine() =>
+            {
+                machine_type(*ty)
+            }
             Ty::Timer => {
                 Type::Data((0..members.timers.len().max(1) as u32).map(|tag| (tag, Vec::new())).collect())
             }
@@ -84,11 +102,24 @@ impl Translator<'_> {
             | Ty::Infer(_)
             | Ty::Error => give_up("a type parameter of a system, or the nodes of a replicated machine"),
         };
+        self.depth_of_type.set(self.depth_of_type.get() - 1);
         if translated.size() > SIZE_MAX { give_up("a type of this size") } else { translated }
     }
 
+    /// Inputs or outputs, which may also be those of the machine.
+    pub(super) fn variants_or<'v>(
+        &self,
+        variants: impl Iterator<Item = (u32, &'v Variant)>,
+        of_machine: Option<SubjectTy>,
+    ) -> Type {
+        let mut variants = variants.peekable();
+        let Some(ty) = of_machine else { return self.variants(variants, &[]) };
+        let of_machine = Type::Data([(OF_MACHINE, vec![machine_type(ty)])].into());
+        if variants.peek().is_none() { of_machine } else { of_machine.join(&self.variants(variants, &[])) }
+    }
+
     /// A type without constructors gets one.
-    pub(super) fn variants<'v>(
+    fn variants<'v>(
         &self,
         variants: impl Iterator<Item = (u32, &'v Variant)>,
         params: &[(TyParamId, Type)],

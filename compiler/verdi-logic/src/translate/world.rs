@@ -1,10 +1,11 @@
 //! Worlds, and what code reads of them.
 
 use super::Translator;
+use super::machine::takes_machine_inputs;
 use crate::logic::{Family, Sort, Term, all, exists, give_up};
 use crate::value::{Case, List, Part, Table, Type, Value};
 use verdi_core::PacketStore;
-use verdi_hir::hir::{ExprKind, KindId, Ty};
+use verdi_hir::hir::{ExprKind, KindId, NetVar, SubjectTy, Ty};
 
 #[derive(Clone)]
 pub(crate) struct World {
@@ -26,8 +27,45 @@ pub(super) struct States {
 }
 
 impl World {
-    pub(super) fn empty() -> Self {
+    pub(crate) fn empty() -> Self {
         Self { nodes: Vec::new(), vars: Vec::new(), packets: Vec::new(), trace: Value::unit() }
+    }
+
+    pub(super) fn replace(&self, pairs: &[(Term, Term)]) -> Self {
+        let each = |values: &[Value]| values.iter().map(|it| it.replace(pairs)).collect();
+        let states = |it: &States| States { variables: it.variables.clone(), state: each(&it.state) };
+        Self {
+            nodes: self.nodes.iter().map(states).collect(),
+            vars: each(&self.vars),
+            packets: self
+                .packets
+                .iter()
+                .map(|it| it.replace(pairs))
+                .filter(|it| it.guard != Term::FALSE)
+                .collect(),
+            trace: self.trace.replace(pairs),
+        }
+    }
+
+    /// `if condition { yes } else { no }`.
+    pub(super) fn select(condition: Term, yes: &Self, no: &Self) -> Self {
+        let states = |(yes, no): (&States, &States)| {
+            let same: Vec<_> = yes.variables.iter().copied().zip(no.variables.iter().copied()).collect();
+            let fields = yes
+                .state
+                .iter()
+                .zip(&no.state)
+                .map(|(yes, no)| Value::select(condition, &yes.replace(&same), no));
+            States { variables: no.variables.clone(), state: fields.collect() }
+        };
+        let packets = [(yes, condition), (no, !condition)]
+            .map(|(of, when)| of.packets.iter().map(move |it| it.only_if(when)));
+        Self {
+            nodes: yes.nodes.iter().zip(&no.nodes).map(states).collect(),
+            vars: yes.vars.iter().zip(&no.vars).map(|(yes, no)| Value::select(condition, yes, no)).collect(),
+            packets: packets.into_iter().flatten().collect(),
+            trace: Value::select(condition, &yes.trace, &no.trace),
+        }
     }
 
     /// A part of the state of a node.
@@ -39,8 +77,17 @@ impl World {
     }
 }
 
-impl Translator<'_> {
-    pub(crate) fn any_world(&self) -> World {
+impl<'p> Translator<'p> {
+    /// The variables of the network, and then the ghost state of the proof.
+    pub(super) fn vars(&self) -> impl Iterator<Item = &'p NetVar> + use<'p> {
+        self.problem.network.vars.iter().chain(self.proof().into_iter().flat_map(|proof| &proof.state))
+    }
+
+    pub(crate) fn any_world(&mut self) -> World {
+        self.define_fields(self.unknown_world())
+    }
+
+    fn unknown_world(&self) -> World {
         let (members, any) = (&self.problem.system.members, |ty: &Ty, name: &str, args: &[Term]| {
             self.ty(ty).unknown(name, args).0
         });
@@ -56,7 +103,7 @@ impl Translator<'_> {
         };
         World {
             nodes: members.kinds.iter().map(states).collect(),
-            vars: self.problem.network.vars.iter().map(|var| any(&var.ty, &var.name, &[])).collect(),
+            vars: self.vars().map(|var| any(&var.ty, &var.name, &[])).collect(),
             packets: self.any_packets(),
             trace: self.unknown(&self.trace_type(), "trace"),
         }
@@ -173,11 +220,14 @@ impl Translator<'_> {
     pub(super) fn inputs(&self, node: &Value) -> Value {
         let members = &self.problem.system.members;
         node.by_case(|case| {
-            let inputs = &members.kinds[KindId::from_u32(case.tag)].inputs;
-            if inputs.is_empty() {
+            let kind = &members.kinds[KindId::from_u32(case.tag)];
+            let occurs = |tag: &&u32| self.proof().is_none_or(|proof| !proof.without.contains(tag));
+            let inputs: Vec<&u32> = kind.inputs.iter().filter(occurs).collect();
+            if inputs.is_empty() && !takes_machine_inputs(kind) {
                 return List::of(&self.ty(&Ty::Invocation), &[]).into();
             }
-            let input = self.variants(inputs.iter().map(|tag| (*tag, &members.inputs[*tag as usize])), &[]);
+            let own = inputs.into_iter().map(|tag| (*tag, &members.inputs[*tag as usize]));
+            let input = self.variants_or(own, takes_machine_inputs(kind).then_some(SubjectTy::Input));
             self.unknown(&Type::List(Type::tuple([self.ty(&Ty::Caller), input]).into()), "inputs")
         })
     }

@@ -2,7 +2,7 @@
 
 use super::Value;
 use crate::logic::total::count;
-use crate::logic::{Substitution, Term, any, exists};
+use crate::logic::{Family, Substitution, Term, any, exists};
 
 /// One element for each combination of values of some variables that passes a guard. There are finitely many.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,12 +30,19 @@ impl Part {
         Self::single(self.guard.replace(&pairs), self.element.replace(&pairs))
     }
 
+    /// The element for some new constants.
+    pub(crate) fn any(&self) -> Self {
+        self.at(&Vec::from_iter(
+            self.variables.iter().map(|it| Family::fresh("any", &[]).apply("", &[], it.sort())),
+        ))
+    }
+
     /// The same if a condition holds, and otherwise nothing.
     pub(crate) fn only_if(&self, condition: Term) -> Self {
         Self { guard: self.guard & condition, ..self.clone() }
     }
 
-    pub(super) fn replace(&self, pairs: &[(Term, Term)]) -> Self {
+    pub(crate) fn replace(&self, pairs: &[(Term, Term)]) -> Self {
         Self {
             variables: self.variables.clone(),
             guard: self.guard.replace(pairs),

@@ -111,6 +111,20 @@ fn decoded(ty: &Type, code: Term) -> Value {
     of(code)
 }
 
+/// `if is_key { new } else { old }`, where `old` is `replaced` at the key. The fields of a record that stay are left as they are.
+fn changed(is_key: Term, new: &Value, replaced: &Value, old: &Value) -> Value {
+    match [new, replaced, old] {
+        _ if new == replaced => old.clone(),
+        [Value::Data(a), Value::Data(b), Value::Data(c)]
+            if [a, b, c].iter().all(|it| it.len() == 1 && it[0].tag == a[0].tag) =>
+        {
+            let field = |at: usize| changed(is_key, &new.field(at), &replaced.field(at), &old.field(at));
+            Value::data(a[0].tag, (0..a[0].fields.len()).map(field).collect())
+        }
+        _ => Value::select(is_key, new, old),
+    }
+}
+
 impl From<Table> for Value {
     fn from(table: Table) -> Self {
         Self::Table(Rc::new(table))
@@ -190,10 +204,11 @@ impl Table {
 
     /// The same with another value for a key, or without it.
     pub(crate) fn with(&self, key: &Value, value: Option<&Value>) -> Self {
+        let replaced = self.entry(key).1;
         Self::new(&self.key.join(&key.ty()), |other, _| {
             let (is_key, (has, old)) = (other.equals(key), self.entry(other));
             match value {
-                Some(value) => (is_key | has, Value::select(is_key, value, &old)),
+                Some(value) => (is_key | has, changed(is_key, value, &replaced, &old)),
                 None => (!is_key & has, old),
             }
         })

@@ -1,6 +1,6 @@
 //! Blocks and statements.
 
-use super::{Expr, Name, Pattern, Type};
+use super::{Expr, Name, Pattern, ProofStmt, Type};
 use smol_str::SmolStr;
 use verdi_diagnostics::Span;
 
@@ -64,6 +64,8 @@ pub enum StmtKind {
     FireCrash(Expr),
     /// In a rule: `reboot n`.
     FireReboot(Expr),
+    /// `ghost …`, `keeps e` or `assert e uses a`.
+    Proof(ProofStmt),
     /// Could not be parsed.
     Error,
 }

@@ -102,6 +102,9 @@ pub(crate) fn stmt(s: &Stmt) -> String {
         StmtKind::Assert(e, why) => {
             format!("<assert> {}{}", expr(e), why.as_ref().map(|w| format!(", {w:?}")).unwrap_or_default())
         }
+        StmtKind::Proof(ProofStmt::Ghost(inner)) => format!("<ghost> {}", stmt(inner)),
+        StmtKind::Proof(ProofStmt::Assert(e, uses)) => format!("<assert> {} <uses> {}", expr(e), uses.len()),
+        StmtKind::Proof(ProofStmt::Keeps(e, uses)) => format!("<keeps> {} <uses> {}", expr(e), uses.len()),
         StmtKind::Return(e) => {
             format!("return{}", e.as_ref().map(|e| format!(" {}", expr(e))).unwrap_or_default())
         }

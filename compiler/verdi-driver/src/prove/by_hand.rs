@@ -1,0 +1,262 @@
+//! Proofs by hand, and those of transformers for any machine.
+
+use super::certificates::with_certificates;
+use super::instances::{QUICK, find_violations};
+use super::subject::Target;
+use super::text::one_line;
+use super::watch::Watch;
+use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
+use crate::session::Session;
+use std::collections::BTreeSet;
+use verdi_core::Span;
+use verdi_hir::hir::{self, Code, NetworkId, Program, PropertyKind, System, TransformerId};
+use verdi_hir::visit::VisitorMut;
+use verdi_logic::{Condition, Finding, Gap, Problem, fulfils, prove_by_hand};
+use verdi_prove::{Arguments, Certificate, ExternalSolvers, SearchEnd, SmtSolver, Work};
+
+/// A proof by hand, and all that is needed to check it.
+struct Attempt<'a, 'w> {
+    session: &'a Session,
+    program: &'a Program,
+    system: &'a System,
+    network: NetworkId,
+    options: &'a ProveOptions,
+    external: &'a ExternalSolvers,
+    watch: &'a Watch<'w>,
+}
+
+/// The report of a system's proof by hand, if it has one.
+pub(super) fn of_system(
+    session: &Session,
+    target: &Target<'_>,
+    options: &ProveOptions,
+    external: &ExternalSolvers,
+    watch: &Watch<'_>,
+) -> anyhow::Result<Option<ProofReport>> {
+    let is_declared = session.program.systems[target.system].transformed.is_none();
+    let Some(program) = is_declared.then(|| session.with_proofs()).flatten() else { return Ok(None) };
+    let system = &program.systems[target.system];
+    let attempt = Attempt { session, program, system, network: target.network, options, external, watch };
+    system.members.proof.as_ref().map(|_| attempt.for_target(target, 0)).transpose()
+}
+
+/// The same for the invariants of the transformer that has made a system from a machine.
+pub(super) fn of_machine_transformer(
+    session: &Session,
+    target: &Target<'_>,
+    options: &ProveOptions,
+    external: &ExternalSolvers,
+    watch: &Watch<'_>,
+) -> anyhow::Result<Option<ProofReport>> {
+    let Some((id, machine)) = session.program.systems[target.system].transformed else { return Ok(None) };
+    let Some((program, system)) = &with_any_machine(session, id) else { return Ok(None) };
+    let attempt = Attempt { session, program, system, network: target.network, options, external, watch };
+    attempt.for_target(target, session.program.systems[machine].params.len()).map(Some)
+}
+
+/// The same for a transformer alone, under its own network.
+pub(super) fn around_any_machine(
+    session: &Session,
+    id: TransformerId,
+    options: &ProveOptions,
+    external: &ExternalSolvers,
+    watch: &Watch<'_>,
+) -> anyhow::Result<Option<ProofReport>> {
+    let Some((program, system)) = &with_any_machine(session, id) else { return Ok(None) };
+    let Some(network) = program.transformers[id].to else { return Ok(None) };
+    let attempt = Attempt { session, program, system, network, options, external, watch };
+    let mut report = attempt.empty_report();
+    attempt.prove(&[], &|_| true, &mut report)?;
+    Ok(Some(report))
+}
+
+fn with_any_machine(session: &Session, id: TransformerId) -> Option<(&Program, System)> {
+    let program = session.with_proofs()?;
+    let system = verdi_logic::around_any_machine(&program.transformers[id])?;
+    system.members.proof.is_some().then_some((program, system))
+}
+
+impl Attempt<'_, '_> {
+    fn empty_report(&self) -> ProofReport {
+        let (system, network) = (self.system, &self.program.networks[self.network]);
+        ProofReport {
+            search: SearchEnd::Complete,
+            ..ProofReport::new(&system.name, system.span, &network.name)
+        }
+    }
+
+    /// The parameters of the proof follow so many `others` in the system of the target.
+    fn for_target(&self, target: &Target<'_>, others: usize) -> anyhow::Result<ProofReport> {
+        let (session, system) = (self.session, &self.session.program.systems[target.system]);
+        let mut report =
+            ProofReport { system: system.name.clone(), span: system.span, ..self.empty_report() };
+        let violated = match self.options.skips_search {
+            true => BTreeSet::new(),
+            false => find_violations(session, target, &QUICK, self.watch, &mut report),
+        };
+        let wanted = |name: &str| target.wants(name) && !violated.contains(name);
+        report
+            .properties
+            .extend(violated.iter().map(|it| ProofRow { name: it.clone(), verdict: ProofVerdict::Violated }));
+        let given = Arguments::all(&session.program, &target.check.subject);
+        let requires = self.system.members.proof.iter().flat_map(|proof| &proof.requires);
+        match requires.into_iter().find(|it| !self.is_fulfilled(it, &self.literals(&given, others))) {
+            None => self.prove(&self.literals(&target.arguments, others), &wanted, &mut report)?,
+            Some(required) => {
+                let (name, required) = (&self.system.name, one_line(session, required.body.span));
+                report.notes.push(format!(
+                    "The proof of `{name}` requires `{required}`, which is not known of these arguments."
+                ));
+                report.properties.extend(self.rows(&wanted, |_| false));
+            }
+        }
+        let others = target
+            .others()
+            .map(|(name, span, what)| (name.clone(), ProofVerdict::Refused(span, what.to_owned())));
+        report.properties.extend(others.map(|(name, verdict)| ProofRow { name, verdict }));
+        report.properties.sort_by_key(|row| {
+            system.members.properties.iter().position(|it| it.name == row.name).unwrap_or(usize::MAX)
+        });
+        Ok(report)
+    }
+
+    /// The arguments that mean the same in the program with proofs: those made of ints, bools, strings and collections.
+    fn literals(&self, arguments: &Arguments, others: usize) -> Vec<Option<Code>> {
+        struct IsLiteral(bool);
+        impl VisitorMut for IsLiteral {
+            fn visit_expr(&mut self, expr: &mut hir::Expr) {
+                self.0 &= !matches!(
+                    expr.kind,
+                    hir::ExprKind::Call(..)
+                        | hir::ExprKind::Param(_)
+                        | hir::ExprKind::Make(..)
+                        | hir::ExprKind::Nodes(_)
+                        | hir::ExprKind::SingleNode(_)
+                );
+                self.walk_expr(expr);
+            }
+        }
+        let literal = |at: usize| {
+            let (mut code, mut is_literal) = (arguments.get(others + at)?.clone(), IsLiteral(true));
+            is_literal.visit_code(&mut code);
+            is_literal.0.then_some(code)
+        };
+        (0..self.system.params.len()).map(literal).collect()
+    }
+
+    fn with_problem<T>(
+        &self,
+        system: &System,
+        arguments: &[Option<Code>],
+        run: impl FnOnce(Problem<'_>) -> T,
+    ) -> T {
+        let arguments: Vec<_> = (0..system.params.len()).map(|at| arguments.get(at)?.as_ref()).collect();
+        let (stop, program, external) = (|| self.watch.poll(), self.program, self.external);
+        let (work, network) = (&Work::new(&stop), &program.networks[self.network]);
+        run(Problem { program, system, network, arguments: &arguments, work, external })
+    }
+
+    fn is_fulfilled(&self, requirement: &Code, arguments: &[Option<Code>]) -> bool {
+        self.with_problem(self.system, arguments, |problem| fulfils(problem, requirement))
+    }
+
+    /// The rows of the system's invariants. An `inductive` one may not rest on the claims of a proof.
+    fn rows(&self, wanted: &dyn Fn(&str) -> bool, is_proved: impl Fn(&str) -> bool) -> Vec<ProofRow> {
+        let rows = self.system.members.properties.iter().filter(|it| wanted(&it.name)).filter_map(|it| {
+            let verdict = match it.kind {
+                PropertyKind::Invariant { inductive: true, .. } => ProofVerdict::Refused(
+                    it.span,
+                    "that an invariant is `inductive` beside a proof by hand".to_owned(),
+                ),
+                PropertyKind::Invariant { .. } if is_proved(&it.name) => ProofVerdict::Proved,
+                PropertyKind::Invariant { .. } => ProofVerdict::Inconclusive(None),
+                PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => return None,
+            };
+            Some(ProofRow { name: it.name.clone(), verdict })
+        });
+        rows.collect()
+    }
+
+    fn prove(
+        &self,
+        arguments: &[Option<Code>],
+        wanted: &dyn Fn(&str) -> bool,
+        report: &mut ProofReport,
+    ) -> anyhow::Result<()> {
+        let (members, name) = (&self.system.members, &self.system.name);
+        let Some(proof) = members.proof.as_deref() else { return Ok(()) };
+        let is_covered = |name: &str| proof.claims.iter().any(|it| it.name == name);
+        let left_out: Vec<String> = self
+            .rows(wanted, |_| false)
+            .iter()
+            .filter(|it| !is_covered(&it.name))
+            .map(|it| format!("`{}`", it.name))
+            .collect();
+        if !left_out.is_empty() {
+            report.notes.push(format!("The proof of `{name}` leaves out {}.", left_out.join(", ")));
+        }
+        if !proof.claims.iter().any(|it| it.is_of_system && wanted(&it.name)) {
+            report.properties.extend(self.rows(wanted, |_| false));
+            return Ok(());
+        }
+        let title = format!("{name}.{}", report.network);
+        let (findings, certified) = with_certificates(self.options, &title, self.watch, |mut certify| {
+            let prove =
+                || self.with_problem(self.system, arguments, |it| prove_by_hand(it, certify.is_some()));
+            let findings = self.watch.during(format!("checking the proof of {name}"), prove);
+            for (at, finding) in findings.iter().flatten().enumerate().filter(|it| it.1.gap.is_none()) {
+                let name = proof.claims.get(at).map_or_else(
+                    || format!("assertion_{}", at + 1 - proof.claims.len()),
+                    |it| it.name.to_string(),
+                );
+                for (number, Condition { title, script }) in finding.conditions.iter().cloned().enumerate() {
+                    let certificate = Certificate { invariant: 0, number, title, formula: script };
+                    certify.iter_mut().for_each(|certify| certify(&name, certificate.clone()));
+                }
+            }
+            (findings, true)
+        })?;
+        report.certified = certified;
+        let findings = findings.unwrap_or_else(|what| {
+            report.notes.extend(
+                self.watch
+                    .stopped()
+                    .is_none()
+                    .then(|| format!("The proof of `{name}` cannot be checked, because of {what}.")),
+            );
+            Vec::new()
+        });
+        let is_proved = |name: &str| {
+            proof.claims.iter().zip(&findings).any(|(claim, it)| claim.name == name && it.gap.is_none())
+        };
+        report.properties.extend(self.rows(wanted, is_proved));
+        report.assumptions = proof.requires.iter().map(|it| one_line(self.session, it.body.span)).collect();
+        report.without = proof.without.iter().map(|at| members.inputs[*at as usize].name.clone()).collect();
+        if self.watch.stopped().is_none() {
+            report.notes.extend(self.gaps(&findings));
+        }
+        Ok(())
+    }
+
+    /// What is not proved, and what would help.
+    fn gaps(&self, findings: &[Finding]) -> Vec<String> {
+        let place = |span: Span| {
+            let (line, column) = self.session.files.position(span.file, span.start);
+            format!("{}:{line}:{column}: `{}`", self.session.file_of(span), one_line(self.session, span))
+        };
+        let undecided = findings.iter().filter_map(|it| match &it.gap {
+            Some(Gap::Undecided(condition)) => {
+                Some(format!("{} is not proved {}.", place(it.span), condition.title))
+            }
+            Some(Gap::RestsOn(_)) | None => None,
+        });
+        let mut notes: Vec<String> = undecided.collect();
+        if !notes.is_empty() {
+            notes.push(match SmtSolver::Z3.is_installed() {
+                true => "Such a claim is false, or needs another invariant or a `keeps`, or is too hard: `uses` and `ghost assert` help a solver. What rests on it is not proved either.",
+                false => "A large proof needs `z3` on `PATH`: `pip install z3-solver` installs it.",
+            }.to_owned());
+        }
+        notes
+    }
+}

@@ -1,0 +1,209 @@
+//! The statements of proofs: ghost code and `keeps`, whether they stand in a handler or in an annotation.
+
+use super::body::{BodyChecker, Context, Scope};
+use super::build::make;
+use super::proof::{contains, on_one_line};
+use crate::hir::{Annotations, Expr, ExprKind, FieldId, Keeps, KindId, LocalId, Stmt, StmtKind, Ty};
+use rustc_hash::FxHashSet;
+use verdi_diagnostics::{Diagnostic, Span, codes};
+use verdi_syntax::ast::{self, Position, ProofStmt};
+
+pub(super) const GHOST_NOTE: &str = "ghost code can only change its own variables and the `ghost state` of a proof, so that the system does the same without it";
+
+/// What is known of the ghost code of a body.
+#[derive(Default)]
+pub(super) struct GhostCode {
+    /// Whether the current code is ghost code.
+    pub(super) is_current: bool,
+    pub(super) annotations: Annotations,
+    /// The `keeps` that a loop has taken.
+    taken: FxHashSet<Span>,
+    /// Within `keeps`: the number of scopes around the loop, and the values of `old(…)` so far.
+    olds: Option<(usize, Vec<(LocalId, Expr)>)>,
+}
+
+/// The ghost statements of a block, each with the number of other statements before it.
+pub(super) type GhostStmts = Vec<(usize, Stmt)>;
+
+impl<'a> BodyChecker<'_, 'a> {
+    /// Takes a statement out of its block if it is for a proof. Returns whether it has.
+    pub(super) fn takes_for_proof(&mut self, stmt: &ast::Stmt, at: usize, into: &mut GhostStmts) -> bool {
+        let ast::StmtKind::Proof(kind) = &stmt.kind else { return false };
+        self.checker.proofs.text.push(stmt.span);
+        match kind {
+            _ if !self.checker.proofs.are_checked || self.ghost.taken.contains(&stmt.span) => {}
+            ProofStmt::Ghost(inner) if !self.ghost.is_current => {
+                if self.allows_ghost_code(stmt.span) {
+                    into.push((at, self.as_ghost(self.env.module, |this| this.stmt(inner))));
+                }
+            }
+            ProofStmt::Ghost(_) | ProofStmt::Assert(..) | ProofStmt::Keeps(..) => return false,
+        }
+        true
+    }
+
+    /// A statement that [`Self::takes_for_proof`] has left.
+    pub(super) fn proof_stmt(&mut self, span: Span, stmt: &ProofStmt) -> StmtKind {
+        let message = match stmt {
+            ProofStmt::Ghost(inner) => return self.stmt(inner).kind,
+            ProofStmt::Assert(e, uses) if self.ghost.is_current => {
+                return StmtKind::Assert(self.to_prove(e, uses), self.checker.text_of(e.span));
+            }
+            ProofStmt::Assert(..) => "only a `ghost assert` is proved, and can say what its proof uses",
+            ProofStmt::Keeps(..) => "`keeps` can only stand directly in the body of a `for`",
+        };
+        self.error(codes::V0418, span, message);
+        super::place::error_stmt(span)
+    }
+
+    fn to_prove(&mut self, e: &ast::Expr, uses: &[ast::Name]) -> Expr {
+        let uses = self.checker.uses_of(self.env.owner, uses, None);
+        self.checker
+            .proof_mut(self.env.owner)
+            .into_iter()
+            .for_each(|it| _ = it.uses.insert(e.span, uses.clone()));
+        let expr = self.scoped(|this| this.cond(e));
+        self.expect(&expr, &Ty::Bool, format_args!("what is to be proved"));
+        expr
+    }
+
+    /// Reports if it is not.
+    fn allows_ghost_code(&mut self, span: Span) -> bool {
+        let is_allowed = self.ghost.is_current
+            || matches!(self.env.context, Context::Handler | Context::Proc(_)) && self.effect_free_depth == 0;
+        if !is_allowed {
+            let message =
+                "code for a proof can only stand in a handler or proc, outside guards and comprehensions";
+            self.error(codes::V0418, span, message);
+        }
+        is_allowed
+    }
+
+    /// Checks ghost code that has the names of a module.
+    fn as_ghost<R>(&mut self, module: usize, check: impl FnOnce(&mut Self) -> R) -> R {
+        let outer = (self.env.module, self.ghost.is_current, self.taint, self.ghost_control.take());
+        (self.env.module, self.ghost.is_current) = (module, true);
+        let result = self.without_effects(check);
+        (self.env.module, self.ghost.is_current, self.taint, self.ghost_control) = outer;
+        result
+    }
+
+    /// The code of the annotations that fit a statement, each with its module.
+    fn annotations_of(&mut self, statement: Span, position: Position) -> Vec<(usize, &'a ast::Block)> {
+        if self.ghost.is_current || self.checker.proofs.anchors.is_empty() {
+            return Vec::new();
+        }
+        let text = self.checker.text_of(statement);
+        let text = if position == Position::Loop { text.trim_start_matches("for ") } else { &text };
+        let fitting = self.checker.proofs.anchors.iter_mut().filter(|it| {
+            it.decl.position == position
+                && it.bodies.iter().any(|body| contains(*body, statement))
+                && text.starts_with(&on_one_line(&it.decl.statement.0))
+        });
+        // A second statement is reported, and does not get the code.
+        let first = fitting.filter_map(|it| {
+            it.found.insert(statement);
+            (it.found.len() == 1).then_some((it.module, &it.decl.body))
+        });
+        first.collect()
+    }
+
+    /// Adds the ghost code that annotations have for one side of a statement.
+    pub(super) fn annotate(&mut self, statement: Span, side: Position, at: usize, into: &mut GhostStmts) {
+        for (module, code) in self.annotations_of(statement, side) {
+            if self.allows_ghost_code(code.span) {
+                self.as_ghost(module, |this| {
+                    into.extend(code.stmts.iter().map(|stmt| (at, this.stmt(stmt))));
+                    into.extend(
+                        code.result.iter().map(|e| (at, Stmt { span: e.span, kind: this.expr_stmt(e) })),
+                    );
+                });
+            }
+        }
+    }
+
+    /// Checks what a loop keeps. This does not see the variables of a round.
+    pub(super) fn keeps(&mut self, span: Span, source: &Expr, body: &ast::Block) {
+        let is_keeps = |stmt: &&ast::Stmt| matches!(stmt.kind, ast::StmtKind::Proof(ProofStmt::Keeps(..)));
+        let mut clauses: Vec<_> =
+            body.stmts.iter().filter(is_keeps).map(|it| (self.env.module, it)).collect();
+        for (module, code) in self.annotations_of(span, Position::Loop) {
+            clauses.extend(code.stmts.iter().filter(is_keeps).map(|it| (module, it)));
+            let other = code.stmts.iter().find(|it| !is_keeps(it)).map(|it| it.span);
+            if let Some(other) = other.or(code.result.as_ref().map(|it| it.span)) {
+                let report =
+                    Diagnostic::error(codes::V0418, other, "the annotation of a loop only has `keeps`");
+                self.report(report.note("other ghost code stands `before` or `after` a statement"));
+            }
+        }
+        self.ghost.taken.extend(clauses.iter().map(|it| it.1.span));
+        if !self.checker.proofs.are_checked
+            || clauses.is_empty()
+            || !self.allows_ghost_code(clauses[0].1.span)
+        {
+            return;
+        }
+        let (name, ty) = match self.infer.shallow(&source.ty) {
+            Ty::Set(key) | Ty::Map(key, _) => ("visited", Ty::Set(key)),
+            _ => ("rounds", Ty::Int),
+        };
+        let progress = self.new_local(name, Span::default(), ty, false);
+        self.info[progress].exempt = true;
+        self.ghost.olds = Some((self.scopes.len(), Vec::new()));
+        self.scopes.push(Scope::from_iter([(name.into(), progress)]));
+        let mut conditions = Vec::new();
+        for (module, stmt) in &clauses {
+            let ast::StmtKind::Proof(ProofStmt::Keeps(e, uses)) = &stmt.kind else { continue };
+            if !matches!(&e.kind, ast::ExprKind::Name(name) if name.text == "invariants") {
+                conditions.push(self.as_ghost(*module, |this| this.to_prove(e, uses)));
+            } else if clauses.len() > 1 || !uses.is_empty() || self.ghost.is_current {
+                let message = "`keeps invariants` stands alone in a loop of the system, and has no `uses`";
+                self.error(codes::V0418, stmt.span, message);
+            }
+        }
+        self.scopes.pop();
+        let olds = self.ghost.olds.take().map(|it| it.1).unwrap_or_default();
+        self.ghost.annotations.loops.insert(body.span, Keeps { conditions, olds, progress });
+    }
+
+    /// `old(e)`, if this is one.
+    pub(super) fn old(&mut self, span: Span, name: &ast::Name, args: &[ast::Arg]) -> Option<Expr> {
+        let ("old", [arg]) = (name.text.as_str(), args) else { return None };
+        let (depth, mut olds) = self.ghost.olds.take()?;
+        let inner = self.scopes.split_off(depth);
+        let value = self.positional(arg, None);
+        self.scopes.extend(inner);
+        let (local, ty) = (self.new_local("", span, value.ty.clone(), false), value.ty.clone());
+        olds.push((local, value));
+        self.ghost.olds = Some((depth, olds));
+        Some(make(span, ty, ExprKind::Local(local)))
+    }
+
+    /// The ghost state of a proof that a name means here.
+    pub(super) fn ghost_state(&mut self, name: &ast::Name) -> Option<(smol_str::SmolStr, Ty)> {
+        let sees = self.ghost.is_current || matches!(self.env.context, Context::World | Context::Fn);
+        let state = self.checker.ghost_state(self.env.owner, &name.text).filter(|_| sees)?;
+        let (found, declaration) = ((state.name.clone(), state.ty.clone()), state.span);
+        self.checker.refer(name.span, declaration);
+        Some(found)
+    }
+
+    /// In a claim of a proof: `n.timer`, whether a timer of a node is armed. It is read as a field after all others.
+    pub(super) fn timer_as_field(&mut self, kind: KindId, name: &ast::Name) -> Option<FieldId> {
+        let is_in_claim = self.env.context == Context::World && self.checker.is_in_proof(name.span);
+        let timer = self.checker.uses.timer(self.env.owner, kind, &name.text).filter(|_| is_in_claim)?;
+        self.checker.refer_to_timer(name.span, self.env.owner, Some(kind), &name.text);
+        Some(FieldId::from_u32(self.checker.members(self.env.owner)?.kinds[kind].fields.len() as u32 + timer))
+    }
+
+    /// Gives the ghost code of this body to the proof, once it has its final types.
+    pub(super) fn hand_over_ghost_code(&mut self) {
+        let Annotations { statements, loops } = std::mem::take(&mut self.ghost.annotations);
+        if !(statements.is_empty() && loops.is_empty())
+            && let Some(proof) = self.checker.proof_mut(self.env.owner)
+        {
+            proof.annotations.statements.extend(statements);
+            proof.annotations.loops.extend(loops);
+        }
+    }
+}

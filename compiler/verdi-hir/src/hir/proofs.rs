@@ -1,0 +1,59 @@
+//! Proofs by hand. Their code stands beside that of the system, so whatever reads a handler does not meet it.
+
+use super::{Code, Expr, LocalId, NetVar, Span, Stmt};
+use rustc_hash::FxHashMap;
+use smol_str::SmolStr;
+
+/// All that is written for the proof of a system or transformer.
+#[derive(Clone, Debug, Default)]
+pub struct Proof {
+    /// Ghost state that all nodes share. It is read and assigned as a variable of the network is, by a name that none of these can have.
+    pub state: Vec<NetVar>,
+    /// The arguments that it is for.
+    pub requires: Vec<Code>,
+    /// The inputs that it assumes not to occur, by position in [`Members::inputs`](super::Members::inputs).
+    pub without: Vec<u32>,
+    /// Its invariants and lemmas in source order, and then the other invariants of the system that it does not leave out.
+    pub claims: Vec<ProofClaim>,
+    /// The claims that all its conditions use.
+    pub always_used: Vec<SmolStr>,
+    /// Those that the conditions of a claim use, by the place of its name. The same for `assert` and `keeps`, by that of the expression.
+    pub uses: FxHashMap<Span, Vec<SmolStr>>,
+    /// What is added to the handlers and procs.
+    pub annotations: Annotations,
+}
+
+/// An invariant or a lemma.
+#[derive(Clone, Debug)]
+pub struct ProofClaim {
+    /// Its name.
+    pub name: SmolStr,
+    /// The name in its declaration.
+    pub span: Span,
+    /// Whether it follows from the invariants and the lemmas before it, in the same world.
+    pub is_lemma: bool,
+    /// Whether the system declares it.
+    pub is_of_system: bool,
+    /// A `bool`. A lemma may have an int as a parameter: it is claimed for all values.
+    pub code: Code,
+}
+
+/// Ghost code. It has the variables of the code that it belongs to, and assigns only its own and the state of the proof.
+#[derive(Clone, Debug, Default)]
+pub struct Annotations {
+    /// By the place of a block: statements, each with the number of the block's statements that run before it.
+    pub statements: FxHashMap<Span, Vec<(usize, Stmt)>>,
+    /// By the place of a loop's body.
+    pub loops: FxHashMap<Span, Keeps>,
+}
+
+/// What holds before and after each round of a loop.
+#[derive(Clone, Debug)]
+pub struct Keeps {
+    /// The `bool`s. If there are none, it is all invariants.
+    pub conditions: Vec<Expr>,
+    /// The variables for `old(e)`, with their values before the loop.
+    pub olds: Vec<(LocalId, Expr)>,
+    /// Of a loop over a list: `rounds`, their number so far. Otherwise `visited`, the set of their elements or keys.
+    pub progress: LocalId,
+}

@@ -1,0 +1,253 @@
+//! What a proof by hand adds to handlers.
+//!
+//! An `assert` of ghost code and a `keeps` are proved where they stand, and are *facts* for what runs later. A loop that keeps the invariants
+//! is a *cut*: they are proved before it and after any round, and then the handler goes on in any world in which they hold.
+
+use super::loops::Writes;
+use super::statement::Slot;
+use super::{Faults, Step, Translator, World};
+use crate::logic::{Head, Sort, Substitution, Term, all, give_up};
+use crate::solver::refutes;
+use crate::value::{Part, Table, Type, Value};
+use verdi_core::{Op, Span};
+use verdi_hir::hir::{Expr, ExprKind, Keeps, Pattern, PlaceRoot, Proof, StmtKind};
+use verdi_hir::visit::{TreeNode, preorder};
+
+/// The most work for finding that a branch never runs.
+const WORK_OF_BRANCH: u64 = 100_000;
+
+/// That an `assert` or `keeps` holds in one case of a step.
+pub(crate) struct Assertion {
+    /// The place of its expression.
+    pub(crate) span: Span,
+    pub(crate) title: String,
+    /// See [`Step::since`].
+    pub(crate) since: Option<usize>,
+    pub(crate) given: Term,
+    pub(crate) goal: Term,
+}
+
+/// What has to be proved besides the invariants after each step.
+#[derive(Default)]
+pub(crate) struct Obligations {
+    pub(crate) assertions: Vec<Assertion>,
+    /// The parts of steps that end at a cut.
+    pub(crate) parts: Vec<Step>,
+    /// The worlds in which the invariants are assumed: that before a step, and those after cuts.
+    pub(crate) worlds: Vec<World>,
+}
+
+/// What is known within a step.
+#[derive(Clone, Default)]
+pub(super) struct Known {
+    pub(super) facts: Vec<Term>,
+    /// For each cut: a constant that says whether it was reached, and the position of its world.
+    cuts: Vec<(Term, usize)>,
+}
+
+impl<'p> Translator<'p> {
+    pub(super) fn proof(&self) -> Option<&'p Proof> {
+        self.problem.system.members.proof.as_deref()
+    }
+
+    /// Runs the ghost code that follows so many statements of a block. What would be a fault gives some value, and the step goes on.
+    pub(super) fn ghost_code(&mut self, block: Span, position: usize) {
+        let all = self.proof().and_then(|proof| proof.annotations.statements.get(&block));
+        for (_, statement) in all.into_iter().flatten().filter(|it| it.0 == position) {
+            let outer = (self.faults, std::mem::replace(&mut self.is_ghost, true));
+            self.statement(statement);
+            (self.faults, self.is_ghost) = outer;
+        }
+    }
+
+    /// That an expression is true here, without a fault.
+    fn is_true(&mut self, claim: &Expr) -> Term {
+        let outer = std::mem::replace(&mut self.faults, Faults::NONE);
+        let holds = self.test(claim) & !self.faults.possible;
+        self.faults = outer;
+        holds
+    }
+
+    /// Adds the obligation to prove something here.
+    pub(super) fn demand(&mut self, claim: &Expr, when: &str) -> Term {
+        let (goal, title) = (self.is_true(claim), self.cases.title() + when);
+        let any = |it: &Term| (*it, Type::Atom(it.sort()).unknown("round", &[]).0.term());
+        let round: Substitution = self.scope.iter().map(any).collect();
+        for (since, given, cuts) in self.since_last_cut() {
+            let (given, goal) = (given.replace(&round), goal.replace(&round).replace(&cuts));
+            self.obligations.assertions.push(Assertion {
+                span: claim.span,
+                title: title.clone(),
+                since,
+                given,
+                goal,
+            });
+        }
+        goal
+    }
+
+    pub(super) fn ghost_assert(&mut self, claim: &Expr) {
+        let goal = self.demand(claim, "");
+        self.known.facts.push(self.path.implies(goal));
+    }
+
+    /// What holds if the current code runs. Ghost code may have faults.
+    fn given(&self) -> Term {
+        let no_fault = if self.is_ghost { Term::TRUE } else { !self.faults.certain };
+        all(self.cases.given.iter().copied()) & self.path & no_fault
+    }
+
+    /// The cases of the last cut so far: its world, what is given then, and the values of the constants of cuts.
+    fn since_last_cut(&self) -> Vec<(Option<usize>, Term, Substitution)> {
+        let (given, cuts) = (self.given() & all(self.known.facts.iter().copied()), &self.known.cuts);
+        let case = |passed: usize| {
+            let last = cuts[..passed].last();
+            let later = cuts[passed..].iter().map(|it| (it.0, Term::FALSE));
+            let values: Substitution = last.map(|it| (it.0, Term::TRUE)).into_iter().chain(later).collect();
+            let since = last.map(|it| it.1).or((!self.is_start).then_some(0));
+            (since, given.replace(&values) & all(values.iter().map(|it| it.0.equals(it.1))), values)
+        };
+        (0..=cuts.len()).map(case).filter(|it| it.1 != Term::FALSE).collect()
+    }
+
+    /// The ways to reach the current world.
+    pub(super) fn steps_so_far(&self, when: &str) -> Vec<Step> {
+        let step = |(since, given, cuts): (_, _, Substitution)| Step {
+            title: self.cases.title() + when,
+            since,
+            given,
+            after: self.world.replace(&cuts),
+        };
+        self.since_last_cut().into_iter().map(step).collect()
+    }
+
+    /// A value as it is where the current code runs: without the choices that the path has made. Only proofs by hand take the time.
+    pub(super) fn on_path(&self, value: Value) -> Value {
+        let made = |it: Term| if it.node().head == Head::Not { (!it, Term::FALSE) } else { (it, Term::TRUE) };
+        match self.proof().is_some() && self.node.is_some() && self.is_in_handler {
+            true => value.replace(&Vec::from_iter(self.path.conjuncts().into_iter().map(made))),
+            false => value,
+        }
+    }
+
+    /// Whether a branch with a loop or the call of a proc is found not to run. Only proofs by hand take the time.
+    pub(super) fn never_runs(&self, condition: Term, branch: &Expr) -> bool {
+        if self.proof().is_none() || self.node.is_none() || condition == Term::FALSE || !self.is_in_handler {
+            return false;
+        }
+        let mut is_large = false;
+        preorder(branch, |it| match it {
+            TreeNode::Expr(expr) => is_large |= matches!(expr.kind, ExprKind::CallProc(..)),
+            TreeNode::Stmt(statement) => is_large |= matches!(statement.kind, StmtKind::For(..)),
+            TreeNode::Place(_) | TreeNode::Pattern(_) => {}
+        });
+        let is_plain = |it: &Term| it.node().free.is_empty() && !it.has_quantifier();
+        let formulas =
+            || (self.given() & condition).conjuncts().into_iter().filter(is_plain).collect::<Vec<_>>();
+        is_large && self.problem.work.with_at_most(WORK_OF_BRANCH, |work| refutes(&formulas(), work))
+    }
+
+    /// Takes for granted what a loop keeps. `x == e` becomes the value of what the loop assigns.
+    pub(super) fn assume_kept(&mut self, keeps: &Keeps, assigned: &[Slot]) {
+        for claim in &keeps.conditions {
+            for (place, value) in equations(claim) {
+                let slot = match &place.kind {
+                    ExprKind::Local(local) => self.slot(&PlaceRoot::Local(*local)),
+                    ExprKind::Field(field) => self.slot(&PlaceRoot::Field(*field)),
+                    ExprKind::NetVar(name) => self.slot(&PlaceRoot::NetVar(name.clone())),
+                    _ => continue,
+                };
+                if assigned.contains(&slot) && place.ty == value.ty && self.path != Term::FALSE {
+                    let (faults, value) = (self.faults, self.expr(value));
+                    self.faults = faults;
+                    self.stored(slot).into_iter().for_each(|stored| stored.clone_from(&value));
+                }
+            }
+            let holds = self.is_true(claim);
+            self.known.facts.push(self.path.implies(holds));
+        }
+    }
+
+    /// `rounds` or `visited`, before and after the round for an element of a part.
+    pub(super) fn progress(&self, collection: &Value, part: &Part, is_map: bool) -> [Value; 2] {
+        if let Value::List(list) = collection {
+            return [Term::ZERO, Term::ONE].map(|it| (part.variables[0] - list.start() + it).into());
+        }
+        let (table, own) =
+            (collection.table(), if is_map { part.element.field(0) } else { part.element.clone() });
+        let earlier =
+            self.unknown(&Type::Table(table.key.clone().into(), Type::unit().into()), "visited").table();
+        let visited = Table::set(&table.key, |key| match table.key {
+            Type::Atom(Sort::Int) => table.has(key) & key.term().less_than(own.term()),
+            _ => table.has(key) & earlier.has(key) & !key.equals(&own),
+        });
+        [visited.clone().into(), visited.with(&own, Some(&Value::unit())).into()]
+    }
+
+    /// Runs a loop that keeps the invariants.
+    pub(super) fn cut(&mut self, pattern: &Pattern, parts: &[Part], body: &Expr, writes: &Writes) {
+        if !self.scope.is_empty() || self.is_start || writes.returns {
+            give_up("`keeps invariants` at the start, within another loop, or with `return`");
+        }
+        self.store_node();
+        self.obligations.parts.extend(self.steps_so_far(", up to a loop"));
+        let (is_reached, mut later) = (self.unknown(&Type::Atom(Sort::Bool), "cut").term(), self.any_world());
+        let of_network = self.problem.network.vars.len();
+        later.vars[..of_network].clone_from_slice(&self.world.vars[..of_network]);
+        self.known.cuts.push((is_reached, self.obligations.worlds.len()));
+        self.known.facts.push(is_reached.equals(self.path));
+        self.obligations.worlds.push(later.clone());
+        self.world = World::select(is_reached, &later, &self.world);
+        for (at, (before, after)) in self.load_node().into_iter().enumerate() {
+            if !writes.slots.contains_key(&Slot::State(at)) && !before.ty().has_collection() {
+                self.known.facts.push(is_reached.implies(before.equals(&after)));
+            }
+        }
+        for (slot, (ty, _)) in writes.slots.iter().filter(|it| matches!(it.0, Slot::Local(_))) {
+            self.assign(*slot, &self.unknown(ty, "assigned"));
+        }
+        for part in parts {
+            let (outer, Part { guard, element, .. }) = (self.saved(), part.any());
+            self.path = self.path & is_reached & guard;
+            self.path = self.path & self.bind(pattern, &element);
+            self.expr(body);
+            self.store_node();
+            self.obligations.parts.extend(self.steps_so_far(", in a round of a loop"));
+            self.restore(outer);
+        }
+    }
+
+    /// Gives each field the value that an invariant `forall n in Kind: n.field == e && …` of the proof says it has.
+    pub(super) fn define_fields(&mut self, mut world: World) -> World {
+        for claim in self.proof().into_iter().flat_map(|proof| &proof.claims) {
+            for (pattern, kind, field, value) in super::definitions(claim) {
+                let (outer, nodes) = (self.saved(), self.any_node(kind));
+                (self.world, self.path) = (world.clone(), Term::TRUE);
+                let value = self.in_frame(&claim.code, Vec::new(), Vec::new(), |this| {
+                    this.bind(pattern, &nodes.element);
+                    this.for_all(&nodes, |this| this.expr(value))
+                });
+                self.restore(outer);
+                let states = &mut world.nodes[kind.as_u32() as usize];
+                let own: Substitution =
+                    nodes.variables.into_iter().zip(states.variables.iter().copied()).collect();
+                states.state[field.as_u32() as usize] = value.replace(&own);
+            }
+        }
+        world
+    }
+}
+
+/// The two sides of the equations of which a condition is a conjunction. None follows a part that may bind a variable.
+pub(super) fn equations(condition: &Expr) -> Vec<(&Expr, &Expr)> {
+    let (mut found, mut next) = (Vec::new(), vec![condition]);
+    while let Some(part) = next.pop() {
+        match &part.kind {
+            ExprKind::And(first, second) => next.extend([&**second, &**first]),
+            ExprKind::Op(Op::Eq, sides) => found.push((&sides[0], &sides[1])),
+            ExprKind::Is(..) => break,
+            _ => {}
+        }
+    }
+    found
+}
