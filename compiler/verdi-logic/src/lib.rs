@@ -8,12 +8,14 @@
 //! | [`solver`] | the built-in procedure, and external solvers |
 //! | `induction` | the conditions of a proof |
 //! | `by_hand` | those of a proof with lemmas and ghost code |
+//! | [`scope`] | counterexamples to induction, for an engine to confirm |
 //! | [`agreement`] | comparisons with an engine, for tests |
 
 pub mod agreement;
 mod by_hand;
 mod induction;
 mod logic;
+pub mod scope;
 pub mod solver;
 mod translate;
 mod value;

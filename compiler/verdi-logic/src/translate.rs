@@ -32,7 +32,7 @@ use verdi_hir::hir::{Code, Expr, ExprKind, FieldId, KindId, Pattern, PatternKind
 
 pub(crate) struct Translator<'p> {
     pub(crate) problem: Problem<'p>,
-    params: Vec<Value>,
+    pub(crate) params: Vec<Value>,
     /// The number of nodes of each kind. `None` for a single node.
     counts: Vec<Option<Term>>,
     /// What is known of the parameters.

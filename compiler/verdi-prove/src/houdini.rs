@@ -50,7 +50,7 @@ impl Inductive {
         self.proved.into_iter().zip(open).map(|(proved, open)| match (proved, open) {
             (_, (Some(refusal), _)) => Outcome::Refused(refusal),
             (true, _) => Outcome::Proved,
-            (false, (_, violation)) => Outcome::Open(violation),
+            (false, (_, violation)) => Outcome::open(violation),
         })
     }
 }

@@ -36,6 +36,8 @@ pub enum SearchEnd {
     Failed,
     /// There was none: the system has no text to which invariants can be added.
     NotTried,
+    /// It does not support what is at this place.
+    Unsupported(Span),
 }
 
 /// What was found about an invariant.
@@ -54,8 +56,29 @@ pub struct PropertyProof {
 pub enum Outcome {
     /// It holds in every world of a run without faults, for any number of nodes.
     Proved,
-    /// No proof was found; a step that would violate it, if one is known.
-    Open(Option<Box<Violation>>),
+    /// No proof was found; the reason, if one is known.
+    Open(Option<Box<Obstacle>>),
     /// It uses something that cannot be translated.
     Refused(Refusal),
+}
+
+impl Outcome {
+    /// No proof, with a step that would violate the invariant if one is known.
+    pub(crate) fn open(violation: Option<Box<Violation>>) -> Self {
+        Self::Open(violation.map(|it| Box::new(Obstacle::Step(it))))
+    }
+}
+
+/// Why an invariant has no proof.
+#[derive(Clone, Debug)]
+pub enum Obstacle {
+    /// A step would violate it, from a world that may not be reachable.
+    Step(Box<Violation>),
+    /// A condition has neither a proof nor a small counterexample.
+    Undecided {
+        /// This invariant, or one that it rests on.
+        invariant: SmolStr,
+        /// Where that has to hold, such as "at the start".
+        step: String,
+    },
 }

@@ -1,6 +1,7 @@
 //! The proof of a system's invariants.
 
 use crate::certificate::Certificate;
+use crate::counterexample::explained;
 use crate::evaluator::Refusal;
 use crate::exact::{self, Certificates, Effort};
 use crate::houdini::{Goal, Inductive, inductive};
@@ -21,7 +22,7 @@ pub type Certify<'c> = &'c mut dyn FnMut(&str, Certificate);
 /// translation is tried for each of them, with all solvers.
 ///
 /// # Errors
-/// If nothing is proved, and the search cannot translate the handlers or the network.
+/// If nothing is proved, and neither the search nor the exact translation supports the system.
 pub fn prove(
     subject: Subject<'_>,
     wanted: &dyn Fn(&str) -> bool,
@@ -48,7 +49,7 @@ pub fn prove(
     if let Some(certify) = certify {
         certificates.into_iter().for_each(|(name, certificate)| certify(&name, certificate));
     }
-    proof
+    explained(subject, wanted, search, proof)
 }
 
 /// A proof, if it has all that the search has proved, and more. It gets what the search says of the other invariants.

@@ -152,7 +152,7 @@ fn around_system(
     let subject = Subject { work: &refinement_work, certifies, ..subject };
     let refines = match refines(&any, subject, &allowed, &codes, &mut |it| certify(REFINES, it))? {
         Refines::Proved => Outcome::Proved,
-        Refines::Open(violation) => Outcome::Open(violation),
+        Refines::Open(violation) => Outcome::open(violation),
     };
     let reached_limit = work.is_exhausted() || refinement_work.is_exhausted();
     let names = invariants.iter().map(|invariant| invariant.name.clone());

@@ -7,13 +7,14 @@ use crate::evaluator::step::Step;
 use crate::evaluator::world::World;
 use crate::value::{Key, Node, Value};
 use smol_str::SmolStr;
+use verdi_core::Span;
 use verdi_hir::hir::{Effect, FiredEvent, Rule, Ty};
 use verdi_hir::visit::{TreeNode, preorder};
 
 /// A step that violates a property. Nothing is known of the world before it but that all invariants hold in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// The names of the nodes that exist. Everything else refers to them by position.
+    /// The names of the nodes that matter. Everything else refers to them by position.
     pub nodes: Vec<SmolStr>,
     /// The world before.
     pub before: ShownWorld,
@@ -25,6 +26,25 @@ pub struct Violation {
     pub event: ShownEvent,
     /// The world afterwards.
     pub after: ShownWorld,
+    /// What the interpreter finds there. `None` if it has not taken the step, as in the proof of a transformer for any system.
+    pub failure: Option<Failure>,
+}
+
+/// How an invariant fails in the interpreter.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Failure {
+    /// The names and values of the parameters that the proof leaves open.
+    pub arguments: Vec<(SmolStr, String)>,
+    /// The conjunct that fails.
+    pub span: Span,
+    /// The names and values of the variables for which it does.
+    pub bindings: Vec<(SmolStr, String)>,
+    /// Its fault, if it has no value.
+    pub fault: Option<String>,
+    /// The invariants that are false before the step. The proof cannot use them.
+    pub excluded_by: Vec<SmolStr>,
+    /// Whether parts of the worlds are left out. They are as at the start.
+    pub is_partial: bool,
 }
 
 /// A world in words.
@@ -34,7 +54,7 @@ pub struct ShownWorld {
     pub states: Vec<Vec<(SmolStr, String)>>,
     /// The names and values of the network's variables.
     pub vars: Vec<(SmolStr, String)>,
-    /// The packets in flight. Those that look the same are listed once.
+    /// The packets in flight. Each copy is listed.
     pub packets: Vec<ShownPacket>,
 }
 
@@ -47,13 +67,13 @@ pub struct ShownPacket {
     pub dst: usize,
     /// The message.
     pub body: String,
-    /// Whether there are more copies of it.
-    pub several: bool,
 }
 
 /// What a step makes happen at a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ShownEvent {
+    /// The nodes start. The worlds before and after it are the initial one.
+    Start,
     /// A node gets an input.
     Input(usize, String),
     /// A packet arrives.
@@ -69,7 +89,7 @@ pub enum ShownEvent {
 }
 
 /// The most lines for a world.
-const LINES_MAX: usize = 14;
+const LINES_MAX: usize = 24;
 
 impl Violation {
     /// The world before the step, or the one after it: a line for each node, and for each packet in flight.
@@ -83,9 +103,8 @@ impl Violation {
             })
             .collect();
         lines.extend(world.packets.iter().map(|packet| {
-            let copies = if packet.several { ", several times" } else { "" };
             let (src, dst) = (&self.nodes[packet.src], &self.nodes[packet.dst]);
-            format!("in flight: {} from {src} to {dst}{copies}", packet.body)
+            format!("in flight: {} from {src} to {dst}", packet.body)
         }));
         let more = lines.len().saturating_sub(LINES_MAX);
         if more > 0 {
@@ -113,6 +132,7 @@ impl Evaluator<'_> {
             rule: step.rule,
             after: self.show_world(&step.after.within(solution), &nodes),
             nodes: nodes.into_iter().map(|node| self.name_of(node)).collect(),
+            failure: None,
         }
     }
 
@@ -133,7 +153,7 @@ impl Evaluator<'_> {
                 (copies.any.known(), position(packet.src), position(packet.dst))
             {
                 let body = self.show_key(&Key::Data(packet.message, packet.fields.clone()), &Ty::Message);
-                packets.push(ShownPacket { src, dst, body, several: copies.several.known() == Some(true) });
+                packets.push((ShownPacket { src, dst, body }, 1 + usize::from(copies.several == Bit::TRUE)));
             }
         }
         // Packets that differ only in numbers can look the same.
@@ -141,7 +161,7 @@ impl Evaluator<'_> {
         ShownWorld {
             states: nodes.iter().map(state).collect(),
             vars: vars.map(|(var, value)| (var.name.clone(), self.show(value, &var.ty))).collect(),
-            packets,
+            packets: packets.into_iter().flat_map(|(it, copies)| std::iter::repeat_n(it, copies)).collect(),
         }
     }
 
@@ -167,7 +187,7 @@ impl Evaluator<'_> {
                 let [src, dst, body] = packet.single()?.1.as_slice() else { return None };
                 let (src, dst) = (position(src)?, position(dst)?);
                 let body = self.show(body, &Ty::Message);
-                ShownEvent::Deliver(ShownPacket { src, dst, body, several: false })
+                ShownEvent::Deliver(ShownPacket { src, dst, body })
             }
             FiredEvent::Timeout => {
                 let timer = drawn(|ty| *ty == Ty::Timer)?;

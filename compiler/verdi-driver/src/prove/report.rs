@@ -5,7 +5,7 @@ use crate::results::Row;
 use smol_str::SmolStr;
 use verdi_core::Span;
 use verdi_explore::StopReason;
-use verdi_prove::{Outcome, SearchEnd, TOO_MUCH_WORK, Violation};
+use verdi_prove::{Obstacle, Outcome, SearchEnd, TOO_MUCH_WORK};
 
 /// Names of parameters, each with the text of its argument.
 pub type NamedArguments = Vec<(SmolStr, String)>;
@@ -180,9 +180,8 @@ pub enum ProofVerdict {
     Proved,
     /// A run violates it.
     Violated,
-    /// There is neither a proof nor a run that violates it. If known, a step that would violate it, from a world that may
-    /// not be reachable.
-    Inconclusive(Option<Box<Violation>>),
+    /// There is neither a proof nor a run that violates it. With the reason, if one is known.
+    Inconclusive(Option<Box<Obstacle>>),
     /// It uses something that cannot be translated, at this place.
     Refused(Span, String),
 }
@@ -203,7 +202,7 @@ impl From<Outcome> for ProofVerdict {
     fn from(outcome: Outcome) -> Self {
         match outcome {
             Outcome::Proved => Self::Proved,
-            Outcome::Open(violation) => Self::Inconclusive(violation),
+            Outcome::Open(obstacle) => Self::Inconclusive(obstacle),
             Outcome::Refused(refusal) => Self::Refused(refusal.span, refusal.what),
         }
     }

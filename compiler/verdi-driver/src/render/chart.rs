@@ -2,7 +2,7 @@
 
 mod step;
 
-pub(super) use step::step_chart;
+pub(super) use step::{labelled, step_chart};
 
 use super::canvas::{Canvas, Symbols};
 use super::trace_text::shown_line;

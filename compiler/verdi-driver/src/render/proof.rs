@@ -1,17 +1,19 @@
 //! Results of proofs as text and JSON.
 
-use super::chart::{chart, step_chart};
+use super::chart::{chart, labelled, step_chart};
 use super::report_json::add_run;
 use super::trace_text::{ascii_symbols, trace_text};
+use crate::check::evidence::{one_line, place};
 use crate::options::Layer;
 use crate::prove::{Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict, listed};
 use crate::report::Exit;
 use serde_json::{Value, json};
+use smol_str::SmolStr;
 use verdi_core::Span;
 use verdi_diagnostics::Files;
 use verdi_diagnostics::render::{Paint, Style, width, wrap};
 use verdi_explore::StopReason;
-use verdi_prove::SearchEnd;
+use verdi_prove::{Failure, Obstacle, SearchEnd, ShownEvent, ShownWorld, Violation};
 
 /// The most invariants that were found which the text lists.
 const FOUND_MAX: usize = 12;
@@ -40,11 +42,12 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
             ProofVerdict::Refused(span, what) => {
                 out.push_str(&format!("      {}\n", refusal(files, *span, what)))
             }
-            ProofVerdict::Inconclusive(Some(violation)) => {
-                out.push_str(&step_chart(violation, 6, style));
-                let note = "No run to the world before this step is known. If there is none, an invariant that excludes it helps.";
-                lines(&mut out, note, "      ", style);
-            }
+            ProofVerdict::Inconclusive(Some(obstacle)) => match &**obstacle {
+                Obstacle::Step(violation) => out.push_str(&violation_text(files, violation, style)),
+                Obstacle::Undecided { invariant, step } => {
+                    lines(&mut out, &undecided_text(&row.name, invariant, step), "      ", style);
+                }
+            },
             ProofVerdict::Proved | ProofVerdict::Violated | ProofVerdict::Inconclusive(None) => {}
         }
     }
@@ -73,12 +76,20 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
         };
         lines(&mut out, &note, "  ", style);
     }
+    let unsupported;
     let end = match report.search {
         SearchEnd::Complete => None,
         SearchEnd::Limit => Some("The search for invariants that help reached its limit."),
         SearchEnd::Failed => Some("The search for invariants that help failed. Please report this program."),
         SearchEnd::NotTried => {
             Some("Invariants that help are only searched for in systems that a file declares.")
+        }
+        SearchEnd::Unsupported(span) => {
+            unsupported = format!(
+                "The search for invariants that help does not support what is {}.",
+                place(files, span)
+            );
+            Some(unsupported.as_str())
         }
     };
     if report.is_refuted {
@@ -106,6 +117,70 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
     ascii_symbols(out, style)
 }
 
+/// A step that would violate an invariant, the part of it that fails, and what would help.
+fn violation_text(files: &Files, violation: &Violation, style: &Style) -> String {
+    let mut out = String::new();
+    let failure = violation.failure.as_ref();
+    if let Some(Failure { arguments, .. }) = failure.filter(|it| !it.arguments.is_empty()) {
+        out.push_str(&labelled("with", &[listed(arguments)], 6, style));
+    }
+    out.push_str(&step_chart(violation, 6, style));
+    let mut notes = Vec::new();
+    if let Some(Failure { span, bindings, fault, is_partial, .. }) = failure {
+        let bindings: Vec<String> =
+            bindings.iter().map(|(name, value)| format!("{name} = {value}")).collect();
+        let mut details = vec![one_line(files.slice(*span))];
+        details.extend((!bindings.is_empty()).then(|| format!("for {}", bindings.join(", "))));
+        details.extend(fault.iter().map(|fault| format!("its evaluation faults: {fault}")));
+        details.push(place(files, *span));
+        out.push_str(&labelled("fails", &details, 6, style));
+        notes.extend(is_partial.then(|| "What is not shown is as at the start.".to_owned()));
+    }
+    notes.push(match failure.and_then(|it| it.excluded_by.first()) {
+        _ if violation.event == ShownEvent::Start => "A check of this instance shows the violation.".to_owned(),
+        Some(other) => format!("`{other}` excludes the world before this step, but the proof cannot rest on it."),
+        None => "No run to the world before this step is known. If there is none, an invariant that excludes it helps.".to_owned(),
+    });
+    lines(&mut out, &notes.join(" "), "      ", style);
+    out
+}
+
+fn undecided_text(name: &str, invariant: &str, step: &str) -> String {
+    let (before, it) = match name == invariant {
+        true => (String::new(), "it".to_owned()),
+        false => (format!("It rests on `{invariant}`. "), "that".to_owned()),
+    };
+    format!(
+        "{before}No solver decided whether {it} holds {step}, and no small world shows that it does not. An invariant that says more \
+         about what this step reads may help."
+    )
+}
+
+fn violation_json(files: &Files, violation: &Violation) -> Value {
+    let world = |world: &ShownWorld| {
+        let vars = world.vars.iter().map(|(name, value)| format!("{name} = {value}"));
+        violation.lines(world).into_iter().chain(vars).collect::<Vec<_>>()
+    };
+    let mut object = json!({ "before": world(&violation.before), "step": violation.step, "after": world(&violation.after) });
+    if let Some(Failure { arguments, span, bindings, fault, excluded_by, .. }) = &violation.failure {
+        object["arguments"] = named_json(arguments);
+        object["fails"] = place_json(files, span, &one_line(files.slice(*span)));
+        object["bindings"] = named_json(bindings);
+        object["fault"] = json!(fault);
+        object["excluded_by"] = excluded_by.iter().map(SmolStr::as_str).collect();
+    }
+    object
+}
+
+fn place_json(files: &Files, span: &Span, what: &str) -> Value {
+    let (line, column) = files.position(span.file, span.start);
+    json!({ "file": files.name(span.file), "line": line, "column": column, "what": what })
+}
+
+fn named_json(values: &NamedArguments) -> Value {
+    values.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect()
+}
+
 fn refusal(files: &Files, span: Span, what: &str) -> String {
     let (line, column) = files.position(span.file, span.start);
     format!("{}:{line}:{column}: {what} cannot be proved yet", files.name(span.file))
@@ -120,33 +195,26 @@ fn lines(out: &mut String, text: &str, indent: &str, style: &Style) {
 
 /// The results as one JSON object.
 pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value {
-    let place = |span: &Span, what: &str| {
-        let (line, column) = files.position(span.file, span.start);
-        json!({ "file": files.name(span.file), "line": line, "column": column, "what": what })
-    };
+    let place = |span: &Span, what: &str| place_json(files, span, what);
     let property = |row: &ProofRow| {
         let mut object = json!({ "name": row.name.as_str(), "verdict": row.verdict.name() });
         match &row.verdict {
             ProofVerdict::Refused(span, what) => object["refused"] = place(span, what),
-            ProofVerdict::Inconclusive(Some(violation)) => {
-                object["violation"] = json!({
-                    "before": violation.lines(&violation.before),
-                    "step": violation.step,
-                    "after": violation.lines(&violation.after),
-                });
-            }
+            ProofVerdict::Inconclusive(Some(obstacle)) => match &**obstacle {
+                Obstacle::Step(violation) => object["violation"] = violation_json(files, violation),
+                Obstacle::Undecided { invariant, step } => {
+                    object["undecided"] = json!({ "invariant": invariant.as_str(), "step": step });
+                }
+            },
             ProofVerdict::Proved | ProofVerdict::Violated | ProofVerdict::Inconclusive(None) => {}
         }
         object
-    };
-    let named = |arguments: &NamedArguments| -> Value {
-        arguments.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect()
     };
     let proof = |report: &ProofReport| {
         let mut object = json!({
             "system": report.system.as_str(),
             "network": report.network.as_str(),
-            "arguments": named(&report.arguments),
+            "arguments": named_json(&report.arguments),
             "properties": report.properties.iter().map(property).collect::<Vec<_>>(),
             "found": report.found,
             "search": match report.search {
@@ -154,6 +222,7 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
                 SearchEnd::Limit => "limit",
                 SearchEnd::Failed => "failed",
                 SearchEnd::NotTried => "not tried",
+                SearchEnd::Unsupported(_) => "unsupported",
             },
             "stopped": report.stopped.map(|reason| match reason {
                 StopReason::Time => "time",
@@ -173,7 +242,7 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
         if let Some(Counterexample { row, arguments }) = report.counterexample.as_deref()
             && let Some(trace) = &row.trace
         {
-            let mut run = json!({ "property": row.property, "arguments": named(arguments) });
+            let mut run = json!({ "property": row.property, "arguments": named_json(arguments) });
             add_run(&mut run, trace, Layer::default());
             object["counterexample"] = run;
         }

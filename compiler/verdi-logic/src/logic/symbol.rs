@@ -97,7 +97,7 @@ impl Family {
         STORE.with_borrow_mut(|store| store.families[self.0 as usize].summand = Some((variables, weight)));
     }
 
-    pub(super) fn summand(self) -> Option<(Vec<Term>, Term)> {
+    pub(crate) fn summand(self) -> Option<(Vec<Term>, Term)> {
         STORE.with_borrow(|store| store.families[self.0 as usize].summand.clone())
     }
 

@@ -162,7 +162,7 @@ impl Translator<'_> {
         }
     }
 
-    pub(super) fn index_of(&self, node: &Value) -> Value {
+    pub(crate) fn index_of(&self, node: &Value) -> Value {
         node.by_case(|case| match case.fields.first() {
             Some(id) => numbering(KindId::from_u32(case.tag))[0].apply("", &[id.term()], Sort::Int).into(),
             None => Term::ZERO.into(),

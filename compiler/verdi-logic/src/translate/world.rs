@@ -14,7 +14,7 @@ pub(crate) struct World {
     pub(crate) vars: Vec<Value>,
     /// An element for each copy. The order in queues is not known, and if the network keeps a set, the number of copies means nothing.
     pub(crate) packets: Vec<Part>,
-    pub(super) trace: Value,
+    pub(crate) trace: Value,
 }
 
 /// The states of the nodes of a kind.

@@ -98,7 +98,7 @@ impl Machine {
     }
 
     /// Appends to the history, if the program keeps one.
-    fn append_to_history(&self, world: &mut World, event: Value) {
+    pub(super) fn append_to_history(&self, world: &mut World, event: Value) {
         if self.program().keeps_trace {
             self.tables.interner.trace(&mut world.trace, event);
         }

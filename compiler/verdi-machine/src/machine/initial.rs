@@ -71,6 +71,23 @@ impl Machine {
         Ok(world)
     }
 
+    /// A world that no run needs to reach. Packets enter their queues in order, and the observers have seen nothing.
+    ///
+    /// # Errors
+    /// The fault of an initial value.
+    pub fn any_world(
+        &self,
+        nodes: Vec<NodeState>,
+        packets: &[Value],
+        vars: &[Value],
+        trace: &[Value],
+    ) -> Result<World, Fault> {
+        let mut world =
+            self.world_of(nodes, packets.iter().cloned(), vars.iter().cloned().map(Some).collect())?;
+        trace.iter().for_each(|event| self.append_to_history(&mut world, event.clone()));
+        Ok(world)
+    }
+
     /// The world before any handler ran.
     fn unstarted(&self) -> Result<World, Fault> {
         if let Some(fault) = &self.tables.initial_fault {

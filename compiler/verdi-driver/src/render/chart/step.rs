@@ -7,7 +7,7 @@ use crate::trace::{Act, Change, Event, Packet, Step, Trace};
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_diagnostics::render::{Paint, Style, width, wrap};
-use verdi_prove::{ShownEvent, ShownPacket, ShownWorld, Violation};
+use verdi_prove::{ShownEvent, ShownPacket, Violation};
 
 /// The width of the column on the left, which says what the rows show.
 const GUTTER: usize = 8;
@@ -27,10 +27,14 @@ pub(crate) fn step_chart(violation: &Violation, indent: usize, style: &Style) ->
     let state = states.iter().flatten().map(|text| width(text)).max().unwrap_or(0) + 2;
     // What does not fit below the names is listed instead, so that nothing is cut off.
     let is_drawn = label.max(state) <= room && trace.in_flight.len() <= PACKETS_MAX;
-    if !is_drawn {
-        rows.lines("before", &violation.lines(&violation.before));
+    let is_start = violation.event == ShownEvent::Start;
+    let is_drawn = is_drawn && !is_start && !trace.nodes.is_empty();
+    let lines = if is_drawn { Vec::new() } else { violation.lines(&violation.before) };
+    let lines = [lines, listed(&violation.before.vars)].concat();
+    rows.lines(if is_start { "start" } else { "before" }, &lines);
+    if is_start {
+        return rows.text;
     }
-    rows.lines("", &listed(&violation.before.vars));
     let spacing = if is_drawn { label.max(state) } else { label }.max(*SPACING.start());
     let lanes = if room < *SPACING.start() { Vec::new() } else { (0..trace.nodes.len()).collect() };
     let has_lanes = !lanes.is_empty();
@@ -38,7 +42,7 @@ pub(crate) fn step_chart(violation: &Violation, indent: usize, style: &Style) ->
     let symbols = Symbols::new(style.ascii);
     let chart = Chart { trace: &trace, style: *style, symbols, layout, has_numbers: false };
     if is_drawn {
-        rows.drawn("before", &chart.world(&states));
+        rows.drawn(if lines.is_empty() { "before" } else { "" }, &chart.world(&states));
     } else if has_lanes {
         rows.drawn("", &[chart.names()]);
     }
@@ -53,6 +57,13 @@ pub(crate) fn step_chart(violation: &Violation, indent: usize, style: &Style) ->
         let legend = format!("{} in flight", chart.symbols.dashed);
         rows.row("", &style.paint(Paint::Faint, &legend));
     }
+    rows.text
+}
+
+/// Texts in the columns of such a chart.
+pub(crate) fn labelled(label: &str, texts: &[String], indent: usize, style: &Style) -> String {
+    let mut rows = Rows { text: String::new(), indent, style };
+    rows.lines(label, texts);
     rows.text
 }
 
@@ -82,6 +93,7 @@ impl Chart<'_> {
 fn trace_of(violation: &Violation) -> Trace {
     let Violation { nodes, before, after, .. } = violation;
     let event = match &violation.event {
+        ShownEvent::Start => Event::Start,
         ShownEvent::Input(at, body) => Event::Input { at: *at, caller: None, body: body.clone() },
         ShownEvent::Deliver(packet) => Event::Deliver(packet_of(packet)),
         ShownEvent::Timeout(at, timer) => Event::Timeout { at: *at, timer: timer.clone() },
@@ -89,11 +101,9 @@ fn trace_of(violation: &Violation) -> Trace {
         ShownEvent::Reboot(at) => Event::Reboot { at: *at },
         ShownEvent::Network => Event::Network,
     };
-    let arrives = |packet: &&ShownPacket| match &violation.event {
-        ShownEvent::Deliver(arriving) => is_same(arriving, packet) && !packet.several,
-        _ => false,
-    };
-    let sent = after.packets.iter().filter(|packet| copies(after, packet) > copies(before, packet));
+    let arriving = if let ShownEvent::Deliver(packet) = &violation.event { Some(packet) } else { None };
+    let in_flight = without(&before.packets, arriving);
+    let sent = without(&after.packets, in_flight.iter().copied()).into_iter();
     let states = before.states.iter().zip(&after.states).enumerate();
     let changes = states.flat_map(|(node, (before, after))| differing(Some(node), before, after));
     let step = Step {
@@ -104,7 +114,7 @@ fn trace_of(violation: &Violation) -> Trace {
     Trace {
         nodes: nodes.iter().map(SmolStr::to_string).collect(),
         steps: vec![step],
-        in_flight: before.packets.iter().filter(|packet| !arrives(packet)).map(packet_of).collect(),
+        in_flight: in_flight.into_iter().map(packet_of).collect(),
         ..Trace::default()
     }
 }
@@ -113,14 +123,18 @@ fn packet_of(packet: &ShownPacket) -> Packet {
     Packet { id: 0, src: packet.src, dst: packet.dst, body: packet.body.clone(), sent_in: 0 }
 }
 
-fn is_same(one: &ShownPacket, other: &ShownPacket) -> bool {
-    (one.src, one.dst, &one.body) == (other.src, other.dst, &other.body)
-}
-
-/// How many copies of a packet are in flight: 0, 1, or 2 for more.
-fn copies(world: &ShownWorld, packet: &ShownPacket) -> u8 {
-    let found = world.packets.iter().find(|other| is_same(packet, other));
-    found.map_or(0, |found| 1 + u8::from(found.several))
+/// Some packets without one copy for each of some others.
+fn without<'p>(
+    packets: &'p [ShownPacket],
+    others: impl IntoIterator<Item = &'p ShownPacket>,
+) -> Vec<&'p ShownPacket> {
+    let mut left: Vec<&ShownPacket> = packets.iter().collect();
+    for other in others {
+        if let Some(at) = left.iter().position(|packet| *packet == other) {
+            left.remove(at);
+        }
+    }
+    left
 }
 
 /// The fields or variables that differ.

@@ -1,0 +1,122 @@
+//! The conditions of a proof by induction that fail.
+
+use super::{Condition, Example, find};
+use crate::Problem;
+use crate::logic::smtlib::script;
+use crate::logic::{Term, all, with_store};
+use crate::solver::refutes;
+use crate::translate::{Step, Translator, World};
+use verdi_hir::hir::Code;
+
+/// The work with which the built-in procedure looks for the conditions that need no search.
+const WORK_OF_GLANCE: u64 = 100_000;
+/// The same for those that are undecided.
+const WORK_OF_CONDITION: u64 = 2_000_000;
+
+/// A system with some invariants, which are known by their positions.
+pub struct Failures<'p> {
+    translator: Translator<'p>,
+    before: World,
+    /// The first is the start.
+    steps: Vec<Step>,
+    /// The invariants before a step, and then after each of them.
+    values: Vec<Vec<Term>>,
+    /// What is proved of the kinds that send and receive each message, before a step.
+    routes: Vec<Term>,
+}
+
+/// Translates a system and some invariants.
+///
+/// # Errors
+/// As [`prove`](crate::prove).
+pub fn with_failures<T>(
+    problem: Problem<'_>,
+    invariants: &[&Code],
+    run: impl FnOnce(&Failures<'_>) -> T,
+) -> Result<T, &'static str> {
+    with_store(|| {
+        let mut translator = Translator::new(problem);
+        let before = translator.any_world();
+        let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
+        let worlds = || [&before].into_iter().chain(steps.iter().map(|step| &step.after));
+        let values = worlds().map(|world| invariants.iter().map(|it| translator.holds(it, world)).collect());
+        let (values, routes) = (values.collect(), worlds().map(|world| translator.routes(world)).collect());
+        let failures = Failures { translator, before, steps, values: routes, routes: Vec::new() };
+        let routes = failures.inductive().into_iter().map(|at| failures.values[0][at]).collect();
+        run(&Failures { values, routes, ..failures })
+    })
+}
+
+impl Failures<'_> {
+    /// What `confirm` makes of an example in which an invariant is false at the start, or after a step from a world with those that are
+    /// `assumed`.
+    pub fn counterexample<T>(
+        &self,
+        goal: usize,
+        assumed: &[usize],
+        confirm: &mut dyn FnMut(&Example) -> Option<T>,
+    ) -> Option<T> {
+        let condition = |step: usize| {
+            let open: Vec<Term> = self.open_parts(step, goal, assumed, WORK_OF_GLANCE).collect();
+            (!open.is_empty()).then(|| Condition {
+                formulas: self.formulas(step, all(open), assumed),
+                before: (step > 0).then_some(&self.before),
+                after: &self.steps[step].after,
+            })
+        };
+        let conditions: Vec<Condition<'_>> = (0..self.steps.len()).filter_map(condition).collect();
+        conditions.first()?;
+        self.translator
+            .problem
+            .work
+            .with_share(0.5, |work| find(&self.translator, &conditions, work, confirm))
+    }
+
+    /// The first step after which no solver shows that an invariant holds, in words. `None` if there is none, or if the work is used up.
+    pub fn undecided(&self, goal: usize, assumed: &[usize]) -> Option<&str> {
+        let Problem { work, external, .. } = self.translator.problem;
+        let step = (0..self.steps.len()).find(|step| {
+            self.open_parts(*step, goal, assumed, WORK_OF_CONDITION).any(|part| {
+                work.is_exhausted()
+                    || !external.refutes(|| script(&self.formulas(*step, part, assumed)), work)
+            })
+        })?;
+        (!work.is_exhausted()).then_some(&self.steps[step].title)
+    }
+
+    /// The invariants that are easily seen to be inductive together.
+    fn inductive(&self) -> Vec<usize> {
+        let mut kept: Vec<usize> = (0..self.values[0].len()).collect();
+        loop {
+            let assumed = kept.clone();
+            kept.retain(|goal| {
+                (0..self.steps.len())
+                    .all(|step| self.open_parts(step, *goal, &assumed, WORK_OF_GLANCE).next().is_none())
+            });
+            if kept.len() == assumed.len() {
+                return kept;
+            }
+        }
+    }
+
+    /// The conjuncts of an invariant that the built-in procedure does not prove after a step, with so much work for each.
+    fn open_parts(
+        &self,
+        step: usize,
+        goal: usize,
+        assumed: &[usize],
+        most: u64,
+    ) -> impl Iterator<Item = Term> {
+        self.values[step + 1][goal].conjuncts().into_iter().filter(move |part| {
+            let (formulas, work) = (self.formulas(step, *part, assumed), self.translator.problem.work);
+            !formulas.contains(part) && !work.with_at_most(most, |work| refutes(&formulas, work))
+        })
+    }
+
+    /// Formulas that hold together if a goal is false after a step.
+    fn formulas(&self, step: usize, goal: Term, assumed: &[usize]) -> Vec<Term> {
+        let before = assumed.iter().map(|at| &self.values[0][*at]).chain(&self.routes).filter(|_| step > 0);
+        let formulas = self.translator.requirements.iter().chain(before).chain([&self.steps[step].given]);
+        formulas.copied().flat_map(Term::conjuncts).chain([!goal]).collect()
+    }
+}

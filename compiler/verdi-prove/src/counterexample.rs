@@ -1,0 +1,136 @@
+//! Why invariants have no proof: a step that breaks one, from a small scope and confirmed by the interpreter, or a step that nobody decides.
+
+mod instance;
+mod replay;
+mod shown;
+
+use crate::evaluator::Refusal;
+use crate::options::SearchOptions;
+use crate::outcome::{Obstacle, Outcome, Proof, PropertyProof, SearchEnd};
+use crate::structure::{Declared, invariants};
+use crate::subject::Subject;
+use replay::Claim;
+use std::collections::BTreeMap;
+use verdi_logic::Problem;
+use verdi_logic::scope::{Failures, with_failures};
+
+/// The part of the work of a proof that this may take.
+const SHARE: f64 = 0.15;
+
+/// The result of a proof with an obstacle for each invariant that is not proved. Only what the exact translation lacks stays refused.
+pub(crate) fn explained(
+    subject: Subject<'_>,
+    wanted: &dyn Fn(&str) -> bool,
+    search: Option<SearchOptions<'_>>,
+    result: Result<Proof, Refusal>,
+) -> Result<Proof, Refusal> {
+    let is_refused = result.is_err();
+    let mut proof = result.unwrap_or_else(|refusal| refused(subject, wanted, &refusal));
+    let is_open = |it: &&mut PropertyProof| !matches!(it.outcome, Outcome::Proved);
+    let mut open: Vec<&mut PropertyProof> = proof.properties.iter_mut().filter(is_open).collect();
+    if open.is_empty() {
+        return Ok(proof);
+    }
+    // The world before a step has the invariants that were found, too.
+    let extended = search.filter(|_| !proof.found.is_empty());
+    let extended = extended.and_then(|search| Some(((search.extend)(&proof.found)?, search.network)));
+    let with_found = extended.as_ref().and_then(|(program, network)| {
+        Some(Subject {
+            program,
+            system: subject.system_in(program)?,
+            network: &program.networks[*network],
+            ..subject
+        })
+    });
+    let names: Vec<&str> = open.iter().map(|it| it.name.as_str()).collect();
+    match obstacles(with_found.unwrap_or(subject), &names) {
+        Ok(obstacles) => {
+            for (property, obstacle) in open.iter_mut().zip(obstacles) {
+                if let Outcome::Refused(refusal) = &property.outcome {
+                    proof.search = SearchEnd::Unsupported(refusal.span);
+                }
+                property.outcome = Outcome::Open(obstacle.map(Box::new));
+            }
+        }
+        Err(what) if is_refused => return Err(Refusal { span: subject.system.span, what: what.to_owned() }),
+        Err(_) => {}
+    }
+    Ok(proof)
+}
+
+fn refused(subject: Subject<'_>, wanted: &dyn Fn(&str) -> bool, refusal: &Refusal) -> Proof {
+    let declared = invariants(&subject.system.members).into_iter().filter(|it| wanted(it.name));
+    let properties = declared.map(|Declared { name, span, .. }| PropertyProof {
+        name: name.clone(),
+        span,
+        outcome: Outcome::Refused(refusal.clone()),
+    });
+    let search = SearchEnd::Unsupported(refusal.span);
+    Proof { properties: properties.collect(), found: Vec::new(), search, certified: true }
+}
+
+/// One for each invariant that is `open`, unless the work is used up. The error says what cannot be translated.
+fn obstacles(subject: Subject<'_>, open: &[&str]) -> Result<Vec<Option<Obstacle>>, &'static str> {
+    let Subject { program, system, network, external, .. } = subject;
+    let declared = invariants(&system.members);
+    let codes: Vec<_> = declared.iter().map(|it| it.code).collect();
+    let open: Vec<usize> =
+        (0..declared.len()).filter(|at| open.contains(&declared[*at].name.as_str())).collect();
+    let arguments: Vec<_> = (0..system.params.len()).map(|at| subject.arguments.get(at)).collect();
+    subject.work.afresh().with_share(SHARE, |work| {
+        let problem = Problem { program, system, network, arguments: &arguments, work, external };
+        let found = with_failures(problem, &codes, |failures| {
+            Search { subject, declared: &declared, failures, found: BTreeMap::new() }.run(&open)
+        });
+        found.or_else(|what| if work.is_exhausted() { Ok(vec![None; open.len()]) } else { Err(what) })
+    })
+}
+
+struct Search<'s> {
+    subject: Subject<'s>,
+    declared: &'s [Declared<'s>],
+    failures: &'s Failures<'s>,
+    /// By the positions of the invariants.
+    found: BTreeMap<usize, Obstacle>,
+}
+
+impl Search<'_> {
+    /// The world before a step has as many invariants as possible: all at first, and then those for which no step is known.
+    fn run(mut self, open: &[usize]) -> Vec<Option<Obstacle>> {
+        let others: Vec<usize> = (0..self.declared.len()).filter(|at| !open.contains(at)).collect();
+        while !open.iter().all(|at| self.found.contains_key(at)) && (self.add(open) || self.add(&others)) {}
+        let undecided = |goal: usize| {
+            let step = self.failures.undecided(goal, &self.assumed(goal))?.to_owned();
+            Some(Obstacle::Undecided { invariant: self.declared[goal].name.clone(), step })
+        };
+        let own: Vec<Option<Obstacle>> =
+            open.iter().map(|at| self.found.get(at).cloned().or_else(|| undecided(*at))).collect();
+        if own.iter().all(Option::is_some) {
+            return own;
+        }
+        // Those that no step breaks rest on another one.
+        let other = own.iter().flatten().find(|it| matches!(it, Obstacle::Undecided { .. })).cloned();
+        own.into_iter().map(|it| it.or_else(|| other.clone())).collect()
+    }
+
+    /// Looks for a step for each of some invariants that has none yet. Returns whether there is any.
+    fn add(&mut self, goals: &[usize]) -> bool {
+        let step = |goal: &usize| {
+            let assumed = self.assumed(*goal);
+            let claim =
+                Claim { subject: self.subject, declared: self.declared, goal: *goal, assumed: &assumed };
+            let violation = self.failures.counterexample(*goal, &assumed, &mut |it| claim.refuted_by(it))?;
+            Some((*goal, Obstacle::Step(Box::new(violation))))
+        };
+        let found: Vec<_> = goals.iter().filter(|at| !self.found.contains_key(at)).filter_map(step).collect();
+        let is_new = !found.is_empty();
+        self.found.extend(found);
+        is_new
+    }
+
+    /// An `inductive` invariant may rest only on others that are.
+    fn assumed(&self, goal: usize) -> Vec<usize> {
+        let may_help = |at: &usize| self.declared[*at].inductive || !self.declared[goal].inductive;
+        (0..self.declared.len()).filter(|at| !self.found.contains_key(at)).filter(may_help).collect()
+    }
+}
