@@ -1,7 +1,7 @@
 //! `verdic prove`.
 
 use crate::{Ended, Folder, verdic};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// A check of a server that counts inputs, with more members and clauses.
 fn counter(server: &str, properties: &str, clauses: &str) -> String {
@@ -48,18 +48,137 @@ fn a_violation_comes_with_its_run() {
 }
 
 #[test]
-fn a_violation_is_reported_even_if_nothing_can_be_proved() {
+fn a_violation_is_reported_even_if_the_search_does_not_support_the_system() {
     let ended = prove("state names: List<string> = []", "invariant low: Server.n < 2");
-    let report = ended.json();
-    assert!(report["proofs"][0]["refused"].is_object(), "{report}");
-    assert_eq!(verdicts(&report), ["low violated"]);
-    assert_eq!(ended.code, 1);
+    assert_eq!((verdicts(&ended.json()), ended.code), (vec!["low violated".to_owned()], 1));
 }
 
 #[test]
+fn what_only_the_search_does_not_support_is_not_refused() {
+    let invariants = "invariant positive: Server.n >= 0\n  invariant small: Server.n < 1000";
+    let ended = prove("state names: List<string> = []", invariants);
+    let (report, proof) = (ended.json(), &ended.json()["proofs"][0]);
+    assert_eq!(verdicts(&report), ["positive proved", "small inconclusive"]);
+    assert_eq!((&proof["refused"], &proof["search"], ended.code), (&Value::Null, &json!("unsupported"), 3));
+    assert_eq!(proof["properties"][1]["violation"]["before"], json!(["Server: n = 999, names = []"]));
+}
+
+/// A kind that may have no nodes, in a system that the search does not support either.
+const UNSUPPORTED: &str = "system S(n: int = 2) {
+  node A { state names: List<string> = [] }
+  node B[n - 1] {}
+  invariant empty: A.names.is_empty()
+}
+check \"c\" S { under async; proves empty }";
+
+#[test]
 fn each_invariant_of_a_system_that_is_refused_has_a_verdict() {
-    let ended = prove("state names: List<string> = []", "invariant positive: Server.n >= 0");
-    assert_eq!((verdicts(&ended.json()), ended.code), (vec!["positive refused".to_owned()], 3));
+    let folder = Folder::new();
+    let file = folder.file("s.verdi", UNSUPPORTED);
+    let ended = verdic(&["prove", &file, "--json"]);
+    assert_eq!((verdicts(&ended.json()), ended.code), (vec!["empty refused".to_owned()], 3));
+    let reason = verdic(&["check", &file, "--json"]).json()["checks"][0]["reason"].to_string();
+    assert!(
+        reason.contains("but proofs do not support a kind that may have no nodes (line 1 of "),
+        "{reason}"
+    );
+}
+
+/// The properties of a system whose small instances violate none of them within the bounds of a proof's search.
+fn properties(system: &str, clauses: &str) -> Value {
+    let folder = Folder::new();
+    let file = folder.file("s.verdi", format!("{system}\ncheck \"c\" S {{ {clauses} }}"));
+    let ended = verdic(&["prove", &file, "--solver", "builtin", "--json"]);
+    assert_eq!(ended.code, 3, "{}{}", ended.out, ended.err);
+    ended.json()["proofs"][0]["properties"].clone()
+}
+
+#[test]
+fn a_counterexample_has_the_conjunct_that_fails_and_only_what_matters() {
+    let system = "system S(n: int = 2) {
+  message Put(key: string, values: List<int>) | Noise
+  node Idle { state x: int = 0 }
+  node Client[n] {
+    input Go
+    on input Go { send Put(\"good\", []) to Store; send Noise to Idle }
+  }
+  node Store {
+    state table: Map<string, List<int>> = map[]
+    on message Put(key, values) { table[key] := values }
+  }
+  inductive invariant tidy: forall (key, values) in Store.table:
+    values.len() >= 0 && (key == \"bad\" ==> values.is_empty())
+}";
+    let violation = &properties(system, "under async")[0]["violation"];
+    let put = r#"Put(key: "bad", values: [0]) from Client[0] to Store"#;
+    assert_eq!(violation["before"], json!(["Store: table = map[]", format!("in flight: {put}")]));
+    assert_eq!(violation["step"], format!("deliver {put}"));
+    assert_eq!(violation["after"], json!([r#"Store: table = map["bad": [0]]"#]));
+    assert_eq!(violation["arguments"], json!({ "n": "1" }));
+    assert_eq!(violation["bindings"]["key"], r#""bad""#);
+    assert_eq!(violation["fails"]["line"], 13);
+    let part = violation["fails"]["what"].as_str().expect("a text");
+    assert!(part.contains("values.is_empty()") && !part.contains("len()"), "{part}");
+}
+
+#[test]
+fn a_counterexample_may_need_an_input_or_a_history_that_no_check_has() {
+    let system = "system S {
+  node A {
+    input Pick(to_value: int)
+    output Done
+    state x: int = 0
+    on input Pick(v) { x := v }
+    on input Pick(_) { output Done }
+  }
+  inductive invariant lucky: A.x != 13
+  inductive invariant quiet: A.x == 7 ==> forall e in trace: e is Event.Input(_, _, _)
+}";
+    let properties = properties(system, "under async; domain Pick.to_value = [1]");
+    assert_eq!(properties[0]["violation"]["step"], "input Pick(to_value: 13) at A");
+    let before = properties[1]["violation"]["before"].to_string();
+    assert!(before.contains("trace = [") && before.contains("Done"), "{before}");
+}
+
+#[test]
+fn a_counterexample_names_the_invariant_without_a_proof_that_excludes_it() {
+    let server = "state bad: bool = false\n    on input Up when n == 1000 { bad := true }";
+    let report =
+        prove(server, "inductive invariant small: Server.n < 900\n  inductive invariant good: !Server.bad")
+            .json();
+    let excluded_by = |at: usize| &report["proofs"][0]["properties"][at]["violation"]["excluded_by"];
+    assert_eq!((excluded_by(0), excluded_by(1)), (&json!([]), &json!(["small"])));
+}
+
+#[test]
+fn an_invariant_may_be_false_at_the_start_of_another_instance() {
+    let system = "system S(n: int = 2) {
+  node P[n] { state id: int = self.index }
+  inductive invariant low: forall p in P: p.id < 2
+}";
+    let violation = &properties(system, "under async")[0]["violation"];
+    assert_eq!((&violation["step"], &violation["arguments"]), (&json!("start"), &json!({ "n": "3" })));
+    assert_eq!(violation["before"], json!(["P[2]: id = 2"]));
+}
+
+/// The translation does not know what the loop assigns, so it proposes steps that do not exist.
+#[test]
+fn what_the_interpreter_does_not_confirm_is_undecided() {
+    let system = "system S {
+  node A {
+    input Scan
+    state seen: List<int> = []
+    state is_fine: bool = true
+    on input Scan { for x in seen { is_fine := is_fine || x > 0 } }
+  }
+  inductive invariant fine: A.is_fine
+}";
+    let property = &properties(system, "under async")[0];
+    assert_eq!(property["violation"], Value::Null);
+    assert_eq!(
+        property["undecided"],
+        json!({ "invariant": "fine", "step": "after `input` at `A`, `on input Scan`" })
+    );
 }
 
 #[test]
@@ -144,9 +263,7 @@ fn a_check_can_ask_for_proofs() {
         reason.starts_with("it holds in this instance within the bounds, but no proof was found"),
         "{reason}"
     );
-    let (verdict, reason, code) = check("state names: List<string> = []", "Server.n >= 0");
-    assert_eq!((verdict.as_str(), code), ("inconclusive", 3));
-    assert!(reason.contains("but proofs do not support") && reason.contains("(line 5 of "), "{reason}");
+    assert_eq!(check("state names: List<string> = []", "Server.n >= 0").0, "proved");
 }
 
 #[test]

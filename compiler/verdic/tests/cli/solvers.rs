@@ -52,7 +52,9 @@ fn each_solver_is_one_process_and_the_report_names_those_that_are_trusted() {
 
 #[test]
 fn a_solver_that_fails_or_finds_a_solution_proves_nothing() {
-    for answer in ["exit 1", "echo sat", "echo unsat", "echo '(error \"memory\")'"] {
+    for answer in
+        ["exit 1", "echo sat", "echo unsat; echo '(error \"no core\")'", "echo '(error \"memory\")'"]
+    {
         assert_eq!(prove_with(&[("z3", answer)], &[]).0.code, 3, "{answer}");
     }
 }

@@ -48,6 +48,10 @@ pub(crate) fn step_chart(violation: &Violation, indent: usize, style: &Style) ->
     }
     match trace.steps[0].event {
         Event::Network => rows.lines("step", std::slice::from_ref(&violation.step)),
+        // Their labels stand before the lane.
+        Event::Crash { .. } | Event::Reboot { .. } => {
+            rows.lines("step", std::slice::from_ref(&violation.step))
+        }
         _ if !has_lanes => rows.lines("step", std::slice::from_ref(&violation.step)),
         _ => rows.drawn("step", &chart.event(&trace.steps[0])),
     }
