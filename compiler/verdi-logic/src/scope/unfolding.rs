@@ -49,11 +49,14 @@ pub(super) struct Unfolding<'w> {
     bound: Vec<(Term, i128)>,
     /// For a term and the values of its free variables.
     known: FxHashMap<(Term, Values), Cases>,
-    size: usize,
+    /// About how many terms and gates there are.
+    pub(super) size: usize,
     /// In a solution: the value of each cell, with the bit that stands for it in the circuit that was solved.
     solution: Option<FxHashMap<Cell, (i128, Bit)>>,
     /// These bits, for the cells that were read.
     pub(super) read: Vec<Bit>,
+    /// The value of the bools and ints that no formula mentions: 0 or 1.
+    pub(super) filler: i128,
 }
 
 impl<'w> Unfolding<'w> {
@@ -86,6 +89,7 @@ impl<'w> Unfolding<'w> {
             size: 0,
             solution: None,
             read: Vec::new(),
+            filler: 0,
         }
     }
 
@@ -104,21 +108,15 @@ impl<'w> Unfolding<'w> {
         self.define(term, &[], value);
     }
 
-    /// A solution in which some bits hold, with few values of each sort. Every term is a constant in it.
-    pub(super) fn smallest(&mut self, assumed: &[Bit]) -> Option<Self> {
+    /// A solution in which some bits hold, with few values of each sort, and then with many of the bits that are `preferred`. Every term is a constant in it.
+    pub(super) fn smallest(&mut self, assumed: &[Bit], preferred: &[Bit]) -> Option<Self> {
         self.require_facts();
         let (mut assumed, mut solution) = (assumed.to_vec(), self.solve(assumed)?);
         for exists in self.sorts.values().cloned().collect::<Vec<_>>() {
-            for last in exists.iter().rev() {
-                assumed.push(!*last);
-                if solution.value(*last) {
-                    let Some(smaller) = self.solve(&assumed) else {
-                        assumed.pop();
-                        break;
-                    };
-                    solution = smaller;
-                }
-            }
+            _ = exists.iter().rev().all(|last| self.prefer(!*last, &mut assumed, &mut solution));
+        }
+        for bit in preferred {
+            self.prefer(*bit, &mut assumed, &mut solution);
         }
         let mut solved = Self::with_ints(self.scope, self.ints.clone(), self.circuit.work, self.work);
         let within = |bits: &[Bit]| bits.iter().map(|it| Bit::constant(solution.value(*it))).collect();
@@ -130,11 +128,24 @@ impl<'w> Unfolding<'w> {
         Some(solved)
     }
 
+    /// Adds a bit to the assumptions of a solution, if there is one with it. Returns whether there is.
+    fn prefer(&mut self, bit: Bit, assumed: &mut Vec<Bit>, solution: &mut Solution) -> bool {
+        assumed.push(bit);
+        if !solution.value(bit) {
+            let Some(other) = self.solve(assumed) else {
+                assumed.pop();
+                return false;
+            };
+            *solution = other;
+        }
+        true
+    }
+
     fn solve(&mut self, assumed: &[Bit]) -> Option<Solution> {
-        if self.is_too_large() {
+        if self.is_too_large() || self.work.is_exhausted() {
             return None;
         }
-        self.work.add(self.size as u64 / 16);
+        self.work.add(self.size as u64 / 64);
         match self.circuit.solve(assumed) {
             Answer::Satisfiable(solution) => Some(solution),
             Answer::Unsatisfiable(_) | Answer::Unknown => None,
@@ -432,9 +443,10 @@ impl<'w> Unfolding<'w> {
                 self.with_values(&family.parameters(), &cell.1, |this| this.total(&variables, weight))
             }
             (None, Some(solution)) => {
-                let (value, bit) = solution.get(&cell).copied().unwrap_or((0, Bit::TRUE));
-                self.read.push(bit);
-                constant(value)
+                let chosen = solution.get(&cell);
+                let filler = if matches!(cell.0.data().sort, Sort::Opaque(_)) { 0 } else { self.filler };
+                self.read.extend(chosen.map(|it| it.1));
+                constant(chosen.map_or(filler, |it| it.0))
             }
             (None, None) => self.unknown(&cell),
         };

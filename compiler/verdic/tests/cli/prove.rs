@@ -161,6 +161,22 @@ fn an_invariant_may_be_false_at_the_start_of_another_instance() {
     assert_eq!(violation["before"], json!(["P[2]: id = 2"]));
 }
 
+#[test]
+fn a_counterexample_has_the_keys_without_which_its_step_would_fault() {
+    let system = "system S {
+  node A {
+    input Save
+    state open: Map<bool, int> = map[]
+    state unsaved: Set<int> = set[]
+    state saved: Set<int> = set[]
+    on input Save { saved := set[x for x in unsaved if x == open[true]] }
+  }
+  inductive invariant positive: forall x in A.saved: x > 0
+}";
+    let violation = &properties(system, "under async")[0]["violation"];
+    assert_eq!(violation["before"], json!(["A: open = map[true: 0], unsaved = set[0], saved = set[]"]));
+}
+
 /// The translation does not know what the loop assigns, so it proposes steps that do not exist.
 #[test]
 fn what_the_interpreter_does_not_confirm_is_undecided() {
