@@ -45,7 +45,10 @@ const PROPOSALS_MAX: usize = 8;
 /// Each solution gives two of them, and the next differs from it in up to so many values on purpose.
 const CHANGES_MAX: usize = 32;
 
-/// The solver gives up a scope when it has asked so often whether to stop. That takes a second or two.
+/// The most work of the solver in a scope.
+const WORK_OF_SOLVER: u64 = 10_000_000;
+
+/// That is counted after each query. Within one, the solver gives up the scope when it has asked so often whether to stop.
 const POLLS_MAX: u64 = 4_000;
 
 /// An instance of a system, and a world from which a step may break an invariant.
@@ -80,32 +83,41 @@ pub(crate) fn find<T>(
     let formulas: Vec<Term> = conditions.iter().flat_map(|it| it.formulas.iter().copied()).collect();
     let literals = reading::Literals::of(translator, &formulas);
     SCOPES.into_iter().take_while(|_| !work.is_exhausted()).find_map(|scope| {
-        let (polls, most) = (Cell::new(0), Cell::new(0));
+        let (polls, most) = (Cell::new(0), Cell::new(POLLS_MAX));
         let stop = || polls.replace(polls.get() + 1) > most.get() || work.is_stopped();
-        let limited = Work::new(&stop);
-        let mut unfolding = Unfolding::new(scope, &literals.numbers, &limited, work);
-        literals.name_values(translator, &mut unfolding);
-        conditions.iter().find_map(|condition| {
-            let mut assumed: Vec<Bit> = condition.formulas.iter().map(|it| unfolding.truth(*it)).collect();
-            // The solver also asks while it reads the clauses.
-            most.set(POLLS_MAX + unfolding.size as u64 / 8);
-            let mut preferred = Vec::new();
-            for proposal in 1..=PROPOSALS_MAX {
-                let mut solved = unfolding.smallest(&assumed, &preferred)?;
-                // No formula says that a step may fault without a key or an element.
-                solved.filler = (proposal % 2 == 0).into();
-                let example = literals.example(translator, condition, &mut solved);
-                if let Some(confirmed) = example.and_then(|example| confirm(&example)) {
-                    return Some(confirmed);
+        Work::new(&stop).with_at_most(WORK_OF_SOLVER, |limited| {
+            let mut unfolding = Unfolding::new(scope, &literals.numbers, limited, work);
+            literals.name_values(translator, &mut unfolding);
+            let found = conditions.iter().take_while(|_| !limited.is_exhausted()).find_map(|condition| {
+                let mut assumed: Vec<Bit> =
+                    condition.formulas.iter().map(|it| unfolding.truth(*it)).collect();
+                // The solver also asks while it reads the clauses.
+                most.set(POLLS_MAX + unfolding.size as u64 / 16);
+                let mut preferred = Vec::new();
+                for proposal in 1..=PROPOSALS_MAX {
+                    let mut solved = unfolding.smallest(&assumed, &preferred)?;
+                    // No formula says that a step may fault without a key or an element.
+                    solved.filler = (proposal % 2 == 0).into();
+                    let example = literals.example(translator, condition, &mut solved);
+                    if let Some(confirmed) = example.and_then(|example| confirm(&example)) {
+                        return Some(confirmed);
+                    }
+                    if solved.filler == 1 {
+                        // A world that is nearly the same would probably be rejected for the same reason.
+                        preferred = solved
+                            .read
+                            .iter()
+                            .step_by(proposal / 2)
+                            .take(CHANGES_MAX)
+                            .map(|it| !*it)
+                            .collect();
+                        assumed.push(!unfolding.circuit.all(solved.read));
+                    }
                 }
-                if solved.filler == 1 {
-                    // A world that is nearly the same would probably be rejected for the same reason.
-                    preferred =
-                        solved.read.iter().step_by(proposal / 2).take(CHANGES_MAX).map(|it| !*it).collect();
-                    assumed.push(!unfolding.circuit.all(solved.read));
-                }
-            }
-            None
+                None
+            });
+            work.add(if limited.is_exhausted() { WORK_OF_SOLVER } else { 0 });
+            found
         })
     })
 }

@@ -142,10 +142,10 @@ impl<'w> Unfolding<'w> {
     }
 
     fn solve(&mut self, assumed: &[Bit]) -> Option<Solution> {
-        if self.is_too_large() || self.work.is_exhausted() {
+        if self.is_too_large() || self.work.is_exhausted() || self.circuit.is_exhausted() {
             return None;
         }
-        self.work.add(self.size as u64 / 64);
+        self.work.add(self.size as u64 / 16);
         match self.circuit.solve(assumed) {
             Answer::Satisfiable(solution) => Some(solution),
             Answer::Unsatisfiable(_) | Answer::Unknown => None,
