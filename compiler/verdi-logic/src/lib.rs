@@ -10,9 +10,11 @@
 //! | `by_hand` | those of a proof with lemmas and ghost code |
 //! | [`scope`] | counterexamples to induction, for an engine to confirm |
 //! | [`agreement`] | comparisons with an engine, for tests |
+//! | [`finite`] | the same conditions for a few nodes and packets, for the search for invariants |
 
 pub mod agreement;
 mod by_hand;
+pub mod finite;
 mod induction;
 mod logic;
 pub mod scope;

@@ -8,6 +8,7 @@ mod evaluator;
 mod exact;
 mod houdini;
 mod induction;
+mod inferred;
 mod instance;
 mod laws;
 mod numbers;

@@ -5,6 +5,7 @@ use crate::counterexample::explained;
 use crate::evaluator::Refusal;
 use crate::exact::{self, Certificates, Effort};
 use crate::houdini::{Goal, Inductive, inductive};
+use crate::inferred;
 use crate::options::SearchOptions;
 use crate::outcome::{Outcome, Proof, PropertyProof, SearchEnd};
 use crate::search::Found;
@@ -18,8 +19,8 @@ pub type Certify<'c> = &'c mut dyn FnMut(&str, Certificate);
 
 /// Proves the invariants of a system that are `wanted`. Afterwards, each condition is passed to `certify`.
 ///
-/// The exact translation is tried first. If the invariants are not inductive as they are, more are looked for. If that fails, the exact
-/// translation is tried for each of them, with all solvers.
+/// The exact translation is tried first. If the invariants are not inductive as they are, [`verdi_infer`] proposes more. If that
+/// fails, the search of this crate looks for others, and at last the exact translation is tried for each of them, with all solvers.
 ///
 /// # Errors
 /// If nothing is proved, and neither the search nor the exact translation supports the system.
@@ -30,26 +31,28 @@ pub fn prove(
     certify: Option<Certify<'_>>,
 ) -> Result<Proof, Refusal> {
     let exactly = |effort| exact::prove(subject, wanted, effort, certify.is_some());
-    let (proof, certificates) =
-        match exactly(Effort::Quick).filter(|(proof, _)| proof.proved().count() == proof.properties.len()) {
-            Some((proof, certificates)) => (Ok(proof), certificates),
-            None => {
-                let mut certificates = Certificates::new();
-                let mut keep = |name: &str, certificate| certificates.push((name.to_owned(), certificate));
-                let searched = with_search(subject, wanted, search, certify.is_some().then_some(&mut keep));
-                let is_complete =
-                    searched.as_ref().is_ok_and(|proof| proof.proved().count() == proof.properties.len());
-                let exact = (!is_complete).then(|| exactly(Effort::Full)).flatten();
-                match exact.and_then(|(exact, own)| Some((if_better(exact, &searched)?, own))) {
-                    Some((proof, own)) => (Ok(proof), own),
-                    None => (searched, certificates),
-                }
-            }
-        };
+    let infer = |search| inferred::prove(subject, wanted, search, certify.is_some());
+    let quick = exactly(Effort::Quick).filter(|(proof, _)| is_complete(proof));
+    let (proof, certificates) = match quick.or_else(|| search.and_then(infer)) {
+        Some((proof, certificates)) if is_complete(&proof) => (Ok(proof), certificates),
+        partial => {
+            let mut certificates = Certificates::new();
+            let mut keep = |name: &str, certificate| certificates.push((name.to_owned(), certificate));
+            let searched = with_search(subject, wanted, search, certify.is_some().then_some(&mut keep));
+            let exact = (!searched.as_ref().is_ok_and(is_complete)).then(|| exactly(Effort::Full)).flatten();
+            exact.into_iter().chain(partial).fold((searched, certificates), |best, (other, own)| {
+                if_better(other, &best.0).map_or(best, |proof| (Ok(proof), own))
+            })
+        }
+    };
     if let Some(certify) = certify {
         certificates.into_iter().for_each(|(name, certificate)| certify(&name, certificate));
     }
     explained(subject, wanted, search, proof)
+}
+
+fn is_complete(proof: &Proof) -> bool {
+    proof.proved().count() == proof.properties.len()
 }
 
 /// A proof, if it has all that the search has proved, and more. It gets what the search says of the other invariants.

@@ -27,7 +27,7 @@ impl Bit {
     }
 
     /// The truth value of a variable or gate.
-    pub(super) fn of_variable(variable: u32) -> Self {
+    pub(crate) fn of_variable(variable: u32) -> Self {
         Self(variable << 1)
     }
 

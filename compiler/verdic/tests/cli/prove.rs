@@ -198,6 +198,23 @@ fn what_the_interpreter_does_not_confirm_is_undecided() {
 }
 
 #[test]
+fn missing_invariants_are_found_and_bugs_are_not_proved() {
+    for name in ["receipts", "versions", "tickets"] {
+        let path = format!("tests/inferred/{name}.verdi");
+        let ended = verdic(&["prove", &path, "--solver", "builtin", "--json"]);
+        assert_eq!(ended.code, 0, "{name}: {}{}", ended.out, ended.err);
+        assert!(ended.json()["proofs"][0]["found"][0].is_string(), "{name}: {}", ended.out);
+        let text = std::fs::read_to_string(format!("{}/../../{path}", env!("CARGO_MANIFEST_DIR")));
+        let with_bug = text.expect("the file is there").replace("has_bug: false", "has_bug: true");
+        // `proves` does not search first, and the check is too short to show the bug.
+        let with_bug = with_bug.replace("holds safe", "bound depth <= 1\n  proves safe");
+        let folder = Folder::new();
+        let ended = verdic(&["check", &folder.file("bug.verdi", with_bug), "--time", "3"]);
+        assert_eq!(ended.code, 3, "{name}: {}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
 fn no_line_of_a_cache_is_believed() {
     let folder = Folder::new();
     let file = folder.file("counter.verdi", counter("", "invariant small: Server.n < 1000", ""));

@@ -1,0 +1,221 @@
+//! What can be said of the terms of a context.
+
+use crate::shape::Form;
+use crate::term::{Binder, Term, Total};
+use crate::vocabulary::{Context, Typed, Vocabulary, keys_among};
+use std::rc::Rc;
+use verdi_core::Value;
+
+/// The cost of the simplest literal.
+pub(crate) const LITERAL_COST: u32 = 2;
+
+/// The most constants that a term is compared with, and the most terms that are added in pairs.
+const CONSTANTS_MAX: usize = 5;
+const SUMMANDS_MAX: usize = 8;
+
+pub(crate) struct Atom {
+    pub(crate) term: Rc<Term>,
+    /// What it costs besides [`LITERAL_COST`].
+    pub(crate) cost: u32,
+    /// Whether it is only of use as a conclusion.
+    pub(crate) is_conclusion: bool,
+}
+
+#[derive(Default)]
+pub(crate) struct Atoms(pub(crate) Vec<Atom>);
+
+fn term(typed: &Typed) -> Rc<Term> {
+    Rc::clone(&typed.term)
+}
+
+/// `factor * term + constant`.
+fn scaled(factor: i64, term: &Rc<Term>, constant: i64) -> Rc<Term> {
+    Rc::new(Term::Sum(vec![(factor, Rc::clone(term))], constant))
+}
+
+impl Atoms {
+    fn add(&mut self, term: Term, cost: u32) {
+        self.0.push(Atom { term: Rc::new(term), cost, is_conclusion: false });
+    }
+
+    pub(crate) fn add_conclusion(&mut self, term: Term, cost: u32) {
+        self.0.push(Atom { term: Rc::new(term), cost, is_conclusion: true });
+    }
+
+    /// The atoms without quantifiers. Sums are only for contexts that are `small`.
+    pub(crate) fn of(context: &Context, is_small: bool) -> Self {
+        let (mut atoms, terms) = (Self::default(), &context.terms);
+        for (at, typed) in terms.iter().enumerate() {
+            atoms.add_tests(typed);
+            terms[..at].iter().for_each(|other| atoms.add_comparisons(typed, other));
+            atoms.add_members(typed, terms);
+        }
+        if is_small {
+            atoms.add_sums(terms);
+            for (at, _) in context.binders.iter().enumerate().filter(|it| matches!(it.1, Binder::Packet(..)))
+            {
+                atoms.add_conclusion(Term::AtMost(Rc::new(Term::Copies(at)), Term::int(1)), 0);
+            }
+        }
+        atoms
+    }
+
+    /// What is said of a term alone.
+    pub(crate) fn add_tests(&mut self, typed: &Typed) {
+        let (uses, cost) = (&typed.shape.uses, typed.cost);
+        match &typed.shape.form {
+            Form::Bool => self.0.push(Atom { term: term(typed), cost, is_conclusion: false }),
+            Form::Data(all) => {
+                for constructor in
+                    all.iter().take(if all.len() <= 2 { all.len().saturating_sub(1) } else { all.len() })
+                {
+                    self.add(Term::Is(term(typed), Rc::clone(constructor)), cost);
+                }
+            }
+            Form::Collection(_) => self.add(Term::IsEmpty(term(typed)), cost),
+            Form::Int | Form::Text if !matches!(*typed.term, Term::Count(_)) => {
+                let is_size = matches!(*typed.term, Term::Len(_));
+                let is_ordered = matches!(typed.shape.form, Form::Int) && (uses.is_ordered || is_size);
+                let mut constants = uses.constants.clone();
+                constants.extend(is_ordered.then_some(Value::Int(0)));
+                constants.retain(|it| !is_size || *it > Value::Int(0));
+                constants.extend(is_size.then_some(Value::Int(1)));
+                for constant in
+                    constants.into_iter().take(CONSTANTS_MAX).map(|it| Rc::new(Term::Constant(it)))
+                {
+                    let cost = cost + u32::from(is_size);
+                    if is_ordered {
+                        self.add(Term::AtMost(term(typed), Rc::clone(&constant)), cost);
+                        self.add(Term::AtMost(Rc::clone(&constant), term(typed)), cost);
+                    }
+                    self.add(Term::Equal(term(typed), constant), cost + u32::from(is_ordered));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    pub(crate) fn add_comparisons(&mut self, a: &Typed, b: &Typed) {
+        let Some(cost) = a.cost_with(b) else { return };
+        let (uses, is_int) =
+            (&a.shape.uses, matches!((&a.shape.form, &b.shape.form), (Form::Int, Form::Int)));
+        if !a.shape.takes(&b.shape) && !b.shape.takes(&a.shape) {
+            // Counters may go in step although no value passes between them.
+            if is_int && uses.is_counter && b.shape.uses.is_counter {
+                self.add_orders(a, b, cost + 1, true);
+            }
+            return;
+        }
+        let is_optional = |it: &Typed| {
+            matches!(&*it.term, Term::Get(..) | Term::Last(_))
+                || matches!(&*it.term, Term::Part(_, of, _) if of.is_some())
+        };
+        match (is_optional(a), is_optional(b)) {
+            (true, false) if a.shape.takes(&b.shape) => self.add(Term::IsSome(term(a), term(b)), cost),
+            (_, true) if b.shape.takes(&a.shape) => self.add(Term::IsSome(term(b), term(a)), cost),
+            _ => {}
+        }
+        if is_optional(a) == is_optional(b)
+            || !matches!(a.shape.form, Form::Node(_))
+            || a.shape.ty != b.shape.ty
+        {
+            let is_rare = matches!(a.shape.form, Form::Bool) || is_optional(a) != is_optional(b);
+            self.add(Term::Equal(term(b), term(a)), cost + u32::from(is_rare));
+        }
+        let is_size = |it: &Typed| matches!(*it.term, Term::Len(_) | Term::Count(_));
+        if is_int && (uses.is_ordered || is_size(a) || is_size(b)) || !is_int && uses.is_ordered {
+            self.add_orders(a, b, cost, is_int && uses.is_counter);
+        }
+        for (part, all) in [(a, b), (b, a)].into_iter().filter(|it| matches!(*it.1.term, Term::Count(_))) {
+            self.add_shares(&part.term, all, cost, &mut Self::add);
+        }
+    }
+
+    fn add_orders(&mut self, a: &Typed, b: &Typed, cost: u32, has_steps: bool) {
+        for (a, b) in [(a, b), (b, a)] {
+            self.add(Term::AtMost(term(a), term(b)), cost);
+            if has_steps {
+                self.add(Term::AtMost(term(a), scaled(1, &b.term, 1)), cost + 1);
+            }
+        }
+    }
+
+    /// That a number is more than a part of all nodes, such as a majority, also with one more.
+    fn add_shares(
+        &mut self,
+        part: &Rc<Term>,
+        all: &Typed,
+        cost: u32,
+        add: &mut dyn FnMut(&mut Self, Term, u32),
+    ) {
+        for whole in all.shape.uses.factors.iter().copied().filter(|it| (2..=4).contains(it)) {
+            for (share, more) in (1..whole)
+                .flat_map(|it| [(it, 0), (it, 1)])
+                .filter(|it| it.1 == 0 || all.shape.uses.is_counter)
+            {
+                let needed = scaled(share, &all.term, 1);
+                add(self, Term::AtMost(needed, scaled(whole, part, whole * more)), cost + more as u32);
+            }
+        }
+    }
+
+    pub(crate) fn add_members(&mut self, whole: &Typed, terms: &[Typed]) {
+        let Some(collection) = whole.shape.collection() else { return };
+        let shape = collection.value.as_ref().filter(|_| collection.is_list).unwrap_or(&collection.key);
+        for key in keys_among(shape, terms) {
+            if let Some(cost) = whole.cost_with(&key) {
+                self.add(Term::Contains(term(whole), key.term), cost);
+            }
+        }
+    }
+
+    /// That two amounts together are at most a third, or at least.
+    fn add_sums(&mut self, terms: &[Typed]) {
+        let is_amount = |it: &&Typed| matches!(it.shape.form, Form::Int) && it.shape.uses.is_added;
+        let mut amounts: Vec<&Typed> = terms.iter().filter(is_amount).collect();
+        amounts.sort_by_key(|it| it.cost);
+        amounts.truncate(SUMMANDS_MAX);
+        for (at, a) in amounts.iter().enumerate() {
+            for b in amounts[..at].iter().filter(|it| a.shape.takes(&it.shape)) {
+                let sum = Rc::new(Term::Sum(vec![(1, term(b)), (1, term(a))], 0));
+                let is_third = |it: &&&Typed| {
+                    a.shape.takes(&it.shape) && [a, b].iter().all(|own| !Rc::ptr_eq(&own.term, &it.term))
+                };
+                for c in amounts.iter().filter(is_third) {
+                    self.add_conclusion(Term::AtMost(Rc::clone(&sum), term(c)), a.cost + b.cost + c.cost + 1);
+                    self.add_conclusion(Term::AtMost(term(c), Rc::clone(&sum)), a.cost + b.cost + c.cost + 1);
+                }
+            }
+        }
+    }
+
+    /// That some node, or a majority, has a field that is related to a term of the context.
+    pub(crate) fn add_witnesses(&mut self, context: &Context, vocabulary: &Vocabulary<'_>) {
+        for kind in vocabulary.groups() {
+            let mut inner = Context { binders: context.binders.clone(), terms: Vec::new() };
+            vocabulary.add_node(&mut inner, kind, 0);
+            let all = inner.terms[0].with(Term::Count(kind), &vocabulary.shapes.kind(kind).count, 0);
+            let is_plain = |it: &&Typed| it.cost == 0 && !it.is_remote && !matches!(*it.term, Term::Count(_));
+            for outer in context.terms.iter().filter(is_plain) {
+                let mut related = Self::default();
+                for own in inner.terms[1..].iter().filter(is_plain) {
+                    related.add_comparisons(own, outer);
+                    related.add_members(own, std::slice::from_ref(outer));
+                }
+                for atom in related.0.into_iter().filter(|it| it.cost == 0) {
+                    let (filter, outer) = (Some((atom.term, true)), Some(term(outer)));
+                    let count = Rc::new(Term::Total(Total {
+                        binder: Binder::Node(kind),
+                        filter,
+                        weight: None,
+                        outer,
+                    }));
+                    if vocabulary.shapes.has_exists {
+                        self.add_conclusion(Term::AtMost(Term::int(1), Rc::clone(&count)), 2);
+                    }
+                    self.add_shares(&count, &all, 3, &mut Self::add_conclusion);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,169 @@
+//! Worlds that small instances reach in random runs. The choices are seeded, so they are always the same.
+
+use crate::world::World;
+use rustc_hash::{FxBuildHasher, FxHashSet};
+use smol_str::SmolStr;
+use std::collections::BTreeSet;
+use std::hash::BuildHasher;
+use std::rc::Rc;
+use verdi_core::{Fairness, FieldId, PropertyKind, Value};
+use verdi_logic::solver::work::Work;
+use verdi_machine::{Choice, Fired, Machine, Model};
+
+/// The steps of a run. Most runs begin where an earlier one has been.
+const STEPS: usize = 30;
+
+/// How likely a sort of step is in a run, compared with the others.
+const WEIGHTS: [usize; 4] = [1, 8, 8, 40];
+
+/// The work of a step, and of each choice that is listed for it.
+const WORK_OF_STEP: u64 = 200;
+const WORK_OF_CHOICE: u64 = 6;
+
+/// A system with fixed arguments.
+pub struct Instance {
+    /// Its steps. Its properties are the invariants of the system.
+    pub machine: Machine,
+    /// The values of its parameters, as far as they are known.
+    pub params: Vec<Option<Value>>,
+}
+
+pub(crate) struct Runs<'i> {
+    instances: &'i [Instance],
+    random: u64,
+    seen: FxHashSet<u64>,
+    /// For each instance: where runs may begin, and whether the network has been free of faults until then.
+    starts: Vec<Vec<(verdi_machine::World, bool)>>,
+    /// In random order, each with whether its run has had no fault of the network.
+    pub(crate) worlds: Vec<(World, bool)>,
+    /// The names of the invariants that one of them violates.
+    pub(crate) violated: BTreeSet<SmolStr>,
+}
+
+impl<'i> Runs<'i> {
+    pub(crate) fn new(instances: &'i [Instance]) -> Self {
+        let starts =
+            instances.iter().map(|it| it.machine.initial().into_iter().map(|it| (it, true)).collect());
+        let (seen, worlds, violated) = Default::default();
+        Self { instances, random: 1, seen, starts: starts.collect(), worlds, violated }
+    }
+
+    /// A number below another one.
+    fn next(&mut self, below: usize) -> usize {
+        self.random =
+            self.random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (self.random >> 33) as usize % below.max(1)
+    }
+
+    /// Makes so many more runs of each instance.
+    pub(crate) fn extend(&mut self, runs: usize, work: &Work<'_>) {
+        for at in (0..runs).flat_map(|_| 0..self.instances.len()).take_while(|_| !work.is_exhausted()) {
+            let kinds = self.instances[at].machine.program().kinds.values();
+            // Larger instances have more to show.
+            (0..kinds.map(|it| it.nodes.len()).max().unwrap_or(0).div_ceil(3))
+                .for_each(|_| self.run(at, work));
+        }
+    }
+
+    fn run(&mut self, at: usize, work: &Work<'_>) {
+        let (instance, known) = (&self.instances[at], self.starts[at].len());
+        let start = if self.next(3) == 0 { 0 } else { self.next(known) };
+        let Some((mut world, mut is_faultless)) = self.starts[at].get(start).cloned() else { return };
+        self.add(instance, &world, is_faultless);
+        let (seed, allows_faults, machine) = (self.next(1 << 30), self.next(3) > 0, &instance.machine);
+        let is_fault =
+            |choice: &Choice| machine.program().network.rules[choice.rule].fairness == Fairness::None;
+        for _ in 0..STEPS {
+            let mut choices = machine.choices(&world).enabled;
+            work.add(WORK_OF_STEP + WORK_OF_CHOICE * choices.len() as u64);
+            choices.retain(|it| allows_faults || !is_fault(it));
+            let mut weights = weights(&choices, seed, &is_fault);
+            // A choice that changes nothing is not a step.
+            for _ in 0..4 {
+                let mut lot = self.next(weights.iter().sum());
+                let is_drawn = |weight: &usize| lot.checked_sub(*weight).map(|rest| lot = rest).is_none();
+                let Some(chosen) = weights.iter().position(is_drawn) else { return };
+                weights[chosen] = 0;
+                let Fired::World(after) = machine.fire(&world, &choices[chosen]) else { continue };
+                if after.packets() == world.packets()
+                    && (0..world.node_count()).all(|it| after.node(it) == world.node(it))
+                    && machine.program().network.vars.keys().all(|it| after.var(it) == world.var(it))
+                {
+                    continue;
+                }
+                (world, is_faultless) = (after, is_faultless && !is_fault(&choices[chosen]));
+                if self.add(instance, &world, is_faultless) && self.next(8) == 0 {
+                    self.starts[at].push((world.clone(), is_faultless));
+                }
+                break;
+            }
+        }
+    }
+
+    /// Returns whether the world is new.
+    fn add(
+        &mut self,
+        Instance { machine, params }: &Instance,
+        reached: &verdi_machine::World,
+        is_faultless: bool,
+    ) -> bool {
+        let program = machine.program();
+        let range = |nodes: &[verdi_core::NodeId]| {
+            nodes.first().map_or(0..0, |it| it.as_u32()..it.as_u32() + nodes.len() as u32)
+        };
+        let state = |(id, node): (verdi_core::NodeId, &verdi_core::NodeInfo)| {
+            let state = reached.node(id.as_u32());
+            let fields = (0..program.kinds[node.kind].fields.len() as u32)
+                .map(|at| state.field(FieldId::from_u32(at)));
+            fields.cloned().chain([Value::Bool(!state.armed().is_empty())]).collect()
+        };
+        let mut packets = reached.packets().to_vec();
+        packets.sort_unstable();
+        let world = World {
+            params: Rc::from(params.as_slice()),
+            kinds: program.kinds.values().map(|it| range(&it.nodes)).collect(),
+            states: program.nodes.iter().map(state).collect(),
+            vars: program.network.vars.keys().map(|it| reached.var(it).clone()).collect(),
+            packets,
+        };
+        if !self.seen.insert(FxBuildHasher.hash_one(&world)) {
+            return false;
+        }
+        let invariants = program.properties.iter().filter(|it| it.1.kind == PropertyKind::Invariant);
+        let violated = invariants.filter(|it| matches!(machine.holds(it.0, reached), Ok(false)));
+        self.violated.extend(violated.map(|it| it.1.name.clone()));
+        self.worlds.push((world, is_faultless));
+        let (last, other) = (self.worlds.len() - 1, self.next(self.worlds.len()));
+        self.worlds.swap(last, other);
+        true
+    }
+}
+
+/// The weights of choices in the run with a seed. Those with the same rule and the same message or input share one.
+fn weights(choices: &[Choice], seed: usize, is_fault: &dyn Fn(&Choice) -> bool) -> Vec<usize> {
+    let lottery = |key: u64| {
+        WEIGHTS[(FxBuildHasher.hash_one((key, seed)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 62) as usize]
+    };
+    let sort = |choice: &Choice| {
+        let tag = match choice.args.last() {
+            Some(Value::Data(_, fields)) if let Some(Value::Data(tag, _)) = fields.last() => *tag,
+            _ => 0,
+        };
+        u64::from(choice.rule.as_u32()) << 16 | u64::from(tag)
+    };
+    let sorts: Vec<u64> = choices.iter().map(sort).collect();
+    let mut sorted = sorts.clone();
+    sorted.sort_unstable();
+    let weight = |(choice, sort): (&Choice, u64)| {
+        let (alike, pace) = match choice.args.first() {
+            // Some packets stay in flight for a long time.
+            Some(packet @ Value::Data(..)) => (1, lottery(FxBuildHasher.hash_one(packet))),
+            _ => (
+                sorted.partition_point(|it| *it <= sort) - sorted.partition_point(|it| *it < sort),
+                WEIGHTS[1],
+            ),
+        };
+        1 + lottery(sort) * pace * if is_fault(choice) { 8 } else { 64 } / alike
+    };
+    choices.iter().zip(sorts).map(weight).collect()
+}

@@ -1,0 +1,214 @@
+//! Types, with what the code does with each of their parts.
+
+use crate::flows::{Class, Flows, KEY, Part, SYSTEM, Uses, VALUE};
+use smol_str::SmolStr;
+use std::rc::Rc;
+use verdi_core::Value;
+use verdi_hir::hir::{KindId, Ty, Variant};
+use verdi_hir::lower::substitute;
+use verdi_logic::Problem;
+
+/// Clauses do not look deeper into a type.
+const DEPTH_MAX: usize = 8;
+
+#[derive(Debug)]
+pub(crate) struct Shape {
+    pub(crate) ty: Ty,
+    pub(crate) class: Class,
+    pub(crate) uses: Uses,
+    pub(crate) form: Form,
+}
+
+#[derive(Debug)]
+pub(crate) enum Form {
+    Bool,
+    Int,
+    Text,
+    Caller,
+    /// Of this kind, or of any.
+    Node(Option<KindId>),
+    Data(Vec<Rc<Constructor>>),
+    Collection(Collection),
+    /// Clauses say nothing of it.
+    Other,
+}
+
+#[derive(Debug)]
+pub(crate) struct Collection {
+    pub(crate) size: Rc<Shape>,
+    /// The positions of a list, the elements of a set, or the keys of a map.
+    pub(crate) key: Rc<Shape>,
+    /// What a list or a map has there.
+    pub(crate) value: Option<Rc<Shape>>,
+    pub(crate) is_list: bool,
+}
+
+#[derive(Debug)]
+pub(crate) struct Constructor {
+    /// Empty for a tuple.
+    pub(crate) name: SmolStr,
+    pub(crate) tag: u32,
+    /// Whether its type has no other.
+    pub(crate) is_only: bool,
+    pub(crate) fields: Vec<(SmolStr, Rc<Shape>)>,
+}
+
+impl Constructor {
+    pub(crate) fn is_some(&self) -> bool {
+        !self.is_only && matches!(self.fields.as_slice(), [(label, _)] if label.is_empty())
+    }
+}
+
+impl Shape {
+    pub(crate) fn collection(&self) -> Option<&Collection> {
+        if let Form::Collection(collection) = &self.form { Some(collection) } else { None }
+    }
+
+    /// Whether it is no collection, and contains none.
+    pub(crate) fn is_flat(&self) -> bool {
+        match &self.form {
+            Form::Data(all) => all.iter().flat_map(|it| &it.fields).all(|it| it.1.is_flat()),
+            form => !matches!(form, Form::Collection(_) | Form::Other),
+        }
+    }
+
+    /// Whether a value of another shape may stand where one of this does.
+    pub(crate) fn takes(&self, other: &Self) -> bool {
+        match (&self.form, &other.form) {
+            (Form::Node(own), Form::Node(other)) => own.is_none() || own == other,
+            (Form::Caller, Form::Caller) => true,
+            _ => self.class == other.class && self.ty == other.ty && self.is_flat(),
+        }
+    }
+}
+
+/// The shapes of all parts of a world.
+pub(crate) struct Shapes {
+    pub(crate) params: Vec<Rc<Shape>>,
+    pub(crate) vars: Vec<Rc<Shape>>,
+    pub(crate) kinds: Vec<KindShape>,
+    pub(crate) messages: Vec<Rc<Constructor>>,
+    pub(crate) index: Rc<Shape>,
+    /// Whether an invariant says that something exists.
+    pub(crate) has_exists: bool,
+    /// The ints and strings in the code.
+    pub(crate) numbers: Vec<i64>,
+    pub(crate) texts: Vec<String>,
+}
+
+pub(crate) struct KindShape {
+    pub(crate) node: Rc<Shape>,
+    pub(crate) count: Rc<Shape>,
+    pub(crate) fields: Vec<Rc<Shape>>,
+}
+
+struct Builder<'p> {
+    problem: Problem<'p>,
+    flows: Flows<'p>,
+}
+
+impl Shapes {
+    pub(crate) fn of(problem: Problem<'_>) -> Self {
+        let Problem { program, system, network, arguments, .. } = problem;
+        let mut builder = Builder { problem, flows: Flows::of(program, system, arguments) };
+        let message = builder.flows.part(SYSTEM, Part::Message);
+        let messages = builder.constructors(&system.members.messages, &|ty| ty.clone(), message, 0);
+        let mut at = |ty: &Ty, path: &[Part]| {
+            let class =
+                if path.is_empty() { builder.flows.fresh() } else { builder.flows.path(SYSTEM, path) };
+            builder.shape(ty, class, 0)
+        };
+        let params = system.params.iter().enumerate().map(|(i, it)| at(&it.ty, &[Part::Param(i)])).collect();
+        let vars = network.vars.iter().map(|it| at(&it.ty, &[])).collect();
+        let index = at(&Ty::Int, &[Part::Index]);
+        let mut kinds = Vec::new();
+        for (id, kind) in &system.members.kinds {
+            let node =
+                Shape { ty: Ty::Node, class: SYSTEM, uses: Uses::default(), form: Form::Node(Some(id)) };
+            let fields =
+                kind.fields.values().enumerate().map(|(i, it)| at(&it.ty, &[Part::State(id, i)])).collect();
+            kinds.push(KindShape {
+                node: node.into(),
+                count: at(&Ty::Int, &[Part::Nodes(id), Part::Size]),
+                fields,
+            });
+        }
+        let (mut numbers, mut texts) = (Vec::new(), Vec::new());
+        for constant in &builder.flows.constants {
+            match constant {
+                Value::Int(number) => numbers.push(*number),
+                text => texts.push(text.as_str().to_owned()),
+            }
+        }
+        Self { params, vars, kinds, messages, index, has_exists: builder.flows.has_exists, numbers, texts }
+    }
+
+    pub(crate) fn kind(&self, kind: KindId) -> &KindShape {
+        &self.kinds[kind.as_u32() as usize]
+    }
+}
+
+impl Builder<'_> {
+    fn shape(&mut self, ty: &Ty, class: Class, depth: usize) -> Rc<Shape> {
+        let mut inner = |ty: &Ty, path: &[Part]| {
+            let class = self.flows.path(class, path);
+            self.shape(ty, class, depth + 1)
+        };
+        let form = match ty {
+            _ if depth > DEPTH_MAX => Form::Other,
+            Ty::Bool => Form::Bool,
+            Ty::Int => Form::Int,
+            Ty::Str => Form::Text,
+            Ty::Caller => Form::Caller,
+            Ty::Node => Form::Node(None),
+            Ty::Kind(_, kind) => Form::Node(Some(*kind)),
+            Ty::List(element) | Ty::Set(element) | Ty::Map(element, _) => {
+                let size = inner(&Ty::Int, &[Part::Size]);
+                let (key, value) = match ty {
+                    Ty::List(_) => (Rc::clone(&size), Some(inner(element, &[Part::Element]))),
+                    Ty::Map(_, value) => (inner(element, &KEY), Some(inner(value, &VALUE))),
+                    _ => (inner(element, &[Part::Element]), None),
+                };
+                Form::Collection(Collection { size, key, value, is_list: matches!(ty, Ty::List(_)) })
+            }
+            Ty::Tuple(fields) => {
+                let field = |(at, ty)| (SmolStr::default(), inner(ty, &[Part::Field(0, at)]));
+                let fields = fields.iter().enumerate().map(field).collect();
+                Form::Data(vec![Rc::new(Constructor {
+                    name: SmolStr::default(),
+                    tag: 0,
+                    is_only: true,
+                    fields,
+                })])
+            }
+            Ty::Data(id, args) => {
+                let definition = &self.problem.program.types[*id];
+                let args = definition.params.iter().copied().zip(args.iter().cloned()).collect();
+                Form::Data(self.constructors(&definition.ctors, &|ty| substitute(ty, &args), class, depth))
+            }
+            Ty::Message => {
+                Form::Data(self.constructors(&self.problem.system.members.messages, &Ty::clone, class, depth))
+            }
+            _ => Form::Other,
+        };
+        Rc::new(Shape { ty: ty.clone(), class, uses: self.flows.uses(class).clone(), form })
+    }
+
+    fn constructors(
+        &mut self,
+        variants: &[Variant],
+        concrete: &dyn Fn(&Ty) -> Ty,
+        class: Class,
+        depth: usize,
+    ) -> Vec<Rc<Constructor>> {
+        let constructor = |(tag, variant): (u32, &Variant)| {
+            let field = |(at, (label, ty)): (usize, &(SmolStr, Ty))| {
+                let class = self.flows.part(class, Part::Field(tag, at));
+                (label.clone(), self.shape(&concrete(ty), class, depth + 1))
+            };
+            let fields = variant.fields.iter().enumerate().map(field).collect();
+            Rc::new(Constructor { name: variant.name.clone(), tag, is_only: variants.len() == 1, fields })
+        };
+        (0..).zip(variants).map(constructor).collect()
+    }
+}

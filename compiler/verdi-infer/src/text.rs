@@ -1,0 +1,335 @@
+//! Clauses as Verdi.
+
+use crate::shape::Constructor;
+use crate::term::{Binder, Clause, Literal, Term, Total};
+use std::rc::Rc;
+use verdi_core::Value;
+use verdi_hir::hir::{Kind, KindId};
+use verdi_logic::Problem;
+
+/// The text of a clause. Its last literal is the conclusion.
+pub(crate) fn text(clause: &Clause, problem: Problem<'_>) -> String {
+    let mut writer =
+        Writer { problem, levels: vec![Level::default()], names: Vec::new(), binders: Vec::new() };
+    for (at, binder) in clause.binders.iter().enumerate() {
+        let has_position =
+            clause.literals.iter().any(|it| it.0.has(&|it| matches!(it, Term::Key(own) if *own == at)));
+        writer.bind(binder, has_position, true);
+    }
+    let mut conclusion = None;
+    if let Some(((atom, truth), premises)) = clause.literals.split_last() {
+        premises.iter().for_each(|it| writer.require(it));
+        conclusion = Some(writer.literal(atom, !truth));
+    }
+    let quantified = |body: Option<String>, level: Level| {
+        let body = match (level.conditions(), body) {
+            (premises, body) if premises.is_empty() => body.unwrap_or_else(|| "false".to_owned()),
+            (premises, Some(body)) => format!("{premises} ==> {body}"),
+            (premises, None) => format!("!({premises})"),
+        };
+        Some(if level.binders.is_empty() {
+            body
+        } else {
+            format!("forall {}: {body}", level.binders.join(", "))
+        })
+    };
+    writer.levels.into_iter().rfold(conclusion, quantified).unwrap_or_default()
+}
+
+/// A quantifier with its premises. A collection that a pattern names needs a new one.
+#[derive(Default)]
+struct Level {
+    binders: Vec<String>,
+    conditions: Vec<Condition>,
+}
+
+enum Condition {
+    Text(String),
+    /// An end of a packet, and the node that it is.
+    End(String, String),
+    /// `value is Constructor(names)`.
+    Pattern(String, String, Vec<Option<String>>),
+}
+
+impl Level {
+    fn conditions(&self) -> String {
+        let text = |condition: &Condition| match condition {
+            Condition::Text(text) => text.clone(),
+            Condition::End(end, node) => format!("{end} == {node}"),
+            Condition::Pattern(value, constructor, names) => {
+                format!("{value} is {}", pattern(constructor, names))
+            }
+        };
+        self.conditions.iter().map(text).collect::<Vec<_>>().join(" && ")
+    }
+}
+
+fn pattern(constructor: &str, names: &[Option<String>]) -> String {
+    let names: Vec<&str> = names.iter().map(|it| it.as_deref().unwrap_or("_")).collect();
+    if names.is_empty() { constructor.to_owned() } else { format!("{constructor}({})", names.join(", ")) }
+}
+
+struct Writer<'p> {
+    problem: Problem<'p>,
+    levels: Vec<Level>,
+    /// The variables so far.
+    names: Vec<String>,
+    /// For each binder, its key and its entry.
+    binders: Vec<[String; 2]>,
+}
+
+impl<'p> Writer<'p> {
+    fn kind(&self, kind: KindId) -> &'p Kind {
+        &self.problem.system.members.kinds[kind]
+    }
+
+    /// A new variable: the first of some letters that is free.
+    fn name(&mut self, letters: &str) -> String {
+        let Problem { program, system, network, .. } = self.problem;
+        let declared = || {
+            let params =
+                system.params.iter().map(|it| &it.name).chain(network.vars.iter().map(|it| &it.name));
+            params.chain(program.fns.values().map(|it| &it.name))
+        };
+        let names = (1..).flat_map(|round| {
+            letters.chars().map(move |it| if round == 1 { it.into() } else { format!("{it}{round}") })
+        });
+        let name = { names }
+            .find(|name| !self.names.contains(name) && declared().all(|it| it != name))
+            .unwrap_or_default();
+        self.names.push(name.clone());
+        name
+    }
+
+    fn level(&mut self) -> &mut Level {
+        let last = self.levels.len() - 1;
+        &mut self.levels[last]
+    }
+
+    fn require(&mut self, (atom, truth): &Literal) {
+        let text = self.literal(atom, *truth);
+        self.level().conditions.push(Condition::Text(text));
+    }
+
+    fn bind(&mut self, binder: &Binder, has_position: bool, may_nest: bool) {
+        let (text, key, entry) = match binder {
+            Binder::Node(kind) => {
+                let name = self.name("abcd");
+                (format!("{name} in {}", self.kind(*kind).name), name, String::new())
+            }
+            Binder::Packet(..) => {
+                let name = self.name("pqr");
+                (format!("{name} in packets"), name, String::new())
+            }
+            Binder::Element(collection, is_list, has_values) => {
+                let all = self.term(collection);
+                let has_pattern =
+                    collection.has(&|it| matches!(it, Term::Part(..) | Term::Get(..) | Term::Last(_)));
+                if may_nest && has_pattern {
+                    self.levels.push(Level::default());
+                }
+                let name = self.name(if *is_list && has_position { "ij" } else { "xyzw" });
+                match (is_list, has_values) {
+                    (true, _) if has_position => {
+                        (format!("{name} in 0..{all}.len()"), name.clone(), format!("{all}[{name}]"))
+                    }
+                    (false, true) => {
+                        let value = self.name("vuw");
+                        (format!("({name}, {value}) in {all}"), name, value)
+                    }
+                    _ => (format!("{name} in {all}"), name.clone(), name),
+                }
+            }
+        };
+        self.level().binders.push(text);
+        self.binders.push([key.clone(), entry]);
+        if let Binder::Packet(message, ends) = binder {
+            let names = vec![None; message.fields.len()];
+            self.level().conditions.push(Condition::Pattern(
+                format!("{key}.body"),
+                message.name.to_string(),
+                names,
+            ));
+            for (end, kind) in ends.iter().enumerate().filter_map(|(end, kind)| Some((end, (*kind)?))) {
+                self.term(&Term::End(self.binders.len() - 1, end, kind));
+            }
+        }
+    }
+
+    /// The name of a field of a value that has a constructor.
+    fn field(
+        &mut self,
+        value: String,
+        constructor: &str,
+        (at, fields): (usize, usize),
+        label: &str,
+    ) -> String {
+        let find = |levels: &[Level]| {
+            let is_own = |it: &Condition| matches!(it, Condition::Pattern(own, of, _) if *own == value && of == constructor);
+            levels
+                .iter()
+                .enumerate()
+                .find_map(|(level, it)| Some((level, it.conditions.iter().position(is_own)?)))
+        };
+        let (level, position) = find(&self.levels).unwrap_or_else(|| {
+            self.level().conditions.push(Condition::Pattern(
+                value.clone(),
+                constructor.to_owned(),
+                vec![None; fields],
+            ));
+            (self.levels.len() - 1, self.level().conditions.len() - 1)
+        });
+        if let Condition::Pattern(_, _, names) = &self.levels[level].conditions[position]
+            && let Some(name) = &names[at]
+        {
+            return name.clone();
+        }
+        let name = self
+            .name(label.get(..1).filter(|it| it.chars().all(|it| it.is_ascii_lowercase())).unwrap_or("vuw"));
+        if let Condition::Pattern(_, _, names) = &mut self.levels[level].conditions[position] {
+            names[at] = Some(name.clone());
+        }
+        name
+    }
+
+    /// A node of a kind at the end of a packet.
+    fn end(&mut self, end: String, kind: &Kind) -> String {
+        let mut conditions = self.levels.iter().flat_map(|it| &it.conditions);
+        let known = conditions.find_map(|it| match it {
+            Condition::End(own, name) if *own == end => Some(name),
+            _ => None,
+        });
+        if let Some(name) = known {
+            return name.clone();
+        }
+        let name = if kind.count.is_some() { self.name("abcd") } else { kind.name.to_string() };
+        self.level().binders.extend(kind.count.as_ref().map(|_| format!("{name} in {}", kind.name)));
+        self.level().conditions.push(Condition::End(end, name.clone()));
+        name
+    }
+
+    /// The option from which a term is read.
+    fn option(&mut self, term: &Term) -> String {
+        match term {
+            Term::Get(list, key) if matches!(**key, Term::Constant(Value::Int(0))) => {
+                format!("{}.first()", self.term(list))
+            }
+            Term::Get(collection, key) => format!("{}.get({})", self.term(collection), self.term(key)),
+            Term::Last(list) => format!("{}.last()", self.term(list)),
+            Term::Part(option, ..) => self.term(option),
+            other => self.term(other),
+        }
+    }
+
+    fn term(&mut self, term: &Term) -> String {
+        match term {
+            Term::Key(binder) => self.binders[*binder][0].clone(),
+            Term::Entry(binder) => self.binders[*binder][1].clone(),
+            Term::End(binder, end, kind) => self.end(self.any_end(*binder, *end), self.kind(*kind)),
+            Term::Body(binder) => format!("{}.body", self.binders[*binder][0]),
+            Term::Constant(Value::Str(text)) => format!("{text:?}"),
+            Term::Constant(number) => number.as_int().to_string(),
+            Term::Param(at) => self.problem.system.params[*at].name.to_string(),
+            Term::NetVar(at) => self.problem.network.vars[*at].name.to_string(),
+            Term::Single(kind) => self.kind(*kind).name.to_string(),
+            Term::Count(kind) => format!("{}.len()", self.kind(*kind).name),
+            Term::State(node, kind, at) => match self.kind(*kind).fields.values().nth(*at) {
+                Some(field) => format!("{}.{}", self.term(node), field.name),
+                None => format!("!timers({}).is_empty()", self.term(node)),
+            },
+            Term::Index(node, _) => format!("{}.index", self.term(node)),
+            Term::Part(whole, of, at)
+                if of.is_only && !of.name.is_empty() && !matches!(**whole, Term::Body(_)) =>
+            {
+                format!("{}.{}", self.term(whole), of.fields[*at].0)
+            }
+            Term::Part(whole, of, at) => {
+                let whole = self.term(whole);
+                self.field(whole, &of.name, (*at, of.fields.len()), &of.fields[*at].0)
+            }
+            Term::Get(..) | Term::Last(_) => {
+                let option = self.option(term);
+                self.field(option, "Some", (0, 1), "")
+            }
+            Term::GetOrZero(map, key) => format!("{}.get({}, 0)", self.term(map), self.term(key)),
+            Term::Len(collection) => format!("{}.len()", self.term(collection)),
+            Term::Make(constructor, fields) => {
+                pattern(&constructor.name, &fields.iter().map(|it| Some(self.term(it))).collect::<Vec<_>>())
+            }
+            Term::Sum(terms, constant) => self.sum(terms, *constant),
+            Term::Total(total) => self.total(total),
+            Term::OneIf((atom, truth)) => format!("(if {} {{ 1 }} else {{ 0 }})", self.literal(atom, *truth)),
+            Term::Copies(binder) => {
+                let copy = self.name("qr");
+                format!("count({copy} in packets if {copy} == {})", self.binders[*binder][0])
+            }
+            _ => self.literal(term, true),
+        }
+    }
+
+    fn sum(&mut self, terms: &[(i64, Rc<Term>)], constant: i64) -> String {
+        let product = |(factor, term): &(i64, Rc<Term>)| match factor {
+            1 => self.term(term),
+            _ => format!("{factor} * {}", self.term(term)),
+        };
+        let mut parts: Vec<String> = terms.iter().map(product).collect();
+        parts.extend((constant != 0 || parts.is_empty()).then(|| constant.to_string()));
+        parts.join(" + ")
+    }
+
+    fn total(&mut self, Total { binder, filter, weight, outer }: &Total) -> String {
+        outer.iter().for_each(|it| _ = self.term(it));
+        self.levels.push(Level::default());
+        self.bind(binder, false, false);
+        filter.iter().for_each(|it| self.require(it));
+        let weight = weight.as_ref().map(|it| self.term(it));
+        let level = self.levels.pop().unwrap_or_default();
+        self.binders.pop();
+        self.names.retain(|name| level.binders.iter().all(|it| !it.starts_with(&format!("{name} in "))));
+        let filter =
+            if level.conditions.is_empty() { String::new() } else { format!(" if {}", level.conditions()) };
+        match weight {
+            Some(weight) => format!("sum({weight} for {}{filter})", level.binders.join(", ")),
+            None => format!("count({}{filter})", level.binders.join(", ")),
+        }
+    }
+
+    fn any_end(&self, binder: usize, end: usize) -> String {
+        format!("{}.{}", self.binders[binder][0], ["src", "dst"][end])
+    }
+
+    /// A term that is only compared, so that the kind of a node need not be known.
+    fn compared(&mut self, term: &Term) -> String {
+        if let Term::End(binder, end, _) = term { self.any_end(*binder, *end) } else { self.term(term) }
+    }
+
+    fn literal(&mut self, atom: &Term, truth: bool) -> String {
+        let (equals, not) = if truth { ("==", "") } else { ("!=", "!") };
+        match atom {
+            Term::Is(value, constructor) => self.test(value, constructor, truth),
+            Term::Equal(a, b) => format!("{} {equals} {}", self.compared(a), self.compared(b)),
+            Term::IsSome(a, b) => format!("{} {equals} Some({})", self.option(a), self.term(b)),
+            Term::AtMost(a, b) if matches!(**a, Term::Constant(_)) => {
+                format!("{} {} {}", self.term(b), if truth { ">=" } else { "<" }, self.term(a))
+            }
+            Term::AtMost(a, b) => {
+                format!("{} {} {}", self.term(a), if truth { "<=" } else { ">" }, self.term(b))
+            }
+            Term::Contains(all, key) => {
+                format!("{} {} {}", self.term(key), if truth { "in" } else { "not in" }, self.term(all))
+            }
+            Term::IsEmpty(all) => format!("{not}{}.is_empty()", self.term(all)),
+            other => format!("{not}{}", self.term(other)).trim_start_matches("!!").to_owned(),
+        }
+    }
+
+    fn test(&mut self, value: &Term, constructor: &Constructor, truth: bool) -> String {
+        let (value, pattern) =
+            (self.term(value), pattern(&constructor.name, &vec![None; constructor.fields.len()]));
+        match (constructor.fields.is_empty(), truth) {
+            (true, _) => format!("{value} {} {pattern}", if truth { "==" } else { "!=" }),
+            (false, true) => format!("{value} is {pattern}"),
+            (false, false) => format!("!({value} is {pattern})"),
+        }
+    }
+}

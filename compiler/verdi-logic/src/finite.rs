@@ -1,0 +1,191 @@
+//! Decides the conditions of an induction for a few nodes, packets and numbers. No proof uses this; the search for invariants does.
+//!
+//! Quantifiers and totals are unfolded, so each condition is propositional, and one that fails has a whole world as its counterexample.
+//! Invariants can be added at any time, and the solvers keep what they have learned.
+
+mod gates;
+mod number;
+mod unfold;
+mod view;
+
+pub use view::{Seen, Snapshot};
+
+use crate::Problem;
+use crate::logic::{Term, all, give_up, with_store};
+use crate::solver::bit::Bit;
+use crate::translate::{Step, Translator, World};
+use gates::{Assignment, Outcome, Sat};
+use unfold::Unfolder;
+use verdi_hir::hir::Code;
+use view::View;
+
+/// The worlds that are considered.
+#[derive(Clone, Debug)]
+pub struct Scope {
+    /// The most nodes of a kind whose number is open, and the most elements of a list.
+    pub nodes: i64,
+    /// The most packets in flight before a step.
+    pub packets: i64,
+    /// The ints, in ascending order. 0 is among them.
+    pub numbers: Vec<i64>,
+    /// The strings that have a name. There are two more.
+    pub texts: Vec<String>,
+}
+
+/// Whether an invariant holds after a step.
+pub enum Checked {
+    /// It does, because of these assumptions.
+    Holds(Vec<usize>),
+    /// It does not.
+    Fails(Counterexample),
+    /// The solver has reached a limit.
+    Unknown,
+}
+
+/// A step after which an invariant is false. [`Finite::worlds`] reads it.
+pub struct Counterexample {
+    step: usize,
+    /// That the step is possible, and that the invariant is false.
+    facts: [Bit; 2],
+    assignment: Assignment,
+}
+
+/// The steps of a system in a scope. Step 0 is the start.
+pub struct Finite<'p> {
+    translator: Translator<'p>,
+    unfolder: Unfolder<'p>,
+    before: World,
+    view: Snapshot<View>,
+    steps: Vec<Unfolded>,
+    invariants: Vec<Invariant>,
+    /// Which of [`Translator::routes`] hold in all worlds.
+    unused_routes: Vec<bool>,
+}
+
+struct Unfolded {
+    after: World,
+    view: Snapshot<View>,
+    given: Bit,
+    sat: Sat,
+}
+
+struct Invariant {
+    code: Code,
+    before: Bit,
+    /// By step, once it was needed.
+    after: Vec<Option<Bit>>,
+}
+
+/// Runs a function with the steps of a system in a scope.
+///
+/// # Errors
+/// As [`prove`](crate::prove), and if the work is used up or the scope has no instance.
+pub fn within<'p, T>(
+    problem: Problem<'p>,
+    scope: &Scope,
+    run: impl FnOnce(&mut Finite<'p>) -> T,
+) -> Result<T, &'static str> {
+    with_store(|| run(&mut Finite::new(problem, scope)))
+}
+
+impl<'p> Finite<'p> {
+    fn new(problem: Problem<'p>, scope: &Scope) -> Self {
+        let mut translator = Translator::new(problem);
+        let before = translator.any_world();
+        let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
+        let mut unfolder = Unfolder::new(&translator, scope);
+        let view = Snapshot::of(&mut unfolder, &translator, &before);
+        let unfolded = |Step { given, after, .. }| Unfolded {
+            view: Snapshot::of(&mut unfolder, &translator, &after),
+            given: unfolder.formula(given),
+            after,
+            sat: Sat::default(),
+        };
+        let steps = steps.into_iter().map(unfolded).collect();
+        let (invariants, unused_routes) = (Vec::new(), Vec::new());
+        let mut this = Self { translator, unfolder, before, view, steps, invariants, unused_routes };
+        if !matches!(this.solve(0, &[]), Outcome::Satisfiable(_)) {
+            give_up("a scope without an instance");
+        }
+        this.exclude_unused_routes();
+        this
+    }
+
+    /// Assumes what a proof assumes of who sends which messages to whom.
+    fn exclude_unused_routes(&mut self) {
+        let routes = self.translator.routes(&self.before);
+        let after: Vec<Vec<Term>> = self.steps.iter().map(|it| self.translator.routes(&it.after)).collect();
+        let mut unused = vec![true; routes.len()];
+        let of_unused = |routes: &[Term], unused: &[bool]| {
+            all(routes.iter().zip(unused).filter(|it| *it.1).map(|it| *it.0))
+        };
+        let (mut step, mut unchecked) = (0, after.len());
+        while unchecked > 0 {
+            let [assumed, goal] =
+                [&routes, &after[step]].map(|it| self.unfolder.formula(of_unused(it, &unused)));
+            match self.solve(step, &[self.steps[step].given, assumed, !goal]) {
+                Outcome::Unsatisfiable(_) => (step, unchecked) = ((step + 1) % after.len(), unchecked - 1),
+                Outcome::Unknown => give_up("so much work"),
+                Outcome::Satisfiable(mut assignment) => {
+                    for (unused, route) in unused.iter_mut().zip(&after[step]).filter(|it| *it.0) {
+                        let route = self.unfolder.formula(*route);
+                        *unused = assignment.value(&self.unfolder.gates, route);
+                    }
+                    unchecked = after.len();
+                }
+            }
+        }
+        let assumed = self.unfolder.formula(of_unused(&routes, &unused));
+        self.unfolder.gates.require(vec![assumed]);
+        self.unused_routes = unused;
+    }
+
+    /// Whether nodes of a kind may send a message, and whether they may get it.
+    pub fn is_routed(&self, message: usize, kind: usize) -> [bool; 2] {
+        let kinds = self.translator.problem.system.members.kinds.len();
+        [0, 1].map(|end| !self.unused_routes[2 * (message * kinds + kind) + end])
+    }
+
+    /// The number of steps.
+    pub fn steps(&self) -> usize {
+        self.steps.len()
+    }
+
+    /// Adds an invariant. They are numbered from 0 on. Its code may be from a program that has only more invariants than that of the problem.
+    pub fn add(&mut self, code: Code) {
+        let before = self.unfolder.formula(self.translator.holds(&code, &self.before));
+        self.invariants.push(Invariant { code, before, after: vec![None; self.steps.len()] });
+    }
+
+    /// Whether an invariant holds after a step from a world with some invariants. Earlier ones are preferred as reasons.
+    pub fn check(&mut self, step: usize, goal: usize, assumed: &[usize]) -> Checked {
+        let (Invariant { code, before, after }, unfolded) = (&mut self.invariants[goal], &self.steps[step]);
+        let holds = *after[step]
+            .get_or_insert_with(|| self.unfolder.formula(self.translator.holds(code, &unfolded.after)));
+        let assumed = if step == 0 { &[] } else { assumed };
+        if holds == Bit::TRUE || holds == *before && assumed.contains(&goal) {
+            return Checked::Holds(Vec::new());
+        }
+        let facts = [unfolded.given, !holds];
+        let bits: Vec<Bit> =
+            facts.into_iter().chain(assumed.iter().map(|it| self.invariants[*it].before)).collect();
+        match self.solve(step, &bits) {
+            Outcome::Unsatisfiable(core) => {
+                Checked::Holds(assumed.iter().zip(&core[2..]).filter(|it| *it.1).map(|it| *it.0).collect())
+            }
+            Outcome::Satisfiable(assignment) => Checked::Fails(Counterexample { step, facts, assignment }),
+            Outcome::Unknown => Checked::Unknown,
+        }
+    }
+
+    fn solve(&mut self, step: usize, assumed: &[Bit]) -> Outcome {
+        self.steps[step].sat.solve(&self.unfolder.gates, assumed, self.translator.problem.work)
+    }
+
+    /// The worlds before and after the step of a counterexample. That before the start means nothing.
+    pub fn worlds(&self, counterexample: Counterexample) -> [Snapshot<Seen>; 2] {
+        let (Counterexample { step, facts, mut assignment }, gates) = (counterexample, &self.unfolder.gates);
+        facts.into_iter().for_each(|fact| assignment.justify(gates, fact));
+        [&self.view, &self.steps[step].view].map(|view| view.read(gates, &mut assignment))
+    }
+}
