@@ -26,8 +26,8 @@ const STAGES: [Stage; 3] = [
     Stage { runs: 40, cost_max: 17, has_totals: true },
 ];
 
-/// The most nodes of a kind and the most packets in counterexamples. The second scope is for proposals that only hold in the first.
-const SCOPES: [(i64, i64); 2] = [(3, 3), (5, 4)];
+/// The most nodes of a kind and the most packets in counterexamples, and the first stage. The second scope is for proposals that only hold in the first.
+const SCOPES: [(i64, i64, usize); 2] = [(3, 3, 0), (5, 3, STAGES.len() - 1)];
 
 /// The most constants of the code that counterexamples have besides small numbers.
 const CONSTANTS_MAX: usize = 3;
@@ -72,9 +72,10 @@ pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) {
         candidates: declared.collect(),
         stages: 0,
     };
-    for (nodes, packets) in SCOPES {
-        search.add_runs(search.stages.min(STAGES.len() - 1));
-        let small = -1..=nodes.max(4);
+    for (nodes, packets, stage) in SCOPES {
+        search.add_runs(stage);
+        // More nodes leave less time for numbers.
+        let small = -1..=if stage == 0 { 4 } else { 3 };
         let constants = shapes.numbers.iter().copied().filter(|it| !small.contains(it)).take(CONSTANTS_MAX);
         let numbers = BTreeSet::from_iter(constants.chain(small.clone())).into_iter().collect();
         let scope = Scope { nodes, packets, numbers, texts: shapes.texts.clone() };
@@ -124,9 +125,9 @@ struct Search<'s> {
 impl Search<'_> {
     /// Makes the runs of a stage. Afterwards, only the candidates that a run violates are given up.
     fn add_runs(&mut self, stage: usize) {
-        if self.stages <= stage {
-            self.runs.extend(STAGES[stage].runs, self.task.problem.work);
-            self.stages = stage + 1;
+        while self.stages <= stage {
+            self.runs.extend(STAGES[self.stages].runs, self.task.problem.work);
+            self.stages += 1;
         }
         for (at, candidate) in self.candidates.iter_mut().enumerate() {
             candidate.is_given_up = match &candidate.clause {

@@ -17,7 +17,7 @@ use verdi_logic::Problem;
 use verdi_machine::Machine;
 
 /// The part of the work of a proof that the search may take.
-const SHARE: f64 = 0.4;
+const SHARE: f64 = 0.65;
 
 /// For each instance: its most nodes of a kind, and the numbers in its inputs.
 const INSTANCES: [(usize, &[i64]); 8] = [

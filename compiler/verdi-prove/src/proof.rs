@@ -12,7 +12,11 @@ use crate::search::Found;
 use crate::structure::{Declared, invariants};
 use crate::subject::Subject;
 use crate::support::{extended, support};
+use crate::vocabulary::votes;
 use verdi_hir::hir::Code;
+
+/// The part of the work for a first attempt with only the invariants of votes.
+const SHARE_OF_VOTES: f64 = 0.1;
 
 /// Gets the name of each invariant with its certificates.
 pub type Certify<'c> = &'c mut dyn FnMut(&str, Certificate);
@@ -31,14 +35,27 @@ pub fn prove(
     certify: Option<Certify<'_>>,
 ) -> Result<Proof, Refusal> {
     let exactly = |effort| exact::prove(subject, wanted, effort, certify.is_some());
-    let infer = |search| inferred::prove(subject, wanted, search, certify.is_some());
+    let by_patterns = |subject: Subject<'_>, only_votes| {
+        let mut certificates = Certificates::new();
+        let mut keep = |name: &str, certificate| certificates.push((name.to_owned(), certificate));
+        let proof = with_search(subject, wanted, search, only_votes, certify.is_some().then_some(&mut keep));
+        (proof, certificates)
+    };
+    // Elections need counterexamples with many nodes, so their pattern is faster where it fits.
+    let by_votes = || {
+        votes(subject.program, subject.system, subject.network).first()?;
+        let (proof, certificates) = subject
+            .work
+            .afresh()
+            .with_share(SHARE_OF_VOTES, |work| by_patterns(Subject { work, ..subject }, true));
+        Some((proof.ok().filter(is_complete)?, certificates))
+    };
+    let infer = || inferred::prove(subject, wanted, search?, certify.is_some());
     let quick = exactly(Effort::Quick).filter(|(proof, _)| is_complete(proof));
-    let (proof, certificates) = match quick.or_else(|| search.and_then(infer)) {
+    let (proof, certificates) = match quick.or_else(by_votes).or_else(infer) {
         Some((proof, certificates)) if is_complete(&proof) => (Ok(proof), certificates),
         partial => {
-            let mut certificates = Certificates::new();
-            let mut keep = |name: &str, certificate| certificates.push((name.to_owned(), certificate));
-            let searched = with_search(subject, wanted, search, certify.is_some().then_some(&mut keep));
+            let (searched, certificates) = by_patterns(subject, false);
             let exact = (!searched.as_ref().is_ok_and(is_complete)).then(|| exactly(Effort::Full)).flatten();
             exact.into_iter().chain(partial).fold((searched, certificates), |best, (other, own)| {
                 if_better(other, &best.0).map_or(best, |proof| (Ok(proof), own))
@@ -77,6 +94,7 @@ fn with_search(
     subject: Subject<'_>,
     wanted: &dyn Fn(&str) -> bool,
     search: Option<SearchOptions<'_>>,
+    only_votes: bool,
     certify: Option<Certify<'_>>,
 ) -> Result<Proof, Refusal> {
     let invariants = invariants(&subject.system.members);
@@ -90,7 +108,7 @@ fn with_search(
     let open: Vec<usize> = (0..codes.len()).filter(needs_help).collect();
     let open: Vec<usize> = open.into_iter().filter(|position| result.refusals[*position].is_none()).collect();
     let (end, found) = match search {
-        Some(search) => support(subject, &open, search, &mut result),
+        Some(search) => support(subject, &open, search, only_votes, &mut result),
         None => (SearchEnd::NotTried, Vec::new()),
     };
     keep_inductive(subject, &invariants, &own, &mut result)?;

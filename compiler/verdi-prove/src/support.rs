@@ -56,6 +56,7 @@ pub(crate) fn support(
     subject: Subject<'_>,
     open: &[usize],
     search: SearchOptions<'_>,
+    only_votes: bool,
     result: &mut Inductive,
 ) -> (SearchEnd, Vec<Found>) {
     let mut end = SearchEnd::Complete;
@@ -70,7 +71,7 @@ pub(crate) fn support(
     support.remember(result);
     support.count_votes(open, result);
     let open: Vec<usize> = open.iter().copied().filter(|position| !support.proved[*position]).collect();
-    if open.is_empty() {
+    if open.is_empty() || only_votes {
         return (end, support.found);
     }
     let law = support.conserve(&open, result);

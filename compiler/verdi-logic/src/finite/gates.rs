@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 /// The conflicts that one question may take, and those of the search for a solution with little in it.
 const CONFLICTS_MAX: u64 = 30_000;
-const SPARSE_CONFLICTS_MAX: u64 = 400;
+const SPARSE_CONFLICTS_MAX: u64 = 200;
 
 /// Variables and conjunctions. Equal conjunctions are stored once.
 pub(super) struct Gates {

@@ -75,6 +75,10 @@ impl<'w> Unfolder<'w> {
         let nodes = translator.nodes(kind);
         let Some(first) = nodes.nth(Term::ZERO).cases()[0].fields.first().map(|it| it.term()) else { return };
         let most = nodes.len().as_int().map_or(self.scope.nodes, |it| it.min(FIXED_NODES_MAX) as i64);
+        if matches!(nodes.len().node().head, Head::Apply(_)) {
+            let count = Number::fresh(&mut self.gates, &Vec::from_iter(0..=most));
+            self.numbers.entry((nodes.len(), Values::new())).or_insert(count);
+        }
         let count = self.term(nodes.len());
         self.gates.require(vec![!count.at_least(most + 1)]);
         self.elements.insert(first.sort(), (1..=most).map(|at| count.at_least(at)).collect());
