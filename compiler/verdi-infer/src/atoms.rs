@@ -123,7 +123,7 @@ impl Atoms {
             self.add(Term::Equal(term(b), term(a)), cost + u32::from(is_rare));
         }
         let is_size = |it: &Typed| matches!(*it.term, Term::Len(_) | Term::Count(_));
-        if is_int && (uses.is_ordered || is_size(a) || is_size(b)) || !is_int && uses.is_ordered {
+        if uses.is_ordered || is_int && (is_size(a) || is_size(b)) {
             self.add_orders(a, b, cost, is_int && uses.is_counter);
         }
         for (part, all) in [(a, b), (b, a)].into_iter().filter(|it| matches!(*it.1.term, Term::Count(_))) {

@@ -6,6 +6,7 @@ use crate::logic::{Head, Sort, Symbol, Term, all};
 use indexmap::{IndexMap, IndexSet};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::collections::VecDeque;
+use std::collections::hash_map::Entry;
 
 /// The value of a term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -101,8 +102,8 @@ impl<'g, 'w> Model<'g, 'w> {
         for oldest in neighbours.keys().copied() {
             let mut next = VecDeque::from([(oldest, oldest)]);
             while let Some((term, from)) = next.pop_front() {
-                if !self.links.contains_key(&term) {
-                    self.links.insert(term, (from, oldest));
+                if let Entry::Vacant(link) = self.links.entry(term) {
+                    link.insert((from, oldest));
                     next.extend(neighbours[&term].iter().map(|other| (*other, term)));
                 }
             }
