@@ -2,8 +2,8 @@
 
 use super::{Condition, Example, find};
 use crate::Problem;
-use crate::logic::smtlib::script;
 use crate::logic::{Term, all, with_store};
+use crate::solver::external::Attempt;
 use crate::solver::refutes;
 use crate::translate::{Step, Translator, World};
 use verdi_hir::hir::Code;
@@ -78,7 +78,11 @@ impl Failures<'_> {
         let step = (0..self.steps.len()).find(|step| {
             self.open_parts(*step, goal, assumed, WORK_OF_CONDITION).any(|part| {
                 work.is_exhausted()
-                    || !external.refutes(|| script(&self.formulas(*step, part, assumed)), work)
+                    || !external.refutes_with(
+                        &self.formulas(*step, part, assumed),
+                        Attempt::WITH_TOTALS,
+                        work,
+                    )
             })
         })?;
         (!work.is_exhausted()).then_some(&self.steps[step].title)
