@@ -7,6 +7,7 @@
  *   a `_newline`, so nothing here needs to say "outside parentheses": inside them no rule takes one.
  * - Most of the language's words are keywords only where they can stand as such (`drop` is a method of lists,
  *   `crash` a network). Where such a word may also begin an expression, `_soft_name` lets it be a name.
+ *   For `ghost` and `keeps` the scanner decides, because a space matters: `keeps (a)`, but `keeps(a)`.
  */
 
 /// <reference types="tree-sitter-cli/dsl" />
@@ -45,7 +46,8 @@ module.exports = grammar({
 
   word: ($) => $.identifier,
 
-  externals: ($) => [$._newline],
+  // The scanner never makes a `uses`. It only asks whether one can follow.
+  externals: ($) => [$._newline, $._ghost, $._keeps, 'uses'],
 
   extras: ($) => [/\s/, $.comment, $.doc_comment],
 
@@ -73,6 +75,7 @@ module.exports = grammar({
         $.system_declaration,
         $.network_declaration,
         $.transformer_declaration,
+        $.proof_declaration,
         $.check_declaration,
         $.test_declaration,
       ),
@@ -258,6 +261,47 @@ module.exports = grammar({
     transformer_parameters: ($) => seq('(', $.subject, repeat(seq(',', $.parameter)), optional(','), ')'),
     subject: ($) => seq(field('name', $._any_name), ':', choice('system', 'machine')),
 
+    // Proofs
+
+    proof_declaration: ($) => seq('proof', field('subject', $._any_name), optional($.uses_list), field('body', $.proof_body)),
+
+    proof_body: ($) => lines($, $._proof_item),
+
+    _proof_item: ($) =>
+      choice(
+        $.type_declaration,
+        $.function_declaration,
+        $.state_declaration,
+        $.node_declaration,
+        $.requires_declaration,
+        $.without_declaration,
+        $.claim_declaration,
+        $.annotation,
+      ),
+
+    without_declaration: ($) => seq('without', $._names),
+
+    // A claim without a body is about an invariant that the system declares.
+    claim_declaration: ($) =>
+      seq(
+        choice('invariant', 'lemma'),
+        field('name', $._any_name),
+        field('parameters', optional($.parameters)),
+        optional($.uses_list),
+        optional(seq(':', field('body', $._expression))),
+      ),
+
+    annotation: ($) =>
+      seq(
+        choice('before', 'after', 'for'),
+        field('statement', $.string),
+        optional(seq('in', field('within', $.string))),
+        field('body', $.block),
+      ),
+
+    uses_list: ($) => seq('uses', $._names),
+    _names: ($) => seq($._any_name, repeat(seq(',', $._any_name))),
+
     // Networks
 
     network_declaration: ($) =>
@@ -378,7 +422,13 @@ module.exports = grammar({
 
     // Statements
 
-    block: ($) => lines($, $._statement),
+    block: ($) => lines($, choice($._plain_statement, $.ghost_statement, $.keeps_statement)),
+
+    // The statements of proofs are not among `_statement`, because they cannot be the body of an arm.
+    _plain_statement: ($) => choice($._statement, alias($._assert_with_uses, $.assert_statement)),
+    _assert_with_uses: ($) => seq('assert', field('condition', $._expression), $.uses_list),
+    ghost_statement: ($) => seq(alias($._ghost, 'ghost'), $._plain_statement),
+    keeps_statement: ($) => seq(alias($._keeps, 'keeps'), field('condition', $._expression), optional($.uses_list)),
 
     _statement: ($) =>
       choice(

@@ -19,6 +19,7 @@
   "use" "type" "extern" "system" "machine" "network" "extends" "transformer" "check" "test"
   "message" "node" "input" "output" "durable" "ghost" "state" "timer" "every" "after"
   "inductive" "invariant" "liveness" "eventually" "monitor" "step" "lift" "requires"
+  "proof" "lemma" "uses" "without" "before" "keeps"
   "packets" "var" "fair" "strong" "rule" "restrict"
   "under" "bound" "per" "domain" "clients" "constraint" "symmetric" "holds" "proves" "violates" "reaches"
   "deadlock" "free" "refines" "linearizable" "as" "expect"
@@ -45,6 +46,7 @@
 (function_declaration name: (identifier) @function)
 (proc_declaration name: (identifier) @function)
 (transformer_declaration name: (identifier) @function)
+(proof_declaration subject: (identifier) @function)
 (call_expression function: (identifier) @function.call)
 "count" @function.call
 (method_expression method: (identifier) @function.method)
@@ -57,6 +59,9 @@
 
 (invariant_declaration name: (identifier) @label)
 (liveness_declaration name: (identifier) @label)
+(claim_declaration name: (identifier) @label)
+(uses_list (identifier) @label)
+(without_declaration (identifier) @label)
 (holds_clause (identifier) @label)
 (violates_clause (identifier) @label)
 (reaches_clause name: (identifier) @label)

@@ -3,6 +3,7 @@
   (node_body)
   (network_body)
   (monitor_body)
+  (proof_body)
   (lift_declaration)
   (check_declaration)
   (test_declaration)

@@ -5,6 +5,8 @@
   (function_declaration)
   (system_declaration)
   (transformer_declaration)
+  (proof_declaration)
+  (claim_declaration)
   (network_declaration)
   (node_declaration)
   (monitor_declaration)

@@ -1,4 +1,4 @@
-// Newlines that end a statement.
+// Newlines that end a statement, and the words `ghost` and `keeps` where they begin one.
 //
 // A newline ends a statement unless the next line carries it on: it begins with an infix operator, a dot, or a
 // word such as `else` (`layout.rs` of the compiler has the whole list). Comments and blank lines between are
@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-enum Token { NEWLINE };
+enum Token { NEWLINE, GHOST, KEEPS, USES };
 
 void *tree_sitter_verdi_external_scanner_create(void) { return NULL; }
 void tree_sitter_verdi_external_scanner_destroy(void *payload) { (void)payload; }
@@ -28,7 +28,9 @@ static bool is_word(int32_t c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
 }
 
-// Longer than any word that carries a statement on.
+static bool is_blank(int32_t c) { return c == ' ' || c == '\t' || c == '\r'; }
+
+// Longer than any word that the scanner looks for.
 #define WORD_MAX 8
 
 static bool is_one_of(const char *word, const char *const *words) {
@@ -38,11 +40,8 @@ static bool is_one_of(const char *word, const char *const *words) {
   return false;
 }
 
-static bool word_continues(TSLexer *lexer) {
-  static const char *const always[] = {"else", "when", "in", "is", "not", "extends", NULL};
-  static const char *const before_a_word[] = {"from", "to", "at", "per", "every", "after", "as", NULL};
-
-  char word[WORD_MAX];
+// Reads the word that starts here. Returns false if it is too long to matter.
+static bool read_word(TSLexer *lexer, char word[WORD_MAX]) {
   unsigned length = 0;
   while (is_word(lexer->lookahead)) {
     if (length == WORD_MAX - 1) return false;
@@ -50,14 +49,31 @@ static bool word_continues(TSLexer *lexer) {
     lexer->advance(lexer, false);
   }
   word[length] = '\0';
+  return true;
+}
+
+// Whether a word follows that is not an operator.
+static bool is_before_operand_word(TSLexer *lexer) {
+  static const char *const operators[] = {"in", "is", "not", NULL};
+
+  char word[WORD_MAX];
+  return is_word(lexer->lookahead) && !(read_word(lexer, word) && is_one_of(word, operators));
+}
+
+static bool word_continues(TSLexer *lexer, bool can_have_uses) {
+  static const char *const always[] = {"else", "when", "in", "is", "not", "extends", NULL};
+  static const char *const before_a_word[] = {"from", "to", "at", "per", "every", "after", "as", NULL};
+
+  char word[WORD_MAX];
+  if (!read_word(lexer, word)) return false;
   if (is_one_of(word, always)) return true;
-  if (!is_one_of(word, before_a_word)) return false;
-  while (lexer->lookahead == ' ') lexer->advance(lexer, false);
-  return is_word(lexer->lookahead);
+  while (is_blank(lexer->lookahead)) lexer->advance(lexer, false);
+  if (strcmp(word, "uses") == 0) return can_have_uses && is_before_operand_word(lexer);
+  return is_one_of(word, before_a_word) && is_word(lexer->lookahead);
 }
 
 // Whether the line that starts here carries on the statement before it.
-static bool line_continues(TSLexer *lexer) {
+static bool line_continues(TSLexer *lexer, bool can_have_uses) {
   switch (lexer->lookahead) {
     case '.':
     case ',':
@@ -81,19 +97,48 @@ static bool line_continues(TSLexer *lexer) {
       lexer->advance(lexer, false);
       return lexer->lookahead == ' ' || lexer->lookahead == '\t';
     default:
-      return word_continues(lexer);
+      return word_continues(lexer, can_have_uses);
   }
 }
 
-static bool is_blank(int32_t c) { return c == ' ' || c == '\t' || c == '\r'; }
+// `ghost` and `keeps` are keywords before an operand in the same line. Before a bracket or a sign they need a space:
+// `keeps[i]` and `keeps - 1` are about a variable. The compiler also asks for a `proof` around those, which is not known here.
+static bool scan_proof_word(TSLexer *lexer, const bool *valid_symbols) {
+  char word[WORD_MAX];
+  if (!read_word(lexer, word)) return false;
+  bool is_ghost = strcmp(word, "ghost") == 0;
+  if (!is_ghost && strcmp(word, "keeps") != 0) return false;
+  lexer->result_symbol = is_ghost ? GHOST : KEEPS;
+  if (!valid_symbols[lexer->result_symbol]) return false;
+  lexer->mark_end(lexer);
+
+  bool apart = is_blank(lexer->lookahead);
+  while (is_blank(lexer->lookahead)) lexer->advance(lexer, false);
+  switch (lexer->lookahead) {
+    case '"':
+      return true;
+    case '(':
+    case '[':
+      return apart;
+    case '-':
+      lexer->advance(lexer, false);
+      return apart && !is_blank(lexer->lookahead) && lexer->lookahead != '\n';
+    case '!':
+      lexer->advance(lexer, false);
+      return lexer->lookahead != '=';
+    default:
+      return is_before_operand_word(lexer);
+  }
+}
 
 bool tree_sitter_verdi_external_scanner_scan(void *payload, TSLexer *lexer, const bool *valid_symbols) {
   (void)payload;
   // Tree-sitter marks every token as valid while it recovers from an error; newlines help it there too.
+  // A statement can begin only where a newline can stand.
   if (!valid_symbols[NEWLINE]) return false;
 
   while (is_blank(lexer->lookahead)) lexer->advance(lexer, true);
-  if (lexer->lookahead != '\n') return false;
+  if (lexer->lookahead != '\n') return scan_proof_word(lexer, valid_symbols);
 
   // The token ends before the first comment, which stays a node of its own.
   bool past_comment = false;
@@ -112,7 +157,7 @@ bool tree_sitter_verdi_external_scanner_scan(void *payload, TSLexer *lexer, cons
       if (lexer->eof(lexer)) return true;
       lexer->advance(lexer, false);
     } else {
-      return lexer->eof(lexer) || !line_continues(lexer);
+      return lexer->eof(lexer) || !line_continues(lexer, valid_symbols[USES]);
     }
   }
 }

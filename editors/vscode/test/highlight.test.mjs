@@ -85,6 +85,18 @@ test('a wrong escape is invalid', () => {
   assert.equal(line(10), 'invalid.illegal.escape.verdi');
 });
 
+test('the words of proofs are names elsewhere', () => {
+  for (const name of ['proof', 'lemma', 'uses', 'without', 'before', 'keeps', 'ghost']) {
+    for (const form of ['@ := 1', '@[0] := @', '@(x)', '@ - 1', '@ != x', '@ in xs', 'x.@', 'send @ to n', '[@ for x in @ if p]']) {
+      const text = form.replaceAll('@', name);
+      const [line] = scopes(grammar, text);
+      for (const { column } of words(text).filter((word) => word.text === name)) {
+        assert.ok(!isKeyword(line(column)), `\`${text}\`: column ${column + 1} is ${line(column)}`);
+      }
+    }
+  }
+});
+
 /** What a capture of the tree-sitter grammar is called here. */
 const SCOPES = {
   'comment': /^comment\.line\.double-slash/,
