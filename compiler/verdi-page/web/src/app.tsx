@@ -60,6 +60,8 @@ export function App() {
       );
     }
     const take = (step: number) => {
+      // The steps of an earlier version of the program may have had other numbers.
+      if (frame.version !== program.version) return;
       const next = taken(frame.run.path, frame.at, step);
       if (next.path !== frame.run.path) setBranched(frame.check);
       push({ check: frame.check, ...next });

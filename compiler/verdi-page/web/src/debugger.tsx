@@ -43,7 +43,7 @@ export function Debugger({ program, frame, ending, controls, visit, take, fail }
           onInput={(event) => setFilter(event.currentTarget.value)}
           onKeyDown={(event) => event.key === 'Escape' && event.currentTarget.blur()}
         />
-        <Exports check={frame.check} path={frame.run.path} properties={frame.run.properties} fail={fail} />
+        <Exports check={frame.check} path={frame.run.path} properties={frame.run.properties} isStale={frame.version !== program.version} fail={fail} />
       </div>
       <Chart frame={frame} ending={ending} visit={visit} />
       <WorldPanel frame={frame} wanted={wanted} />

@@ -15,10 +15,12 @@ interface ExportsProps {
   check: number;
   path: Path;
   properties: Property[];
+  /** Whether `path` is from an earlier version of the program, in which the steps may have had other numbers. */
+  isStale: boolean;
   fail: (error: Error) => void;
 }
 
-export function Exports({ check, path, properties, fail }: ExportsProps) {
+export function Exports({ check, path, properties, isStale, fail }: ExportsProps) {
   const [test, setTest] = useState<string | null>(null);
   const [property, setProperty] = useState('');
   const dialog = useRef<HTMLDialogElement>(null);
@@ -32,13 +34,13 @@ export function Exports({ check, path, properties, fail }: ExportsProps) {
   const interesting = properties.find((property) => (property.truth.at(-1) ?? property.reach) === property.reach)?.name ?? '';
   return (
     <div class="exports">
-      <button type="button" onClick={() => ask('chart', { check, path }).then(({ text }) => download('run.svg', text, 'image/svg+xml'), fail)}>
+      <button type="button" disabled={isStale} onClick={() => ask('chart', { check, path }).then(({ text }) => download('run.svg', text, 'image/svg+xml'), fail)}>
         Save chart
       </button>
-      <button type="button" onClick={() => ask('itf', { check, path }).then(({ text }) => download('run.itf.json', text, 'application/json'), fail)}>
+      <button type="button" disabled={isStale} onClick={() => ask('itf', { check, path }).then(({ text }) => download('run.itf.json', text, 'application/json'), fail)}>
         Save as ITF
       </button>
-      <button type="button" onClick={() => write(interesting)}>
+      <button type="button" disabled={isStale} onClick={() => write(interesting)}>
         Write a test
       </button>
       <dialog ref={dialog} onClose={() => setTest(null)} aria-label="Test">

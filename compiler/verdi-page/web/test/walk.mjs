@@ -82,9 +82,18 @@ test('a run can be built by hand, survives a change of the program, and becomes 
     await page.keyboard.press('ArrowLeft');
     await cursor(page, 9, 10);
     const address = page.url();
+    let answer;
+    const answered = new Promise((resolve) => (answer = resolve));
+    await page.route('**/api/walk', (route) => answered.then(() => route.continue()));
     writeFileSync(file, LOCK_SERVER.replace('input Acquire | Release', 'input Release | Acquire'));
     await page.waitForURL((now) => String(now) !== address);
     await panel(page, 'Source').getByText('input Release | Acquire').waitFor();
+    // Until the new run arrives, the page shows the old one, whose numbers must not be used.
+    const rewritten = page.url();
+    await page.keyboard.press('1');
+    assert.equal(page.url(), rewritten);
+    assert.ok(await button(page, 'Write a test').isDisabled());
+    answer();
     await cursor(page, 9, 10);
     assert.equal(await page.getByText('no longer possible').count(), 0);
 
