@@ -4,6 +4,7 @@
 #![expect(clippy::unwrap_used, clippy::expect_used, reason = "what fails here fails the test")]
 
 mod ast_interpreter;
+mod by_hand;
 mod checkpoints;
 mod collapse;
 mod counts;

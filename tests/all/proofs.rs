@@ -382,8 +382,17 @@ fn random_runs_refute_what_a_wrong_translation_would_prove() {
             let name = session.files.slice(claim.span).trim_start_matches("violates").trim();
             let (program, network, arguments) =
                 (&session.program, check.network.unwrap(), &Arguments::default());
-            let tested =
-                self_test(Claimed { program, check, network, arguments, invariants: &[name] }, &|| false);
+            let tested = self_test(
+                Claimed {
+                    program,
+                    check,
+                    network,
+                    arguments,
+                    invariants: &[name],
+                    limits: &Default::default(),
+                },
+                &|| false,
+            );
             assert!(matches!(tested, Tested::Refuted(_)), "{name}");
         }
     }

@@ -134,7 +134,8 @@ fn prove_and_run(
     let proved = tried.iter().filter(|it| matches!(it.outcome, Outcome::Proved));
     let invariants: Vec<&str> = proved.map(|it| it.name.as_str()).collect();
     let Subject { program, arguments, .. } = subject;
-    let claimed = Claimed { program, check, network, arguments, invariants: &invariants };
+    let claimed =
+        Claimed { program, check, network, arguments, invariants: &invariants, limits: &Default::default() };
     Ok(match (!invariants.is_empty()).then(|| self_test(claimed, &|| false)) {
         Some(Tested::Refuted(it)) => {
             Err(format!("`{}` is proved, and violated", it.machine.program().properties[it.property].name))

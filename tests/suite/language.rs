@@ -14,13 +14,13 @@ fn statements(program: &str) -> BTreeSet<String> {
     kinds.map(|(_, kind)| kind.chars().take_while(|letter| letter.is_alphabetic()).collect()).collect()
 }
 
-/// The kinds of statements that a program without errors can have, as the syntax tree declares them.
+/// The kinds of statements that an engine can run, as the syntax tree declares them.
 fn declared_statements() -> BTreeSet<String> {
     let source = include_str!("../../compiler/verdi-syntax/src/ast/statements.rs");
     let kinds = source.split("pub enum StmtKind {").nth(1).and_then(|rest| rest.split("\n}").next());
     let variants = kinds.expect("the enum is there").lines().filter_map(|line| line.strip_prefix("    "));
     let names = variants.map(|line| line.chars().take_while(|letter| letter.is_alphanumeric()).collect());
-    names.filter(|name: &String| !["", "Error", "Compound"].contains(&name.as_str())).collect()
+    names.filter(|name: &String| !["", "Error", "Compound", "Proof"].contains(&name.as_str())).collect()
 }
 
 #[test]

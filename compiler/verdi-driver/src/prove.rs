@@ -27,7 +27,7 @@ use subject::{Goal, Target, goal_of, goals};
 use text::{SystemText, arguments_text, one_line};
 use transformed::prove_transformed;
 use verdi_core::PacketStore;
-use verdi_hir::hir::{Check, Members, NetworkId};
+use verdi_hir::hir::{Check, ExprKind, Members, NetworkId};
 use verdi_prove::{ExternalSolvers, SearchOptions, Subject, Work, is_within, sizes};
 use watch::Watch;
 
@@ -192,7 +192,21 @@ pub(crate) fn prove_claims(
     // The check has searched already.
     let options = ProveOptions { skips_search: true, time, memory: limits.memory, ..ProveOptions::default() };
     let Some(goal) = goal_of(session, check, network, wanted) else { return Ok(None) };
-    Ok(prove_goal(session, &goal, Vec::new(), &options, &Watch::new(&options, reporter))?.pop())
+    let mut report = prove_goal(session, &goal, Vec::new(), &options, &Watch::new(&options, reporter))?.pop();
+    let inputs = &session.program.systems[goal.general.system].members.inputs;
+    let is_excluded = |name: &SmolStr| {
+        let domains = check.domains.iter().filter(|it| inputs[it.input as usize].name == *name);
+        domains
+            .into_iter()
+            .any(|it| matches!(&it.values.body.kind, ExprKind::List(values) if values.is_empty()))
+    };
+    if let Some(report) = &mut report
+        && let Some(input) = report.limits.without.iter().find(|it| !is_excluded(it))
+    {
+        report.notes.push(format!("The proof leaves out the input `{input}`, and this check does not."));
+        report.withdraw_proofs();
+    }
+    Ok(report)
 }
 
 fn prove(

@@ -269,7 +269,7 @@ impl Session {
     }
 
     /// The program with its proofs by hand, if it has any. See [`verdi_hir::check_proofs`].
-    pub(crate) fn with_proofs(&self) -> Option<&hir::Program> {
+    pub fn with_proofs(&self) -> Option<&hir::Program> {
         let of_library = || {
             let checked = (!self.library_proofs.is_empty()).then(|| self.check_proofs(&self.names))?;
             (!checked.diagnostics.iter().any(Diagnostic::is_error)).then_some(checked.program)

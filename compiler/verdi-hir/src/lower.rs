@@ -56,6 +56,8 @@ pub struct Options {
     pub depth_max: Option<u64>,
     /// Replaces the check's bound on packets.
     pub packets_max: Option<u64>,
+    /// The names of inputs that are never given.
+    pub without: Vec<SmolStr>,
 }
 
 /// A bound on a rule.
@@ -98,6 +100,7 @@ pub fn lower_check(
     let network = declared(options.network.or(check.network));
     let mut lowering =
         Lowering::with_network(program, &check.subject, &check.subject_text, network, evaluate)?;
+    lowering.without.clone_from(&options.without);
     lowering.replaced_bounds.clone_from(&options.bounds);
     let inputs = lowering.check_inputs(check);
     lowering.define_kinds(&inputs);
@@ -174,6 +177,8 @@ struct Lowering<'a> {
     procs: FxHashMap<(KindId, hir::ProcId), FuncId>,
     /// How many functions have each name.
     names: FxHashMap<SmolStr, u32>,
+    /// See [`Options::without`].
+    without: Vec<SmolStr>,
     /// The bounds of [`Options::bounds`].
     replaced_bounds: Vec<ExtraBound>,
     diagnostics: Vec<Diagnostic>,
@@ -215,6 +220,7 @@ impl<'a> Lowering<'a> {
             fns: FxHashMap::default(),
             procs: FxHashMap::default(),
             names: FxHashMap::default(),
+            without: Vec::new(),
             replaced_bounds: Vec::new(),
             diagnostics: Vec::new(),
         };

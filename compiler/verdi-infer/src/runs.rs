@@ -4,7 +4,7 @@ use crate::world::World;
 use rustc_hash::{FxBuildHasher, FxHashSet};
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
-use std::hash::BuildHasher;
+use std::hash::{BuildHasher, Hash, Hasher};
 use std::rc::Rc;
 use verdi_core::{Fairness, FieldId, PropertyKind, Value};
 use verdi_logic::solver::work::Work;
@@ -19,6 +19,29 @@ const WEIGHTS: [usize; 4] = [1, 8, 8, 40];
 /// The work of a step, and of each choice that is listed for it.
 const WORK_OF_STEP: u64 = 200;
 const WORK_OF_CHOICE: u64 = 6;
+
+/// A run ends in a world with more bytes of state and packets.
+const BYTES_MAX: usize = 20_000;
+
+/// Counts the bytes of what is hashed.
+struct Bytes(usize);
+
+impl Hasher for Bytes {
+    fn write(&mut self, bytes: &[u8]) {
+        self.0 += bytes.len();
+    }
+
+    fn finish(&self) -> u64 {
+        self.0 as u64
+    }
+}
+
+fn is_large(world: &verdi_machine::World) -> bool {
+    let mut bytes = Bytes(0);
+    world.packets().hash(&mut bytes);
+    (0..world.node_count()).for_each(|at| world.node(at).hash(&mut bytes));
+    bytes.0 > BYTES_MAX
+}
 
 /// A system with fixed arguments.
 pub struct Instance {
@@ -90,6 +113,9 @@ impl<'i> Runs<'i> {
                     && machine.program().network.vars.keys().all(|it| after.var(it) == world.var(it))
                 {
                     continue;
+                }
+                if is_large(&after) {
+                    return;
                 }
                 (world, is_faultless) = (after, is_faultless && !is_fault(&choices[chosen]));
                 if self.add(instance, &world, is_faultless) && self.next(8) == 0 {

@@ -3,14 +3,27 @@
 
 use crate::induction::{Condition, Problem, WORK_OF_CONDITION, routes_of};
 use crate::logic::smtlib::script;
-use crate::logic::{Sort, Term, all, forall, give_up, with_store};
-use crate::solver::external::Attempt;
+use crate::logic::{Family, Head, Sort, Term, all, forall, give_up, scratch, with_store};
+use crate::solver::external::{Attempt, ExternalSolvers, POLL};
 use crate::solver::refutes;
-use crate::translate::{Assertion, Obligations, Step, Translator, World, definitions};
+use crate::solver::work::Work;
+use crate::translate::{ASSIGNED, Assertion, Obligations, Step, Translator, World, definitions};
 use crate::value::Type;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::panic::resume_unwind;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::thread;
 use verdi_core::Span;
 use verdi_hir::hir::{Code, Proof, ProofClaim};
+
+/// The most threads that check a proof. Each needs the memory of the whole translation.
+const THREADS_MAX: usize = 4;
+
+/// The stack of each. The translation is recursive.
+const STACK: usize = 256 << 20;
+
+/// So many parts of a goal are tried together, if the whole is too hard.
+const GROUP: usize = 8;
 
 /// What was found about a claim, an `assert` or a `keeps`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,8 +39,8 @@ pub struct Finding {
 /// Why something is not proved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Gap {
-    /// No solver has proved this condition.
-    Undecided(Condition),
+    /// No solver has proved it in this case.
+    Undecided(String),
     /// Its conditions use the finding at this position, which is not proved.
     RestsOn(usize),
 }
@@ -38,13 +51,35 @@ pub enum Gap {
 /// As [`prove`](crate::prove).
 pub fn prove_by_hand(problem: Problem<'_>, with_conditions: bool) -> Result<Vec<Finding>, &'static str> {
     let proof = problem.system.members.proof.as_deref().ok_or("a system without a proof")?;
-    with_store(|| {
-        let work = problem.work.afresh();
-        let goals = Goals::new(Problem { work: &work, ..problem }, proof);
-        if work.with_at_most(WORK_OF_CONDITION, |work| refutes(&goals.requirements, work)) {
-            give_up("requirements that no instance fulfils");
-        }
-        Checker { problem, proof, goals, with_conditions }.findings()
+    let Problem { program, system, network, arguments, work, external } = problem;
+    let (solvers, next, is_over) = (external.chosen(), AtomicUsize::new(0), AtomicBool::new(false));
+    // Terms belong to a thread, so each makes the same translation.
+    let help = || {
+        let (stop, external) = (|| is_over.load(Relaxed), &ExternalSolvers::new(&solvers));
+        let problem = Problem { program, system, network, arguments, work: &Work::new(&stop), external };
+        let checked = with_store(|| Checker::new(problem, proof, with_conditions).take_turns(&next));
+        (checked.unwrap_or_default(), external.trusted())
+    };
+    thread::scope(|scope| {
+        let threads = thread::available_parallelism().map_or(1, usize::from).min(THREADS_MAX);
+        let spawn = |_| thread::Builder::new().stack_size(STACK).spawn_scoped(scope, help).ok();
+        let helpers: Vec<_> = (1..threads).filter_map(spawn).collect();
+        let findings = with_store(|| {
+            let checker = Checker::new(problem, proof, with_conditions);
+            let mut checked = checker.take_turns(&next);
+            for helper in helpers {
+                while !helper.is_finished() {
+                    is_over.store(work.is_stopped(), Relaxed);
+                    thread::sleep(POLL);
+                }
+                let (more, trusted) = helper.join().unwrap_or_else(|panic| resume_unwind(panic));
+                checked.extend(more);
+                external.trust(&trusted);
+            }
+            checker.findings(checked)
+        });
+        is_over.store(true, Relaxed);
+        findings
     })
 }
 
@@ -63,19 +98,27 @@ struct Goal {
     /// See [`Step::since`].
     since: Option<usize>,
     given: Term,
-    formula: Term,
+    aim: Aim,
 }
 
-struct Goals {
-    requirements: Vec<Term>,
+/// What a goal says.
+enum Aim {
+    Formula(Term),
+    /// Its claim holds after the step at this position. These formulas are large together, so each is made when it is needed.
+    After(usize),
+}
+
+struct Goals<'g> {
+    translator: Translator<'g>,
+    steps: Vec<Step>,
     /// For each world in which claims are assumed: their values, and then the routes of packets.
     values: Vec<Vec<Term>>,
     /// Those of each claim, and then of each `assert` and `keeps`.
     of: Vec<(Span, Vec<Goal>)>,
 }
 
-impl Goals {
-    fn new(problem: Problem<'_>, proof: &Proof) -> Self {
+impl<'g> Goals<'g> {
+    fn new(problem: Problem<'g>, proof: &Proof) -> Self {
         let mut translator = Translator::new(problem);
         let before = translator.any_world();
         translator.obligations.worlds.push(before.clone());
@@ -94,12 +137,11 @@ impl Goals {
         for claim in &proof.claims {
             let goals = match claim.is_lemma {
                 true => vec![of_lemma(&mut translator, claim, &before)],
-                false => Vec::from_iter(steps.iter().map(|Step { title, since, given, after }| Goal {
-                    title: title.clone(),
-                    since: *since,
-                    given: *given,
-                    formula: translator.holds(&claim.code, after),
-                })),
+                false => {
+                    Vec::from_iter(steps.iter().enumerate().map(|(at, Step { title, since, given, .. })| {
+                        Goal { title: title.clone(), since: *since, given: *given, aim: Aim::After(at) }
+                    }))
+                }
             };
             of.push((claim.span, goals));
         }
@@ -107,9 +149,9 @@ impl Goals {
             let known = of[proof.claims.len()..].iter().position(|it| it.0 == span);
             let at = known.map_or(of.len(), |at| at + proof.claims.len());
             of.extend(known.is_none().then_some((span, Vec::new())));
-            of[at].1.push(Goal { title, since, given, formula: goal });
+            of[at].1.push(Goal { title, since, given, aim: Aim::Formula(goal) });
         }
-        Self { requirements: translator.requirements, values, of }
+        Self { translator, steps, values, of }
     }
 }
 
@@ -124,45 +166,63 @@ fn of_lemma(translator: &mut Translator<'_>, lemma: &ProofClaim, world: &World) 
         title: "where the invariants hold".to_owned(),
         since: Some(0),
         given,
-        formula: holds.replace(&[(smaller, own)]),
+        aim: Aim::Formula(holds.replace(&[(smaller, own)])),
     }
 }
 
 struct Checker<'c> {
     problem: Problem<'c>,
     proof: &'c Proof,
-    goals: Goals,
+    goals: Goals<'c>,
     with_conditions: bool,
 }
 
-impl Checker<'_> {
-    fn findings(&self) -> Vec<Finding> {
+/// A finding, and the claims that its conditions have assumed.
+type Checked = (Finding, BTreeSet<usize>);
+
+impl<'c> Checker<'c> {
+    fn new(problem: Problem<'c>, proof: &'c Proof, with_conditions: bool) -> Self {
+        let goals = Goals::new(problem, proof);
+        if problem.work.with_at_most(WORK_OF_CONDITION, |work| refutes(&goals.translator.requirements, work))
+        {
+            give_up("requirements that no instance fulfils");
+        }
+        Self { problem, proof, goals, with_conditions }
+    }
+
+    /// Checks those that no other thread has taken, as if all claims were true.
+    fn take_turns(&self, next: &AtomicUsize) -> BTreeMap<usize, Checked> {
+        let turns = std::iter::repeat_with(|| next.fetch_add(1, Relaxed));
+        let turns = turns.take_while(|at| *at < self.goals.of.len());
+        turns.map(|at| (at, self.check(at, &self.usable(at).collect()))).collect()
+    }
+
+    /// Takes back what rests on something that is not proved. A finding without `uses` is tried again with the claims that are left.
+    fn findings(&self, checked: BTreeMap<usize, Checked>) -> Vec<Finding> {
         let (claims, count) = (&self.proof.claims, self.goals.of.len());
         // The translation has taken these for granted.
         let essential = (0..count).filter(|at| claims.get(*at).is_none_or(|it| !definitions(it).is_empty()));
         let essential: BTreeSet<usize> = essential.collect();
-        let finding = |(span, _): &(Span, _)| Finding { span: *span, conditions: Vec::new(), gap: None };
-        let mut findings: Vec<Finding> = self.goals.of.iter().map(finding).collect();
-        let (mut used, mut is_settled) = (vec![None::<BTreeSet<usize>>; count], false);
+        let (mut checked, mut is_settled) = (Vec::from_iter(checked.into_values()), false);
+        if checked.len() != count {
+            give_up("formulas of this size");
+        }
         while !std::mem::replace(&mut is_settled, true) {
             for at in 0..count {
-                let is_open = |other: &usize| findings[*other].gap.is_some();
-                let lost = used[at].as_ref().map(|used| essential.iter().chain(used).copied().find(is_open));
-                match lost {
-                    _ if is_open(&at) => continue,
-                    Some(None) => continue,
-                    Some(Some(lost)) if essential.contains(&lost) || self.listed(at).is_some() => {
-                        findings[at].gap = Some(Gap::RestsOn(lost));
-                    }
-                    _ => {
-                        let left = self.usable(at).filter(|it| !is_open(it)).collect();
-                        used[at] = Some(self.check(at, &left, &mut findings[at]));
-                    }
+                let is_open = |other: &usize| checked[*other].0.gap.is_some();
+                let lost = essential.iter().chain(&checked[at].1).copied().find(is_open);
+                let Some(lost) = lost.filter(|_| !is_open(&at)) else { continue };
+                let may_retry = !essential.contains(&lost) && self.listed(at).is_none();
+                let again =
+                    may_retry.then(|| self.check(at, &self.usable(at).filter(|it| !is_open(it)).collect()));
+                match again.filter(|it| it.0.gap.is_none()) {
+                    Some(proved) => checked[at] = proved,
+                    None => checked[at].0.gap = Some(Gap::RestsOn(lost)),
                 }
                 is_settled = false;
             }
         }
-        findings
+        checked.into_iter().map(|it| it.0).collect()
     }
 
     /// The claims that the conditions of a finding may assume.
@@ -181,35 +241,52 @@ impl Checker<'_> {
         Some(self.usable(at).filter(|other| *other == at || is_named(*other)).collect())
     }
 
-    /// Tries the conditions of a finding with the claims that it lists, and then with all that are `left`. Returns those that were assumed.
-    fn check(&self, at: usize, left: &BTreeSet<usize>, finding: &mut Finding) -> BTreeSet<usize> {
-        let (listed, mut used) = (self.listed(at), BTreeSet::new());
+    /// Tries the conditions of a finding with the claims that it lists, and then with all that are `left`.
+    fn check(&self, at: usize, left: &BTreeSet<usize>) -> Checked {
+        let ((span, goals), listed) = (&self.goals.of[at], self.listed(at));
         let tiers: Vec<&BTreeSet<usize>> = listed.iter().chain([left]).collect();
-        finding.conditions.clear();
-        for goal in &self.goals.of[at].1 {
-            let condition =
-                |formulas: &[Term]| Condition { title: goal.title.clone(), script: script(formulas) };
-            let (mut assumed, first) = (BTreeSet::new(), self.formulas(goal, tiers[0], Term::FALSE));
-            let new = all(goal.formula.conjuncts().into_iter().filter(|it| !first.contains(it)));
-            let is_quick =
-                new == Term::TRUE || self.asks(&self.formulas(goal, tiers[0], new), Attempt::QUICK);
-            assumed.extend(tiers[0]);
-            for part in if is_quick { Vec::new() } else { new.parts() } {
-                match tiers.iter().find(|claims| self.refutes(&self.formulas(goal, claims, part))) {
-                    Some(claims) => assumed.extend(*claims),
-                    None => {
-                        finding.gap = Some(Gap::Undecided(condition(&self.formulas(goal, tiers[0], part))));
-                        return used;
-                    }
-                }
-            }
-            let is_kept = self.with_conditions && goal.formula != Term::TRUE;
-            finding
-                .conditions
-                .extend(is_kept.then(|| condition(&self.formulas(goal, &assumed, goal.formula))));
+        let (mut finding, mut used) =
+            (Finding { span: *span, conditions: Vec::new(), gap: None }, BTreeSet::new());
+        for goal in goals {
+            let proved = scratch(|| {
+                let formula = self.formula(at, goal);
+                let assumed = self.assumed_for(goal, formula, &tiers)?;
+                let is_kept = self.with_conditions && formula != Term::TRUE;
+                let script = is_kept.then(|| script(&self.formulas(goal, &assumed, formula)));
+                Some((assumed, script))
+            });
+            let Some((assumed, script)) = proved.flatten() else {
+                finding.gap = Some(Gap::Undecided(goal.title.clone()));
+                break;
+            };
+            finding.conditions.extend(script.map(|script| Condition { title: goal.title.clone(), script }));
             used.extend(assumed);
         }
-        used
+        (finding, used)
+    }
+
+    fn formula(&self, at: usize, goal: &Goal) -> Term {
+        let (Goals { translator, steps, .. }, work) = (&self.goals, self.problem.work.afresh());
+        match goal.aim {
+            Aim::Formula(formula) => formula,
+            Aim::After(step) => translator.fork(&work).holds(&self.proof.claims[at].code, &steps[step].after),
+        }
+    }
+
+    /// The claims with which a goal is proved, if it is. Each of its hard parts gets the first of the `tiers` that suffices.
+    fn assumed_for(&self, goal: &Goal, formula: Term, tiers: &[&BTreeSet<usize>]) -> Option<BTreeSet<usize>> {
+        let (mut assumed, known) = (tiers[0].clone(), self.formulas(goal, tiers[0], Term::FALSE));
+        let new = all(formula.conjuncts().into_iter().filter(|it| !known.contains(it)));
+        let is_easy = |part: Term| {
+            part == Term::TRUE || self.asks(&focused(&self.formulas(goal, tiers[0], part)), Attempt::QUICK)
+        };
+        let parts = if is_easy(new) { Vec::new() } else { new.parts() };
+        let is_hard = |group: &&[Term]| group.len() == parts.len() || !is_easy(all(group.iter().copied()));
+        for part in parts.chunks(GROUP).filter(is_hard).flatten() {
+            let claims = tiers.iter().find(|claims| self.refutes(&self.formulas(goal, claims, *part)));
+            assumed.extend(*claims?);
+        }
+        Some(assumed)
     }
 
     /// Formulas that contradict each other if some claims imply a part of a goal.
@@ -217,19 +294,43 @@ impl Checker<'_> {
         let values = goal.since.map(|world| &self.goals.values[world]);
         let assumed =
             values.into_iter().flat_map(|it| claims.iter().map(|at| it[*at]).chain(it.last().copied()));
-        let formulas = self.goals.requirements.iter().copied().chain(assumed).chain([goal.given]);
+        let formulas = self.goals.translator.requirements.iter().copied().chain(assumed).chain([goal.given]);
         formulas.flat_map(Term::conjuncts).chain([!part]).collect()
     }
 
     fn asks(&self, formulas: &[Term], attempt: Attempt) -> bool {
-        self.problem.external.refutes_with(formulas, attempt, &self.problem.work.afresh())
+        let Problem { work, external, .. } = self.problem;
+        scratch(|| external.refutes_with(formulas, attempt, &work.afresh())) == Some(true)
     }
 
     /// Each condition has a limit of its own.
     fn refutes(&self, formulas: &[Term]) -> bool {
         let built_in =
             || self.problem.work.afresh().with_at_most(WORK_OF_CONDITION, |work| refutes(formulas, work));
+        let fewer = focused(formulas);
         !self.problem.work.is_stopped()
-            && (Attempt::THOROUGH.iter().any(|it| self.asks(formulas, *it)) || built_in())
+            && (fewer.len() < formulas.len() && self.asks(&fewer, Attempt::FOCUSED)
+                || Attempt::thorough(formulas[formulas.len() - 1])
+                    .into_iter()
+                    .any(|it| self.asks(formulas, it))
+                || scratch(built_in) == Some(true))
     }
+}
+/// Leaves out what is said with quantifiers about values in loops that the last formula does not mention. That mostly distracts a solver.
+fn focused(formulas: &[Term]) -> Vec<Term> {
+    let of_loops = |formula: &Term| -> BTreeSet<Family> {
+        let family = |it: Term| {
+            if let Head::Apply(symbol) = it.node().head { Some(symbol.data().family) } else { None }
+        };
+        formula
+            .subterms(|_| true)
+            .into_iter()
+            .filter_map(family)
+            .filter(|it| it.is_called(ASSIGNED))
+            .collect()
+    };
+    let mentioned = formulas.last().map(of_loops).unwrap_or_default();
+    let matters =
+        |it: &Term| !it.has_quantifier() || of_loops(it).last().is_none_or(|it| mentioned.contains(it));
+    formulas.iter().copied().filter(matters).collect()
 }

@@ -23,8 +23,11 @@ pub(crate) use world::World;
 use crate::Problem;
 use crate::logic::{Head, Sort, Term, all, any, exists, forall, give_up};
 use crate::solver::refutes;
+use crate::solver::work::Work;
 use crate::value::{Part, Type, Value};
 use ghost::Known;
+pub(crate) use loops::ASSIGNED;
+use statement::Slot;
 use std::cell::Cell;
 use step::Cases;
 use verdi_core::Op;
@@ -45,6 +48,8 @@ pub(crate) struct Translator<'p> {
     path: Term,
     /// The variables of the quantifiers and loops around it.
     scope: Vec<Term>,
+    /// What the innermost of these loops assigns.
+    changing: Option<Vec<Slot>>,
     faults: Faults,
     cases: Cases,
     depth_of_type: Cell<u32>,
@@ -102,9 +107,8 @@ impl<'p> Translator<'p> {
         Self::with_requirements(problem, problem.system.members.proof.as_ref().map_or(&[], |it| &it.requires))
     }
 
-    /// With some requirements besides those of the system.
-    pub(crate) fn with_requirements(problem: Problem<'p>, of_proof: &[Code]) -> Self {
-        let mut this = Self {
+    fn blank(problem: Problem<'p>) -> Self {
+        Self {
             problem,
             params: Vec::new(),
             counts: Vec::new(),
@@ -114,6 +118,7 @@ impl<'p> Translator<'p> {
             frame: Frame::new(0, Vec::new()),
             path: Term::TRUE,
             scope: Vec::new(),
+            changing: None,
             faults: Faults::NONE,
             cases: Cases::default(),
             depth_of_type: Cell::new(0),
@@ -122,7 +127,21 @@ impl<'p> Translator<'p> {
             is_start: false,
             is_ghost: false,
             is_in_handler: true,
-        };
+        }
+    }
+
+    /// A translator with the same parameters and nodes, for claims about the worlds of this one.
+    pub(crate) fn fork<'w>(&self, work: &'w Work<'w>) -> Translator<'w>
+    where
+        'p: 'w,
+    {
+        let (params, counts) = (self.params.clone(), self.counts.clone());
+        Translator { params, counts, ..Translator::blank(Problem { work, ..self.problem }) }
+    }
+
+    /// With some requirements besides those of the system.
+    pub(crate) fn with_requirements(problem: Problem<'p>, of_proof: &[Code]) -> Self {
+        let mut this = Self::blank(problem);
         for (param, argument) in problem.system.params.iter().zip(problem.arguments) {
             let value = match argument {
                 Some(code) => this.call(code, Vec::new(), Vec::new()),

@@ -75,6 +75,7 @@ impl Instance {
     fn of_check(program: &hir::Program, check: &hir::Check, network: hir::NetworkId) -> Option<Self> {
         let input = lower::ExtraBound { rule: "input".into(), limit: INPUTS_PER_NODE, per_node: true };
         let options = lower::Options {
+            without: Vec::new(),
             network: Some(network),
             bounds: vec![input],
             faults_max: Some(FAULTS),

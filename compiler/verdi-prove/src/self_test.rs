@@ -4,6 +4,7 @@
 
 use crate::arguments::{Arguments, constant, set_argument, sizes};
 use crate::instance::{evaluate, next, unbounded};
+use smol_str::SmolStr;
 use verdi_core::{FaultKind, PropertyId, PropertyKind};
 use verdi_hir::hir::{self, Check, Claim, ClaimKind, Domain, Expr, ExprKind, NetworkId, PropertyRef, Ty};
 use verdi_hir::lower;
@@ -38,6 +39,17 @@ pub struct Claimed<'a> {
     pub arguments: &'a Arguments,
     /// The names of the invariants.
     pub invariants: &'a [&'a str],
+    /// What a proof by hand leaves out.
+    pub limits: &'a Limits,
+}
+
+/// The runs that a proof by hand is limited to.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Limits {
+    /// The parameters that it requires something of. They keep the arguments of the check.
+    pub params: Vec<SmolStr>,
+    /// The inputs that it leaves out.
+    pub without: Vec<SmolStr>,
 }
 
 /// The result of [`self_test`].
@@ -113,7 +125,9 @@ impl Claimed<'_> {
             let is_size = sizes.contains(&position);
             let number = count.filter(|_| is_size).unwrap_or_else(|| 1 + next(random, *NODES.end()));
             let value = match &param.ty {
-                _ if self.arguments.get(position).is_some() => continue,
+                _ if self.arguments.get(position).is_some() || self.limits.params.contains(&param.name) => {
+                    continue;
+                }
                 Ty::Int => int(system, number as i64),
                 Ty::Bool => {
                     Expr { span: system.span, ty: Ty::Bool, kind: ExprKind::Bool(next(random, 2) == 0) }
@@ -150,6 +164,7 @@ impl Claimed<'_> {
         let options = lower::Options {
             network: Some(self.network),
             packets_max: Some(PACKETS_MAX),
+            without: self.limits.without.clone(),
             ..lower::Options::default()
         };
         let program = lower::lower_check(self.program, &check, &options, &evaluate).ok()?.program;

@@ -195,7 +195,7 @@ pub(crate) fn invariant_parts(system: &hir::System) -> impl Iterator<Item = &Exp
 }
 
 /// Calls `f` for some expressions, for everything inside them, and once for each function that is called there.
-pub(crate) fn preorder_with_calls<'p>(
+pub fn preorder_with_calls<'p>(
     program: &'p hir::Program,
     exprs: impl IntoIterator<Item = &'p Expr>,
     mut f: impl FnMut(TreeNode<'_>),

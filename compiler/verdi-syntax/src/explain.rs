@@ -194,6 +194,8 @@ const GROUPS: &[Group] = &[
             "for",
             "assert",
             "return",
+            "ghost",
+            "keeps",
             "input",
             "deliver",
             "timeout",

@@ -10,9 +10,11 @@ use crate::session::Session;
 use std::collections::BTreeSet;
 use verdi_core::Span;
 use verdi_hir::hir::{self, Code, NetworkId, Program, PropertyKind, System, TransformerId};
-use verdi_hir::visit::VisitorMut;
+use verdi_hir::visit::{TreeNode, VisitorMut};
 use verdi_logic::{Condition, Finding, Gap, Problem, fulfils, prove_by_hand};
-use verdi_prove::{Arguments, Certificate, ExternalSolvers, SearchEnd, SmtSolver, Work};
+use verdi_prove::{
+    Arguments, Certificate, ExternalSolvers, Limits, SearchEnd, SmtSolver, Work, preorder_with_calls,
+};
 
 /// A proof by hand, and all that is needed to check it.
 struct Attempt<'a, 'w> {
@@ -70,6 +72,26 @@ pub(super) fn around_any_machine(
     Ok(Some(report))
 }
 
+/// Whether the arguments of a transformed subject fulfil what the transformer's proof requires, if it has one.
+pub(super) fn covers_arguments(
+    session: &Session,
+    id: TransformerId,
+    subject: &hir::Subject,
+    options: &ProveOptions,
+    external: &ExternalSolvers,
+    watch: &Watch<'_>,
+) -> bool {
+    let Some((program, system)) = &with_any_machine(session, id) else { return true };
+    let (Some(network), Some(whole)) = (program.transformers[id].to, session.program.system_of(subject))
+    else {
+        return true;
+    };
+    let others = session.program.systems[whole].params.len() - system.params.len();
+    Attempt { session, program, system, network, options, external, watch }
+        .unfulfilled(subject, others)
+        .is_none()
+}
+
 fn with_any_machine(session: &Session, id: TransformerId) -> Option<(&Program, System)> {
     let program = session.with_proofs()?;
     let system = verdi_logic::around_any_machine(&program.transformers[id])?;
@@ -90,17 +112,17 @@ impl Attempt<'_, '_> {
         let (session, system) = (self.session, &self.session.program.systems[target.system]);
         let mut report =
             ProofReport { system: system.name.clone(), span: system.span, ..self.empty_report() };
-        let violated = match self.options.skips_search {
+        let search = |report: &mut ProofReport| match self.options.skips_search {
             true => BTreeSet::new(),
-            false => find_violations(session, target, &QUICK, self.watch, &mut report),
+            false => find_violations(session, target, &QUICK, self.watch, report),
         };
+        // A run that the proof does not speak of is only shown if the proof fails.
+        let is_limited = self.limits() != Limits::default();
+        let mut violated = if is_limited { BTreeSet::new() } else { search(&mut report) };
         let wanted = |name: &str| target.wants(name) && !violated.contains(name);
-        report
-            .properties
-            .extend(violated.iter().map(|it| ProofRow { name: it.clone(), verdict: ProofVerdict::Violated }));
-        let given = Arguments::all(&session.program, &target.check.subject);
-        let requires = self.system.members.proof.iter().flat_map(|proof| &proof.requires);
-        match requires.into_iter().find(|it| !self.is_fulfilled(it, &self.literals(&given, others))) {
+        match target.written.iter().find_map(|subject| self.unfulfilled(subject, others)) {
+            // Around any machine, the conditions are always the same, whatever the arguments are.
+            None if system.transformed.is_some() => self.prove(&[], &wanted, &mut report)?,
             None => self.prove(&self.literals(&target.arguments, others), &wanted, &mut report)?,
             Some(required) => {
                 let (name, required) = (&self.system.name, one_line(session, required.body.span));
@@ -110,6 +132,13 @@ impl Attempt<'_, '_> {
                 report.properties.extend(self.rows(&wanted, |_| false));
             }
         }
+        if is_limited && report.properties.iter().any(ProofRow::is_open) {
+            violated = search(&mut report);
+            report.properties.retain(|row| !violated.contains(&row.name));
+        }
+        report
+            .properties
+            .extend(violated.into_iter().map(|name| ProofRow { name, verdict: ProofVerdict::Violated }));
         let others = target
             .others()
             .map(|(name, span, what)| (name.clone(), ProofVerdict::Refused(span, what.to_owned())));
@@ -156,8 +185,28 @@ impl Attempt<'_, '_> {
         run(Problem { program, system, network, arguments: &arguments, work, external })
     }
 
-    fn is_fulfilled(&self, requirement: &Code, arguments: &[Option<Code>]) -> bool {
-        self.with_problem(self.system, arguments, |problem| fulfils(problem, requirement))
+    /// A requirement of the proof that the arguments of a subject are not found to fulfil.
+    fn unfulfilled(&self, subject: &hir::Subject, others: usize) -> Option<&Code> {
+        let arguments = self.literals(&Arguments::all(&self.session.program, subject), others);
+        let mut requires = self.system.members.proof.iter().flat_map(|proof| &proof.requires);
+        requires.find(|it| !self.with_problem(self.system, &arguments, |problem| fulfils(problem, it)))
+    }
+
+    fn limits(&self) -> Limits {
+        let (System { params, members, .. }, mut limits) = (self.system, Limits::default());
+        let Some(proof) = &members.proof else { return limits };
+        preorder_with_calls(self.program, proof.requires.iter().map(|it| &it.body), |node| match node {
+            TreeNode::Expr(hir::Expr { kind: hir::ExprKind::Param(at), .. }) => {
+                limits.params.push(params[*at as usize].name.clone())
+            }
+            // Any parameter may say how many there are.
+            TreeNode::Expr(hir::Expr { kind: hir::ExprKind::Nodes(_), .. }) => {
+                limits.params.extend(params.iter().map(|it| it.name.clone()))
+            }
+            _ => {}
+        });
+        limits.without.extend(proof.without.iter().map(|at| members.inputs[*at as usize].name.clone()));
+        limits
     }
 
     /// The rows of the system's invariants. An `inductive` one may not rest on the claims of a proof.
@@ -231,7 +280,7 @@ impl Attempt<'_, '_> {
         };
         report.properties.extend(self.rows(wanted, is_proved));
         report.assumptions = proof.requires.iter().map(|it| one_line(self.session, it.body.span)).collect();
-        report.without = proof.without.iter().map(|at| members.inputs[*at as usize].name.clone()).collect();
+        report.limits = self.limits();
         if self.watch.stopped().is_none() {
             report.notes.extend(self.gaps(&findings));
         }
@@ -245,9 +294,7 @@ impl Attempt<'_, '_> {
             format!("{}:{line}:{column}: `{}`", self.session.file_of(span), one_line(self.session, span))
         };
         let undecided = findings.iter().filter_map(|it| match &it.gap {
-            Some(Gap::Undecided(condition)) => {
-                Some(format!("{} is not proved {}.", place(it.span), condition.title))
-            }
+            Some(Gap::Undecided(case)) => Some(format!("{} is not proved {case}.", place(it.span))),
             Some(Gap::RestsOn(_)) | None => None,
         });
         let mut notes: Vec<String> = undecided.collect();

@@ -101,8 +101,7 @@ fn search_instance(
         network: Some(target.network),
         bounds: vec![input],
         faults_max: Some(1),
-        packets_max: None,
-        depth_max: None,
+        ..lower::Options::default()
     };
     let options = CheckOptions { worlds_max: Some(effort.worlds_max), ..watch.limits() };
     let (report, _) = check::run(session, &check, &options, &lowering, &mut watch).ok()?.ok()?;
@@ -121,9 +120,14 @@ pub(super) fn test_proofs(
     if invariants.is_empty() {
         return;
     }
-    let Target { check, network, arguments, .. } = target;
+    let Target { network, arguments, .. } = target;
+    let (program, limits, mut check) = (&session.program, &report.limits, target.check.clone());
+    // These arguments are known to fulfil what the proof requires.
+    if let (Some(written), false) = (target.written.first(), limits.params.is_empty()) {
+        check.subject = written.clone();
+    }
     let claimed =
-        Claimed { program: &session.program, check, network: *network, arguments, invariants: &invariants };
+        Claimed { program, check: &check, network: *network, arguments, invariants: &invariants, limits };
     let task = format!("testing the proofs of {} with random runs", report.system);
     let refutation = match watch.during(task, || self_test(claimed, &|| watch.is_overdue(GRACE))) {
         Tested::Passed => return,

@@ -5,7 +5,7 @@ use crate::results::Row;
 use smol_str::SmolStr;
 use verdi_core::Span;
 use verdi_explore::StopReason;
-use verdi_prove::{Obstacle, Outcome, SearchEnd, TOO_MUCH_WORK};
+use verdi_prove::{Limits, Obstacle, Outcome, SearchEnd, TOO_MUCH_WORK};
 
 /// Names of parameters, each with the text of its argument.
 pub type NamedArguments = Vec<(SmolStr, String)>;
@@ -46,7 +46,7 @@ pub struct ProofReport {
     /// What the system requires of its parameters, as it is written. Proofs take it for granted.
     pub assumptions: Vec<String>,
     /// The inputs that proofs assume not to occur.
-    pub without: Vec<SmolStr>,
+    pub limits: Limits,
     /// The solvers that the proofs rest on besides the built-in one.
     pub solvers: Vec<&'static str>,
     /// What else is to be known about the results.
@@ -73,7 +73,7 @@ impl ProofReport {
             certified: None,
             faults: false,
             assumptions: Vec::new(),
-            without: Vec::new(),
+            limits: Limits::default(),
             solvers: Vec::new(),
             notes: Vec::new(),
         }
@@ -107,7 +107,7 @@ impl ProofReport {
             _ => " for all arguments".to_owned(),
         };
         let assumed: String = self.assumptions.iter().map(|it| format!(", assume `{it}`")).collect();
-        let without: String = self.without.iter().map(|it| format!(" or the input `{it}`")).collect();
+        let without: String = self.limits.without.iter().map(|it| format!(" or the input `{it}`")).collect();
         let solvers: String = self.solvers.iter().map(|it| format!(" and `{it}`")).collect();
         Some(format!(
             "cover runs without a fault{without}{values}{assumed}, ignore the overflow of ints, and trust the translation and solver of \

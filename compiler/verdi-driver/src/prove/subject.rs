@@ -1,6 +1,7 @@
 //! Which systems are proved, under which networks and for which arguments.
 
 use super::ProveOptions;
+use super::transformed::inner_subject;
 use crate::check::prepare::{find_network, network_for};
 use crate::session::Session;
 use anyhow::bail;
@@ -27,6 +28,8 @@ pub(super) struct Target<'a> {
     pub(super) network: NetworkId,
     /// A check of the system, which says how to make instances of it.
     pub(super) check: &'a Check,
+    /// The subjects of all checks that it stands for, as they are written.
+    pub(super) written: Vec<hir::Subject>,
     /// Those arguments of the check that the proof is for.
     pub(super) arguments: Arguments,
     /// Which of the variants of its goal it is, from 1 on.
@@ -59,6 +62,7 @@ impl<'a> Target<'a> {
             system,
             network,
             check,
+            written: vec![check.subject.clone()],
             arguments: Arguments::default(),
             variant: None,
             properties,
@@ -69,7 +73,12 @@ impl<'a> Target<'a> {
     /// The same as a part of the proof of an `outer` target: for the arguments of its check if that one is.
     pub(super) fn within(self, program: &hir::Program, outer: &Target<'_>) -> Self {
         let arguments = (!outer.arguments.is_empty()).then(|| Arguments::of(program, &self.check.subject));
-        Self { arguments: arguments.unwrap_or_default(), variant: outer.variant, ..self }
+        let own = |subject: &hir::Subject| match self.system == outer.system {
+            true => subject.clone(),
+            false => inner_subject(program, subject, self.system),
+        };
+        let written = outer.written.iter().map(own).collect();
+        Self { arguments: arguments.unwrap_or_default(), variant: outer.variant, written, ..self }
     }
 
     /// What its cache and its certificates are called.
@@ -108,12 +117,16 @@ impl<'a> Goal<'a> {
         let is_meant = |target: &&Target<'_>| !has_right || !expects_violation(target.check);
         let mut general = checks.iter().find(is_meant)?.clone();
         general.properties = checks.iter().flat_map(|target| target.properties.clone()).collect();
+        general.written = checks.iter().filter(is_meant).map(|target| target.check.subject.clone()).collect();
         let mut variants: Vec<Target<'a>> = Vec::new();
         for target in checks.iter().filter(is_meant) {
             let (arguments, variant) =
                 (Arguments::of(program, &target.check.subject), Some(variants.len() + 1));
             match variants.iter_mut().find(|known| known.arguments == arguments) {
-                Some(known) => known.properties.extend(target.properties.clone()),
+                Some(known) => {
+                    known.properties.extend(target.properties.clone());
+                    known.written.push(target.check.subject.clone());
+                }
                 None => variants.push(Target { arguments, variant, ..target.clone() }),
             }
         }

@@ -15,8 +15,8 @@ use verdi_hir::hir::{
     Check, Program, Property, PropertyKind, Subject, System, SystemId, Transformer, TransformerId,
 };
 use verdi_prove::{
-    ExternalSolvers, Outcome, Refusal, SearchEnd, TransformerProof, Work, is_within, prove_transformer,
-    small_check, speaks_of_nodes, without_aliases,
+    ExternalSolvers, Limits, Outcome, Refusal, SearchEnd, TransformerProof, Work, is_within,
+    prove_transformer, small_check, speaks_of_nodes, without_aliases,
 };
 
 /// The proof of a transformed system, from those of its transformer and its subject. The inner error says why there is none, if the
@@ -110,7 +110,10 @@ pub(super) fn prove_transformed(
         counterexample: own.counterexample,
         notes: own.notes.into_iter().chain(report.notes.iter().cloned()).chain([note]).collect(),
         assumptions: [own.assumptions, report.assumptions.clone()].concat(),
-        without: [own.without, report.without.clone()].concat(),
+        limits: Limits {
+            params: [own.limits.params, report.limits.params.clone()].concat(),
+            without: [own.limits.without, report.limits.without.clone()].concat(),
+        },
         ..report
     }))
 }
@@ -253,7 +256,7 @@ fn generic_report(
     report.properties = proof.invariants.into_iter().map(row).collect();
     if let Some(own) = super::by_hand::around_any_machine(session, id, options, external, watch)? {
         report.assumptions.extend(own.assumptions);
-        (report.properties, report.without, report.notes) = (own.properties, own.without, own.notes);
+        (report.properties, report.limits, report.notes) = (own.properties, own.limits, own.notes);
         (report.certified, report.search) = (own.certified, own.search);
     }
     let from = &program.networks[proof.from].name;
@@ -261,6 +264,7 @@ fn generic_report(
     // The session has one check: that of the transformer around the most general system.
     if let Some(check) = session.checks().next()
         && let Some(system) = program.system_of(&check.subject)
+        && super::by_hand::covers_arguments(session, id, &check.subject, options, external, watch)
     {
         let names = transformer.members.properties.iter().map(|property| &property.name);
         test_proofs(session, &Target::of(system, proof.to, check, names), watch, &mut report);
@@ -305,7 +309,7 @@ fn prove_for_any(
 }
 
 /// The subject of a transformed one, as a check would name it.
-fn inner_subject(program: &Program, subject: &Subject, system: SystemId) -> Subject {
+pub(super) fn inner_subject(program: &Program, subject: &Subject, system: SystemId) -> Subject {
     match without_aliases(program, subject) {
         Subject::Transformed(_, inner, _) => *inner,
         Subject::System(..) | Subject::Error => {

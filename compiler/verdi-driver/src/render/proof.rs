@@ -232,6 +232,7 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
             "refuted": report.is_refuted,
             "faults": report.faults,
             "assumptions": report.assumptions,
+            "without": report.limits.without.iter().map(|it| it.as_str()).collect::<Vec<_>>(),
             "solvers": report.solvers,
             "notes": report.notes,
             "refused": report.refused.as_ref().map(|(span, what)| place(span, what)),

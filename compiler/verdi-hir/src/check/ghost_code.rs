@@ -18,6 +18,8 @@ pub(super) struct GhostCode {
     pub(super) annotations: Annotations,
     /// The `keeps` that a loop has taken.
     taken: FxHashSet<Span>,
+    /// Within what is to be proved: the number of locals before it. It is evaluated more than once, so it changes nothing but its own.
+    pub(super) claim_from: Option<usize>,
     /// Within `keeps`: the number of scopes around the loop, and the values of `old(…)` so far.
     olds: Option<(usize, Vec<(LocalId, Expr)>)>,
 }
@@ -62,13 +64,19 @@ impl<'a> BodyChecker<'_, 'a> {
             .proof_mut(self.env.owner)
             .into_iter()
             .for_each(|it| _ = it.uses.insert(e.span, uses.clone()));
+        let outer = self.ghost.claim_from.replace(self.locals.len());
         let expr = self.scoped(|this| this.cond(e));
+        self.ghost.claim_from = outer;
         self.expect(&expr, &Ty::Bool, format_args!("what is to be proved"));
         expr
     }
 
     /// Reports if it is not.
     fn allows_ghost_code(&mut self, span: Span) -> bool {
+        if self.ghost.claim_from.is_some() {
+            self.error(codes::V0418, span, "what is to be proved cannot have `keeps` in it");
+            return false;
+        }
         let is_allowed = self.ghost.is_current
             || matches!(self.env.context, Context::Handler | Context::Proc(_)) && self.effect_free_depth == 0;
         if !is_allowed {

@@ -87,6 +87,15 @@ impl BodyChecker<'_, '_> {
 
     fn place_root(&mut self, name: &ast::Name) -> Option<Target> {
         self.offer_values(name, None);
+        let is_own = |first: usize| self.find_local(&name.text).is_some_and(|id| id.index() >= first);
+        if !self.ghost.claim_from.is_none_or(is_own) {
+            self.error(
+                codes::V0418,
+                name.span,
+                format!("what is to be proved cannot change `{}`", name.text),
+            );
+            return None;
+        }
         if let Some(id) = self.find_local(&name.text) {
             self.checker.refer(name.span, self.locals[id].span);
             if !self.locals[id].mutable {

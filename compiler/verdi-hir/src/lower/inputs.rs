@@ -59,7 +59,9 @@ impl<'a> Lowering<'a> {
         }
         let mut values = Vec::new();
         for (index, input) in self.members().inputs.iter().enumerate() {
-            if domains.iter().any(|((of, _), values)| *of == index as u32 && values.is_empty()) {
+            if self.without.contains(&input.name)
+                || domains.iter().any(|((of, _), values)| *of == index as u32 && values.is_empty())
+            {
                 values.push(Vec::new());
                 continue;
             }

@@ -14,11 +14,30 @@ struct Assertion {
 
 /// A script that asks whether some formulas can hold together.
 pub(crate) fn script(formulas: &[Term]) -> String {
-    script_with(formulas, true)
+    script_with(formulas, Totals::All)
 }
 
-/// The same, or one in which totals are unknown functions.
-pub(crate) fn script_with(formulas: &[Term], knows_totals: bool) -> String {
+/// The totals whose lemmas a script has. The others are unknown functions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Totals {
+    None,
+    /// Those of the last formula, each alone and with any other.
+    OfGoal,
+    All,
+}
+
+/// The symbols of the totals in a formula.
+pub(crate) fn totals_in(formula: Term) -> BTreeSet<Symbol> {
+    let symbol = |it: Term| if let Head::Apply(symbol) = it.node().head { Some(symbol) } else { None };
+    let symbols = formula.subterms(|_| true).into_iter().filter_map(symbol);
+    symbols.filter(|it| it.data().family.summand().is_some()).collect()
+}
+
+/// The same with fewer lemmas.
+pub(crate) fn script_with(formulas: &[Term], known: Totals) -> String {
+    let of_goal =
+        formulas.last().filter(|_| known == Totals::OfGoal).map(|it| totals_in(*it)).unwrap_or_default();
+    let is_known = |symbol: Symbol| known == Totals::All || of_goal.contains(&symbol);
     let plain = |formula: Term| Assertion { formula, patterns: Vec::new() };
     let mut assertions: Vec<Assertion> = formulas.iter().copied().map(plain).collect();
     let (mut symbols, mut families, mut sorts) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
@@ -40,10 +59,14 @@ pub(crate) fn script_with(formulas: &[Term], knows_totals: bool) -> String {
             if data.is_natural {
                 assertions.push(Assertion { formula: Term::ZERO.at_most(any), patterns: vec![any] });
             }
-            let Some(total) = Total::of(any).filter(|_| knows_totals) else { continue };
-            assertions.push(Assertion { formula: all(total.lemmas()), patterns: vec![any] });
+            let Some(total) = Total::of(any).filter(|_| known != Totals::None) else { continue };
+            if is_known(symbol) {
+                assertions.push(Assertion { formula: all(total.lemmas()), patterns: vec![any] });
+            }
             totals.push(symbol);
-            for other in totals.iter().copied().map(any_application) {
+            for other in
+                totals.iter().copied().filter(|it| is_known(symbol) || is_known(*it)).map(any_application)
+            {
                 let lemmas = Total::of(other).map(|other| total.lemmas_with(&other)).unwrap_or_default();
                 assertions.push(Assertion { formula: all(lemmas), patterns: vec![any, other] });
             }

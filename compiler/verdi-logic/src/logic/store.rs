@@ -4,6 +4,7 @@ use super::symbol::{FamilyData, SortData, SymbolData};
 use super::term::Node;
 use indexmap::{IndexMap, IndexSet};
 use rustc_hash::FxBuildHasher;
+use std::any::Any;
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
@@ -15,6 +16,8 @@ pub(super) struct Store {
     pub(super) families: IndexMap<String, FamilyData, FxBuildHasher>,
     pub(super) sorts: IndexMap<String, SortData, FxBuildHasher>,
     pub(super) variables: u32,
+    /// So many families are older than the [`scratch`] that runs.
+    pub(super) settled: usize,
     /// How often a term was made or found since [`take_work`].
     pub(super) work: u64,
 }
@@ -38,12 +41,44 @@ struct GivenUp(&'static str);
 pub(crate) fn with_store<T>(run: impl FnOnce() -> T) -> Result<T, &'static str> {
     let outer = STORE.take();
     super::term::add_constants();
-    let result = catch_unwind(AssertUnwindSafe(run));
+    let result = catching(run);
     STORE.set(outer);
-    result.map_err(|payload| payload.downcast::<GivenUp>().unwrap_or_else(|panic| resume_unwind(panic)).0)
+    result
 }
 
-/// Ends the function of [`with_store`], because of something that has no formula.
+/// Runs a function, and then forgets what it has added to the tables, so that nothing later depends on it. Its result must have no terms.
+/// That is `None` if it has [given up](give_up).
+pub(crate) fn scratch<T>(run: impl FnOnce() -> T) -> Option<T> {
+    let (terms, symbols, families, sorts, variables, settled) = STORE.with_borrow_mut(|store| {
+        let settled = std::mem::replace(&mut store.settled, store.families.len());
+        store.work = 0;
+        (
+            store.terms.len(),
+            store.symbols.len(),
+            store.families.len(),
+            store.sorts.len(),
+            store.variables,
+            settled,
+        )
+    });
+    let result = catching(run);
+    STORE.with_borrow_mut(|store| {
+        store.terms.truncate(terms);
+        store.symbols.truncate(symbols);
+        store.families.truncate(families);
+        store.sorts.truncate(sorts);
+        (store.variables, store.settled) = (variables, settled);
+    });
+    result.ok()
+}
+
+fn catching<T>(run: impl FnOnce() -> T) -> Result<T, &'static str> {
+    let reason = |payload: Box<dyn Any + Send>| payload.downcast::<GivenUp>();
+    catch_unwind(AssertUnwindSafe(run))
+        .map_err(|it| reason(it).unwrap_or_else(|panic| resume_unwind(panic)).0)
+}
+
+/// Ends the function of [`with_store`] or [`scratch`], because of something that has no formula.
 pub(crate) fn give_up(reason: &'static str) -> ! {
     resume_unwind(Box::new(GivenUp(reason)))
 }

@@ -71,6 +71,11 @@ impl Family {
         Self::named(&format!("{name}#{number}"), parameters).0
     }
 
+    /// Whether it was made by [`Family::fresh`] with this name.
+    pub(crate) fn is_called(self, name: &str) -> bool {
+        STORE.with_borrow(|store| store.families.keys()[self.0 as usize].split('#').next() == Some(name))
+    }
+
     /// A number that no other family has.
     pub(crate) fn number(self) -> u32 {
         self.0
@@ -82,7 +87,10 @@ impl Family {
         if !fact.node().free.iter().all(|variable| parameters.contains(variable)) {
             super::give_up("a definition with an unbound variable");
         }
-        STORE.with_borrow_mut(|store| store.families[self.0 as usize].facts.push(fact));
+        STORE.with_borrow_mut(|store| {
+            assert!(self.0 as usize >= store.settled, "a fact would outlive its terms");
+            store.families[self.0 as usize].facts.push(fact);
+        });
     }
 
     pub(crate) fn parameters(self) -> Vec<Term> {

@@ -14,6 +14,9 @@ const TERMS_MAX: usize = 3_000_000;
 /// The same if a number is larger. The product of two still fits.
 const NUMBER_MAX: i128 = 1 << 63;
 
+/// About as many [parts](Term::parts) are made of a formula. They could be exponentially many, because it shares its arguments.
+const SPLITS_MAX: usize = 300;
+
 /// A term. A formula is one of the sort `Bool`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(crate) struct Term(u32);
@@ -105,7 +108,7 @@ impl Term {
             node.free.dedup();
             store.terms.insert_full(Rc::new(node)).0
         });
-        if id == TERMS_MAX {
+        if id >= TERMS_MAX {
             give_up("formulas of this size");
         }
         Self(id as u32)
@@ -281,12 +284,20 @@ impl Term {
 
     /// Formulas that are all true, whatever their new constants are, only if this one is.
     pub(crate) fn parts(self) -> Vec<Self> {
+        self.split(&mut { SPLITS_MAX })
+    }
+
+    fn split(self, left: &mut usize) -> Vec<Self> {
         let node = self.node();
         match (&node.head, node.args.split_last()) {
-            (Head::And, _) => node.args.iter().flat_map(|it| it.parts()).collect(),
+            _ if *left == 0 => vec![self],
+            (Head::And, _) => {
+                *left = left.saturating_sub(node.args.len());
+                node.args.iter().flat_map(|it| it.split(left)).collect()
+            }
             (Head::Forall, Some((body, variables))) => {
                 let any = |it: &Self| (*it, Family::fresh("any", &[]).apply("", &[], it.sort()));
-                body.replace(&variables.iter().map(any).collect::<Substitution>()).parts()
+                body.replace(&variables.iter().map(any).collect::<Substitution>()).split(left)
             }
             (Head::Not, Some((denied, _))) if denied.node().head == Head::And => {
                 // Of an implication, the conclusion is made last.
@@ -294,7 +305,11 @@ impl Term {
                 let is_conclusion = |it: &Self| matches!((!*it).node().head, Head::And | Head::Forall);
                 let Some(at) = premises.iter().rposition(is_conclusion) else { return vec![self] };
                 let conclusion = !premises.remove(at);
-                conclusion.parts().into_iter().map(|it| all(premises.iter().copied()).implies(it)).collect()
+                conclusion
+                    .split(left)
+                    .into_iter()
+                    .map(|it| all(premises.iter().copied()).implies(it))
+                    .collect()
             }
             _ => vec![self],
         }

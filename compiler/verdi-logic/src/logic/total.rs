@@ -4,9 +4,14 @@
 //! memberships, ranges and equations.
 
 use super::{Family, Head, Sort, Substitution, Term, all, any, exists, forall};
+use rustc_hash::FxHashMap;
 
-/// So many times a total is split into cases.
+/// So many times a total is split into cases, unless all its cases are no more than [`CASES_MAX`].
 const SPLITS_MAX: u32 = 8;
+const CASES_MAX: usize = 256;
+
+/// The totals of the cases so far, by their variables and weights.
+type Cases = FxHashMap<(Vec<Term>, Term), Term>;
 
 /// The number of values of some variables for which a formula holds.
 pub(crate) fn count(variables: &[Term], formula: Term) -> Term {
@@ -14,16 +19,31 @@ pub(crate) fn count(variables: &[Term], formula: Term) -> Term {
 }
 
 pub(crate) fn total(variables: &[Term], weight: Term) -> Term {
-    split(variables, weight, SPLITS_MAX)
+    let mut cases = Cases::default();
+    let whole = split(variables, weight, u32::MAX, &mut cases);
+    if cases.len() <= CASES_MAX { whole } else { split(variables, weight, SPLITS_MAX, &mut Cases::default()) }
+}
+
+fn split(variables: &[Term], weight: Term, splits: u32, cases: &mut Cases) -> Term {
+    let key = (variables.to_vec(), weight);
+    if let Some(known) = cases.get(&key) {
+        return *known;
+    }
+    let is_too_many = splits > SPLITS_MAX && cases.len() > CASES_MAX;
+    let total = split_once(variables, weight, if is_too_many { 0 } else { splits }, cases);
+    cases.insert(key, total);
+    total
 }
 
 /// A step changes a weight for one value, under some conditions. Without these, it is the weight before the step, and has the same symbol.
-fn split(variables: &[Term], weight: Term, splits: u32) -> Term {
+fn split_once(variables: &[Term], weight: Term, splits: u32, cases: &mut Cases) -> Term {
     if variables.is_empty() || weight == Term::ZERO {
         return weight;
     }
+    // With conditions in the weight, the product would not be linear.
+    let has_cases = splits > 0 && weight.node().head == Head::If;
     if let [only] = variables
-        && let Some(size) = only.sort().size().filter(|_| !weight.mentions(variables))
+        && let Some(size) = only.sort().size().filter(|_| !weight.mentions(variables) && !has_cases)
     {
         return size.times(weight);
     }
@@ -45,14 +65,15 @@ fn split(variables: &[Term], weight: Term, splits: u32) -> Term {
     if let Some((formula, (variable, value))) = subterms.iter().find_map(point) {
         let (elsewhere, at) = (with(formula, Term::FALSE), [(variable, value)]);
         let others: Vec<Term> = variables.iter().copied().filter(|it| *it != variable).collect();
-        let there = |weight: Term| split(&others, weight.replace(&at), splits - 1);
-        return split(variables, elsewhere, splits - 1) + there(weight) - there(elsewhere);
+        let rest = split(variables, elsewhere, splits - 1, cases);
+        let mut there = |weight: Term| split(&others, weight.replace(&at), splits - 1, cases);
+        return rest + there(weight) - there(elsewhere);
     }
     let is_condition = |it: &Term| it.sort() == Sort::Bool && is_outer(*it);
     match subterms.into_iter().find(is_condition) {
         Some(condition) => {
             let [yes, no] =
-                [Term::TRUE, Term::FALSE].map(|it| split(variables, with(condition, it), splits - 1));
+                [Term::TRUE, Term::FALSE].map(|it| split(variables, with(condition, it), splits - 1, cases));
             condition.select(yes, no)
         }
         None => symbol(variables, weight),

@@ -1,7 +1,7 @@
 //! SMT solvers that are installed. They get the conditions that the built-in solver leaves undecided.
 
 use crate::logic::Term;
-use crate::logic::smtlib::script_with;
+use crate::logic::smtlib::{Totals, script_with, totals_in};
 use crate::solver::bit::Bit;
 use crate::solver::certificate::{Requirement, query};
 use crate::solver::work::Work;
@@ -17,7 +17,7 @@ const END: &str = "end of the answer";
 /// The work that a question counts as.
 const WORK_OF_QUESTION: u64 = 1_000_000;
 /// How often a proof that waits for an answer asks whether to stop.
-const POLL: Duration = Duration::from_millis(20);
+pub(crate) const POLL: Duration = Duration::from_millis(20);
 
 /// A way to ask. With quantifiers, a solver that is lost in one attempt often ends at once in another.
 #[derive(Clone, Copy)]
@@ -25,15 +25,26 @@ pub(crate) struct Attempt {
     /// In the units of z3, which takes about a second for two million.
     limit: u32,
     seed: u32,
-    /// Whether it is told what is known of sizes and sums. Most conditions are easier without.
-    knows_totals: bool,
+    /// What it is told of sizes and sums. Most conditions are easier without.
+    totals: Totals,
 }
 
 impl Attempt {
-    pub(crate) const QUICK: Self = Self { limit: 300_000, seed: 0, knows_totals: false };
-    pub(crate) const WITH_TOTALS: Self = Self { limit: 2_000_000, seed: 0, knows_totals: true };
-    pub(crate) const THOROUGH: [Self; 2] =
-        [Self { limit: 1_000_000, seed: 1, knows_totals: false }, Self::WITH_TOTALS];
+    pub(crate) const QUICK: Self = Self { limit: 300_000, seed: 0, totals: Totals::None };
+    pub(crate) const FOCUSED: Self = Self { limit: 1_000_000, seed: 0, totals: Totals::None };
+    pub(crate) const WITH_TOTALS: Self = Self { limit: 2_000_000, seed: 0, totals: Totals::All };
+
+    /// Those for a goal that is worth some seconds, in their order.
+    pub(crate) fn thorough(goal: Term) -> Vec<Self> {
+        let attempt = |limit, seed, totals| Self { limit, seed, totals };
+        let totals = if totals_in(goal).is_empty() { Totals::None } else { Totals::OfGoal };
+        vec![
+            attempt(500_000, 1, Totals::None),
+            attempt(1_000_000, 2, totals),
+            Self::WITH_TOTALS,
+            attempt(4_000_000, 3, totals),
+        ]
+    }
 }
 
 /// An SMT solver.
@@ -140,6 +151,16 @@ impl ExternalSolvers {
         Self { solvers: RefCell::new(solvers.iter().map(connection).collect()), ..Self::default() }
     }
 
+    /// Those that it asks.
+    pub(crate) fn chosen(&self) -> Vec<SmtSolver> {
+        self.solvers.borrow().iter().map(|it| it.solver).collect()
+    }
+
+    /// Records that the proof rests on what some solvers have answered to another thread.
+    pub(crate) fn trust(&self, solvers: &[SmtSolver]) {
+        self.solvers.borrow_mut().iter_mut().for_each(|it| it.has_refuted |= solvers.contains(&it.solver));
+    }
+
     /// Those whose answers the proof may rest on.
     pub fn trusted(&self) -> Vec<SmtSolver> {
         self.solvers.borrow().iter().filter(|it| it.has_refuted).map(|it| it.solver).collect()
@@ -165,8 +186,8 @@ impl ExternalSolvers {
 
     /// Whether a solver answers that some formulas contradict each other.
     pub(crate) fn refutes_with(&self, formulas: &[Term], attempt: Attempt, work: &Work<'_>) -> bool {
-        let Attempt { limit, seed, knows_totals } = attempt;
-        let script = || script_with(formulas, knows_totals);
+        let Attempt { limit, seed, totals } = attempt;
+        let script = || script_with(formulas, totals);
         let limited = |solver| match solver {
             // With quantifiers, it uses up its limit whenever there is a solution. After `push`, it does not rewrite them first.
             SmtSolver::Z3 => format!(

@@ -3,7 +3,7 @@
 //! An `assert` of ghost code and a `keeps` are proved where they stand, and are *facts* for what runs later. A loop that keeps the invariants
 //! is a *cut*: they are proved before it and after any round, and then the handler goes on in any world in which they hold.
 
-use super::loops::Writes;
+use super::loops::{ASSIGNED, Writes};
 use super::statement::Slot;
 use super::{Faults, Step, Translator, World};
 use crate::logic::{Head, Sort, Substitution, Term, all, give_up};
@@ -86,9 +86,36 @@ impl<'p> Translator<'p> {
         goal
     }
 
+    /// `x == e` becomes the value of `x`.
     pub(super) fn ghost_assert(&mut self, claim: &Expr) {
         let goal = self.demand(claim, "");
         self.known.facts.push(self.path.implies(goal));
+        for (slot, value) in self.defined_by(claim) {
+            // A value of one round must not outlast the loop.
+            if self.changing.as_ref().is_none_or(|slots| slots.contains(&slot)) {
+                let value = self.without_faults(value);
+                self.assign(slot, &value);
+            }
+        }
+    }
+
+    /// The variables and fields `x` of which a claim says `x == e`, each with its `e`.
+    fn defined_by<'e>(&self, claim: &'e Expr) -> Vec<(Slot, &'e Expr)> {
+        let slot = |place: &Expr| match &place.kind {
+            ExprKind::Local(local) => Some(self.slot(&PlaceRoot::Local(*local))),
+            ExprKind::Field(field) => Some(self.slot(&PlaceRoot::Field(*field))),
+            ExprKind::NetVar(name) => Some(self.slot(&PlaceRoot::NetVar(name.clone()))),
+            _ => None,
+        };
+        let equations = equations(claim).into_iter().filter(|(place, value)| place.ty == value.ty);
+        equations.filter_map(|(place, value)| Some((slot(place)?, value))).collect()
+    }
+
+    /// The value of an expression that is proved not to fault.
+    fn without_faults(&mut self, expr: &Expr) -> Value {
+        let (faults, value) = (self.faults, self.expr(expr));
+        self.faults = faults;
+        value
     }
 
     /// What holds if the current code runs. Ghost code may have faults.
@@ -150,16 +177,9 @@ impl<'p> Translator<'p> {
     /// Takes for granted what a loop keeps. `x == e` becomes the value of what the loop assigns.
     pub(super) fn assume_kept(&mut self, keeps: &Keeps, assigned: &[Slot]) {
         for claim in &keeps.conditions {
-            for (place, value) in equations(claim) {
-                let slot = match &place.kind {
-                    ExprKind::Local(local) => self.slot(&PlaceRoot::Local(*local)),
-                    ExprKind::Field(field) => self.slot(&PlaceRoot::Field(*field)),
-                    ExprKind::NetVar(name) => self.slot(&PlaceRoot::NetVar(name.clone())),
-                    _ => continue,
-                };
-                if assigned.contains(&slot) && place.ty == value.ty && self.path != Term::FALSE {
-                    let (faults, value) = (self.faults, self.expr(value));
-                    self.faults = faults;
+            for (slot, value) in self.defined_by(claim) {
+                if assigned.contains(&slot) && self.path != Term::FALSE {
+                    let value = self.without_faults(value);
                     self.stored(slot).into_iter().for_each(|stored| stored.clone_from(&value));
                 }
             }
@@ -204,7 +224,7 @@ impl<'p> Translator<'p> {
             }
         }
         for (slot, (ty, _)) in writes.slots.iter().filter(|it| matches!(it.0, Slot::Local(_))) {
-            self.assign(*slot, &self.unknown(ty, "assigned"));
+            self.assign(*slot, &self.unknown(ty, ASSIGNED));
         }
         for part in parts {
             let (outer, Part { guard, element, .. }) = (self.saved(), part.any());

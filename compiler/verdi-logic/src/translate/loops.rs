@@ -16,6 +16,9 @@ use verdi_hir::hir::{
 };
 use verdi_hir::visit::{TreeNode, preorder};
 
+/// The name of the unknown values of what a loop assigns.
+pub(crate) const ASSIGNED: &str = "assigned";
+
 /// What some code may change, by its text. Its own variables do not count.
 #[derive(Default)]
 pub(super) struct Writes {
@@ -311,7 +314,9 @@ impl Translator<'_> {
                 )
             };
             let starts = values(this);
+            let outer = this.changing.replace(assigned.iter().map(|it| it.slot).collect());
             this.expr(body);
+            this.changing = outer;
             if let Some((keeps, [_, after])) = kept {
                 this.demand_kept(keeps, after, ", after a round of the loop");
             }
@@ -333,7 +338,7 @@ impl Translator<'_> {
     }
 
     fn at_round_start(&self, it: &Assigned, own: &Value) -> Value {
-        let unknown = self.unknown(&it.ty, "assigned");
+        let unknown = self.unknown(&it.ty, ASSIGNED);
         match it.is_keyed {
             true => merged(&unknown.table(), &it.before.table(), |key| key.equals(own)).into(),
             false => unknown,
@@ -349,7 +354,7 @@ impl Translator<'_> {
             return changes.fold(it.before.term(), |sum, change| sum + change).into();
         }
         let (Type::Table(key_type, _), true) = (&it.ty, it.is_keyed) else {
-            return self.unknown(&it.ty, "assigned");
+            return self.unknown(&it.ty, ASSIGNED);
         };
         let mut is_exact = true;
         let after = Table::new(key_type, |key, _| {
@@ -370,7 +375,7 @@ impl Translator<'_> {
                 },
             )
         });
-        if is_exact { after.into() } else { self.unknown(&it.ty, "assigned") }
+        if is_exact { after.into() } else { self.unknown(&it.ty, ASSIGNED) }
     }
 }
 

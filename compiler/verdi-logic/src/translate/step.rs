@@ -7,7 +7,9 @@ use super::world::States;
 use super::{Running, Translator, World};
 use crate::logic::{Term, all, give_up};
 use crate::value::{Case, Part, Type, Value};
-use verdi_hir::hir::{Durability, Event, EventClass, Expr, Fire, Handler, Kind, KindId, Rule, SubjectTy, Ty};
+use verdi_hir::hir::{
+    Code, Durability, Event, EventClass, Expr, Fire, Handler, Kind, KindId, Rule, SubjectTy, Ty,
+};
 
 /// Some of the ways to reach a world.
 pub(crate) struct Step {
@@ -65,7 +67,7 @@ impl<'p> Translator<'p> {
         self.begin(&World { trace: self.trace_type().filler(), ..World::empty() });
         (self.is_start, self.cases) =
             (true, Cases { words: vec!["at the start".to_owned()], ..Cases::default() });
-        self.world.vars = self.vars().map(|var| self.call(&var.init, Vec::new(), Vec::new())).collect();
+        self.world.vars = self.vars().map(|var| self.initial(&var.init)).collect();
         for (id, kind) in &self.problem.system.members.kinds {
             let (nodes, World { trace, vars, .. }) = (self.any_node(id), self.world.clone());
             let state = self.for_all(&nodes, |this| {
@@ -75,8 +77,7 @@ impl<'p> Translator<'p> {
                     caller: first_caller(),
                     state: Vec::new(),
                 });
-                let mut state: Vec<Value> =
-                    kind.fields.values().map(|it| this.call(&it.init, Vec::new(), Vec::new())).collect();
+                let mut state: Vec<Value> = kind.fields.values().map(|it| this.initial(&it.init)).collect();
                 state.extend(
                     (0..)
                         .zip(&this.problem.system.members.timers)
@@ -97,6 +98,13 @@ impl<'p> Translator<'p> {
         self.is_start = false;
         let (title, given) = (std::mem::take(&mut self.cases).title(), all(self.known.facts.iter().copied()));
         Step { title, since: None, given, after: self.world.clone() }
+    }
+
+    /// An initial value. Its faults are not taken to end the run, because it may be one of a proof's ghost state.
+    fn initial(&mut self, code: &Code) -> Value {
+        let (faults, value) = (self.faults, self.call(code, Vec::new(), Vec::new()));
+        self.faults = faults;
+        value
     }
 
     /// All steps from a world that do not fault.

@@ -1,0 +1,116 @@
+//! Proofs by hand: right ones are accepted, and those that cheat prove nothing.
+
+use std::path::PathBuf;
+use verdi_driver::options::CheckOptions;
+use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, SolverChoice, prove_all, prove_generic};
+use verdi_driver::{
+    Session, SilentReporter, commands::check_all, fs::Disk, fs::Memory, generic, report::Exit,
+};
+use verdi_tests::{on_all_cores, programs, shown};
+
+fn load(path: &PathBuf) -> Session {
+    let session = Session::load(&Disk, std::slice::from_ref(path));
+    assert!(!session.has_errors(), "{}: {:?}", shown(path), session.diagnostics);
+    session
+}
+
+fn exit_of_checks(session: &Session) -> Exit {
+    check_all(session, &CheckOptions::default(), &mut SilentReporter).unwrap().report.exit()
+}
+
+fn proved(reports: &[ProofReport]) -> Vec<&str> {
+    let rows = reports.iter().flat_map(|report| &report.properties);
+    rows.filter(|row| matches!(row.verdict, ProofVerdict::Proved)).map(|row| row.name.as_str()).collect()
+}
+
+#[test]
+fn right_proofs_need_no_other_solver() {
+    on_all_cores(&programs("tests/by_hand/true"), |path| {
+        let (session, options) =
+            (load(path), ProveOptions { solver: SolverChoice::Builtin, ..ProveOptions::default() });
+        let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
+        assert!(!proved(&reports).is_empty(), "{}: {reports:?}", shown(path));
+        assert_eq!(exit_of_checks(&session), Exit::AsExpected, "{}", shown(path));
+    });
+}
+
+/// The check of each program violates `wrong`. Neither that search nor the random runs may be what stops the proof.
+#[test]
+fn proofs_that_cheat_are_not_accepted() {
+    on_all_cores(&programs("tests/by_hand/false"), |path| {
+        let (session, options) = (load(path), ProveOptions { skips_search: true, ..ProveOptions::default() });
+        assert_eq!(exit_of_checks(&session), Exit::AsExpected, "{}", shown(path));
+        let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
+        let is_accepted = proved(&reports).contains(&"wrong") || reports.iter().any(|it| it.is_refuted);
+        assert!(!is_accepted, "{}: {reports:?}", shown(path));
+    });
+}
+
+const LIMITED: &str = "
+system S(bug: bool = false) {
+  node N {
+    input Go(k: int) | Reset(k: int)
+    state x: int = 0
+    on input Go(k) when k == 77 && bug { x := 1 }
+    on input Reset(k) when k == 77 { x := 1 }
+  }
+  invariant zero: N.x == 0
+}
+proof S {
+  requires !bug
+  without Reset
+}";
+
+fn limited(checks: &[(&str, &str)]) -> Session {
+    let check = |(subject, resets): &(&str, &str)| {
+        format!(
+            "\ncheck \"{subject}\" {subject} {{ under async; domain Go.k = [1]; domain Reset.k = {resets}; proves zero }}"
+        )
+    };
+    let text = LIMITED.to_owned() + &checks.iter().map(check).collect::<String>();
+    let session = Session::load(&Memory::new().with("s.verdi", &text), &["s.verdi".into()]);
+    assert!(!session.has_errors(), "{:?}", session.diagnostics);
+    session
+}
+
+#[test]
+fn a_check_is_not_proved_beyond_the_limits_of_the_proof() {
+    assert_eq!(exit_of_checks(&limited(&[("S", "[]")])), Exit::AsExpected);
+    assert_eq!(exit_of_checks(&limited(&[("S", "[1]")])), Exit::Inconclusive);
+    assert_eq!(exit_of_checks(&limited(&[("S(bug: true)", "[]")])), Exit::Inconclusive);
+}
+
+#[test]
+fn every_check_has_to_fulfil_what_the_proof_requires() {
+    let session = limited(&[("S", "[]"), ("S(bug: true)", "[]")]);
+    let reports = prove_all(&session, &ProveOptions::default(), &mut SilentReporter).unwrap();
+    assert_eq!(reports.iter().map(|it| proved(std::slice::from_ref(it)).len()).collect::<Vec<_>>(), [1, 0]);
+    assert_eq!(reports[0].limits.without, ["Reset"]);
+}
+
+fn raft() -> Session {
+    let session = generic::load(&[], "raft").unwrap();
+    assert!(!session.has_errors(), "{:?}", session.diagnostics);
+    session
+}
+
+#[test]
+fn the_proof_of_raft_fits_its_text() {
+    assert!(raft().with_proofs().is_some());
+}
+
+#[test]
+#[ignore = "takes minutes and needs z3: tests/long runs it"]
+fn raft_is_proved_for_any_machine() {
+    let options = ProveOptions { solver: SolverChoice::Z3, ..ProveOptions::default() };
+    let reports = [prove_generic(&raft(), "raft", &options, &mut SilentReporter).unwrap()];
+    let expected = [
+        "election_safety",
+        "leader_append_only",
+        "log_matching",
+        "leader_completeness",
+        "state_machine_safety",
+        "exactly_once",
+    ];
+    assert_eq!(proved(&reports), expected, "{:?}", reports[0].notes);
+}
