@@ -2,11 +2,13 @@
 
 use std::path::PathBuf;
 use verdi_driver::options::CheckOptions;
-use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, SolverChoice, prove_all, prove_generic};
+use verdi_driver::prove::{
+    ProofReport, ProofVerdict, ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic,
+};
 use verdi_driver::{
     Session, SilentReporter, commands::check_all, fs::Disk, fs::Memory, generic, report::Exit,
 };
-use verdi_tests::{on_all_cores, programs, shown};
+use verdi_tests::{on_all_cores, programs, root, shown};
 
 fn load(path: &PathBuf) -> Session {
     let session = Session::load(&Disk, std::slice::from_ref(path));
@@ -68,7 +70,7 @@ fn limited(checks: &[(&str, &str)]) -> Session {
         )
     };
     let text = LIMITED.to_owned() + &checks.iter().map(check).collect::<String>();
-    let session = Session::load(&Memory::new().with("s.verdi", &text), &["s.verdi".into()]);
+    let session = Session::load(&Memory::new().with("s.verdi", text), &["s.verdi".into()]);
     assert!(!session.has_errors(), "{:?}", session.diagnostics);
     session
 }
@@ -86,6 +88,18 @@ fn every_check_has_to_fulfil_what_the_proof_requires() {
     let reports = prove_all(&session, &ProveOptions::default(), &mut SilentReporter).unwrap();
     assert_eq!(reports.iter().map(|it| proved(std::slice::from_ref(it)).len()).collect::<Vec<_>>(), [1, 0]);
     assert_eq!(reports[0].limits.without, ["Reset"]);
+}
+
+#[test]
+fn paxos_and_primary_backup_are_proved() {
+    let options = ProveOptions { solver: SolverChoice::Builtin, ..ProveOptions::default() };
+    let mut reports =
+        prove_all(&load(&root().join("examples/paxos.verdi")), &options, &mut SilentReporter).unwrap();
+    for name in ["primary_backup", "primary_backup_durable"] {
+        let session = generic::load(&[], name).unwrap();
+        reports.push(prove_generic(&session, name, &options, &mut SilentReporter).unwrap());
+    }
+    assert_eq!(proofs_exit(&reports), Exit::AsExpected, "{reports:?}");
 }
 
 fn raft() -> Session {

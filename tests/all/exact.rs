@@ -82,7 +82,10 @@ fn walk(
     let mut ask =
         |claim: Claim<'_>, is_true: bool| match (excludes(problem, &nodes, claim), is_true) {
             (Ok(true), true) => Err(format!("{:.2000}", format!("this is true, and excluded: {claim:?}"))),
-            (Ok(false), true) => Ok(counts.allowed += 1),
+            (Ok(false), true) => {
+                counts.allowed += 1;
+                Ok(())
+            }
             (Ok(is_excluded), false) => Ok((counts.wrong, counts.excluded) =
                 (counts.wrong + 1, counts.excluded + usize::from(is_excluded))),
             (Err(_), _) => Ok(()),
@@ -145,7 +148,6 @@ fn compare(texts: &[(String, String)], walk_of: (usize, bool)) -> Counts {
     let sum = |of: fn(&Counts) -> usize| all.iter().map(of).sum();
     let counts =
         Counts { allowed: sum(|it| it.allowed), wrong: sum(|it| it.wrong), excluded: sum(|it| it.excluded) };
-    println!("{counts:?}");
     // A translation that knows nothing would exclude nothing.
     assert!(counts.allowed > texts.len() && 3 * counts.excluded >= 2 * counts.wrong, "{counts:?}");
     counts

@@ -8,7 +8,7 @@
 pub(crate) const LARGE_FROM: u64 = 20_000;
 
 /// With fewer orders of interchangeable nodes, a search that recognizes them takes as long as one that visits all worlds: its steps take
-/// [`SYMMETRIC_STEP`] times as long.
+/// `SYMMETRIC_STEP` times as long.
 pub const ORDERS_MIN: u64 = 6;
 
 /// So many times as long takes a step of the fast search if it recognizes interchangeable nodes.

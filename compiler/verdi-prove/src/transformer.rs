@@ -96,7 +96,7 @@ fn around_machine(
         Err(refusal) => Outcome::Refused(refusal),
     };
     let invariants = invariants(&transformer.members).into_iter().map(|Declared { name, span, .. }| {
-        let what = "an invariant of a transformer that takes a machine".to_owned();
+        let what = format!("without `proof {} {{ … }}`, an invariant for any machine", transformer.name);
         (name.clone(), Outcome::Refused(Refusal { span, what }))
     });
     let invariants = invariants.collect();

@@ -69,7 +69,7 @@ static bool word_continues(TSLexer *lexer, bool can_have_uses) {
   if (is_one_of(word, always)) return true;
   while (is_blank(lexer->lookahead)) lexer->advance(lexer, false);
   if (strcmp(word, "uses") == 0) return can_have_uses && is_before_operand_word(lexer);
-  return is_one_of(word, before_a_word) && is_word(lexer->lookahead);
+  return is_one_of(word, before_a_word) && is_before_operand_word(lexer);
 }
 
 // Whether the line that starts here carries on the statement before it.

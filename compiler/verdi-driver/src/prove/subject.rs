@@ -168,6 +168,11 @@ pub(super) fn goals<'a>(session: &'a Session, options: &ProveOptions) -> anyhow:
     match (attempts.find(|targets| !targets.is_empty()), &options.only) {
         (Some(targets), _) => Ok(targets.iter().filter_map(|checks| Goal::of(session, checks)).collect()),
         (None, Some(only)) => bail!("no system that is checked has a property `{only}`"),
+        (None, None) if session.with_proofs().is_some() && session.checks().next().is_none() => {
+            bail!(
+                "there is nothing to prove: beside a file with a `proof`, name one with a check of its system"
+            )
+        }
         (None, None) => {
             bail!("there is nothing to prove: `prove` takes the invariants of systems that a check names")
         }

@@ -63,8 +63,19 @@ pub const MODULES: &[LibraryModule] = &[
 ];
 
 /// The proofs of the library's transformers. No program can import them.
-pub const PROOFS: &[LibraryModule] =
-    &[module!("std.proofs.raft", "proofs/raft.verdi", Visibility::Named(&["raft"]))];
+pub const PROOFS: &[LibraryModule] = &[
+    module!("std.proofs.raft", "proofs/raft.verdi", Visibility::Named(&["raft"])),
+    module!(
+        "std.proofs.primary_backup",
+        "proofs/primary_backup.verdi",
+        Visibility::Named(&["primary_backup"])
+    ),
+    module!(
+        "std.proofs.primary_backup_durable",
+        "proofs/primary_backup_durable.verdi",
+        Visibility::Named(&["primary_backup_durable"])
+    ),
+];
 
 /// The modules whose names are in scope without a `use`. Their texts are the first files of every session, in this
 /// order.

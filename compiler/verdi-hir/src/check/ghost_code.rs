@@ -49,7 +49,7 @@ impl<'a> BodyChecker<'_, 'a> {
         let message = match stmt {
             ProofStmt::Ghost(inner) => return self.stmt(inner).kind,
             ProofStmt::Assert(e, uses) if self.ghost.is_current => {
-                return StmtKind::Assert(self.to_prove(e, uses), self.checker.text_of(e.span));
+                return StmtKind::Assert(self.obligation(e, uses), self.checker.text_of(e.span));
             }
             ProofStmt::Assert(..) => "only a `ghost assert` is proved, and can say what its proof uses",
             ProofStmt::Keeps(..) => "`keeps` can only stand directly in the body of a `for`",
@@ -58,7 +58,7 @@ impl<'a> BodyChecker<'_, 'a> {
         super::place::error_stmt(span)
     }
 
-    fn to_prove(&mut self, e: &ast::Expr, uses: &[ast::Name]) -> Expr {
+    fn obligation(&mut self, e: &ast::Expr, uses: &[ast::Name]) -> Expr {
         let uses = self.checker.uses_of(self.env.owner, uses, None);
         self.checker
             .proof_mut(self.env.owner)
@@ -163,7 +163,7 @@ impl<'a> BodyChecker<'_, 'a> {
         for (module, stmt) in &clauses {
             let ast::StmtKind::Proof(ProofStmt::Keeps(e, uses)) = &stmt.kind else { continue };
             if !matches!(&e.kind, ast::ExprKind::Name(name) if name.text == "invariants") {
-                conditions.push(self.as_ghost(*module, |this| this.to_prove(e, uses)));
+                conditions.push(self.as_ghost(*module, |this| this.obligation(e, uses)));
             } else if clauses.len() > 1 || !uses.is_empty() || self.ghost.is_current {
                 let message = "`keeps invariants` stands alone in a loop of the system, and has no `uses`";
                 self.error(codes::V0418, stmt.span, message);

@@ -1,8 +1,8 @@
 //! Proofs by hand. Their code stands beside that of the system, so whatever reads a handler does not meet it.
 
 use super::{Code, Expr, LocalId, NetVar, Span, Stmt};
-use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
+use std::collections::BTreeMap;
 
 /// All that is written for the proof of a system or transformer.
 #[derive(Clone, Debug, Default)]
@@ -18,7 +18,7 @@ pub struct Proof {
     /// The claims that all its conditions use.
     pub always_used: Vec<SmolStr>,
     /// Those that the conditions of a claim use, by the place of its name. The same for `assert` and `keeps`, by that of the expression.
-    pub uses: FxHashMap<Span, Vec<SmolStr>>,
+    pub uses: BTreeMap<Span, Vec<SmolStr>>,
     /// What is added to the handlers and procs.
     pub annotations: Annotations,
 }
@@ -42,9 +42,9 @@ pub struct ProofClaim {
 #[derive(Clone, Debug, Default)]
 pub struct Annotations {
     /// By the place of a block: statements, each with the number of the block's statements that run before it.
-    pub statements: FxHashMap<Span, Vec<(usize, Stmt)>>,
+    pub statements: BTreeMap<Span, Vec<(usize, Stmt)>>,
     /// By the place of a loop's body.
-    pub loops: FxHashMap<Span, Keeps>,
+    pub loops: BTreeMap<Span, Keeps>,
 }
 
 /// What holds before and after each round of a loop.

@@ -187,8 +187,7 @@ impl Total {
         }
         let difference = self.plus(1, other, -1);
         let overlap = self.everything().map(|everything| self.plus(1, other, 1).plus(1, &everything, -1));
-        let larger = [difference.negated(), difference]
-            .map(|it| [0, 1].map(|left_out| it.has_positive_weight(left_out)));
-        larger.into_iter().flatten().chain(overlap.map(|it| it.has_positive_weight(1))).collect()
+        let larger = [difference.negated(), difference].map(|it| it.has_positive_weight(0));
+        larger.into_iter().chain(overlap.map(|it| it.has_positive_weight(1))).collect()
     }
 }

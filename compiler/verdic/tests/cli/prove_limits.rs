@@ -6,10 +6,15 @@ use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-/// The search for a proof of it takes minutes and gigabytes.
-const ENDLESS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/paxos.verdi");
 /// A second would do on a machine that runs nothing else.
 const PATIENCE: Duration = Duration::from_secs(10);
+
+/// A file with Paxos and some more text, but without its proof by hand. The search for one takes minutes and gigabytes.
+fn endless(folder: &Folder, more: &str) -> String {
+    let example = include_str!("../../../../examples/paxos.verdi");
+    let (system, _) = example.split_once("\nproof Paxos").expect("the example has a proof");
+    folder.file("paxos.verdi", format!("{system}\n{more}"))
+}
 
 /// Why the first proof of a report stopped. None of its invariants has a result.
 fn stopped(report: &Value) -> &Value {
@@ -25,8 +30,8 @@ fn stopped(report: &Value) -> &Value {
 
 #[test]
 fn a_proof_ends_at_its_time() {
-    let began = Instant::now();
-    let ended = verdic(&["prove", ENDLESS, "--only", "agreement", "--time", "0.5", "--json"]);
+    let (folder, began) = (Folder::new(), Instant::now());
+    let ended = verdic(&["prove", &endless(&folder, ""), "--only", "agreement", "--time", "0.5", "--json"]);
     assert!(began.elapsed() < PATIENCE);
     assert_eq!(stopped(&ended.json()), "time");
     let ended = verdic(&["prove", "--generic", "seq_num", "--time", "0.1", "--json"]);
@@ -36,7 +41,10 @@ fn a_proof_ends_at_its_time() {
 #[cfg(target_os = "linux")]
 fn ends_at_its_memory(cap_kib: u64, flags: &str) {
     let script = format!("ulimit -v {cap_kib} && exec \"$0\" prove \"$1\" --only agreement --json {flags}");
-    let out = Command::new("sh").args(["-c", &script, env!("CARGO_BIN_EXE_verdic"), ENDLESS]).output();
+    let folder = Folder::new();
+    let out = Command::new("sh")
+        .args(["-c", &script, env!("CARGO_BIN_EXE_verdic"), &endless(&folder, "")])
+        .output();
     let out = out.expect("there is a shell");
     assert_eq!(stopped(&serde_json::from_slice(&out.stdout).expect("a report")), "memory");
 }
@@ -56,8 +64,9 @@ fn the_default_limit_of_a_proof_is_below_a_cap() {
 
 #[test]
 fn a_proof_shows_its_progress_and_ends_at_the_first_interrupt() {
+    let folder = Folder::new();
     let mut child = Command::new(env!("CARGO_BIN_EXE_verdic"))
-        .args(["prove", ENDLESS, "--only", "agreement", "--time", "60", "--json"])
+        .args(["prove", &endless(&folder, ""), "--only", "agreement", "--time", "60", "--json"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
@@ -75,9 +84,8 @@ fn a_proof_shows_its_progress_and_ends_at_the_first_interrupt() {
 #[test]
 fn the_limits_of_a_check_hold_for_its_proofs() {
     let folder = Folder::new();
-    let system = std::fs::read_to_string(ENDLESS).expect("an example");
     let check = "check \"endless\" Paxos(1, 1) { under busy; bound depth <= 1; proves agreement }";
-    let file = folder.file("paxos.verdi", system + check);
+    let file = endless(&folder, check);
     for (flag, value, limit) in [("--time", "0.5", "time limit"), ("--memory", "100M", "memory limit")] {
         let ended = verdic(&["check", &file, "--check", "endless", "--no-tests", flag, value, "--json"]);
         let reason = ended.json()["checks"][0]["reason"].to_string();
