@@ -41,8 +41,8 @@ pub(crate) struct Obligations {
 #[derive(Clone, Default)]
 pub(super) struct Known {
     pub(super) facts: Vec<Term>,
-    /// For each cut: a constant that says whether it was reached, and the position of its world.
-    cuts: Vec<(Term, usize)>,
+    /// For each cut: a constant that says whether it was reached, the position of its world, and the number of facts before it.
+    cuts: Vec<(Term, usize, usize)>,
 }
 
 impl<'p> Translator<'p> {
@@ -126,9 +126,13 @@ impl<'p> Translator<'p> {
 
     /// The cases of the last cut so far: its world, what is given then, and the values of the constants of cuts.
     fn since_last_cut(&self) -> Vec<(Option<usize>, Term, Substitution)> {
-        let (given, cuts) = (self.given() & all(self.known.facts.iter().copied()), &self.known.cuts);
+        let Known { facts, cuts } = &self.known;
         let case = |passed: usize| {
             let last = cuts[..passed].last();
+            // What is said with quantifiers about an earlier world would only distract a solver.
+            let (earlier, recent) = facts.split_at(last.map_or(0, |it| it.2));
+            let facts = all(earlier.iter().filter(|it| !it.has_quantifier()).chain(recent).copied());
+            let given = self.given() & facts.replace(&self.choices());
             let later = cuts[passed..].iter().map(|it| (it.0, Term::FALSE));
             let values: Substitution = last.map(|it| (it.0, Term::TRUE)).into_iter().chain(later).collect();
             let since = last.map(|it| it.1).or((!self.is_start).then_some(0));
@@ -150,11 +154,16 @@ impl<'p> Translator<'p> {
 
     /// A value as it is where the current code runs: without the choices that the path has made. Only proofs by hand take the time.
     pub(super) fn on_path(&self, value: Value) -> Value {
-        let made = |it: Term| if it.node().head == Head::Not { (!it, Term::FALSE) } else { (it, Term::TRUE) };
         match self.proof().is_some() && self.node.is_some() && self.is_in_handler {
-            true => value.replace(&Vec::from_iter(self.path.conjuncts().into_iter().map(made))),
+            true => value.replace(&self.choices()),
             false => value,
         }
+    }
+
+    /// The formulas that the path decides, each with its value.
+    fn choices(&self) -> Substitution {
+        let made = |it: Term| if it.node().head == Head::Not { (!it, Term::FALSE) } else { (it, Term::TRUE) };
+        self.path.conjuncts().into_iter().map(made).collect()
     }
 
     /// Whether a branch with a loop or the call of a proc is found not to run. Only proofs by hand take the time.
@@ -214,7 +223,7 @@ impl<'p> Translator<'p> {
         let (is_reached, mut later) = (self.unknown(&Type::Atom(Sort::Bool), "cut").term(), self.any_world());
         let of_network = self.problem.network.vars.len();
         later.vars[..of_network].clone_from_slice(&self.world.vars[..of_network]);
-        self.known.cuts.push((is_reached, self.obligations.worlds.len()));
+        self.known.cuts.push((is_reached, self.obligations.worlds.len(), self.known.facts.len()));
         self.known.facts.push(is_reached.equals(self.path));
         self.obligations.worlds.push(later.clone());
         self.world = World::select(is_reached, &later, &self.world);
