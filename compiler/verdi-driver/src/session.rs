@@ -219,12 +219,14 @@ impl Session {
         // A user's proof takes the place of the library's.
         let items = || self.units.iter().flat_map(|unit| &unit.module.items);
         let has_own = |name: &str| items().any(|it| matches!(it, Item::Proof(it) if it.subject.text == name));
-        let proved = stdlib::transformers().filter(|it| names.contains(it) && !has_own(it)).collect();
+        let proved = names.iter().copied().filter(|it| !has_own(it)).collect();
+        let proofs: Vec<_> =
+            stdlib::PROOFS.iter().filter(|proof| stdlib::is_needed(proof, &proved)).collect();
         let opened = std::mem::take(&mut self.units);
         needed.into_iter().for_each(|file| self.parse(file, None, false));
         self.units.extend(opened);
-        let proofs = stdlib::PROOFS.iter().filter(|proof| stdlib::is_needed(proof, &proved));
-        self.library_proofs = proofs.map(|proof| self.files.add(proof.path, proof.text)).collect();
+        self.library_proofs =
+            proofs.into_iter().map(|proof| self.files.add(proof.path, proof.text)).collect();
     }
 
     /// Opens a module of the library for a `use`, unless it is already open or in scope everywhere.

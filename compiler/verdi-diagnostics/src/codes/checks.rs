@@ -58,7 +58,7 @@ flight are kept:
 - `packets: set`: everything that was ever sent can be delivered, any number of times"#;
     V0514 "missing argument of a system" r#"The system has a parameter without a default value, and this
 parameter is not given. Add it: `LockServ(clients: 3)`."#;
-    V0515 "wrong kind of system" r#"A transformer takes a system as its first argument. `raft` and
+    V0515 "wrong kind of system" r#"A transformer takes a system with nodes as its first argument. `raft` and
 `primary_backup` take a machine: a system of one node that sends nothing. `refines` works only for transformed
 systems."#;
     V0516 "variable of another network" r#"The property reads a variable that the network of this check does

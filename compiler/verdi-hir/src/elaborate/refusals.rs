@@ -8,7 +8,8 @@ use crate::hir::{
 use crate::visit::{self, TreeNode, Visitor};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 
-/// Why a transformer cannot be applied to a system: one that replicates a machine needs one.
+/// Why a transformer cannot be applied to a system: one that replicates a machine needs one, and the properties of
+/// any other need nodes.
 pub(crate) fn refusal(
     program: &Program,
     transformer: TransformerId,
@@ -17,7 +18,10 @@ pub(crate) fn refusal(
 ) -> Option<Diagnostic> {
     let t = &program.transformers[transformer];
     if !t.machine {
-        return None;
+        let reads_nodes = !(t.members.properties.is_empty() && t.members.monitors.is_empty());
+        let message = format!("`{}` wraps the nodes of a system", t.name);
+        let error = Diagnostic::error(codes::V0515, span, message).label("this declares no nodes");
+        return (reads_nodes && program.systems[system].members.kinds.is_empty()).then_some(error);
     }
     let why = match machine_caller_use(&program.systems[system].members) {
         Err(why) => why,
