@@ -1,238 +1,236 @@
-//! The formulas of proofs agree with the engine, on the programs of the repository and on generated ones.
+//! The translation to logic agrees with the interpreter, and proves what is inductive.
 
-use std::ops::Range;
-use std::path::PathBuf;
+use verdi_core::Value;
 use verdi_driver::Session;
 use verdi_driver::fs::{Disk, Memory};
-use verdi_hir::hir::{Check, ClaimKind, NetworkId, PropertyRef, Subject as Applied};
-use verdi_prove::agreement::{
-    Compared, compare, compare_verdicts, compare_with_any_number, with_part_of_work,
-};
-use verdi_prove::{
-    Arguments, Claimed, ExternalSolvers, Outcome, Refusal, Subject, Tested, Work, prove, self_test,
-};
-use verdi_tests::{on_all_cores, programs, provable, shown, systems};
+use verdi_hir::hir::{Check, Code, PropertyKind};
+use verdi_interp::Interp;
+use verdi_logic::agreement::{Claim, Sample, excludes};
+use verdi_logic::{Problem, Request};
+use verdi_machine::{Fired, Machine, Model, World};
+use verdi_prove::{Arguments, ExternalSolvers, Work};
+use verdi_tests::mutate::Random;
+use verdi_tests::{effort, models, on_all_cores, operations, programs, provable, root, shown, systems};
 
-/// Compares the system of a check with its translation: in an instance with so many nodes of each kind, and in so many worlds.
-type Compare = fn(Subject<'_>, &Check, NetworkId, u32, usize) -> Result<Result<Compared, String>, Refusal>;
-
-/// A few generated systems would take as long as all others together.
-const PART_OF_WORK: f64 = 0.01;
-
-/// A way to compare, with the numbers of nodes and of worlds.
-struct Guard(Compare, &'static [u32], usize);
-
-impl Guard {
-    /// Compares the systems of all checks. Returns how many steps or proofs were compared, or what differs.
-    fn on_session(&self, session: &Session, part_of_work: f64) -> Result<usize, String> {
-        let Self(compare, counts, worlds) = self;
-        let mut sum = 0;
-        for check in session.checks() {
-            if matches!(&check.subject, Applied::System(_, types, _) if !types.is_empty()) {
-                continue;
-            }
-            let system = session.program.system_of(&check.subject);
-            let (Some(system), Some(network)) = (system, check.network) else { continue };
-            let subject = Subject {
-                program: &session.program,
-                system: &session.program.systems[system],
-                network: &session.program.networks[network],
-                arguments: &Arguments::default(),
-                work: &Work::default(),
-                certifies: false,
-                external: &ExternalSolvers::default(),
-            };
-            for count in *counts {
-                // What cannot be translated is refused.
-                let Ok(compared) = with_part_of_work(subject, part_of_work, |subject| {
-                    compare(subject, check, network, *count, *worlds)
-                }) else {
-                    continue;
-                };
-                let compared =
-                    compared.map_err(|what| format!("\"{}\" with {count} nodes: {what}", check.title))?;
-                sum += compared.steps + compared.proofs;
-            }
-        }
-        Ok(sum)
-    }
-
-    fn on_files(&self, paths: &[PathBuf], least: usize) {
-        let compared = on_all_cores(paths, |path| {
-            let session = Session::load(&Disk, std::slice::from_ref(path));
-            if session.has_errors() {
-                return 0;
-            }
-            self.on_session(&session, 1.0).unwrap_or_else(|what| panic!("{}: {what}", shown(path)))
-        });
-        assert_enough(&compared, least);
-    }
-
-    fn on_programs(&self, least: usize) {
-        let folders = ["examples", "tests/proofs", "tests/suite"];
-        self.on_files(&folders.into_iter().flat_map(programs).collect::<Vec<_>>(), least);
-    }
-
-    fn on_generated(&self, write: fn(u64) -> String, seeds: Range<u64>, least: usize) {
-        let compared = on_all_cores(&seeds.collect::<Vec<_>>(), |seed| {
-            let text = write(*seed);
-            let session =
-                Session::load(&Memory::new().with("program.verdi", text.as_str()), &["program.verdi".into()]);
-            assert!(!session.has_errors(), "seed {seed}: {:?}\n{text}", session.diagnostics);
-            self.on_session(&session, PART_OF_WORK)
-                .unwrap_or_else(|what| panic!("seed {seed}: {what}\n{text}"))
-        });
-        assert_enough(&compared, least);
-    }
-}
-
-/// `compared` has the number of steps or proofs of each program.
-fn assert_enough(compared: &[usize], least: usize) {
-    let (all, programs) = (compared.iter().sum::<usize>(), compared.iter().filter(|it| **it > 0).count());
-    eprintln!("{all} steps or proofs of {programs} programs were compared");
-    assert!(all >= least, "only {all} steps or proofs were compared");
-}
-
-/// Some files of `tests/proofs`.
-fn named(names: &[&str]) -> Vec<PathBuf> {
-    names.iter().map(|name| verdi_tests::root().join(format!("tests/proofs/{name}.verdi"))).collect()
-}
-
-/// Tries to prove the invariants that a check violates, with nothing but the others of their system.
-fn prove_violated(
-    subject: Subject<'_>,
+/// Calls a function for the system of a check, with all its arguments or with none. `None` if the check has no network.
+fn with_problem<T>(
+    session: &Session,
     check: &Check,
-    _: NetworkId,
-    _: u32,
-    _: usize,
-) -> Result<Result<Compared, String>, Refusal> {
-    let is_violated = |name: &str| {
-        check.claims.iter().any(|claim| match claim.kind {
-            ClaimKind::Violates(PropertyRef::Property(at)) => {
-                subject.system.members.properties[at as usize].name == name
-            }
-            _ => false,
-        })
+    has_arguments: bool,
+    f: impl FnOnce(Problem<'_>) -> T,
+) -> Option<T> {
+    let program = &session.program;
+    let (system, network) =
+        (&program.systems[program.system_of(&check.subject)?], &program.networks[check.network?]);
+    let arguments = Arguments::all(program, &check.subject);
+    let arguments: Vec<_> =
+        (0..system.params.len()).map(|at| arguments.get(at).filter(|_| has_arguments)).collect();
+    Some(f(Problem {
+        program,
+        system,
+        network,
+        arguments: &arguments,
+        work: &Work::default(),
+        external: &ExternalSolvers::default(),
+    }))
+}
+
+fn invariants<'p>(problem: Problem<'p>) -> Vec<(&'p str, &'p Code)> {
+    let invariant = |property: &'p verdi_hir::hir::Property| match &property.kind {
+        PropertyKind::Invariant { code, .. } => Some((property.name.as_str(), code)),
+        _ => None,
     };
-    let tried = prove(subject, &is_violated, None, None)?.properties;
-    Ok(match tried.iter().find(|it| matches!(it.outcome, Outcome::Proved)) {
-        Some(wrong) => Err(format!("`{}` is violated, and proved", wrong.name)),
-        None => Ok(Compared { proofs: tried.len(), ..Compared::default() }),
-    })
+    problem.system.members.properties.iter().filter_map(invariant).collect()
 }
 
-/// Proves the invariants of a system without others, and looks for a violation of these in large instances. Unlike `verdic prove`, it
-/// does not withdraw a wrong proof.
-fn prove_and_run(
-    subject: Subject<'_>,
-    check: &Check,
-    network: NetworkId,
-    _: u32,
-    _: usize,
-) -> Result<Result<Compared, String>, Refusal> {
-    let tried = prove(subject, &|_| true, None, None)?.properties;
-    let proved = tried.iter().filter(|it| matches!(it.outcome, Outcome::Proved));
-    let invariants: Vec<&str> = proved.map(|it| it.name.as_str()).collect();
-    let Subject { program, arguments, .. } = subject;
-    let claimed =
-        Claimed { program, check, network, arguments, invariants: &invariants, limits: &Default::default() };
-    Ok(match (!invariants.is_empty()).then(|| self_test(claimed, &|| false)) {
-        Some(Tested::Refuted(it)) => {
-            Err(format!("`{}` is proved, and violated", it.machine.program().properties[it.property].name))
+fn sample(machine: &Machine, world: &World) -> Sample {
+    let program = machine.program();
+    let state = |node: u32| {
+        let fields = program.kind_of(node).fields.keys().map(|field| world.node(node).field(field).clone());
+        fields
+            .chain(
+                (0..program.timers.len() as u32)
+                    .map(|timer| Value::Bool(world.node(node).armed().contains(&timer))),
+            )
+            .collect()
+    };
+    Sample {
+        states: (0..world.node_count()).map(state).collect(),
+        vars: program.network.vars.keys().map(|var| world.var(var).clone()).collect(),
+        packets: world.packets().to_vec(),
+    }
+}
+
+/// How many true claims were not excluded, and how many of the false ones were.
+#[derive(Clone, Copy, Debug, Default)]
+struct Counts {
+    allowed: usize,
+    wrong: usize,
+    excluded: usize,
+}
+
+/// Walks through the instance of a check at random. Nothing that happens may be excluded. If the walk `restarts`, each step is from the first world.
+fn walk(
+    problem: Problem<'_>,
+    machine: &Machine,
+    (steps, restarts): (usize, bool),
+    counts: &mut Counts,
+) -> Result<(), String> {
+    let program = machine.program();
+    let nodes: Vec<usize> = program.kinds.values().map(|kind| kind.nodes.len()).collect();
+    let Some(mut world) = machine.initial().ok().filter(|_| !nodes.contains(&0)) else { return Ok(()) };
+    let mut ask =
+        |claim: Claim<'_>, is_true: bool| match (excludes(problem, &nodes, claim), is_true) {
+            (Ok(true), true) => Err(format!("{:.2000}", format!("this is true, and excluded: {claim:?}"))),
+            (Ok(false), true) => {
+                counts.allowed += 1;
+                Ok(())
+            }
+            (Ok(is_excluded), false) => Ok((counts.wrong, counts.excluded) =
+                (counts.wrong + 1, counts.excluded + usize::from(is_excluded))),
+            (Err(_), _) => Ok(()),
+        };
+    let (first, mut random) = (sample(machine, &world), Random::new(steps as u64));
+    ask(Claim::Start(&first), true)?;
+    let all_choices = machine.choices(&world).enabled;
+    for step in 0..steps {
+        let before = sample(machine, &world);
+        let choices = if restarts { all_choices.clone() } else { machine.choices(&world).enabled };
+        let fired =
+            (0..8).filter_map(|_| random.of(&choices)).map(|choice| (choice, machine.fire(&world, choice)));
+        let successors =
+            fired.filter_map(
+                |(choice, fired)| if let Fired::World(after) = fired { Some((choice, after)) } else { None },
+            );
+        let Some((choice, after)) = successors.max_by_key(|(_, after)| sample(machine, after) != before)
+        else {
+            break;
+        };
+        let reached = sample(machine, &after);
+        ask(Claim::Step(&before, &reached), true).map_err(|error| format!("{choice:?}: {error}"))?;
+        if step == 0 && reached != first {
+            ask(Claim::Start(&reached), false)?;
         }
-        _ => Ok(Compared { proofs: invariants.len(), ..Compared::default() }),
-    })
+        for (name, code) in invariants(problem).into_iter().filter(|_| step % 3 == 2) {
+            let Some(property) = program.properties.values().find(|it| it.name == name) else { continue };
+            let parts = property.parts.iter().map(|part| machine.evaluate(&after, part.func, &[]));
+            // A fault may be an overflow, which proofs do not consider.
+            let Ok(parts) = parts.collect::<Result<Vec<Value>, _>>() else { continue };
+            let holds = !parts.contains(&Value::Bool(false));
+            ask(Claim::Invariant(&reached, code, holds), true)
+                .map_err(|error| format!("`{name}` is {holds}: {error}"))?;
+            ask(Claim::Invariant(&reached, code, !holds), false)?;
+        }
+        if !restarts {
+            world = after;
+        }
+    }
+    Ok(())
 }
 
-fn any_system(seed: u64) -> String {
-    systems::write(seed).text
+/// Compares the first checks of some programs, each with its name and text.
+fn compare(texts: &[(String, String)], walk_of: (usize, bool)) -> Counts {
+    let all = on_all_cores(texts, |(name, text)| {
+        let session =
+            Session::load(&Memory::new().with("program.verdi", text.as_str()), &["program.verdi".into()]);
+        let mut counts = Counts::default();
+        if session.has_errors() {
+            return counts;
+        }
+        for (check, (_, program)) in session.checks().zip(models::of_text(text)).take(2) {
+            let machine = Machine::new(Interp::new(program));
+            let walked =
+                with_problem(&session, check, true, |problem| walk(problem, &machine, walk_of, &mut counts));
+            walked.transpose().unwrap_or_else(|error| panic!("{name}, \"{}\": {error}\n{text}", check.title));
+        }
+        counts
+    });
+    let sum = |of: fn(&Counts) -> usize| all.iter().map(of).sum();
+    let counts =
+        Counts { allowed: sum(|it| it.allowed), wrong: sum(|it| it.wrong), excluded: sum(|it| it.excluded) };
+    // A translation that knows nothing would exclude nothing.
+    assert!(counts.allowed > texts.len() && 3 * counts.excluded >= 2 * counts.wrong, "{counts:?}");
+    counts
+}
+
+fn files(folder: &str, every: usize) -> Vec<(String, String)> {
+    programs(folder)
+        .iter()
+        .step_by(every)
+        .map(|path| (shown(path), std::fs::read_to_string(path).unwrap()))
+        .collect()
+}
+
+fn generated(write: fn(u64) -> String, seeds: u64) -> Vec<(String, String)> {
+    (0..seeds).map(|seed| (format!("seed {seed}"), write(seed))).collect()
 }
 
 #[test]
-fn translated_steps_are_those_of_the_engine() {
-    Guard(compare, &[2], 40).on_programs(2_000);
-}
-
-#[test]
-fn proofs_for_any_number_of_nodes_allow_the_steps_of_the_engine() {
-    Guard(compare_with_any_number, &[3], 10).on_programs(1_000);
-}
-
-#[test]
-fn proofs_allow_steps_that_depend_on_what_they_do_not_consider() {
-    Guard(compare_with_any_number, &[2, 4], 40).on_files(&named(&["unconsidered"]), 500);
-    Guard(compare_verdicts, &[4], 40).on_files(&named(&["unconsidered"]), 1);
+fn programs_take_steps_that_the_translation_allows() {
+    let folders = [
+        ("tests/suite/lang", effort(2, 1)),
+        ("tests/suite/net", effort(2, 1)),
+        ("tests/proofs", effort(12, 1)),
+    ];
+    compare(
+        &folders.into_iter().flat_map(|(folder, every)| files(folder, every)).collect::<Vec<_>>(),
+        (6, false),
+    );
 }
 
 #[test]
 fn every_construct_is_translated_as_the_engine_runs_it() {
-    Guard(compare, &[2], 40).on_files(&named(&["constructs", "computed_bug"]), 500);
+    let read =
+        |name| (name, std::fs::read_to_string(root().join(format!("tests/proofs/{name}.verdi"))).unwrap());
+    let texts =
+        ["constructs", "computed_bug", "unconsidered"].map(read).map(|(name, text)| (name.to_owned(), text));
+    compare(&texts, (30, false));
 }
 
 #[test]
-fn false_invariants_are_not_proved() {
-    let kinds = [
-        "assumptions",
-        "computed",
-        "consequences",
-        "corner_cases",
-        "counts",
-        "lists",
-        "many_nodes",
-        "not_reached",
-        "totals",
-    ];
-    let files = kinds.map(|kind| format!("{kind}_bug"));
-    Guard(prove_violated, &[0], 0).on_files(&named(&files.each_ref().map(String::as_str)), 50);
-}
-
-#[test]
-fn small_instances_of_generated_systems_agree() {
-    Guard(compare, &[2], 10).on_generated(provable::write, 0..100, 1_000);
-}
-
-#[test]
-fn proofs_allow_the_steps_of_generated_systems() {
-    Guard(compare_with_any_number, &[4], 10).on_generated(provable::write, 0..200, 1_000);
-}
-
-#[test]
-fn what_is_proved_of_generated_systems_holds() {
-    Guard(compare_verdicts, &[4], 20).on_generated(provable::write, 0..100, 100);
-}
-
-#[test]
-fn what_is_proved_of_collections_holds_for_many_nodes() {
-    Guard(prove_and_run, &[0], 0).on_generated(provable::write_collections, 0..120, 100);
+fn generated_systems_take_steps_that_the_translation_allows() {
+    compare(&generated(provable::write, effort(20, 500)), (6, false));
+    compare(&generated(|seed| systems::write_small(seed).text, effort(20, 500)), (6, false));
 }
 
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
-fn much_more_that_is_proved_holds_for_many_nodes() {
-    Guard(prove_and_run, &[0], 0).on_generated(provable::write_collections, 120..5_000, 2_000);
-    Guard(prove_and_run, &[0], 0).on_generated(provable::write, 0..1_000, 500);
+fn operations_have_results_that_the_translation_allows() {
+    compare(&[("operations".to_owned(), operations::program())], (300, true));
 }
 
-#[test]
-fn systems_that_use_the_whole_language_agree_or_are_refused() {
-    for compare in [compare, compare_with_any_number, compare_verdicts] {
-        Guard(compare, &[1], 10).on_generated(any_system, 0..100, 3);
-    }
+/// The invariants that are proved of the first check of a file.
+fn proved(path: &std::path::Path) -> Vec<String> {
+    let session = Session::load(&Disk, &[path.to_owned()]);
+    let proved = with_problem(&session, session.checks().next().unwrap(), false, |problem| {
+        let (names, invariants): (Vec<&str>, Vec<&Code>) = invariants(problem).into_iter().unzip();
+        let proof = verdi_logic::prove(
+            problem,
+            Request {
+                invariants: &invariants,
+                wanted: &[],
+                uses: &[],
+                least: 0,
+                retries: false,
+                with_conditions: false,
+            },
+        );
+        let verdicts =
+            names.into_iter().zip(proof.unwrap_or_else(|what| panic!("{}: {what}", shown(path))).verdicts);
+        verdicts.filter(|(_, verdict)| verdict.is_proved()).map(|(name, _)| name.to_owned()).collect()
+    });
+    proved.unwrap()
 }
 
+/// In these programs, the invariants whose names begin with `false_` are violated, and the others are inductive.
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
-fn many_more_translated_steps_are_those_of_the_engine() {
-    Guard(compare, &[1, 2, 3], 2000).on_programs(1_000_000);
-}
-
-#[test]
-#[ignore = "takes minutes: tests/long runs it"]
-fn many_more_generated_systems_agree() {
-    Guard(compare_with_any_number, &[4], 10).on_generated(provable::write, 200..2_000, 10_000);
-    Guard(compare_verdicts, &[4], 20).on_generated(provable::write, 100..1_000, 500);
-    Guard(compare, &[2], 10).on_generated(provable::write, 100..1_000, 10_000);
-    for compare in [compare, compare_with_any_number, compare_verdicts] {
-        Guard(compare, &[1], 10).on_generated(any_system, 100..1_000, 20);
+fn what_is_inductive_is_proved_and_nothing_that_is_false() {
+    for path in programs("tests/exact") {
+        let text = std::fs::read_to_string(root().join(&path)).unwrap();
+        let names = text.split("invariant ").skip(1).filter_map(|rest| Some(rest.split_once(':')?.0));
+        let (wrong, right): (Vec<&str>, Vec<&str>) = names.partition(|name| name.starts_with("false_"));
+        assert_eq!(proved(&path), right, "{}", shown(&path));
+        assert!(wrong.iter().all(|name| text.contains(&format!("violates {name}"))), "{}", shown(&path));
+        assert_eq!(verdi_tests::run::check(&path).surprises(), Vec::<String>::new(), "{}", shown(&path));
     }
 }

@@ -273,7 +273,7 @@ fn prove_directly(
     };
     let stop = || watch.poll();
     let (program, arguments, work) = (&session.program, &target.arguments, &Work::new(&stop));
-    let subject = Subject { program, system, network, arguments, work, certifies: false, external };
+    let subject = Subject { program, system, network, arguments, work, external };
     let text = SystemText::of(session, system.span);
     let extend = |added: &[String]| text.as_ref()?.reload(session, added);
     let name = target.file_name(program);
@@ -294,9 +294,7 @@ fn prove_directly(
     let (proof, certified) = with_certificates(options, &name, watch, |certify| {
         let task = format!("proving {} under {}", system.name, network.name);
         let search = text.is_some().then_some(search);
-        let proof = watch.during(task, || verdi_prove::prove(subject, &wanted, search, certify));
-        let is_incomplete = proof.as_ref().is_ok_and(|proof| !proof.certified);
-        (proof, !is_incomplete)
+        watch.during(task, || verdi_prove::prove(subject, &wanted, search, certify))
     })?;
     report.certified = certified;
     let row = |name: &SmolStr, verdict| ProofRow { name: name.clone(), verdict };

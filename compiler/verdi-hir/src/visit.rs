@@ -367,3 +367,23 @@ impl Visitor for Preorder<'_> {
         self.walk_pattern(pattern);
     }
 }
+
+/// Calls `f` for some expressions, for everything inside them, and once for each function that is called there.
+pub fn preorder_with_calls<'p>(
+    program: &'p crate::hir::Program,
+    exprs: impl IntoIterator<Item = &'p Expr>,
+    mut f: impl FnMut(TreeNode<'_>),
+) {
+    let mut open: Vec<&Expr> = exprs.into_iter().collect();
+    let mut called = std::collections::BTreeSet::new();
+    while let Some(expr) = open.pop() {
+        preorder(expr, |it| {
+            if let TreeNode::Expr(Expr { kind: ExprKind::Call(function, ..), .. }) = it
+                && called.insert(*function)
+            {
+                open.push(&program.fns[*function].code.body);
+            }
+            f(it);
+        });
+    }
+}

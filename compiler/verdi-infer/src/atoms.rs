@@ -1,8 +1,9 @@
 //! What can be said of the terms of a context.
 
 use crate::shape::Form;
-use crate::term::{Binder, Term, Total};
+use crate::term::{Binder, Clause, Term, Total};
 use crate::vocabulary::{Context, Typed, Vocabulary, keys_among};
+use crate::world::World;
 use std::rc::Rc;
 use verdi_core::Value;
 
@@ -28,9 +29,39 @@ fn term(typed: &Typed) -> Rc<Term> {
     Rc::clone(&typed.term)
 }
 
+/// Whether it is the index of a node whose successor may be the first one.
+fn is_on_ring(typed: &Typed) -> bool {
+    matches!(*typed.term, Term::Index(..)) && typed.shape.uses.is_cyclic
+}
+
+/// Whether it is the size of a collection that the code compares with a share of something, such as half of all nodes.
+fn is_quorum(typed: &Typed) -> bool {
+    matches!(*typed.term, Term::Len(_)) && typed.shape.uses.factors.iter().any(|it| *it > 1)
+}
+
 /// `factor * term + constant`.
 fn scaled(factor: i64, term: &Rc<Term>, constant: i64) -> Rc<Term> {
     Rc::new(Term::Sum(vec![(factor, Rc::clone(term))], constant))
+}
+
+/// The clauses that an int is not negative, as far as they hold in some worlds.
+pub(crate) fn signs(vocabulary: &Vocabulary<'_>, worlds: &[(World, bool)]) -> Vec<Clause> {
+    let mut clauses = Vec::new();
+    for items in [Vec::new()].into_iter().chain((0..vocabulary.items.len()).map(|it| vec![it])) {
+        let Context { binders, terms } = vocabulary.context(&items);
+        let is_own = |it: &&Typed| usize::from(it.items) == items.len() && !it.is_remote && it.cost == 0;
+        let is_stored = |it: &&Typed| {
+            matches!(*it.term, Term::State(..) | Term::Part(..) | Term::Key(_) | Term::Entry(_))
+        };
+        for typed in
+            terms.iter().filter(is_own).filter(is_stored).filter(|it| matches!(it.shape.form, Form::Int))
+        {
+            let literals = vec![(Rc::new(Term::AtMost(Term::int(0), term(typed))), false)];
+            clauses.push(Clause { binders: binders.clone(), literals });
+        }
+    }
+    clauses.retain(|it| it.holds_in_all(worlds.iter().map(|it| &it.0), vocabulary.problem.work));
+    clauses
 }
 
 impl Atoms {
@@ -50,6 +81,7 @@ impl Atoms {
             terms[..at].iter().for_each(|other| atoms.add_comparisons(typed, other));
             atoms.add_members(typed, terms);
         }
+        atoms.add_arcs(terms);
         if is_small {
             atoms.add_sums(terms);
             for (at, _) in context.binders.iter().enumerate().filter(|it| matches!(it.1, Binder::Packet(..)))
@@ -65,7 +97,8 @@ impl Atoms {
         let (uses, cost) = (&typed.shape.uses, typed.cost);
         match &typed.shape.form {
             Form::Bool => self.0.push(Atom { term: term(typed), cost, is_conclusion: false }),
-            Form::Data(all) => {
+            // Values that are only passed on and compared are all alike.
+            Form::Data(all) if uses.is_inspected || all.iter().any(|it| !it.fields.is_empty()) => {
                 for constructor in
                     all.iter().take(if all.len() <= 2 { all.len().saturating_sub(1) } else { all.len() })
                 {
@@ -73,11 +106,12 @@ impl Atoms {
                 }
             }
             Form::Collection(_) => self.add(Term::IsEmpty(term(typed)), cost),
-            Form::Int | Form::Text if !matches!(*typed.term, Term::Count(_)) => {
+            Form::Int | Form::Text if !matches!(*typed.term, Term::Count(_)) && !is_quorum(typed) => {
                 let is_size = matches!(*typed.term, Term::Len(_));
                 let is_ordered = matches!(typed.shape.form, Form::Int) && (uses.is_ordered || is_size);
                 let mut constants = uses.constants.clone();
-                constants.extend(is_ordered.then_some(Value::Int(0)));
+                let is_index = matches!(*typed.term, Term::Index(..));
+                constants.extend((is_ordered && !is_index).then_some(Value::Int(0)));
                 constants.retain(|it| !is_size || *it > Value::Int(0));
                 constants.extend(is_size.then_some(Value::Int(1)));
                 for constant in
@@ -97,6 +131,16 @@ impl Atoms {
 
     pub(crate) fn add_comparisons(&mut self, a: &Typed, b: &Typed) {
         let Some(cost) = a.cost_with(b) else { return };
+        if is_quorum(a) || is_quorum(b) {
+            for (part, all) in [(a, b), (b, a)] {
+                if matches!(*all.term, Term::Count(_)) && all.shape.takes(&part.shape) {
+                    self.add_shares(&part.term, all, cost, &mut Self::add);
+                }
+            }
+            return;
+        }
+        // Their nodes are compared.
+        let are_indices = matches!((&*a.term, &*b.term), (Term::Index(..), Term::Index(..)));
         let (uses, is_int) =
             (&a.shape.uses, matches!((&a.shape.form, &b.shape.form), (Form::Int, Form::Int)));
         if !a.shape.takes(&b.shape) && !b.shape.takes(&a.shape) {
@@ -115,14 +159,17 @@ impl Atoms {
             (_, true) if b.shape.takes(&a.shape) => self.add(Term::IsSome(term(b), term(a)), cost),
             _ => {}
         }
-        if is_optional(a) == is_optional(b)
-            || !matches!(a.shape.form, Form::Node(_))
-            || a.shape.ty != b.shape.ty
-        {
+        let is_said = is_optional(a) != is_optional(b)
+            && matches!(a.shape.form, Form::Node(_))
+            && a.shape.ty == b.shape.ty;
+        if !is_said && !are_indices {
             let is_rare = matches!(a.shape.form, Form::Bool) || is_optional(a) != is_optional(b);
             self.add(Term::Equal(term(b), term(a)), cost + u32::from(is_rare));
         }
         let is_size = |it: &Typed| matches!(*it.term, Term::Len(_) | Term::Count(_));
+        if is_on_ring(a) || is_on_ring(b) {
+            return;
+        }
         if uses.is_ordered || is_int && (is_size(a) || is_size(b)) {
             self.add_orders(a, b, cost, is_int && uses.is_counter);
         }
@@ -169,6 +216,27 @@ impl Atoms {
         }
     }
 
+    /// That a node of a ring lies between two others.
+    fn add_arcs(&mut self, terms: &[Typed]) {
+        let all: Vec<&Typed> = terms.iter().filter(|it| is_on_ring(it)).collect();
+        let positions = || 0..all.len();
+        for [a, b, c] in
+            positions().flat_map(|a| positions().flat_map(move |b| positions().map(move |c| [a, b, c])))
+        {
+            if a != b
+                && b != c
+                && a != c
+                && all[a].shape.takes(&all[b].shape)
+                && all[b].shape.takes(&all[c].shape)
+            {
+                self.add(
+                    Term::Between([a, b, c].map(|it| term(all[it]))),
+                    all[a].cost + all[b].cost + all[c].cost,
+                );
+            }
+        }
+    }
+
     /// That two amounts together are at most a third, or at least.
     fn add_sums(&mut self, terms: &[Typed]) {
         let is_amount = |it: &&Typed| matches!(it.shape.form, Form::Int) && it.shape.uses.is_added;
@@ -189,13 +257,28 @@ impl Atoms {
         }
     }
 
-    /// That some node, or a majority, has a field that is related to a term of the context.
+    /// That some node, or a majority, has a field that is related to a term of the context, or that passes a test.
     pub(crate) fn add_witnesses(&mut self, context: &Context, vocabulary: &Vocabulary<'_>) {
         for kind in vocabulary.groups() {
             let mut inner = Context { binders: context.binders.clone(), terms: Vec::new() };
             vocabulary.add_node(&mut inner, kind, 0);
             let all = inner.terms[0].with(Term::Count(kind), &vocabulary.shapes.kind(kind).count, 0);
             let is_plain = |it: &&Typed| it.cost == 0 && !it.is_remote && !matches!(*it.term, Term::Count(_));
+            let mut tests = Self::default();
+            for own in inner.terms[1..].iter().filter(is_plain) {
+                tests.add_tests(own);
+                for count in context.terms.iter().filter(|it| matches!(*it.term, Term::Count(_))) {
+                    if own.cost_with(count).is_some() && own.shape.takes(&count.shape) {
+                        tests.add_shares(&own.term, count, 0, &mut Self::add);
+                    }
+                }
+            }
+            for atom in tests.0.into_iter().filter(|it| it.cost == 0) {
+                for truth in [true, false] {
+                    let (binder, filter) = (Binder::Node(kind), Some((Rc::clone(&atom.term), truth)));
+                    self.add_conclusion(Term::Exists(Total { binder, filter, weight: None, outer: None }), 2);
+                }
+            }
             for outer in context.terms.iter().filter(is_plain) {
                 let mut related = Self::default();
                 for own in inner.terms[1..].iter().filter(is_plain) {
@@ -203,17 +286,10 @@ impl Atoms {
                     related.add_members(own, std::slice::from_ref(outer));
                 }
                 for atom in related.0.into_iter().filter(|it| it.cost == 0) {
-                    let (filter, outer) = (Some((atom.term, true)), Some(term(outer)));
-                    let count = Rc::new(Term::Total(Total {
-                        binder: Binder::Node(kind),
-                        filter,
-                        weight: None,
-                        outer,
-                    }));
-                    if vocabulary.shapes.has_exists {
-                        self.add_conclusion(Term::AtMost(Term::int(1), Rc::clone(&count)), 2);
-                    }
-                    self.add_shares(&count, &all, 3, &mut Self::add_conclusion);
+                    let (binder, filter) = (Binder::Node(kind), Some((atom.term, true)));
+                    let total = Total { binder, filter, weight: None, outer: Some(term(outer)) };
+                    self.add_conclusion(Term::Exists(total.clone()), 2);
+                    self.add_shares(&Rc::new(Term::Total(total)), &all, 3, &mut Self::add_conclusion);
                 }
             }
         }

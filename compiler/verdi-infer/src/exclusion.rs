@@ -9,16 +9,13 @@ use crate::term::{Binder, Binding, Clause, Known, Term};
 use crate::text::text;
 use crate::vocabulary::Vocabulary;
 use crate::world::{Relevance, World};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
+use verdi_logic::solver::work::Work;
 
 /// The most items of a clause, and what each costs besides its binders if there are so many.
 const ITEMS_MAX: usize = 3;
 const COST_OF_ITEMS: [u32; ITEMS_MAX + 1] = [0, 0, 1, 4];
-
-/// What a packet or a literal costs more if the counterexample does not depend on it.
-const IRRELEVANT_PACKET_COST: u32 = 2;
-const IRRELEVANT_LITERAL_COST: u32 = 1;
 
 /// The most clauses for one world, and the most partial sets that are tried for some items.
 const CLAUSES_MAX: usize = 3;
@@ -27,6 +24,10 @@ const TRIES_MAX: u64 = 20_000;
 /// So many of the rows that are most like a world guide the search, and so many are added for a wrong guess.
 const NEAREST: usize = 48;
 const ROWS_AT_ONCE: usize = 2;
+
+/// The most literals that [`Exclusion::ordered`] combines, and the most worlds that it looks at.
+const ORDERED_LITERALS_MAX: usize = 100;
+const ORDERED_WORLDS_MAX: usize = 8_000;
 
 /// The worlds in which clauses have to hold.
 #[derive(Clone, Copy)]
@@ -40,11 +41,18 @@ pub(crate) struct Examples<'w> {
 /// A clause with its text and its cost.
 pub(crate) type Found = (Clause, String, u32);
 
+/// Which clauses are tried.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Grammar {
+    pub(crate) cost_max: u32,
+    /// What a literal costs more if the counterexample does not depend on it. For a packet, that is one more.
+    pub(crate) irrelevant_cost: u32,
+    pub(crate) has_totals: bool,
+}
+
 pub(crate) struct Exclusion<'v> {
     vocabulary: &'v Vocabulary<'v>,
-    /// Whether clauses may have totals.
-    has_totals: bool,
-    cost_max: u32,
+    grammar: Grammar,
     /// By their items.
     templates: BTreeMap<Vec<usize>, Template>,
     /// Those of each item.
@@ -94,9 +102,51 @@ struct Cube {
 }
 
 impl<'v> Exclusion<'v> {
-    pub(crate) fn new(vocabulary: &'v Vocabulary<'v>, cost_max: u32, has_totals: bool) -> Self {
+    pub(crate) fn new(vocabulary: &'v Vocabulary<'v>, grammar: Grammar) -> Self {
         let binders = (0..vocabulary.items.len()).map(|item| vocabulary.context(&[item]).binders).collect();
-        Self { vocabulary, has_totals, cost_max, templates: BTreeMap::new(), binders }
+        Self { vocabulary, grammar, templates: BTreeMap::new(), binders }
+    }
+
+    /// Short clauses about two nodes of a kind that need the order of their indices. A proof may be an induction along that order.
+    pub(crate) fn ordered(&self, examples: Examples<'_>) -> Vec<Clause> {
+        let (vocabulary, mut found) = (self.vocabulary, Vec::new());
+        for item in (0..vocabulary.items.len()).filter(|it| vocabulary.items[*it].is_node()) {
+            let mut template = Template::new(vocabulary, &[item, item], false, examples);
+            let is_index =
+                |term: &Term| matches!(term, Term::Index(node, _) if matches!(**node, Term::Key(_)));
+            let is_order = |it: &Atom| matches!(&*it.term, Term::AtMost(a, b) if is_index(a) && is_index(b));
+            let Some(order) = template.atoms.iter().position(is_order) else { continue };
+            template.add_rows(
+                &examples.reached[..examples.reached.len().min(ORDERED_WORLDS_MAX)],
+                vocabulary.problem.work,
+            );
+            let is_simple = |it: &usize| {
+                let atom = &template.atoms[it / 2];
+                atom.cost == 0 && !is_order(atom) && !atom.term.is_partial()
+            };
+            let literals =
+                Vec::from_iter((0..2 * template.atoms.len()).filter(is_simple).take(ORDERED_LITERALS_MAX));
+            // Smaller sets come first. What contains one that holds says less.
+            let (mut next, mut holding) = (VecDeque::from([Vec::<usize>::new()]), Vec::<Vec<usize>>::new());
+            while let Some(chosen) = next.pop_front() {
+                let ordered = [&chosen[..], &[2 * order]].concat();
+                if holding.iter().any(|it| it.iter().all(|it| chosen.contains(it))) {
+                    continue;
+                }
+                if !template.excludes(&ordered) {
+                    let further = literals
+                        .iter()
+                        .filter(|it| chosen.len() < 3 && chosen.last().is_none_or(|last| *it > last));
+                    next.extend(further.map(|it| [&chosen[..], &[*it]].concat()));
+                    continue;
+                }
+                if chosen.len() > 1 && !template.excludes(&chosen) {
+                    found.push(template.denial(ordered));
+                }
+                holding.push(chosen);
+            }
+        }
+        found
     }
 
     /// The cheapest clauses that are false in a world, other than those with `known` texts.
@@ -107,18 +157,18 @@ impl<'v> Exclusion<'v> {
         known: &BTreeSet<String>,
     ) -> Vec<Found> {
         let (vocabulary, work) = (self.vocabulary, self.vocabulary.problem.work);
+        let Grammar { cost_max, irrelevant_cost, has_totals } = self.grammar;
         let values: Vec<_> = self.binders.iter().map(|it| values_of(it, world)).collect();
-        let mut occurrences = occurrences(vocabulary, &values, relevance);
+        let mut occurrences = occurrences(vocabulary, &values, relevance, irrelevant_cost);
         let mut found: Vec<Found> = Vec::new();
-        for budget in 1..=self.cost_max {
+        for budget in 1..=cost_max {
             for occurrence in occurrences.iter_mut().filter(|it| !it.is_hopeless && it.cost <= budget) {
                 if work.is_exhausted() || found.len() == CLAUSES_MAX {
                     return found;
                 }
                 let template = self.templates.entry(occurrence.items.clone());
-                let template = template.or_insert_with(|| {
-                    Template::new(vocabulary, &occurrence.items, self.has_totals, examples)
-                });
+                let template = template
+                    .or_insert_with(|| Template::new(vocabulary, &occurrence.items, has_totals, examples));
                 let cube = occurrence.cube.get_or_insert_with(|| {
                     let values = occurrence
                         .items
@@ -127,7 +177,7 @@ impl<'v> Exclusion<'v> {
                         .flat_map(|(item, at)| &values[*item][*at]);
                     template.cube(
                         Binding { world, values: values.copied().collect(), work: 0 },
-                        relevance,
+                        (relevance, irrelevant_cost),
                         vocabulary,
                     )
                 });
@@ -172,6 +222,7 @@ fn occurrences(
     vocabulary: &Vocabulary<'_>,
     values: &[Vec<Vec<[Known<'_>; 2]>>],
     relevance: &Relevance,
+    irrelevant_cost: u32,
 ) -> Vec<Occurrence> {
     let mut singles = Vec::new();
     for (item, values) in values.iter().enumerate() {
@@ -181,7 +232,7 @@ fn occurrences(
             singles.push((
                 item,
                 at,
-                vocabulary.items[item].cost() + if is_irrelevant { IRRELEVANT_PACKET_COST } else { 0 },
+                vocabulary.items[item].cost() + if is_irrelevant { 1 + irrelevant_cost } else { 0 },
             ));
         }
     }
@@ -234,7 +285,7 @@ impl Template {
     fn cube<'a>(
         &'a self,
         mut binding: Binding<'a>,
-        relevance: &Relevance,
+        (relevance, irrelevant_cost): (&Relevance, u32),
         vocabulary: &Vocabulary<'_>,
     ) -> Cube {
         let mut literals = Self::row(&self.atoms, &mut binding);
@@ -244,7 +295,7 @@ impl Template {
         let cost = |atom: &'a Atom| {
             LITERAL_COST
                 + atom.cost
-                + if binding.matters(&atom.term, relevance) { 0 } else { IRRELEVANT_LITERAL_COST }
+                + if binding.matters(&atom.term, relevance) { 0 } else { irrelevant_cost }
         };
         let costs = self.atoms.iter().map(cost).collect();
         vocabulary.problem.work.add(binding.work / 3);
@@ -310,6 +361,25 @@ impl Template {
                 self.add_row(row);
             }
         }
+    }
+
+    /// Adds the rows of some worlds, each once.
+    fn add_rows(&mut self, worlds: &[(World, bool)], work: &Work<'_>) {
+        let mut rows = BTreeSet::new();
+        for (world, _) in worlds {
+            for values in values_of(&self.binders, world) {
+                let mut binding = Binding { world, values, work: 0 };
+                rows.insert(Self::row(&self.atoms, &mut binding));
+                work.add(binding.work / 3);
+            }
+        }
+        rows.into_iter().for_each(|row| self.add_row(row));
+    }
+
+    /// Whether no row has all of some literals.
+    fn excludes(&self, literals: &[usize]) -> bool {
+        (0..self.rows.len().div_ceil(64))
+            .all(|word| literals.iter().fold(u64::MAX, |rows, it| rows & self.columns[*it][word]) == 0)
     }
 
     /// The clause that some literals are not all true. It ends with the one whose opposite makes the best conclusion.

@@ -26,7 +26,7 @@ pub(crate) enum Part {
     Param(usize),
     State(KindId, usize),
     Nodes(KindId),
-    Index,
+    Index(KindId),
     Message,
     Input,
 }
@@ -43,6 +43,10 @@ pub(crate) struct Uses {
     /// Whether a constant is added to it, and whether anything else is.
     pub(crate) is_counter: bool,
     pub(crate) is_added: bool,
+    /// Whether a remainder of it is taken.
+    pub(crate) is_cyclic: bool,
+    /// Whether the code names one of its constructors.
+    pub(crate) is_inspected: bool,
 }
 
 #[derive(Default)]
@@ -60,8 +64,6 @@ pub(crate) struct Flows<'p> {
     /// The variables of the current code, and its result.
     locals: FxHashMap<LocalId, Class>,
     result: Class,
-    /// Whether an invariant says that something exists.
-    pub(crate) has_exists: bool,
     /// The ints and strings in the code.
     pub(crate) constants: BTreeSet<Value>,
     /// How many more calls are followed.
@@ -82,7 +84,6 @@ impl<'p> Flows<'p> {
             kind: None,
             locals: FxHashMap::default(),
             result: SYSTEM,
-            has_exists: false,
             constants: BTreeSet::new(),
             calls_left: CALLS_MAX,
         };
@@ -107,7 +108,6 @@ impl<'p> Flows<'p> {
             }
         }
         system.members.requires.iter().for_each(|code| _ = this.call(code, Vec::new()));
-        this.has_exists = false;
         for property in &system.members.properties {
             if let PropertyKind::Invariant { code, .. } = &property.kind {
                 this.call(code, Vec::new());
@@ -162,6 +162,8 @@ impl<'p> Flows<'p> {
             own.is_ordered |= uses.is_ordered;
             own.is_counter |= uses.is_counter;
             own.is_added |= uses.is_added;
+            own.is_cyclic |= uses.is_cyclic;
+            own.is_inspected |= uses.is_inspected;
             parts.into_iter().for_each(|(part, class)| self.put(kept, &[part], class));
         }
         kept
@@ -212,6 +214,7 @@ impl<'p> Flows<'p> {
             PatternKind::Str(text) => self.constant(Value::text(text)),
             PatternKind::Ctor(_, fields) | PatternKind::Tuple(fields) => {
                 let tag = if let PatternKind::Ctor(ctor, _) = pattern.kind { ctor.tag() } else { 0 };
+                self.uses(class).is_inspected = true;
                 return fields
                     .iter()
                     .enumerate()
@@ -280,6 +283,14 @@ impl<'p> Flows<'p> {
                 let args = self.exprs(args);
                 self.call(&system.members.kinds[kind].procs[*id].code, args)
             }
+            ExprKind::Op(Op::NodeIndex, args) => {
+                self.exprs(args);
+                let kinds = system.members.kinds.keys();
+                for kind in kinds.filter(|it| !matches!(args[0].ty, Ty::Kind(_, only) if only != *it)) {
+                    self.put(SYSTEM, &[Part::Index(kind)], own);
+                }
+                own
+            }
             ExprKind::Op(op, args) => {
                 let classes = self.exprs(args);
                 let literal =
@@ -311,6 +322,7 @@ impl<'p> Flows<'p> {
                     .iter()
                     .enumerate()
                     .for_each(|(at, it)| self.flow_into(it, own, &[Part::Field(tag, at)]));
+                self.uses(own).is_inspected = true;
                 if expr.ty == Ty::Message {
                     self.put(SYSTEM, &[Part::Message], own);
                 }
@@ -340,8 +352,7 @@ impl<'p> Flows<'p> {
                 self.uses(own).is_ordered = true;
                 self.uses(own).is_added |= *kind == FoldKind::Sum;
             }
-            ExprKind::Quantifier(is_forall, clauses, body) => {
-                self.has_exists |= !is_forall;
+            ExprKind::Quantifier(_, clauses, body) => {
                 self.clauses(clauses);
                 self.expr(body);
             }
@@ -451,12 +462,12 @@ impl<'p> Flows<'p> {
         uses.is_ordered |= matches!(op, Add | Sub | Lt | Le | Gt | Ge | Min | Max | Range | RangeInclusive);
         uses.is_counter |= matches!(op, Add | Sub) && literal.is_some();
         uses.is_added |= matches!(op, Add | Sub) && literal.is_none();
+        uses.is_cyclic |= op == Rem;
         uses.factors.extend(literal.filter(|_| matches!(op, Mul | Div)));
         // The part of the first argument that the result has, and where.
         let (from, to): (&[Part], &[Part]) = match op {
             Eq | Ne | Lt | Le | Gt | Ge | Not | ListIsEmpty | SetIsEmpty | MapIsEmpty | StrIsEmpty
             | StrLen | ListContains | SetContains | MapContains | SetIsSubset => return self.fresh(),
-            NodeIndex => return self.part(SYSTEM, Part::Index),
             Range | RangeInclusive | SetSubsets => (&[], element),
             ListLen | SetLen | MapLen => (size, &[]),
             ListFirst | ListLast | ListGet => (element, &SOME),

@@ -93,10 +93,7 @@ fn add_row(
 
 /// Whether a term always has a value, and is a plain part of the state.
 fn is_plain(typed: &&Typed) -> bool {
-    let is_partial = |it: &Term| {
-        matches!(it, Term::Get(..) | Term::Last(_)) || matches!(it, Term::Part(_, of, _) if !of.is_only)
-    };
-    typed.cost <= 1 && !typed.term.has(&is_partial)
+    typed.cost <= 1 && !typed.term.is_partial()
 }
 
 /// The flags, constructors and empty collections among some terms.

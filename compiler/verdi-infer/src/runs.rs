@@ -1,7 +1,8 @@
 //! Worlds that small instances reach in random runs. The choices are seeded, so they are always the same.
 
+use crate::shape::Shapes;
 use crate::world::World;
-use rustc_hash::{FxBuildHasher, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashSet, FxHasher};
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, Hash, Hasher};
@@ -12,6 +13,9 @@ use verdi_machine::{Choice, Fired, Machine, Model};
 
 /// The steps of a run. Most runs begin where an earlier one has been.
 const STEPS: usize = 30;
+
+/// Of so many worlds that are not unusual, one is kept.
+const USUAL_PER_KEPT: usize = 8;
 
 /// How likely a sort of step is in a run, compared with the others.
 const WEIGHTS: [usize; 4] = [1, 8, 8, 40];
@@ -53,22 +57,25 @@ pub struct Instance {
 
 pub(crate) struct Runs<'i> {
     instances: &'i [Instance],
+    shapes: &'i Shapes,
     random: u64,
     seen: FxHashSet<u64>,
     /// For each instance: where runs may begin, and whether the network has been free of faults until then.
     starts: Vec<Vec<(verdi_machine::World, bool)>>,
-    /// In random order, each with whether its run has had no fault of the network.
+    /// In random order but for the unusual ones, each with whether its run has had no fault of the network.
     pub(crate) worlds: Vec<(World, bool)>,
+    /// So many of them, at the front, were [unusual](Runs::is_unusual).
+    unusual: usize,
     /// The names of the invariants that one of them violates.
     pub(crate) violated: BTreeSet<SmolStr>,
 }
 
 impl<'i> Runs<'i> {
-    pub(crate) fn new(instances: &'i [Instance]) -> Self {
+    pub(crate) fn new(instances: &'i [Instance], shapes: &'i Shapes) -> Self {
         let starts =
             instances.iter().map(|it| it.machine.initial().into_iter().map(|it| (it, true)).collect());
         let (seen, worlds, violated) = Default::default();
-        Self { instances, random: 1, seen, starts: starts.collect(), worlds, violated }
+        Self { instances, shapes, random: 1, seen, starts: starts.collect(), worlds, unusual: 0, violated }
     }
 
     /// A number below another one.
@@ -78,19 +85,25 @@ impl<'i> Runs<'i> {
         (self.random >> 33) as usize % below.max(1)
     }
 
-    /// Makes so many more runs of each instance.
-    pub(crate) fn extend(&mut self, runs: usize, work: &Work<'_>) {
+    /// Makes up to so many more runs of each instance. Each instance has its share of so many more worlds.
+    pub(crate) fn extend(&mut self, runs: usize, worlds: usize, work: &Work<'_>) {
+        let mut added = vec![0; self.instances.len()];
         for at in (0..runs).flat_map(|_| 0..self.instances.len()).take_while(|_| !work.is_exhausted()) {
+            let known = self.worlds.len();
+            if added[at] * added.len() >= worlds {
+                continue;
+            }
             let kinds = self.instances[at].machine.program().kinds.values();
             // Larger instances have more to show.
             (0..kinds.map(|it| it.nodes.len()).max().unwrap_or(0).div_ceil(3))
                 .for_each(|_| self.run(at, work));
+            added[at] += self.worlds.len() - known;
         }
     }
 
     fn run(&mut self, at: usize, work: &Work<'_>) {
         let (instance, known) = (&self.instances[at], self.starts[at].len());
-        let start = if self.next(3) == 0 { 0 } else { self.next(known) };
+        let start = if self.next(8) == 0 { 0 } else { self.next(known).max(self.next(known)) };
         let Some((mut world, mut is_faultless)) = self.starts[at].get(start).cloned() else { return };
         self.add(instance, &world, is_faultless);
         let (seed, allows_faults, machine) = (self.next(1 << 30), self.next(3) > 0, &instance.machine);
@@ -118,7 +131,7 @@ impl<'i> Runs<'i> {
                     return;
                 }
                 (world, is_faultless) = (after, is_faultless && !is_fault(&choices[chosen]));
-                if self.add(instance, &world, is_faultless) && self.next(8) == 0 {
+                if self.add(instance, &world, is_faultless) {
                     self.starts[at].push((world.clone(), is_faultless));
                 }
                 break;
@@ -126,7 +139,50 @@ impl<'i> Runs<'i> {
         }
     }
 
-    /// Returns whether the world is new.
+    /// Whether a world has two parts that no other one has had together. A clause speaks of few parts, so other worlds seldom refute one.
+    fn is_unusual(&mut self, world: &World, is_faultless: bool) -> bool {
+        let instance = FxBuildHasher.hash_one((&world.kinds, &world.params, is_faultless));
+        let outline = |values: &[Value]| {
+            let mut hasher = FxHasher::default();
+            values.iter().for_each(|it| self.add_outline(it, world, &mut hasher));
+            hasher.finish()
+        };
+        let states = (0..)
+            .zip(&world.states)
+            .map(|(at, state)| outline(&[Value::Node(at)]).rotate_left(1) ^ outline(state));
+        let packets = world.packets.chunk_by(Value::eq).map(|copies| outline(&copies[..1]));
+        let mut parts = Vec::from_iter(states.chain(packets).chain([outline(&world.vars)]));
+        parts.sort_unstable();
+        let known = self.seen.len();
+        for (at, part) in parts.iter().enumerate() {
+            self.seen.extend(parts[..at].iter().map(|other| FxBuildHasher.hash_one((instance, part, other))));
+        }
+        self.seen.len() > known
+    }
+
+    /// Hashes a value. Nodes of a kind are all alike, unless the code reads their indices.
+    fn add_outline(&self, value: &Value, world: &World, hasher: &mut FxHasher) {
+        std::mem::discriminant(value).hash(hasher);
+        match value {
+            Value::Node(node) => {
+                let kind = world.kinds.iter().position(|it| it.contains(node)).unwrap_or(0);
+                (kind, self.shapes.kinds[kind].index.uses.is_used.then_some(node)).hash(hasher);
+            }
+            Value::Data(tag, fields) => {
+                tag.hash(hasher);
+                fields.iter().for_each(|it| self.add_outline(it, world, hasher));
+            }
+            Value::List(all) | Value::Set(all) => {
+                all.iter().for_each(|it| self.add_outline(it, world, hasher))
+            }
+            Value::Map(all) => {
+                all.iter().flat_map(|it| [&it.0, &it.1]).for_each(|it| self.add_outline(it, world, hasher))
+            }
+            other => other.hash(hasher),
+        }
+    }
+
+    /// Returns whether the world is worth more runs.
     fn add(
         &mut self,
         Instance { machine, params }: &Instance,
@@ -155,13 +211,25 @@ impl<'i> Runs<'i> {
         if !self.seen.insert(FxBuildHasher.hash_one(&world)) {
             return false;
         }
+        let is_unusual = self.is_unusual(&world, is_faultless);
+        if !is_unusual && self.next(USUAL_PER_KEPT) > 0 {
+            return false;
+        }
         let invariants = program.properties.iter().filter(|it| it.1.kind == PropertyKind::Invariant);
         let violated = invariants.filter(|it| matches!(machine.holds(it.0, reached), Ok(false)));
         self.violated.extend(violated.map(|it| it.1.name.clone()));
         self.worlds.push((world, is_faultless));
-        let (last, other) = (self.worlds.len() - 1, self.next(self.worlds.len()));
-        self.worlds.swap(last, other);
-        true
+        self.unusual += usize::from(is_unusual);
+        let (last, others) = (self.worlds.len() - 1, self.worlds.len() - self.unusual);
+        if is_unusual {
+            let other = self.next(self.unusual);
+            self.worlds.swap(last, self.unusual - 1);
+            self.worlds.swap(self.unusual - 1, other);
+        } else {
+            let other = self.unusual + self.next(others);
+            self.worlds.swap(last, other);
+        }
+        is_unusual
     }
 }
 
@@ -182,8 +250,11 @@ fn weights(choices: &[Choice], seed: usize, is_fault: &dyn Fn(&Choice) -> bool) 
     sorted.sort_unstable();
     let weight = |(choice, sort): (&Choice, u64)| {
         let (alike, pace) = match choice.args.first() {
-            // Some packets stay in flight for a long time.
-            Some(packet @ Value::Data(..)) => (1, lottery(FxBuildHasher.hash_one(packet))),
+            // Some packets stay in flight for a long time, and so do all on some links.
+            Some(packet @ Value::Data(_, parts)) => {
+                let link = lottery(FxBuildHasher.hash_one(&parts[..parts.len().min(2)]));
+                (if link == WEIGHTS[0] { 64 } else { 1 }, lottery(FxBuildHasher.hash_one(packet)))
+            }
             _ => (
                 sorted.partition_point(|it| *it <= sort) - sorted.partition_point(|it| *it < sort),
                 WEIGHTS[1],

@@ -1,33 +1,55 @@
 //! Which clauses the wanted invariants need.
 
-use crate::exclusion::{Examples, Exclusion};
+use crate::atoms::signs;
+use crate::exclusion::{Examples, Exclusion, Found, Grammar};
 use crate::runs::{Instance, Runs};
 use crate::shape::Shapes;
 use crate::term::Clause;
+use crate::text::text;
 use crate::vocabulary::Vocabulary;
 use crate::world::World;
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_hir::hir::Code;
-use verdi_logic::Problem;
 use verdi_logic::finite::{Checked, Counterexample, Finite, Scope, within};
+use verdi_logic::{Problem, Uses};
 
 /// How far the search goes. If it fails, it begins again with the next stage, and keeps what it has found.
+#[derive(Clone, Copy)]
 struct Stage {
+    /// The most nodes of a kind in counterexamples.
+    nodes: i64,
     /// The runs of each instance that are added.
     runs: usize,
-    cost_max: u32,
-    has_totals: bool,
+    grammar: Grammar,
+    /// Its part of the work of a proof.
+    share: f64,
 }
 
-const STAGES: [Stage; 3] = [
-    Stage { runs: 40, cost_max: 11, has_totals: false },
-    Stage { runs: 30, cost_max: 11, has_totals: true },
-    Stage { runs: 40, cost_max: 17, has_totals: true },
+const SHORT: Grammar = Grammar { cost_max: 11, irrelevant_cost: 1, has_totals: true };
+const LONG: Grammar = Grammar { cost_max: 21, ..SHORT };
+
+/// Larger worlds have more that does not matter.
+const FOCUSED: Grammar = Grammar { irrelevant_cost: 20, ..LONG };
+
+const STAGES: [Stage; 7] = [
+    Stage { nodes: 3, runs: 40, grammar: Grammar { has_totals: false, ..SHORT }, share: 0.05 },
+    Stage { nodes: 3, runs: 60, grammar: SHORT, share: 0.1 },
+    Stage { nodes: 3, runs: 500, grammar: LONG, share: 1.0 },
+    Stage { nodes: 3, runs: 500, grammar: LONG, share: 1.0 },
+    Stage { nodes: 4, runs: 100, grammar: FOCUSED, share: 1.0 },
+    Stage { nodes: 5, runs: 200, grammar: FOCUSED, share: 1.0 },
+    Stage { nodes: 5, runs: 200, grammar: FOCUSED, share: 1.0 },
 ];
 
-/// The most nodes of a kind and the most packets in counterexamples, and the first stage. The second scope is for proposals that only hold in the first.
-const SCOPES: [(i64, i64, usize); 2] = [(3, 3, 0), (5, 3, STAGES.len() - 1)];
+/// When a stage uses up its work, the next one begins without the clauses that cost more. They are the likeliest to be false.
+const KEPT_COST_MAX: u32 = 8;
+
+/// The most worlds that are added for each run of a stage.
+const WORLDS_PER_RUN: usize = 60;
+
+/// The most packets in counterexamples.
+const PACKETS: i64 = 3;
 
 /// The most constants of the code that counterexamples have besides small numbers.
 const CONSTANTS_MAX: usize = 3;
@@ -58,42 +80,61 @@ pub struct Proposal {
     pub declared: Vec<usize>,
     /// The new ones, in Verdi.
     pub found: Vec<String>,
+    /// For each declared invariant and then for the first new ones: which of these it needs in the scope.
+    pub uses: Vec<Uses>,
+    /// Whether more nodes have changed nothing, or will not be tried. Then a proof is worth more work.
+    pub is_likely: bool,
 }
 
 /// Makes proposals until `accept` returns `true`, or the work is used up. It gives up an invariant that a run violates. The result is the same
-/// on every machine.
-pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) {
+/// on every machine. Returns whether it has tried all that it can say.
+pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> bool {
     let shapes = Shapes::of(task.problem);
     let declared = task.declared.iter().map(|it| Candidate::new(it.1.clone(), None, 0));
-    let mut search = Search {
-        task,
-        shapes: &shapes,
-        runs: Runs::new(task.instances),
-        candidates: declared.collect(),
-        stages: 0,
-    };
-    for (nodes, packets, stage) in SCOPES {
-        search.add_runs(stage);
-        // More nodes leave less time for numbers.
-        let small = -1..=if stage == 0 { 4 } else { 3 };
-        let constants = shapes.numbers.iter().copied().filter(|it| !small.contains(it)).take(CONSTANTS_MAX);
-        let numbers = BTreeSet::from_iter(constants.chain(small.clone())).into_iter().collect();
-        let scope = Scope { nodes, packets, numbers, texts: shapes.texts.clone() };
-        if search.goals().next().is_none() {
-            return;
+    let (mut runs, mut candidates) = (Runs::new(task.instances, &shapes), Vec::from_iter(declared));
+    let (mut best, mut nodes, mut failed) = (Best::default(), STAGES[0].nodes, None);
+    let mut is_complete = false;
+    for stage in STAGES {
+        let is_repeated = failed == Some((stage.nodes, stage.grammar));
+        if stage.nodes != nodes || is_repeated || task.problem.work.is_stopped() {
+            continue;
         }
-        match within(task.problem, &scope, |finite| search.in_scope(finite, accept)) {
-            Ok(End::Accepted | End::Failed) => return,
-            Ok(End::Rejected) | Err(_) => {}
+        runs.extend(stage.runs, WORLDS_PER_RUN * stage.runs, &task.problem.work.afresh());
+        let end = task.problem.work.afresh().with_share(stage.share, |work| {
+            let task = Task { problem: Problem { work, ..task.problem }, ..task };
+            Search { task, shapes: &shapes, runs: &runs, candidates: &mut candidates }
+                .run(stage, &mut best, accept)
+        });
+        is_complete = matches!(end, End::Failed);
+        match end {
+            End::Accepted => return true,
+            End::Rejected => nodes += 1,
+            End::Failed => failed = Some((stage.nodes, stage.grammar)),
+            End::Unfinished => candidates.retain(|it| it.cost <= KEPT_COST_MAX),
         }
     }
+    best.rejected.into_iter().for_each(|it| _ = accept(&Proposal { is_likely: true, ..it }));
+    is_complete
+}
+
+/// What the stages have achieved so far.
+#[derive(Default)]
+struct Best {
+    /// The most invariants that a proposal has proved.
+    proved: usize,
+    /// A better proposal that has had only a quick attempt at a proof.
+    rejected: Option<Proposal>,
 }
 
 enum End {
+    /// Nothing is left to prove.
     Accepted,
     /// Something is inductive in the scope, but has no proof.
     Rejected,
+    /// There is an invariant that the clauses of the stage do not support.
     Failed,
+    /// The work is used up.
+    Unfinished,
 }
 
 /// A declared invariant, or a clause with its text.
@@ -115,28 +156,39 @@ impl Candidate {
 struct Search<'s> {
     task: Task<'s>,
     shapes: &'s Shapes,
-    runs: Runs<'s>,
+    runs: &'s Runs<'s>,
     /// The declared invariants come first.
-    candidates: Vec<Candidate>,
-    /// How many stages have got their runs.
-    stages: usize,
+    candidates: &'s mut Vec<Candidate>,
 }
 
 impl Search<'_> {
-    /// Makes the runs of a stage. Afterwards, only the candidates that a run violates are given up.
-    fn add_runs(&mut self, stage: usize) {
-        while self.stages <= stage {
-            self.runs.extend(STAGES[self.stages].runs, self.task.problem.work);
-            self.stages += 1;
-        }
+    fn run(&mut self, stage: Stage, best: &mut Best, accept: &mut dyn FnMut(&Proposal) -> bool) -> End {
+        let (Task { problem, declared, .. }, Shapes { numbers, texts, .. }) = (self.task, self.shapes);
         for (at, candidate) in self.candidates.iter_mut().enumerate() {
             candidate.is_given_up = match &candidate.clause {
                 Some((clause, _)) => {
-                    !clause.holds_in_all(self.runs.worlds.iter().map(|it| &it.0), self.task.problem.work)
+                    !clause.holds_in_all(self.runs.worlds.iter().map(|it| &it.0), problem.work)
                 }
-                None => self.runs.violated.contains(self.task.declared[at].0),
+                None => self.runs.violated.contains(declared[at].0),
             };
         }
+        self.candidates.retain(|it| !it.is_given_up || it.clause.is_none());
+        if self.goals().count() <= best.proved {
+            return End::Accepted;
+        }
+        // More nodes leave less time for numbers.
+        let small = -1..=if stage.nodes == STAGES[0].nodes { 4 } else { 3 };
+        let constants = numbers.iter().copied().filter(|it| !small.contains(it)).take(CONSTANTS_MAX);
+        let numbers = BTreeSet::from_iter(constants.chain(small.clone())).into_iter().collect();
+        let scope = Scope { nodes: stage.nodes, packets: PACKETS, numbers, texts: texts.clone() };
+        within(problem, &scope, |finite| self.in_scope(finite, stage, best, accept)).unwrap_or(match problem
+            .work
+            .is_exhausted()
+        {
+            true => End::Unfinished,
+            // The system may need more nodes.
+            false => End::Rejected,
+        })
     }
 
     /// The wanted invariants that are not given up.
@@ -145,36 +197,81 @@ impl Search<'_> {
             .filter(|at| self.task.declared[*at].2 && !self.candidates[*at].is_given_up)
     }
 
-    fn in_scope(&mut self, finite: &mut Finite<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> End {
+    fn in_scope(
+        &mut self,
+        finite: &mut Finite<'_>,
+        stage: Stage,
+        best: &mut Best,
+        accept: &mut dyn FnMut(&Proposal) -> bool,
+    ) -> End {
         let Task { problem, instances, .. } = self.task;
-        for candidate in &mut self.candidates {
+        for candidate in self.candidates.iter_mut() {
             finite.add(candidate.code.clone());
             candidate.supports = vec![None; finite.steps()];
         }
         let known_params =
             (0..self.shapes.params.len()).filter(|at| instances.iter().all(|it| it.params[*at].is_some()));
         let vocabulary = Vocabulary::new(problem, self.shapes, finite, known_params.collect());
-        let (first, mut best) = (self.stages - 1, 0);
-        for (at, stage) in STAGES.iter().enumerate().skip(first) {
-            if at > first {
-                self.add_runs(at);
-            }
-            let goals = self.goals().count();
-            self.strengthen(finite, &mut Exclusion::new(&vocabulary, stage.cost_max, stage.has_totals));
-            let reached = self.goals().count();
-            if problem.work.is_exhausted() {
-                break;
-            }
-            if reached > best {
-                best = reached;
-                match (accept(&self.proposal(finite)), reached == goals) {
-                    (true, true) => return End::Accepted,
-                    (true, false) => {}
-                    (false, _) => return End::Rejected,
-                }
-            }
+        let (goals, known) = (self.goals().count(), self.candidates.len());
+        let exclusion = &mut Exclusion::new(&vocabulary, stage.grammar);
+        self.strengthen(finite, exclusion);
+        let reached = self.goals().count();
+        if problem.work.is_exhausted() {
+            return End::Unfinished;
         }
-        End::Failed
+        if reached > best.proved {
+            // A majority of four nodes shows little more than one of three.
+            let is_likely = self.candidates.len() == known && stage.nodes % 2 == 1
+                || stage.nodes == STAGES[STAGES.len() - 1].nodes;
+            let proposal = Proposal { is_likely, ..self.proposal(finite) };
+            let is_accepted = accept(&proposal)
+                || is_likely && {
+                    let ordered = exclusion.ordered(Examples { reached: &self.runs.worlds, conceded: &[] });
+                    self.add(
+                        finite,
+                        ordered
+                            .into_iter()
+                            .map(|it| {
+                                let text = text(&it, problem);
+                                (it, text, 0)
+                            })
+                            .collect(),
+                    );
+                    let more = self
+                        .helpers(finite, &vocabulary)
+                        .into_iter()
+                        .filter(|it| !proposal.found.contains(it));
+                    let found = [proposal.found.clone(), more.collect()].concat();
+                    found.len() > proposal.found.len()
+                        && accept(&Proposal { found, uses: Vec::new(), ..proposal.clone() })
+                };
+            if !is_accepted {
+                best.rejected = Some(proposal).filter(|_| !is_likely);
+                return End::Rejected;
+            }
+            *best = Best { proved: reached, rejected: None };
+        }
+        if reached == goals { End::Accepted } else { End::Failed }
+    }
+
+    /// Simple clauses that the scope does not need: those that are inductive in it, and the signs of ints. With any number of nodes, a goal may
+    /// be too hard without them. And the scope may have too few numbers to show that a sign matters.
+    fn helpers(&self, finite: &mut Finite<'_>, vocabulary: &Vocabulary<'_>) -> Vec<String> {
+        let (needed, candidates) = (self.needed(), &self.candidates);
+        let is_spare = |at: &usize| {
+            !needed.contains(at) && !candidates[*at].is_given_up && candidates[*at].cost <= KEPT_COST_MAX
+        };
+        let mut spare = Vec::from_iter((self.task.declared.len()..candidates.len()).filter(is_spare));
+        let mut assumed = Vec::new();
+        while assumed.len() != needed.len() + spare.len() {
+            assumed = [&needed[..], &spare].concat();
+            spare.retain(|at| {
+                (0..finite.steps()).all(|step| matches!(finite.check(step, *at, &assumed), Checked::Holds(_)))
+            });
+        }
+        let spare = spare.iter().filter_map(|at| Some(candidates[*at].clause.as_ref()?.1.clone()));
+        let signs = signs(vocabulary, &self.runs.worlds).into_iter().map(|it| text(&it, self.task.problem));
+        BTreeSet::from_iter(spare.chain(signs)).into_iter().collect()
     }
 
     /// The goals, and the candidates that they need.
@@ -210,7 +307,7 @@ impl Search<'_> {
                 Checked::Fails(counterexample) => {
                     if let Some(after) = self.exclude(finite, exclusion, (counterexample, step), &conceded) {
                         self.candidates[goal].is_given_up = true;
-                        for candidate in &mut self.candidates {
+                        for candidate in self.candidates.iter_mut() {
                             candidate.is_given_up |=
                                 candidate.clause.as_ref().is_some_and(|it| !it.0.holds(&after));
                         }
@@ -262,9 +359,14 @@ impl Search<'_> {
             Examples { reached: &self.runs.worlds, conceded },
             &known,
         );
+        (!self.add(finite, found)).then_some(after)
+    }
+
+    /// Makes candidates of some clauses. Returns whether there are any.
+    fn add(&mut self, finite: &mut Finite<'_>, found: Vec<Found>) -> bool {
         let texts: Vec<String> = found.iter().map(|it| it.1.clone()).collect();
         let Some(codes) = (!texts.is_empty()).then(|| (self.task.read)(&texts)).flatten() else {
-            return Some(after);
+            return false;
         };
         self.task.problem.work.add(WORK_OF_READING);
         for ((clause, text, cost), code) in found.into_iter().zip(codes) {
@@ -274,7 +376,7 @@ impl Search<'_> {
                 ..Candidate::new(code, Some((clause, text)), cost)
             });
         }
-        None
+        true
     }
 
     /// What is needed, without the clauses that the others can do without.
@@ -298,7 +400,18 @@ impl Search<'_> {
         needed.sort_by_key(|at| (self.candidates[*at].cost, *at));
         let found =
             needed.iter().filter_map(|at| Some(self.candidates[*at].clause.as_ref()?.1.clone())).collect();
-        needed.retain(|at| *at < self.task.declared.len());
-        Proposal { declared: needed, found }
+        let count = self.task.declared.len();
+        let all = Vec::from_iter((0..count).chain(needed.iter().copied().filter(|at| *at >= count)));
+        let position = |at: &usize| all.iter().position(|it| it == at);
+        let uses = |at: &usize| {
+            self.candidates[*at]
+                .supports
+                .iter()
+                .map(|it| it.iter().flatten().filter_map(position).collect())
+                .collect()
+        };
+        let uses = all.iter().map(uses).collect();
+        needed.retain(|at| *at < count);
+        Proposal { declared: needed, found, uses, is_likely: false }
     }
 }

@@ -88,9 +88,6 @@ pub(crate) struct Shapes {
     pub(crate) vars: Vec<Rc<Shape>>,
     pub(crate) kinds: Vec<KindShape>,
     pub(crate) messages: Vec<Rc<Constructor>>,
-    pub(crate) index: Rc<Shape>,
-    /// Whether an invariant says that something exists.
-    pub(crate) has_exists: bool,
     /// The ints and strings in the code.
     pub(crate) numbers: Vec<i64>,
     pub(crate) texts: Vec<String>,
@@ -99,6 +96,7 @@ pub(crate) struct Shapes {
 pub(crate) struct KindShape {
     pub(crate) node: Rc<Shape>,
     pub(crate) count: Rc<Shape>,
+    pub(crate) index: Rc<Shape>,
     pub(crate) fields: Vec<Rc<Shape>>,
 }
 
@@ -120,7 +118,6 @@ impl Shapes {
         };
         let params = system.params.iter().enumerate().map(|(i, it)| at(&it.ty, &[Part::Param(i)])).collect();
         let vars = network.vars.iter().map(|it| at(&it.ty, &[])).collect();
-        let index = at(&Ty::Int, &[Part::Index]);
         let mut kinds = Vec::new();
         for (id, kind) in &system.members.kinds {
             let node =
@@ -130,6 +127,7 @@ impl Shapes {
             kinds.push(KindShape {
                 node: node.into(),
                 count: at(&Ty::Int, &[Part::Nodes(id), Part::Size]),
+                index: at(&Ty::Int, &[Part::Index(id)]),
                 fields,
             });
         }
@@ -140,7 +138,7 @@ impl Shapes {
                 text => texts.push(text.as_str().to_owned()),
             }
         }
-        Self { params, vars, kinds, messages, index, has_exists: builder.flows.has_exists, numbers, texts }
+        Self { params, vars, kinds, messages, numbers, texts }
     }
 
     pub(crate) fn kind(&self, kind: KindId) -> &KindShape {

@@ -55,6 +55,8 @@ pub(crate) enum Term {
     /// Ints with positive factors, and a constant.
     Sum(Vec<(i64, Rc<Term>)>, i64),
     Total(Total),
+    /// That a total without a weight is not 0.
+    Exists(Total),
     /// 1 or 0.
     OneIf(Literal),
     /// The copies of the packet of a binder.
@@ -64,13 +66,15 @@ pub(crate) enum Term {
     /// That the option from which the first term is read is `Some` of the second.
     IsSome(Rc<Term>, Rc<Term>),
     AtMost(Rc<Term>, Rc<Term>),
+    /// That the second int comes after the first and before the third, on a ring. If these are equal, all others do.
+    Between([Rc<Term>; 3]),
     /// That a set or map has a key, or a list an element.
     Contains(Rc<Term>, Rc<Term>),
     IsEmpty(Rc<Term>),
 }
 
 /// The sum of a weight, or of 1, for the values of one more binder that pass a filter.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Total {
     pub(crate) binder: Binder,
     pub(crate) filter: Option<Literal>,
@@ -238,6 +242,7 @@ impl<'a> Binding<'a> {
                 })?)
             }
             Term::Total(total) => Known::Int(self.total(total)?),
+            Term::Exists(total) => Known::Bool(self.total(total)? > 0),
             Term::OneIf(literal) => Known::Int(self.holds(literal).into()),
             Term::Copies(binder) => {
                 Known::Int(world.packets.iter().filter(|it| Some(*it) == self.packet(*binder)).count() as i64)
@@ -246,6 +251,10 @@ impl<'a> Binding<'a> {
             Term::Equal(a, b) => Known::Bool(self.value(a)? == self.value(b)?),
             Term::IsSome(a, b) => Known::Bool(self.option(a)?.map(Known::from) == Some(self.value(b)?)),
             Term::AtMost(a, b) => Known::Bool(self.value(a)?.cmp(&self.value(b)?) != Ordering::Greater),
+            Term::Between([a, b, c]) => {
+                let (a, b, c) = (self.int(a)?, self.int(b)?, self.int(c)?);
+                Known::Bool(if a < c { a < b && b < c } else { a < b || b < c })
+            }
             Term::Contains(collection, key) => Known::Bool(match self.whole(collection)? {
                 Value::List(all) | Value::Set(all) => self.position(key, all.iter())?.is_some(),
                 map => self.position(key, map.as_map().iter().map(|it| &it.0))?.is_some(),
@@ -274,7 +283,7 @@ impl<'a> Binding<'a> {
             Term::State(node, _, field) => {
                 self.node(node).is_some_and(|it| relevance.states[it as usize][*field])
             }
-            Term::Total(_) => true,
+            Term::Total(_) | Term::Exists(_) => true,
             _ => !term.has_part(&mut |it| !self.matters(it, relevance)),
         }
     }
@@ -297,12 +306,21 @@ impl Term {
             Self::Get(a, b) | Self::GetOrZero(a, b) | Self::Contains(a, b) => test(a) || test(b),
             Self::Equal(a, b) | Self::IsSome(a, b) | Self::AtMost(a, b) => test(a) || test(b),
             Self::Make(_, all) => all.iter().any(|it| test(it)),
+            Self::Between(all) => all.iter().any(|it| test(it)),
             Self::Sum(all, _) => all.iter().any(|it| test(&it.1)),
-            Self::Total(Total { binder, filter, weight, .. }) => {
+            Self::Total(Total { binder, filter, weight, .. })
+            | Self::Exists(Total { binder, filter, weight, .. }) => {
                 matches!(binder, Binder::Element(it, ..) if test(it))
                     || filter.iter().map(|it| &it.0).chain(weight).any(|it| test(it))
             }
         }
+    }
+
+    /// Whether it reads a part that may not be there.
+    pub(crate) fn is_partial(&self) -> bool {
+        self.has(&|it| {
+            matches!(it, Term::Get(..) | Term::Last(_)) || matches!(it, Term::Part(_, of, _) if !of.is_only)
+        })
     }
 
     /// Whether it, or a term anywhere in it, passes a test.
@@ -319,7 +337,7 @@ impl Clause {
                 *at == binder
             }
             // Its own binder comes after all others.
-            Term::Total(_) => true,
+            Term::Total(_) | Term::Exists(_) => true,
             _ => false,
         };
         let depth = |atom: &Term| {

@@ -33,7 +33,16 @@ pub(crate) fn text(clause: &Clause, problem: Problem<'_>) -> String {
             format!("forall {}: {body}", level.binders.join(", "))
         })
     };
-    writer.levels.into_iter().rfold(conclusion, quantified).unwrap_or_default()
+    let text = writer.levels.into_iter().rfold(conclusion, quantified).unwrap_or_default();
+    // The compiler warns of a variable that is not used.
+    let words = || text.split_inclusive(|it: char| !it.is_alphanumeric() && !"_.".contains(it));
+    let name =
+        |word: &str| word.split(|it: char| !it.is_alphanumeric() && it != '_').next().map(str::to_owned);
+    let is_unused = |word: &str| {
+        name(word).is_some_and(|it| writer.names.contains(&it))
+            && words().filter(|it| name(it) == name(word)).count() == 1
+    };
+    words().map(|word| if is_unused(word) { format!("_{word}") } else { word.to_owned() }).collect()
 }
 
 /// A quantifier with its premises. A collection that a pattern names needs a new one.
@@ -277,7 +286,11 @@ impl<'p> Writer<'p> {
         parts.join(" + ")
     }
 
-    fn total(&mut self, Total { binder, filter, weight, outer }: &Total) -> String {
+    /// The binders, the filter and the weight of a total.
+    fn clauses(
+        &mut self,
+        Total { binder, filter, weight, outer }: &Total,
+    ) -> (String, String, Option<String>) {
         outer.iter().for_each(|it| _ = self.term(it));
         self.levels.push(Level::default());
         self.bind(binder, false, false);
@@ -286,11 +299,15 @@ impl<'p> Writer<'p> {
         let level = self.levels.pop().unwrap_or_default();
         self.binders.pop();
         self.names.retain(|name| level.binders.iter().all(|it| !it.starts_with(&format!("{name} in "))));
-        let filter =
-            if level.conditions.is_empty() { String::new() } else { format!(" if {}", level.conditions()) };
+        (level.binders.join(", "), level.conditions(), weight)
+    }
+
+    fn total(&mut self, total: &Total) -> String {
+        let (binders, filter, weight) = self.clauses(total);
+        let filter = if filter.is_empty() { filter } else { format!(" if {filter}") };
         match weight {
-            Some(weight) => format!("sum({weight} for {}{filter})", level.binders.join(", ")),
-            None => format!("count({}{filter})", level.binders.join(", ")),
+            Some(weight) => format!("sum({weight} for {binders}{filter})"),
+            None => format!("count({binders}{filter})"),
         }
     }
 
@@ -309,11 +326,19 @@ impl<'p> Writer<'p> {
             Term::Is(value, constructor) => self.test(value, constructor, truth),
             Term::Equal(a, b) => format!("{} {equals} {}", self.compared(a), self.compared(b)),
             Term::IsSome(a, b) => format!("{} {equals} Some({})", self.option(a), self.term(b)),
+            Term::Exists(total) => {
+                let (binders, filter, _) = self.clauses(total);
+                format!("{not}(exists {binders}: {filter})")
+            }
             Term::AtMost(a, b) if matches!(**a, Term::Constant(_)) => {
                 format!("{} {} {}", self.term(b), if truth { ">=" } else { "<" }, self.term(a))
             }
             Term::AtMost(a, b) => {
                 format!("{} {} {}", self.term(a), if truth { "<=" } else { ">" }, self.term(b))
+            }
+            Term::Between(all) => {
+                let [a, b, c] = all.each_ref().map(|it| self.term(it));
+                format!("{not}(if {a} < {c} {{ {a} < {b} && {b} < {c} }} else {{ {a} < {b} || {b} < {c} }})")
             }
             Term::Contains(all, key) => {
                 format!("{} {} {}", self.term(key), if truth { "in" } else { "not in" }, self.term(all))

@@ -13,6 +13,9 @@ const NESTING_MAX: usize = 2;
 /// Terms that cost more are left out.
 const TERM_COST_MAX: u32 = 3;
 
+/// What a [remote](Typed::is_remote) term costs more in a clause with several items. Few runs test a clause about so many nodes.
+const REMOTE_COST: u32 = 3;
+
 /// Something that a clause quantifies over: a node, a packet, or an element in one of these or in the rest of the world.
 #[derive(Clone, Debug)]
 pub(crate) struct Item {
@@ -144,6 +147,9 @@ impl<'p> Vocabulary<'p> {
     pub(crate) fn context(&self, items: &[usize]) -> Context {
         let mut context = self.world();
         (0..).zip(items).for_each(|(at, item)| _ = self.add_item(&mut context, &self.items[*item], 1 << at));
+        for term in context.terms.iter_mut().filter(|it| it.is_remote && items.len() > 1) {
+            term.cost += REMOTE_COST;
+        }
         context
     }
 
@@ -250,7 +256,15 @@ impl<'p> Vocabulary<'p> {
         context.terms.push(typed.clone());
         let whole = || Rc::clone(&typed.term);
         match &typed.shape.form {
-            Form::Node(Some(kind)) if has_states => self.add_state(context, &typed, *kind),
+            Form::Node(Some(kind)) => {
+                if has_states {
+                    self.add_state(context, &typed, *kind);
+                }
+                let index = &self.shapes.kind(*kind).index;
+                if self.kind(*kind).count.is_some() && index.uses.is_used {
+                    context.terms.push(typed.with(Term::Index(whole(), *kind), index, 0));
+                }
+            }
             Form::Data(constructors) => {
                 for constructor in constructors {
                     for (at, (_, shape)) in constructor.fields.iter().enumerate() {
@@ -287,10 +301,6 @@ impl<'p> Vocabulary<'p> {
         let timers = &self.problem.system.members.timers;
         if !kind.timers.is_empty() && kind.timers.iter().all(|it| !timers[*it as usize].every) {
             context.terms.push(node.with(state(fields.len()), &self.flag, 1));
-        }
-        if kind.count.is_some() && self.shapes.index.uses.is_used {
-            let index = node.with(Term::Index(Rc::clone(&node.term), id), &self.shapes.index, 0);
-            context.terms.push(Typed { is_remote: false, ..index });
         }
     }
 

@@ -1,11 +1,12 @@
 //! Proofs by induction: some invariants hold at the start, and no step from a world with all of them makes one false.
 
 use crate::logic::smtlib::script;
-use crate::logic::{Term, all, give_up, with_store};
+use crate::logic::{Family, Head, Term, all, forall, give_up, with_store};
 use crate::solver::external::{Attempt, ExternalSolvers};
-use crate::solver::refutes;
 use crate::solver::work::Work;
+use crate::solver::{refutes, refutes_deeply};
 use crate::translate::{Step, Translator, World};
+use std::collections::BTreeMap;
 use verdi_hir::hir::{Code, Network, Program, System};
 
 /// The most work of the built-in procedure for one condition. It takes about a second.
@@ -35,11 +36,18 @@ pub struct Request<'r> {
     pub invariants: &'r [&'r Code],
     /// The positions of those that matter. The others only help.
     pub wanted: &'r [usize],
+    /// A hint for some first ones.
+    pub uses: &'r [Uses],
     /// All are given up as soon as fewer of these than so many are left.
     pub least: usize,
+    /// Whether a condition that fails is tried again, with more work.
+    pub retries: bool,
     /// Whether the verdicts have their conditions.
     pub with_conditions: bool,
 }
+
+/// For each step, from the start on: the positions of the invariants that are likely to be enough for an invariant there.
+pub type Uses = Vec<Vec<usize>>;
 
 /// What was found about an invariant.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,8 +55,15 @@ pub enum Verdict {
     /// It holds in every world of every run without faults, for any number of nodes from 1 on. With the conditions of the proof, if they were
     /// asked for.
     Proved(Vec<Condition>),
-    /// There is no proof.
-    Open,
+    /// There is no proof. With the step in which a condition has failed, in words, if one has.
+    Open(Option<String>),
+}
+
+impl Verdict {
+    /// Whether it is [`Verdict::Proved`].
+    pub fn is_proved(&self) -> bool {
+        matches!(self, Self::Proved(_))
+    }
 }
 
 /// A condition of a proof.
@@ -67,14 +82,38 @@ pub struct Proof {
     pub verdicts: Vec<Verdict>,
     /// The same for an invariant that is added to them: which kinds send which messages to which.
     pub routes: Verdict,
+    /// For a transformer around any subject: whether each step corresponds to one step of that, or to none.
+    pub refines: Verdict,
 }
+
+impl Proof {
+    /// All of so many invariants are open.
+    pub fn of_nothing(invariants: usize) -> Self {
+        Self {
+            verdicts: vec![Verdict::Open(None); invariants],
+            routes: Verdict::Open(None),
+            refines: Verdict::Open(None),
+        }
+    }
+}
+
+/// What has to be true of a step from a world.
+pub(crate) type OfStep<'f> = &'f dyn Fn(&mut Translator<'_>, &World, &Step) -> Term;
 
 /// Proves invariants by induction.
 ///
 /// # Errors
 /// The system has something that cannot be translated, or no instance. The text says what.
 pub fn prove(problem: Problem<'_>, request: Request<'_>) -> Result<Proof, &'static str> {
-    let Request { invariants, wanted, least, with_conditions } = request;
+    prove_with(problem, request, None)
+}
+
+pub(crate) fn prove_with(
+    problem: Problem<'_>,
+    request: Request<'_>,
+    refines: Option<OfStep<'_>>,
+) -> Result<Proof, &'static str> {
+    let Request { invariants, wanted, uses, least, retries, with_conditions } = request;
     if problem.system.members.proof.is_some() {
         return Err("a system with a proof by hand");
     }
@@ -89,21 +128,29 @@ pub fn prove(problem: Problem<'_>, request: Request<'_>) -> Result<Proof, &'stat
         if problem.work.with_at_most(WORK_OF_CONDITION, |work| refutes(&translator.requirements, work)) {
             give_up("requirements that no instance fulfils");
         }
+        let goals =
+            refines.map(|goal| Vec::from_iter(steps.iter().map(|step| goal(&mut translator, &before, step))));
         let (requirements, steps) = (&translator.requirements, &steps);
         let routes = routes_of(&translator, std::slice::from_ref(&before), steps);
         values.iter_mut().zip(routes).for_each(|(values, routes)| values.push(routes));
-        let induction = Induction { problem, requirements, steps, values: &values };
-        let open = induction.open(wanted, least);
-        let verdict = |at: usize| match open[at] {
-            true => Verdict::Open,
-            false => {
-                let script = |step: usize| script(&induction.condition(step, values[step + 1][at], &open));
-                let condition =
-                    |step: usize| Condition { title: steps[step].title.clone(), script: script(step) };
-                Verdict::Proved((0..steps.len()).filter(|_| with_conditions).map(condition).collect())
+        let verdict = |checked: Checked| match checked {
+            Ok(refuted) => {
+                let conditions =
+                    steps.iter().zip(refuted).filter(|_| with_conditions).flat_map(|(step, refuted)| {
+                        refuted
+                            .into_iter()
+                            .map(|it| Condition { title: step.title.clone(), script: script(&it) })
+                    });
+                Verdict::Proved(conditions.collect())
             }
+            Err(step) => Verdict::Open(step.map(|at| steps[at].title.clone())),
         };
-        Proof { verdicts: (0..invariants.len()).map(verdict).collect(), routes: verdict(invariants.len()) }
+        let induction = Induction { problem, requirements, steps, values: &values, uses, retries };
+        let checked = induction.proved(wanted, least);
+        let proved = Vec::from_iter((0..checked.len()).filter(|at| checked[*at].is_ok()));
+        let refines = goals.map_or(Err(None), |goals| induction.implies(&proved, &goals));
+        let mut verdicts: Vec<Verdict> = checked.into_iter().map(verdict).collect();
+        Proof { routes: verdicts.pop().unwrap_or(Verdict::Open(None)), verdicts, refines: verdict(refines) }
     })
 }
 
@@ -112,8 +159,19 @@ pub(crate) fn routes_of(translator: &Translator<'_>, worlds: &[World], steps: &[
     let worlds = worlds.iter().chain(steps.iter().map(|step| &step.after));
     let values: &Vec<Vec<Term>> = &worlds.map(|world| translator.routes(world)).collect();
     let problem = Problem { external: &ExternalSolvers::default(), ..translator.problem };
-    let used = Induction { problem, requirements: &translator.requirements, steps, values }.open(&[], 0);
-    values.iter().map(|routes| all(routes.iter().zip(&used).filter(|it| !*it.1).map(|it| *it.0))).collect()
+    let unused = Induction {
+        problem,
+        requirements: &translator.requirements,
+        steps,
+        values,
+        uses: &[],
+        retries: false,
+    }
+    .proved(&[], 0);
+    values
+        .iter()
+        .map(|routes| all(routes.iter().zip(&unused).filter(|it| it.1.is_ok()).map(|it| *it.0)))
+        .collect()
 }
 
 struct Induction<'i> {
@@ -123,48 +181,123 @@ struct Induction<'i> {
     steps: &'i [Step],
     /// The invariants in the worlds that steps begin with, and then after each step.
     values: &'i [Vec<Term>],
+    /// See [`Request::uses`].
+    uses: &'i [Uses],
+    retries: bool,
 }
 
+/// The conditions of an invariant in a step. The formulas of each contradict each other.
+type Refuted = Vec<Vec<Term>>;
+
+/// Those of each step, or else the step in which a condition has failed.
+type Checked = Result<Vec<Refuted>, Option<usize>>;
+
 impl Induction<'_> {
-    /// Which invariants are not proved. When one fails, the others are proved again without it.
-    fn open(&self, wanted: &[usize], least: usize) -> Vec<bool> {
-        let mut open = vec![false; self.values[0].len()];
-        let order = wanted.iter().copied().chain((0..open.len()).filter(|at| !wanted.contains(at)));
-        let conditions: Vec<(usize, usize)> =
-            order.flat_map(|at| (0..self.steps.len()).map(move |step| (step, at))).collect();
-        let mut unchecked = conditions.len();
-        for (step, at) in conditions.iter().copied().cycle() {
-            if unchecked == 0 {
-                break;
-            }
-            unchecked -= 1;
-            if !open[at]
-                && !self.holds(step, self.values[self.values.len() - self.steps.len() + step][at], &open)
-            {
-                (open[at], unchecked) = (true, conditions.len());
-                if wanted.iter().filter(|at| !open[**at]).count() < least {
-                    open.fill(true);
-                }
+    /// Checks each invariant. When one fails, the others are proved again without it. See [`Request`].
+    fn proved(&self, wanted: &[usize], least: usize) -> Vec<Checked> {
+        let count = self.values[0].len();
+        let mut left: Vec<usize> =
+            wanted.iter().copied().chain((0..count).filter(|at| !wanted.contains(at))).collect();
+        let (mut refuted, mut failed) = (vec![BTreeMap::new(); self.steps.len()], BTreeMap::new());
+        let (mut step, mut unchecked) = (0, self.steps.len());
+        while unchecked > 0 && wanted.iter().filter(|at| left.contains(at)).count() >= least {
+            refuted[step] = self.preserved(step, &left);
+            if refuted[step].len() == left.len() {
+                (step, unchecked) = ((step + 1) % self.steps.len(), unchecked - 1);
+            } else {
+                failed.extend(left.extract_if(.., |at| !refuted[step].contains_key(at)).map(|at| (at, step)));
+                unchecked = self.steps.len();
             }
         }
-        open
+        let mut conditions = |at: usize| refuted.iter_mut().map(|it| it.remove(&at)).collect::<Option<_>>();
+        (0..count)
+            .map(|at| conditions(at).filter(|_| unchecked == 0).ok_or(failed.get(&at).copied()))
+            .collect()
     }
 
-    /// Formulas that contradict each other if a goal holds after a step.
-    fn condition(&self, step: usize, goal: Term, open: &[bool]) -> Vec<Term> {
-        let before = self.steps[step].since.into_iter().flat_map(|world| &self.values[world]);
-        let assumed = before.zip(open).filter(|it| !*it.1).map(|it| *it.0);
-        let formulas = self.requirements.iter().copied().chain(assumed).chain([self.steps[step].given]);
-        formulas.flat_map(Term::conjuncts).chain([!goal]).collect()
+    /// Those of some invariants that hold after a step from a world with all of them. What fails is tried again, when more is known of the
+    /// world after the step.
+    fn preserved(&self, step: usize, invariants: &[usize]) -> BTreeMap<usize, Refuted> {
+        let (after, given) = (self.after(step), self.given(step, invariants));
+        let first = |at: &usize| {
+            let used = self.uses.get(*at).and_then(|it| it.get(step)).map(|uses| {
+                let is_used = |it: &usize| it == at || uses.contains(it) || *it >= self.uses.len();
+                self.given(step, &Vec::from_iter(invariants.iter().copied().filter(is_used)))
+            });
+            Some((*at, self.follows(used.as_ref().unwrap_or(&given), after[*at], false)?))
+        };
+        let mut proved = BTreeMap::from_iter(invariants.iter().filter_map(first));
+        while self.retries {
+            let known = proved.keys().flat_map(|at| after[*at].conjuncts()).filter(|it| !given.contains(it));
+            let given: Vec<Term> = given.iter().copied().chain(known).collect();
+            let open = invariants.iter().filter(|at| !proved.contains_key(at));
+            let more: Vec<_> =
+                open.filter_map(|at| Some((*at, self.follows(&given, after[*at], true)?))).collect();
+            if more.is_empty() {
+                break;
+            }
+            proved.extend(more);
+        }
+        proved
     }
 
-    fn holds(&self, step: usize, goal: Term, open: &[bool]) -> bool {
+    /// Checks a goal for each step, from a world with some invariants.
+    fn implies(&self, invariants: &[usize], goals: &[Term]) -> Checked {
+        let check = |(step, goal): (usize, &Term)| {
+            let given = self.given(step, invariants);
+            goal.parts()
+                .into_iter()
+                .map(|it| self.refuted(&given, it, false))
+                .collect::<Option<_>>()
+                .ok_or(Some(step))
+        };
+        goals.iter().enumerate().map(check).collect()
+    }
+
+    /// The invariants after a step.
+    fn after(&self, step: usize) -> &[Term] {
+        &self.values[self.values.len() - self.steps.len() + step]
+    }
+
+    /// What holds in a step from a world with some invariants.
+    fn given(&self, step: usize, invariants: &[usize]) -> Vec<Term> {
+        let Step { since, given, .. } = self.steps[step];
+        let before =
+            since.into_iter().flat_map(|world| invariants.iter().map(move |at| self.values[world][*at]));
+        self.requirements.iter().copied().chain(before).chain([given]).flat_map(Term::conjuncts).collect()
+    }
+
+    fn follows(&self, given: &[Term], goal: Term, is_retry: bool) -> Option<Refuted> {
+        let parts = goal.conjuncts().into_iter().filter(|part| !given.contains(part));
+        parts.map(|part| self.refuted(given, part, is_retry)).collect()
+    }
+
+    /// Formulas that are found to contradict each other, and so show that a goal follows from the given ones.
+    fn refuted(&self, given: &[Term], goal: Term, is_retry: bool) -> Option<Vec<Term>> {
         let Problem { work, external, .. } = self.problem;
-        goal.conjuncts().into_iter().all(|part| {
-            let formulas = self.condition(step, part, open);
-            formulas.contains(&part)
-                || work.with_at_most(WORK_OF_CONDITION, |work| refutes(&formulas, work))
-                || !work.is_exhausted() && external.refutes_with(&formulas, Attempt::WITH_TOTALS, work)
+        let built_in = if is_retry { refutes_deeply } else { refutes };
+        let least = if is_retry { least_counterexamples(goal) } else { Vec::new() };
+        let denials = if least.is_empty() { vec![!goal] } else { least };
+        denials.into_iter().map(|denial| [given, &[denial]].concat()).find(|formulas| {
+            work.with_at_most(WORK_OF_CONDITION, |work| built_in(formulas, work))
+                || !work.is_exhausted() && external.refutes_with(formulas, Attempt::WITH_TOTALS, work)
         })
     }
+}
+
+/// For each node of a claim `forall …` whose index matters: that the claim is false for some values, and for none with a lower index there.
+fn least_counterexamples(claim: Term) -> Vec<Term> {
+    let node = claim.node();
+    let (Head::Forall, Some((body, bound))) = (&node.head, node.args.split_last()) else { return Vec::new() };
+    let constants =
+        Vec::from_iter(bound.iter().map(|it| Family::fresh("least", &[]).apply("", &[], it.sort())));
+    let variables = Vec::from_iter(bound.iter().map(|it| Term::variable(it.sort())));
+    let with =
+        |values: &[Term]| body.replace(&Vec::from_iter(bound.iter().copied().zip(values.iter().copied())));
+    let (index, parts) = (|it: Term| it.sort().index(it), body.subterms(|_| true));
+    let ordered = (0..bound.len())
+        .rev()
+        .filter(|at| bound[*at].sort().size().is_some() && parts.contains(&index(bound[*at])));
+    let is_lower = |at: usize| index(variables[at]).less_than(index(constants[at]));
+    ordered.map(|at| !with(&constants) & forall(&variables, is_lower(at).implies(with(&variables)))).collect()
 }

@@ -8,6 +8,7 @@
 //! | [`solver`] | the built-in procedure, and external solvers |
 //! | `induction` | the conditions of a proof |
 //! | `by_hand` | those of a proof with lemmas and ghost code |
+//! | [`transformer`] | those of a transformer around any subject |
 //! | [`scope`] | counterexamples to induction, for an engine to confirm |
 //! | [`agreement`] | comparisons with an engine, for tests |
 //! | [`finite`] | the same conditions for a few nodes and packets, for the search for invariants |
@@ -19,9 +20,10 @@ mod induction;
 mod logic;
 pub mod scope;
 pub mod solver;
+pub mod transformer;
 mod translate;
 mod value;
 
 pub use by_hand::{Finding, Gap, fulfils, prove_by_hand};
-pub use induction::{Condition, Problem, Proof, Request, Verdict, prove};
+pub use induction::{Condition, Problem, Proof, Request, Uses, Verdict, prove};
 pub use translate::around_any_machine;

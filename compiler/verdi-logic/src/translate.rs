@@ -11,17 +11,19 @@ mod operation;
 mod pattern;
 mod statement;
 mod step;
+mod subject;
 mod types;
 mod world;
 
 pub(crate) use ghost::{Assertion, Obligations};
 pub use machine::around_any_machine;
 pub(crate) use step::Step;
+pub(crate) use subject::{Noted, Notes};
 pub(crate) use types::{first_caller, string};
 pub(crate) use world::World;
 
 use crate::Problem;
-use crate::logic::{Head, Sort, Term, all, any, exists, forall, give_up};
+use crate::logic::{Head, Sort, Term, all, exists, forall};
 use crate::solver::refutes;
 use crate::solver::work::Work;
 use crate::value::{Part, Type, Value};
@@ -38,6 +40,8 @@ pub(crate) struct Translator<'p> {
     pub(crate) params: Vec<Value>,
     /// The number of nodes of each kind. `None` for a single node.
     counts: Vec<Option<Term>>,
+    /// Whether each kind has any. A sort is never empty, so otherwise it has one value that is no node.
+    has_nodes: Vec<Term>,
     /// What is known of the parameters.
     pub(crate) requirements: Vec<Term>,
     world: World,
@@ -112,6 +116,7 @@ impl<'p> Translator<'p> {
             problem,
             params: Vec::new(),
             counts: Vec::new(),
+            has_nodes: Vec::new(),
             requirements: Vec::new(),
             world: World::empty(),
             node: None,
@@ -135,8 +140,8 @@ impl<'p> Translator<'p> {
     where
         'p: 'w,
     {
-        let (params, counts) = (self.params.clone(), self.counts.clone());
-        Translator { params, counts, ..Translator::blank(Problem { work, ..self.problem }) }
+        let (params, counts, has_nodes) = (self.params.clone(), self.counts.clone(), self.has_nodes.clone());
+        Translator { params, counts, has_nodes, ..Translator::blank(Problem { work, ..self.problem }) }
     }
 
     /// With some requirements besides those of the system.
@@ -156,11 +161,12 @@ impl<'p> Translator<'p> {
             this.requirements.extend(count.map(|count| least.at_most(count)));
             this.counts.push(count);
         }
-        // A sort is never empty.
-        let is_empty = any(this.counts.iter().flatten().map(|count| count.less_than(Term::ONE)));
-        if !refutes(&[all(this.requirements.iter().copied()), is_empty], problem.work) {
-            give_up("a kind that may have no nodes");
-        }
+        let given = all(this.requirements.iter().copied());
+        let has_nodes = |count: &Option<Term>| match count.map(|it| Term::ONE.at_most(it)) {
+            Some(has_nodes) if !refutes(&[given, !has_nodes], problem.work) => has_nodes,
+            _ => Term::TRUE,
+        };
+        this.has_nodes = this.counts.iter().map(has_nodes).collect();
         this.declare_kinds();
         for code in problem.system.members.requires.iter().chain(of_proof) {
             let required = this.call(code, Vec::new(), Vec::new()).term();

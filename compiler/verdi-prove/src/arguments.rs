@@ -1,9 +1,10 @@
 //! The arguments that a check gives its system.
 
-use crate::structure::{preorder_with_calls, shape};
+use crate::structure::shape;
 use cranelift_entity::PrimaryMap;
 use std::collections::BTreeSet;
 use verdi_hir::hir::{Code, Expr, ExprKind, Local, LocalId, Program, Subject, System};
+use verdi_hir::visit::preorder_with_calls;
 use verdi_hir::visit::{TreeNode, VisitorMut};
 
 /// The arguments that a proof is for, by the position of their parameters. It covers all values of the other parameters, and by

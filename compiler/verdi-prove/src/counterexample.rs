@@ -4,32 +4,23 @@ mod instance;
 mod replay;
 mod shown;
 
-use crate::evaluator::Refusal;
 use crate::options::SearchOptions;
-use crate::outcome::{Obstacle, Outcome, Proof, PropertyProof, SearchEnd};
+use crate::outcome::{Obstacle, Outcome, Proof, PropertyProof};
 use crate::structure::{Declared, invariants};
 use crate::subject::Subject;
 use replay::Claim;
 use std::collections::BTreeMap;
-use verdi_logic::Problem;
 use verdi_logic::scope::{Failures, with_failures};
 
 /// The part of the work of a proof that this may take.
 const SHARE: f64 = 0.15;
 
-/// The result of a proof with an obstacle for each invariant that is not proved. Only what the exact translation lacks stays refused.
-pub(crate) fn explained(
-    subject: Subject<'_>,
-    wanted: &dyn Fn(&str) -> bool,
-    search: Option<SearchOptions<'_>>,
-    result: Result<Proof, Refusal>,
-) -> Result<Proof, Refusal> {
-    let is_refused = result.is_err();
-    let mut proof = result.unwrap_or_else(|refusal| refused(subject, wanted, &refusal));
+/// Gives each invariant that is not proved its obstacle.
+pub(crate) fn explain(subject: Subject<'_>, search: Option<SearchOptions<'_>>, proof: &mut Proof) {
     let is_open = |it: &&mut PropertyProof| !matches!(it.outcome, Outcome::Proved);
-    let mut open: Vec<&mut PropertyProof> = proof.properties.iter_mut().filter(is_open).collect();
+    let open: Vec<&mut PropertyProof> = proof.properties.iter_mut().filter(is_open).collect();
     if open.is_empty() {
-        return Ok(proof);
+        return;
     }
     // The world before a step has the invariants that were found, too.
     let extended = search.filter(|_| !proof.found.is_empty());
@@ -43,47 +34,25 @@ pub(crate) fn explained(
         })
     });
     let names: Vec<&str> = open.iter().map(|it| it.name.as_str()).collect();
-    match obstacles(with_found.unwrap_or(subject), &names) {
-        Ok(obstacles) => {
-            for (property, obstacle) in open.iter_mut().zip(obstacles) {
-                if let Outcome::Refused(refusal) = &property.outcome {
-                    proof.search = SearchEnd::Unsupported(refusal.span);
-                }
-                property.outcome = Outcome::Open(obstacle.map(Box::new));
-            }
-        }
-        Err(what) if is_refused => return Err(Refusal { span: subject.system.span, what: what.to_owned() }),
-        Err(_) => {}
+    let obstacles = obstacles(with_found.unwrap_or(subject), &names);
+    for (property, obstacle) in open.into_iter().zip(obstacles) {
+        property.outcome = Outcome::Open(obstacle.map(Box::new));
     }
-    Ok(proof)
 }
 
-fn refused(subject: Subject<'_>, wanted: &dyn Fn(&str) -> bool, refusal: &Refusal) -> Proof {
-    let declared = invariants(&subject.system.members).into_iter().filter(|it| wanted(it.name));
-    let properties = declared.map(|Declared { name, span, .. }| PropertyProof {
-        name: name.clone(),
-        span,
-        outcome: Outcome::Refused(refusal.clone()),
-    });
-    let search = SearchEnd::Unsupported(refusal.span);
-    Proof { properties: properties.collect(), found: Vec::new(), search, certified: true }
-}
-
-/// One for each invariant that is `open`, unless the work is used up. The error says what cannot be translated.
-fn obstacles(subject: Subject<'_>, open: &[&str]) -> Result<Vec<Option<Obstacle>>, &'static str> {
-    let Subject { program, system, network, external, .. } = subject;
-    let declared = invariants(&system.members);
+/// One for each invariant that is `open`, unless the work is used up.
+fn obstacles(subject: Subject<'_>, open: &[&str]) -> Vec<Option<Obstacle>> {
+    let declared = invariants(&subject.system.members);
     let codes: Vec<_> = declared.iter().map(|it| it.code).collect();
     let open: Vec<usize> =
         (0..declared.len()).filter(|at| open.contains(&declared[*at].name.as_str())).collect();
-    let arguments: Vec<_> = (0..system.params.len()).map(|at| subject.arguments.get(at)).collect();
-    subject.work.afresh().with_share(SHARE, |work| {
-        let problem = Problem { program, system, network, arguments: &arguments, work, external };
-        let found = with_failures(problem, &codes, |failures| {
-            Search { subject, declared: &declared, failures, found: BTreeMap::new() }.run(&open)
-        });
-        found.or_else(|what| if work.is_exhausted() { Ok(vec![None; open.len()]) } else { Err(what) })
-    })
+    let search = |failures: &Failures<'_>| {
+        Search { subject, declared: &declared, failures, found: BTreeMap::new() }.run(&open)
+    };
+    let found = subject.work.afresh().with_share(SHARE, |work| {
+        Subject { work, ..subject }.with_problem(|problem| with_failures(problem, &codes, search))
+    });
+    found.unwrap_or_default()
 }
 
 struct Search<'s> {

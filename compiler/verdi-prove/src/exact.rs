@@ -1,18 +1,12 @@
-//! Proofs of the declared invariants by the exact translation of [`verdi_logic`].
+//! Asks [`verdi_logic`] whether the declared invariants are inductive.
 
-use crate::certificate::Certificate;
-use crate::external::ExternalSolvers;
-use crate::outcome::{Outcome, Proof, PropertyProof, SearchEnd};
+use crate::ExternalSolvers;
 use crate::structure::{Declared, invariants};
 use crate::subject::Subject;
-use verdi_logic::{Condition, Problem, Request, Verdict};
+use verdi_logic::{Problem, Proof, Request, Uses, Verdict};
 
-/// The parts of the work of a proof that each effort may take.
-const QUICK_SHARE: f64 = 0.02;
-const FULL_SHARE: f64 = 0.1;
-
-/// Conditions, each with the name of its invariant.
-pub(crate) type Certificates = Vec<(String, Certificate)>;
+/// The part of the work of a proof that a quick attempt may take.
+const QUICK_SHARE: f64 = 0.04;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Effort {
@@ -22,56 +16,88 @@ pub(crate) enum Effort {
     Full,
 }
 
-/// `None` if the system cannot be translated.
-pub(crate) fn prove(
-    subject: Subject<'_>,
-    wanted: &dyn Fn(&str) -> bool,
-    effort: Effort,
-    with_conditions: bool,
-) -> Option<(Proof, Certificates)> {
-    let Subject { program, system, network, .. } = subject;
-    let (declared, no_solvers) = (invariants(&system.members), ExternalSolvers::default());
-    declared.iter().find(|it| wanted(it.name))?;
-    let arguments: Vec<_> = (0..system.params.len()).map(|at| subject.arguments.get(at)).collect();
-    let (share, external) =
-        if effort == Effort::Quick { (QUICK_SHARE, &no_solvers) } else { (FULL_SHARE, subject.external) };
-    let together = |declared: &[Declared<'_>]| {
-        let invariants: Vec<_> = declared.iter().map(|it| it.code).collect();
-        let wanted: Vec<usize> = (0..declared.len()).filter(|at| wanted(declared[*at].name)).collect();
-        let least = if effort == Effort::Quick { wanted.len() } else { wanted.len().min(1) };
-        let request = Request { invariants: &invariants, wanted: &wanted, least, with_conditions };
-        let prove = |work: &_| {
-            verdi_logic::prove(
-                Problem { program, system, network, arguments: &arguments, work, external },
-                request,
-            )
-        };
-        subject.work.afresh().with_share(share, |work| prove(work)).ok()
-    };
-    let proof = together(&declared)?;
-    // These may rest only on each other.
-    let inductive: Vec<Declared<'_>> = declared.iter().copied().filter(|it| it.inductive).collect();
-    let mut alone = match inductive.len() {
-        count if count == 0 || count == declared.len() => Vec::new().into_iter(),
-        _ => together(&inductive)?.verdicts.into_iter(),
-    };
-    let (mut properties, mut certificates) = (Vec::new(), certified("packet-routes", proof.routes));
-    for (Declared { name, span, inductive, .. }, verdict) in declared.into_iter().zip(proof.verdicts) {
-        let is_proved =
-            !(inductive && matches!(alone.next(), Some(Verdict::Open))) && verdict != Verdict::Open;
-        certificates.extend(certified(name, verdict));
-        let outcome = if is_proved { Outcome::Proved } else { Outcome::Open(None) };
-        properties.extend(wanted(name).then(|| PropertyProof { name: name.clone(), span, outcome }));
-    }
-    Some((
-        Proof { properties, found: Vec::new(), search: SearchEnd::Complete, certified: true },
-        certificates,
-    ))
+/// What is asked of the invariants of a system.
+#[derive(Clone, Copy)]
+pub(crate) struct Query<'q> {
+    /// Whether one matters, by its name.
+    pub(crate) wanted: &'q dyn Fn(&str) -> bool,
+    pub(crate) effort: Effort,
+    /// See [`Request::uses`].
+    pub(crate) uses: &'q [Uses],
+    pub(crate) with_conditions: bool,
 }
 
-fn certified(name: &str, verdict: Verdict) -> Certificates {
-    let Verdict::Proved(conditions) = verdict else { return Vec::new() };
-    let certificate =
-        |(number, Condition { title, script })| Certificate { invariant: 0, number, title, formula: script };
-    conditions.into_iter().enumerate().map(|it| (name.to_owned(), certificate(it))).collect()
+impl Query<'_> {
+    /// The error says what cannot be translated.
+    pub(crate) fn ask(self, subject: Subject<'_>) -> Result<Proof, &'static str> {
+        self.ask_with(subject, &verdi_logic::prove)
+    }
+
+    /// The same with another kind of proof.
+    pub(crate) fn ask_with(
+        self,
+        subject: Subject<'_>,
+        prove: &dyn Fn(Problem<'_>, Request<'_>) -> Result<Proof, &'static str>,
+    ) -> Result<Proof, &'static str> {
+        let declared = invariants(&subject.system.members);
+        let mut proof = self.together(subject, &declared, prove)?;
+        // These may rest only on each other.
+        let inductive: Vec<Declared<'_>> = declared.iter().copied().filter(|it| it.inductive).collect();
+        if (1..declared.len()).contains(&inductive.len()) {
+            let alone = Self { uses: &[], with_conditions: false, ..self }.together(
+                subject,
+                &inductive,
+                &verdi_logic::prove,
+            )?;
+            let verdicts = proof.verdicts.iter_mut().zip(&declared).filter(|it| it.1.inductive);
+            for ((verdict, _), alone) in verdicts.zip(alone.verdicts).filter(|it| !it.1.is_proved()) {
+                *verdict = alone;
+            }
+        }
+        Ok(proof)
+    }
+
+    fn together(
+        self,
+        subject: Subject<'_>,
+        declared: &[Declared<'_>],
+        prove: &dyn Fn(Problem<'_>, Request<'_>) -> Result<Proof, &'static str>,
+    ) -> Result<Proof, &'static str> {
+        let (Self { uses, with_conditions, .. }, no_solvers) = (self, ExternalSolvers::default());
+        let invariants: Vec<_> = declared.iter().map(|it| it.code).collect();
+        let wanted: Vec<usize> = (0..declared.len()).filter(|at| (self.wanted)(declared[*at].name)).collect();
+        let (share, external, least) = match self.effort {
+            Effort::Quick => (QUICK_SHARE, &no_solvers, wanted.len()),
+            Effort::Full => (1.0, subject.external, wanted.len().min(1)),
+        };
+        let request = Request {
+            invariants: &invariants,
+            wanted: &wanted,
+            uses,
+            least,
+            retries: self.effort == Effort::Full,
+            with_conditions,
+        };
+        subject.work.afresh().with_share(share, |work| {
+            let proof = Subject { work, external, ..subject }.with_problem(|problem| prove(problem, request));
+            proof.or_else(
+                |what| if work.is_exhausted() { Ok(Proof::of_nothing(declared.len())) } else { Err(what) },
+            )
+        })
+    }
 }
+
+/// Passes on the conditions of some verdicts, each with its name.
+pub(crate) fn certify_all<'v>(
+    verdicts: impl Iterator<Item = (&'v str, &'v Verdict)>,
+    certify: crate::Certify<'_>,
+) {
+    for (name, verdict) in verdicts {
+        if let Verdict::Proved(conditions) = verdict {
+            certify(name, conditions);
+        }
+    }
+}
+
+/// The name of [`Proof::routes`] in certificates.
+pub(crate) const ROUTES: &str = "packet-routes";

@@ -1,97 +1,129 @@
-//! Proofs with the invariants that [`verdi_infer`] proposes. The exact translation decides each of them, with the built-in solver.
+//! Proofs with the invariants that [`verdi_infer`] proposes.
 
-use crate::arguments::{Arguments, constant, set_argument, sizes};
-use crate::exact::{self, Certificates, Effort};
-use crate::external::ExternalSolvers;
-use crate::instance::{evaluate, next, unbounded};
+use crate::arguments::{Arguments, set_argument, sizes};
+use crate::exact::{Effort, Query};
+use crate::instance::{argument, evaluate, next, set_numbers, unbounded};
 use crate::options::SearchOptions;
-use crate::outcome::Proof;
+use crate::outcome::SearchEnd;
 use crate::structure::invariants;
 use crate::subject::Subject;
 use verdi_core::Value;
-use verdi_hir::hir::{self, Check, Claim, ClaimKind, Domain, Expr, ExprKind, PropertyKind, PropertyRef, Ty};
+use verdi_hir::hir::{Check, Claim, ClaimKind, Expr, ExprKind, PropertyKind, PropertyRef};
 use verdi_hir::lower;
 use verdi_infer::{Instance, Proposal, Task, propose};
 use verdi_interp::Interp;
-use verdi_logic::Problem;
+use verdi_logic::Proof;
 use verdi_machine::Machine;
 
-/// The part of the work of a proof that the search may take.
-const SHARE: f64 = 0.65;
-
-/// For each instance: its most nodes of a kind, and the numbers in its inputs.
-const INSTANCES: [(usize, &[i64]); 8] = [
-    (1, &[0, 1, 2, 3]),
-    (2, &[1, 2]),
-    (2, &[-1, 0, 1, 5]),
-    (3, &[0, 1, 2]),
-    (3, &[-2, 1, 3, 4]),
-    (4, &[1, 2, 3]),
-    (5, &[1, 2]),
-    (5, &[0, 1, 7]),
+/// For each instance: the nodes of its kinds in turn, and the numbers in its inputs.
+const INSTANCES: [([usize; 2], &[i64]); 10] = [
+    ([1, 1], &[0, 1, 2, 3]),
+    ([2, 2], &[1, 2]),
+    ([2, 3], &[-1, 0, 1, 5]),
+    ([3, 3], &[0, 1, 2]),
+    ([3, 1], &[-2, 1, 3, 4]),
+    ([3, 2], &[1, 2]),
+    ([1, 3], &[1, 2]),
+    ([4, 3], &[1, 2, 3]),
+    ([5, 2], &[1, 2]),
+    ([5, 5], &[0, 1, 7]),
 ];
 
 /// How many choices of arguments are tried for each. Most may violate what the system requires.
 const TRIES: usize = 6;
 const PACKETS_MAX: u64 = 24;
 
-/// The proof of the most wanted invariants that the search leads to, if it has any.
-pub(crate) fn prove(
-    subject: Subject<'_>,
-    wanted: &dyn Fn(&str) -> bool,
-    search: SearchOptions<'_>,
-    with_conditions: bool,
-) -> Option<(Proof, Certificates)> {
-    let (Subject { program, system, network, .. }, external) = (subject, &ExternalSolvers::default());
-    let own = invariants(&system.members);
-    let declared: Vec<_> =
-        own.iter().map(|it| (it.name, it.code, wanted(it.name) && !it.inductive)).collect();
-    declared.iter().find(|it| it.2)?;
-    let with = |found: &[String], wanted: &dyn Fn(&str) -> bool| {
-        let program = (search.extend)(found)?;
+/// A proof of the declared invariants, and then of some that were found.
+pub(crate) struct Supported {
+    pub(crate) proof: Proof,
+    /// In Verdi. All of them are proved.
+    pub(crate) found: Vec<String>,
+}
+
+impl Supported {
+    /// How many of the invariants at some positions it proves.
+    pub(crate) fn count(&self, goals: &[usize]) -> usize {
+        goals.iter().filter(|at| self.proof.verdicts[**at].is_proved()).count()
+    }
+
+    /// Takes another proof if that proves more of them.
+    pub(crate) fn improve(&mut self, other: Self, goals: &[usize]) {
+        if other.count(goals) > self.count(goals) {
+            *self = other;
+        }
+    }
+
+    /// `None` if the additional invariants cannot be read or translated.
+    fn by(
+        found: &[String],
+        subject: Subject<'_>,
+        query: Query<'_>,
+        search: SearchOptions<'_>,
+    ) -> Option<Self> {
+        let (own, program) = (invariants(&subject.system.members), (search.extend)(found)?);
         let (system, network) = (subject.system_in(&program)?, &program.networks[search.network]);
-        let extended = Subject { program: &program, system, network, external, ..subject };
-        let (proof, certificates) = exact::prove(extended, wanted, Effort::Full, with_conditions)?;
-        Some((Proof { found: found.to_vec(), ..proof }, certificates))
-    };
-    let is_wanted = |name: &str| own.iter().any(|it| it.name == name) && wanted(name);
+        let wanted = &|name: &str| own.iter().any(|it| it.name == name) && (query.wanted)(name);
+        let mut proof =
+            Query { wanted, ..query }.ask(Subject { program: &program, system, network, ..subject }).ok()?;
+        let added = proof.verdicts.split_off(own.len()).into_iter().zip(found.iter().cloned());
+        let (verdicts, found): (Vec<_>, _) = added.filter(|it| it.0.is_proved()).unzip();
+        proof.verdicts.extend(verdicts);
+        Some(Self { proof, found })
+    }
+}
+
+/// Looks for invariants with which more of the wanted ones are proved: those of an earlier proof, and then new ones.
+pub(crate) fn improve(
+    best: &mut Supported,
+    subject: Subject<'_>,
+    query: Query<'_>,
+    search: SearchOptions<'_>,
+) -> SearchEnd {
+    let own = invariants(&subject.system.members);
+    let goals: Vec<usize> = (0..own.len()).filter(|at| (query.wanted)(own[*at].name)).collect();
     let is_readable = |text: &&String| (search.extend)(std::slice::from_ref(*text)).is_some();
     let remembered: Vec<String> = search.remembered.iter().filter(is_readable).cloned().collect();
-    let remembered = (!remembered.is_empty()).then(|| with(&remembered, &is_wanted)).flatten();
-    if remembered.as_ref().is_some_and(|it| it.0.proved().count() == it.0.properties.len()) {
-        return remembered;
+    if !remembered.is_empty()
+        && let Some(proof) =
+            Supported::by(&remembered, subject, Query { effort: Effort::Full, ..query }, search)
+    {
+        best.improve(proof, &goals);
     }
-    let read = |texts: &[String]| {
+    // Nothing helps those that are `inductive`.
+    let helped: Vec<usize> = goals.iter().copied().filter(|at| !own[*at].inductive).collect();
+    if best.count(&helped) == helped.len() {
+        return SearchEnd::Complete;
+    }
+    let declared =
+        Vec::from_iter(own.iter().enumerate().map(|(at, it)| (it.name, it.code, helped.contains(&at))));
+    let read = &|texts: &[String]| {
         let program = (search.extend)(texts)?;
-        Some(
-            invariants(&subject.system_in(&program)?.members)[own.len()..]
-                .iter()
-                .map(|it| it.code.clone())
-                .collect(),
-        )
+        let all = invariants(&subject.system_in(&program)?.members);
+        Some(all[own.len()..].iter().map(|it| it.code.clone()).collect())
     };
-    let arguments: Vec<_> = (0..system.params.len()).map(|at| subject.arguments.get(at)).collect();
-    let (instances, mut best) = (instances(subject, search), None::<(Proof, Certificates)>);
-    let mut accept = |Proposal { declared: supported, found }: &Proposal| {
-        let Some((proof, certificates)) = with(found, &is_wanted) else { return false };
-        let is_proved = |at: &usize| !declared[*at].2 || proof.proved().any(|name| name == declared[*at].0);
-        let is_accepted = supported.iter().all(is_proved);
-        if proof.proved().count() > best.as_ref().map_or(0, |it| it.0.proved().count()) {
-            best = Some((proof, certificates));
-        }
-        is_accepted
+    let mut accept = |Proposal { declared, found, uses, is_likely }: &Proposal| {
+        let supported = Vec::from_iter(declared.iter().copied().filter(|at| helped.contains(at)));
+        let is_supported = |name: &str| supported.iter().any(|at| own[*at].name == name);
+        let query = match is_likely {
+            true => Query { effort: Effort::Full, uses, ..query },
+            false => Query { wanted: &is_supported, uses, ..query },
+        };
+        Supported::by(found, subject, query, search).is_some_and(|proof| {
+            let is_accepted = proof.count(&supported) == supported.len();
+            best.improve(proof, &goals);
+            is_accepted
+        })
     };
-    subject.work.afresh().with_share(SHARE, |work| {
-        let problem = Problem { program, system, network, arguments: &arguments, work, external };
-        propose(Task { problem, declared: &declared, instances: &instances, read: &read }, &mut accept);
-    });
-    best
+    let instances = &instances(subject, search);
+    let is_complete = subject
+        .with_problem(|problem| propose(Task { problem, declared: &declared, instances, read }, &mut accept));
+    if is_complete { SearchEnd::Complete } else { SearchEnd::Limit }
 }
 
 /// Instances with other values for the parameters that the proof leaves open. That of the check takes the place of those that do not exist.
 fn instances(subject: Subject<'_>, search: SearchOptions<'_>) -> Vec<Instance> {
     let mut random = 1;
-    let mut instance = |(nodes, numbers): (usize, &[i64])| {
+    let mut instance = |(nodes, numbers): ([usize; 2], &[i64])| {
         let checks = (0..TRIES)
             .map(|attempt| with_other_arguments(subject, search.check, nodes, attempt, &mut random));
         checks.chain([unbounded(search.check)]).find_map(|check| instance(subject, search, check, numbers))
@@ -99,41 +131,25 @@ fn instances(subject: Subject<'_>, search: SearchOptions<'_>) -> Vec<Instance> {
     INSTANCES.into_iter().filter_map(&mut instance).collect()
 }
 
-fn ints(system: &hir::System, values: &[i64]) -> Expr {
-    let int = |value: &i64| Expr { span: system.span, ty: Ty::Int, kind: ExprKind::Int(*value) };
-    Expr {
-        span: system.span,
-        ty: Ty::List(Box::new(Ty::Int)),
-        kind: ExprKind::List(values.iter().map(int).collect()),
-    }
-}
-
 fn with_other_arguments(
     subject: Subject<'_>,
     check: &Check,
-    nodes: usize,
+    counts: [usize; 2],
     attempt: usize,
     random: &mut u64,
 ) -> Check {
     let (Subject { program, system, .. }, mut check) = (subject, unbounded(check));
     let sizes = sizes(program, system);
     for (at, param) in system.params.iter().enumerate().filter(|it| subject.arguments.get(it.0).is_none()) {
-        let number = match sizes.contains(&at) {
-            true if attempt == 0 && (sizes.len() == 1 || next(random, 3) > 0) => nodes,
-            true => 1 + next(random, nodes + attempt / 2),
-            false => next(random, nodes + 2),
+        let nodes = counts[0].max(counts[1]);
+        let number = match sizes.iter().position(|it| *it == at) {
+            Some(kind) if attempt == 0 => counts[kind % 2],
+            Some(_) => 1 + next(random, nodes + attempt / 2),
+            None => next(random, nodes + 2),
         };
-        let kind = match &param.ty {
-            Ty::Int => ExprKind::Int(number as i64),
-            Ty::Bool => ExprKind::Bool(next(random, 2) == 0),
-            Ty::List(element) if sizes.contains(&at) && **element == Ty::Int => {
-                let mut numbers: Vec<i64> = (0..number as i64).collect();
-                (1..number).for_each(|at| numbers.swap(at, next(random, at + 1)));
-                ints(system, &numbers).kind
-            }
-            _ => continue,
-        };
-        set_argument(program, &mut check.subject, at, Expr { span: system.span, ty: param.ty.clone(), kind });
+        if let Some(value) = argument(system, &param.ty, number, sizes.contains(&at), random) {
+            set_argument(program, &mut check.subject, at, value);
+        }
     }
     check
 }
@@ -152,20 +168,7 @@ fn instance(
     check.claims = properties
         .map(|it| Claim { span: check.span, kind: ClaimKind::Holds(PropertyRef::Property(it.0)) })
         .collect();
-    for (input, variant) in (0..).zip(&system.members.inputs) {
-        let fields = (0..).zip(&variant.fields).filter(|(_, (_, ty))| *ty == Ty::Int);
-        // Each step lists all combinations.
-        let numbers = if fields.clone().count() > 2 { &numbers[..2] } else { numbers };
-        for (field, _) in fields {
-            check.domains.retain(|domain| (domain.input, domain.field) != (input, field));
-            check.domains.push(Domain {
-                input,
-                field,
-                values: constant(ints(system, numbers)),
-                span: system.span,
-            });
-        }
-    }
+    set_numbers(system, &mut check, numbers);
     let options = lower::Options {
         network: Some(search.network),
         packets_max: Some(PACKETS_MAX),

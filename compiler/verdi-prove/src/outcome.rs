@@ -1,6 +1,6 @@
 //! The results of a proof.
 
-use crate::evaluator::Refusal;
+use crate::Refusal;
 use crate::violation::Violation;
 use smol_str::SmolStr;
 use verdi_core::Span;
@@ -14,15 +14,6 @@ pub struct Proof {
     pub found: Vec<String>,
     /// How the search for them ended.
     pub search: SearchEnd,
-    /// Whether there are certificates for all that is proved, if they were asked for.
-    pub certified: bool,
-}
-
-impl Proof {
-    /// The names of those that are proved.
-    pub(crate) fn proved(&self) -> impl Iterator<Item = &SmolStr> {
-        self.properties.iter().filter(|it| matches!(it.outcome, Outcome::Proved)).map(|it| &it.name)
-    }
 }
 
 /// How the search for more invariants ended.
@@ -32,12 +23,8 @@ pub enum SearchEnd {
     Complete,
     /// It reached its limit.
     Limit,
-    /// What it would say of this system cannot be read.
-    Failed,
     /// There was none: the system has no text to which invariants can be added.
     NotTried,
-    /// It does not support what is at this place.
-    Unsupported(Span),
 }
 
 /// What was found about an invariant.
@@ -62,13 +49,6 @@ pub enum Outcome {
     Refused(Refusal),
 }
 
-impl Outcome {
-    /// No proof, with a step that would violate the invariant if one is known.
-    pub(crate) fn open(violation: Option<Box<Violation>>) -> Self {
-        Self::Open(violation.map(|it| Box::new(Obstacle::Step(it))))
-    }
-}
-
 /// Why an invariant has no proof.
 #[derive(Clone, Debug)]
 pub enum Obstacle {
@@ -76,7 +56,7 @@ pub enum Obstacle {
     Step(Box<Violation>),
     /// A condition has neither a proof nor a small counterexample.
     Undecided {
-        /// This invariant, or one that it rests on.
+        /// This invariant, or one that it rests on. Empty for the refinement of a transformer.
         invariant: SmolStr,
         /// Where that has to hold, such as "at the start".
         step: String,

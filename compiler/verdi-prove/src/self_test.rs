@@ -3,10 +3,10 @@
 //! It uses nothing of the translation to formulas. Its amount is fixed and its choices are seeded, so it always has the same result.
 
 use crate::arguments::{Arguments, constant, set_argument, sizes};
-use crate::instance::{evaluate, next, unbounded};
+use crate::instance::{argument, evaluate, int, next, set_numbers, unbounded};
 use smol_str::SmolStr;
 use verdi_core::{FaultKind, PropertyId, PropertyKind};
-use verdi_hir::hir::{self, Check, Claim, ClaimKind, Domain, Expr, ExprKind, NetworkId, PropertyRef, Ty};
+use verdi_hir::hir::{self, Check, Claim, ClaimKind, NetworkId, PropertyRef};
 use verdi_hir::lower;
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Fault, Fired, Machine, Model, World};
@@ -124,22 +124,12 @@ impl Claimed<'_> {
         for (position, param) in system.params.iter().enumerate() {
             let is_size = sizes.contains(&position);
             let number = count.filter(|_| is_size).unwrap_or_else(|| 1 + next(random, *NODES.end()));
-            let value = match &param.ty {
-                _ if self.arguments.get(position).is_some() || self.limits.params.contains(&param.name) => {
-                    continue;
-                }
-                Ty::Int => int(system, number as i64),
-                Ty::Bool => {
-                    Expr { span: system.span, ty: Ty::Bool, kind: ExprKind::Bool(next(random, 2) == 0) }
-                }
-                Ty::List(element) if is_size && **element == Ty::Int => {
-                    let mut numbers: Vec<i64> = (0..number as i64).collect();
-                    (1..number).for_each(|at| numbers.swap(at, next(random, at + 1)));
-                    ints(system, &numbers)
-                }
-                _ => continue,
-            };
-            set_argument(self.program, &mut check.subject, position, value);
+            if self.arguments.get(position).is_none()
+                && !self.limits.params.contains(&param.name)
+                && let Some(value) = argument(system, &param.ty, number, is_size, random)
+            {
+                set_argument(self.program, &mut check.subject, position, value);
+            }
         }
         check
     }
@@ -151,16 +141,7 @@ impl Claimed<'_> {
         let claim = |(at, _)| Claim { span: check.span, kind: ClaimKind::Holds(PropertyRef::Property(at)) };
         check.claims = claims.map(claim).collect();
         check.clients = Some(constant(int(system, 2)));
-        for (input, variant) in (0..).zip(&system.members.inputs) {
-            let fields = (0..).zip(&variant.fields).filter(|(_, (_, ty))| *ty == Ty::Int);
-            // Each step lists all combinations.
-            let numbers = if fields.clone().count() > 2 { &numbers[..2] } else { numbers };
-            for (field, _) in fields {
-                check.domains.retain(|domain| (domain.input, domain.field) != (input, field));
-                let values = constant(ints(system, numbers));
-                check.domains.push(Domain { input, field, values, span: system.span });
-            }
-        }
+        set_numbers(system, &mut check, numbers);
         let options = lower::Options {
             network: Some(self.network),
             packets_max: Some(PACKETS_MAX),
@@ -171,15 +152,6 @@ impl Claimed<'_> {
         let has_nodes = program.kinds.values().all(|kind| !kind.nodes.is_empty());
         has_nodes.then(|| (check, Machine::without_keys(Interp::new(program))))
     }
-}
-
-fn int(system: &hir::System, value: i64) -> Expr {
-    Expr { span: system.span, ty: Ty::Int, kind: ExprKind::Int(value) }
-}
-
-fn ints(system: &hir::System, values: &[i64]) -> Expr {
-    let kind = ExprKind::List(values.iter().map(|value| int(system, *value)).collect());
-    Expr { span: system.span, ty: Ty::List(Box::new(Ty::Int)), kind }
 }
 
 /// An invariant that is false, or that faults.

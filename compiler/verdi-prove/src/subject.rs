@@ -1,9 +1,9 @@
 //! What a proof is about.
 
 use crate::arguments::Arguments;
-use crate::external::ExternalSolvers;
-use crate::work::Work;
+use crate::{ExternalSolvers, Work};
 use verdi_hir::hir;
+use verdi_logic::Problem;
 
 /// A system under a network.
 #[derive(Clone, Copy, Debug)]
@@ -18,13 +18,18 @@ pub struct Subject<'a> {
     pub arguments: &'a Arguments,
     /// How much was done to prove it: a proof ends at a limit that does not depend on the speed of the machine.
     pub work: &'a Work<'a>,
-    /// Whether formulas are recorded for certificates.
-    pub certifies: bool,
     /// Who is asked about what the built-in solver leaves undecided.
     pub external: &'a ExternalSolvers,
 }
 
 impl Subject<'_> {
+    /// Runs a function with the same as a problem of logic.
+    pub(crate) fn with_problem<T>(self, run: impl FnOnce(Problem<'_>) -> T) -> T {
+        let Self { program, system, network, work, external, .. } = self;
+        let arguments: Vec<_> = (0..system.params.len()).map(|at| self.arguments.get(at)).collect();
+        run(Problem { program, system, network, arguments: &arguments, work, external })
+    }
+
     /// The same system in a program that declares the same things.
     pub(crate) fn system_in<'p>(&self, program: &'p hir::Program) -> Option<&'p hir::System> {
         let mut systems = self.program.systems.iter();

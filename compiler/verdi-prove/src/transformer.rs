@@ -1,40 +1,15 @@
-//! Proofs about transformers, once for all systems that they can be applied to.
-//!
-//! 1. A transformer becomes an ordinary system that says nothing of its subject (`any_subject`). What is proved of this system
-//!    holds around every subject.
-//! 2. Each step has to correspond to one step of the subject, or to none (`refinement`): its `lift` says which packets of the
-//!    subject are in flight before and after.
-//! 3. The subject's network has to allow this step (`networks`).
-//!
-//! A machine has no packets, so less is to be shown of a transformer that takes one (`machine`).
-
-mod any_subject;
-mod lifted;
-mod machine;
-mod networks;
-mod refinement;
-mod signs;
-mod unsupported;
+//! The proof of a transformer, once for all systems that it can be applied to.
 
 use crate::arguments::Arguments;
-use crate::certificate::Certificate;
-use crate::evaluator::{Refusal, Result};
-use crate::external::ExternalSolvers;
-use crate::houdini::{Goal, inductive};
-use crate::outcome::Outcome;
-use crate::proof::{Certify, keep_inductive};
+use crate::exact::{Effort, Query, ROUTES, certify_all};
+use crate::outcome::{Obstacle, Outcome};
+use crate::signs::signs;
 use crate::structure::{Declared, invariants};
-use crate::subject::Subject;
-use crate::work::Work;
-use any_subject::{AnySubject, Input};
-use machine::{has_only_reached_states, refines_machine};
-use networks::{Allowed, event_class};
-use refinement::{Refines, refines};
+use crate::{Certify, ExternalSolvers, Refusal, Subject, Work};
 use smol_str::SmolStr;
-use verdi_hir::hir::{Code, EventClass, NetworkId, Program, Transformer, TransformerId};
-
-pub use machine::speaks_of_nodes;
-pub use networks::is_within;
+use verdi_hir::hir::{NetworkId, Program, Transformer, TransformerId};
+use verdi_logic::Verdict;
+use verdi_logic::transformer::{AnySubject, Result, has_only_reached_states, refines_machine};
 
 /// What was found about a transformer, around any system.
 #[derive(Clone, Debug)]
@@ -45,21 +20,20 @@ pub struct TransformerProof {
     pub to: NetworkId,
     /// Its invariants, in source order.
     pub invariants: Vec<(SmolStr, Outcome)>,
-    /// Whether each step corresponds to steps of the subject, or to none. If it is open: a step that may not, if one is known.
+    /// Whether each step corresponds to steps of the subject, or to none.
     pub refines: Outcome,
     /// Whether what holds in all worlds of the subject also holds in those of the transformed system. This is so if it refines the
     /// subject, and can be so if not.
     pub carries: bool,
     /// Whether the subject may have timers.
     pub timers: bool,
-    /// Whether something is open because there was too much to do.
-    pub reached_limit: bool,
-    /// Whether there are certificates for all that is proved, if they were asked for.
-    pub certified: bool,
 }
 
 /// The name of the refinement in certificates.
 const REFINES: &str = "refines";
+
+/// What the invariants are that [`AnySubject`] leaves out.
+const OF_SUBJECT: &str = "for any system, an invariant about its state, timers, inputs or history";
 
 /// Proves the invariants of a transformer around any system, and that each step of the transformed system corresponds to steps of
 /// its subject or to none: then whatever holds in all worlds of the subject under one network holds under the other.
@@ -101,8 +75,7 @@ fn around_machine(
     });
     let invariants = invariants.collect();
     // A machine has no timers.
-    let (timers, reached_limit, certified) = (true, false, true);
-    TransformerProof { from, to, invariants, refines, carries, timers, reached_limit, certified }
+    TransformerProof { from, to, invariants, refines, carries, timers: true }
 }
 
 fn around_system(
@@ -113,54 +86,31 @@ fn around_system(
     work: &Work<'_>,
     certify: Option<Certify<'_>>,
 ) -> Result<TransformerProof> {
-    let allowed = Allowed::between(&program.networks[from], &program.networks[to])?;
-    let any = AnySubject::new(program, transformer, to)?;
-    let subject = Subject {
-        program: &any.program,
-        system: &any.program.systems[any.system],
-        network: &any.program.networks[any.network],
-        arguments: &Arguments::default(),
-        work,
-        certifies: false,
-        external,
-    };
-    // Without `on timeout inner`, a timer of the subject would expire without its handler.
-    let has_timeouts =
-        subject.network.rules.iter().any(|rule| event_class(rule) == Some(EventClass::Timeout));
-    let timers = allowed.timeouts && (!has_timeouts || any.inputs.contains(&Input::Timeout));
-    let invariants = invariants(&subject.system.members);
-    let mut result = inductive(subject, &goals(&invariants), &mut |_| {})?;
-    let proved = invariants.iter().zip(&result.proved).filter(|(_, proved)| **proved);
-    let proved: Vec<Declared<'_>> = proved.map(|(invariant, _)| *invariant).collect();
-    keep_inductive(subject, &invariants, &goals(&invariants), &mut result)?;
-    let mut ignore = |_: &str, _: Certificate| {};
-    let certifies = certify.is_some();
-    let certify: Certify<'_> = match certify {
-        Some(certify) => certify,
-        None => &mut ignore,
-    };
-    let mut certified = true;
-    if certifies {
-        let work = work.afresh();
-        let subject = Subject { work: &work, certifies, ..subject };
-        let mut certify = |it: Certificate| certify(proved[it.invariant].name, it);
-        let again = inductive(subject, &goals(&proved), &mut certify)?;
-        certified = again.proved.iter().all(|proved| *proved);
+    let any = &AnySubject::new(program, transformer, [from, to], signs)?;
+    let (system, network) = (&any.program.systems[any.system], &any.program.networks[any.network]);
+    let subject =
+        Subject { program: &any.program, system, network, arguments: &Arguments::default(), work, external };
+    let query =
+        Query { wanted: &|_| false, effort: Effort::Full, uses: &[], with_conditions: certify.is_some() };
+    let proof = query.ask_with(subject, &|problem, request| any.prove(problem, request));
+    let proof = proof.map_err(|what| Refusal { span: system.span, what: what.to_owned() })?;
+    let declared = invariants(&system.members);
+    let verdicts = || declared.iter().map(|it| it.name.as_str()).zip(&proof.verdicts);
+    if let Some(certify) = certify {
+        certify_all(verdicts().chain([(ROUTES, &proof.routes), (REFINES, &proof.refines)]), certify);
     }
-    let codes: Vec<&Code> = proved.iter().map(|invariant| invariant.code).collect();
-    let refinement_work = work.afresh();
-    let subject = Subject { work: &refinement_work, certifies, ..subject };
-    let refines = match refines(&any, subject, &allowed, &codes, &mut |it| certify(REFINES, it))? {
-        Refines::Proved => Outcome::Proved,
-        Refines::Open(violation) => Outcome::open(violation),
+    let outcome = |name: &str, verdict: &Verdict| match verdict {
+        Verdict::Proved(_) => Outcome::Proved,
+        Verdict::Open(step) => Outcome::Open(
+            step.clone().map(|step| Obstacle::Undecided { invariant: name.into(), step }.into()),
+        ),
     };
-    let reached_limit = work.is_exhausted() || refinement_work.is_exhausted();
-    let names = invariants.iter().map(|invariant| invariant.name.clone());
-    let invariants = names.zip(result.outcomes()).take(any.declared).collect();
-    let carries = matches!(refines, Outcome::Proved);
-    Ok(TransformerProof { from, to, invariants, refines, carries, timers, reached_limit, certified })
-}
-
-fn goals<'c>(invariants: &[Declared<'c>]) -> Vec<Goal<'c>> {
-    invariants.iter().map(|invariant| Goal { code: invariant.code, needs: None, is_given: false }).collect()
+    let of_invariant = |Declared { name, span, .. }| match verdicts().find(|it| it.0 == name) {
+        Some((name, verdict)) => (name.into(), outcome(name, verdict)),
+        None => (SmolStr::clone(name), Outcome::Refused(Refusal { span, what: OF_SUBJECT.to_owned() })),
+    };
+    let invariants =
+        invariants(&program.transformers[transformer].members).into_iter().map(of_invariant).collect();
+    let (refines, carries) = (outcome("", &proof.refines), proof.refines.is_proved());
+    Ok(TransformerProof { from, to, invariants, refines, carries, timers: any.allows_timers() })
 }

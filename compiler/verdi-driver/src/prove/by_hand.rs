@@ -10,11 +10,9 @@ use crate::session::Session;
 use std::collections::BTreeSet;
 use verdi_core::Span;
 use verdi_hir::hir::{self, Code, NetworkId, Program, PropertyKind, System, TransformerId};
-use verdi_hir::visit::{TreeNode, VisitorMut};
-use verdi_logic::{Condition, Finding, Gap, Problem, fulfils, prove_by_hand};
-use verdi_prove::{
-    Arguments, Certificate, ExternalSolvers, Limits, SearchEnd, SmtSolver, Work, preorder_with_calls,
-};
+use verdi_hir::visit::{TreeNode, VisitorMut, preorder_with_calls};
+use verdi_logic::{Finding, Gap, Problem, fulfils, prove_by_hand};
+use verdi_prove::{Arguments, ExternalSolvers, Limits, SearchEnd, SmtSolver, Work};
 
 /// A proof by hand, and all that is needed to check it.
 struct Attempt<'a, 'w> {
@@ -258,12 +256,9 @@ impl Attempt<'_, '_> {
                     || format!("assertion_{}", at + 1 - proof.claims.len()),
                     |it| it.name.to_string(),
                 );
-                for (number, Condition { title, script }) in finding.conditions.iter().cloned().enumerate() {
-                    let certificate = Certificate { invariant: 0, number, title, formula: script };
-                    certify.iter_mut().for_each(|certify| certify(&name, certificate.clone()));
-                }
+                certify.iter_mut().for_each(|certify| certify(&name, &finding.conditions));
             }
-            (findings, true)
+            findings
         })?;
         report.certified = certified;
         let findings = findings.unwrap_or_else(|what| {

@@ -2,13 +2,14 @@
 
 use super::ProveOptions;
 use super::watch::Watch;
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, bail};
 use std::collections::BTreeSet;
 use std::io::{Read, Seek};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
-use verdi_prove::{Certificate, Certify};
+use verdi_logic::Condition;
+use verdi_prove::Certify;
 
 /// What became of the certificates of a proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,28 +20,26 @@ pub struct Certified {
     pub solver: Option<String>,
 }
 
-/// Proves something, and keeps its certificates if they are wanted. `prove` also returns whether they are complete. They
-/// are left incomplete if the proof is stopped.
+/// Proves something, and keeps its certificates if they are wanted. They are left incomplete if the proof is stopped.
 ///
 /// # Errors
-/// They are not, they cannot be written, or the solver does not agree.
+/// They cannot be written, or the solver does not agree.
 pub(super) fn with_certificates<T>(
     options: &ProveOptions,
     name: &str,
     watch: &Watch<'_>,
-    prove: impl FnOnce(Option<Certify<'_>>) -> (T, bool),
+    prove: impl FnOnce(Option<Certify<'_>>) -> T,
 ) -> anyhow::Result<(T, Option<Certified>)> {
     let mut certificates = Certificates::new(options, name)?;
-    let (proof, is_complete) = match &mut certificates {
+    let proof = match &mut certificates {
         None => prove(None),
-        Some(certificates) => {
-            prove(Some(&mut |invariant: &str, certificate| certificates.add(invariant, &certificate)))
-        }
+        Some(certificates) => prove(Some(&mut |invariant: &str, conditions| {
+            (0..).zip(conditions).for_each(|(at, it)| certificates.add(invariant, at, it))
+        })),
     };
     if watch.stopped().is_some() {
         return Ok((proof, None));
     }
-    ensure!(is_complete, "the certificates of `{name}` are incomplete: its proof reached a limit");
     Ok((
         proof,
         certificates
@@ -75,12 +74,9 @@ impl Certificates {
         Ok(Some(Self { folder, temporary, solver, files: BTreeSet::new(), error: None }))
     }
 
-    fn add(&mut self, invariant: &str, certificate: &Certificate) {
-        let name = format!("{invariant}.{:02}.smt2", certificate.number);
-        let text = format!(
-            "; `{invariant}` holds {}\n; The expected answer is `unsat`.\n{}",
-            certificate.title, certificate.formula
-        );
+    fn add(&mut self, invariant: &str, number: usize, Condition { title, script }: &Condition) {
+        let name = format!("{invariant}.{number:02}.smt2");
+        let text = format!("; `{invariant}` holds {title}\n; The expected answer is `unsat`.\n{script}");
         match std::fs::write(self.folder.join(&name), text) {
             Ok(()) => drop(self.files.insert(name)),
             Err(error) => self.error = Some(error),

@@ -5,7 +5,7 @@ use crate::results::Row;
 use smol_str::SmolStr;
 use verdi_core::Span;
 use verdi_explore::StopReason;
-use verdi_prove::{Limits, Obstacle, Outcome, SearchEnd, TOO_MUCH_WORK};
+use verdi_prove::{Limits, Obstacle, Outcome, SearchEnd};
 
 /// Names of parameters, each with the text of its argument.
 pub type NamedArguments = Vec<(SmolStr, String)>;
@@ -130,17 +130,6 @@ impl ProofReport {
         proved.for_each(|row| row.verdict = ProofVerdict::Inconclusive(None));
         self.found.clear();
         self.certified = None;
-    }
-
-    /// Notes that the work ended early. What was refused for lack of work is inconclusive.
-    pub(super) fn stop(&mut self, reason: StopReason) {
-        self.stopped = Some(reason);
-        self.refused.take_if(|(_, what)| what == TOO_MUCH_WORK);
-        for row in &mut self.properties {
-            if matches!(&row.verdict, ProofVerdict::Refused(_, what) if what == TOO_MUCH_WORK) {
-                row.verdict = ProofVerdict::Inconclusive(None);
-            }
-        }
     }
 
     /// Whether it proves or refutes something that another report of the same system does not.

@@ -1,9 +1,9 @@
 //! Which solvers a proof may use, and what a report says of them.
 
 use super::watch::Watch;
-use super::{ProofReport, ProofRow, ProveOptions};
+use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
 use anyhow::ensure;
-use verdi_prove::{ExternalSolvers, SmtSolver};
+use verdi_prove::{ExternalSolvers, Obstacle, SmtSolver};
 
 /// Who gets the conditions that the built-in solver leaves undecided.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
@@ -44,19 +44,17 @@ pub(super) fn with_solvers(
     let external = ExternalSolvers::new(solvers);
     let mut report = prove(&external)?;
     report.solvers = external.trusted().into_iter().map(SmtSolver::name).collect();
+    let is_undecided = |row: &ProofRow| matches!(&row.verdict, ProofVerdict::Inconclusive(Some(it)) if matches!(**it, Obstacle::Undecided { .. }));
     if let Some(reason) = watch.stopped() {
-        report.stop(reason);
+        report.stopped = Some(reason);
         // The proofs that were asked for are those with certificates.
         if options.certificates.is_some() || options.check_with.is_some() {
             report.withdraw_proofs();
         }
-    } else if report.properties.iter().any(ProofRow::is_open) && external.has_undecided() {
-        let note = match solvers.iter().any(|solver| solver.is_installed()) {
-            true => "There is a condition that no solver decided within its limit.",
-            false => {
-                "The built-in solver left a condition undecided. With `z3` or `cvc5` on `PATH`, there may be a proof."
-            }
-        };
+    } else if report.properties.iter().any(is_undecided)
+        && !solvers.iter().any(|solver| solver.is_installed())
+    {
+        let note = "The built-in solver left a condition undecided. With `z3` or `cvc5` on `PATH`, there may be a proof.";
         report.notes.push(note.to_owned());
     }
     Ok(report)

@@ -272,9 +272,6 @@ fn generic_report(
     if watch.stopped().is_some() || report.is_refuted {
         return Ok(report);
     }
-    if proof.reached_limit {
-        report.notes.push("The proof reached its limit.".to_owned());
-    }
     if proof.carries {
         report.notes.push(format!(
             "So what holds in every world of a {} under {from} also holds for {system} under {}.",
@@ -301,10 +298,7 @@ fn prove_for_any(
     let network = transformer.to.map(|to| program.networks[to].name.as_str()).unwrap_or_default();
     with_certificates(options, &format!("{}.{network}", transformer.name), watch, |certify| {
         let (task, stop) = (format!("proving {} for any system", transformer.name), || watch.poll());
-        let proof =
-            watch.during(task, || prove_transformer(program, id, external, &Work::new(&stop), certify));
-        let is_incomplete = proof.as_ref().is_ok_and(|proof| !proof.certified);
-        (proof, !is_incomplete)
+        watch.during(task, || prove_transformer(program, id, external, &Work::new(&stop), certify))
     })
 }
 

@@ -76,20 +76,11 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
         };
         lines(&mut out, &note, "  ", style);
     }
-    let unsupported;
     let end = match report.search {
         SearchEnd::Complete => None,
         SearchEnd::Limit => Some("The search for invariants that help reached its limit."),
-        SearchEnd::Failed => Some("The search for invariants that help failed. Please report this program."),
         SearchEnd::NotTried => {
             Some("Invariants that help are only searched for in systems that a file declares.")
-        }
-        SearchEnd::Unsupported(span) => {
-            unsupported = format!(
-                "The search for invariants that help does not support what is {}.",
-                place(files, span)
-            );
-            Some(unsupported.as_str())
         }
     };
     if report.is_refuted {
@@ -146,12 +137,12 @@ fn violation_text(files: &Files, violation: &Violation, style: &Style) -> String
 }
 
 fn undecided_text(name: &str, invariant: &str, step: &str) -> String {
-    let (before, it) = match name == invariant {
+    let (before, it) = match name == invariant || invariant.is_empty() {
         true => (String::new(), "it".to_owned()),
         false => (format!("It rests on `{invariant}`. "), "that".to_owned()),
     };
     format!(
-        "{before}No solver decided whether {it} holds {step}, and no small world shows that it does not. An invariant that says more \
+        "{before}No solver has proved that {it} holds {step}, and no counterexample was found. An invariant that says more \
          about what this step reads may help."
     )
 }
@@ -220,9 +211,7 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
             "search": match report.search {
                 SearchEnd::Complete => "complete",
                 SearchEnd::Limit => "limit",
-                SearchEnd::Failed => "failed",
                 SearchEnd::NotTried => "not tried",
-                SearchEnd::Unsupported(_) => "unsupported",
             },
             "stopped": report.stopped.map(|reason| match reason {
                 StopReason::Time => "time",

@@ -33,6 +33,21 @@ impl Sort {
         STORE.with_borrow_mut(|store| store.sorts[id as usize].size = Some(size));
     }
 
+    /// The families of `index`, which numbers the values of a sort with a size, and of its inverse.
+    pub(crate) fn numbering(self) -> [Family; 2] {
+        [("index", self), ("nth", Self::Int)]
+            .map(|(name, of)| Family::named(&format!("{name} {self:?}"), &[Term::variable(of)]).0)
+    }
+
+    pub(crate) fn index(self, value: Term) -> Term {
+        self.numbering()[0].apply("", &[value], Self::Int)
+    }
+
+    /// Any value, if none has this index.
+    pub(crate) fn nth(self, index: Term) -> Term {
+        self.numbering()[1].apply("", &[index], self)
+    }
+
     /// The number of its values, if it is known.
     pub(crate) fn size(self) -> Option<Term> {
         let Self::Opaque(id) = self else { return None };

@@ -164,6 +164,38 @@ impl Total {
         }
     }
 
+    /// The same without all of some values of its only variable, which need not differ.
+    fn has_positive_weight_besides(&self, values: &[Term]) -> Term {
+        let is_new = |value: Term, others: &[Term]| all(others.iter().map(|it| !it.equals(value)));
+        let weight = |at: usize| is_new(values[at], &values[..at]).select(self.at(&[values[at]]), Term::ZERO);
+        let (rest, other) = ((0..values.len()).fold(self.value, |rest, at| rest - weight(at)), self.fresh());
+        let has_other = exists(&other, is_new(other[0], values) & Term::ZERO.less_than(self.at(&other)));
+        Term::ZERO.less_than(rest).implies(has_other)
+    }
+
+    /// The sort of its variable, if it has only one and that is for the nodes of a kind.
+    pub(crate) fn kind(&self) -> Option<Sort> {
+        self.everything().map(|it| it.variables[0].sort())
+    }
+
+    /// What is known of it if some nodes are counted one by one: its bounds, and that there is a node with a weight and one without.
+    pub(crate) fn lemmas_besides(&self, nodes: &[Term]) -> Vec<Term> {
+        let Some(beyond) = self.everything().map(|it| self.plus(1, &it, -1)) else { return Vec::new() };
+        [self.negated(), beyond.clone(), self.clone(), beyond.negated()]
+            .map(|it| it.has_positive_weight_besides(nodes))
+            .into()
+    }
+
+    /// The same for [`Total::lemmas_with`] another total of its [kind](Total::kind). That about majorities comes first.
+    pub(crate) fn lemmas_with_besides(&self, other: &Self, nodes: &[Term]) -> Vec<Term> {
+        let Some(overlap) = self.everything().map(|it| self.plus(1, other, 1).plus(1, &it, -1)) else {
+            return Vec::new();
+        };
+        [overlap, self.plus(1, other, -1), self.plus(-1, other, 1)]
+            .map(|it| it.has_positive_weight_besides(nodes))
+            .into()
+    }
+
     /// What is known of it alone.
     pub(crate) fn lemmas(&self) -> Vec<Term> {
         let mut lemmas: Vec<Term> = (0..2).map(|left_out| self.has_positive_weight(left_out)).collect();

@@ -148,7 +148,7 @@ impl<'w> Unfolding<'w> {
         self.work.add(self.size as u64 / 16);
         match self.circuit.solve(assumed) {
             Answer::Satisfiable(solution) => Some(solution),
-            Answer::Unsatisfiable(_) | Answer::Unknown => None,
+            Answer::Unsatisfiable | Answer::Unknown => None,
         }
     }
 

@@ -16,7 +16,7 @@ const SPLIT_FACTOR_MAX: i64 = 100;
 
 /// A sum of variables with coefficients, and a constant.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct Linear {
+pub(crate) struct Linear {
     /// Variables in ascending order, with coefficients that are not 0.
     terms: Vec<(u32, i64)>,
     constant: i64,
@@ -27,17 +27,17 @@ pub(super) type Row = Vec<(u32, i64)>;
 
 impl Linear {
     /// A sum without variables.
-    pub fn constant(constant: i64) -> Self {
+    pub(crate) fn constant(constant: i64) -> Self {
         Self { terms: Vec::new(), constant }
     }
 
     /// A single variable.
-    pub fn variable(variable: u32) -> Self {
+    pub(crate) fn variable(variable: u32) -> Self {
         Self { terms: vec![(variable, 1)], constant: 0 }
     }
 
     /// The value, given those of the variables.
-    pub fn within(&self, values: &[Option<i64>]) -> Self {
+    pub(crate) fn within(&self, values: &[Option<i64>]) -> Self {
         let term =
             |(variable, factor): &(u32, i64)| values.get(*variable as usize).copied()??.checked_mul(*factor);
         let sum = self.terms.iter().try_fold(self.constant, |sum, it| sum.checked_add(term(it)?));
@@ -45,12 +45,12 @@ impl Linear {
     }
 
     /// Its value, if it has no variables.
-    pub fn constant_value(&self) -> Option<i64> {
+    pub(crate) fn constant_value(&self) -> Option<i64> {
         self.terms.is_empty().then_some(self.constant)
     }
 
     /// `self + other * factor`. `None` if a number is so large that the simplex method may overflow.
-    pub fn plus(&self, other: &Self, factor: i64) -> Option<Self> {
+    pub(crate) fn plus(&self, other: &Self, factor: i64) -> Option<Self> {
         let mut terms = self.terms.clone();
         for (variable, coefficient) in &other.terms {
             let added = coefficient.checked_mul(factor)?;
@@ -66,7 +66,7 @@ impl Linear {
     }
 
     /// `self * factor`, or `None` as for [`Linear::plus`].
-    pub fn times(&self, factor: i64) -> Option<Self> {
+    pub(crate) fn times(&self, factor: i64) -> Option<Self> {
         Self::default().plus(self, factor)
     }
 
@@ -112,13 +112,6 @@ impl Arithmetic {
     /// The truth value that stands for `row <= bound`.
     pub(super) fn atom(&self, row: &Row, bound: i64) -> Option<Bit> {
         self.atoms.get(row)?.get(&bound).copied()
-    }
-
-    /// All inequalities: the truth value that stands for each, its row and its bound.
-    pub(super) fn atoms(&self) -> impl Iterator<Item = (Bit, &Row, i64)> {
-        self.atoms
-            .iter()
-            .flat_map(|(row, bounds)| bounds.iter().map(move |(bound, atom)| (*atom, row, *bound)))
     }
 
     /// Adds one. Returns those with the next lower and the next higher bound.
@@ -561,7 +554,7 @@ mod tests {
                 circuit.require_any(&clause);
             }
             match circuit.solve(&[]) {
-                Answer::Unsatisfiable(_) => prop_assert!(!expected),
+                Answer::Unsatisfiable => prop_assert!(!expected),
                 Answer::Satisfiable(solution) => {
                     let values = ints.map(|int| int.within(&solution.ints).constant_value().unwrap());
                     prop_assert!(solves(&values), "{values:?} is no solution");
@@ -584,9 +577,9 @@ mod tests {
         let [a, b, c] = [(); 3].map(|()| circuit.fresh_int());
         let [ab, bc, ca] = [(&a, &b), (&b, &c), (&c, &a)].map(|(x, y)| less(&mut circuit, x, y, false));
         assert!(matches!(circuit.solve(&[ab, bc, ca]), Answer::Satisfiable(_)));
-        assert!(matches!(circuit.solve(&[ab, bc, ca, !ab]), Answer::Unsatisfiable(_)));
+        assert!(matches!(circuit.solve(&[ab, bc, ca, !ab]), Answer::Unsatisfiable));
         let strict = less(&mut circuit, &a, &b, true);
-        assert!(matches!(circuit.solve(&[strict, bc, ca]), Answer::Unsatisfiable(_)));
+        assert!(matches!(circuit.solve(&[strict, bc, ca]), Answer::Unsatisfiable));
     }
 
     #[test]
@@ -605,7 +598,7 @@ mod tests {
         // `c == 2a`, and `c == 2b + 1` or `c == 2b + 4`.
         let even = equal(sum([(&a, 2), (&b, 0), (&c, -1)], 0));
         let [odd, other] = [1, 4].map(|rest| equal(sum([(&a, 0), (&b, 2), (&c, -1)], rest)));
-        assert!(matches!(circuit.solve(&[even, odd]), Answer::Unsatisfiable(_)));
+        assert!(matches!(circuit.solve(&[even, odd]), Answer::Unsatisfiable));
         assert!(matches!(circuit.solve(&[even, other]), Answer::Satisfiable(_)));
         assert!(matches!(circuit.solve(&[odd]), Answer::Satisfiable(_)));
     }
@@ -619,7 +612,7 @@ mod tests {
         let majorities = [more(&mut circuit, &one), more(&mut circuit, &other)];
         let apart = less(&mut circuit, &one.plus(&other, 1).unwrap(), &n, false);
         assert!(matches!(circuit.solve(&majorities), Answer::Satisfiable(_)));
-        assert!(matches!(circuit.solve(&[majorities[0], majorities[1], apart]), Answer::Unsatisfiable(_)));
+        assert!(matches!(circuit.solve(&[majorities[0], majorities[1], apart]), Answer::Unsatisfiable));
         assert!(matches!(circuit.solve(&[majorities[0], apart]), Answer::Satisfiable(_)));
     }
 }

@@ -4,21 +4,21 @@ use std::ops::Not;
 
 /// A truth value: constant, a variable or a gate, or the negation of one of these.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct Bit(u32);
+pub(crate) struct Bit(u32);
 
 impl Bit {
     /// Always true.
-    pub const TRUE: Self = Self(0);
+    pub(crate) const TRUE: Self = Self(0);
     /// Always false.
-    pub const FALSE: Self = Self(1);
+    pub(crate) const FALSE: Self = Self(1);
 
     /// One of these two.
-    pub fn constant(value: bool) -> Self {
+    pub(crate) fn constant(value: bool) -> Self {
         if value { Self::TRUE } else { Self::FALSE }
     }
 
     /// Its value, if it is constant.
-    pub fn known(self) -> Option<bool> {
+    pub(crate) fn known(self) -> Option<bool> {
         match self {
             Self::TRUE => Some(true),
             Self::FALSE => Some(false),
@@ -32,12 +32,12 @@ impl Bit {
     }
 
     /// The number of its variable or gate.
-    pub fn variable(self) -> u32 {
+    pub(crate) fn variable(self) -> u32 {
         self.0 >> 1
     }
 
     /// Whether it is the negation of that.
-    pub fn is_negated(self) -> bool {
+    pub(crate) fn is_negated(self) -> bool {
         self.0 & 1 == 1
     }
 }

@@ -5,11 +5,9 @@
 
 use crate::solver::arithmetic::{Arithmetic, Linear, Values};
 use crate::solver::bit::Bit;
-use crate::solver::certificate::{Requirement, formula};
-use crate::solver::external::ExternalSolvers;
 use crate::solver::work::{POLL_EVERY, Work};
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 use std::cell::Cell;
 
@@ -38,9 +36,9 @@ impl Callbacks for Budget<'_> {
 
 /// The answer to a query.
 #[derive(Clone, Debug)]
-pub enum Answer {
-    /// No world satisfies it. The assumptions that were needed.
-    Unsatisfiable(Vec<Bit>),
+pub(crate) enum Answer {
+    /// No world satisfies it.
+    Unsatisfiable,
     /// The truth values of a solution.
     Satisfiable(Solution),
     /// The budget was used up, or no whole numbers were found.
@@ -49,15 +47,15 @@ pub enum Answer {
 
 /// A solution: a value for every variable.
 #[derive(Clone, Debug)]
-pub struct Solution {
+pub(crate) struct Solution {
     bits: Vec<bool>,
     /// The values of the ints, as far as they are whole.
-    pub ints: Vec<Option<i64>>,
+    pub(crate) ints: Vec<Option<i64>>,
 }
 
 impl Solution {
     /// Whether a bit is true in it.
-    pub fn value(&self, bit: Bit) -> bool {
+    pub(crate) fn value(&self, bit: Bit) -> bool {
         self.bits.get(bit.variable() as usize).copied().unwrap_or(false) ^ bit.is_negated()
     }
 }
@@ -71,8 +69,6 @@ const REFUTATIONS_MAX: usize = 20_000;
 const SPLITS_MAX: usize = 50;
 /// The same in a circuit that [accepts fractions](Circuit::accepts_fractions).
 const SPLITS_BEFORE_FRACTIONS: usize = 4;
-/// How many requirements are added at once where a part of them may suffice.
-const ADDED_AT_ONCE: usize = 50;
 
 /// What a variable stands for.
 #[derive(Clone, Copy, Debug)]
@@ -85,12 +81,10 @@ enum Meaning {
 }
 
 /// Gates and inequalities, and what is required of them.
-pub struct Circuit<'w> {
+pub(crate) struct Circuit<'w> {
     /// What the whole proof has done so far.
-    pub work: &'w Work<'w>,
+    pub(crate) work: &'w Work<'w>,
     solver: Option<Solver<Budget<'w>>>,
-    /// Who is asked about what `solver` leaves undecided.
-    pub external: Option<&'w ExternalSolvers>,
     /// Whether a solution may have ints that are not whole, if no other is found soon.
     pub(super) accepts_fractions: bool,
     meanings: Vec<Meaning>,
@@ -102,17 +96,14 @@ pub struct Circuit<'w> {
     known: usize,
     /// What follows from the meanings of the variables, and the solver does not know yet.
     clauses: Vec<SmallVec<[Bit; 4]>>,
-    /// Everything that is required, if it is recorded for certificates.
-    record: Option<Vec<Requirement>>,
 }
 
 impl<'w> Circuit<'w> {
     /// A circuit of which nothing is required.
-    pub fn new(work: &'w Work<'w>) -> Self {
+    pub(crate) fn new(work: &'w Work<'w>) -> Self {
         Self {
             work,
             solver: None,
-            external: None,
             accepts_fractions: false,
             // Variable 0 is the constant.
             meanings: vec![Meaning::Any],
@@ -121,79 +112,16 @@ impl<'w> Circuit<'w> {
             required: Vec::new(),
             known: 0,
             clauses: Vec::new(),
-            record: None,
         }
-    }
-
-    /// Records everything that is required from now on.
-    pub fn start_record(&mut self) {
-        self.record = Some(Vec::new());
-    }
-
-    /// A formula that has a solution if one of these combinations can hold. Empty if nothing was recorded.
-    pub fn formula(&self, combinations: &[Vec<Bit>]) -> String {
-        let Some(record) = &self.record else { return String::new() };
-        formula(&self.sufficient(record, combinations), combinations)
-    }
-
-    /// A part of what is required that excludes all these combinations. It is found by adding what a solution of the part violates.
-    fn sufficient(&self, record: &[Requirement], combinations: &[Vec<Bit>]) -> Vec<Requirement> {
-        let work = self.work.afresh();
-        let mut part = Circuit::new(&work);
-        part.meanings.clone_from(&self.meanings);
-        part.arithmetic = self.arithmetic.clone();
-        for (gate, meaning) in self.meanings.iter().enumerate() {
-            if let Meaning::And(a, b) = *meaning {
-                part.define(Bit::of_variable(gate as u32), a, b);
-            }
-        }
-        // For each requirement that was added, a variable that switches it on.
-        let mut added: FxHashMap<usize, Bit> = FxHashMap::default();
-        let mut used = vec![false; record.len()];
-        for combination in combinations {
-            loop {
-                let switches = added.values().copied();
-                match part.solve(&combination.iter().copied().chain(switches).collect::<Vec<_>>()) {
-                    Answer::Unsatisfiable(core) => {
-                        let needed = added.iter().filter(|(_, switch)| core.contains(switch));
-                        needed.for_each(|(position, _)| used[*position] = true);
-                        break;
-                    }
-                    Answer::Unknown => return record.to_vec(),
-                    Answer::Satisfiable(solution) => {
-                        let is_violated = |(position, requirement): &(usize, &Requirement)| match requirement
-                        {
-                            Requirement::Any(clause) => {
-                                !added.contains_key(position)
-                                    && !clause.iter().any(|bit| solution.value(*bit))
-                            }
-                            Requirement::And(..) | Requirement::AtMost(..) => false,
-                        };
-                        let violated = record.iter().enumerate().filter(is_violated);
-                        let violated: Vec<_> = violated.take(ADDED_AT_ONCE).collect();
-                        if violated.is_empty() {
-                            return record.to_vec();
-                        }
-                        for (position, requirement) in violated {
-                            let Requirement::Any(clause) = requirement else { continue };
-                            let switch = part.fresh();
-                            part.require_any(&[&[!switch], clause.as_slice()].concat());
-                            added.insert(position, switch);
-                        }
-                    }
-                }
-            }
-        }
-        with_definitions(record, combinations, used)
     }
 
     /// Whether the whole proof has done as much as it may.
-    pub fn is_exhausted(&self) -> bool {
+    pub(crate) fn is_exhausted(&self) -> bool {
         self.work.is_exhausted()
     }
 
     /// A new variable.
-    pub fn fresh(&mut self) -> Bit {
+    pub(crate) fn fresh(&mut self) -> Bit {
         self.variable(Meaning::Any)
     }
 
@@ -203,25 +131,24 @@ impl<'w> Circuit<'w> {
     }
 
     /// A new integer variable.
-    pub fn fresh_int(&mut self) -> Linear {
+    pub(crate) fn fresh_int(&mut self) -> Linear {
         Linear::variable(self.arithmetic.fresh())
     }
 
     /// Requires that one of these holds.
-    pub fn require_any(&mut self, clause: &[Bit]) {
+    pub(crate) fn require_any(&mut self, clause: &[Bit]) {
         if !clause.contains(&Bit::TRUE) {
-            self.record.iter_mut().for_each(|record| record.push(Requirement::Any(clause.to_vec())));
             self.required.push(clause.iter().copied().filter(|bit| *bit != Bit::FALSE).collect());
         }
     }
 
     /// Requires that this holds.
-    pub fn require(&mut self, bit: Bit) {
+    pub(crate) fn require(&mut self, bit: Bit) {
         self.require_any(&[bit]);
     }
 
     /// `a && b`.
-    pub fn and(&mut self, a: Bit, b: Bit) -> Bit {
+    pub(crate) fn and(&mut self, a: Bit, b: Bit) -> Bit {
         let (a, b) = if a <= b { (a, b) } else { (b, a) };
         if a == Bit::TRUE || a == b {
             return b;
@@ -234,7 +161,6 @@ impl<'w> Circuit<'w> {
         }
         let gate = self.variable(Meaning::And(a, b));
         self.gates.insert((a, b), gate);
-        self.record.iter_mut().for_each(|record| record.push(Requirement::And(gate, a, b)));
         self.define(gate, a, b);
         gate
     }
@@ -245,12 +171,12 @@ impl<'w> Circuit<'w> {
     }
 
     /// `a || b`.
-    pub fn or(&mut self, a: Bit, b: Bit) -> Bit {
+    pub(crate) fn or(&mut self, a: Bit, b: Bit) -> Bit {
         !self.and(!a, !b)
     }
 
     /// Whether all of these hold.
-    pub fn all(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
+    pub(crate) fn all(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
         let mut all = Bit::TRUE;
         for bit in bits {
             all = self.and(all, bit);
@@ -259,7 +185,7 @@ impl<'w> Circuit<'w> {
     }
 
     /// Whether one of these holds.
-    pub fn any(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
+    pub(crate) fn any(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
         let mut none = Bit::TRUE;
         for bit in bits {
             none = self.and(none, !bit);
@@ -267,25 +193,8 @@ impl<'w> Circuit<'w> {
         !none
     }
 
-    /// `if condition { yes } else { no }`.
-    pub fn select(&mut self, condition: Bit, yes: Bit, no: Bit) -> Bit {
-        match condition.known() {
-            Some(true) => return yes,
-            Some(false) => return no,
-            None if yes == no => return yes,
-            None => {}
-        }
-        let (one, other) = (self.and(condition, yes), self.and(!condition, no));
-        self.or(one, other)
-    }
-
-    /// `a == b`.
-    pub fn iff(&mut self, a: Bit, b: Bit) -> Bit {
-        self.select(a, b, !b)
-    }
-
     /// Whether a sum is at most 0.
-    pub fn at_most_zero(&mut self, sum: &Linear) -> Bit {
+    pub(crate) fn at_most_zero(&mut self, sum: &Linear) -> Bit {
         if let Some(value) = sum.constant_value() {
             return Bit::constant(value <= 0);
         }
@@ -294,8 +203,6 @@ impl<'w> Circuit<'w> {
             Some(known) => (known, [None, None]),
             None => {
                 let atom = self.variable(Meaning::AtMost);
-                let requirement = Requirement::AtMost(atom, row.clone(), bound);
-                self.record.iter_mut().for_each(|record| record.push(requirement.clone()));
                 (atom, self.arithmetic.add_atom(row, bound, atom))
             }
         };
@@ -311,9 +218,9 @@ impl<'w> Circuit<'w> {
     }
 
     /// Whether a solution of everything that is required exists in which all assumptions hold.
-    pub fn solve(&mut self, assumptions: &[Bit]) -> Answer {
+    pub(crate) fn solve(&mut self, assumptions: &[Bit]) -> Answer {
         if assumptions.contains(&Bit::FALSE) {
-            return Answer::Unsatisfiable(vec![Bit::FALSE]);
+            return Answer::Unsatisfiable;
         }
         if self.work.is_stopped() {
             return Answer::Unknown;
@@ -327,44 +234,7 @@ impl<'w> Circuit<'w> {
         });
         let answer = self.solve_with(&mut solver, assumptions);
         self.solver = Some(solver);
-        match (answer, self.external) {
-            (Answer::Unknown, Some(external)) if !self.is_exhausted() => {
-                let core = external.refute(&self.requirements(assumptions), assumptions, self.work);
-                core.map_or(Answer::Unknown, Answer::Unsatisfiable)
-            }
-            (answer, _) => answer,
-        }
-    }
-
-    /// Everything that is required, with the definitions of what it and some assumptions speak of.
-    fn requirements(&self, assumptions: &[Bit]) -> Vec<Requirement> {
-        let atoms =
-            self.arithmetic.atoms().map(|(atom, row, bound)| Requirement::AtMost(atom, row.clone(), bound));
-        let gates = (0..).zip(&self.meanings).filter_map(|(gate, meaning)| match *meaning {
-            Meaning::And(a, b) => Some(Requirement::And(Bit::of_variable(gate), a, b)),
-            Meaning::Any | Meaning::AtMost => None,
-        });
-        let all: Vec<_> =
-            atoms.chain(gates).chain(self.required.iter().cloned().map(Requirement::Any)).collect();
-        let used = all.iter().map(|it| matches!(it, Requirement::Any(_))).collect();
-        with_definitions(&all, &[assumptions.to_vec()], used)
-    }
-
-    /// Leaves out assumptions that a contradiction does not need, from the last to the first. Together with those that are `fixed`
-    /// they have no solution, because of the `core`. Returns the ones that are left, and their core.
-    pub fn needed(&mut self, fixed: &[Bit], assumed: &[Bit], mut core: Vec<Bit>) -> (Vec<Bit>, Vec<Bit>) {
-        let mut needed: Vec<Bit> = assumed.iter().copied().filter(|bit| core.contains(bit)).collect();
-        let mut position = needed.len();
-        while position > 0 {
-            position -= 1;
-            let without: Vec<Bit> = needed.iter().copied().filter(|bit| *bit != needed[position]).collect();
-            if let Answer::Unsatisfiable(smaller) = self.solve(&[fixed, &without].concat()) {
-                needed = without.into_iter().filter(|bit| smaller.contains(bit)).collect();
-                position = position.min(needed.len());
-                core = smaller;
-            }
-        }
-        (needed, core)
+        answer
     }
 
     fn solve_with(&mut self, solver: &mut Solver<Budget<'_>>, assumptions: &[Bit]) -> Answer {
@@ -394,10 +264,7 @@ impl<'w> Circuit<'w> {
                 return Answer::Unknown;
             }
             if result == lbool::FALSE {
-                let core = assumptions.iter().zip(&assumed);
-                // The solver reports the clause that it derived: the negations of the assumptions.
-                let core = core.filter(|(_, lit)| solver.unsat_core_contains_lit(!**lit));
-                return Answer::Unsatisfiable(core.map(|(bit, _)| *bit).collect());
+                return Answer::Unsatisfiable;
             }
             if result != lbool::TRUE {
                 return Answer::Unknown;
@@ -408,6 +275,7 @@ impl<'w> Circuit<'w> {
             let mut solution = Solution { bits, ints: Vec::new() };
             let reasons = self.reasons(&solution, assumptions.iter().chain(&splits).copied().collect());
             let value = |bit: Bit| reasons[bit.variable() as usize].then(|| solution.value(bit));
+            self.work.add(self.meanings.len() as u64 / 4);
             match self.arithmetic.solve(value) {
                 Ok(values) => {
                     let is_enough = self.accepts_fractions && splits.len() >= SPLITS_BEFORE_FRACTIONS;
@@ -477,50 +345,6 @@ impl<'w> Circuit<'w> {
     }
 }
 
-/// The requirements that are `used`, and the definitions of what they and some combinations speak of.
-fn with_definitions(
-    record: &[Requirement],
-    combinations: &[Vec<Bit>],
-    mut used: Vec<bool>,
-) -> Vec<Requirement> {
-    let mut named: FxHashSet<u32> = combinations.iter().flatten().map(|bit| bit.variable()).collect();
-    for (requirement, _) in record.iter().zip(&used).filter(|(_, used)| **used) {
-        if let Requirement::Any(clause) = requirement {
-            named.extend(clause.iter().map(|bit| bit.variable()));
-        }
-    }
-    // A definition stands after those that it refers to.
-    for (requirement, used) in record.iter().zip(&mut used).rev() {
-        match requirement {
-            Requirement::And(gate, a, b) if named.contains(&gate.variable()) => {
-                named.extend([a.variable(), b.variable()]);
-                *used = true;
-            }
-            Requirement::AtMost(atom, ..) if named.contains(&atom.variable()) => *used = true,
-            _ => {}
-        }
-    }
-    record.iter().zip(used).filter(|(_, used)| *used).map(|(requirement, _)| requirement.clone()).collect()
-}
-
 fn literal(solver: &mut Solver<Budget<'_>>, bit: Bit) -> Lit {
     Lit::new(solver.var_of_int(bit.variable()), !bit.is_negated())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_assumptions_that_were_needed_are_named() {
-        let work = Work::default();
-        let mut circuit = Circuit::new(&work);
-        let [a, b, c] = [(); 3].map(|()| circuit.fresh());
-        circuit.require_any(&[!a, !b]);
-        let Answer::Unsatisfiable(core) = circuit.solve(&[c, a, b]) else {
-            panic!("`a` and `b` exclude each other")
-        };
-        assert_eq!(core, [a, b]);
-        assert!(matches!(circuit.solve(&[c, a]), Answer::Satisfiable(solution) if solution.value(!b)));
-    }
 }

@@ -2,10 +2,8 @@
 
 use crate::logic::Term;
 use crate::logic::smtlib::{Totals, script_with, totals_in};
-use crate::solver::bit::Bit;
-use crate::solver::certificate::{Requirement, query};
 use crate::solver::work::Work;
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::io::{self, BufRead, BufReader, Write};
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -135,7 +133,6 @@ impl Drop for Process {
 #[derive(Debug, Default)]
 pub struct ExternalSolvers {
     solvers: RefCell<Vec<Connection>>,
-    has_undecided: Cell<bool>,
 }
 
 #[derive(Debug)]
@@ -150,7 +147,7 @@ impl ExternalSolvers {
     pub fn new(solvers: &[SmtSolver]) -> Self {
         let connection =
             |solver: &SmtSolver| Connection { solver: *solver, process: None, has_refuted: false };
-        Self { solvers: RefCell::new(solvers.iter().map(connection).collect()), ..Self::default() }
+        Self { solvers: RefCell::new(solvers.iter().map(connection).collect()) }
     }
 
     /// Those that it asks.
@@ -168,24 +165,6 @@ impl ExternalSolvers {
         self.solvers.borrow().iter().filter(|it| it.has_refuted).map(|it| it.solver).collect()
     }
 
-    /// Whether there was a condition that no solver decided.
-    pub fn has_undecided(&self) -> bool {
-        self.has_undecided.get()
-    }
-
-    /// Some assumptions that contradict the requirements, if a solver finds any.
-    pub(super) fn refute(
-        &self,
-        requirements: &[Requirement],
-        assumptions: &[Bit],
-        work: &Work<'_>,
-    ) -> Option<Vec<Bit>> {
-        let core =
-            self.ask(|_| query(requirements, assumptions), |answer| core_of(answer, assumptions), work);
-        self.has_undecided.set(self.has_undecided.get() || core.is_none());
-        core.flatten()
-    }
-
     /// Whether a solver answers that some formulas contradict each other.
     pub(crate) fn refutes_with(&self, formulas: &[Term], attempt: Attempt, work: &Work<'_>) -> bool {
         let Attempt { limit, seed, totals } = attempt;
@@ -198,61 +177,23 @@ impl ExternalSolvers {
             ),
             SmtSolver::Cvc5 => script(),
         };
-        self.ask(limited, |answer| (answer.trim() == "unsat").then_some(()), work).flatten().is_some()
-    }
-
-    /// What `refutation` makes of the first answer that decides a script, which is nothing if it has a solution.
-    fn ask<T>(
-        &self,
-        script: impl Fn(SmtSolver) -> String,
-        refutation: impl Fn(&str) -> Option<T>,
-        work: &Work<'_>,
-    ) -> Option<Option<T>> {
         for connection in self.solvers.borrow_mut().iter_mut() {
             let Some(mut process) = connection.process.take().or_else(|| connection.solver.start().ok())
             else {
                 continue;
             };
             work.add(WORK_OF_QUESTION);
-            let Ok(answer) = process.answer(&script(connection.solver), work) else { continue };
+            let Ok(answer) = process.answer(&limited(connection.solver), work) else { continue };
             connection.process = Some(process);
-            if answer.lines().next() == Some("sat") {
-                return Some(None);
-            }
-            if let Some(refutation) = refutation(&answer) {
-                connection.has_refuted = true;
-                return Some(Some(refutation));
+            match answer.trim() {
+                "sat" => return false,
+                "unsat" => {
+                    connection.has_refuted = true;
+                    return true;
+                }
+                _ => {}
             }
         }
-        None
-    }
-}
-
-/// The assumptions that an answer to a [`query`] names. `None` for everything but `unsat` with a list of them.
-fn core_of(answer: &str, assumptions: &[Bit]) -> Option<Vec<Bit>> {
-    let names = answer.strip_prefix("unsat")?.trim().strip_prefix('(')?.strip_suffix(')')?;
-    let assumption = |name: &str| assumptions.get(name.strip_prefix('a')?.parse::<usize>().ok()?).copied();
-    names.split_whitespace().map(assumption).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_complete_answer_refutes() {
-        let core = |answer| core_of(answer, &[Bit::TRUE, Bit::FALSE]);
-        assert_eq!(core("unsat\n(a1\n a0)\n"), Some(vec![Bit::FALSE, Bit::TRUE]));
-        assert_eq!(core("unsat\n()\n"), Some(Vec::new()));
-        for answer in [
-            "",
-            "unknown\n()",
-            "unsat\n",
-            "unsat\n(a2)",
-            "unsat\n(error \"no\")",
-            "(error \"no\")\nunsat\n()",
-        ] {
-            assert_eq!(core(answer), None, "{answer}");
-        }
+        false
     }
 }

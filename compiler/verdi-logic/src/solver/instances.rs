@@ -11,8 +11,9 @@ use indexmap::IndexMap;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use std::collections::BTreeMap;
 
-/// The oldest terms are tried first, and none of a later generation than this.
+/// The oldest terms are tried first, and none of a later generation than this, or in a deep attempt than that.
 const GENERATION_MAX: u32 = 3;
+const DEEP_GENERATION_MAX: u32 = 5;
 
 /// It gives up after so many solutions, or with so many terms in the circuit.
 const ROUNDS_MAX: usize = 1_000;
@@ -20,6 +21,9 @@ const TERMS_MAX: usize = 30_000;
 
 /// So many combinations of values are tried for a quantifier in one solution.
 const TRIES_MAX: usize = 5_000;
+
+/// So many nodes of a kind are counted one by one.
+const NAMED_MAX: usize = 5;
 
 /// A formula that holds if a term is relevant and, if it is a quantifier, has this truth value.
 struct Consequence {
@@ -32,12 +36,21 @@ struct Consequence {
 
 /// Whether some formulas are found to contradict each other.
 pub(crate) fn refutes(formulas: &[Term], work: &Work<'_>) -> bool {
-    let (mut ground, mut chooser) = (Ground::new(work), Chooser::default());
+    refutes_within(GENERATION_MAX, formulas, work)
+}
+
+/// The same with longer chains of instances. It takes longer if they do not.
+pub(crate) fn refutes_deeply(formulas: &[Term], work: &Work<'_>) -> bool {
+    refutes_within(DEEP_GENERATION_MAX, formulas, work)
+}
+
+fn refutes_within(last: u32, formulas: &[Term], work: &Work<'_>) -> bool {
+    let (mut ground, mut chooser) = (Ground::new(work), Chooser { last, ..Chooser::default() });
     let mut consequences: FxHashMap<(Term, bool), Vec<Term>> = FxHashMap::default();
     formulas.iter().for_each(|formula| ground.require_if(Term::TRUE, *formula, 0));
     for _ in 0..ROUNDS_MAX {
         let solution = match ground.circuit.solve(&[]) {
-            Answer::Unsatisfiable(_) => return true,
+            Answer::Unsatisfiable => return true,
             Answer::Satisfiable(solution) if ground.generations.len() < TERMS_MAX => solution,
             Answer::Satisfiable(_) | Answer::Unknown => return false,
         };
@@ -45,7 +58,8 @@ pub(crate) fn refutes(formulas: &[Term], work: &Work<'_>) -> bool {
         work.add(model.relevant.len() as u64 + take_work());
         let new = if model.broken.is_empty() { chooser.choose(&model, work) } else { Vec::new() };
         let laws = model.broken;
-        if laws.is_empty() && new.is_empty() {
+        // Only now is it worth insisting on whole numbers.
+        if laws.is_empty() && new.is_empty() && !std::mem::take(&mut ground.circuit.accepts_fractions) {
             return false;
         }
         laws.into_iter().for_each(|law| ground.require(law, 0));
@@ -64,18 +78,24 @@ pub(crate) fn refutes(formulas: &[Term], work: &Work<'_>) -> bool {
 enum Source {
     /// The terms that are this argument of a function, minus an int.
     Argument(Symbol, usize, Option<Term>),
+    /// The nodes whose indices are this argument of a function.
+    Index(Symbol, usize),
     Term(Term),
 }
 
 #[derive(Default)]
 struct Chooser {
+    /// The generation that is tried now, and the last one.
     generation: u32,
+    last: u32,
     added: FxHashSet<((Term, bool), Term)>,
     /// For each variable of a quantifier.
     sources: FxHashMap<Term, Vec<Vec<Source>>>,
-    /// What is known of an application, or of two totals together.
-    facts: FxHashMap<(Term, Option<Term>), Vec<Term>>,
+    /// What is known of an application, or of two totals together, if so many of the `named` nodes are counted one by one.
+    facts: FxHashMap<(Term, Option<Term>, Option<usize>), Vec<Term>>,
     counterexamples: FxHashMap<Term, Term>,
+    /// The nodes that are counted one by one.
+    named: FxHashMap<Sort, Vec<Term>>,
 }
 
 impl Chooser {
@@ -87,11 +107,62 @@ impl Chooser {
                 found.retain(|it| it.is_violated);
             }
             found.retain(|it| self.added.insert((it.of, it.formula)));
-            if !found.is_empty() || self.generation == GENERATION_MAX {
+            if found.is_empty() {
+                found = self.counting(model);
+                found.retain(|it| self.added.insert((it.of, it.formula)));
+            }
+            if !found.is_empty() || self.generation == self.last {
                 return found;
             }
             self.generation += 1;
         }
+    }
+
+    /// What is known of totals over nodes, if those that the given formulas name are counted one by one.
+    fn counting(&mut self, model: &Model<'_, '_>) -> Vec<Consequence> {
+        let given = || model.applications().map(|it| it.1).filter(|it| model.generation(*it) == 0);
+        let total = |it: Term| Total::of(it).and_then(|total| Some((it, total.kind()?, total)));
+        let mut totals: Vec<(Term, Sort, Total)> =
+            model.applications().filter_map(|it| total(it.1)).collect();
+        let age = |total: Term| total.node().args.iter().map(|it| model.generation(*it)).max().unwrap_or(0);
+        totals.retain(|it| age(it.0) < self.generation.max(1));
+        totals.sort_by_key(|it| it.0);
+        let (mut found, mut known) = (Vec::new(), FxHashMap::default());
+        for (at, (term, kind, total)) in totals.iter().enumerate() {
+            let nodes = self.named.entry(*kind).or_default();
+            for arg in given().flat_map(|it| it.node().args.clone()).filter(|it| it.sort() == *kind) {
+                let mut value = |term: Term| model.value(term, &mut known);
+                if nodes.len() < NAMED_MAX && nodes.iter().all(|it| value(*it) != value(arg)) {
+                    nodes.push(arg);
+                }
+            }
+            let others = totals[..at].iter().filter(|it| it.1 == *kind).map(Some);
+            for other in [None].into_iter().chain(others) {
+                let lemmas = self.facts.entry((*term, other.map(|it| it.0), Some(nodes.len())));
+                let (lemmas, generations) = match other {
+                    None => (lemmas.or_insert_with(|| total.lemmas_besides(nodes)), &[0, 0, 1, 2][..]),
+                    Some(other) => {
+                        let is_alike = other.0.node().head == term.node().head;
+                        (
+                            lemmas.or_insert_with(|| total.lemmas_with_besides(&other.2, nodes)),
+                            if is_alike { &[0, 2, 2][..] } else { &[0, 1, 1][..] },
+                        )
+                    }
+                };
+                for (formula, _) in lemmas.iter().zip(generations).filter(|it| *it.1 <= self.generation) {
+                    if model.value(*formula, &mut known) != Some(Element::Bool(true)) {
+                        let generation = age(*term).max(other.map_or(0, |it| age(it.0))) + 1;
+                        found.push(Consequence {
+                            of: (*term, true),
+                            formula: *formula,
+                            generation,
+                            is_violated: false,
+                        });
+                    }
+                }
+            }
+        }
+        found
     }
 
     fn consequences(&mut self, model: &Model<'_, '_>, work: &Work<'_>) -> Vec<Consequence> {
@@ -101,12 +172,18 @@ impl Chooser {
         for (symbol, term) in model.applications() {
             applications.entry(symbol).or_default().push(term);
             let (generation, total) = (model.generation(term), Total::of(term));
+            // For nodes, these lemmas are the last resort.
+            if limit < GENERATION_MAX && total.as_ref().is_some_and(|it| it.kind().is_some()) {
+                continue;
+            }
             let others = totals
                 .iter()
                 .filter(|other| total.is_some() && generation.max(model.generation(**other)) < limit);
             for other in [None].into_iter().chain(others.copied().map(Some)).filter(|_| generation <= limit) {
                 let pair = other.map_or((term, None), |other: Term| (term.max(other), Some(term.min(other))));
-                for formula in self.facts.entry(pair).or_insert_with(|| facts(pair)).iter().copied() {
+                for formula in
+                    self.facts.entry((pair.0, pair.1, None)).or_insert_with(|| facts(pair)).iter().copied()
+                {
                     let value = model.value(formula, &mut known);
                     if value != Some(Element::Bool(true)) {
                         let generation = generation.max(other.map_or(0, |it| model.generation(it))) + 1;
@@ -230,6 +307,8 @@ fn sources(variable: Term, body: Term) -> Vec<Source> {
                 for (at, arg) in node.args.iter().enumerate() {
                     if *arg == variable {
                         sources.push(Source::Argument(symbol, at, None));
+                    } else if variable.sort().size().is_some() && *arg == variable.sort().index(variable) {
+                        sources.push(Source::Index(symbol, at));
                     } else if variable.sort() == Sort::Int
                         && arg.sort() == Sort::Int
                         && (*arg - variable).node().free.is_empty()
@@ -272,6 +351,10 @@ fn candidates(
     for source in sources {
         match *source {
             Source::Term(term) => terms.push((model.generation(term), term)),
+            Source::Index(symbol, at) => {
+                let args = applications.get(&symbol).into_iter().flatten().map(|it| it.node().args[at]);
+                terms.extend(args.map(|arg| (model.generation(arg) + 1, sort.nth(arg))));
+            }
             Source::Argument(symbol, at, offset) => {
                 let args = applications.get(&symbol).into_iter().flatten().map(|it| it.node().args[at]);
                 terms.extend(
@@ -287,10 +370,7 @@ fn candidates(
         );
     }
     if terms.is_empty() {
-        terms.push((
-            1,
-            if sort == Sort::Int { Term::ZERO } else { Family::named("filler", &[]).0.apply("", &[], sort) },
-        ));
+        terms.push((1, if sort == Sort::Int { Term::ZERO } else { sort.nth(Term::ZERO) }));
     }
     terms.sort_unstable();
     let (mut distinct, mut known) = (IndexMap::<_, _, FxBuildHasher>::default(), FxHashMap::default());

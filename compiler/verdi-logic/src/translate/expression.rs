@@ -50,6 +50,7 @@ impl<'p> Translator<'p> {
             ExprKind::Param(at) => Self::known(self.params.get(*at as usize).cloned()),
             ExprKind::SelfNode => Self::known(self.node.as_ref().map(|it| it.node.clone())),
             ExprKind::Field(field) => {
+                self.use_node();
                 let state = self.node.as_ref().and_then(|it| it.state.get(field.as_u32() as usize));
                 self.on_path(Self::known(state.cloned()))
             }
@@ -86,6 +87,7 @@ impl<'p> Translator<'p> {
                 let node = self.expr(node);
                 self.inputs(&node)
             }
+            ExprKind::Trace if self.has_subject() => give_up("the history of any system"),
             ExprKind::Trace => self.world.trace.clone(),
             ExprKind::Tuple(fields) => Value::tuple(self.exprs(fields)),
             ExprKind::Make(ctor, fields) => Value::data(ctor.tag(), self.exprs(fields)),
@@ -183,6 +185,7 @@ impl<'p> Translator<'p> {
                 let args = self.exprs(args);
                 self.machine_operation(*op, &args, &expr.ty)
             }
+            ExprKind::InnerHandler(class, args) if self.has_subject() => self.call_subject(*class, args),
             ExprKind::EffectsField(..)
             | ExprKind::InnerState(_)
             | ExprKind::InnerHandler(..)
@@ -257,14 +260,20 @@ impl<'p> Translator<'p> {
     }
 
     /// The values of a body for all combinations of some binders.
-    fn draw(&mut self, whole: &Expr, clauses: &Clauses, counted: bool, body: Body<'_, 'p>) -> Vec<Part> {
+    pub(super) fn draw(
+        &mut self,
+        whole: &Expr,
+        clauses: &Clauses,
+        counted: bool,
+        body: Body<'_, 'p>,
+    ) -> Vec<Part> {
         if !Writes::of(self, whole).are_none() {
             give_up("effects in a quantifier or comprehension");
         }
         self.draw_binders(&clauses.binders, clauses.filter.as_deref(), counted, body)
     }
 
-    fn draw_binders(
+    pub(super) fn draw_binders(
         &mut self,
         binders: &[(Pattern, Expr)],
         filter: Option<&Expr>,
@@ -275,20 +284,25 @@ impl<'p> Translator<'p> {
             let passes = filter.map_or(Term::TRUE, |filter| self.test(filter));
             return vec![Part::single(passes, self.when(passes, body))];
         };
-        let mut drawn = Vec::new();
-        for part in self.elements(source, counted).iter().map(Part::opened) {
-            let part = part.only_if(self.bind(pattern, &part.element));
-            if self.path & part.guard != Term::FALSE {
-                let inner = self.for_all(&part, |this| this.draw_binders(others, filter, counted, body));
-                let variables = |inner: &Part| [&part.variables[..], &inner.variables].concat();
-                drawn.extend(
-                    inner
-                        .iter()
-                        .map(|inner| Part { variables: variables(inner), ..inner.only_if(part.guard) }),
-                );
-            }
-        }
-        drawn
+        let parts = self.elements(source, counted);
+        let drawn = |part: Part| {
+            self.draw_part(pattern, &part, |this| this.draw_binders(others, filter, counted, body))
+        };
+        parts.iter().map(Part::opened).flat_map(drawn).collect()
+    }
+
+    /// What some code draws for each element of a part that matches a pattern. The variables of the part are fresh.
+    pub(super) fn draw_part(
+        &mut self,
+        pattern: &Pattern,
+        part: &Part,
+        draw: impl FnOnce(&mut Self) -> Vec<Part>,
+    ) -> Vec<Part> {
+        let part = part.only_if(self.bind(pattern, &part.element));
+        let inner =
+            if self.path & part.guard == Term::FALSE { Vec::new() } else { self.for_all(&part, draw) };
+        let variables = |inner: &Part| [&part.variables[..], &inner.variables].concat();
+        inner.iter().map(|inner| Part { variables: variables(inner), ..inner.only_if(part.guard) }).collect()
     }
 
     fn comprehension(&mut self, expr: &Expr, element: &Expr, clauses: &Clauses) -> Value {

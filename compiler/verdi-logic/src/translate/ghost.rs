@@ -148,6 +148,7 @@ impl<'p> Translator<'p> {
             since,
             given,
             after: self.world.replace(&cuts),
+            notes: self.cases.notes.clone(),
         };
         self.since_last_cut().into_iter().map(step).collect()
     }

@@ -5,7 +5,7 @@ use super::machine::OF_MACHINE;
 use crate::logic::{Term, give_up};
 use crate::value::{Part, Value};
 use verdi_core::Op;
-use verdi_hir::hir::{Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty};
+use verdi_hir::hir::{Expr, ExprKind, Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty};
 
 /// Something that can be assigned as a whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -65,6 +65,11 @@ impl Translator<'_> {
             }
             StmtKind::Start(timer) => self.assign(self.timer_slot(*timer), &Term::TRUE.into()),
             StmtKind::Stop(timer) => self.assign(self.timer_slot(*timer), &Term::FALSE.into()),
+            StmtKind::For(_, Expr { kind: ExprKind::EffectsField(effects, field), .. }, _)
+                if self.has_subject() =>
+            {
+                self.take_effects(effects, *field);
+            }
             StmtKind::For(pattern, source, body) => self.for_loop(pattern, source, body),
             StmtKind::Assert(claim, _) if self.is_ghost => self.ghost_assert(claim),
             StmtKind::Assert(test, _) => {
@@ -97,6 +102,7 @@ impl Translator<'_> {
 
     fn send(&mut self, message: &Value, to: &Part, may_be_own: bool) {
         let Some(running) = &self.node else { give_up("a message outside a handler") };
+        self.use_node();
         let is_allowed = if may_be_own { Term::TRUE } else { !to.element.equals(&running.node) };
         let element = Value::tuple([running.node.clone(), to.element.clone(), message.clone()]);
         self.world.packets.push(Part { element, ..to.only_if(self.path & is_allowed) });
@@ -131,6 +137,7 @@ impl Translator<'_> {
 
     pub(super) fn assign(&mut self, slot: Slot, value: &Value) {
         let path = self.path;
+        self.use_slot(slot);
         match self.stored(slot) {
             Some(stored) => *stored = Value::select(path, value, stored),
             None => give_up("a name that has no value here"),

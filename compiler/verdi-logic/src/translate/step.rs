@@ -4,11 +4,11 @@ use super::machine::OF_MACHINE;
 use super::statement::Slot;
 use super::types::first_caller;
 use super::world::States;
-use super::{Running, Translator, World};
+use super::{Notes, Running, Translator, World};
 use crate::logic::{Term, all, give_up};
 use crate::value::{Case, Part, Type, Value};
 use verdi_hir::hir::{
-    Code, Durability, Event, EventClass, Expr, Fire, Handler, Kind, KindId, Rule, SubjectTy, Ty,
+    Code, Durability, Event, EventClass, Expr, Fire, FiredEvent, Handler, Kind, KindId, Rule, SubjectTy, Ty,
 };
 
 /// Some of the ways to reach a world.
@@ -19,6 +19,7 @@ pub(crate) struct Step {
     pub(crate) since: Option<usize>,
     pub(crate) given: Term,
     pub(crate) after: World,
+    pub(crate) notes: Notes,
 }
 
 /// Splits a rule into cases: it runs once for each combination of alternatives.
@@ -32,6 +33,7 @@ pub(super) struct Cases {
     /// For each binder, the values of the variables of the part that it draws from.
     pub(super) drawn: Vec<Vec<Term>>,
     words: Vec<String>,
+    pub(super) notes: Notes,
 }
 
 impl Cases {
@@ -96,8 +98,8 @@ impl<'p> Translator<'p> {
             self.world.nodes.push(States { variables: nodes.variables, state });
         }
         self.is_start = false;
-        let (title, given) = (std::mem::take(&mut self.cases).title(), all(self.known.facts.iter().copied()));
-        Step { title, since: None, given, after: self.world.clone() }
+        let (cases, given) = (std::mem::take(&mut self.cases), all(self.known.facts.iter().copied()));
+        Step { title: cases.title(), since: None, given, after: self.world.clone(), notes: cases.notes }
     }
 
     /// An initial value. Its faults are not taken to end the run, because it may be one of a proof's ghost state.
@@ -110,13 +112,13 @@ impl<'p> Translator<'p> {
     /// All steps from a world that do not fault.
     pub(crate) fn steps(&mut self, before: &World) -> Vec<Step> {
         let mut steps = Vec::new();
-        for rule in &self.problem.network.rules {
+        for (at, rule) in self.problem.network.rules.iter().enumerate() {
             let mut next = Some(Cases::default());
             while let Some(cases) = next {
                 self.begin(before);
                 self.cases = cases;
                 self.cases.words.push(format!("after `{}`", rule.name));
-                self.run_rule(rule);
+                self.run_rule(at, rule);
                 self.path = Term::TRUE;
                 steps.extend(self.steps_so_far(""));
                 next = std::mem::take(&mut self.cases).next();
@@ -133,7 +135,7 @@ impl<'p> Translator<'p> {
         }
     }
 
-    fn run_rule(&mut self, rule: &Rule) {
+    fn run_rule(&mut self, position: usize, rule: &Rule) {
         let mut args = Vec::new();
         for domain in &rule.domains {
             // A `return` in it would be missed.
@@ -160,6 +162,7 @@ impl<'p> Translator<'p> {
             let holds = self.call(guard, args.clone(), Vec::new()).term();
             self.assume(holds);
         }
+        self.cases.notes.rule = Some((position, args.clone()));
         self.invoke(&rule.body, args, Vec::new());
     }
 
@@ -169,6 +172,7 @@ impl<'p> Translator<'p> {
             Fire::Input { invocation, at } => {
                 let (invocation, node) = (self.expr(invocation), self.expr(at));
                 let args = [invocation.field(0), invocation.field(1)];
+                self.note_event(FiredEvent::Input, &[&node, &args[1]]);
                 self.add_to_trace(Value::data(0, [std::slice::from_ref(&node), &args].concat()));
                 self.at_node(&node, &args[0], &|this, kind| {
                     this.handle(kind, EventClass::Input, None, &args, true)
@@ -177,6 +181,7 @@ impl<'p> Translator<'p> {
             Fire::Deliver(packet) => {
                 let packet = self.expr(packet);
                 let args = [packet.field(0), packet.field(2)];
+                self.note_event(FiredEvent::Deliver, &[&packet]);
                 self.at_node(&packet.field(1), &first_caller(), &|this, kind| {
                     this.handle(kind, EventClass::Message, None, &args, true)
                 });
@@ -207,6 +212,7 @@ impl<'p> Translator<'p> {
             }
             Fire::Reboot(node) => {
                 let node = self.expr(node);
+                self.note_event(FiredEvent::Reboot, &[]);
                 self.at_node(&node, &first_caller(), &|this, kind| {
                     for timer in kind.timers.iter().filter(|timer| members.timers[**timer as usize].every) {
                         this.assign(this.timer_slot(*timer), &Term::TRUE.into());
@@ -232,6 +238,7 @@ impl<'p> Translator<'p> {
             let id = KindId::from_u32(case.tag);
             let kind = &this.problem.system.members.kinds[id];
             let node = Value::data(case.tag, case.fields.clone());
+            this.fault_if(!this.has_nodes(id));
             this.node = Some(Running { kind: id, node, caller: caller.clone(), state: Vec::new() });
             this.load_node();
             if this.path == Term::TRUE {

@@ -35,12 +35,6 @@ fn kind_sort(kind: KindId) -> Sort {
     Sort::named(&format!("kind {kind:?}"))
 }
 
-/// The families of `index` and of its inverse.
-fn numbering(kind: KindId) -> [Family; 2] {
-    [("index", kind_sort(kind)), ("nth", Sort::Int)]
-        .map(|(name, sort)| Family::named(&format!("{name} {kind:?}"), &[Term::variable(sort)]).0)
-}
-
 impl Translator<'_> {
     pub(crate) fn ty(&self, ty: &Ty) -> Type {
         self.ty_with(ty, &self.frame.types)
@@ -94,13 +88,16 @@ impl Translator<'_> {
                 Type::Data([(0, entry(Ty::Input)), (1, entry(Ty::Output))].into())
             }
             Ty::Param(id) if let Some((_, ty)) = params.iter().find(|(param, _)| param == id) => ty.clone(),
+            Ty::Param(id) if self.problem.system.type_params.contains(id) => {
+                Type::Atom(Sort::named(&format!("type {id:?}")))
+            }
             Ty::Param(_)
             | Ty::Kind(..)
             | Ty::Wrapper(..)
             | Ty::Subject(_)
             | Ty::Effects
             | Ty::Infer(_)
-            | Ty::Error => give_up("a type parameter of a system, or the nodes of a replicated machine"),
+            | Ty::Error => give_up("the nodes of a replicated machine"),
         };
         self.depth_of_type.set(self.depth_of_type.get() - 1);
         if translated.size() > SIZE_MAX { give_up("a type of this size") } else { translated }
@@ -145,12 +142,11 @@ impl Translator<'_> {
     pub(super) fn declare_kinds(&mut self) {
         for (kind, count) in self.problem.system.members.kinds.keys().zip(&self.counts) {
             let Some(count) = *count else { continue };
-            let sort = kind_sort(kind);
+            let (sort, count) = (kind_sort(kind), self.has_nodes(kind).select(count, Term::ONE));
             sort.set_size(count);
-            let families = numbering(kind);
+            let families = sort.numbering();
             let [node, position] = families.map(|family| family.parameters()[0]);
-            let index = |node| families[0].apply("", &[node], Sort::Int);
-            let nth = |position| families[1].apply("", &[position], sort);
+            let (index, nth) = (|node| sort.index(node), |position| sort.nth(position));
             families[0].add_fact(index(node).is_within(Term::ZERO, count) & nth(index(node)).equals(node));
             families[1].add_fact(
                 position.is_within(Term::ZERO, count).implies(index(nth(position)).equals(position)),
@@ -164,7 +160,7 @@ impl Translator<'_> {
 
     pub(crate) fn index_of(&self, node: &Value) -> Value {
         node.by_case(|case| match case.fields.first() {
-            Some(id) => numbering(KindId::from_u32(case.tag))[0].apply("", &[id.term()], Sort::Int).into(),
+            Some(id) => id.term().sort().index(id.term()).into(),
             None => Term::ZERO.into(),
         })
     }
@@ -173,17 +169,20 @@ impl Translator<'_> {
     pub(crate) fn any_node(&self, kind: KindId) -> Part {
         let variables: Vec<Term> = self.sort_of(kind).map(Term::variable).into_iter().collect();
         let element = Value::data(kind.as_u32(), variables.iter().copied().map(Value::from).collect());
-        Part { variables, guard: Term::TRUE, element }
+        Part { variables, guard: self.has_nodes(kind), element }
+    }
+
+    pub(super) fn has_nodes(&self, kind: KindId) -> Term {
+        let has_nodes = self.has_nodes.get(kind.as_u32() as usize).copied();
+        has_nodes.unwrap_or_else(|| give_up("a number of nodes that depends on other nodes"))
     }
 
     pub(crate) fn nodes(&self, kind: KindId) -> List {
-        let Some(count) = self.counts.get(kind.as_u32() as usize) else {
-            give_up("a number of nodes that depends on other nodes");
-        };
-        let id = |at| self.sort_of(kind).map(|sort| numbering(kind)[1].apply("", &[at], sort).into());
+        let (all, count) = (self.any_node(kind), self.counts[kind.as_u32() as usize]);
+        let id = |at| self.sort_of(kind).map(|sort| sort.nth(at).into());
         let list = List::new(Term::ZERO, count.unwrap_or(Term::ONE), |at| {
             Value::data(kind.as_u32(), id(at).into_iter().collect())
         });
-        list.with_parts(vec![self.any_node(kind)])
+        list.with_parts(vec![all])
     }
 }

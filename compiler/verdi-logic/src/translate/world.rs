@@ -142,6 +142,9 @@ impl<'p> Translator<'p> {
     }
 
     pub(super) fn add_to_trace(&mut self, event: Value) {
+        if self.has_subject() {
+            return;
+        }
         let longer = self.world.trace.list().concat(&List::of(&event.ty(), &[event]));
         self.world.trace = Value::select(self.path, &longer.into(), &self.world.trace);
     }

@@ -1,6 +1,6 @@
 //! Recognizes the rules of a network that deliver, lose or repeat a packet.
 
-use verdi_hir::hir::{Expr, ExprKind, Fire, Network, Rule, Stmt, StmtKind};
+use verdi_hir::hir::{Expr, ExprKind, Fire, Rule, Stmt, StmtKind};
 
 /// What a rule does to a packet that it draws, if it does nothing else.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,12 +20,6 @@ pub(crate) fn packet_rule(rule: &Rule) -> Option<PacketRule> {
         }
         _ => None,
     }
-}
-
-/// Whether a network can always repeat any packet.
-pub(crate) fn repeats_packets(network: &Network) -> bool {
-    let repeats = |rule: &Rule| rule.guards.is_empty() && packet_rule(rule) == Some(PacketRule::Repeat);
-    network.rules.iter().any(repeats)
 }
 
 /// Whether a rule takes its packet out of flight, and delivers it.

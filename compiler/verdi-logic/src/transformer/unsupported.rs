@@ -1,7 +1,7 @@
 //! Which transformers cannot be proved for any system: those that tell nodes apart by their positions, which repeat if the subject
 //! has several kinds, those that keep effects for later, and those with nodes of their own.
 
-use crate::evaluator::Refusal;
+use super::Refusal;
 use verdi_core::{Op, Span};
 use verdi_hir::hir::{Code, Expr, ExprKind, Program, PropertyKind, Transformer, TransformerId, Ty};
 use verdi_hir::visit::Visitor;

@@ -1,14 +1,13 @@
 //! A transformer around any subject, as an ordinary system.
 //!
 //! Messages, inputs and timers of the subject are nodes of a kind of their own that do nothing: a transformer can only compare
-//! them. Calls of the subject's handlers are noted (`subject_use`). The body of a loop over effects becomes a handler of its own:
+//! them. Calls of the subject's handlers are noted (`translate::subject`). The body of a loop over effects becomes a handler of its own:
 //! in a run of a transformed system it runs once for each effect, right after the handler that called the subject. This system
 //! may run it at any time, so it has these runs and others.
 
-use super::signs::signs;
+use super::networks::{Allowed, event_class};
 use super::unsupported::Unsupported;
-use crate::evaluator::statement::has_effects;
-use crate::evaluator::{Refusal, Result};
+use super::{Refusal, Result};
 use cranelift_entity::PrimaryMap;
 use verdi_core::Span;
 use verdi_hir::hir::{
@@ -16,24 +15,27 @@ use verdi_hir::hir::{
     Network, NetworkId, Param, Pattern, PatternKind, PlaceRoot, Program, Property, PropertyKind, Rule, Stmt,
     StmtKind, SubjectTy, System, SystemId, Transformer, TransformerId, Ty, Variant,
 };
-use verdi_hir::visit::{TreeNode, Visitor, VisitorMut, preorder};
+use verdi_hir::visit::{TreeNode, Visitor, VisitorMut, preorder, preorder_with_calls};
 
 /// The nodes of the transformed system.
 const NODE: u32 = 0;
 /// The values of the subject.
 const VALUE: u32 = 1;
 
-/// See the [module](self).
-pub(super) struct AnySubject {
-    pub(super) program: Program,
-    pub(super) system: SystemId,
-    pub(super) network: NetworkId,
+/// A transformer around any subject, as an ordinary system. It lacks the invariants that read something of the subject.
+#[derive(Debug)]
+pub struct AnySubject {
+    /// The program with this system and its network.
+    pub program: Program,
+    /// The system.
+    pub system: SystemId,
+    /// The network, which gives any input at any time.
+    pub network: NetworkId,
     /// What each input stands for, by position.
     pub(super) inputs: Vec<Input>,
     /// The packets of the subject: the `lift` of the transformer.
     pub(super) packets: Code,
-    /// The number of invariants that the transformer declares. Others follow.
-    pub(super) declared: usize,
+    pub(super) allowed: Allowed,
 }
 
 /// What an input of this system stands for.
@@ -50,8 +52,18 @@ pub(super) enum Input {
 }
 
 impl AnySubject {
-    pub(super) fn new(program: &Program, id: TransformerId, to: NetworkId) -> Result<Self> {
+    /// From the network of the subject to that of the transformed system. `helpers` proposes more invariants of the nodes of a kind and type.
+    ///
+    /// # Errors
+    /// The transformer or a network is not supported.
+    pub fn new(
+        program: &Program,
+        id: TransformerId,
+        [from, to]: [NetworkId; 2],
+        helpers: fn(&Program, &Members, KindId, &Ty) -> Vec<Code>,
+    ) -> Result<Self> {
         let transformer = &program.transformers[id];
+        let allowed = Allowed::between(&program.networks[from], &program.networks[to])?;
         let Some((_, Some(packets))) = &transformer.lift else {
             let what = "a transformer without a `lift` of packets".to_owned();
             return Err(Refusal { span: transformer.span, what });
@@ -75,11 +87,12 @@ impl AnySubject {
         params.iter_mut().for_each(|param| erase.param(param));
         let inputs = add_handlers(&mut members, &erase.kind(VALUE))?;
         let span = transformer.span;
-        let is_invariant = |property: &&Property| matches!(property.kind, PropertyKind::Invariant { .. });
-        let declared = members.properties.iter().filter(is_invariant).count();
-        let signs = signs(&program, &members, KindId::from_u32(NODE), &erase.kind(NODE));
-        members.properties.extend(signs.into_iter().map(|code| Property {
-            name: "sign".into(),
+        members.properties.retain(
+            |it| matches!(&it.kind, PropertyKind::Invariant { code, .. } if !reads_subject(&program, code)),
+        );
+        let helpers = helpers(&program, &members, KindId::from_u32(NODE), &erase.kind(NODE));
+        members.properties.extend((1..).zip(helpers).map(|(number, code)| Property {
+            name: format!("helper-{number}").into(),
             span,
             doc: String::new(),
             kind: PropertyKind::Invariant { inductive: false, code },
@@ -108,8 +121,40 @@ impl AnySubject {
         network.rules.push(any_input(span));
         erase.network(&mut network);
         let network = program.networks.push(network);
-        Ok(Self { program, system, network, inputs, packets, declared })
+        Ok(Self { program, system, network, inputs, packets, allowed })
     }
+
+    /// Whether the subject may have timers. Without `on timeout inner`, one would expire without its handler.
+    pub fn allows_timers(&self) -> bool {
+        let mut rules = self.program.networks[self.network].rules.iter();
+        let has_timeouts = rules.any(|rule| event_class(rule) == Some(EventClass::Timeout));
+        self.allowed.timeouts && (!has_timeouts || self.inputs.contains(&Input::Timeout))
+    }
+}
+
+/// Whether some code reads what this system lacks, or what is different in it.
+fn reads_subject(program: &Program, code: &Code) -> bool {
+    let mut found = false;
+    preorder_with_calls(program, [&code.body], |it| {
+        let TreeNode::Expr(expr) = it else { return };
+        found |= matches!(
+            expr.kind,
+            ExprKind::InnerState(_) | ExprKind::Trace | ExprKind::Timers(_) | ExprKind::Inputs(_)
+        );
+    });
+    found
+}
+
+fn has_effects(expr: &Expr) -> bool {
+    let mut found = false;
+    preorder(expr, |it| {
+        found |= match it {
+            TreeNode::Expr(expr) => matches!(expr.kind, ExprKind::CallProc(..) | ExprKind::InnerHandler(..)),
+            TreeNode::Stmt(stmt) => !matches!(stmt.kind, StmtKind::Let(..) | StmtKind::Expr(_)),
+            TreeNode::Pattern(_) | TreeNode::Place(_) => false,
+        }
+    });
+    found
 }
 
 /// The kind of node that stands for values of the subject.

@@ -7,21 +7,19 @@
 //! a variable that starts as `S.init`, and if all that is assigned to it comes from `S.apply` of itself in the same handler.
 
 use super::networks::{crashes, gives_all_inputs};
-use crate::evaluator::{Refusal, Result};
-use crate::structure::{handler_parts, preorder_with_calls};
+use super::{Refusal, Result};
 use verdi_core::{Durability, Span};
 use verdi_hir::hir::{
     Code, Expr, ExprKind, FieldId, Kind, LocalId, MachineOp, Network, PatternKind, Place, PlaceRoot, Program,
     Stmt, StmtKind, SubjectTy, System, Transformer, Ty, TypeId,
 };
-use verdi_hir::visit::{TreeNode, preorder};
+use verdi_hir::visit::{TreeNode, preorder, preorder_with_calls};
 
 /// Checks that every state of the machine which a transformer has is one that the machine reaches under a network.
-pub(super) fn has_only_reached_states(
-    program: &Program,
-    transformer: &Transformer,
-    from: &Network,
-) -> Result<()> {
+///
+/// # Errors
+/// It may have another.
+pub fn has_only_reached_states(program: &Program, transformer: &Transformer, from: &Network) -> Result<()> {
     if !from.vars.is_empty() || !gives_all_inputs(from) {
         return refuse(from.span, "a machine that does not get every input at any time");
     }
@@ -50,6 +48,14 @@ pub fn speaks_of_nodes(program: &Program, machine: &System) -> bool {
     found
 }
 
+/// The guards and bodies of all handlers, and the procedures.
+fn handler_parts(system: &System) -> impl Iterator<Item = &Expr> {
+    system.members.kinds.values().flat_map(|kind| {
+        let handlers = kind.handlers.iter().flat_map(|it| it.guard.iter().chain([&it.code.body]));
+        handlers.chain(kind.procs.values().map(|procedure| &procedure.code.body))
+    })
+}
+
 /// Whether values of a type can have one of a `wanted` type in them.
 fn has_part(program: &Program, ty: &Ty, wanted: &dyn Fn(&Ty) -> bool, seen: &mut Vec<TypeId>) -> bool {
     if let Ty::Data(id, _) = ty
@@ -64,8 +70,11 @@ fn has_part(program: &Program, ty: &Ty, wanted: &dyn Fn(&Ty) -> bool, seen: &mut
     wanted(ty) || ty.parts().any(|part| has_part(program, part, wanted, seen))
 }
 
-/// Checks that a transformer refines its machine. The refusal names what may not correspond to steps of the machine.
-pub(super) fn refines_machine(transformer: &Transformer, to: &Network) -> Result<()> {
+/// Checks that a transformer refines its machine.
+///
+/// # Errors
+/// What may not correspond to steps of the machine.
+pub fn refines_machine(transformer: &Transformer, to: &Network) -> Result<()> {
     let Some((kind, field)) = lifted_variable(transformer) else {
         return refuse(transformer.span, "a `lift` that is not a variable of one node");
     };

@@ -1,7 +1,7 @@
 //! Whether the steps of a transformed system under one network are steps that the subject may take under another.
 
-use crate::evaluator::{Refusal, Result};
-use crate::packet_rules::{PacketRule, delivers, packet_rule};
+use super::packet_rules::{PacketRule, delivers, packet_rule};
+use super::{Refusal, Result};
 use smol_str::SmolStr;
 use verdi_core::{Op, PacketStore, Span};
 use verdi_hir::hir::{

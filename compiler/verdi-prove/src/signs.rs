@@ -1,6 +1,4 @@
 //! That no number in the state of a node or in a message is negative. Transformers count from 0, and do not say so.
-//!
-//! `vocabulary::signs` says the same of systems that are read from a file. A transformer around any subject has no text.
 
 use verdi_core::{Op, Span};
 use verdi_hir::hir::{
@@ -9,7 +7,7 @@ use verdi_hir::hir::{
 };
 
 /// An invariant for each of these numbers.
-pub(super) fn signs(program: &Program, members: &Members, kind: KindId, node: &Ty) -> Vec<Code> {
+pub(crate) fn signs(program: &Program, members: &Members, kind: KindId, node: &Ty) -> Vec<Code> {
     let mut found = Vec::new();
     for (id, field) in &members.kinds[kind].fields {
         let mut claim = Claim::new(program, field.span);

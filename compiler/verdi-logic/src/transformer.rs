@@ -1,0 +1,34 @@
+//! Proofs about transformers, once for all systems that they can be applied to.
+//!
+//! 1. A transformer becomes an ordinary system that says nothing of its subject (`any_subject`). What is proved of this system
+//!    holds around every subject.
+//! 2. Each step has to correspond to one step of the subject, or to none (`refinement`): its `lift` says which packets of the
+//!    subject are in flight before and after.
+//! 3. The subject's network has to allow this step (`networks`).
+//!
+//! A machine has no packets, so less is to be shown of a transformer that takes one (`machine`).
+
+mod any_subject;
+mod machine;
+mod networks;
+mod packet_rules;
+mod refinement;
+mod unsupported;
+
+pub use any_subject::AnySubject;
+pub use machine::{has_only_reached_states, refines_machine, speaks_of_nodes};
+pub use networks::is_within;
+
+use verdi_core::Span;
+
+/// Something that cannot be translated.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Refusal {
+    /// Where it is.
+    pub span: Span,
+    /// What it is, as the subject of "cannot be proved yet".
+    pub what: String,
+}
+
+/// The result of something that may be refused.
+pub type Result<T> = std::result::Result<T, Refusal>;

@@ -1,0 +1,145 @@
+//! Nothing false is proved: of programs with a known bug, and of generated ones.
+
+use std::ops::Range;
+use std::path::PathBuf;
+use verdi_driver::Session;
+use verdi_driver::fs::{Disk, Memory};
+use verdi_hir::hir::{Check, ClaimKind, NetworkId, PropertyRef};
+use verdi_prove::{Arguments, Claimed, ExternalSolvers, Outcome, Subject, Tested, Work, prove, self_test};
+use verdi_tests::{on_all_cores, provable, shown, systems};
+
+/// Tries proofs for the system of a check. Returns how many it has tested, or which one is wrong.
+struct Guard(fn(Subject<'_>, &Check, NetworkId) -> Result<usize, String>);
+
+/// A proof is stopped when it has asked so often whether to stop. A few generated systems would take as long as all others together.
+const POLLS_MAX: u64 = 4_000;
+
+impl Guard {
+    fn on_session(&self, session: &Session, polls_max: u64) -> Result<usize, String> {
+        let mut sum = 0;
+        for check in session.checks() {
+            let system = session.program.system_of(&check.subject);
+            let (Some(system), Some(network)) = (system, check.network) else { continue };
+            let polls = std::cell::Cell::new(0);
+            let stop = || polls.replace(polls.get() + 1) > polls_max;
+            let subject = Subject {
+                program: &session.program,
+                system: &session.program.systems[system],
+                network: &session.program.networks[network],
+                arguments: &Arguments::default(),
+                work: &Work::new(&stop),
+                external: &ExternalSolvers::default(),
+            };
+            sum += self.0(subject, check, network).map_err(|what| format!("\"{}\": {what}", check.title))?;
+        }
+        Ok(sum)
+    }
+
+    fn on_files(&self, paths: &[PathBuf], least: usize) {
+        let compared = on_all_cores(paths, |path| {
+            let session = Session::load(&Disk, std::slice::from_ref(path));
+            if session.has_errors() {
+                return 0;
+            }
+            self.on_session(&session, u64::MAX).unwrap_or_else(|what| panic!("{}: {what}", shown(path)))
+        });
+        assert_enough(&compared, least);
+    }
+
+    fn on_generated(&self, write: fn(u64) -> String, seeds: Range<u64>, least: usize) {
+        let compared = on_all_cores(&seeds.collect::<Vec<_>>(), |seed| {
+            let text = write(*seed);
+            let session =
+                Session::load(&Memory::new().with("program.verdi", text.as_str()), &["program.verdi".into()]);
+            assert!(!session.has_errors(), "seed {seed}: {:?}\n{text}", session.diagnostics);
+            self.on_session(&session, POLLS_MAX).unwrap_or_else(|what| panic!("seed {seed}: {what}\n{text}"))
+        });
+        assert_enough(&compared, least);
+    }
+}
+
+/// `compared` has the number of proofs of each program.
+fn assert_enough(compared: &[usize], least: usize) {
+    let (all, programs) = (compared.iter().sum::<usize>(), compared.iter().filter(|it| **it > 0).count());
+    eprintln!("{all} proofs of {programs} programs were tested");
+    assert!(all >= least, "only {all} proofs were tested");
+}
+
+/// Some files of `tests/proofs`.
+fn named(names: &[&str]) -> Vec<PathBuf> {
+    names.iter().map(|name| verdi_tests::root().join(format!("tests/proofs/{name}.verdi"))).collect()
+}
+
+/// Tries to prove the invariants that a check violates, with nothing but the others of their system.
+fn prove_violated(subject: Subject<'_>, check: &Check, _: NetworkId) -> Result<usize, String> {
+    let is_violated = |name: &str| {
+        check.claims.iter().any(|claim| match claim.kind {
+            ClaimKind::Violates(PropertyRef::Property(at)) => {
+                subject.system.members.properties[at as usize].name == name
+            }
+            _ => false,
+        })
+    };
+    let tried = prove(subject, &is_violated, None, None).map_err(|it| it.what)?.properties;
+    match tried.iter().find(|it| matches!(it.outcome, Outcome::Proved)) {
+        Some(wrong) => Err(format!("`{}` is violated, and proved", wrong.name)),
+        None => Ok(tried.len()),
+    }
+}
+
+/// Proves the invariants of a system without others, and looks for a violation of these in large instances. Unlike `verdic prove`, it
+/// does not withdraw a wrong proof.
+fn prove_and_run(subject: Subject<'_>, check: &Check, network: NetworkId) -> Result<usize, String> {
+    let tried = prove(subject, &|_| true, None, None).map(|it| it.properties).unwrap_or_default();
+    let proved = tried.iter().filter(|it| matches!(it.outcome, Outcome::Proved));
+    let invariants: Vec<&str> = proved.map(|it| it.name.as_str()).collect();
+    let Subject { program, arguments, .. } = subject;
+    let claimed =
+        Claimed { program, check, network, arguments, invariants: &invariants, limits: &Default::default() };
+    match (!invariants.is_empty()).then(|| self_test(claimed, &|| false)) {
+        Some(Tested::Refuted(it)) => {
+            Err(format!("`{}` is proved, and violated", it.machine.program().properties[it.property].name))
+        }
+        _ => Ok(invariants.len()),
+    }
+}
+
+fn any_system(seed: u64) -> String {
+    systems::write(seed).text
+}
+
+#[test]
+fn false_invariants_are_not_proved() {
+    let kinds = [
+        "assumptions",
+        "computed",
+        "consequences",
+        "corner_cases",
+        "counts",
+        "lists",
+        "many_nodes",
+        "not_reached",
+        "totals",
+    ];
+    let files = kinds.map(|kind| format!("{kind}_bug"));
+    Guard(prove_violated).on_files(&named(&files.each_ref().map(String::as_str)), 50);
+}
+
+#[test]
+fn what_is_proved_of_generated_systems_holds() {
+    Guard(prove_and_run).on_generated(provable::write, 0..100, 100);
+    Guard(prove_and_run).on_generated(any_system, 0..60, 3);
+}
+
+#[test]
+fn what_is_proved_of_collections_holds_for_many_nodes() {
+    Guard(prove_and_run).on_generated(provable::write_collections, 0..120, 100);
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn much_more_that_is_proved_holds_for_many_nodes() {
+    Guard(prove_and_run).on_generated(provable::write_collections, 120..5_000, 2_000);
+    Guard(prove_and_run).on_generated(provable::write, 100..1_000, 500);
+    Guard(prove_and_run).on_generated(any_system, 60..1_000, 20);
+}
