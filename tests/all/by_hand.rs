@@ -125,6 +125,47 @@ fn raft_is_proved_for_any_machine() {
         "leader_completeness",
         "state_machine_safety",
         "exactly_once",
+        "refines S under async",
     ];
     assert_eq!(proved(&reports), expected, "{:?}", reports[0].notes);
+}
+
+#[test]
+fn a_transformer_refines_its_machine_if_its_lift_is_ghost_state_that_only_takes_steps() {
+    let transformer = "
+transformer either(S: machine) from async to async {
+  node Store {
+    state left: S.State = S.init
+    state right: S.State = S.init
+    state is_left: bool = true
+    on input i from c {
+      let (after, _) = S.apply(if is_left { left } else { right }, i, c)
+      is_left := !is_left
+      if is_left { left := after } else { right := after }
+    }
+  }
+  lift { state _n = if Store.is_left { Store.left } else { Store.right } }
+}";
+    let (lift, step) = (
+        "if Store.is_left { Store.left } else { Store.right }",
+        "let (later, _) = S.apply(one, i, c); one := later",
+    );
+    for (claim, step, verdict) in [
+        (lift, step, "proved"),
+        (lift, "one := after", "refused"),
+        (lift, "let (later, _) = S.apply(S.init, i, c); one := later", "refused"),
+        (lift, "let (later, _) = S.apply(one, i, c); if is_left { one := later }", "inconclusive"),
+        ("one", step, "refused"),
+    ] {
+        let proof = format!(
+            "proof either {{\nghost state one: S.State = S.init\nafter \"is_left := \" {{ {step} }}\ninvariant same: ({claim}) == one\n}}"
+        );
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("either.verdi");
+        std::fs::write(&path, format!("{transformer}\n{proof}")).unwrap();
+        let session = generic::load(&[path], "either").unwrap();
+        let options = ProveOptions { solver: SolverChoice::Builtin, ..ProveOptions::default() };
+        let report = prove_generic(&session, "either", &options, &mut SilentReporter).unwrap();
+        assert_eq!(report.properties.last().unwrap().verdict.name(), verdict, "{proof}: {:?}", report.notes);
+    }
 }

@@ -1,6 +1,7 @@
 //! Proofs for any number of nodes: what has a bug is never proved, and the protocols of `tests/proofs` are.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 use verdi_core::Expect;
 use verdi_driver::options::CheckOptions;
 use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, prove_all, prove_generic};
@@ -132,8 +133,10 @@ fn nothing_wrong_is_proved(paths: impl Iterator<Item = PathBuf>) {
                 let only = Some(name.to_string());
                 let system = session.program.system_of(&check.subject);
                 let system = system.map(|system| session.program.systems[system].name.to_string());
+                // What is false keeps the search for invariants busy until its limit.
+                let time = Some(Duration::from_secs(effort(3, 20)));
                 let options =
-                    ProveOptions { system, under, only, skips_search: true, ..ProveOptions::default() };
+                    ProveOptions { system, under, only, time, skips_search: true, ..ProveOptions::default() };
                 let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
                 let mut rows = reports.iter().flat_map(|report| &report.properties);
                 let is_proved = rows.any(|row| matches!(row.verdict, ProofVerdict::Proved));
@@ -355,7 +358,7 @@ check \"c\" S { under async }",
 #[test]
 fn a_machine_that_has_nodes_is_not_proved_by_itself() {
     for (input, owner) in [("who: Node", "who"), ("who: Option<Node>", "who.or(first)")] {
-        for applied in ["raft(Owner, replicas: 1)", "primary_backup(Owner)"] {
+        for applied in ["sessions(Owner)", "primary_backup(Owner)"] {
             let reports = prove_text(&format!(
                 "
 system Owner {{
@@ -575,6 +578,64 @@ check \"two\" primary_backup(Counter) {
 }
 
 #[test]
+fn an_invariant_about_the_history_is_not_carried_over() {
+    for applied in ["primary_backup(Counter)", "seq_num(Counter)"] {
+        let reports = prove_text(&format!(
+            "
+system Counter {{
+  node A {{
+    input Go
+    output Done
+    state k: int = 0
+    on input Go {{ k := k + 1; output Done }}
+  }}
+  invariant answered: trace.len() == 2 * A.k
+  invariant natural: A.k >= 0
+}}
+check \"c\" {applied} {{ under async; holds answered, natural }}"
+        ));
+        assert_eq!(with_verdict(&reports[0], "proved"), ["natural"], "{applied}");
+    }
+}
+
+#[test]
+fn a_rule_that_reads_timers_limits_a_transformer_to_systems_without_them() {
+    let report = prove_changed(("ghost", &[("from crash to crash", "from async to jittery")]));
+    assert!(report.notes.iter().all(|it| !it.contains("of a system under")), "{report:?}");
+}
+
+#[test]
+fn a_kind_may_have_no_nodes() {
+    let reports = prove_text(
+        "
+system Spares<T>(first: T, all: int = 2) {
+  message Put(value: T)
+  node Main {
+    input Copy
+    state value: T = first
+    on input Copy { broadcast Put(value) to Spare }
+  }
+  node Spare[all - 1] {
+    state value: T = first
+    on message Put(v) { value := v }
+  }
+  inductive invariant kept: Main.value == first && forall s in Spare: s.value == first
+  inductive invariant sent: forall p in packets: p.body == Put(first)
+  inductive invariant some: exists s in Spare: s.value == first
+}
+check \"c\" Spares<int>(first: 0) { under async }",
+    );
+    assert_eq!(with_verdict(&reports[0], "proved"), ["kept", "sent"]);
+}
+
+#[test]
+fn a_kinder_network_loses_no_proof() {
+    let path = verdi_tests::root().join("tests/proofs/toy_consensus.verdi");
+    let verdicts = prove(&path, &ProveOptions { under: Some("flaky".into()), ..ProveOptions::default() });
+    assert!(matches!(verdicts[..], [(_, ProofVerdict::Proved)]), "{verdicts:?}");
+}
+
+#[test]
 fn what_is_inductive_needs_no_other_invariant() {
     let mark: Change = ("seq_num", &[("invariant had_is_given", "inductive invariant had_is_given")]);
     assert_eq!(with_verdict(&prove_changed(mark), "inconclusive"), ["had_is_given"]);
@@ -629,7 +690,17 @@ fn what_a_bug_of_a_transformer_violates_is_not_proved() {
 type Change = (&'static str, &'static [(&'static str, &'static str)]);
 
 /// Changes that make a transformer wrong.
-const MISTAKES: [Change; 27] = [
+const MISTAKES: [Change; 28] = [
+    (
+        "ghost",
+        &[
+            (
+                "node for S.Node",
+                "fn sends_of(e: S.Effects): List<(S.Message, Node)> {\nvar all: List<(S.Message, Node)> = []\nfor x in e.sends { all.push(x)\nall.push(x) }\nall }\nnode for S.Node",
+            ),
+            ("in effects.sends", "in sends_of(effects)"),
+        ],
+    ),
     (
         "seq_num",
         &[("emit(inner.message(body, src))", "let e = inner.message(body, src)\nif number < 5 { emit(e) }")],
@@ -710,11 +781,14 @@ const MISTAKES: [Change; 27] = [
     ("primary_backup", &[("from async", "from restarts")]),
 ];
 
-/// Crashes nodes whose timers expire.
+/// One crashes nodes whose timers expire, and the other repeats the packets of nodes with a timer.
 const UPSET: &str = "
 network upset extends async {
   var late: bool = false
   rule upset(n in nodes, t in timers(n)) { if late { timeout t at n } else { crash n } }
+}
+network jittery extends async {
+  rule duplicate(p in packets, _t in timers(p.src)) { packets.add(p) }
 }
 ";
 

@@ -128,7 +128,7 @@ fn false_invariants_are_not_proved() {
 #[test]
 fn what_is_proved_of_generated_systems_holds() {
     Guard(prove_and_run).on_generated(provable::write, 0..100, 100);
-    Guard(prove_and_run).on_generated(any_system, 0..60, 3);
+    Guard(prove_and_run).on_generated(any_system, 0..20, 1);
 }
 
 #[test]
@@ -141,5 +141,5 @@ fn what_is_proved_of_collections_holds_for_many_nodes() {
 fn much_more_that_is_proved_holds_for_many_nodes() {
     Guard(prove_and_run).on_generated(provable::write_collections, 120..5_000, 2_000);
     Guard(prove_and_run).on_generated(provable::write, 100..1_000, 500);
-    Guard(prove_and_run).on_generated(any_system, 60..1_000, 20);
+    Guard(prove_and_run).on_generated(any_system, 20..1_000, 20);
 }

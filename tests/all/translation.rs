@@ -216,7 +216,7 @@ fn proved(path: &std::path::Path) -> Vec<String> {
             },
         );
         let verdicts =
-            names.into_iter().zip(proof.unwrap_or_else(|what| panic!("{}: {what}", shown(path))).verdicts);
+            names.into_iter().zip(proof.unwrap_or_else(|it| panic!("{}: {}", shown(path), it.what)).verdicts);
         verdicts.filter(|(_, verdict)| verdict.is_proved()).map(|(name, _)| name.to_owned()).collect()
     });
     proved.unwrap()

@@ -27,4 +27,4 @@ mod vocabulary;
 mod world;
 
 pub use runs::Instance;
-pub use search::{Proposal, Task, propose};
+pub use search::{Ended, Proposal, Task, propose};

@@ -69,6 +69,8 @@ pub struct Task<'t> {
     pub declared: &'t [(&'t SmolStr, &'t Code, bool)],
     /// Small instances of it, with different numbers of nodes.
     pub instances: &'t [Instance],
+    /// Whether the search ends as soon as a run violates one of those that are wanted.
+    pub needs_all: bool,
     /// Reads more invariants of it. `None` if one has an error.
     pub read: Read<'t>,
 }
@@ -87,19 +89,22 @@ pub struct Proposal {
 }
 
 /// Makes proposals until `accept` returns `true`, or the work is used up. It gives up an invariant that a run violates. The result is the same
-/// on every machine. Returns whether it has tried all that it can say.
-pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> bool {
+/// on every machine.
+pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> Ended {
     let shapes = Shapes::of(task.problem);
     let declared = task.declared.iter().map(|it| Candidate::new(it.1.clone(), None, 0));
     let (mut runs, mut candidates) = (Runs::new(task.instances, &shapes), Vec::from_iter(declared));
     let (mut best, mut nodes, mut failed) = (Best::default(), STAGES[0].nodes, None);
-    let mut is_complete = false;
+    let (mut is_complete, wanted) = (false, || task.declared.iter().filter(|it| it.2));
     for stage in STAGES {
         let is_repeated = failed == Some((stage.nodes, stage.grammar));
         if stage.nodes != nodes || is_repeated || task.problem.work.is_stopped() {
             continue;
         }
         runs.extend(stage.runs, WORLDS_PER_RUN * stage.runs, &task.problem.work.afresh());
+        if task.needs_all && wanted().any(|it| runs.violated.contains(it.0)) {
+            return Ended::Exhausted;
+        }
         let end = task.problem.work.afresh().with_share(stage.share, |work| {
             let task = Task { problem: Problem { work, ..task.problem }, ..task };
             Search { task, shapes: &shapes, runs: &runs, candidates: &mut candidates }
@@ -107,14 +112,31 @@ pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> boo
         });
         is_complete = matches!(end, End::Failed);
         match end {
-            End::Accepted => return true,
+            End::Accepted if best.proved == wanted().count() => return Ended::Proved,
+            End::Accepted => return Ended::Exhausted,
             End::Rejected => nodes += 1,
             End::Failed => failed = Some((stage.nodes, stage.grammar)),
             End::Unfinished => candidates.retain(|it| it.cost <= KEPT_COST_MAX),
         }
     }
-    best.rejected.into_iter().for_each(|it| _ = accept(&Proposal { is_likely: true, ..it }));
-    is_complete
+    if let Some(last) = best.rejected {
+        let is_for_all = last.declared.iter().filter(|at| task.declared[**at].2).count() == wanted().count();
+        if accept(&Proposal { is_likely: true, ..last }) && is_for_all {
+            return Ended::Proved;
+        }
+    }
+    if is_complete { Ended::Exhausted } else { Ended::AtLimit }
+}
+
+/// How a search has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ended {
+    /// A proposal for all wanted invariants was accepted.
+    Proved,
+    /// It has tried all that it can say.
+    Exhausted,
+    /// Its work is used up.
+    AtLimit,
 }
 
 /// What the stages have achieved so far.

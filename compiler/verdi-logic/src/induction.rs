@@ -5,8 +5,11 @@ use crate::logic::{Family, Head, Term, all, forall, give_up, with_store};
 use crate::solver::external::{Attempt, ExternalSolvers};
 use crate::solver::work::Work;
 use crate::solver::{refutes, refutes_deeply};
+use crate::transformer::Refusal;
 use crate::translate::{Step, Translator, World};
+use std::cell::Cell;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use verdi_hir::hir::{Code, Network, Program, System};
 
 /// The most work of the built-in procedure for one condition. It takes about a second.
@@ -103,8 +106,8 @@ pub(crate) type OfStep<'f> = &'f dyn Fn(&mut Translator<'_>, &World, &Step) -> T
 /// Proves invariants by induction.
 ///
 /// # Errors
-/// The system has something that cannot be translated, or no instance. The text says what.
-pub fn prove(problem: Problem<'_>, request: Request<'_>) -> Result<Proof, &'static str> {
+/// The system has something that cannot be translated, or no instance.
+pub fn prove(problem: Problem<'_>, request: Request<'_>) -> Result<Proof, Refusal> {
     prove_with(problem, request, None)
 }
 
@@ -112,13 +115,15 @@ pub(crate) fn prove_with(
     problem: Problem<'_>,
     request: Request<'_>,
     refines: Option<OfStep<'_>>,
-) -> Result<Proof, &'static str> {
+) -> Result<Proof, Refusal> {
     let Request { invariants, wanted, uses, least, retries, with_conditions } = request;
-    if problem.system.members.proof.is_some() {
-        return Err("a system with a proof by hand");
-    }
-    with_store(|| {
+    let place = Rc::new(Cell::new(problem.system.span));
+    let proof = with_store(|| {
+        if problem.system.members.proof.is_some() {
+            give_up("a system with a proof by hand");
+        }
         let mut translator = Translator::new(problem);
+        translator.place = Rc::clone(&place);
         let before = translator.any_world();
         let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
         let worlds = || [&before].into_iter().chain(steps.iter().map(|step| &step.after));
@@ -126,6 +131,7 @@ pub(crate) fn prove_with(
             .map(|world| invariants.iter().map(|code| translator.holds(code, world)).collect())
             .collect();
         if problem.work.with_at_most(WORK_OF_CONDITION, |work| refutes(&translator.requirements, work)) {
+            place.set(problem.system.span);
             give_up("requirements that no instance fulfils");
         }
         let goals =
@@ -151,7 +157,8 @@ pub(crate) fn prove_with(
         let refines = goals.map_or(Err(None), |goals| induction.implies(&proved, &goals));
         let mut verdicts: Vec<Verdict> = checked.into_iter().map(verdict).collect();
         Proof { routes: verdicts.pop().unwrap_or(Verdict::Open(None)), verdicts, refines: verdict(refines) }
-    })
+    });
+    proof.map_err(|what| Refusal { span: place.get(), what: what.to_owned() })
 }
 
 /// The invariant about the routes of packets, in each world that steps begin with and then after each step.
@@ -201,7 +208,7 @@ impl Induction<'_> {
         let (mut refuted, mut failed) = (vec![BTreeMap::new(); self.steps.len()], BTreeMap::new());
         let (mut step, mut unchecked) = (0, self.steps.len());
         while unchecked > 0 && wanted.iter().filter(|at| left.contains(at)).count() >= least {
-            refuted[step] = self.preserved(step, &left);
+            refuted[step] = self.preserved(step, &left, wanted, least);
             if refuted[step].len() == left.len() {
                 (step, unchecked) = ((step + 1) % self.steps.len(), unchecked - 1);
             } else {
@@ -216,8 +223,14 @@ impl Induction<'_> {
     }
 
     /// Those of some invariants that hold after a step from a world with all of them. What fails is tried again, when more is known of the
-    /// world after the step.
-    fn preserved(&self, step: usize, invariants: &[usize]) -> BTreeMap<usize, Refuted> {
+    /// world after the step. It ends early if fewer than `least` of those that are `wanted` can hold.
+    fn preserved(
+        &self,
+        step: usize,
+        invariants: &[usize],
+        wanted: &[usize],
+        least: usize,
+    ) -> BTreeMap<usize, Refuted> {
         let (after, given) = (self.after(step), self.given(step, invariants));
         let first = |at: &usize| {
             let used = self.uses.get(*at).and_then(|it| it.get(step)).map(|uses| {
@@ -226,10 +239,30 @@ impl Induction<'_> {
             });
             Some((*at, self.follows(used.as_ref().unwrap_or(&given), after[*at], false)?))
         };
-        let mut proved = BTreeMap::from_iter(invariants.iter().filter_map(first));
+        let knowing = |known: &mut dyn Iterator<Item = &usize>| -> Vec<Term> {
+            let known = known.flat_map(|at| after[*at].conjuncts()).filter(|it| !given.contains(it));
+            given.iter().copied().chain(known).collect()
+        };
+        let (mut proved, mut left) =
+            (BTreeMap::new(), invariants.iter().filter(|it| wanted.contains(it)).count());
+        for at in invariants {
+            proved.extend(first(at));
+            // The others are not worth the work if they cannot help.
+            let is_hopeless = || {
+                !self.retries
+                    || self
+                        .follows(&knowing(&mut invariants.iter().filter(|it| *it != at)), after[*at], true)
+                        .is_none()
+            };
+            if !proved.contains_key(at) && wanted.contains(at) && left < invariants.len() && is_hopeless() {
+                left -= 1;
+                if left < least {
+                    return proved;
+                }
+            }
+        }
         while self.retries {
-            let known = proved.keys().flat_map(|at| after[*at].conjuncts()).filter(|it| !given.contains(it));
-            let given: Vec<Term> = given.iter().copied().chain(known).collect();
+            let given = knowing(&mut proved.keys());
             let open = invariants.iter().filter(|at| !proved.contains_key(at));
             let more: Vec<_> =
                 open.filter_map(|at| Some((*at, self.follows(&given, after[*at], true)?))).collect();

@@ -13,11 +13,14 @@ mod machine;
 mod networks;
 mod packet_rules;
 mod refinement;
+mod shape;
 mod unsupported;
 
 pub use any_subject::AnySubject;
-pub use machine::{has_only_reached_states, refines_machine, speaks_of_nodes};
+pub use machine::{claim_of_refinement, has_only_reached_states, refines_machine, speaks_of_nodes};
 pub use networks::is_within;
+pub use packet_rules::repeats_packets;
+pub use shape::shape;
 
 use verdi_core::Span;
 

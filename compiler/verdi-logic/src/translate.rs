@@ -31,9 +31,12 @@ use ghost::Known;
 pub(crate) use loops::ASSIGNED;
 use statement::Slot;
 use std::cell::Cell;
+use std::rc::Rc;
 use step::Cases;
-use verdi_core::Op;
-use verdi_hir::hir::{Code, Expr, ExprKind, FieldId, KindId, Pattern, PatternKind, ProofClaim, TyParamId};
+use verdi_core::{Op, Span};
+use verdi_hir::hir::{
+    Code, Expr, ExprKind, FieldId, KindId, Pattern, PatternKind, ProofClaim, Ty, TyParamId,
+};
 
 pub(crate) struct Translator<'p> {
     pub(crate) problem: Problem<'p>,
@@ -57,6 +60,8 @@ pub(crate) struct Translator<'p> {
     faults: Faults,
     cases: Cases,
     depth_of_type: Cell<u32>,
+    /// What is being translated.
+    pub(crate) place: Rc<Cell<Span>>,
     known: Known,
     pub(crate) obligations: Obligations,
     /// Whether the first world is being made, whether ghost code runs, and whether the code is in no function.
@@ -127,6 +132,7 @@ impl<'p> Translator<'p> {
             faults: Faults::NONE,
             cases: Cases::default(),
             depth_of_type: Cell::new(0),
+            place: Rc::default(),
             known: Known::default(),
             obligations: Obligations::default(),
             is_start: false,
@@ -149,8 +155,8 @@ impl<'p> Translator<'p> {
         let mut this = Self::blank(problem);
         for (param, argument) in problem.system.params.iter().zip(problem.arguments) {
             let value = match argument {
-                Some(code) => this.call(code, Vec::new(), Vec::new()),
-                None => this.ty(&param.ty).unknown(&param.name, &[]).0,
+                Some(code) if !is_generic(&param.ty) => this.call(code, Vec::new(), Vec::new()),
+                _ => this.ty(&param.ty).unknown(&param.name, &[]).0,
             };
             this.params.push(value);
         }
@@ -333,6 +339,11 @@ pub(crate) fn definitions(claim: &ProofClaim) -> Vec<(&Pattern, KindId, FieldId,
         .map(|(place, value)| (place.clone(), value))
         .filter_map(definition)
         .collect()
+}
+
+/// Whether a type has a type parameter. A proof is for all types, and so for all values of them.
+fn is_generic(ty: &Ty) -> bool {
+    matches!(ty, Ty::Param(_)) || ty.parts().any(is_generic)
 }
 
 /// Whether a number is a parameter, or the length of one.

@@ -1,11 +1,11 @@
 //! The arguments that a check gives its system.
 
-use crate::structure::shape;
 use cranelift_entity::PrimaryMap;
 use std::collections::BTreeSet;
 use verdi_hir::hir::{Code, Expr, ExprKind, Local, LocalId, Program, Subject, System};
 use verdi_hir::visit::preorder_with_calls;
 use verdi_hir::visit::{TreeNode, VisitorMut};
+use verdi_logic::transformer::shape;
 
 /// The arguments that a proof is for, by the position of their parameters. It covers all values of the other parameters, and by
 /// default of all.

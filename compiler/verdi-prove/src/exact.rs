@@ -1,8 +1,8 @@
 //! Asks [`verdi_logic`] whether the declared invariants are inductive.
 
-use crate::ExternalSolvers;
 use crate::structure::{Declared, invariants};
 use crate::subject::Subject;
+use crate::{ExternalSolvers, Refusal};
 use verdi_logic::{Problem, Proof, Request, Uses, Verdict};
 
 /// The part of the work of a proof that a quick attempt may take.
@@ -29,7 +29,7 @@ pub(crate) struct Query<'q> {
 
 impl Query<'_> {
     /// The error says what cannot be translated.
-    pub(crate) fn ask(self, subject: Subject<'_>) -> Result<Proof, &'static str> {
+    pub(crate) fn ask(self, subject: Subject<'_>) -> Result<Proof, Refusal> {
         self.ask_with(subject, &verdi_logic::prove)
     }
 
@@ -37,8 +37,8 @@ impl Query<'_> {
     pub(crate) fn ask_with(
         self,
         subject: Subject<'_>,
-        prove: &dyn Fn(Problem<'_>, Request<'_>) -> Result<Proof, &'static str>,
-    ) -> Result<Proof, &'static str> {
+        prove: &dyn Fn(Problem<'_>, Request<'_>) -> Result<Proof, Refusal>,
+    ) -> Result<Proof, Refusal> {
         let declared = invariants(&subject.system.members);
         let mut proof = self.together(subject, &declared, prove)?;
         // These may rest only on each other.
@@ -61,8 +61,8 @@ impl Query<'_> {
         self,
         subject: Subject<'_>,
         declared: &[Declared<'_>],
-        prove: &dyn Fn(Problem<'_>, Request<'_>) -> Result<Proof, &'static str>,
-    ) -> Result<Proof, &'static str> {
+        prove: &dyn Fn(Problem<'_>, Request<'_>) -> Result<Proof, Refusal>,
+    ) -> Result<Proof, Refusal> {
         let (Self { uses, with_conditions, .. }, no_solvers) = (self, ExternalSolvers::default());
         let invariants: Vec<_> = declared.iter().map(|it| it.code).collect();
         let wanted: Vec<usize> = (0..declared.len()).filter(|at| (self.wanted)(declared[*at].name)).collect();
@@ -80,9 +80,9 @@ impl Query<'_> {
         };
         subject.work.afresh().with_share(share, |work| {
             let proof = Subject { work, external, ..subject }.with_problem(|problem| prove(problem, request));
-            proof.or_else(
-                |what| if work.is_exhausted() { Ok(Proof::of_nothing(declared.len())) } else { Err(what) },
-            )
+            proof.or_else(|refusal| {
+                if work.is_exhausted() { Ok(Proof::of_nothing(declared.len())) } else { Err(refusal) }
+            })
         })
     }
 }

@@ -10,9 +10,10 @@ use crate::subject::Subject;
 use verdi_core::Value;
 use verdi_hir::hir::{Check, Claim, ClaimKind, Expr, ExprKind, PropertyKind, PropertyRef};
 use verdi_hir::lower;
-use verdi_infer::{Instance, Proposal, Task, propose};
+use verdi_infer::{Ended, Instance, Proposal, Task, propose};
 use verdi_interp::Interp;
 use verdi_logic::Proof;
+use verdi_logic::transformer::repeats_packets;
 use verdi_machine::Machine;
 
 /// For each instance: the nodes of its kinds in turn, and the numbers in its inputs.
@@ -114,10 +115,28 @@ pub(crate) fn improve(
             is_accepted
         })
     };
-    let instances = &instances(subject, search);
-    let is_complete = subject
-        .with_problem(|problem| propose(Task { problem, declared: &declared, instances, read }, &mut accept));
-    if is_complete { SearchEnd::Complete } else { SearchEnd::Limit }
+    let mut with = |instances: &[Instance], needs_all| {
+        subject.with_problem(|problem| {
+            propose(Task { problem, declared: &declared, instances, needs_all, read }, &mut accept)
+        })
+    };
+    // If the goals survive repeated packets, so do the simplest reasons for them. Others only distract the search.
+    let first = repeating_instances(subject, search).map(|instances| with(&instances, true));
+    let end =
+        first.filter(|it| *it == Ended::Proved).unwrap_or_else(|| with(&instances(subject, search), false));
+    if end == Ended::AtLimit { SearchEnd::Limit } else { SearchEnd::Complete }
+}
+
+/// The instances under a network that also repeats packets. `None` if the network does that anyway.
+fn repeating_instances(subject: Subject<'_>, search: SearchOptions<'_>) -> Option<Vec<Instance>> {
+    if subject.network.rules.iter().any(repeats_packets) || subject.system.members.messages.is_empty() {
+        return None;
+    }
+    let rule = subject.program.networks.values().flat_map(|it| &it.rules).find(|it| repeats_packets(it))?;
+    let mut program = subject.program.clone();
+    program.networks[search.network].rules.push(rule.clone());
+    let (system, network) = (subject.system_in(&program)?, &program.networks[search.network]);
+    Some(instances(Subject { program: &program, system, network, ..subject }, search))
 }
 
 /// Instances with other values for the parameters that the proof leaves open. That of the check takes the place of those that do not exist.

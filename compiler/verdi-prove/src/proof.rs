@@ -31,10 +31,8 @@ pub fn prove(
         return Ok(Proof { properties: Vec::new(), found: Vec::new(), search: end });
     }
     let query = Query { wanted, effort: Effort::Quick, uses: &[], with_conditions: certify.is_some() };
-    let alone = |effort| match (Query { effort, ..query }).ask(subject) {
-        Ok(proof) => Ok(Supported { proof, found: Vec::new() }),
-        Err(what) => Err(Refusal { span: subject.system.span, what: what.to_owned() }),
-    };
+    let alone =
+        |effort| Query { effort, ..query }.ask(subject).map(|proof| Supported { proof, found: Vec::new() });
     let mut best = alone(Effort::Quick)?;
     if let Some(search) = search.filter(|_| best.count(&goals) < goals.len()) {
         end = inferred::improve(&mut best, subject, query, search);

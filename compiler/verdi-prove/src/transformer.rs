@@ -92,8 +92,7 @@ fn around_system(
         Subject { program: &any.program, system, network, arguments: &Arguments::default(), work, external };
     let query =
         Query { wanted: &|_| false, effort: Effort::Full, uses: &[], with_conditions: certify.is_some() };
-    let proof = query.ask_with(subject, &|problem, request| any.prove(problem, request));
-    let proof = proof.map_err(|what| Refusal { span: system.span, what: what.to_owned() })?;
+    let proof = query.ask_with(subject, &|problem, request| any.prove(problem, request))?;
     let declared = invariants(&system.members);
     let verdicts = || declared.iter().map(|it| it.name.as_str()).zip(&proof.verdicts);
     if let Some(certify) = certify {

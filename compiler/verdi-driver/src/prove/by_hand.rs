@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 use verdi_core::Span;
 use verdi_hir::hir::{self, Code, NetworkId, Program, PropertyKind, System, TransformerId};
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder_with_calls};
+use verdi_logic::transformer::claim_of_refinement;
 use verdi_logic::{Finding, Gap, Problem, fulfils, prove_by_hand};
 use verdi_prove::{Arguments, ExternalSolvers, Limits, SearchEnd, SmtSolver, Work};
 
@@ -23,6 +24,13 @@ struct Attempt<'a, 'w> {
     options: &'a ProveOptions,
     external: &'a ExternalSolvers,
     watch: &'a Watch<'w>,
+}
+
+/// What was found of the proof of a system under a network, and the solvers that this rests on.
+pub(super) struct Checked {
+    of: (Span, NetworkId),
+    findings: Vec<Finding>,
+    solvers: Vec<SmtSolver>,
 }
 
 /// The report of a system's proof by hand, if it has one.
@@ -54,20 +62,21 @@ pub(super) fn of_machine_transformer(
     attempt.for_target(target, session.program.systems[machine].params.len()).map(Some)
 }
 
-/// The same for a transformer alone, under its own network.
+/// The same for a transformer alone, under its own network. With whether it refines its machine, if the proof claims so.
 pub(super) fn around_any_machine(
     session: &Session,
     id: TransformerId,
     options: &ProveOptions,
     external: &ExternalSolvers,
     watch: &Watch<'_>,
-) -> anyhow::Result<Option<ProofReport>> {
+) -> anyhow::Result<Option<(ProofReport, Option<bool>)>> {
     let Some((program, system)) = &with_any_machine(session, id) else { return Ok(None) };
     let Some(network) = program.transformers[id].to else { return Ok(None) };
     let attempt = Attempt { session, program, system, network, options, external, watch };
     let mut report = attempt.empty_report();
-    attempt.prove(&[], &|_| true, &mut report)?;
-    Ok(Some(report))
+    let refinement = claim_of_refinement(&program.transformers[id]);
+    let findings = attempt.prove(&[], &|_| true, refinement.is_some(), &mut report)?;
+    Ok(Some((report, refinement.map(|at| findings.get(at).is_some_and(|it| it.gap.is_none())))))
 }
 
 /// Whether the arguments of a transformed subject fulfil what the transformer's proof requires, if it has one.
@@ -120,8 +129,8 @@ impl Attempt<'_, '_> {
         let wanted = |name: &str| target.wants(name) && !violated.contains(name);
         match target.written.iter().find_map(|subject| self.unfulfilled(subject, others)) {
             // Around any machine, the conditions are always the same, whatever the arguments are.
-            None if system.transformed.is_some() => self.prove(&[], &wanted, &mut report)?,
-            None => self.prove(&self.literals(&target.arguments, others), &wanted, &mut report)?,
+            None if system.transformed.is_some() => _ = self.prove(&[], &wanted, false, &mut report)?,
+            None => _ = self.prove(&self.literals(&target.arguments, others), &wanted, false, &mut report)?,
             Some(required) => {
                 let (name, required) = (&self.system.name, one_line(session, required.body.span));
                 report.notes.push(format!(
@@ -224,14 +233,16 @@ impl Attempt<'_, '_> {
         rows.collect()
     }
 
+    /// The proof is checked if an invariant of it is wanted, or if it `is_needed` anyway.
     fn prove(
         &self,
         arguments: &[Option<Code>],
         wanted: &dyn Fn(&str) -> bool,
+        is_needed: bool,
         report: &mut ProofReport,
-    ) -> anyhow::Result<()> {
+    ) -> anyhow::Result<Vec<Finding>> {
         let (members, name) = (&self.system.members, &self.system.name);
-        let Some(proof) = members.proof.as_deref() else { return Ok(()) };
+        let Some(proof) = members.proof.as_deref() else { return Ok(Vec::new()) };
         let is_covered = |name: &str| proof.claims.iter().any(|it| it.name == name);
         let left_out: Vec<String> = self
             .rows(wanted, |_| false)
@@ -242,15 +253,13 @@ impl Attempt<'_, '_> {
         if !left_out.is_empty() {
             report.notes.push(format!("The proof of `{name}` leaves out {}.", left_out.join(", ")));
         }
-        if !proof.claims.iter().any(|it| it.is_of_system && wanted(&it.name)) {
+        if !is_needed && !proof.claims.iter().any(|it| it.is_of_system && wanted(&it.name)) {
             report.properties.extend(self.rows(wanted, |_| false));
-            return Ok(());
+            return Ok(Vec::new());
         }
         let title = format!("{name}.{}", report.network);
         let (findings, certified) = with_certificates(self.options, &title, self.watch, |mut certify| {
-            let prove =
-                || self.with_problem(self.system, arguments, |it| prove_by_hand(it, certify.is_some()));
-            let findings = self.watch.during(format!("checking the proof of {name}"), prove);
+            let findings = self.findings(arguments, certify.is_some());
             for (at, finding) in findings.iter().flatten().enumerate().filter(|it| it.1.gap.is_none()) {
                 let name = proof.claims.get(at).map_or_else(
                     || format!("assertion_{}", at + 1 - proof.claims.len()),
@@ -279,7 +288,26 @@ impl Attempt<'_, '_> {
         if self.watch.stopped().is_none() {
             report.notes.extend(self.gaps(&findings));
         }
-        Ok(())
+        Ok(findings)
+    }
+
+    /// Checks the proof, unless this command has done so.
+    fn findings(
+        &self,
+        arguments: &[Option<Code>],
+        with_conditions: bool,
+    ) -> Result<Vec<Finding>, &'static str> {
+        let (of, is_general) = ((self.system.span, self.network), arguments.iter().all(Option::is_none));
+        if let Some(known) = self.watch.checked.borrow().iter().find(|it| is_general && it.of == of) {
+            self.external.trust(&known.solvers);
+            return Ok(known.findings.clone());
+        }
+        let prove = || self.with_problem(self.system, arguments, |it| prove_by_hand(it, with_conditions));
+        let findings = self.watch.during(format!("checking the proof of {}", self.system.name), prove)?;
+        let checked =
+            is_general.then(|| Checked { of, findings: findings.clone(), solvers: self.external.trusted() });
+        self.watch.checked.borrow_mut().extend(checked);
+        Ok(findings)
     }
 
     /// What is not proved, and what would help.

@@ -12,8 +12,10 @@ use crate::session::Session;
 use anyhow::bail;
 use smol_str::SmolStr;
 use verdi_hir::hir::{
-    Check, Program, Property, PropertyKind, Subject, System, SystemId, Transformer, TransformerId,
+    Check, Expr, ExprKind, Program, Property, PropertyKind, Subject, System, SystemId, Transformer,
+    TransformerId,
 };
+use verdi_hir::visit::{TreeNode, preorder_with_calls};
 use verdi_prove::{
     ExternalSolvers, Limits, Outcome, Refusal, SearchEnd, TransformerProof, Work, is_within,
     prove_transformer, small_check, speaks_of_nodes, without_aliases,
@@ -78,7 +80,7 @@ pub(super) fn prove_transformed(
     };
     let lifted = lifted.iter().map(|(outer, inner)| ProofRow {
         name: outer.name.clone(),
-        verdict: lifted_verdict(of_subject.as_ref(), inner),
+        verdict: lifted_verdict(program, of_subject.as_ref(), inner),
     });
     let lifted: Vec<ProofRow> = lifted.collect();
     // A run of the subject that violates an invariant is not one of this system.
@@ -156,13 +158,17 @@ fn own_verdict(proof: &TransformerProof, report: Option<&ProofReport>, name: &Sm
 }
 
 /// The verdict on an invariant of the subject, from its proof.
-fn lifted_verdict(report: Option<&ProofReport>, property: &Property) -> ProofVerdict {
+fn lifted_verdict(program: &Program, report: Option<&ProofReport>, property: &Property) -> ProofVerdict {
     let mut rows = report.iter().flat_map(|report| &report.properties);
     match rows.find(|row| row.name == property.name).map(|row| row.verdict.clone()) {
         // Steps from worlds that are not reached need not be steps of the subject.
         Some(ProofVerdict::Proved) if is_inductive(property) => {
             let what = "that an invariant of the subject is `inductive` here";
             ProofVerdict::Refused(property.span, what.to_owned())
+        }
+        // A transformer may drop, delay or add inputs and outputs.
+        Some(ProofVerdict::Proved) if reads_history(program, property) => {
+            ProofVerdict::Refused(property.span, "an invariant of the subject that reads `trace`".to_owned())
         }
         verdict => verdict.unwrap_or(ProofVerdict::Inconclusive(None)),
     }
@@ -187,6 +193,15 @@ fn together(one: Option<Certified>, other: Option<Certified>) -> Option<Certifie
         (Some(one), Some(other)) => Some(Certified { files: one.files + other.files, ..one }),
         (one, other) => one.or(other),
     }
+}
+
+fn reads_history(program: &Program, property: &Property) -> bool {
+    let PropertyKind::Invariant { code, .. } = &property.kind else { return false };
+    let mut found = false;
+    preorder_with_calls(program, [&code.body], |it| {
+        found |= matches!(it, TreeNode::Expr(Expr { kind: ExprKind::Trace, .. }))
+    });
+    found
 }
 
 fn is_inductive(property: &Property) -> bool {
@@ -254,13 +269,17 @@ fn generic_report(
     };
     let row = |(name, outcome): (SmolStr, Outcome)| ProofRow { name, verdict: outcome.into() };
     report.properties = proof.invariants.into_iter().map(row).collect();
-    if let Some(own) = super::by_hand::around_any_machine(session, id, options, external, watch)? {
+    let mut refines = proof.refines;
+    if let Some((own, claim)) = super::by_hand::around_any_machine(session, id, options, external, watch)? {
+        if let (Some(is_proved), true, Outcome::Refused(_)) = (claim, proof.carries, &refines) {
+            refines = if is_proved { Outcome::Proved } else { Outcome::Open(None) };
+        }
         report.assumptions.extend(own.assumptions);
         (report.properties, report.limits, report.notes) = (own.properties, own.limits, own.notes);
         (report.certified, report.search) = (own.certified, own.search);
     }
     let from = &program.networks[proof.from].name;
-    report.properties.push(row((claim_name(&transformer.subject, from), proof.refines)));
+    report.properties.push(row((claim_name(&transformer.subject, from), refines)));
     // The session has one check: that of the transformer around the most general system.
     if let Some(check) = session.checks().next()
         && let Some(system) = program.system_of(&check.subject)

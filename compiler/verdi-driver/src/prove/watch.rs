@@ -26,6 +26,8 @@ pub(super) struct Watch<'r> {
     /// What is being done.
     task: RefCell<String>,
     stopped: Cell<Option<(StopReason, Instant)>>,
+    /// The proofs by hand that were checked for all arguments. One can take minutes, and many checks can need it.
+    pub(super) checked: RefCell<Vec<super::by_hand::Checked>>,
 }
 
 impl<'r> Watch<'r> {
@@ -41,6 +43,7 @@ impl<'r> Watch<'r> {
             shown_at: Cell::new(began),
             task: RefCell::default(),
             stopped: Cell::new(None),
+            checked: RefCell::default(),
         }
     }
 

@@ -47,6 +47,19 @@ pub struct Annotations {
     pub loops: BTreeMap<Span, Keeps>,
 }
 
+impl Annotations {
+    /// The ghost statements of all blocks in some code.
+    pub fn statements_in(&self, code: &Expr) -> Vec<&Stmt> {
+        let mut found = Vec::new();
+        crate::visit::preorder(code, |node| {
+            if let crate::visit::TreeNode::Expr(Expr { span, kind: super::ExprKind::Block(..), .. }) = node {
+                found.extend(self.statements.get(span).into_iter().flatten().map(|it| &it.1));
+            }
+        });
+        found
+    }
+}
+
 /// What holds before and after each round of a loop.
 #[derive(Clone, Debug)]
 pub struct Keeps {

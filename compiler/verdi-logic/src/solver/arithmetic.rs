@@ -5,6 +5,7 @@
 //! excludes the numbers around the variable and tries again.
 
 use crate::solver::bit::Bit;
+use crate::solver::work::Work;
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::ops::{Add, Div, Mul, Neg, Rem, Sub};
@@ -125,7 +126,11 @@ impl Arithmetic {
 
     /// Values of the variables with these truth values of inequalities, as far as they are given. The error has inequalities that
     /// exclude one another.
-    pub(super) fn solve(&self, value: impl Fn(Bit) -> Option<bool>) -> Result<Values, Vec<Bit>> {
+    pub(super) fn solve(
+        &self,
+        value: impl Fn(Bit) -> Option<bool>,
+        work: &Work<'_>,
+    ) -> Result<Values, Vec<Bit>> {
         let mut simplex = Simplex::new(self.variables as usize);
         for (row, bounds) in &self.atoms {
             // Only the tightest bounds matter.
@@ -143,7 +148,9 @@ impl Arithmetic {
             }
             simplex.limit(variable, least, most);
         }
-        match simplex.refute() {
+        let refuted = simplex.refute();
+        work.add((self.atoms.len() + simplex.moves * simplex.rows.len() / 4) as u64);
+        match refuted {
             Some(reason) => Err(reason),
             None => {
                 if let Some(reason) = simplex.indivisible() {
@@ -293,6 +300,8 @@ struct Simplex {
     rows: BTreeMap<usize, Sum>,
     /// What each variable after those of the problem stands for.
     definitions: Vec<Row>,
+    /// How often a variable has got another value.
+    moves: usize,
     /// Whether no number was too large.
     exact: bool,
 }
@@ -304,6 +313,7 @@ impl Simplex {
             limits: vec![(None, None); variables],
             rows: BTreeMap::new(),
             definitions: Vec::new(),
+            moves: 0,
             exact: true,
         }
     }
@@ -447,6 +457,7 @@ impl Simplex {
     /// Changes a variable that no row defines, and those that depend on it.
     fn move_to(&mut self, variable: usize, value: Fraction) {
         let step = value - self.values[variable];
+        self.moves += 1;
         self.values[variable] = value;
         self.exact &= value.0.is_some();
         for (basic, row) in &self.rows {

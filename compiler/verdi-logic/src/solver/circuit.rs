@@ -276,7 +276,7 @@ impl<'w> Circuit<'w> {
             let reasons = self.reasons(&solution, assumptions.iter().chain(&splits).copied().collect());
             let value = |bit: Bit| reasons[bit.variable() as usize].then(|| solution.value(bit));
             self.work.add(self.meanings.len() as u64 / 4);
-            match self.arithmetic.solve(value) {
+            match self.arithmetic.solve(value, self.work) {
                 Ok(values) => {
                     let is_enough = self.accepts_fractions && splits.len() >= SPLITS_BEFORE_FRACTIONS;
                     if !values.are_whole() && !is_enough {

@@ -12,8 +12,9 @@ use std::time::Duration;
 /// What a solver prints after each answer.
 const END: &str = "end of the answer";
 
-/// The work that a question counts as.
+/// The work that a question counts as, and each byte of it.
 const WORK_OF_QUESTION: u64 = 1_000_000;
+const WORK_OF_BYTE: u64 = 20;
 /// How often a proof that waits for an answer asks whether to stop.
 pub(crate) const POLL: Duration = Duration::from_millis(20);
 
@@ -155,8 +156,8 @@ impl ExternalSolvers {
         self.solvers.borrow().iter().map(|it| it.solver).collect()
     }
 
-    /// Records that the proof rests on what some solvers have answered to another thread.
-    pub(crate) fn trust(&self, solvers: &[SmtSolver]) {
+    /// Records that the proof rests on what some solvers have answered elsewhere, such as in another thread.
+    pub fn trust(&self, solvers: &[SmtSolver]) {
         self.solvers.borrow_mut().iter_mut().for_each(|it| it.has_refuted |= solvers.contains(&it.solver));
     }
 
@@ -182,8 +183,9 @@ impl ExternalSolvers {
             else {
                 continue;
             };
-            work.add(WORK_OF_QUESTION);
-            let Ok(answer) = process.answer(&limited(connection.solver), work) else { continue };
+            let script = limited(connection.solver);
+            work.add(WORK_OF_QUESTION + WORK_OF_BYTE * script.len() as u64);
+            let Ok(answer) = process.answer(&script, work) else { continue };
             connection.process = Some(process);
             match answer.trim() {
                 "sat" => return false,

@@ -63,7 +63,7 @@ impl AnySubject {
         helpers: fn(&Program, &Members, KindId, &Ty) -> Vec<Code>,
     ) -> Result<Self> {
         let transformer = &program.transformers[id];
-        let allowed = Allowed::between(&program.networks[from], &program.networks[to])?;
+        let allowed = Allowed::between(program, &program.networks[from], &program.networks[to])?;
         let Some((_, Some(packets))) = &transformer.lift else {
             let what = "a transformer without a `lift` of packets".to_owned();
             return Err(Refusal { span: transformer.span, what });

@@ -4,14 +4,16 @@
 //! reaches, whatever handlers do, unless somebody else gives it one.
 //!
 //! Refinement says more: each step takes the state through some steps of the machine, or leaves it alone. This is so if the `lift` is
-//! a variable that starts as `S.init`, and if all that is assigned to it comes from `S.apply` of itself in the same handler.
+//! a variable that starts as `S.init`, and if all that is assigned to it comes from `S.apply` of itself in the same handler. A proof
+//! by hand may have such a variable as ghost state.
 
 use super::networks::{crashes, gives_all_inputs};
+use super::shape;
 use super::{Refusal, Result};
-use verdi_core::{Durability, Span};
+use verdi_core::{Durability, Op, Span};
 use verdi_hir::hir::{
-    Code, Expr, ExprKind, FieldId, Kind, LocalId, MachineOp, Network, PatternKind, Place, PlaceRoot, Program,
-    Stmt, StmtKind, SubjectTy, System, Transformer, Ty, TypeId,
+    Code, Expr, ExprKind, FieldId, Kind, LocalId, MachineOp, NetVar, Network, PatternKind, PlaceRoot,
+    Program, Stmt, StmtKind, SubjectTy, System, Transformer, Ty, TypeId,
 };
 use verdi_hir::visit::{TreeNode, preorder, preorder_with_calls};
 
@@ -87,10 +89,35 @@ pub fn refines_machine(transformer: &Transformer, to: &Network) -> Result<()> {
     }
     let handlers = kind.handlers.iter().map(|handler| &handler.code);
     let mut bodies = handlers.chain(kind.procs.values().map(|procedure| &procedure.code));
-    match bodies.find_map(|code| other_assignment(code, field)) {
+    match bodies
+        .find_map(|code| other_assignment(code, [TreeNode::Expr(&code.body)], &PlaceRoot::Field(field)))
+    {
         Some(span) => refuse(span, "a state of the machine that is not the next one"),
         None => Ok(()),
     }
+}
+
+/// The claim of a transformer's proof by hand from which it follows that the transformer refines its machine, by position. It says
+/// `lift == g`, of ghost state `g` that starts as `S.init` and only gets `S.apply` of itself.
+pub fn claim_of_refinement(transformer: &Transformer) -> Option<usize> {
+    let (proof, lift) = (transformer.members.proof.as_deref()?, shape(&transformer.lift.as_ref()?.0.body)?);
+    let handlers = transformer.members.kinds.values().flat_map(|kind| {
+        kind.handlers.iter().map(|it| &it.code).chain(kind.procs.values().map(|it| &it.code))
+    });
+    let is_machine = |var: &NetVar| {
+        let only_applies = |code: &Code| {
+            let ghost_code = proof.annotations.statements_in(&code.body).into_iter().map(TreeNode::Stmt);
+            other_assignment(code, ghost_code, &PlaceRoot::NetVar(var.name.clone())).is_none()
+        };
+        matches!(var.init.body.kind, ExprKind::Machine(MachineOp::Init, _))
+            && handlers.clone().all(only_applies)
+    };
+    proof.claims.iter().position(|claim| {
+        let ExprKind::Op(Op::Eq, sides) = &claim.code.body.kind else { return false };
+        let ExprKind::NetVar(name) = &sides[1].kind else { return false };
+        shape(&sides[0]).as_ref() == Some(&lift)
+            && proof.state.iter().any(|it| it.name == *name && is_machine(it))
+    })
 }
 
 fn refuse<T>(span: Span, what: &str) -> Result<T> {
@@ -105,36 +132,40 @@ fn lifted_variable(transformer: &Transformer) -> Option<(&Kind, FieldId)> {
     is_single.then(|| (&transformer.members.kinds[*kind], *field))
 }
 
-/// Where a variable gets another value than `S.apply` of itself.
-fn other_assignment(code: &Code, field: FieldId) -> Option<Span> {
-    let is_field = |place: &Place| matches!(&place.root, PlaceRoot::Field(it) if *it == field);
+/// Where some parts of a handler give a variable another value than `S.apply` of itself.
+fn other_assignment<'c>(
+    code: &Code,
+    parts: impl IntoIterator<Item = TreeNode<'c>>,
+    variable: &PlaceRoot,
+) -> Option<Span> {
     let (mut next, mut found) = (Vec::new(), None);
-    preorder(&code.body, |it| {
+    let mut visit = |it: TreeNode<'_>| {
         let TreeNode::Stmt(Stmt { span, kind }) = it else { return };
         let is_next = match kind {
-            StmtKind::Let(pattern, value) if applies(value, field) => {
+            StmtKind::Let(pattern, value) if applies(value, variable) => {
                 next.extend(first_variable(&pattern.kind).filter(|local| !code.locals[*local].mutable));
                 true
             }
-            StmtKind::Assign(place, value) if is_field(place) => {
+            StmtKind::Assign(place, value) if place.root == *variable => {
                 matches!(&value.kind, ExprKind::Local(local) if next.contains(local))
             }
-            StmtKind::Update(place, ..) => !is_field(place),
+            StmtKind::Update(place, ..) => place.root != *variable,
             _ => true,
         };
         if !is_next {
             found.get_or_insert(*span);
         }
-    });
+    };
+    parts.into_iter().for_each(|part| preorder(part, &mut visit));
     found
 }
 
 /// Whether an expression is `S.apply` of a variable.
-fn applies(value: &Expr, field: FieldId) -> bool {
-    match &value.kind {
-        ExprKind::Machine(MachineOp::Apply, args) => {
-            matches!(args.first(), Some(Expr { kind: ExprKind::Field(it), .. }) if *it == field)
-        }
+fn applies(value: &Expr, variable: &PlaceRoot) -> bool {
+    let ExprKind::Machine(MachineOp::Apply, args) = &value.kind else { return false };
+    match (&args[0].kind, variable) {
+        (ExprKind::Field(read), PlaceRoot::Field(field)) => read == field,
+        (ExprKind::NetVar(read), PlaceRoot::NetVar(name)) => read == name,
         _ => false,
     }
 }

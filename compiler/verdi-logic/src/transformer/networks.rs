@@ -6,9 +6,9 @@ use smol_str::SmolStr;
 use verdi_core::{Op, PacketStore, Span};
 use verdi_hir::hir::{
     Code, CtorRef, Effect, EventClass, Expr, ExprKind, Fire, FiredEvent, NetVar, Network, Pattern, Place,
-    PlaceRoot, Rule, Stmt, StmtKind, Ty,
+    PlaceRoot, Program, Rule, Stmt, StmtKind, Ty,
 };
-use verdi_hir::visit::{TreeNode, VisitorMut, preorder};
+use verdi_hir::visit::{TreeNode, VisitorMut, preorder, preorder_with_calls};
 
 /// What the subject's network allows whenever the transformed system's does.
 #[derive(Clone, Debug)]
@@ -23,7 +23,7 @@ pub(super) struct Allowed {
 
 impl Allowed {
     /// Which events of the subject `from` allows whenever `to` does, or why a step under `to` changes more than events can.
-    pub(super) fn between(from: &Network, to: &Network) -> Result<Self> {
+    pub(super) fn between(program: &Program, from: &Network, to: &Network) -> Result<Self> {
         let refuse = |span: Span, what: &str| Err(Refusal { span, what: what.to_owned() });
         if from.packets != PacketStore::Bag {
             return refuse(from.span, "a subject whose packets are not a `bag`");
@@ -50,6 +50,12 @@ impl Allowed {
             if writes && (packets || event.is_some() && !is_crash) {
                 return refuse(rule.span, "a rule that changes a variable and more");
             }
+            // A proof does not have the subject's timers, so it would miss the steps that these allow.
+            let code = rule.domains.iter().chain(&rule.guards).chain([&rule.body]).map(|it| &it.body);
+            preorder_with_calls(program, code, |it| {
+                let reads_timers = matches!(it, TreeNode::Expr(Expr { kind: ExprKind::Timers(_), .. }));
+                allowed.timeouts &= !reads_timers || event == Some(FiredEvent::Timeout) && twin;
+            });
             match event {
                 Some(FiredEvent::Deliver) => allowed.messages &= twin && delivers(rule),
                 Some(FiredEvent::Input) => allowed.inputs &= twin,

@@ -22,6 +22,12 @@ pub(crate) fn packet_rule(rule: &Rule) -> Option<PacketRule> {
     }
 }
 
+/// Whether a rule can repeat any packet at any time.
+pub fn repeats_packets(rule: &Rule) -> bool {
+    let draws_all = matches!(&rule.domains[..], [only] if matches!(only.body.kind, ExprKind::Packets | ExprKind::DistinctPackets));
+    draws_all && rule.guards.is_empty() && packet_rule(rule) == Some(PacketRule::Repeat)
+}
+
 /// Whether a rule takes its packet out of flight, and delivers it.
 pub(crate) fn delivers(rule: &Rule) -> bool {
     let ExprKind::Block(stmts, None) = &rule.body.body.kind else { return false };

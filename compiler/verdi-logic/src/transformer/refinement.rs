@@ -19,7 +19,7 @@ impl AnySubject {
     ///
     /// # Errors
     /// As [`prove`](crate::prove).
-    pub fn prove(&self, problem: Problem<'_>, request: Request<'_>) -> Result<Proof, &'static str> {
+    pub fn prove(&self, problem: Problem<'_>, request: Request<'_>) -> super::Result<Proof> {
         prove_with(
             problem,
             request,

@@ -20,7 +20,9 @@ impl<'p> Translator<'p> {
         if self.path == Term::FALSE {
             return self.ty(&expr.ty).filler();
         }
+        self.place.set(expr.span);
         let value = self.evaluate(expr);
+        self.place.set(expr.span);
         // A value that is not used, or a block that ends with `return`.
         let has_none = expr.ty == Ty::Tuple(Vec::new()) || matches!(expr.kind, ExprKind::Block(_, None));
         if has_none || self.path == Term::FALSE { self.ty(&expr.ty).filler() } else { value }
@@ -157,28 +159,38 @@ impl<'p> Translator<'p> {
                 let result = code.map(|code| self.invoke(code, args, Vec::new()));
                 Self::known(result)
             }
+            ExprKind::Quantifier(..)
+            | ExprKind::Count(_)
+            | ExprKind::Fold(..)
+            | ExprKind::Comprehension(..)
+            | ExprKind::MapComprehension(..)
+                if let Some(writes) = Some(Writes::of(self, expr)).filter(|it| !it.are_none()) =>
+            {
+                self.skip(&writes);
+                self.unknown(&self.ty(&expr.ty), "skipped")
+            }
             ExprKind::Quantifier(is_forall, clauses, body) => {
-                let parts = self.draw(expr, clauses, false, &|this| this.expr(body));
+                let parts = self.draw(clauses, false, &|this| this.expr(body));
                 let claim = |it: &Part| it.element.term().equals(Term::bool(*is_forall));
                 let holds = all(parts.iter().map(|it| forall(&it.variables, it.guard.implies(claim(it)))));
                 holds.equals(Term::bool(*is_forall)).into()
             }
-            ExprKind::Count(clauses) => size(&self.draw(expr, clauses, true, &|_| Value::unit())).into(),
+            ExprKind::Count(clauses) => size(&self.draw(clauses, true, &|_| Value::unit())).into(),
             ExprKind::Fold(FoldKind::Sum, summand, clauses) => {
-                let parts = self.draw(expr, clauses, true, &|this| this.expr(summand));
+                let parts = self.draw(clauses, true, &|this| this.expr(summand));
                 let totals = parts
                     .iter()
                     .map(|it| (1, total(&it.variables, it.guard.select(it.element.term(), Term::ZERO))));
                 Term::sum(totals, 0).into()
             }
             ExprKind::Fold(kind, element, clauses) => {
-                let parts = self.draw(expr, clauses, false, &|this| this.expr(element));
+                let parts = self.draw(clauses, false, &|this| this.expr(element));
                 self.extreme(&self.ty(&expr.ty), &parts, *kind == FoldKind::Max)
             }
             ExprKind::Comprehension(element, clauses) => self.comprehension(expr, element, clauses),
             ExprKind::MapComprehension(key, value, clauses) => {
                 let parts =
-                    self.draw(expr, clauses, false, &|this| Value::tuple([this.expr(key), this.expr(value)]));
+                    self.draw(clauses, false, &|this| Value::tuple([this.expr(key), this.expr(value)]));
                 self.map_of(&self.ty(&expr.ty), &parts)
             }
             ExprKind::Machine(op, args) if self.has_machine() => {
@@ -190,7 +202,7 @@ impl<'p> Translator<'p> {
             | ExprKind::InnerState(_)
             | ExprKind::InnerHandler(..)
             | ExprKind::Machine(..)
-            | ExprKind::Error => give_up("a transformer without its subject"),
+            | ExprKind::Error => give_up("this use of a transformer's subject"),
         }
     }
 
@@ -259,17 +271,8 @@ impl<'p> Translator<'p> {
         }
     }
 
-    /// The values of a body for all combinations of some binders.
-    pub(super) fn draw(
-        &mut self,
-        whole: &Expr,
-        clauses: &Clauses,
-        counted: bool,
-        body: Body<'_, 'p>,
-    ) -> Vec<Part> {
-        if !Writes::of(self, whole).are_none() {
-            give_up("effects in a quantifier or comprehension");
-        }
+    /// The values of a body for all combinations of some binders. It has no effects.
+    pub(super) fn draw(&mut self, clauses: &Clauses, counted: bool, body: Body<'_, 'p>) -> Vec<Part> {
         self.draw_binders(&clauses.binders, clauses.filter.as_deref(), counted, body)
     }
 
@@ -307,7 +310,7 @@ impl<'p> Translator<'p> {
 
     fn comprehension(&mut self, expr: &Expr, element: &Expr, clauses: &Clauses) -> Value {
         let (ty, is_list) = (self.element_type(&expr.ty), matches!(expr.ty, Ty::List(_)));
-        let parts = self.draw(expr, clauses, is_list, &|this| this.expr(element));
+        let parts = self.draw(clauses, is_list, &|this| this.expr(element));
         if !is_list {
             return Table::set_of(&ty, &parts).into();
         }

@@ -4,8 +4,8 @@
 //! only at its own element has the entries that these rounds have left. Whatever else the loop changes is unknown, but for what it
 //! `keeps`.
 
-use super::Translator;
 use super::statement::Slot;
+use super::{Faults, Translator, World};
 use crate::logic::total::total;
 use crate::logic::{Head, Sort, Term, any, exists, give_up, solved};
 use crate::value::{Part, Table, Type, Value, contains};
@@ -53,15 +53,9 @@ impl Writes {
     ) {
         let is_own = passed.is_none();
         let (mut declared, mut procs) = (Vec::new(), Vec::new());
-        let (mut ghost_code, mut next) = (Vec::new(), vec![TreeNode::Expr(code)]);
-        preorder(code, |node| {
-            if let (TreeNode::Expr(Expr { span, kind: ExprKind::Block(..), .. }), Some(proof)) =
-                (node, translator.proof())
-            {
-                ghost_code.extend(proof.annotations.statements.get(span).into_iter().flatten());
-            }
-        });
-        next.extend(ghost_code.into_iter().map(|it| TreeNode::Stmt(&it.1)));
+        let ghost_code =
+            translator.proof().map(|proof| proof.annotations.statements_in(code)).unwrap_or_default();
+        let next = [TreeNode::Expr(code)].into_iter().chain(ghost_code.into_iter().map(TreeNode::Stmt));
         let mut visit = |node: TreeNode<'_>| match node {
             TreeNode::Pattern(Pattern { kind: PatternKind::Bind(local), .. }) => {
                 declared.push(local.as_u32() as usize)
@@ -87,7 +81,7 @@ impl Writes {
                 StmtKind::Let(..) | StmtKind::Expr(_) | StmtKind::For(..) | StmtKind::Assert(..) => {}
             },
         };
-        next.into_iter().for_each(|tree| preorder(tree, &mut visit));
+        next.for_each(|tree| preorder(tree, &mut visit));
         self.slots.retain(|slot, _| !matches!(slot, Slot::Local(at) if is_own && declared.contains(at)));
         let kind = translator.node.as_ref().map(|it| &translator.problem.system.members.kinds[it.kind]);
         for (id, args) in procs {
@@ -176,6 +170,9 @@ impl Translator<'_> {
         }
         let keeps = self.proof().and_then(|proof| proof.annotations.loops.get(&body.span));
         let (writes, key) = (Writes::of(self, body), key_of(pattern, source));
+        if writes.fires {
+            return self.skip(&writes);
+        }
         let parts = match &collection {
             Value::List(list) if keeps.is_some() => vec![list.by_position()],
             _ => Self::parts(&collection, &source.ty),
@@ -214,9 +211,6 @@ impl Translator<'_> {
                 (self.faults, self.frame.locals[local.as_u32() as usize]) = (faults, Some(value));
             }
             self.demand_kept(keeps, whole_progress(collection).ty().filler(), ", before the loop");
-        }
-        if writes.fires {
-            give_up("an event in a loop");
         }
         let mut assigned = Vec::new();
         for (slot, (ty, only_key)) in &writes.slots {
@@ -326,6 +320,27 @@ impl Translator<'_> {
         let returning = of(self.frame.returned, self.frame.result.take().unwrap_or_else(Value::unit));
         (self.frame.returned, self.frame.result) = outer;
         Rounds { keys: of(runs, key), values, returning, facts: self.known.facts.split_off(facts) }
+    }
+
+    /// Does not run some code. Afterwards, nothing is known of what it may change.
+    pub(super) fn skip(&mut self, writes: &Writes) {
+        if self.has_subject() {
+            give_up("effects in a quantifier or events in a loop, around any system");
+        }
+        self.add_faults(Faults { possible: Term::TRUE, certain: Term::FALSE });
+        for (slot, (ty, _)) in &writes.slots {
+            let ty = self.stored(*slot).map_or(ty.clone(), |it| it.ty().join(ty));
+            self.assign(*slot, &self.unknown(&ty, ASSIGNED));
+        }
+        if writes.fires {
+            self.world = World::select(self.path, &self.unknown_world(), &self.world);
+        } else if writes.sends {
+            self.world.packets.extend(self.any_packets().iter().map(|it| it.only_if(self.path)));
+        }
+        self.forget_world(writes);
+        if writes.returns {
+            give_up("`return` in a quantifier, or in a loop with events");
+        }
     }
 
     fn forget_world(&mut self, writes: &Writes) {

@@ -28,6 +28,7 @@ impl Translator<'_> {
         if self.path == Term::FALSE {
             return;
         }
+        self.place.set(statement.span);
         match &statement.kind {
             StmtKind::Let(pattern, value) => {
                 let value = self.expr(value);
@@ -66,7 +67,7 @@ impl Translator<'_> {
             StmtKind::Start(timer) => self.assign(self.timer_slot(*timer), &Term::TRUE.into()),
             StmtKind::Stop(timer) => self.assign(self.timer_slot(*timer), &Term::FALSE.into()),
             StmtKind::For(_, Expr { kind: ExprKind::EffectsField(effects, field), .. }, _)
-                if self.has_subject() =>
+                if self.has_subject() && self.is_in_handler =>
             {
                 self.take_effects(effects, *field);
             }

@@ -85,6 +85,9 @@ impl Translator<'_> {
         let ExprKind::Make(CtorRef::SubjectPacket, fields) = &element.kind else {
             give_up("this packet of a `lift`")
         };
+        if !super::loops::Writes::of(self, &lift.body).are_none() {
+            give_up("effects in a `lift`");
+        }
         self.begin(world);
         let parts = self.in_frame(lift, Vec::new(), Vec::new(), |this| {
             this.lift(binders, filter.as_deref(), fields, &[])
@@ -109,7 +112,7 @@ impl Translator<'_> {
         let parts = match &source.kind {
             _ if is_bag => self.world.packets.clone(),
             ExprKind::Comprehension(element, clauses) => {
-                self.draw(source, clauses, false, &|this| this.expr(element))
+                self.draw(clauses, false, &|this| this.expr(element))
             }
             _ => self.elements(source, true),
         };

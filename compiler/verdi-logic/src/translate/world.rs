@@ -87,7 +87,7 @@ impl<'p> Translator<'p> {
         self.define_fields(self.unknown_world())
     }
 
-    fn unknown_world(&self) -> World {
+    pub(super) fn unknown_world(&self) -> World {
         let (members, any) = (&self.problem.system.members, |ty: &Ty, name: &str, args: &[Term]| {
             self.ty(ty).unknown(name, args).0
         });

@@ -17,8 +17,6 @@ fn prove_with(solvers: &[(&str, &str)], args: &[&str]) -> (Ended, String) {
 echo {name} >> '{started}'
 while read -r line; do
   case $line in
-    '(reset)') names= ;;
-    *:named*) name=${{line##* }}; names="$names ${{name%??}}" ;;
     '(check-sat)') {answer} ;;
     '(echo '*) text=${{line#* }}; echo "${{text%?}}" ;;
   esac
@@ -32,7 +30,7 @@ done
     (ended, folder.read("started"))
 }
 
-const REFUTES: &str = r#"echo unsat; echo "($names)""#;
+const REFUTES: &str = "echo unsat";
 
 #[test]
 fn without_a_solver_the_report_says_that_one_may_help() {
@@ -53,7 +51,7 @@ fn each_solver_is_one_process_and_the_report_names_those_that_are_trusted() {
 #[test]
 fn a_solver_that_fails_or_finds_a_solution_proves_nothing() {
     for answer in
-        ["exit 1", "echo sat", "echo unsat; echo '(error \"no core\")'", "echo '(error \"memory\")'"]
+        ["exit 1", "echo sat", "echo unsat; echo '(error \"no memory\")'", "echo '(error \"memory\")'"]
     {
         assert_eq!(prove_with(&[("z3", answer)], &[]).0.code, 3, "{answer}");
     }
@@ -70,4 +68,17 @@ fn a_solver_that_is_asked_for_has_to_be_installed() {
 fn a_proof_that_needs_no_other_solver_trusts_none() {
     let report = verdic(&["prove", "tests/proofs/credits.verdi", "--json"]).json();
     assert_eq!(report["proofs"][0]["solvers"], json!([]));
+}
+
+#[test]
+fn z3_decides_what_is_left_and_confirms_certificates() {
+    if std::process::Command::new("z3").arg("--version").output().is_err() {
+        eprintln!("skipped, because z3 is not installed: pip install z3-solver");
+        return;
+    }
+    assert_eq!(verdic(&["prove", NARROW, "--json"]).json()["proofs"][0]["solvers"], json!(["z3"]));
+    for subject in [&["--generic", "seq_num"][..], &["tests/proofs/stored_by_majority.verdi"]] {
+        let ended = verdic(&[&["prove", "--check-with", "z3"], subject].concat());
+        assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+    }
 }
