@@ -358,7 +358,7 @@ check \"c\" S { under async }",
 #[test]
 fn a_machine_that_has_nodes_is_not_proved_by_itself() {
     for (input, owner) in [("who: Node", "who"), ("who: Option<Node>", "who.or(first)")] {
-        for applied in ["sessions(Owner)", "primary_backup(Owner)"] {
+        for applied in ["primary_backup(Owner)", "primary_backup_durable(Owner)"] {
             let reports = prove_text(&format!(
                 "
 system Owner {{
@@ -623,7 +623,7 @@ system Spares<T>(first: T, all: int = 2) {
   inductive invariant sent: forall p in packets: p.body == Put(first)
   inductive invariant some: exists s in Spare: s.value == first
 }
-check \"c\" Spares<int>(first: 0) { under async }",
+check \"c\" Spares(first: 0) { under async }",
     );
     assert_eq!(with_verdict(&reports[0], "proved"), ["kept", "sent"]);
 }

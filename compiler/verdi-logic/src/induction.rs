@@ -4,7 +4,7 @@ use crate::logic::smtlib::script;
 use crate::logic::{Family, Head, Term, all, forall, give_up, with_store};
 use crate::solver::external::{Attempt, ExternalSolvers};
 use crate::solver::work::Work;
-use crate::solver::{refutes, refutes_deeply};
+use crate::solver::{refutation, refutes};
 use crate::transformer::Refusal;
 use crate::translate::{Step, Translator, World};
 use std::cell::Cell;
@@ -261,7 +261,7 @@ impl Induction<'_> {
                 }
             }
         }
-        while self.retries {
+        while self.retries && proved.len() < invariants.len() {
             let given = knowing(&mut proved.keys());
             let open = invariants.iter().filter(|at| !proved.contains_key(at));
             let more: Vec<_> =
@@ -308,12 +308,16 @@ impl Induction<'_> {
     /// Formulas that are found to contradict each other, and so show that a goal follows from the given ones.
     fn refuted(&self, given: &[Term], goal: Term, is_retry: bool) -> Option<Vec<Term>> {
         let Problem { work, external, .. } = self.problem;
-        let built_in = if is_retry { refutes_deeply } else { refutes };
         let least = if is_retry { least_counterexamples(goal) } else { Vec::new() };
         let denials = if least.is_empty() { vec![!goal] } else { least };
-        denials.into_iter().map(|denial| [given, &[denial]].concat()).find(|formulas| {
-            work.with_at_most(WORK_OF_CONDITION, |work| built_in(formulas, work))
-                || !work.is_exhausted() && external.refutes_with(formulas, Attempt::WITH_TOTALS, work)
+        denials.into_iter().find_map(|denial| {
+            let formulas = [given, &[denial]].concat();
+            let is_refuted_by_others =
+                || !work.is_exhausted() && external.refutes_with(&formulas, Attempt::WITH_TOTALS, work);
+            match work.with_at_most(WORK_OF_CONDITION, |work| refutation(&formulas, is_retry, work)) {
+                Some(lemmas) => Some([formulas, lemmas].concat()),
+                None => is_refuted_by_others().then_some(formulas),
+            }
         })
     }
 }

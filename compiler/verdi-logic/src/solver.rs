@@ -9,4 +9,4 @@ mod instances;
 mod model;
 pub mod work;
 
-pub(crate) use instances::{refutes, refutes_deeply};
+pub(crate) use instances::{refutation, refutes};

@@ -7,9 +7,12 @@ use std::collections::BTreeSet;
 use std::io::{Read, Seek};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use verdi_logic::Condition;
 use verdi_prove::Certify;
+
+/// How long a solver may take for one file. With quantifiers, it may never end.
+const PATIENCE: Duration = Duration::from_secs(120);
 
 /// What became of the certificates of a proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -110,13 +113,18 @@ impl Certificates {
     }
 }
 
-/// What a solver prints for a file. `None` if the proof is stopped first.
+/// What a solver prints for a file, or `timeout`. `None` if the proof is stopped first.
 fn ask(solver: &str, file: &Path, watch: &Watch<'_>) -> std::io::Result<Option<String>> {
     let mut out = tempfile::tempfile()?;
     let mut command = Command::new(solver);
     let mut child =
         command.arg(file).stdin(Stdio::null()).stdout(out.try_clone()?).stderr(Stdio::null()).spawn()?;
+    let began = Instant::now();
     while child.try_wait()?.is_none() && !watch.poll() {
+        if began.elapsed() > PATIENCE {
+            child.kill()?;
+            return child.wait().map(|_| Some("timeout".to_owned()));
+        }
         std::thread::sleep(Duration::from_millis(1));
     }
     // Ctrl-C also reaches the solver, which then has no answer.

@@ -36,23 +36,21 @@ struct Consequence {
 
 /// Whether some formulas are found to contradict each other.
 pub(crate) fn refutes(formulas: &[Term], work: &Work<'_>) -> bool {
-    refutes_within(GENERATION_MAX, formulas, work)
+    refutation(formulas, false, work).is_some()
 }
 
-/// The same with longer chains of instances. It takes longer if they do not.
-pub(crate) fn refutes_deeply(formulas: &[Term], work: &Work<'_>) -> bool {
-    refutes_within(DEEP_GENERATION_MAX, formulas, work)
-}
-
-fn refutes_within(last: u32, formulas: &[Term], work: &Work<'_>) -> bool {
+/// If they are: the lemmas about single nodes that it has added, which another solver cannot derive. A deep attempt has longer chains of
+/// instances, and takes longer if it fails.
+pub(crate) fn refutation(formulas: &[Term], is_deep: bool, work: &Work<'_>) -> Option<Vec<Term>> {
+    let last = if is_deep { DEEP_GENERATION_MAX } else { GENERATION_MAX };
     let (mut ground, mut chooser) = (Ground::new(work), Chooser { last, ..Chooser::default() });
     let mut consequences: FxHashMap<(Term, bool), Vec<Term>> = FxHashMap::default();
     formulas.iter().for_each(|formula| ground.require_if(Term::TRUE, *formula, 0));
     for _ in 0..ROUNDS_MAX {
         let solution = match ground.circuit.solve(&[]) {
-            Answer::Unsatisfiable => return true,
+            Answer::Unsatisfiable => return Some(chooser.counted),
             Answer::Satisfiable(solution) if ground.generations.len() < TERMS_MAX => solution,
-            Answer::Satisfiable(_) | Answer::Unknown => return false,
+            Answer::Satisfiable(_) | Answer::Unknown => return None,
         };
         let model = Model::new(&ground, solution, formulas.to_vec(), &consequences);
         work.add(model.relevant.len() as u64 + take_work());
@@ -60,7 +58,7 @@ fn refutes_within(last: u32, formulas: &[Term], work: &Work<'_>) -> bool {
         let laws = model.broken;
         // Only now is it worth insisting on whole numbers.
         if laws.is_empty() && new.is_empty() && !std::mem::take(&mut ground.circuit.accepts_fractions) {
-            return false;
+            return None;
         }
         laws.into_iter().for_each(|law| ground.require(law, 0));
         for Consequence { of: (term, holds), formula, generation, .. } in new {
@@ -70,7 +68,7 @@ fn refutes_within(last: u32, formulas: &[Term], work: &Work<'_>) -> bool {
             consequences.entry((term, holds)).or_default().push(formula);
         }
     }
-    false
+    None
 }
 
 /// Where the values of a variable come from.
@@ -96,6 +94,8 @@ struct Chooser {
     counterexamples: FxHashMap<Term, Term>,
     /// The nodes that are counted one by one.
     named: FxHashMap<Sort, Vec<Term>>,
+    /// The lemmas that count them.
+    counted: Vec<Term>,
 }
 
 impl Chooser {
@@ -110,6 +110,7 @@ impl Chooser {
             if found.is_empty() {
                 found = self.counting(model);
                 found.retain(|it| self.added.insert((it.of, it.formula)));
+                self.counted.extend(found.iter().map(|it| it.formula));
             }
             if !found.is_empty() || self.generation == self.last {
                 return found;

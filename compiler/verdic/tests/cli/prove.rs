@@ -54,20 +54,20 @@ fn a_violation_is_reported_even_if_the_search_does_not_support_the_system() {
 }
 
 #[test]
-fn what_only_the_search_does_not_support_is_not_refused() {
+fn a_failed_search_still_shows_a_counterexample_to_induction() {
     let invariants = "invariant positive: Server.n >= 0\n  invariant small: Server.n < 1000";
     let ended = prove("state names: List<string> = []", invariants);
     let (report, proof) = (ended.json(), &ended.json()["proofs"][0]);
     assert_eq!(verdicts(&report), ["positive proved", "small inconclusive"]);
-    assert_eq!((&proof["refused"], &proof["search"], ended.code), (&Value::Null, &json!("unsupported"), 3));
+    assert_eq!((&proof["refused"], &proof["search"], ended.code), (&Value::Null, &json!("limit"), 3));
     assert_eq!(proof["properties"][1]["violation"]["before"], json!(["Server: n = 999, names = []"]));
 }
 
-/// A kind that may have no nodes, in a system that the search does not support either.
+/// Proofs do not support the number of nodes of `B`.
 const UNSUPPORTED: &str = "system S(n: int = 2) {
-  node A { state names: List<string> = [] }
-  node B[n - 1] {}
-  invariant empty: A.names.is_empty()
+  node A[n] { state names: List<string> = [] }
+  node B[A.len()] {}
+  invariant empty: forall a in A: a.names.is_empty()
 }
 check \"c\" S { under async; proves empty }";
 
@@ -79,7 +79,8 @@ fn each_invariant_of_a_system_that_is_refused_has_a_verdict() {
     assert_eq!((verdicts(&ended.json()), ended.code), (vec!["empty refused".to_owned()], 3));
     let reason = verdic(&["check", &file, "--json"]).json()["checks"][0]["reason"].to_string();
     assert!(
-        reason.contains("but proofs do not support a kind that may have no nodes (line 1 of "),
+        reason
+            .contains("but proofs do not support a number of nodes that depends on other nodes (line 1 of "),
         "{reason}"
     );
 }

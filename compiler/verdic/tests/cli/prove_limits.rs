@@ -34,8 +34,8 @@ fn a_proof_ends_at_its_time() {
     let ended = verdic(&["prove", &endless(&folder, ""), "--only", "agreement", "--time", "0.5", "--json"]);
     assert!(began.elapsed() < PATIENCE);
     assert_eq!(stopped(&ended.json()), "time");
-    let ended = verdic(&["prove", "--generic", "seq_num", "--time", "0.1", "--json"]);
-    assert_eq!(stopped(&ended.json()), "time");
+    let ended = verdic(&["prove", "--generic", "seq_num", "--time", "0.01", "--json"]);
+    assert_eq!((&ended.json()["proofs"][0]["stopped"], ended.code), (&"time".into(), 3));
 }
 
 #[cfg(target_os = "linux")]

@@ -78,7 +78,7 @@ fn z3_decides_what_is_left_and_confirms_certificates() {
     }
     assert_eq!(verdic(&["prove", NARROW, "--json"]).json()["proofs"][0]["solvers"], json!(["z3"]));
     for subject in [&["--generic", "seq_num"][..], &["tests/proofs/stored_by_majority.verdi"]] {
-        let ended = verdic(&[&["prove", "--check-with", "z3"], subject].concat());
+        let ended = verdic(&[&["prove", "--check-with", "z3", "--time", "300"], subject].concat());
         assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     }
 }
