@@ -88,7 +88,10 @@ fn walk(
             }
             (Ok(is_excluded), false) => Ok((counts.wrong, counts.excluded) =
                 (counts.wrong + 1, counts.excluded + usize::from(is_excluded))),
-            (Err(_), _) => Ok(()),
+            (Err(why), _) => {
+                eprintln!("not compared, because of {why}");
+                Ok(())
+            }
         };
     let (first, mut random) = (sample(machine, &world), Random::new(steps as u64));
     ask(Claim::Start(&first), true)?;

@@ -37,6 +37,7 @@ pub enum Claim<'c> {
 /// # Errors
 /// As [`prove`](crate::prove).
 pub fn excludes(problem: Problem<'_>, counts: &[usize], claim: Claim<'_>) -> Result<bool, &'static str> {
+    let problem = Problem { work: &problem.work.afresh(), ..problem };
     with_store(|| {
         let mut translator = Translator::new(problem);
         let before = translator.any_world();

@@ -14,6 +14,9 @@ impl Translator<'_> {
             Value::from(Table::set(&a.key.join(&b.key), |key| has(a.has(key), b.has(key))))
         };
         match op {
+            Op::Add | Op::Sub | Op::Mul if overflows(op, int(0), int(1)) => {
+                Family::fresh("overflow", &[]).apply("", &[], Sort::Int).into()
+            }
             Op::Add => (int(0) + int(1)).into(),
             Op::Sub => (int(0) - int(1)).into(),
             Op::Neg => (Term::ZERO - int(0)).into(),
@@ -226,4 +229,15 @@ fn divided(dividend: Term, divisor: Term) -> [Term; 2] {
         family.add_fact(b.equals(Term::ZERO) | is_small & is_exact);
     }
     results(&args)
+}
+
+/// Whether two numbers are known, and the result of an operation is no int. That is a fault, so any value will do.
+fn overflows(op: Op, a: Term, b: Term) -> bool {
+    let Some((a, b)) = a.as_int().zip(b.as_int()) else { return false };
+    let result = match op {
+        Op::Add => a + b,
+        Op::Sub => a - b,
+        _ => a * b,
+    };
+    i64::try_from(result).is_err()
 }
