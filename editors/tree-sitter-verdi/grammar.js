@@ -72,6 +72,7 @@ module.exports = grammar({
         $.use_declaration,
         $.type_declaration,
         $.function_declaration,
+        $.constant_declaration,
         $.system_declaration,
         $.network_declaration,
         $.transformer_declaration,
@@ -118,6 +119,8 @@ module.exports = grammar({
         optional(seq(':', field('result', $._type))),
         field('body', $.block),
       ),
+
+    constant_declaration: ($) => seq('let', $._slot),
 
     parameters: ($) => seq('(', commaSep($.parameter), ')'),
     parameter: ($) =>
@@ -229,8 +232,9 @@ module.exports = grammar({
         field('name', $.identifier),
         optional(seq('(', commaSep($.draw), ')')),
         ':',
-        choice(seq('eventually', $._expression), seq($._expression, '~>', $._expression)),
+        choice(seq($._eventuality, $._expression), seq($._expression, '~>', $._expression)),
       ),
+    _eventuality: (_) => choice('eventually', seq('always', 'eventually'), seq('eventually', 'always')),
 
     monitor_declaration: ($) => seq('monitor', field('name', $._any_name), field('body', $.monitor_body)),
     monitor_body: ($) => lines($, choice($.state_declaration, $.monitor_handler)),
@@ -308,7 +312,8 @@ module.exports = grammar({
       seq(
         'network',
         field('name', $.identifier),
-        optional(seq('extends', field('extends', $.identifier))),
+        field('parameters', optional($.parameters)),
+        optional(seq('extends', field('extends', $.identifier), optional($.arguments))),
         field('body', $.network_body),
       ),
 
@@ -341,12 +346,22 @@ module.exports = grammar({
     // Checks and tests
 
     check_declaration: ($) =>
-      seq('check', field('title', $.string), field('subject', $._expression), lines($, $._clause)),
+      seq(
+        'check',
+        field('title', $.string),
+        field('subject', $._expression),
+        optional(seq(optional($._newline), 'for', commaSep1($.draw))),
+        // A condition may stand on the line after its clause.
+        lines($, choice(seq($._clause, optional($.clause_condition)), $.clause_condition)),
+      ),
+    clause_condition: ($) => seq('if', $._expression),
 
     _clause: ($) =>
       choice(
         $.under_clause,
         $.bound_clause,
+        $.without_clause,
+        $.only_clause,
         $.domain_clause,
         $.clients_clause,
         $.constraint_clause,
@@ -360,9 +375,19 @@ module.exports = grammar({
         $.linearizable_clause,
       ),
 
-    under_clause: ($) => seq('under', field('network', $.identifier)),
+    under_clause: ($) => seq('under', $._network),
+    _network: ($) => seq(field('network', $.identifier), optional($.arguments)),
     bound_clause: ($) =>
-      seq('bound', field('rule', $.identifier), '<=', field('limit', $._expression), optional(seq('per', 'node'))),
+      seq(
+        'bound',
+        field('rule', $.identifier),
+        field('only', optional(choice($.identifier, $._constructor))),
+        '<=',
+        field('limit', $._expression),
+        optional(seq('per', 'node')),
+      ),
+    without_clause: ($) => seq('without', commaSep1($.identifier)),
+    only_clause: ($) => seq('only', commaSep1($._constructor)),
     domain_clause: ($) =>
       seq('domain', field('input', $._constructor), '.', field('field', $._any_name), '=', field('values', $._expression)),
     clients_clause: ($) => seq('clients', $._expression),
@@ -373,7 +398,7 @@ module.exports = grammar({
     violates_clause: ($) => seq('violates', commaSep1(choice($.identifier, $.type_identifier))),
     reaches_clause: ($) => seq('reaches', field('name', $.identifier), ':', field('goal', $._expression)),
     deadlock_clause: (_) => seq('deadlock', 'free'),
-    refines_clause: ($) => seq(optional('violates'), 'refines', $._expression, 'under', field('network', $.identifier)),
+    refines_clause: ($) => seq(optional('violates'), 'refines', $._expression, 'under', $._network),
     linearizable_clause: ($) => seq('linearizable', 'as', $._expression),
 
     test_declaration: ($) =>
@@ -383,7 +408,7 @@ module.exports = grammar({
         'for',
         field('subject', $._expression),
         'under',
-        field('network', $.identifier),
+        $._network,
         lines($, $._step),
       ),
 
@@ -450,7 +475,7 @@ module.exports = grammar({
     let_statement: ($) =>
       seq('let', field('pattern', $._pattern), optional(seq(':', field('type', $._type))), '=', field('value', $._expression)),
     var_statement: ($) => seq('var', $._slot),
-    assignment: ($) => seq(field('place', $._expression), ':=', field('value', $._expression)),
+    assignment: ($) => seq(field('place', $._expression), choice(':=', '+=', '-='), field('value', $._expression)),
     send_statement: ($) => seq('send', field('message', $._expression), 'to', field('to', $._expression)),
     broadcast_statement: ($) => seq('broadcast', field('message', $._expression), 'to', field('to', $._expression)),
     output_statement: ($) => seq('output', field('output', $._expression), optional(seq('to', field('to', $._expression)))),

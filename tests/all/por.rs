@@ -39,7 +39,7 @@ fn shows(machine: &Machine, id: PropertyId, run: &Run) -> bool {
         PropertyKind::Reach => machine.holds(id, &world) == Ok(true),
         PropertyKind::NoDeadlock => machine.is_dead(&world, &machine.choices(&world)),
         PropertyKind::NoFault => run.fault.is_some(),
-        PropertyKind::LeadsTo | PropertyKind::Eventually => false,
+        PropertyKind::LeadsTo | PropertyKind::Eventually(_) => false,
     }
 }
 

@@ -49,7 +49,7 @@ fn assert_replays(place: &str, machine: &Machine, outcome: &Outcome) {
                 PropertyKind::NoDeadlock
                 | PropertyKind::NoFault
                 | PropertyKind::LeadsTo
-                | PropertyKind::Eventually => {}
+                | PropertyKind::Eventually(_) => {}
             }
         }
     }

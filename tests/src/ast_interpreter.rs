@@ -35,6 +35,8 @@ pub use explore::{Answer, Findings};
 pub struct CheckResult {
     /// The title of the check.
     pub title: String,
+    /// Its position among the checks of a `for`.
+    pub row: usize,
     /// The findings, or why the check was not explored.
     pub findings: Result<Findings, String>,
 }
@@ -42,15 +44,19 @@ pub struct CheckResult {
 /// Explores the checks of a program that have at most `worlds_max` worlds.
 pub fn explore_checks(path: &Path, text: &str, worlds_max: usize) -> Vec<CheckResult> {
     let program = Program::load(path, text);
-    let explored = check::checks(&program).map(|check| {
-        let findings = CheckModel::new(&program, check).and_then(|model| model.explore(worlds_max));
+    let rows = check::checks(&program).flat_map(|check| {
+        let rows = system::rows(&program, check).expect("the values of a `for` have no fault");
+        rows.into_iter().enumerate().map(move |(at, row)| (check, at, row))
+    });
+    let explored = rows.map(|(check, row, values)| {
+        let findings = CheckModel::new(&program, check, &values).and_then(|model| model.explore(worlds_max));
         let findings = match findings {
             Ok(Some(findings)) => Ok(findings),
             Ok(None) => Err(format!("more than {worlds_max} worlds")),
             Err(Stop::Unsupported(what)) => Err(format!("not supported: {what}")),
             Err(other) => Err(format!("{other:?}")),
         };
-        CheckResult { title: check.title.0.to_string(), findings }
+        CheckResult { title: check.title.0.to_string(), row, findings }
     });
     explored.collect()
 }

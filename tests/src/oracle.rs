@@ -71,7 +71,7 @@ pub fn count(engine: &dyn Engine, worlds_max: u64) -> Result<Option<Counts>, Fau
                 PropertyKind::Invariant => holds == Some(false) || !watch::holds(engine, &world, id),
                 PropertyKind::Reach => holds == Some(true),
                 PropertyKind::NoDeadlock => expanded && stuck,
-                PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually => false,
+                PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_) => false,
             };
             counts.found[id.as_u32() as usize] =
                 counts.found[id.as_u32() as usize].or(found.then_some(depth));
@@ -252,8 +252,10 @@ impl<'a> Scene<'a> {
     /// Counts a firing against every bound on its rule. Returns `false` if a bound prevents it.
     fn spend(&mut self, rule: RuleId, args: &[Value]) -> bool {
         let program = self.program();
-        let on_it =
-            program.bounds.iter().zip(&mut self.world.remaining).filter(|(bound, _)| bound.rule == rule);
+        let counts = |bound: &verdi_core::Bound| {
+            bound.rule == rule && bound.only.as_ref().is_none_or(|only| only.contains(args))
+        };
+        let on_it = program.bounds.iter().zip(&mut self.world.remaining).filter(|(bound, _)| counts(bound));
         on_it.fold(true, |allowed, (bound, remaining)| {
             let node =
                 if bound.per_node { node_acted_on(&program.network.rules[rule], args) as usize } else { 0 };

@@ -20,7 +20,7 @@ fn declared_statements() -> BTreeSet<String> {
     let kinds = source.split("pub enum StmtKind {").nth(1).and_then(|rest| rest.split("\n}").next());
     let variants = kinds.expect("the enum is there").lines().filter_map(|line| line.strip_prefix("    "));
     let names = variants.map(|line| line.chars().take_while(|letter| letter.is_alphanumeric()).collect());
-    names.filter(|name: &String| !["", "Error", "Compound", "Proof"].contains(&name.as_str())).collect()
+    names.filter(|name: &String| !["", "Error", "Proof"].contains(&name.as_str())).collect()
 }
 
 #[test]

@@ -97,6 +97,7 @@ fn declared(item: &Item) -> Option<&str> {
     let name = match item {
         Item::Type(item) => &item.name,
         Item::Fn(item) => &item.name,
+        Item::Constant(item) => &item.name,
         Item::System(item) => &item.name,
         Item::Network(item) => &item.name,
         Item::Transformer(item) => &item.name,

@@ -33,6 +33,7 @@ impl Program {
             constraint: None,
             symmetric: Vec::new(),
             domain_limited: false,
+            only_inputs: Vec::new(),
             keeps_trace: false,
             observers: PrimaryMap::new(),
             transformed: None,

@@ -71,6 +71,8 @@ pub struct Program {
     pub symmetric: Vec<(KindId, Span)>,
     /// Whether a `domain` limits the field of some input to fewer values than its type has.
     pub domain_limited: bool,
+    /// The inputs that `only` names, if it leaves out others.
+    pub only_inputs: Vec<SmolStr>,
     /// Whether the history is part of the world, because a property reads it.
     pub keeps_trace: bool,
     /// The observers of its runs.
@@ -283,12 +285,50 @@ pub enum ActsOn {
 pub struct Bound {
     /// The rule.
     pub rule: RuleId,
+    /// Which of its firings count, if not all do.
+    pub only: Option<Selection>,
     /// The most firings.
     pub limit: u64,
     /// Whether the firings at each node are counted separately.
     pub per_node: bool,
     /// Where it was written.
     pub span: Span,
+}
+
+/// Some firings of a rule. Interchanging the nodes of a kind does not change which they are.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct Selection {
+    /// What the check calls them.
+    pub name: SmolStr,
+    /// What tells them from the others.
+    pub by: Selector,
+    /// The constructors or nodes that it selects.
+    pub among: Vec<u32>,
+}
+
+/// A part of the values that a firing has drawn. Binders are given by position.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub enum Selector {
+    /// The constructor of the message in a packet.
+    Message(usize),
+    /// The constructor of the input in an invocation.
+    Input(usize),
+    /// A timer.
+    Timer(usize),
+    /// The node that the firing acts on.
+    Node(ActsOn),
+}
+
+impl Selection {
+    /// Whether the firing with these values is one of them.
+    pub fn contains(&self, args: &[Value]) -> bool {
+        self.among.contains(&match self.by {
+            Selector::Message(binder) => args[binder].fields()[2].tag(),
+            Selector::Input(binder) => args[binder].fields()[1].tag(),
+            Selector::Timer(binder) => args[binder].tag(),
+            Selector::Node(acts_on) => acts_on.node(args),
+        })
+    }
 }
 
 /// A property of a model, with the verdict that the check expects.
@@ -331,9 +371,19 @@ pub enum PropertyKind {
     /// On every fair run, whenever its first part holds, its second part holds then or later. With binders, it has such
     /// a pair of parts for each combination of their values.
     LeadsTo,
-    /// On every fair run, its part holds at some time. With binders, it has such a part for each combination of their
-    /// values.
-    Eventually,
+    /// On every fair run, its part holds so often. With binders, it has such a part for each combination of their values.
+    Eventually(Eventuality),
+}
+
+/// How often a condition has to be true on a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub enum Eventuality {
+    /// At some time.
+    Once,
+    /// Again and again.
+    Repeatedly,
+    /// From some time on.
+    Forever,
 }
 
 /// The verdict that a check expects of a property.
@@ -372,7 +422,7 @@ impl PropertyKind {
     pub fn case_parts(self) -> Option<usize> {
         match self {
             Self::LeadsTo => Some(2),
-            Self::Eventually => Some(1),
+            Self::Eventually(_) => Some(1),
             Self::Invariant | Self::Reach | Self::NoDeadlock | Self::NoFault => None,
         }
     }
@@ -391,7 +441,12 @@ impl Program {
 
     /// Whether a rule has the bound 0.
     pub fn never_fires(&self, rule: RuleId) -> bool {
-        self.bounds.iter().any(|bound| bound.rule == rule && bound.limit == 0)
+        self.bounds_on(rule).any(|bound| bound.limit == 0)
+    }
+
+    /// The bounds that count all firings of a rule.
+    pub fn bounds_on(&self, rule: RuleId) -> impl Iterator<Item = &Bound> {
+        self.bounds.iter().filter(move |bound| bound.rule == rule && bound.only.is_none())
     }
 
     /// The kind of a node.

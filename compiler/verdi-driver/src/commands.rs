@@ -41,17 +41,27 @@ pub fn check_all(
     checkpoint::validate(options, checks.len())?;
     disk::validate(options)?;
     hosts::validate(options)?;
-    for check in checks {
-        match check::run(session, check, options, &lowering, reporter)? {
-            Ok((report, program)) => {
-                reporter.checked(&report);
-                for warning in check_warnings(check, &report) {
-                    reporter.warn(&session.files, warning);
+    for rows in checks.chunk_by(|a, b| a.span == b.span) {
+        let mut ended = Vec::new();
+        for check in rows {
+            match check::run(session, check, options, &lowering, reporter)? {
+                Ok((report, program)) => {
+                    runs.push((*check, program, report.work));
+                    ended.push((*check, report));
                 }
-                runs.push((check, program, report.work));
-                result.report.checks.push(report);
+                Err(diagnostics) => result.diagnostics.extend(diagnostics),
             }
-            Err(diagnostics) => result.diagnostics.extend(diagnostics),
+        }
+        match ended.as_slice() {
+            [] => {}
+            [(_, report)] => reporter.checked(report),
+            table => reporter.checked_table(table),
+        }
+        for (check, report) in ended {
+            check_warnings(check, &report)
+                .into_iter()
+                .for_each(|warning| reporter.warn(&session.files, warning));
+            result.report.checks.push(report);
         }
     }
     let collector = record_checks(session, options, runs, reporter);

@@ -48,4 +48,5 @@ pub use commands::CommandResult;
 pub use emission::script;
 pub use reporter::{Reporter, SilentReporter};
 pub use session::{Session, formatting, fs, stdlib};
+pub use verdi_hir::hir::Check;
 pub use verdi_jit::print_clif;

@@ -27,7 +27,7 @@ use subject::{Goal, Target, goal_of, goals};
 use text::{SystemText, arguments_text, one_line};
 use transformed::prove_transformed;
 use verdi_core::PacketStore;
-use verdi_hir::hir::{Check, ExprKind, Members, NetworkId};
+use verdi_hir::hir::{Check, Domain, ExprKind, Members, NetworkId};
 use verdi_prove::{ExternalSolvers, SearchOptions, Subject, Work, is_within, sizes};
 use watch::Watch;
 
@@ -196,9 +196,10 @@ pub(crate) fn prove_claims(
     let inputs = &session.program.systems[goal.general.system].members.inputs;
     let is_excluded = |name: &SmolStr| {
         let domains = check.domains.iter().filter(|it| inputs[it.input as usize].name == *name);
-        domains
-            .into_iter()
-            .any(|it| matches!(&it.values.body.kind, ExprKind::List(values) if values.is_empty()))
+        let is_empty =
+            |it: &Domain| matches!(&it.values.body.kind, ExprKind::List(values) if values.is_empty());
+        domains.into_iter().any(is_empty)
+            || (0..).zip(inputs).any(|(at, it)| it.name == *name && check.leaves_out(at))
     };
     if let Some(report) = &mut report
         && let Some(input) = report.limits.without.iter().find(|it| !is_excluded(it))

@@ -17,6 +17,7 @@ mod proof;
 mod report_json;
 mod report_text;
 mod svg;
+mod table;
 mod trace_text;
 
 pub use crate::trace::{steps_json, trace_itf, view_json};
@@ -36,4 +37,5 @@ pub use proof::{proof_text, proofs_json};
 pub use report_json::report_json;
 pub use report_text::{check_text, summary_line, test_text};
 pub use svg::svg;
+pub use table::table_text;
 pub use trace_text::trace_text;

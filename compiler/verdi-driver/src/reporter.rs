@@ -3,6 +3,7 @@
 use crate::results::{CheckReport, TestReport};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_explore::Stats;
+use verdi_hir::hir::Check;
 
 /// Receives progress and results while a command runs, and may interrupt it.
 pub trait Reporter {
@@ -32,6 +33,11 @@ pub trait Reporter {
     /// A check has ended.
     fn checked(&mut self, report: &CheckReport) {
         let _ = report;
+    }
+
+    /// The checks of a declaration with `for` have ended.
+    fn checked_table(&mut self, rows: &[(&Check, CheckReport)]) {
+        rows.iter().for_each(|(_, report)| self.checked(report));
     }
 
     /// A test has ended.

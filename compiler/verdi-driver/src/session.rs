@@ -9,6 +9,7 @@ pub mod stdlib;
 
 pub use select::select_checks;
 
+use crate::check::prepare::evaluate;
 use fs::{FileSystem, Memory};
 use smol_str::SmolStr;
 use std::io::ErrorKind;
@@ -18,6 +19,7 @@ use std::sync::OnceLock;
 use stdlib::Visibility;
 use verdi_diagnostics::{Diagnostic, FileId, Files, Span, codes};
 use verdi_hir::editor::{Completion, Names};
+use verdi_hir::lower::Evaluate;
 use verdi_hir::{Checked, Role, Source, hir};
 use verdi_syntax::ast::{Item, Module, Name, UseSource};
 
@@ -249,11 +251,17 @@ impl Session {
         let with = |needed: &[&str]| {
             let session = Self::open_all(fs, &[path.to_owned()], needed);
             let name = session.roots.first().map(|file| Span::new(*file, name.start, name.end));
-            name.map(|name| verdi_hir::complete(&session.sources(), name)).unwrap_or_default()
+            name.map(|name| verdi_hir::complete(&session.sources(), session.evaluator(), name))
+                .unwrap_or_default()
         };
         let found = with(&[]);
         // The library's transformers and their networks are loaded only if the text names them, which it does not yet.
         if found.names_subject { with(&stdlib::transformers().collect::<Vec<_>>()) } else { found }
+    }
+
+    /// What the checker may compute values with: nothing if a file could not be parsed.
+    fn evaluator(&self) -> Option<Evaluate<'static>> {
+        (!self.has_errors()).then_some(&evaluate)
     }
 
     fn sources(&self) -> Vec<Source<'_>> {
@@ -291,11 +299,12 @@ impl Session {
             role: Role::Library,
             root: false,
         }));
-        verdi_hir::check_proofs(&sources, without_proofs)
+        verdi_hir::check_proofs(&sources, &evaluate, without_proofs)
     }
 
     fn analyse(&mut self) {
-        let Checked { program, mut diagnostics, mut names, has_proofs } = verdi_hir::check(&self.sources());
+        let Checked { program, mut diagnostics, mut names, has_proofs } =
+            verdi_hir::check(&self.sources(), self.evaluator());
         if has_proofs && !self.has_errors() && !diagnostics.iter().any(Diagnostic::is_error) {
             let checked = self.check_proofs(&names);
             (diagnostics, names) = (checked.diagnostics, checked.names);

@@ -5,6 +5,8 @@
 //! waiting (`pending`). This is the algorithm of Emerson and Lei, "Modalities for model checking" (1987). Most worlds
 //! are ruled out beforehand (`suspects`). The counterexample is a path to the component and a cycle in it (`lasso`).
 //!
+//! `always eventually p` is `true ~> p`. `eventually always p` is violated if `p` is false somewhere in a fair component.
+//!
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
 
 mod build;
@@ -25,11 +27,11 @@ use crate::progress::Progress;
 use crate::{Answer, FaultSite, Lasso, Options, Phase, Run, Stats, StopReason, Unknown};
 use build::build;
 use fair::FairComponents;
-use graph::{EvaluatedGraph, Graph};
+use graph::{EvaluatedGraph, Graph, OUTSIDE};
 use pending::Promise;
 use std::ops::ControlFlow;
 use suspects::{PROMISES_MAX, Suspects};
-use verdi_core::{Fairness, PropertyId};
+use verdi_core::{Eventuality, Fairness, PropertyId, PropertyKind};
 use verdi_machine::{IndexedModel, Predicate};
 
 /// The results for the properties of infinite runs.
@@ -123,14 +125,21 @@ fn answer(
     property: PropertyId,
     progress: &mut Progress<'_>,
 ) -> Option<(Answer, bool)> {
-    let each = model.shape().properties[property.as_u32() as usize].case_parts()?;
+    let kind = model.shape().properties[property.as_u32() as usize];
+    let each = kind.case_parts()?;
+    let is_repeated = kind == PropertyKind::Eventually(Eventuality::Repeatedly);
+    let everywhere = is_repeated.then(|| vec![Some(true); evaluated.graph.len()]);
     let predicates: Vec<usize> = evaluated.predicates_of(property).collect();
     let promise = |predicates: &[usize]| Promise {
-        trigger: (each == 2).then(|| evaluated.truth[predicates[0]].as_slice()),
+        trigger: (each == 2).then(|| evaluated.truth[predicates[0]].as_slice()).or(everywhere.as_deref()),
         goal: &evaluated.truth[predicates[each - 1]],
     };
     let promises: Vec<Promise<'_>> = predicates.chunks_exact(each).map(promise).collect();
-    let leaves = match find_violation(&evaluated.graph, &promises, progress) {
+    let finding = match kind {
+        PropertyKind::Eventually(Eventuality::Forever) => find_relapse(&evaluated.graph, &promises, progress),
+        _ => find_violation(&evaluated.graph, &promises, progress),
+    };
+    let leaves = match finding {
         ControlFlow::Break(reason) => {
             return Some((Answer::Unknown(Unknown::Stopped(evaluated.stopped.unwrap_or(reason))), true));
         }
@@ -180,6 +189,27 @@ fn find_violation(
         }
     }
     ControlFlow::Continue(Finding::None { leaves })
+}
+
+/// The same for goals that have to stay true from some time on. A run may visit all worlds of a fair component again and again.
+fn find_relapse(
+    graph: &Graph,
+    promises: &[Promise<'_>],
+    progress: &mut Progress<'_>,
+) -> ControlFlow<StopReason, Finding> {
+    let worlds: Vec<u32> = (0..graph.len() as u32).collect();
+    let fair = FairComponents::of(graph, &worlds, progress)?;
+    for (case, promise) in promises.iter().enumerate() {
+        let relapses = |world: &&u32| promise.is_pending(**world) && fair.component_of(**world).is_some();
+        if let Some(&world) = worlds.iter().find(relapses) {
+            let mut labels = graph.path_to(world);
+            let back = labels.len();
+            labels.extend(lasso::cycle(graph, &fair, world, progress)?);
+            return ControlFlow::Continue(Finding::Violation { case, labels, back });
+        }
+    }
+    let leaves = worlds.iter().flat_map(|world| graph.edges(*world)).any(|edge| edge.to == OUTSIDE);
+    ControlFlow::Continue(Finding::None { leaves: leaves && !promises.is_empty() })
 }
 
 /// A fair run that stays among some worlds in which a promise is pending: its labels, and how many of them come before the cycle.

@@ -9,12 +9,14 @@
 mod alias;
 mod args;
 mod body;
+mod bounds;
 mod build;
 mod call;
 mod checks;
 mod collect;
 mod collections;
 mod cond;
+mod constants;
 mod ctor;
 mod effects;
 mod enumerable;
@@ -34,6 +36,7 @@ mod method;
 mod missing;
 mod names;
 mod network;
+mod network_arguments;
 mod node;
 mod offers;
 mod operators;
@@ -49,6 +52,7 @@ mod stmt;
 mod subject;
 mod suggest;
 mod summaries;
+mod table;
 mod tests;
 mod transformer;
 mod types;
@@ -57,6 +61,7 @@ mod uses;
 
 use crate::editor::{Completion, Names};
 use crate::hir::{self, Program};
+use crate::lower::Evaluate;
 use indexmap::IndexMap;
 use owner::Owner;
 use scope::{Aliases, ModuleScope, OwnerScope, UsedNames};
@@ -103,21 +108,22 @@ pub struct Checked {
     pub has_proofs: bool,
 }
 
-/// Checks all files of a session, as if they had nothing for proofs.
-pub fn check(sources: &[Source<'_>]) -> Checked {
-    checked(Checker::new(sources), None)
+/// Checks all files of a session, as if they had nothing for proofs. Checks with `for` or `if` need to `evaluate` these, and are left out
+/// otherwise. Nothing may be evaluated if a file has a syntax error.
+pub fn check(sources: &[Source<'_>], evaluate: Option<Evaluate<'_>>) -> Checked {
+    checked(Checker::new(sources), evaluate, None)
 }
 
 /// The same with their proofs, given the names that [`check()`] has found. This program is only for proving. Its declared systems, its transformers and its
 /// networks have the same ids as in the other one, and its checks the same positions.
-pub fn check_proofs(sources: &[Source<'_>], without_proofs: &Names) -> Checked {
+pub fn check_proofs(sources: &[Source<'_>], evaluate: Evaluate<'_>, without_proofs: &Names) -> Checked {
     let mut checker = Checker::new(sources);
     checker.proofs.are_checked = true;
-    checked(checker, Some(without_proofs))
+    checked(checker, Some(evaluate), Some(without_proofs))
 }
 
-fn checked(checker: Checker<'_>, without_proofs: Option<&Names>) -> Checked {
-    let mut checker = run(checker);
+fn checked(checker: Checker<'_>, evaluate: Option<Evaluate<'_>>, without_proofs: Option<&Names>) -> Checked {
+    let mut checker = run(checker, evaluate);
     let names = std::mem::take(&mut checker.uses).finish();
     without_proofs.into_iter().for_each(|without| checker.hidden_names(&names, without));
     holes::forgive(checker.sources, &mut checker.diagnostics);
@@ -127,28 +133,33 @@ fn checked(checker: Checker<'_>, without_proofs: Option<&Names>) -> Checked {
 }
 
 /// What can be written at the place of a name, whether or not the name that stands there exists.
-pub fn complete(sources: &[Source<'_>], name: Span) -> Completion {
+pub fn complete(sources: &[Source<'_>], evaluate: Option<Evaluate<'_>>, name: Span) -> Completion {
     let mut checker = Checker::new(sources);
     checker.cursor = Some(offers::Cursor::new(name));
     checker.proofs.are_checked = true;
-    run(checker).cursor.map(offers::Cursor::finish).unwrap_or_default()
+    run(checker, evaluate).cursor.map(offers::Cursor::finish).unwrap_or_default()
 }
 
-fn run(mut checker: Checker<'_>) -> Checker<'_> {
+fn run<'a>(mut checker: Checker<'a>, evaluate: Option<Evaluate<'_>>) -> Checker<'a> {
     checker.collect();
     checker.import();
     checker.collect_proofs();
     checker.resolve_aliases();
     checker.signatures();
     checker.index_constructors();
+    checker.constants();
     checker.networks();
     checker.proof_state();
     checker.bodies();
     checker.proof_claims();
     checker.externs();
     checker.apply_transformers();
-    checker.checks_and_tests();
+    let tables = checker.checks_and_tests();
     checker.recursion();
+    if let Some(evaluate) = evaluate.filter(|_| !tables.is_empty()) {
+        checker.tables(&tables, evaluate);
+        checker.recursion();
+    }
     checker.lints();
     checker
 }
@@ -189,6 +200,8 @@ struct Checker<'a> {
     /// The system or transformer that declares the messages and inputs in the patterns that are being checked.
     pattern_owner: Owner,
     proofs: proof::Proofs<'a>,
+    /// The values of `for` in the check that is being checked.
+    row: table::Row,
 }
 
 impl<'a> Checker<'a> {
@@ -210,6 +223,7 @@ impl<'a> Checker<'a> {
             refused: Vec::new(),
             pattern_owner: Owner::Module,
             proofs: proof::Proofs::default(),
+            row: table::Row::default(),
         };
         checker.declare_builtins();
         checker

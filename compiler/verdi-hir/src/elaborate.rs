@@ -320,6 +320,7 @@ impl Elaboration<'_> {
             system: Some(self.system),
             transformer: None,
             of_node: false,
+            is_constant: false,
             type_params: Vec::new(),
             result,
             reads_world,

@@ -24,7 +24,8 @@ mod systems;
 mod types;
 
 pub use checks::{
-    Bound, Check, Claim, ClaimKind, Domain, PropertyRef, Subject, Test, TestStep, TestStepKind, declared_name,
+    Bound, Check, Claim, ClaimKind, Counted, Domain, PropertyRef, Subject, TableRow, Test, TestStep,
+    TestStepKind, declared_name,
 };
 pub use expressions::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, MachineOp};
 pub use functions::{Code, FnDef, Local};
@@ -38,7 +39,7 @@ pub use systems::{
     Event, EventClass, Field, Handler, Kind, Lifting, Members, Param, Proc, System, Timer, Transformer,
 };
 pub use types::{CtorRef, SubjectTy, Ty, TypeDef, Variant};
-pub use verdi_core::{Durability, Expect, Fairness, FieldId, Fire, KindId, Span};
+pub use verdi_core::{Durability, Eventuality, Expect, Fairness, FieldId, Fire, KindId, Span};
 
 use cranelift_entity::PrimaryMap;
 use rustc_hash::FxHashMap;
@@ -55,13 +56,13 @@ pub struct Program {
     pub fns: PrimaryMap<FnId, FnDef>,
     /// Systems, declared and made by elaboration.
     pub systems: PrimaryMap<SystemId, System>,
-    /// Networks, with `extends` and `restrict` already applied.
+    /// Networks, with `extends` and `restrict` already applied. A network with arguments is one of its own.
     pub networks: PrimaryMap<NetworkId, Network>,
     /// Transformers.
     pub transformers: PrimaryMap<TransformerId, Transformer>,
     /// The result of each application of a transformer to a system with type arguments.
     pub applied: FxHashMap<(TransformerId, SystemId, Vec<Ty>), SystemId>,
-    /// Checks, in source order.
+    /// Checks, in source order. One with `for` is there once for each combination of values.
     pub checks: Vec<Check>,
     /// Tests, in source order.
     pub tests: Vec<Test>,

@@ -150,6 +150,24 @@ pub fn lower_script(
     steps::lower_steps(program, &check.subject, &check.subject_text, network, steps, evaluate)
 }
 
+/// The value of code without parameters. It may read those of a system.
+///
+/// # Errors
+/// It faults, or the arguments of the system are not allowed.
+pub(crate) fn value_of(
+    program: &hir::Program,
+    system: Option<(&Subject, &SmolStr)>,
+    code: &hir::Code,
+    evaluate: Evaluate<'_>,
+) -> Result<Value, Vec<Diagnostic>> {
+    let mut lowering = match system {
+        Some((subject, name)) => Lowering::new(program, subject, name, evaluate)?,
+        None => Lowering::empty(program, "", evaluate),
+    };
+    let ty = lowering.ty_with(&code.body.ty, &FxHashMap::default());
+    lowering.constant_value(code, ty).ok_or(lowering.diagnostics)
+}
+
 /// The network of a check or test without errors.
 fn declared(network: Option<hir::NetworkId>) -> hir::NetworkId {
     let Some(network) = network else { unreachable!("a check without a network is an error") };
@@ -206,7 +224,20 @@ impl<'a> Lowering<'a> {
         name: &SmolStr,
         evaluate: Evaluate<'a>,
     ) -> Result<Self, Vec<Diagnostic>> {
-        let mut lowering = Self {
+        let mut lowering = Self::empty(hir, name, evaluate);
+        if !lowering.apply_subject(subject) {
+            assert!(!lowering.diagnostics.is_empty(), "`{name}` has an error and cannot be lowered");
+            return Err(lowering.diagnostics);
+        }
+        lowering.define_special_types();
+        lowering.define_nodes();
+        lowering.check_requirements();
+        if lowering.diagnostics.is_empty() { Ok(lowering) } else { Err(lowering.diagnostics) }
+    }
+
+    /// The same without a system.
+    fn empty(hir: &'a hir::Program, name: &str, evaluate: Evaluate<'a>) -> Self {
+        Self {
             hir,
             core: core::Program::empty(name),
             evaluate,
@@ -223,15 +254,7 @@ impl<'a> Lowering<'a> {
             without: Vec::new(),
             replaced_bounds: Vec::new(),
             diagnostics: Vec::new(),
-        };
-        if !lowering.apply_subject(subject) {
-            assert!(!lowering.diagnostics.is_empty(), "`{name}` has an error and cannot be lowered");
-            return Err(lowering.diagnostics);
         }
-        lowering.define_special_types();
-        lowering.define_nodes();
-        lowering.check_requirements();
-        if lowering.diagnostics.is_empty() { Ok(lowering) } else { Err(lowering.diagnostics) }
     }
 
     fn finish(mut self) -> Result<core::Program, Vec<Diagnostic>> {

@@ -92,7 +92,7 @@ impl Loaded {
                 root: index == 0,
             })
             .collect();
-        let verdi_hir::Checked { program, diagnostics, .. } = check(&sources);
+        let verdi_hir::Checked { program, diagnostics, .. } = check(&sources, None);
         self.diagnostics.extend(diagnostics);
         program
     }

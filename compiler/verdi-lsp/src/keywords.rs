@@ -50,8 +50,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ),
     (
         "without",
-        "without name, Input",
-        "In a proof: leaves out invariants of the system, or runs with an input.",
+        "without drop, duplicate\nwithout name, Input",
+        "In a check: these rules never fire. In a proof: leaves out invariants of the system, or runs with an input.",
     ),
     (
         "before",
@@ -182,9 +182,9 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "Declares an invariant that every step preserves, from any world in which the inductive invariants hold.",
     ),
     (
-        "liveness eventually",
-        "liveness name: p ~> q\nliveness name: eventually q",
-        "Declares that on every fair run `q` becomes true: after each world with `p`, or at some time.",
+        "liveness eventually always",
+        "liveness name: p ~> q\nliveness name: eventually q\nliveness name: always eventually q\nliveness name: eventually always q",
+        "Declares that on every fair run `q` becomes true: after each world with `p`, at some time, again and again, or for good.",
     ),
     (
         "monitor",
@@ -227,10 +227,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ),
     (
         "bound per",
-        "bound rule <= n\nbound rule <= n per node",
+        "bound rule <= n\nbound rule <= n per node\nbound drop Message <= n",
         "Limits how often a rule fires in a run, in all or at each node. `depth` and `packets` can be bounded too.",
     ),
     ("domain", "domain Input.field = [a, b]", "Lists the values that are tried for a field of an input."),
+    ("only", "only Put, Get", "Leaves out all other inputs, which then need no domains."),
     ("clients", "clients n", "Sets the number of callers that inputs can come from."),
     (
         "constraint",

@@ -15,6 +15,7 @@ pub(crate) enum Kind {
     Field,
     Parameter,
     Function,
+    Constant,
     Proc,
     System,
     Transformer,
@@ -93,6 +94,10 @@ impl Outline<'_> {
             Item::Use(_) | Item::Error(_) => return None,
             Item::Type(decl) => self.ty(decl),
             Item::Fn(decl) => self.function(decl),
+            Item::Constant(decl) => Declaration {
+                head: decl.span,
+                ..self.named(Kind::Constant, &decl.name, decl.span, &decl.doc, Vec::new())
+            },
             Item::System(decl) => {
                 let mut children = self.params(&decl.params);
                 if let SystemBody::Members(items) = &decl.body {
@@ -107,7 +112,8 @@ impl Outline<'_> {
                 self.named(Kind::Transformer, &decl.name, decl.span, &decl.doc, children)
             }
             Item::Network(decl) => {
-                let children = decl.items.iter().filter_map(|item| self.network_item(item)).collect();
+                let mut children = self.params(&decl.params);
+                children.extend(decl.items.iter().filter_map(|item| self.network_item(item)));
                 self.named(Kind::Network, &decl.name, decl.span, &decl.doc, children)
             }
             Item::Proof(decl) => {

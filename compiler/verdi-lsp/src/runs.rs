@@ -133,15 +133,25 @@ type Ran = Result<RunResult, Vec<Diagnostic>>;
 fn check(session: &Arc<Session>, title: &str, reporter: &mut dyn Reporter) -> anyhow::Result<Ran> {
     let options = CheckOptions { check: Some(title.to_owned()), tests: false, ..CheckOptions::default() };
     let result = check_all(session, &options, reporter)?;
-    let Some(report) = result.report.checks.first() else { return Ok(Err(result.diagnostics)) };
+    // With `for`, there are several.
+    let reports = &result.report.checks;
+    let unexpected = reports.iter().find(|report| report.rows.iter().any(|row| !row.expected));
+    let Some(report) = unexpected.or(reports.first()).filter(|_| result.diagnostics.is_empty()) else {
+        return Ok(Err(result.diagnostics));
+    };
+    let texts: Vec<String> = reports.iter().map(|report| check_text(report, true, &Style::PLAIN)).collect();
     let traced = |row: &&Row| row.trace.is_some();
     let rows = || report.rows.iter().filter(traced);
     let row = rows().find(|row| !row.expected).or_else(|| rows().next());
     let title = |row: &Row| format!("{}: {} {}", report.name, row.property, row.verdict.name());
     Ok(Ok(RunResult {
         expected: report.rows.iter().all(|row| row.expected),
-        summary: verdict(report),
-        text: check_text(report, true, &Style::PLAIN),
+        summary: if unexpected.is_none() && reports.len() > 1 {
+            format!("✓ as claimed, {} checks", reports.len())
+        } else {
+            verdict(report)
+        },
+        text: texts.join("\n"),
         chart: row.and_then(|row| row.trace.as_ref().map(|trace| svg(trace, &title(row)))),
         path: row.and_then(|row| path_of_row(session, report, row)).unwrap_or_default(),
         version: 0,

@@ -34,7 +34,7 @@ pub(crate) fn symbol_kind(kind: Kind) -> SymbolKind {
         Kind::Rule => SymbolKind::METHOD,
         Kind::Node => SymbolKind::CLASS,
         Kind::Message | Kind::Input | Kind::Output => SymbolKind::EVENT,
-        Kind::Timer => SymbolKind::CONSTANT,
+        Kind::Timer | Kind::Constant => SymbolKind::CONSTANT,
         Kind::Handler => SymbolKind::METHOD,
         Kind::Property | Kind::Monitor => SymbolKind::BOOLEAN,
         Kind::Proof | Kind::Check | Kind::Test => SymbolKind::STRING,

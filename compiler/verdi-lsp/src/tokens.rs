@@ -35,6 +35,7 @@ fn of_kind(kind: Kind) -> Option<SemanticTokenType> {
         Kind::Type => SemanticTokenType::TYPE,
         Kind::Constructor => SemanticTokenType::ENUM_MEMBER,
         Kind::Field | Kind::State | Kind::Timer => SemanticTokenType::PROPERTY,
+        Kind::Constant => SemanticTokenType::VARIABLE,
         Kind::Parameter => SemanticTokenType::PARAMETER,
         Kind::Function | Kind::Proc | Kind::Rule | Kind::Property | Kind::Monitor => {
             SemanticTokenType::FUNCTION

@@ -1,4 +1,4 @@
-use verdi_core::{ActsOn, Bound, Program, RuleId, Value};
+use verdi_core::{ActsOn, Bound, Program, RuleId, Selection, Value};
 
 /// The positions of the counters of all bounds in [`World::remaining`](crate::World).
 #[derive(Debug)]
@@ -13,6 +13,7 @@ pub(crate) struct Bounds {
 #[derive(Debug)]
 struct BoundCounters {
     rule: RuleId,
+    only: Option<Selection>,
     first: usize,
     /// The node that the rule acts on, if each node has a counter of its own.
     per_node: Option<ActsOn>,
@@ -32,7 +33,12 @@ impl Bounds {
         let counters = if per_node.is_some() { program.nodes.len() } else { 1 };
         // No run is long enough to reach a higher limit.
         let limit = u32::try_from(bound.limit).unwrap_or(u32::MAX);
-        self.slots.push(BoundCounters { rule: bound.rule, first: self.initial.len(), per_node });
+        self.slots.push(BoundCounters {
+            rule: bound.rule,
+            only: bound.only.clone(),
+            first: self.initial.len(),
+            per_node,
+        });
         self.initial.extend(std::iter::repeat_n(limit, counters));
         self.bits.extend(std::iter::repeat_n(u32::BITS - limit.leading_zeros(), counters));
     }
@@ -49,7 +55,9 @@ impl Bounds {
 
     /// The counters that a firing decrements, each with the position of its bound.
     pub(crate) fn counters(&self, rule: RuleId, args: &[Value]) -> impl Iterator<Item = (usize, usize)> {
-        let of_rule = self.slots.iter().enumerate().filter(move |(_, slot)| slot.rule == rule);
+        let of_rule = self.slots.iter().enumerate().filter(move |(_, slot)| {
+            slot.rule == rule && slot.only.as_ref().is_none_or(|only| only.contains(args))
+        });
         of_rule.map(move |(at, slot)| {
             (at, slot.first + slot.per_node.map_or(0, |acts_on| acts_on.node(args) as usize))
         })

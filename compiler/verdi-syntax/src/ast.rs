@@ -23,15 +23,15 @@ pub use expressions::{
     Arg, Arm, ArmBody, Clauses, CollectionKind, Condition, ElseBranch, Expr, ExprKind, FoldKind,
     QuantifierKind,
 };
-pub use functions::{FnDecl, Param, ProcDecl};
-pub use networks::{Fairness, NetworkDecl, NetworkItem, RestrictDecl, RuleDecl};
+pub use functions::{ConstantDecl, FnDecl, Param, ProcDecl};
+pub use networks::{Fairness, NetworkDecl, NetworkItem, NetworkUse, RestrictDecl, RuleDecl};
 pub use nodes::{
     Binder, Durability, Event, Handler, NodeDecl, NodeHead, NodeItem, Schedule, StateDecl, TimerDecl,
 };
 pub use operators::{BinaryOp, UnaryOp};
 pub use patterns::{Pattern, PatternArg, PatternKind};
 pub use proofs::{Annotation, ClaimDecl, Position, ProofDecl, ProofItem, ProofStmt};
-pub use properties::{MonitorDecl, MonitorEvent, MonitorHandler, PropertyDecl, PropertyKind};
+pub use properties::{Eventuality, MonitorDecl, MonitorEvent, MonitorHandler, PropertyDecl, PropertyKind};
 pub use statements::{Block, Stmt, StmtKind};
 pub use systems::{LiftDecl, SystemBody, SystemDecl, SystemItem, TransformerDecl};
 pub use types::{FieldDecl, Type, TypeBody, TypeDecl, TypeKind, VariantDecl};
@@ -67,9 +67,11 @@ pub enum Item {
     Type(TypeDecl),
     /// `fn …`, also inside systems and transformers.
     Fn(FnDecl),
+    /// `let name = e`.
+    Constant(ConstantDecl),
     /// `system Name<T>(…) { … }` or `system Name(…) = expression`.
     System(SystemDecl),
-    /// `network name extends other { … }`.
+    /// `network name(…) extends other { … }`.
     Network(NetworkDecl),
     /// `transformer name(S: system, …) from a to b { … }`.
     Transformer(TransformerDecl),

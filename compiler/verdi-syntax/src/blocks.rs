@@ -128,6 +128,8 @@ impl BlockKind {
             Self::Check => &[
                 Tok::KwUnder,
                 Tok::KwBound,
+                Tok::KwWithout,
+                Tok::KwOnly,
                 Tok::KwDomain,
                 Tok::KwClients,
                 Tok::KwConstraint,

@@ -59,7 +59,8 @@ pub fn first_words(text: &str, offset: u32) -> Option<Vec<&'static str>> {
 /// The first words of lines that [`BlockKind::line_keywords`] does not have.
 fn other_words(block: BlockKind) -> &'static [&'static str] {
     match block {
-        BlockKind::File | BlockKind::System | BlockKind::Node | BlockKind::Network => &["fn"],
+        BlockKind::File => &["fn", "let"],
+        BlockKind::System | BlockKind::Node | BlockKind::Network => &["fn"],
         BlockKind::Proof => &["fn", "for"],
         BlockKind::Monitor | BlockKind::Lift | BlockKind::Check | BlockKind::Steps => &[],
         BlockKind::Statements => &[

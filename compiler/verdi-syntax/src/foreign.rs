@@ -190,7 +190,7 @@ const DECLARATIONS: &[Row] = &[
     (
         &["const", "let", "val", "final", "static", "CONSTANT", "CONSTANTS"],
         None,
-        "a constant is a parameter, `system S(quorum: int = 2)`, or a function, `fn quorum(): int { 2 }`",
+        "a constant is declared outside of systems, `let quorum = 2`, or is a parameter, `system S(quorum: int = 2)`",
     ),
     (
         &["var", "VARIABLE", "VARIABLES", "variables"],

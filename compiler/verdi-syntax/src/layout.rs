@@ -11,7 +11,8 @@
 //! - the next line does not continue it. A line continues the one before if it begins with an infix operator, `else`,
 //!   `when`, `extends`, `.`, `,`, `=`, `:=`, `:`, `=>` or `~>`, or with `from`, `to`, `at`, `per`, `every`, `after`,
 //!   `as` before another word. A line that begins with `-` continues if a blank follows the sign: `- b` subtracts,
-//!   `-b` is a new value. Lines that begin with `[`, `(`, `{` or `!` are new.
+//!   `-b` is a new value. Lines that begin with `[`, `(`, `{` or `!` are new. `for` continues the head
+//!   of a check, and `if` a clause.
 //!
 //! # Keywords
 //!
@@ -200,7 +201,12 @@ impl<'a> Layout<'a> {
         let BracketKind::Block(block) = self.top() else { return false };
         let open = (last == Tok::Comma && block == BlockKind::Check) || last.is_soft();
         let next = self.tokens.get(self.at + 1);
-        let begins = |word: Tok| word != Tok::KwRequires && block.can_begin_with(word);
+        let is_followed_by_name = next.is_some_and(|it| matches!(it.tok, Tok::LowerName | Tok::UpperName));
+        let begins = |word: Tok| match word {
+            Tok::KwRequires => false,
+            Tok::KwOnly | Tok::KwWithout => is_followed_by_name && block.can_begin_with(word),
+            _ => block.can_begin_with(word),
+        };
         open && soft_keyword(self.slice(lexeme)).is_some_and(begins)
             && next.is_some_and(|next| !next.starts_line && !matches!(next.tok, Tok::Comma | Tok::Bar))
     }
@@ -209,6 +215,8 @@ impl<'a> Layout<'a> {
         match lexeme.tok {
             Tok::Else | Tok::When | Tok::Dot | Tok::Comma | Tok::Colon => true,
             Tok::Assign | Tok::ColonEq | Tok::FatArrow | Tok::LeadsTo | Tok::ThinArrow => true,
+            Tok::For => self.frames.last().is_some_and(|f| f.head == Some(Tok::KwCheck)),
+            Tok::If => self.top() == BracketKind::Block(BlockKind::Check),
             Tok::Minus => self.tokens.get(self.at + 1).is_some_and(|next| next.start > lexeme.end),
             Tok::Not => self.tokens.get(self.at + 1).is_some_and(|next| next.tok == Tok::In),
             Tok::LowerName => {
@@ -502,14 +510,35 @@ impl<'a> Layout<'a> {
                     && self.before_last(1) == Some(Tok::KwOn)
                     && next.is_some_and(|n| n.tok == Tok::LowerName && !n.starts_line)
             }
-            Tok::KwEventually => {
-                last == Tok::Colon
-                    && self.frames.last().is_some_and(|f| {
-                        // `liveness name :`, or `liveness name (…) :`.
-                        f.head == Some(Tok::KwLiveness)
-                            && (f.length == 3 || f.length == 5 && self.before_last(1) == Some(Tok::RParen))
-                    })
+            Tok::KwEventually => last == Tok::KwAlways || self.begins_claim(),
+            Tok::KwAlways if last == Tok::KwEventually => {
+                self.before_last(1) != Some(Tok::KwAlways) && next.is_some_and(|n| self.follows_always(n))
             }
+            Tok::KwAlways => self.begins_claim() && next.is_some_and(|n| self.slice(n) == "eventually"),
+            _ => false,
+        }
+    }
+
+    /// Whether the current token follows `liveness name:` or `liveness name(…):`.
+    fn begins_claim(&self) -> bool {
+        self.last() == Some(Tok::Colon)
+            && self.frames.last().is_some_and(|f| {
+                f.head == Some(Tok::KwLiveness)
+                    && (f.length == 3 || f.length == 5 && self.before_last(1) == Some(Tok::RParen))
+            })
+    }
+
+    /// Whether a token begins the `p` of `eventually always p`. Otherwise, `always` is a name.
+    fn follows_always(&self, next: Lexeme) -> bool {
+        let declares = |pair: &[Lexeme]| {
+            matches!(pair[0].tok, Tok::Fn | Tok::LBrace | Tok::Comma) && self.slice(pair[1]) == "always"
+        };
+        let begins_line = |word: Tok| BlockKind::System.can_begin_with(word);
+        match next.tok {
+            Tok::LParen => !next.starts_line && !self.tokens.windows(2).any(declares),
+            Tok::LowerName => !next.starts_line || !soft_keyword(self.slice(next)).is_some_and(begins_line),
+            Tok::UpperName | Tok::Int | Tok::Str | Tok::True | Tok::False | Tok::Bang => true,
+            Tok::Forall | Tok::Exists | Tok::If | Tok::Match | Tok::LBrace => true,
             _ => false,
         }
     }

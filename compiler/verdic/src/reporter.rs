@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use verdi_diagnostics::render::{Paint, human_styled, wrap};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::Reporter;
-use verdi_driver::render::{check_text, progress_lines, progress_text, test_text};
+use verdi_driver::render::{check_text, progress_lines, progress_text, table_text, test_text};
 use verdi_driver::report::{CheckReport, TestReport};
 use verdi_explore::Stats;
 
@@ -106,6 +106,12 @@ impl Reporter for ConsoleReporter<'_> {
         if self.prints_results {
             let text = check_text(report, self.console.out_is_terminal, &self.console.style);
             self.console.out(&format!("{text}\n"));
+        }
+    }
+
+    fn checked_table(&mut self, rows: &[(&verdi_driver::Check, CheckReport)]) {
+        if self.prints_results {
+            self.console.out(&table_text(rows, self.console.out_is_terminal, &self.console.style));
         }
     }
 

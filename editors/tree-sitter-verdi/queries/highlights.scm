@@ -18,10 +18,10 @@
 [
   "use" "type" "extern" "system" "machine" "network" "extends" "transformer" "check" "test"
   "message" "node" "input" "output" "durable" "ghost" "state" "timer" "every" "after"
-  "inductive" "invariant" "liveness" "eventually" "monitor" "step" "lift" "requires"
+  "inductive" "invariant" "liveness" "eventually" "always" "monitor" "step" "lift" "requires"
   "proof" "lemma" "uses" "without" "before" "keeps"
   "packets" "var" "fair" "strong" "rule" "restrict"
-  "under" "bound" "per" "domain" "clients" "constraint" "symmetric" "holds" "proves" "violates" "reaches"
+  "under" "bound" "only" "per" "domain" "clients" "constraint" "symmetric" "holds" "proves" "violates" "reaches"
   "deadlock" "free" "refines" "linearizable" "as" "expect"
   "on" "reboot" "timeout" "when" "from" "to" "at" "inner"
   "let" "send" "broadcast" "start" "stop" "assert" "deliver" "crash"
@@ -54,6 +54,7 @@
 (rule_declaration name: (identifier) @function)
 (restrict_declaration rule: (identifier) @function)
 (bound_clause rule: (identifier) @function.call)
+(without_clause (identifier) @function.call)
 (rule_step rule: (identifier) @function.call)
 (packet_step rule: (identifier) @function.call)
 
@@ -96,7 +97,7 @@
 ; Punctuation
 
 [
-  "==>" "||" "&&" "==" "!=" "<" "<=" ">" ">=" "|" "&" "+" "-" "++" "*" "/" "%" "!" ".." "..=" "=" ":=" "=>" "~>"
+  "==>" "||" "&&" "==" "!=" "<" "<=" ">" ">=" "|" "&" "+" "-" "++" "*" "/" "%" "!" ".." "..=" "=" ":=" "+=" "-=" "=>" "~>"
 ] @operator
 
 ["(" ")" "[" "]" "{" "}"] @punctuation.bracket

@@ -43,6 +43,7 @@
 (state_declaration name: (identifier) @local.definition.field)
 (timer_declaration name: (identifier) @local.definition.field)
 (var_declaration name: (identifier) @local.definition.field)
+(constant_declaration name: (identifier) @local.definition.var)
 (var_statement name: (identifier) @local.definition.var)
 
 (let_statement pattern: (identifier) @local.definition.var)

@@ -12,7 +12,7 @@ use super::constructors::{data, product};
 use super::evaluator::{Access, Evaluator, Namespace};
 use super::names::Program;
 use super::system::{Network, System};
-use super::value::{ConstructorType, Outcome, Value, unsupported};
+use super::value::{ConstructorType, Fields, Outcome, Value, unsupported};
 use super::world::World;
 
 /// A property that is evaluated in every world.
@@ -37,6 +37,8 @@ pub(super) enum PredicateKind<'a> {
 /// A bound on the firings of a rule.
 pub(super) struct Bound<'a> {
     pub(super) rule: &'a str,
+    /// The message, input, timer or kind that it counts.
+    pub(super) only: Option<&'a str>,
     pub(super) limit: i64,
     pub(super) per_node: bool,
 }
@@ -49,14 +51,17 @@ pub(super) struct CheckModel<'a> {
     pub(super) depth_max: Option<i64>,
     pub(super) packets_max: Option<i64>,
     pub(super) constraints: Vec<&'a Expr>,
+    /// The inputs that `only` names. It is written only where it leaves out others.
+    pub(super) only: Option<&'a [Name]>,
     /// Whether `domain` clauses leave out values of inputs.
     pub(super) has_domains: bool,
 }
 
 impl<'a> CheckModel<'a> {
-    pub(super) fn new(program: &'a Program, check: &'a CheckDecl) -> Outcome<Self> {
+    pub(super) fn new(program: &'a Program, check: &'a CheckDecl, row: &Fields) -> Outcome<Self> {
         let mut model = Self {
-            system: System::apply(program, 0, &check.subject)?,
+            only: None,
+            system: System::apply(program, row, &check.subject)?,
             predicates: Vec::new(),
             bounds: Vec::new(),
             depth_max: None,
@@ -67,14 +72,18 @@ impl<'a> CheckModel<'a> {
         let named = |clause: &Clause| {
             matches!(clause.kind, ClauseKind::Holds(_) | ClauseKind::Proves(_) | ClauseKind::Violates(_))
         };
+        let mut clauses = Vec::new();
         for clause in &check.clauses {
-            model.clause(program, &clause.kind)?;
+            if clause.condition.as_ref().map_or(Ok(true), |e| constant(&model.system, e)?.as_bool())? {
+                model.clause(program, &clause.kind)?;
+                clauses.push(clause);
+            }
         }
-        if !check.clauses.iter().any(named) {
+        if !clauses.iter().copied().any(named) {
             model.add_all();
         }
-        let (domains, callers) = domains(&model.system, check)?;
-        model.system.inputs = inputs(&model.system, &domains, callers)?;
+        let (domains, callers) = domains(&model.system, &clauses)?;
+        model.system.inputs = inputs(&model.system, &domains, model.only, callers)?;
         model.has_domains = !domains.is_empty();
         model.system.records_trace = model.mentions_trace(program);
         Ok(model)
@@ -82,13 +91,25 @@ impl<'a> CheckModel<'a> {
 
     fn clause(&mut self, program: &'a Program, clause: &'a ClauseKind) -> Outcome<()> {
         match clause {
-            ClauseKind::Under(name) => self.system.network = Network::find(program, 0, &name.text)?,
-            ClauseKind::Bound { what, limit, per_node } => {
+            ClauseKind::Under(used) => {
+                self.system.network = Network::find(program, 0, &self.system.row, used)?
+            }
+            ClauseKind::Only(inputs) => self.only = Some(inputs),
+            ClauseKind::Without(rules) => {
+                self.bounds.extend(rules.iter().map(|rule| Bound {
+                    rule: &rule.text,
+                    only: None,
+                    limit: 0,
+                    per_node: false,
+                }));
+            }
+            ClauseKind::Bound { what, only, limit, per_node } => {
+                let only = only.as_ref().map(|name| name.text.as_str());
                 let limit = constant(&self.system, limit)?.as_int()?;
                 match what.text.as_str() {
                     "depth" => self.depth_max = Some(limit),
                     "packets" => self.packets_max = Some(limit),
-                    rule => self.bounds.push(Bound { rule, limit, per_node: *per_node }),
+                    rule => self.bounds.push(Bound { rule, only, limit, per_node: *per_node }),
                 }
             }
             ClauseKind::Constraint(e) => self.constraints.push(e),
@@ -100,7 +121,7 @@ impl<'a> CheckModel<'a> {
                 self.predicates.push(Predicate { name: name.text.clone(), layer: 0, kind });
             }
             ClauseKind::Linearizable(machine) => {
-                self.system.machine = Some(Box::new(System::apply(program, 0, machine)?));
+                self.system.machine = Some(Box::new(System::apply(program, &self.system.row, machine)?));
                 let kind = PredicateKind::Linearizable;
                 self.predicates.push(Predicate { name: "linearizable".into(), layer: 0, kind });
             }
@@ -216,9 +237,9 @@ fn constant<'a>(system: &System<'a>, e: &'a Expr) -> Outcome {
 type Domains<'a> = Vec<(&'a str, &'a str, Vec<Value>)>;
 
 /// The domains and the number of callers.
-fn domains<'a>(system: &System<'a>, check: &'a CheckDecl) -> Outcome<(Domains<'a>, i64)> {
+fn domains<'a>(system: &System<'a>, clauses: &[&'a Clause]) -> Outcome<(Domains<'a>, i64)> {
     let (mut domains, mut callers) = (Vec::new(), 1);
-    for clause in &check.clauses {
+    for clause in clauses {
         match &clause.kind {
             ClauseKind::Domain(input, field, values) => {
                 let mut distinct = Vec::new();
@@ -237,7 +258,12 @@ fn domains<'a>(system: &System<'a>, check: &'a CheckDecl) -> Outcome<(Domains<'a
 }
 
 /// The inputs of each node from every caller, for all layers that declare or wrap it, starting with the innermost.
-fn inputs(system: &System<'_>, domains: &Domains<'_>, callers: i64) -> Outcome<Vec<Vec<Value>>> {
+fn inputs(
+    system: &System<'_>,
+    domains: &Domains<'_>,
+    only: Option<&[Name]>,
+    callers: i64,
+) -> Outcome<Vec<Vec<Value>>> {
     let mut all = Vec::new();
     for node in 0..system.nodes.len() {
         let mut found = Vec::new();
@@ -255,7 +281,9 @@ fn inputs(system: &System<'_>, domains: &Domains<'_>, callers: i64) -> Outcome<V
                     Evaluator::new(system, World::default(), Namespace::Layer(layer), Access::Nothing);
                 let given: Vec<&(&str, &str, Vec<Value>)> =
                     domains.iter().filter(|(of, ..)| of == name).collect();
-                if given.iter().any(|(.., values)| values.is_empty()) {
+                if given.iter().any(|(.., values)| values.is_empty())
+                    || only.is_some_and(|only| only.iter().all(|it| it.text != *name))
+                {
                     continue;
                 }
                 let fields = input.fields.iter().map(|field| {

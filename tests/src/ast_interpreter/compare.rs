@@ -60,7 +60,7 @@ pub fn compare_text(text: &str, worlds_max: usize, count_all: bool) -> Compariso
 
 fn compare<'c>(results: Vec<CheckResult>, checked: impl Fn(usize) -> Option<&'c Checked>) -> Comparison {
     let mut compared = Comparison::default();
-    for (at, CheckResult { title, findings }) in results.into_iter().enumerate() {
+    for (at, CheckResult { title, row, findings }) in results.into_iter().enumerate() {
         let (findings, checked) = match (findings, checked(at)) {
             (Ok(findings), Some(checked)) => (findings, checked),
             (findings, _) => {
@@ -68,7 +68,9 @@ fn compare<'c>(results: Vec<CheckResult>, checked: impl Fn(usize) -> Option<&'c 
                 continue;
             }
         };
-        let found = match checked.report.checks.iter().find(|report| report.name == title) {
+        let is_its =
+            |report: &&CheckReport| report.name == title || report.name.starts_with(&format!("{title} ("));
+        let found = match checked.report.checks.iter().filter(is_its).nth(row) {
             Some(report) => differences(&findings, report),
             None => vec![format!("rejected: {:#?}", checked.surprises())],
         };

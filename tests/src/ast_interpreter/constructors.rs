@@ -35,8 +35,26 @@ impl<'a> Evaluator<'a> {
         if let Some(value) = self.own_fields().and_then(|fields| fields.get(name)) {
             return Ok(value.clone());
         }
-        if let Some(value) = self.layers().find_map(|layer| self.system.layers[layer].params.get(name)) {
+        let given = match self.frame.namespace {
+            Namespace::Check(_) => self.system.row.get(name),
+            Namespace::Network(at) => self.system.network.1[at].get(name),
+            Namespace::File(_) | Namespace::Layer(_) => None,
+        };
+        if let Some(value) =
+            given.or_else(|| self.layers().find_map(|layer| self.system.layers[layer].params.get(name)))
+        {
             return Ok(value.clone());
+        }
+        let is_of_network = matches!(self.frame.namespace, Namespace::Network(_))
+            && (["nodes", "packets"].contains(&name) || self.world.vars.contains_key(name));
+        if let Some((file, e)) = self.system.program.constant(self.file(), name).filter(|_| !is_of_network) {
+            return Evaluator::new(
+                self.system,
+                super::world::World::default(),
+                Namespace::File(file),
+                Access::Nothing,
+            )
+            .value(e);
         }
         if let (Access::World | Access::Monitor(_) | Access::Rule, Some(value)) =
             (self.frame.access, self.world.vars.get(name))

@@ -86,6 +86,7 @@ impl CheckModel<'_> {
         let mut findings =
             Findings { answers: self.predicates.iter().map(unanswered).collect(), ..Findings::default() };
         findings.histories = self.system.machine.is_some();
+        findings.held_back.extend(self.only.map(|_| "only".to_owned()));
         if self.has_domains {
             findings.held_back.insert("domain".to_owned());
         }
@@ -300,8 +301,22 @@ impl CheckModel<'_> {
         let node = firing.drawn.iter().find_map(|value| value.as_node().ok());
         let dst = || firing.drawn.iter().find_map(|value| value.field("dst")?.as_node().ok());
         let acted_on = node.or_else(dst).unwrap_or(0);
-        let bounds =
-            self.bounds.iter().enumerate().filter(move |(_, bound)| Some(bound.rule) == rule.as_deref());
+        let name_of = |value: &Value| match value {
+            Value::Timer(_, name) => Some(name.clone()),
+            Value::Data(data) => Some(data.name.clone()),
+            _ => None,
+        };
+        let drawn = firing.drawn.iter().filter_map(|value| match value {
+            Value::Tuple(invocation) => name_of(invocation.last()?),
+            Value::Timer(..) => name_of(value),
+            _ => name_of(&value.field("body")?.clone()),
+        });
+        let names: Vec<_> =
+            drawn.chain(self.system.nodes.get(acted_on).map(|node| node.kind.into())).collect();
+        let bounds = self.bounds.iter().enumerate().filter(move |(_, bound)| {
+            Some(bound.rule) == rule.as_deref()
+                && bound.only.is_none_or(|only| names.iter().any(|name| name == only))
+        });
         bounds.map(move |(at, bound)| (at, if bound.per_node { acted_on } else { 0 }))
     }
 

@@ -320,7 +320,7 @@ pub(super) fn contains(collection: &Value, element: &Value) -> Outcome<bool> {
     }
 }
 
-fn operate(op: BinaryOp, a: Value, b: Value) -> Outcome {
+pub(super) fn operate(op: BinaryOp, a: Value, b: Value) -> Outcome {
     let int =
         |result: Option<i64>| result.map_or_else(|| fault("an int overflowed"), |int| Ok(Value::Int(int)));
     match (op, a, b) {

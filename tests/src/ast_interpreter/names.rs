@@ -121,6 +121,13 @@ impl Program {
         })
     }
 
+    pub(super) fn constant(&self, file: usize, name: &str) -> Option<(usize, &verdi_syntax::ast::Expr)> {
+        self.find(file, name, |item| match item {
+            Item::Constant(decl) => Some((&decl.name, &decl.value)),
+            _ => None,
+        })
+    }
+
     pub(super) fn function(&self, file: usize, name: &str) -> Option<(usize, &FnDecl)> {
         self.find(file, name, |item| match item {
             Item::Fn(decl) => Some((&decl.name, decl)),

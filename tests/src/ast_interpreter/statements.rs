@@ -1,7 +1,9 @@
 //! Execution of statements.
 
 use smol_str::SmolStr;
-use verdi_syntax::ast::{Arg, ArmBody, Block, ElseBranch, Expr, ExprKind, NodeItem, Stmt, StmtKind, Type};
+use verdi_syntax::ast::{
+    Arg, ArmBody, BinaryOp, Block, ElseBranch, Expr, ExprKind, NodeItem, Stmt, StmtKind, Type,
+};
 
 use super::constructors::is_name;
 use super::evaluator::{Access, Evaluator, Namespace};
@@ -112,7 +114,13 @@ impl<'a> Evaluator<'a> {
             | StmtKind::FireTimeout(..)
             | StmtKind::FireCrash(_)
             | StmtKind::FireReboot(_) => self.event(&stmt.kind)?,
-            StmtKind::Error | StmtKind::Compound(..) => return unsupported("what could not be parsed"),
+            StmtKind::Compound(place, sign, e) => {
+                let op = if self.system.program.text(*sign) == "+=" { BinaryOp::Add } else { BinaryOp::Sub };
+                let value = super::expressions::operate(op, self.value(place)?, self.value(e)?)?;
+                let place = self.place(place)?;
+                *self.resolve(&place.root, &place.steps)? = value;
+            }
+            StmtKind::Error => return unsupported("what could not be parsed"),
         }
         Ok(())
     }

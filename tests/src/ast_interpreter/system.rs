@@ -29,13 +29,15 @@ pub(super) struct Node<'a> {
     pub(super) single: bool,
 }
 
-/// A network with the networks that it extends, starting with the outermost base, and their files.
+/// A network with the networks that it extends, starting with the outermost base, and their files. Then the parameters of each.
 #[derive(Clone, Default)]
-pub(super) struct Network<'a>(pub(super) Vec<(usize, &'a NetworkDecl)>);
+pub(super) struct Network<'a>(pub(super) Vec<(usize, &'a NetworkDecl)>, pub(super) Vec<Fields>);
 
 /// The parts of a check that are the same in all worlds.
 pub(super) struct System<'a> {
     pub(super) program: &'a Program,
+    /// The values of the check's `for`.
+    pub(super) row: Fields,
     /// The outermost first.
     pub(super) layers: Vec<Layer<'a>>,
     pub(super) nodes: Vec<Node<'a>>,
@@ -52,8 +54,8 @@ pub(super) struct System<'a> {
 
 impl<'a> System<'a> {
     /// The system that an expression in a file refers to.
-    pub(super) fn apply(program: &'a Program, file: usize, subject: &'a Expr) -> Outcome<Self> {
-        let mut system = Self::of(program, layers(program, file, &Fields::new(), subject)?);
+    pub(super) fn apply(program: &'a Program, row: &Fields, subject: &'a Expr) -> Outcome<Self> {
+        let mut system = Self { row: row.clone(), ..Self::of(program, layers(program, 0, row, subject)?) };
         system.nodes = nodes(&system, 0)?;
         Ok(system)
     }
@@ -61,6 +63,7 @@ impl<'a> System<'a> {
     fn of(program: &'a Program, layers: Vec<Layer<'a>>) -> Self {
         Self {
             program,
+            row: Fields::new(),
             layers,
             nodes: Vec::new(),
             network: Network::default(),
@@ -158,6 +161,27 @@ fn constant<'a>(program: &'a Program, layer: &Layer<'a>, e: &'a Expr) -> Outcome
     Evaluator::new(&system, World::default(), Namespace::Layer(0), Access::Nothing).value(e)
 }
 
+/// The values of a check's `for`, for each check that it stands for.
+pub(super) fn rows<'a>(
+    program: &'a Program,
+    check: &'a verdi_syntax::ast::CheckDecl,
+) -> Outcome<Vec<Fields>> {
+    let mut rows = vec![Fields::new()];
+    for (pattern, domain) in &check.binders {
+        for before in std::mem::take(&mut rows) {
+            let system = System::of(program, vec![Layer { file: 0, items: &[], params: before.clone() }]);
+            let mut evaluator =
+                Evaluator::new(&system, World::default(), Namespace::Layer(0), Access::Nothing);
+            for value in evaluator.value(domain)?.elements()? {
+                evaluator.matches(pattern, &value);
+                let row: Fields = before.clone().into_iter().chain(evaluator.locals.drain(..)).collect();
+                rows.extend((!rows.contains(&row)).then_some(row));
+            }
+        }
+    }
+    Ok(rows)
+}
+
 /// The nodes of a layer and the layers inside it, in the order of declaration.
 fn nodes<'a>(system: &System<'a>, layer: usize) -> Outcome<Vec<Node<'a>>> {
     let mut found = Vec::new();
@@ -184,17 +208,24 @@ fn nodes<'a>(system: &System<'a>, layer: usize) -> Outcome<Vec<Node<'a>>> {
 }
 
 impl<'a> Network<'a> {
-    /// A network by its name.
-    pub(super) fn find(program: &'a Program, file: usize, name: &str) -> Outcome<Self> {
-        let Some((home, decl)) = program.network(file, name) else {
-            return unsupported(format!("the network {name}"));
+    /// A network with its arguments, which may read `params`.
+    pub(super) fn find(
+        program: &'a Program,
+        file: usize,
+        params: &Fields,
+        used: &'a verdi_syntax::ast::NetworkUse,
+    ) -> Outcome<Self> {
+        let Some((home, decl)) = program.network(file, &used.name.text) else {
+            return unsupported(format!("the network {}", used.name.text));
         };
-        let mut found = match &decl.extends {
-            Some(other) => Self::find(program, home, &other.text)?.0,
-            None => Vec::new(),
-        };
-        found.push((home, decl));
-        Ok(Self(found))
+        let here = Layer { file, items: &[], params: params.clone() };
+        let there = Layer { file: home, items: &[], params: Fields::new() };
+        let params = arguments(program, &here, there, &decl.params, &used.args)?.params;
+        let base = decl.extends.as_ref().map(|base| Self::find(program, home, &params, base));
+        let mut found = base.transpose()?.unwrap_or_default();
+        found.0.push((home, decl));
+        found.1.push(params);
+        Ok(found)
     }
 
     /// The items of all declarations, each with the position of its declaration.

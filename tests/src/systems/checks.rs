@@ -100,6 +100,24 @@ impl Writer {
         format!("monitor M {{\nstate seen: int = 0\nstate odd: bool = false\n{handlers}}}\n")
     }
 
+    /// Sometimes a bound on some of the firings of a rule.
+    fn selective_bound(&mut self) -> Option<String> {
+        let has_rule = |name: &str| self.network.rules.iter().any(|(rule, _)| *rule == name);
+        let of_packets = if has_rule("drop") { "drop" } else { "deliver" };
+        let mut known: Vec<String> =
+            self.messages.iter().map(|it| format!("{of_packets} {}", it.name)).collect();
+        for kind in &self.kinds {
+            known.push(format!("{} {}", if has_rule("crash") { "crash" } else { "input" }, kind.name));
+            known.extend(kind.inputs.iter().map(|it| format!("input {}", it.name)));
+            known.extend(
+                kind.timers.iter().filter(|_| has_rule("timeout")).map(|it| format!("timeout {}", it.0)),
+            );
+        }
+        let counted = self.pick(&known).filter(|_| self.one_in(3))?;
+        self.uses("selective bound");
+        Some(format!("bound {counted} <= 1{}", if self.one_in(3) { " per node" } else { "" }))
+    }
+
     pub(super) fn check(&mut self) -> String {
         let mut clauses = vec![format!("under {}", self.network.name)];
         let per_node = if self.one_in(3) { " per node" } else { "" };
@@ -117,6 +135,7 @@ impl Writer {
                 clauses.push(format!("bound {rule} <= {limit}{per_node}"));
             }
         }
+        clauses.extend(self.selective_bound());
         match self.random.below(4) {
             _ if self.is_reducible => {}
             0 => clauses.push(format!("bound deliver <= {}", self.between(4, 6))),

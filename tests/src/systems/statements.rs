@@ -51,7 +51,7 @@ impl Writer {
             fields.into_iter().filter(|(_, ty)| matches!(ty, Type::Bool | Type::Int)).collect();
         let change = match self.pick(&counts) {
             Some((name, Type::Bool)) => format!("{name} := !{name}"),
-            Some((name, _)) => format!("{name} := ({name} + 1) % 3"),
+            Some((name, _)) => format!("{name} += 1\n{name} -= {name} / 3 * 3"),
             None => self.change(),
         };
         format!("{change}\n{}\n", self.send())

@@ -115,7 +115,8 @@ impl Program {
         for bound in &self.bounds {
             let rule = self.network.rules.get(bound.rule).map_or("?", |rule| &rule.name);
             let per_node = if bound.per_node { " per node" } else { "" };
-            writeln!(f, "bound {rule} <= {}{per_node}", bound.limit)?;
+            let only = bound.only.as_ref().map(|only| format!(" {}", only.name)).unwrap_or_default();
+            writeln!(f, "bound {rule}{only} <= {}{per_node}", bound.limit)?;
         }
         limit(f, "packets", self.packets_max)?;
         limit(f, "depth", self.depth_max)?;
@@ -132,7 +133,9 @@ impl Program {
                 PropertyKind::NoDeadlock => "no deadlock",
                 PropertyKind::NoFault => "no fault",
                 PropertyKind::LeadsTo => "leads to",
-                PropertyKind::Eventually => "eventually",
+                PropertyKind::Eventually(Eventuality::Once) => "eventually",
+                PropertyKind::Eventually(Eventuality::Repeatedly) => "always eventually",
+                PropertyKind::Eventually(Eventuality::Forever) => "eventually always",
             };
             let expect = match property.expect {
                 Expect::Holds => "holds",

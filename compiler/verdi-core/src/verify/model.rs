@@ -117,6 +117,19 @@ impl<'a> Verifier<'a> {
             self.check(rule.is_some(), || format!("a bound is on {}, which there is not", bound.rule));
             let counted = !bound.per_node || rule.is_none_or(|rule| rule.acts_on.is_some());
             self.check(counted, || "a bound is per node, and its rule acts on none".into());
+            let special = program.special;
+            let selected = bound.only.as_ref().map(|only| match only.by {
+                Selector::Message(binder) | Selector::Node(ActsOn::PacketDst(binder)) => {
+                    (binder, special.packet)
+                }
+                Selector::Input(binder) => (binder, special.invocation),
+                Selector::Timer(binder) => (binder, special.timer),
+                Selector::Node(ActsOn::Node(binder)) => (binder, special.node),
+            });
+            let is_drawn = selected
+                .zip(rule)
+                .is_none_or(|((at, ty), rule)| rule.binders.get(at).is_some_and(|it| it.ty == ty));
+            self.check(is_drawn, || "a bound selects by a value that its rule does not draw".into());
         }
         for property in program.properties.values() {
             let built_in = matches!(property.kind, PropertyKind::NoDeadlock | PropertyKind::NoFault);

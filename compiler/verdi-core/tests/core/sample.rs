@@ -117,7 +117,7 @@ pub(crate) fn sample() -> Sample {
         body: deliver,
         acts_on: Some(ActsOn::PacketDst(0)),
     });
-    program.bounds.push(Bound { rule, limit: 3, per_node: true, span: span() });
+    program.bounds.push(Bound { rule, only: None, limit: 3, per_node: true, span: span() });
 
     let property = function(&mut program, "small", Context::World, &[], Some(bool), |program, f| {
         let all = program.constant(nodes, Value::list(vec![Value::Node(0), Value::Node(1)]));

@@ -109,7 +109,7 @@ fn checks_with(
             root: at == 0,
         })
         .collect();
-    let verdi_hir::Checked { program, diagnostics: more, .. } = verdi_hir::check(&sources);
+    let verdi_hir::Checked { program, diagnostics: more, .. } = verdi_hir::check(&sources, None);
     let all = parsed.iter().flat_map(|parsed| &parsed.diagnostics).chain(&more);
     let errors: Vec<_> = all.filter(|diagnostic| diagnostic.is_error()).cloned().collect();
     if !errors.is_empty() {

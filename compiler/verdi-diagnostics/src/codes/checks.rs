@@ -81,4 +81,16 @@ as `KV` in `raft(KV)`."#;
     V0522 "no invariant to prove" r#"`proves p` asks for a proof that `p` holds for any number of nodes. Only
 invariants can be proved. Write `holds p` to search for a run that violates a liveness property, a monitor,
 `deadlock_free`, `linearizable` or `no_fault`."#;
+    V0523 "nothing for a bound to count" r#"A name after the rule of a bound says which of its firings count. It is a
+message if the rule draws a packet, an input if it draws one, a timer if it draws one, or a kind of node:
+
+```verdi
+bound drop Ack <= 1
+bound input Put <= 2
+bound timeout election <= 2
+bound crash Worker <= 1
+```"#;
+    V0524 "no table of checks" r#"`check "…" S(n) for n in [2, 3] { … }` stands for one check for each value. The
+values are those of a list, set or map that needs no system, and there are between 1 and 1,000 combinations of
+them. Each has a name, or is a tuple with a name for each part: `for (n, quorum) in [(3, 2), (5, 3)]`."#;
 }

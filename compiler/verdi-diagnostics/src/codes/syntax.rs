@@ -164,7 +164,7 @@ match role { Leader => 1, _ => 0 }
 Common notation of other languages is recognized, and the error shows the Verdi form:
 
 ```verdi
-n := n + 1                 // not: n += 1, n++, n' = n + 1
+n := n + 1                 // not: n++, n' = n + 1
 a && b || !c               // not: a /\ b \/ ~c
 forall x in s: p           // not: \A x \in s : p
 if c { a } else { b }      // not: c ? a : b, IF c THEN a ELSE b

@@ -70,7 +70,7 @@ pub(crate) fn explain_world(machine: &Machine, files: &Files, property: Property
             };
             Ending { headline: format!("deadlock: {what}"), details: Vec::new() }
         }
-        PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually => Ending::default(),
+        PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_) => Ending::default(),
         PropertyKind::Invariant => match machine.explain(property, world) {
             Some(explanation) => explain_invariant(machine, files, name, info.parts.len(), &explanation),
             None => observers::explain_failure(machine, files, property, world)

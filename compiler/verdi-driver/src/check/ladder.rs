@@ -237,7 +237,7 @@ fn unbounded_timeouts(program: &Program) -> Vec<SmolStr> {
         .filter(|(id, _)| {
             fires(program, *id, |fire| matches!(fire, Fire::Timeout { .. }))
                 && !program.timers.is_empty()
-                && !program.bounds.iter().any(|bound| bound.rule == *id)
+                && program.bounds_on(*id).next().is_none()
         })
         .map(|(_, rule)| rule.name.clone())
         .collect()

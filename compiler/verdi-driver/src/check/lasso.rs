@@ -7,7 +7,7 @@ use super::evidence::{one_line, place};
 use super::verdict::bound_text;
 use crate::trace::{Ending, Layer, Trace, describe, is_ignored, trace_of};
 use std::collections::BTreeSet;
-use verdi_core::{Fairness, Program, PropertyId, PropertyKind};
+use verdi_core::{Eventuality, Fairness, Program, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_explore::Lasso;
 use verdi_machine::{Choice, Machine, Model, World};
@@ -50,11 +50,12 @@ pub(crate) fn replay_lasso(
 }
 
 /// One instance of a liveness property: its quantifiers have drawn their values. It is `trigger ~> goal`, or
-/// `eventually goal`.
+/// says how often the goal has to be true.
 struct Case<'a> {
     machine: &'a Machine,
     property: PropertyId,
     name: &'a str,
+    kind: PropertyKind,
     /// The part of the property on the left of `~>`.
     trigger: Option<usize>,
     /// The part that must become true.
@@ -68,7 +69,7 @@ impl<'a> Case<'a> {
             PropertyKind::LeadsTo => (Some(2 * case), 2 * case + 1),
             _ => (None, case),
         };
-        Self { machine, property, name: &info.name, trigger, goal }
+        Self { machine, property, name: &info.name, kind: info.kind, trigger, goal }
     }
 
     /// The values that the quantifiers drew. Lowering puts them into the name of the function.
@@ -85,7 +86,7 @@ impl<'a> Case<'a> {
     /// Whether the goal has to become true from the world after this step on.
     fn is_triggered(&self, step: usize, world: &World) -> bool {
         match self.trigger {
-            None => step == 0,
+            None => step == 0 || self.kind == PropertyKind::Eventually(Eventuality::Repeatedly),
             Some(part) => self.machine.part_holds(self.property, part, world) == Ok(true),
         }
     }
@@ -107,7 +108,7 @@ struct InfiniteRun<'a> {
 /// An infinite run that violates a property.
 struct LassoViolation<'a> {
     run: &'a InfiniteRun<'a>,
-    /// The step after which the goal has to become true and never does.
+    /// The step after which the goal has to become true and never does. If it has to stay true: after which it is false in each round.
     since: usize,
 }
 
@@ -136,14 +137,24 @@ impl<'a> InfiniteRun<'a> {
         Some(Self { program, choices, back, worlds, enabled, bounds })
     }
 
-    /// Whether the run is fair and never reaches the goal of a case.
+    /// Whether the run is fair and violates a case.
     fn violates(&self, case: &Case<'_>) -> Option<LassoViolation<'_>> {
+        let since = match case.kind {
+            PropertyKind::Eventually(Eventuality::Forever) => {
+                (self.back..self.worlds.len()).find(|at| case.misses_goal(&self.worlds[*at]))?
+            }
+            _ => self.waits_since(case)?,
+        };
+        let is_fair = self.fair_firings().into_iter().all(|firing| self.fairness_to(firing).is_some());
+        is_fair.then_some(LassoViolation { run: self, since })
+    }
+
+    /// The first step after which the goal of a case has to become true and never does.
+    fn waits_since(&self, case: &Case<'_>) -> Option<usize> {
         let last_goal = self.worlds.iter().rposition(|world| !case.misses_goal(world));
         let missing_from = last_goal.map_or(0, |at| at + 1);
         let is_triggered = |at: &usize| case.is_triggered(*at, &self.worlds[*at]);
-        let since = (missing_from..self.worlds.len()).find(is_triggered)?;
-        let is_fair = self.fair_firings().into_iter().all(|firing| self.fairness_to(firing).is_some());
-        (missing_from <= self.back && is_fair).then_some(LassoViolation { run: self, since })
+        (missing_from..self.worlds.len()).find(is_triggered).filter(|_| missing_from <= self.back)
     }
 
     /// The firings of fair rules that are enabled in some world of the cycle.
@@ -197,16 +208,17 @@ impl LassoViolation<'_> {
         let parts = &program.properties[case.property].parts;
         let source = |part: usize| one_line(files.slice(parts[part].span));
         let goal = source(case.goal);
-        details.push(match case.trigger {
-            Some(part) => {
-                let since = if self.since == 0 {
-                    "at the start".into()
-                } else {
-                    format!("after step {}", self.since)
-                };
+        let since =
+            if self.since == 0 { "at the start".into() } else { format!("after step {}", self.since) };
+        details.push(match (case.trigger, case.kind) {
+            (Some(part), _) => {
                 format!("`{}` is true {since}, and `{goal}` is never true from then on", source(part))
             }
-            None => format!("`{goal}` is never true"),
+            (None, PropertyKind::Eventually(Eventuality::Forever)) => {
+                format!("`{goal}` is false {since}, and the run returns to this world forever")
+            }
+            (None, _) if self.since == 0 => format!("`{goal}` is never true"),
+            (None, _) => format!("`{goal}` is false {since}, and never true again"),
         });
         let firings = run.fair_firings();
         if firings.is_empty() {

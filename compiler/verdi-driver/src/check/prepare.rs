@@ -64,9 +64,16 @@ pub(crate) fn bound_options(options: &CheckOptions) -> lower::Options {
 /// The network of a name.
 pub(crate) fn find_network(session: &Session, name: &str) -> Result<hir::NetworkId, String> {
     let networks = &session.program.networks;
-    let found = networks.iter().find(|(_, network)| network.name == name).map(|(id, _)| id);
+    let usable = || networks.iter().filter(|(_, network)| !network.needs_arguments);
+    let found = usable().find(|(_, network)| network.name == name).map(|(id, _)| id);
     found.ok_or_else(|| {
-        let names: Vec<_> = networks.values().map(|network| network.name.as_str()).collect();
+        let names: Vec<_> = usable().map(|(_, network)| network.name.as_str()).collect();
+        if name.contains('(') || networks.values().any(|network| network.name == name) {
+            return format!(
+                "a network with arguments must be written as in a check; the networks are {}",
+                names.join(", ")
+            );
+        }
         format!("there is no network `{name}`; the networks are {}", names.join(", "))
     })
 }
@@ -76,7 +83,9 @@ pub(crate) fn network_for(session: &Session, check: &hir::Check, network: hir::N
     let networks = &session.program.networks;
     let name = &networks[network].name;
     let of_file = |file| {
-        networks.iter().find(|(_, other)| other.span.file == file && other.name == *name).map(|(id, _)| id)
+        let is_it =
+            |other: &hir::Network| other.span.file == file && other.name == *name && !other.needs_arguments;
+        networks.iter().find(|(_, other)| is_it(other)).map(|(id, _)| id)
     };
     let imported = || session.imported_from(check.span.file, name).and_then(of_file);
     of_file(check.span.file).or_else(imported).unwrap_or(network)

@@ -171,7 +171,7 @@ fn fault_in(machine: &Machine, world: &World) -> Option<(Fault, FaultSite)> {
             PropertyKind::NoFault
             | PropertyKind::NoDeadlock
             | PropertyKind::LeadsTo
-            | PropertyKind::Eventually => {
+            | PropertyKind::Eventually(_) => {
                 (0..property.parts.len()).find_map(|part| machine.part_holds(id, part, world).err())
             }
         };
@@ -238,7 +238,7 @@ fn last_verdict(machine: &Machine, id: PropertyId, run: &Run, world: Option<&Wor
         (PropertyKind::NoDeadlock, Some(world)) => {
             machine.is_dead(world, &machine.choices(world)).then_some(Verdict::Violated)
         }
-        (PropertyKind::LeadsTo | PropertyKind::Eventually, _) | (_, None) => None,
+        (PropertyKind::LeadsTo | PropertyKind::Eventually(_), _) | (_, None) => None,
     }
 }
 

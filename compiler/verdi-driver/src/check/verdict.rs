@@ -49,7 +49,11 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
             }
             Coverage::Sampled => Verdict::Sampled,
             Coverage::Complete(_) if is_reach => Verdict::Unreached,
-            Coverage::Complete(limits) if limits.none() && !program.domain_limited => Verdict::Exhaustive,
+            Coverage::Complete(limits)
+                if limits.none() && !program.domain_limited && program.only_inputs.is_empty() =>
+            {
+                Verdict::Exhaustive
+            }
             Coverage::Complete(_) => Verdict::Bounded,
         }
     };
@@ -118,6 +122,9 @@ pub(crate) fn limits(program: &Program, coverage: &Coverage) -> Vec<String> {
         if program.domain_limited {
             out.push("domain".into());
         }
+        if !program.only_inputs.is_empty() {
+            out.push(format!("only {}", program.only_inputs.join(" and ")));
+        }
     }
     out
 }
@@ -137,7 +144,8 @@ fn other_limits(program: &Program, limits: &Limits, out: &mut Vec<String>) {
 /// A bound as it is written in a check, without the word `bound`.
 pub(crate) fn bound_text(program: &Program, bound: &Bound) -> String {
     let per_node = if bound.per_node { " per node" } else { "" };
-    format!("{} <= {}{per_node}", program.network.rules[bound.rule].name, bound.limit)
+    let only = bound.only.as_ref().map(|only| format!(" {}", only.name)).unwrap_or_default();
+    format!("{}{only} <= {}{per_node}", program.network.rules[bound.rule].name, bound.limit)
 }
 
 #[cfg(test)]

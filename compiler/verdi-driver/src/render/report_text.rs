@@ -13,21 +13,7 @@ use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 /// The verdict on each property, and the counterexamples as lists and charts. Includes the elapsed time only if
 /// `timed`: without it, the same seed gives the same text.
 pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
-    let mut out = String::new();
-    let name = format!("\"{}\"", printable(&report.name));
-    let title = format!("{} {}", style.paint(Paint::Faint, "check"), style.paint(Paint::Strong, &name));
-    let plain = format!("check {name}");
-    let subject = format!("{} under {}", printable(&report.system), report.network);
-    if width(&plain) + width(&subject) + 2 <= style.width {
-        out.push_str(&format!("{title}  {}\n", style.paint(Paint::Faint, &subject)));
-    } else {
-        for line in wrap(&plain, style.width.saturating_sub(4)) {
-            out.push_str(&format!("{}\n", style.paint(Paint::Strong, &line)));
-        }
-        for line in wrap(&subject, style.width.saturating_sub(6)) {
-            out.push_str(&format!("      {}\n", style.paint(Paint::Faint, &line)));
-        }
-    }
+    let mut out = heading(&report.name, &format!("{} under {}", report.system, report.network), style);
     let longest = report.rows.iter().map(|row| width(&row.property)).max().unwrap_or(0);
     for row in &report.rows {
         row_text(&mut out, report, row, longest, style);
@@ -55,17 +41,42 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
     out
 }
 
+/// The title of a check and what it is about.
+pub(super) fn heading(title: &str, subject: &str, style: &Style) -> String {
+    let mut out = String::new();
+    let name = format!("\"{}\"", printable(title));
+    let title = format!("{} {}", style.paint(Paint::Faint, "check"), style.paint(Paint::Strong, &name));
+    let plain = format!("check {name}");
+    let subject = printable(subject);
+    if width(&plain) + width(&subject) + 2 <= style.width {
+        out.push_str(&format!("{title}  {}\n", style.paint(Paint::Faint, &subject)));
+    } else {
+        for line in wrap(&plain, style.width.saturating_sub(4)) {
+            out.push_str(&format!("{}\n", style.paint(Paint::Strong, &line)));
+        }
+        for line in wrap(&subject, style.width.saturating_sub(6)) {
+            out.push_str(&format!("      {}\n", style.paint(Paint::Faint, &line)));
+        }
+    }
+    out
+}
+
 /// A `reaches` claim that is satisfied needs no explanation.
-fn shows_trace(row: &Row) -> bool {
+pub(super) fn shows_trace(row: &Row) -> bool {
     row.verdict == Verdict::Violated || row.kind.is_none()
 }
 
-fn row_text(out: &mut String, report: &CheckReport, row: &Row, longest: usize, style: &Style) {
-    let (sign, paint) = match (row.expected, row.verdict) {
+/// Whether a verdict is as expected.
+pub(super) fn sign(row: &Row, style: &Style) -> (&'static str, Paint) {
+    match (row.expected, row.verdict) {
         (_, Verdict::Inconclusive) => ("?", Paint::Doubt),
         (true, _) => (if style.ascii { "+" } else { "✓" }, Paint::Good),
         (false, _) => (if style.ascii { "X" } else { "✗" }, Paint::Bad),
-    };
+    }
+}
+
+fn row_text(out: &mut String, report: &CheckReport, row: &Row, longest: usize, style: &Style) {
+    let (sign, paint) = sign(row, style);
     let pad = " ".repeat(longest.saturating_sub(width(&row.property)));
     let verdict = format!("{:<12}", row.verdict.name());
     let mut tail = Vec::new();

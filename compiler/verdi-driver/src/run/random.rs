@@ -114,7 +114,7 @@ impl RandomRun<'_> {
                 PropertyKind::NoFault
                 | PropertyKind::NoDeadlock
                 | PropertyKind::LeadsTo
-                | PropertyKind::Eventually => continue,
+                | PropertyKind::Eventually(_) => continue,
             };
             let name = property.name.to_string();
             match (is_reach, self.machine.holds(id, world)) {

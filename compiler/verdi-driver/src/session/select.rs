@@ -13,15 +13,15 @@ use verdi_hir::hir;
 pub fn select_checks<'a>(session: &'a Session, text: Option<&str>) -> anyhow::Result<Vec<&'a hir::Check>> {
     let all: Vec<&hir::Check> = session.checks().collect();
     let Some(text) = text else { return Ok(all) };
-    let titled = |is_selected: &dyn Fn(&str) -> bool| -> Vec<&'a hir::Check> {
-        all.iter().copied().filter(|check| is_selected(&check.title)).collect()
+    let titled = |is_selected: &dyn Fn(&hir::Check) -> bool| -> Vec<&'a hir::Check> {
+        all.iter().copied().filter(|check| is_selected(check)).collect()
     };
-    let exact = titled(&|title| title == text);
+    let exact = titled(&|check| check.title == text || check.declared_title() == text);
     if !exact.is_empty() {
         return Ok(exact);
     }
     let lowercase = text.to_lowercase();
-    let partial = titled(&|title| title.to_lowercase().contains(&lowercase));
+    let partial = titled(&|check| check.title.to_lowercase().contains(&lowercase));
     if !partial.is_empty() {
         return Ok(partial);
     }

@@ -57,7 +57,7 @@ pub fn opening(session: &Arc<Session>, only: Option<usize>) -> Opening {
 
 /// The run of a property as a path through the worlds of its check.
 pub fn path_of_row(session: &Arc<Session>, report: &CheckReport, row: &Row) -> Option<Vec<usize>> {
-    let check = session.checks().position(|check| check.span == report.span)?;
+    let check = session.checks().position(|check| check.span == report.span && check.title == report.name)?;
     let model = Walkable::new(Arc::clone(session), check).ok()?.ok()?;
     Some(model.path_of(steps_json(row.trace.as_ref()?).as_array()?))
 }

@@ -77,7 +77,7 @@ impl Walkable {
         match self.machine.program().properties[id].kind {
             PropertyKind::Invariant | PropertyKind::Reach => self.machine.holds(id, world).ok(),
             PropertyKind::NoDeadlock => Some(!self.machine.is_dead(world, &self.machine.choices(world))),
-            PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually => None,
+            PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_) => None,
         }
     }
 

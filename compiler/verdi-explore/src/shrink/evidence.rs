@@ -33,7 +33,9 @@ impl Evidence {
             (None, PropertyKind::Invariant) => Self::Violated(property),
             (None, PropertyKind::Reach) => Self::Reached(property),
             (None, PropertyKind::NoDeadlock) => Self::Deadlock,
-            (None, PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually) => return None,
+            (None, PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_)) => {
+                return None;
+            }
         };
         Some((evidence, choices))
     }

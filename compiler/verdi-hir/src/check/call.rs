@@ -145,11 +145,18 @@ impl BodyChecker<'_, '_> {
         if let Some(proc) = self.find_proc(&name.text) {
             return self.call_proc(span, name, proc, args);
         }
-        if let Some(id) = self.find_fn(&name.text) {
+        let found = self.find_fn(&name.text);
+        if let Some(id) = found.filter(|id| !self.checker.program.fns[*id].is_constant) {
             return self.call_fn(span, name, id, args);
         }
         if let Some(expr) = self.call_builtin(span, name, args) {
             return expr;
+        }
+        if let Some(id) = found {
+            let message = format!("`{}` is a {} and cannot be called", name.text, self.checker.noun_of(id));
+            let report = Diagnostic::error(codes::V0309, name.span, message);
+            self.report(report.fix(format!("write `{}`", name.text), span, name.text.as_str()));
+            return self.failed(span, args);
         }
         let known = self.callable_names();
         let report = Diagnostic::error(

@@ -4,12 +4,12 @@ use super::Checker;
 use super::body::{Context, Env};
 use super::index::List;
 use super::infer::subst;
-use super::network::acts_on;
 use super::owner::Owner;
 use super::suggest::{did_you_mean, listed};
+use super::table::Table;
 use crate::hir::{
     Bound, Check, Claim, ClaimKind, Code, Domain, Expect, ExprKind, NetworkId, PropertyKind, PropertyRef,
-    Subject, SystemId, Ty, TyParamId, declared_name,
+    Rule, Subject, SystemId, Ty, TyParamId, declared_name,
 };
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
@@ -43,20 +43,25 @@ impl CheckScope {
 
     pub(super) fn constant(&self) -> Env {
         let mut env = Env::new(self.module, self.owner(), Context::Const);
-        env.params_seen = 0;
         env.ty_args.clone_from(&self.ty_args);
         env
     }
 }
 
 impl<'a> Checker<'a> {
-    pub(super) fn checks_and_tests(&mut self) {
-        let mut titles: IndexMap<SmolStr, Span> = IndexMap::new();
+    /// Returns the checks that need values, and so have to wait until all else is checked.
+    pub(super) fn checks_and_tests(&mut self) -> Vec<Table<'a>> {
+        let (mut titles, mut tables) = (IndexMap::new(), Vec::new());
         for (module, decl) in std::mem::take(&mut self.declared.checks) {
             // Checks of imported files are run with those files.
             if self.sources[module].root {
                 self.title(&mut titles, &decl.title);
-                let check = self.check_decl(module, decl);
+                if !decl.binders.is_empty() || decl.clauses.iter().any(|clause| clause.condition.is_some()) {
+                    tables.push(Table { module, decl, position: self.program.checks.len() });
+                    continue;
+                }
+                let subject = self.subject(module, Owner::Module, &decl.subject);
+                let check = self.check_decl(module, decl, subject, &Vec::from_iter(&decl.clauses));
                 self.program.checks.push(check);
             }
         }
@@ -68,6 +73,7 @@ impl<'a> Checker<'a> {
                 self.program.tests.push(test);
             }
         }
+        tables
     }
 
     fn title(&mut self, titles: &mut IndexMap<SmolStr, Span>, (title, span): &(SmolStr, Span)) {
@@ -93,20 +99,28 @@ impl<'a> Checker<'a> {
         CheckScope { module, subject, system, ty_args: params.into_iter().zip(tys).collect(), network }
     }
 
-    fn check_decl(&mut self, module: usize, decl: &'a ast::CheckDecl) -> Check {
-        let subject = self.subject(module, Owner::Module, &decl.subject);
-        let network = self.under(module, decl);
+    /// A check with those of its clauses that apply.
+    pub(super) fn check_decl(
+        &mut self,
+        module: usize,
+        decl: &'a ast::CheckDecl,
+        subject: Subject,
+        clauses: &[&'a ast::Clause],
+    ) -> Check {
+        let network = self.under(module, decl, clauses);
         let scope = self.scope(module, subject, network);
         let mut check = Check {
             title: decl.title.0.clone(),
+            row: None,
             span: decl.span,
             subject: scope.subject.clone(),
-            subject_text: self.text_of(decl.subject.span),
+            subject_text: self.text_with_values(decl.subject.span),
             network,
             bounds: Vec::new(),
             packets_max: None,
             depth_max: None,
             domains: Vec::new(),
+            only: None,
             clients: None,
             constraints: Vec::new(),
             symmetric: Vec::new(),
@@ -115,23 +129,28 @@ impl<'a> Checker<'a> {
             claims: Vec::new(),
         };
         let mut once: IndexMap<String, Span> = IndexMap::new();
-        for clause in &decl.clauses {
+        for clause in clauses {
             self.said_once(&mut once, clause);
             self.clause(&scope, &mut check, clause);
         }
         self.contradictions(&check);
-        self.missing_domains(&scope, &check, decl);
+        self.missing_domains(&scope, &check, decl, clauses);
         check
     }
 
     /// `under n`, of which there must be one.
-    fn under(&mut self, module: usize, decl: &'a ast::CheckDecl) -> Option<NetworkId> {
-        let first = decl.clauses.iter().find_map(|clause| match &clause.kind {
-            ClauseKind::Under(name) => Some(name),
+    fn under(
+        &mut self,
+        module: usize,
+        decl: &'a ast::CheckDecl,
+        clauses: &[&ast::Clause],
+    ) -> Option<NetworkId> {
+        let first = clauses.iter().find_map(|clause| match &clause.kind {
+            ClauseKind::Under(network) => Some(network),
             _ => None,
         });
         match first {
-            Some(name) => self.network_named(module, name),
+            Some(network) => self.used_network(module, Owner::Module, network),
             None => {
                 if !decl.clauses.iter().any(|clause| matches!(clause.kind, ClauseKind::Error)) {
                     let report =
@@ -151,8 +170,15 @@ impl<'a> Checker<'a> {
             ClauseKind::Clients(_) => "clients".to_string(),
             ClauseKind::Reduce => "reduce".to_string(),
             ClauseKind::DeadlockFree => "deadlock free".to_string(),
-            ClauseKind::Bound { what, per_node, .. } => {
-                format!("bound {}{}", what.text, if *per_node { " per node" } else { "" })
+            ClauseKind::Only(_) => "only".to_string(),
+            ClauseKind::Bound { what, only, per_node, .. } => {
+                let only = only.as_ref().map(|only| format!(" {}", only.text)).unwrap_or_default();
+                format!("bound {}{only}{}", what.text, if *per_node { " per node" } else { "" })
+            }
+            ClauseKind::Without(rules) => {
+                return rules
+                    .iter()
+                    .for_each(|rule| self.given_once(once, format!("bound {}", rule.text), rule.span));
             }
             ClauseKind::Domain(input, field, _) => format!("domain {}.{}", input.text, field.text),
             ClauseKind::Constraint(_)
@@ -165,20 +191,26 @@ impl<'a> Checker<'a> {
             | ClauseKind::Linearizable(_)
             | ClauseKind::Error => return,
         };
+        self.given_once(once, key, clause.span);
+    }
+
+    fn given_once(&mut self, once: &mut IndexMap<String, Span>, key: String, span: Span) {
         if let Some(first) = once.get(&key) {
-            let report = Diagnostic::error(codes::V0508, clause.span, format!("`{key}` is given twice"));
+            let report = Diagnostic::error(codes::V0508, span, format!("`{key}` is given twice"));
             self.report(report.also(*first, "first given here"));
             return;
         }
-        once.insert(key, clause.span);
+        once.insert(key, span);
     }
 
     fn clause(&mut self, scope: &CheckScope, check: &mut Check, clause: &'a ast::Clause) {
         match &clause.kind {
             ClauseKind::Under(_) | ClauseKind::Error => {}
-            ClauseKind::Bound { what, limit, per_node } => {
-                self.bound(scope, check, clause.span, what, limit, *per_node)
+            ClauseKind::Bound { what, only, limit, per_node } => {
+                self.bound(scope, check, clause.span, (what, only.as_ref()), limit, *per_node)
             }
+            ClauseKind::Without(rules) => rules.iter().for_each(|rule| self.without(scope, check, rule)),
+            ClauseKind::Only(names) => check.only = scope.system.map(|system| self.only(system, names)),
             ClauseKind::Domain(input, field, values) => {
                 check.domains.extend(self.domain_clause(scope, clause.span, input, field, values));
             }
@@ -211,7 +243,7 @@ impl<'a> Checker<'a> {
             }
             ClauseKind::Refines { subject, network, violates } => {
                 let subject = self.subject(scope.module, Owner::Module, subject);
-                let network = self.network_named(scope.module, network);
+                let network = self.used_network(scope.module, Owner::Module, network);
                 let expect = if *violates { Expect::Violates } else { Expect::Holds };
                 let transformed =
                     scope.system.is_some_and(|id| self.program.systems[id].transformed.is_some());
@@ -282,79 +314,7 @@ impl<'a> Checker<'a> {
         check.claims.push(Claim { span, kind: ClaimKind::Reaches(name.text.clone(), code) });
     }
 
-    // ---- bounds and domains ----
-
-    fn bound(
-        &mut self,
-        scope: &CheckScope,
-        check: &mut Check,
-        span: Span,
-        what: &ast::Name,
-        limit: &ast::Expr,
-        per_node: bool,
-    ) {
-        let limit_span = limit.span;
-        if let Some(network) = scope.network {
-            self.offer_rules(what, network, &["depth", "packets"]);
-        }
-        let code = self.const_code(scope.constant(), limit, &Ty::Int, "a bound");
-        self.not_negative(&code, limit_span);
-        let of_rule = match what.text.as_str() {
-            "depth" => {
-                check.depth_max = Some(code);
-                false
-            }
-            "packets" => {
-                check.packets_max = Some(code);
-                false
-            }
-            _ => {
-                self.rule_bound(scope, what, per_node);
-                check.bounds.push(Bound { rule: what.text.clone(), limit: code, per_node, span });
-                true
-            }
-        };
-        if per_node && !of_rule {
-            let message = format!("`{}` limits the whole world, not each node", what.text);
-            self.report(Diagnostic::error(codes::V0504, span, message));
-        }
-    }
-
-    fn not_negative(&mut self, code: &Code, span: Span) {
-        if let ExprKind::Op(verdi_core::Op::Neg, args) = &code.body.kind
-            && matches!(args.first().map(|arg| &arg.kind), Some(ExprKind::Int(n)) if *n > 0)
-        {
-            self.report(Diagnostic::error(codes::V0519, span, "a bound cannot be negative"));
-        }
-    }
-
-    /// Reports a bound on a rule that the network does not have, or `per node` on a rule that acts on no node.
-    fn rule_bound(&mut self, scope: &CheckScope, what: &ast::Name, per_node: bool) {
-        let Some(network) = scope.network else { return };
-        let rules = &self.program.networks[network].rules;
-        let Some(rule) = rules.iter().find(|rule| rule.name == what.text) else {
-            self.unknown_rule(network, what, &["depth", "packets"]);
-            return;
-        };
-        let (declaration, acts) = (rule.span, acts_on(rule).is_some());
-        self.refer(what.span, declaration);
-        if per_node && !acts {
-            let message =
-                format!("the rule `{}` does not act on a node, so it cannot be counted per node", what.text);
-            self.report(Diagnostic::error(codes::V0504, what.span, message).note("remove `per node`"));
-        }
-    }
-
-    pub(super) fn unknown_rule(&mut self, network: NetworkId, what: &ast::Name, further: &[&str]) {
-        let network = &self.program.networks[network];
-        let names: Vec<SmolStr> = network.rules.iter().map(|rule| rule.name.clone()).collect();
-        let message = format!("the network `{}` has no rule `{}`", network.name, what.text);
-        let report = Diagnostic::error(codes::V0502, what.span, message);
-        let known = names.iter().map(SmolStr::as_str).chain(further.iter().copied());
-        let report = did_you_mean(report, what.span, &what.text, known)
-            .note(format!("its rules are {}", listed(names.iter().map(SmolStr::as_str))));
-        self.report(report);
-    }
+    // ---- domains ----
 
     fn domain_clause(
         &mut self,
@@ -366,15 +326,8 @@ impl<'a> Checker<'a> {
     ) -> Option<Domain> {
         let id = scope.system?;
         self.offer_domains(id, input, field);
-        let system = &self.program.systems[id];
-        let inputs = &system.members.inputs;
-        let Some(at) = inputs.iter().position(|variant| variant.name == input.text) else {
-            let names: Vec<SmolStr> = inputs.iter().map(|variant| variant.name.clone()).collect();
-            let message = format!("the system `{}` has no input `{}`", system.name, input.text);
-            let report = Diagnostic::error(codes::V0505, input.span, message);
-            self.report(did_you_mean(report, input.span, &input.text, names.iter().map(SmolStr::as_str)));
-            return None;
-        };
+        let at = self.input_named(id, input)? as usize;
+        let inputs = &self.program.systems[id].members.inputs;
         let fields = &inputs[at].fields;
         let Some(field_at) = fields.iter().position(|(name, _)| *name == field.text) else {
             let names: Vec<SmolStr> = fields.iter().map(|(name, _)| name.clone()).collect();
@@ -384,7 +337,6 @@ impl<'a> Checker<'a> {
             return None;
         };
         let (ty, declaration) = (subst(&fields[field_at].1, &scope.ty_args), inputs[at].span);
-        self.refer(input.span, declaration);
         self.refer_to_label(field.span, declaration, &field.text);
         let code = self.domain_values(scope, values, &ty)?;
         Some(Domain { input: at as u32, field: field_at as u32, values: code, span })
@@ -403,30 +355,36 @@ impl<'a> Checker<'a> {
 
     /// Reports inputs that need a domain: those with a field of a type with too many values. If another field has an
     /// empty domain there are no such inputs, and none is needed.
-    fn missing_domains(&mut self, scope: &CheckScope, check: &Check, decl: &'a ast::CheckDecl) {
+    fn missing_domains(
+        &mut self,
+        scope: &CheckScope,
+        check: &Check,
+        decl: &'a ast::CheckDecl,
+        clauses: &[&ast::Clause],
+    ) {
         let Some(id) = scope.system else { return };
         if check.clients.as_ref().is_some_and(is_zero) {
             return;
         }
-        let never =
-            |rule: &crate::hir::Rule| check.bounds.iter().any(|b| b.rule == rule.name && is_zero(&b.limit));
-        let puts_in = |rule: &crate::hir::Rule| {
-            rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation) && !never(rule)
+        let rules = scope.network.iter().flat_map(|network| &self.program.networks[*network].rules);
+        let draw_inputs = rules.filter(|rule| rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation));
+        let happens = |input: u32| {
+            let forbids = |bound: &&Bound| bound.counts_input(input) && is_zero(&bound.limit);
+            let is_allowed =
+                |rule: &Rule| !check.bounds.iter().filter(forbids).any(|it| it.rule == rule.name);
+            !check.leaves_out(input) && draw_inputs.clone().any(is_allowed)
         };
-        let inputs_happen =
-            scope.network.is_some_and(|network| self.program.networks[network].rules.iter().any(puts_in));
-        if !inputs_happen {
-            return;
-        }
         let mut found = Vec::new();
         for (at, input) in self.program.systems[id].members.inputs.iter().enumerate() {
-            if check.domains.iter().any(|d| d.input == at as u32 && is_empty(&d.values)) {
+            if !happens(at as u32)
+                || check.domains.iter().any(|d| d.input == at as u32 && is_empty(&d.values))
+            {
                 continue;
             }
             for (field_at, (name, ty)) in input.fields.iter().enumerate() {
                 let ty = subst(ty, &scope.ty_args);
                 let given = check.domains.iter().any(|d| (d.input, d.field) == (at as u32, field_at as u32));
-                let written = decl.clauses.iter().any(|clause| match &clause.kind {
+                let written = clauses.iter().any(|clause| match &clause.kind {
                     ClauseKind::Domain(i, f, _) => i.text == input.name && f.text == *name,
                     ClauseKind::Error => true,
                     _ => false,

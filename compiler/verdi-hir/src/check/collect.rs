@@ -19,6 +19,8 @@ use verdi_syntax::ast::{self, Item, NodeItem, SystemBody, SystemItem, TypeBody};
 pub(super) struct Declarations<'a> {
     pub(super) types: Vec<DeclaredType<'a>>,
     pub(super) fns: Vec<DeclaredFn<'a>>,
+    /// Those that have not been checked yet.
+    pub(super) constants: IndexMap<FnId, (usize, &'a ast::ConstantDecl)>,
     pub(super) systems: Vec<DeclaredSystem<'a>>,
     pub(super) networks: Vec<DeclaredNetwork<'a>>,
     pub(super) transformers: Vec<DeclaredTransformer<'a>>,
@@ -26,6 +28,8 @@ pub(super) struct Declarations<'a> {
     pub(super) checks: Vec<(usize, &'a ast::CheckDecl)>,
     pub(super) tests: Vec<(usize, &'a ast::TestDecl)>,
     pub(super) uses: Vec<(usize, &'a ast::Use)>,
+    /// The copies of networks with arguments: by the network, the file and declaration that use it, and the text.
+    pub(super) applied_networks: IndexMap<(NetworkId, usize, Owner, SmolStr), NetworkId>,
     /// Networks with rules that use `packets.heads()`, and where.
     pub(super) heads: Vec<(NetworkId, Span)>,
 }
@@ -118,6 +122,7 @@ impl<'a> Checker<'a> {
                     self.modules[module].fns.insert(decl.name.text.clone(), id);
                 }
             }
+            Item::Constant(decl) => self.collect_constant(module, decl),
             Item::System(decl) => self.collect_system(module, decl),
             Item::Network(decl) => self.collect_network(module, decl),
             Item::Transformer(decl) => self.collect_transformer(module, decl),
@@ -162,6 +167,8 @@ impl<'a> Checker<'a> {
         }
         let fixed: String = if expected {
             first.to_ascii_uppercase().to_string() + &name.text[1..]
+        } else if what == "constant" {
+            name.text.to_ascii_lowercase()
         } else {
             first.to_ascii_lowercase().to_string() + &name.text[1..]
         };
@@ -228,6 +235,7 @@ impl<'a> Checker<'a> {
             system: owner.system(),
             transformer: owner.transformer(),
             of_node: kind.is_some(),
+            is_constant: false,
             type_params: params.iter().map(|(_, id)| *id).collect(),
             result: Ty::Error,
             reads_world: false,
@@ -295,6 +303,8 @@ impl<'a> Checker<'a> {
             name: decl.name.text.clone(),
             span: decl.name.span,
             doc: decl.doc.clone(),
+            needs_arguments: decl.params.iter().any(|param| param.default.is_none()),
+            fns: Vec::new(),
             packets: PacketStore::Bag,
             vars: Vec::new(),
             rules: Vec::new(),
@@ -307,6 +317,7 @@ impl<'a> Checker<'a> {
         let owner = Owner::Network(id);
         self.owners.insert(owner, OwnerScope { module, ..OwnerScope::default() });
         self.declared.networks.push(DeclaredNetwork { id, decl, module });
+        self.collect_network_params(id, &decl.params);
         for item in &decl.items {
             if let ast::NetworkItem::Fn(decl) = item {
                 self.collect_owned_fn(module, owner, decl);

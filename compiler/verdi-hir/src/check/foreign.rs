@@ -215,14 +215,18 @@ impl BodyChecker<'_, '_> {
         error(e.span)
     }
 
-    /// Reports `place += e`.
-    pub(super) fn compound(&mut self, span: Span, place: &ast::Expr, at: Span, e: &ast::Expr) -> StmtKind {
-        let before = self.checker.diagnostics.len();
-        let target = self.place(place);
-        let value = self.expr(e, target.as_ref().map(|target| &target.ty));
+    /// Reports `place *= e`, or `+=` on a collection. `ty` is that of the place, whose errors follow so many diagnostics.
+    pub(super) fn foreign_assignment(
+        &mut self,
+        span: Span,
+        (place, ty): (&ast::Expr, Option<Ty>),
+        at: Span,
+        e: &ast::Expr,
+        before: usize,
+    ) -> StmtKind {
+        let value = self.expr(e, ty.as_ref());
         let sign = self.checker.text_of(at);
         let operator = sign.trim_end_matches('=');
-        let ty = target.map(|target| self.infer.shallow(&target.ty));
         let operator = match (operator, &ty) {
             ("+", Some(Ty::List(_) | Ty::Str)) => "++",
             ("+", Some(Ty::Set(_))) => "|",
@@ -239,11 +243,11 @@ impl BodyChecker<'_, '_> {
         let element = matches!(&ty, Some(Ty::List(_) | Ty::Set(_)))
             && !matches!(self.infer.shallow(&value.ty), Ty::List(_) | Ty::Set(_) | Ty::Error);
         let composed = matches!(e.kind, ast::ExprKind::Binary(..) | ast::ExprKind::Is(..));
-        let report = Diagnostic::error(
-            codes::V0119,
-            at,
-            format!("there is no `{sign}`: a new value is assigned with `:=`"),
-        );
+        let message = match sign.as_str() {
+            "+=" => "`+=` only adds numbers".to_owned(),
+            _ => format!("there is no `{sign}`: a new value is assigned with `:=`"),
+        };
+        let report = Diagnostic::error(codes::V0119, at, message);
         let whole = Span { start: place.span.end, ..span };
         if element {
             let set = matches!(ty, Some(Ty::Set(_)));

@@ -41,7 +41,13 @@ fn has_holes(module: &Module) -> bool {
         },
         Item::Transformer(transformer) => transformer.items.iter().any(in_system),
         Item::Network(network) => network.items.iter().any(|item| matches!(item, NetworkItem::Error(_))),
-        Item::Use(_) | Item::Type(_) | Item::Fn(_) | Item::Proof(_) | Item::Check(_) | Item::Test(_) => false,
+        Item::Use(_)
+        | Item::Type(_)
+        | Item::Fn(_)
+        | Item::Constant(_)
+        | Item::Proof(_)
+        | Item::Check(_)
+        | Item::Test(_) => false,
     })
 }
 

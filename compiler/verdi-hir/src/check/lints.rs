@@ -38,9 +38,9 @@ impl Checker<'_> {
         }
         for module in 0..self.modules.len() {
             if self.is_root(module) && self.is_application(module) {
-                let ids =
-                    self.declared.fns.iter().filter(|def| def.module == module && def.owner == Owner::Module);
-                self.unused_fns(ids.map(|def| def.id), &mut found);
+                let file = self.sources[module].file;
+                let ids = self.modules[module].fns.values().copied();
+                self.unused_fns(ids.filter(|id| self.program.fns[*id].span.file == file), &mut found);
             }
         }
         // A name that could not be resolved may refer to any of these.
@@ -84,7 +84,7 @@ impl Checker<'_> {
         for id in ids {
             let def = &self.program.fns[id];
             if !self.used.fns.contains(&id) && !def.name.starts_with('_') {
-                found.push(unused(&def.name, def.span, "function"));
+                found.push(unused(&def.name, def.span, self.noun_of(id)));
             }
         }
     }

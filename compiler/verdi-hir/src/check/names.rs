@@ -91,9 +91,11 @@ impl BodyChecker<'_, '_> {
         if let Some((name, ty)) = self.ghost_state(name) {
             return make(span, ty, ExprKind::NetVar(name));
         }
-        if let Some(expr) =
-            self.own_field(name).or_else(|| self.value_param(name)).or_else(|| self.net_var(name))
-        {
+        let declared =
+            self.checker.row_value(name).or_else(|| self.own_field(name)).or_else(|| self.value_param(name));
+        // In a network, its variables and the built-in names hide constants. Elsewhere, it is the other way round.
+        let declared = declared.or_else(|| (!self.in_network()).then(|| self.constant(name))?);
+        if let Some(expr) = declared.or_else(|| self.net_var(name)) {
             return expr;
         }
         match name.text.as_str() {
@@ -101,7 +103,7 @@ impl BodyChecker<'_, '_> {
             "trace" => self.trace(span),
             "nodes" if self.in_network() => make(span, Ty::List(Box::new(Ty::Node)), ExprKind::Nodes(None)),
             "inner" => self.inner_state(span),
-            _ => self.not_a_value(name, hint),
+            _ => self.constant(name).unwrap_or_else(|| self.not_a_value(name, hint)),
         }
     }
 
@@ -342,6 +344,8 @@ impl BodyChecker<'_, '_> {
         if let Some(id) = self.env.network {
             names.extend(self.checker.program.networks[id].vars.iter().map(|var| var.name.clone()));
         }
+        names.extend(self.checker.row.names());
+        names.extend(self.constants_in_scope().map(|def| def.name.clone()));
         names.extend(BUILTIN_VALUES.iter().map(|name| SmolStr::new_static(name)));
         names
     }

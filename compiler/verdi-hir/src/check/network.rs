@@ -15,6 +15,9 @@ use verdi_syntax::ast::{self, NetworkItem};
 impl<'a> Checker<'a> {
     /// Checks all networks. Those that others extend come first.
     pub(super) fn networks(&mut self) {
+        // A network with arguments has copies of these.
+        self.network_params();
+        self.fn_bodies(|owner| matches!(owner, Owner::Network(_)));
         for index in self.extended_first() {
             self.network(index);
         }
@@ -49,15 +52,15 @@ impl<'a> Checker<'a> {
 
     fn base_of(&self, index: usize) -> Option<NetworkId> {
         let network = &self.declared.networks[index];
-        self.find_network(network.module, &network.decl.extends.as_ref()?.text)
+        self.find_network(network.module, &network.decl.extends.as_ref()?.name.text)
     }
 
     pub(super) fn find_network(&self, module: usize, name: &str) -> Option<NetworkId> {
         self.visible(module).find_map(|module| module.networks.get(name).copied())
     }
 
-    /// The network of this name; reports if there is none.
-    pub(super) fn network_named(&mut self, module: usize, name: &ast::Name) -> Option<NetworkId> {
+    /// The declaration of a network by its name; reports if there is none.
+    pub(super) fn declared_network(&mut self, module: usize, name: &ast::Name) -> Option<NetworkId> {
         self.offer_networks(name, module);
         if let Some(id) = self.find_network(module, &name.text) {
             self.refer(name.span, self.program.networks[id].span);
@@ -81,12 +84,13 @@ impl<'a> Checker<'a> {
         let base = decl
             .extends
             .as_ref()
-            .and_then(|base| self.network_named(module, base))
+            .and_then(|base| self.used_network(module, Owner::Network(id), base))
             .filter(|base| *base != id);
         if let Some(base) = base {
             let base: Network = self.program.networks[base].clone();
             let own = &mut self.program.networks[id];
             (own.packets, own.vars, own.rules) = (base.packets, base.vars, base.rules);
+            own.fns.extend(base.fns);
         }
         self.packet_store(id, decl);
         if let Some(base) = base {

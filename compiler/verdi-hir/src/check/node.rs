@@ -19,7 +19,7 @@ use verdi_syntax::ast::{self, NodeHead, NodeItem, SystemBody};
 impl<'a> Checker<'a> {
     /// Checks all bodies.
     pub(super) fn bodies(&mut self) {
-        self.fn_bodies();
+        self.fn_bodies(|owner| !matches!(owner, Owner::Network(_)));
         for i in 0..self.declared.systems.len() {
             let DeclaredSystem { id, decl, module } = self.declared.systems[i];
             self.default_bodies(module, Owner::System(id), &decl.params);
@@ -85,9 +85,9 @@ impl<'a> Checker<'a> {
         }
     }
 
-    fn fn_bodies(&mut self) {
+    pub(super) fn fn_bodies(&mut self, is_due: fn(Owner) -> bool) {
         let fns = std::mem::take(&mut self.declared.fns);
-        for item in &fns {
+        for item in fns.iter().filter(|item| is_due(item.owner)) {
             let mut env = Env::new(item.module, item.owner, Context::Fn);
             env.kind = item.kind;
             env.ty_params = item.params.clone();

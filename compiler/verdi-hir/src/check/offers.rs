@@ -136,7 +136,7 @@ impl Checker<'_> {
             offers.push(declared(name, OfferKind::Type, "type", self.type_name_span(*ty)));
         }
         for (name, id) in &module.fns {
-            offers.push(declared(name, OfferKind::Function, "function", self.program.fns[*id].span));
+            offers.push(declared(name, OfferKind::Function, self.noun_of(*id), self.program.fns[*id].span));
         }
         self.offer(offers);
         self.offer_systems_of(std::iter::once(from).collect());
@@ -243,6 +243,28 @@ impl Checker<'_> {
             return;
         };
         self.offer(offers);
+    }
+
+    pub(super) fn offer_inputs(&mut self, name: &ast::Name, system: SystemId) {
+        if self.is_cursor(name.span) {
+            let inputs = self.program.systems[system].members.inputs.iter();
+            self.offer(Vec::from_iter(
+                inputs.map(|it| declared(&it.name, OfferKind::Input, "input", it.span)),
+            ));
+        }
+    }
+
+    /// What a bound can count, with the declarations.
+    pub(super) fn offer_selections<'n>(
+        &mut self,
+        name: &ast::Name,
+        known: impl Iterator<Item = (&'n SmolStr, Span)>,
+    ) {
+        if self.is_cursor(name.span) {
+            self.offer(known.map(|(name, declaration)| {
+                declared(name, OfferKind::Word, "only these firings", declaration)
+            }));
+        }
     }
 
     pub(super) fn offer_kinds(&mut self, name: &ast::Name, system: SystemId) {

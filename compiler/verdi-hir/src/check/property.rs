@@ -6,8 +6,8 @@ use super::owner::Owner;
 use super::signatures::index_of;
 use super::summaries::BodyId;
 use crate::hir::{
-    Binders, Code, Field, FieldId, KindId, Monitor, MonitorEvent, MonitorHandler, Pattern, Property,
-    PropertyKind, Ty,
+    Binders, Code, Eventuality, Field, FieldId, KindId, Monitor, MonitorEvent, MonitorHandler, Pattern,
+    Property, PropertyKind, Ty,
 };
 use cranelift_entity::PrimaryMap;
 use indexmap::IndexMap;
@@ -75,7 +75,14 @@ impl<'a> Checker<'a> {
                 let p = claim(p);
                 PropertyKind::LeadsTo(draws, p, claim(q))
             }
-            ast::PropertyKind::Eventually(p) => PropertyKind::Eventually(draws, claim(p)),
+            ast::PropertyKind::Eventually(often, p) => {
+                let often = match often {
+                    ast::Eventuality::Once => Eventuality::Once,
+                    ast::Eventuality::Repeatedly => Eventuality::Repeatedly,
+                    ast::Eventuality::Forever => Eventuality::Forever,
+                };
+                PropertyKind::Eventually(often, draws, claim(p))
+            }
         };
         let property =
             Property { name: decl.name.text.clone(), span: decl.name.span, doc: decl.doc.clone(), kind };

@@ -37,7 +37,7 @@ impl Checker<'_> {
         for (path, span) in cycles(&nodes, |id| graph[id].clone()) {
             let names: Vec<SmolStr> = path.iter().map(|id| self.program.fns[*id].name.clone()).collect();
             let Some(first) = path.first().map(|id| self.program.fns[*id].span) else { continue };
-            self.recursive("function", &names, first, span);
+            self.recursive(self.noun_of(path[0]), &names, first, span);
         }
     }
 
@@ -68,6 +68,9 @@ impl Checker<'_> {
         let Some(first) = names.first() else { return };
         let chain: Vec<String> = names.iter().chain([first]).map(|name| format!("`{name}`")).collect();
         let message = match names {
+            [name, ..] if !matches!(what, "function" | "proc") => {
+                format!("the {what} `{name}` depends on itself")
+            }
             [name] => format!("the {what} `{name}` calls itself"),
             _ => format!("these {what}s call each other: {}", chain.join(" calls ")),
         };

@@ -150,7 +150,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    fn value_param_signatures(
+    pub(super) fn value_param_signatures(
         &mut self,
         module: usize,
         owner: Owner,

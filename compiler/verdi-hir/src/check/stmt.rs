@@ -7,7 +7,10 @@ use super::expr::ValueUse;
 use super::place::error_stmt;
 use super::scope::SentMessage;
 use super::suggest::{did_you_mean, listed};
-use crate::hir::{CtorRef, Expr, ExprKind, Fire, Pattern, PatternKind, Stmt, StmtKind, SubjectTy, Ty};
+use crate::hir::{
+    CtorRef, Expr, ExprKind, Fire, Pattern, PatternKind, Place, PlaceStepKind, Stmt, StmtKind, SubjectTy, Ty,
+};
+use crate::visit::{TreeNode, preorder};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
@@ -94,6 +97,35 @@ impl BodyChecker<'_, '_> {
         };
         let ty = target.ty.clone();
         let (value, ghost) = self.tracking_ghost(|b| b.check(e, &ty, format_args!("the new value")));
+        self.change(span, &target, ghost);
+        StmtKind::Assign(target.place, value)
+    }
+
+    /// `place += e` is `place := place + e`. The place is evaluated twice, so it cannot have effects.
+    fn compound(&mut self, span: Span, place: &ast::Expr, sign: Span, e: &ast::Expr) -> StmtKind {
+        let before = self.checker.diagnostics.len();
+        let target = self.place(place);
+        let ty = target.as_ref().map(|target| self.infer.shallow(&target.ty));
+        let op = match (self.checker.text_of(sign).as_str(), &ty) {
+            ("+=", Some(Ty::List(_) | Ty::Set(_) | Ty::Str)) => None,
+            ("+=", _) => Some(ast::BinaryOp::Add),
+            ("-=", _) => Some(ast::BinaryOp::Sub),
+            _ => None,
+        };
+        let Some(op) = op else { return self.foreign_assignment(span, (place, ty), sign, e, before) };
+        if let Some(effect) = target.as_ref().and_then(|target| first_effect(&target.place)) {
+            let report =
+                Diagnostic::error(codes::V0401, effect, "the left side of `+=` or `-=` cannot have effects");
+            self.report(report.note("it is evaluated twice: give this value a name with `let` first"));
+        }
+        let Some(target) =
+            target.filter(|_| !self.checker.diagnostics[before..].iter().any(Diagnostic::is_error))
+        else {
+            self.expr(e, None);
+            return error_stmt(span);
+        };
+        let (value, ghost) = self.tracking_ghost(|b| b.binary(span, op, sign, place, e, ty.as_ref()));
+        self.expect(&value, &target.ty, format_args!("the new value"));
         self.change(span, &target, ghost);
         StmtKind::Assign(target.place, value)
     }
@@ -418,4 +450,20 @@ impl BodyChecker<'_, '_> {
         let event = self.check(e, ty, format_args!("{role}"));
         StmtKind::Fire(make(event, self.check(node, &Ty::Node, format_args!("the node"))))
     }
+}
+
+/// The first statement or call of a proc in the indices of a place.
+fn first_effect(place: &Place) -> Option<Span> {
+    let mut found = None;
+    for step in &place.path {
+        let (PlaceStepKind::ListIndex(index) | PlaceStepKind::MapKey(index)) = &step.kind else { continue };
+        preorder(index, |node| match node {
+            TreeNode::Stmt(Stmt { span, .. })
+            | TreeNode::Expr(Expr {
+                span, kind: ExprKind::CallProc(..) | ExprKind::InnerHandler(..), ..
+            }) => _ = found.get_or_insert(*span),
+            _ => {}
+        });
+    }
+    found
 }

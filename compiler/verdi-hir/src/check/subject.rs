@@ -107,7 +107,7 @@ impl<'a> Checker<'a> {
 
     /// The arguments of an application; reports missing ones without a default.
     #[expect(clippy::too_many_arguments, reason = "they are the parts of one application")]
-    fn argument_codes(
+    pub(super) fn argument_codes(
         &mut self,
         module: usize,
         owner: Owner,

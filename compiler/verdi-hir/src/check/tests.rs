@@ -18,7 +18,7 @@ use verdi_syntax::ast;
 impl<'a> Checker<'a> {
     pub(super) fn test_decl(&mut self, module: usize, decl: &'a ast::TestDecl) -> Test {
         let subject = self.subject(module, Owner::Module, &decl.subject);
-        let network = self.network_named(module, &decl.network);
+        let network = self.used_network(module, Owner::Module, &decl.network);
         let scope = self.scope(module, subject, network);
         let steps = decl.steps.iter().filter_map(|step| self.step(&scope, step)).collect();
         Test {

@@ -46,7 +46,7 @@ impl Elaboration<'_> {
     fn property(&mut self, origin: Origin, property: &mut Property) {
         match &mut property.kind {
             PropertyKind::Invariant { code, .. } => self.world_code(origin, code),
-            PropertyKind::Eventually(binders, code) => {
+            PropertyKind::Eventually(_, binders, code) => {
                 self.binders(origin, binders);
                 self.world_code(origin, code);
             }

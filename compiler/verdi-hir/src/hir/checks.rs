@@ -20,8 +20,10 @@ pub enum Subject {
 /// A check.
 #[derive(Clone, Debug)]
 pub struct Check {
-    /// Its title.
+    /// Its title, followed by the values of its `row`.
     pub title: SmolStr,
+    /// Which one it is, if its declaration has a `for`.
+    pub row: Option<TableRow>,
     /// The whole check.
     pub span: Span,
     /// Its system.
@@ -38,6 +40,8 @@ pub struct Check {
     pub depth_max: Option<Code>,
     /// `domain Put.key = e`.
     pub domains: Vec<Domain>,
+    /// `only Put, Get`, by position in [`Members::inputs`](super::Members::inputs).
+    pub only: Option<Vec<u32>>,
     /// `clients n`.
     pub clients: Option<Code>,
     /// `constraint e`, each a `bool` over the world.
@@ -52,11 +56,56 @@ pub struct Check {
     pub claims: Vec<Claim>,
 }
 
+impl Check {
+    /// Whether `only` leaves out the input at a position.
+    pub fn leaves_out(&self, input: u32) -> bool {
+        self.only.as_ref().is_some_and(|only| !only.contains(&input))
+    }
+
+    /// Its title as it is declared.
+    pub fn declared_title(&self) -> &str {
+        self.row.as_ref().map_or(&self.title, |row| &row.title)
+    }
+}
+
+/// One of the checks that a declaration with `for` stands for.
+#[derive(Clone, Debug)]
+pub struct TableRow {
+    /// The title of the declaration.
+    pub title: SmolStr,
+    /// The source of its system, on one line.
+    pub subject_text: SmolStr,
+    /// The names of `for`, each with its value as it would be written.
+    pub values: Vec<(SmolStr, SmolStr)>,
+}
+
+/// The firings that a bound counts, if it does not count all. Positions are those in [`Members`](super::Members).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Counted {
+    /// Those that draw a packet with this message.
+    Message(u32),
+    /// Those that draw this input.
+    Input(u32),
+    /// Those that draw one of these timers, which have the same name.
+    Timers(Vec<u32>),
+    /// Those that act on a node of this kind.
+    Kind(KindId),
+}
+
+impl Bound {
+    /// Whether it counts all firings of its rule that draw the input at a position.
+    pub fn counts_input(&self, input: u32) -> bool {
+        self.only.as_ref().is_none_or(|(_, only)| *only == Counted::Input(input))
+    }
+}
+
 /// `bound rule <= n per node`.
 #[derive(Clone, Debug)]
 pub struct Bound {
     /// The rule, which exists in the check's network.
     pub rule: SmolStr,
+    /// The name after the rule, and its meaning.
+    pub only: Option<(SmolStr, Counted)>,
     /// An `int`.
     pub limit: Code,
     /// Whether firings are counted for each node separately.

@@ -43,6 +43,8 @@ pub struct FnDef {
     pub transformer: Option<TransformerId>,
     /// Whether a node declares it, so that properties cannot name it.
     pub of_node: bool,
+    /// Whether it is a constant or the parameter of a network, which are read without parentheses.
+    pub is_constant: bool,
     /// Its type parameters.
     pub type_params: Vec<TyParamId>,
     /// The type of its result.

@@ -1,18 +1,22 @@
 //! Networks: what happens to packets, and which events there are.
 
-use super::{Code, Span, Ty};
+use super::{Code, FnId, Span, Ty};
 use smol_str::SmolStr;
 use verdi_core::{Fairness, PacketStore};
 
 /// A network.
 #[derive(Clone, Debug)]
 pub struct Network {
-    /// Its name.
+    /// Its name, with its arguments if it has any.
     pub name: SmolStr,
     /// The name in its declaration.
     pub span: Span,
     /// Its documentation.
     pub doc: String,
+    /// Whether a parameter has no default, so that it cannot be used as it is.
+    pub needs_arguments: bool,
+    /// Its parameters, and then the functions that may read them or inherited ones.
+    pub fns: Vec<FnId>,
     /// How packets in flight are stored.
     pub packets: PacketStore,
     /// Its variables, inherited ones first.

@@ -31,7 +31,7 @@ pub enum PropertyKind {
     /// `p ~> q`.
     LeadsTo(Binders, Code, Code),
     /// `eventually p`.
-    Eventually(Binders, Code),
+    Eventually(super::Eventuality, Binders, Code),
 }
 
 /// The binders of a liveness property, `liveness name(n in Kind): …`: parameters of its code, in order. It is claimed

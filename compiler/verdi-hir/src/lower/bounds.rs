@@ -2,22 +2,15 @@
 
 use super::claims::CheckDetails;
 use super::{ExtraBound, Lowering, Options};
-use crate::hir;
-use verdi_core::{self as core, Fairness, RuleId, Span};
+use crate::hir::{self, Counted};
+use verdi_core::{self as core, Fairness, RuleId, Selection, Selector, Span};
 
 impl<'a> Lowering<'a> {
     pub(super) fn bounds(&mut self, check: &'a hir::Check, options: &Options, details: &mut CheckDetails) {
         for bound in &check.bounds {
             let what = format!("the bound on `{}`", bound.rule);
             let Some(limit) = self.constant_count(&bound.limit, &what, u64::from(u32::MAX)) else { continue };
-            if let Some(rule) = self.rule_named(&bound.rule) {
-                self.core.bounds.push(core::Bound {
-                    rule,
-                    limit,
-                    per_node: bound.per_node,
-                    span: bound.span,
-                });
-            }
+            self.core.bounds.extend(self.bound(bound, limit));
         }
         for extra in &options.bounds {
             self.extra_bound(extra, check.span);
@@ -37,10 +30,42 @@ impl<'a> Lowering<'a> {
         self.core.depth_max = options.depth_max.or(depth);
     }
 
+    /// `None` if the network, which may not be the check's own, has no such firings.
+    fn bound(&self, bound: &hir::Bound, limit: u64) -> Option<core::Bound> {
+        let rule = self.rule_named(&bound.rule)?;
+        let only = match &bound.only {
+            Some((name, counted)) => {
+                let (by, among) = self.selector(&self.core.network.rules[rule], counted)?;
+                Some(Selection { name: name.clone(), by, among })
+            }
+            None => None,
+        };
+        Some(core::Bound { rule, only, limit, per_node: bound.per_node, span: bound.span })
+    }
+
+    fn selector(&self, rule: &core::Rule, counted: &Counted) -> Option<(Selector, Vec<u32>)> {
+        let (special, binder) = (self.core.special, |ty| rule.binders.iter().position(|it| it.ty == ty));
+        Some(match counted {
+            Counted::Message(at) => (Selector::Message(binder(special.packet)?), vec![*at]),
+            Counted::Input(at) => (Selector::Input(binder(special.invocation)?), vec![*at]),
+            Counted::Timers(timers) => (Selector::Timer(binder(special.timer)?), timers.clone()),
+            Counted::Kind(kind) => (
+                Selector::Node(rule.acts_on?),
+                self.core.kinds[*kind].nodes.iter().map(|it| it.as_u32()).collect(),
+            ),
+        })
+    }
+
     fn extra_bound(&mut self, extra: &ExtraBound, span: Span) {
         let Some(rule) = self.rule_named(&extra.rule) else { return };
-        self.core.bounds.retain(|bound| bound.rule != rule);
-        self.core.bounds.push(core::Bound { rule, limit: extra.limit, per_node: extra.per_node, span });
+        self.core.bounds.retain(|bound| bound.rule != rule || bound.only.is_some());
+        self.core.bounds.push(core::Bound {
+            rule,
+            only: None,
+            limit: extra.limit,
+            per_node: extra.per_node,
+            span,
+        });
     }
 
     /// Bounds every rule that is not fair and has no bound.
@@ -50,13 +75,11 @@ impl<'a> Lowering<'a> {
             .network
             .rules
             .iter()
-            .filter(|(id, rule)| {
-                rule.fairness == Fairness::None && !self.core.bounds.iter().any(|bound| bound.rule == *id)
-            })
+            .filter(|(id, rule)| rule.fairness == Fairness::None && self.core.bounds_on(*id).next().is_none())
             .map(|(id, rule)| (id, rule.name.clone()))
             .collect();
         for (rule, name) in faults {
-            self.core.bounds.push(core::Bound { rule, limit, per_node: false, span });
+            self.core.bounds.push(core::Bound { rule, only: None, limit, per_node: false, span });
             details.faults_bounded.push(name);
         }
     }

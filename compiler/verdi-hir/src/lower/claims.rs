@@ -141,8 +141,8 @@ impl<'a> Lowering<'a> {
                     hir::PropertyKind::LeadsTo(binders, p, q) => {
                         self.liveness(property, (PropertyKind::LeadsTo, expect), binders, &[p, q]);
                     }
-                    hir::PropertyKind::Eventually(binders, p) => {
-                        self.liveness(property, (PropertyKind::Eventually, expect), binders, &[p]);
+                    hir::PropertyKind::Eventually(often, binders, p) => {
+                        self.liveness(property, (PropertyKind::Eventually(*often), expect), binders, &[p]);
                     }
                 }
             }

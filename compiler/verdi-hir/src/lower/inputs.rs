@@ -47,10 +47,13 @@ impl<'a> Lowering<'a> {
         let callers =
             check.clients.as_ref().and_then(|code| self.constant_count(code, "the number of clients", 64));
         self.core.domain_limited = !check.domains.is_empty();
+        let inputs = &self.members().inputs;
+        if let Some(only) = check.only.as_ref().filter(|only| only.len() < inputs.len()) {
+            self.core.only_inputs = only.iter().map(|at| inputs[*at as usize].name.clone()).collect();
+        }
         if callers == Some(0) {
             return Inputs::new(vec![Vec::new(); self.members().inputs.len()], 0);
         }
-        let none_drawn = self.forbids_inputs(check);
         let mut domains = FxHashMap::default();
         for domain in &check.domains {
             if let Some(values) = self.domain(domain) {
@@ -60,12 +63,13 @@ impl<'a> Lowering<'a> {
         let mut values = Vec::new();
         for (index, input) in self.members().inputs.iter().enumerate() {
             if self.without.contains(&input.name)
+                || check.leaves_out(index as u32)
                 || domains.iter().any(|((of, _), values)| *of == index as u32 && values.is_empty())
             {
                 values.push(Vec::new());
                 continue;
             }
-            let mut fields = Vec::new();
+            let (mut fields, none_drawn) = (Vec::new(), self.forbids_input(check, index as u32));
             for (field, (label, ty)) in input.fields.iter().enumerate() {
                 let values = domains.get(&(index as u32, field as u32)).cloned();
                 let values = if none_drawn { Some(self.examples(ty)) } else { values };
@@ -93,17 +97,17 @@ impl<'a> Lowering<'a> {
         Inputs::new(values, callers.unwrap_or(1) as u32)
     }
 
-    /// Whether the bound on every rule that draws inputs is 0. Then it does not matter which inputs there are.
-    fn forbids_inputs(&mut self, check: &'a hir::Check) -> bool {
+    /// Whether every rule that draws inputs has the bound 0 for the one at a position. Then it does not matter which values that has.
+    fn forbids_input(&mut self, check: &'a hir::Check, input: u32) -> bool {
         let rules = self.hir.networks[self.network].rules.iter();
         let mut draw_inputs = rules.filter(|rule| rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation));
         draw_inputs.all(|rule| {
-            if let Some(bound) = self.replaced_bounds.iter().rev().find(|bound| bound.rule == rule.name) {
-                return bound.limit == 0;
-            }
-            check.bounds.iter().any(|bound| {
-                bound.rule == rule.name && self.constant_count(&bound.limit, "a bound", u64::MAX) == Some(0)
-            })
+            let replaced =
+                self.replaced_bounds.iter().rev().find(|it| it.rule == rule.name).map(|it| it.limit);
+            let own = check.bounds.iter().filter(|it| it.rule == rule.name && it.counts_input(input));
+            let mut own = own.filter(|it| replaced.is_none() || it.only.is_some());
+            replaced == Some(0)
+                || own.any(|it| self.constant_count(&it.limit, "a bound", u64::MAX) == Some(0))
         })
     }
 

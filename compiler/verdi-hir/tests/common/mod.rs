@@ -78,7 +78,7 @@ pub(crate) fn check_texts(texts: &[(&str, &str)]) -> Checked {
             root: Some(&file) == ids.first(),
         })
         .collect();
-    let verdi_hir::Checked { program, diagnostics: more, .. } = verdi_hir::check(&sources);
+    let verdi_hir::Checked { program, diagnostics: more, .. } = verdi_hir::check(&sources, None);
     diagnostics.extend(more);
     Checked { files, program, diagnostics }
 }

@@ -69,7 +69,7 @@ impl Server {
     pub(super) fn explore(&mut self, uri: &Uri, subject: &Subject) -> Answer<String> {
         let (analysis, _) = self.file(uri).ok_or("the file cannot be read")?;
         let Subject::Check(title) = subject else { return Err("only a check can be explored".to_owned()) };
-        let check = analysis.session.checks().position(|check| check.title == title.as_str());
+        let check = analysis.session.checks().position(|check| check.declared_title() == title);
         let check = check.ok_or("the file has errors, or no such check")?;
         let path = uri::to_path(uri);
         if !self.pages.contains_key(&path) {

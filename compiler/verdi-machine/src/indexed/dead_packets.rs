@@ -33,7 +33,7 @@ pub fn what_sees_dead_packets(program: &Program) -> Vec<Reason> {
             PropertyKind::NoDeadlock => {
                 see(property.span, format!("`{name}` asks whether a packet can be delivered"))
             }
-            PropertyKind::LeadsTo | PropertyKind::Eventually => {
+            PropertyKind::LeadsTo | PropertyKind::Eventually(_) => {
                 see(property.span, format!("`{name}` is of runs, which need every step"));
             }
             PropertyKind::Invariant | PropertyKind::Reach => {

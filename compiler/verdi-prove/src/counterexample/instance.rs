@@ -39,6 +39,8 @@ pub(super) fn lowered(subject: Subject<'_>, example: &Example, conditions: Vec<C
     // A check that names no property has all those of the system.
     let claims = conditions.chain([ClaimKind::Holds(PropertyRef::NoFault)]);
     let check = Check {
+        row: None,
+        only: None,
         title: system.name.clone(),
         span,
         subject: hir::Subject::System(id, Vec::new(), args),

@@ -1,6 +1,6 @@
 //! Checks and tests.
 
-use super::{Doc, Expr, Name, Pattern};
+use super::{Doc, Expr, Name, NetworkUse, Pattern};
 use smol_str::SmolStr;
 use verdi_diagnostics::Span;
 
@@ -15,6 +15,8 @@ pub struct CheckDecl {
     pub title: (SmolStr, Span),
     /// Its system: a name, or an application of a system or transformer.
     pub subject: Expr,
+    /// `for x in e`: there is one check for each combination of values.
+    pub binders: Vec<(Pattern, Expr)>,
     /// Its assumptions and expectations.
     pub clauses: Vec<Clause>,
 }
@@ -22,26 +24,34 @@ pub struct CheckDecl {
 /// A clause of a check.
 #[derive(Clone, Debug)]
 pub struct Clause {
-    /// The whole clause.
+    /// The clause without its condition.
     pub span: Span,
     /// What it says.
     pub kind: ClauseKind,
+    /// `if e`.
+    pub condition: Option<Expr>,
 }
 
 /// See [`Clause`].
 #[derive(Clone, Debug)]
 pub enum ClauseKind {
     /// `under async`.
-    Under(Name),
+    Under(NetworkUse),
     /// `bound drop <= e per node`; the name may be `depth` or `packets`.
     Bound {
         /// The rule, `depth` or `packets`.
         what: Name,
+        /// The message, input, timer or kind of node whose firings are counted.
+        only: Option<Name>,
         /// The most that is allowed.
         limit: Expr,
         /// Whether firings are counted for each node separately.
         per_node: bool,
     },
+    /// `without drop, duplicate`.
+    Without(Vec<Name>),
+    /// `only Put, Get`.
+    Only(Vec<Name>),
     /// `domain Put.key = e`: the input, its field, the values.
     Domain(Name, Name, Expr),
     /// `clients n`.
@@ -67,7 +77,7 @@ pub enum ClauseKind {
         /// The subject of the transformer.
         subject: Expr,
         /// Its network.
-        network: Name,
+        network: NetworkUse,
         /// Whether the refinement is expected to be violated.
         violates: bool,
     },
@@ -89,7 +99,7 @@ pub struct TestDecl {
     /// The system.
     pub subject: Expr,
     /// The network.
-    pub network: Name,
+    pub network: NetworkUse,
     /// Its steps, in order.
     pub steps: Vec<TestStep>,
 }

@@ -52,3 +52,18 @@ pub struct ProcDecl {
     /// Its body.
     pub body: Block,
 }
+
+/// A constant.
+#[derive(Clone, Debug)]
+pub struct ConstantDecl {
+    /// The whole declaration.
+    pub span: Span,
+    /// Its documentation.
+    pub doc: Doc,
+    /// Its name.
+    pub name: Name,
+    /// Its type, if that is stated.
+    pub ty: Option<Type>,
+    /// Its value.
+    pub value: Expr,
+}

@@ -1,6 +1,6 @@
 //! Networks and their rules.
 
-use super::{Block, Doc, Expr, FnDecl, Name, Pattern, StateDecl};
+use super::{Arg, Block, Doc, Expr, FnDecl, Name, Param, Pattern, StateDecl};
 use verdi_diagnostics::Span;
 
 /// A network.
@@ -12,10 +12,23 @@ pub struct NetworkDecl {
     pub doc: Doc,
     /// Its name.
     pub name: Name,
+    /// Its parameters.
+    pub params: Vec<Param>,
     /// The network that it extends.
-    pub extends: Option<Name>,
+    pub extends: Option<NetworkUse>,
     /// What it declares.
     pub items: Vec<NetworkItem>,
+}
+
+/// `async`, `lossy(2)`.
+#[derive(Clone, Debug)]
+pub struct NetworkUse {
+    /// With the arguments.
+    pub span: Span,
+    /// The network.
+    pub name: Name,
+    /// Its arguments.
+    pub args: Vec<Arg>,
 }
 
 /// A member of a network.

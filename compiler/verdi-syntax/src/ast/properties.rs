@@ -30,8 +30,19 @@ pub enum PropertyKind {
     },
     /// `liveness name: p ~> q`, or `liveness name(n in Kind): p ~> q`.
     LeadsTo(Expr, Expr),
-    /// `liveness name: eventually p`.
-    Eventually(Expr),
+    /// `liveness name: eventually p`, also with `always`.
+    Eventually(Eventuality, Expr),
+}
+
+/// How often a condition has to be true on a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Eventuality {
+    /// `eventually`.
+    Once,
+    /// `always eventually`.
+    Repeatedly,
+    /// `eventually always`.
+    Forever,
 }
 
 /// `monitor Name { … }`.

@@ -33,8 +33,8 @@ pub enum StmtKind {
     Var(Name, Option<Type>, Expr),
     /// `place := e`.
     Assign(Expr, Expr),
-    /// `place += e`, which is always an error, with the span of the sign. The checker needs types to suggest a
-    /// correction.
+    /// `place += e` or `place -= e`, with the span of the sign. Any other sign is an error, which the checker reports, since it needs types
+    /// to suggest a correction.
     Compound(Expr, Span, Expr),
     /// An expression for its effect: a proc's call, a collection's method on a place, `if`, `match`.
     Expr(Expr),

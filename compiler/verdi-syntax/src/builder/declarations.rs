@@ -7,8 +7,8 @@ use verdi_diagnostics::{Diagnostic, Span};
 use super::{Builder, LiftItem, MonitorItem, capitalised};
 use crate::ast::{
     Durability, Expr, ExprKind, FieldDecl, Item, LiftDecl, MonitorDecl, Name, NetworkDecl, NetworkItem,
-    Param, Pattern, PropertyDecl, PropertyKind, StateDecl, SystemBody, SystemDecl, SystemItem, TestStepKind,
-    TransformerDecl, Type, TypeKind, VariantDecl,
+    NetworkUse, Param, Pattern, PropertyDecl, PropertyKind, StateDecl, SystemBody, SystemDecl, SystemItem,
+    TestStepKind, TransformerDecl, Type, TypeKind, VariantDecl,
 };
 use crate::slips::initial_value;
 
@@ -76,11 +76,13 @@ impl Builder<'_> {
         l: u32,
         r: u32,
         name: Name,
-        extends: Option<Name>,
+        params: Vec<Param>,
+        extends: Option<NetworkUse>,
         items: Vec<NetworkItem>,
     ) -> Item {
         self.lower_case(&name, "a network");
-        Item::Network(NetworkDecl { span: self.span(l, r), doc: self.doc(l), name, extends, items })
+        let params = self.typed_params(params);
+        Item::Network(NetworkDecl { span: self.span(l, r), doc: self.doc(l), name, params, extends, items })
     }
 
     pub(crate) fn transformer(

@@ -33,6 +33,10 @@ impl Failure<'_> {
             Tok::Compound if self.word(0) == "/=" => {
                 Some(Diagnostic::error(V0119, span, "`/=` is written `!=`").fix("write `!=`", span, "!="))
             }
+            Tok::Compound if matches!(self.word(0), "+=" | "-=") => Some(
+                Diagnostic::error(V0115, span, "an assignment is a statement, not an expression")
+                    .note("it has no value"),
+            ),
             Tok::Compound => Some(
                 Diagnostic::error(V0119, span, format!("there is no `{}`", self.word(0)))
                     .note("an assignment is a statement, not an expression"),

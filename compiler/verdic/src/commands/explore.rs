@@ -34,8 +34,8 @@ pub(crate) fn run(args: &ExploreArgs, console: &Console) -> anyhow::Result<Exit>
     }
     let first = match &args.check {
         Some(text) => {
-            let selected = select_checks(&session, Some(text))?[0].span;
-            let at = session.checks().position(|check| check.span == selected).unwrap_or_default();
+            let selected = select_checks(&session, Some(text))?[0];
+            let at = session.checks().position(|check| std::ptr::eq(check, selected)).unwrap_or_default();
             format!("#check={at}")
         }
         None => String::new(),

@@ -161,7 +161,7 @@ impl<'a> Conditions<'a> {
                     );
                     continue;
                 }
-                PropertyKind::LeadsTo | PropertyKind::Eventually => {
+                PropertyKind::LeadsTo | PropertyKind::Eventually(_) => {
                     self.refuse(span, format!("`{name}` is of runs, which need every step"));
                     continue;
                 }

@@ -83,6 +83,10 @@ impl BodyChecker<'_, '_> {
             let vars = self.checker.program.networks[network].vars.iter();
             found.extend(vars.map(|var| (var.name.clone(), OfferKind::Field, var.ty.clone(), var.span)));
         }
+        let constants = self.constants_in_scope();
+        found.extend(
+            constants.map(|def| (def.name.clone(), OfferKind::Variable, def.result.clone(), def.span)),
+        );
         let mut word = |name: &str, ty: Ty| found.push((name.into(), OfferKind::Word, ty, Span::default()));
         let sees_world = matches!(context, Context::World | Context::Monitor | Context::Rule);
         if sees_world {
@@ -110,7 +114,9 @@ impl BodyChecker<'_, '_> {
         let of_node = of_node.filter(|((kind, _), _)| Some(*kind) == self.env.kind).map(|(_, id)| *id);
         let of_owner = owner.into_iter().flat_map(|owner| owner.fns.values().copied());
         let of_files = self.checker.visible(self.env.module).flat_map(|module| module.fns.values().copied());
-        for id in of_node.chain(of_owner).chain(of_files) {
+        for id in
+            of_node.chain(of_owner).chain(of_files).filter(|id| !self.checker.program.fns[*id].is_constant)
+        {
             let def = &self.checker.program.fns[id];
             let offer = declared(&def.name, OfferKind::Function, "", def.span);
             found.push((offer, param_tys(&def.code), Some(def.result.clone())));

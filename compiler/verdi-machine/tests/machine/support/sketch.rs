@@ -114,7 +114,7 @@ impl Sketch {
 
     pub(crate) fn bound(&mut self, rule: &str, limit: u64, per_node: bool) {
         let rule = super::rule(&self.program, rule);
-        self.program.bounds.push(Bound { rule, limit, per_node, span: span() });
+        self.program.bounds.push(Bound { rule, only: None, limit, per_node, span: span() });
     }
 
     /// All nodes, as a constant.

@@ -1,0 +1,100 @@
+//! The results of a check with `for`, as one table.
+
+use super::report_text::{check_text, heading, shows_trace, sign};
+use crate::numbers::grouped;
+use crate::report::{CheckReport, Verdict};
+use indexmap::IndexSet;
+use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
+use verdi_hir::hir::Check;
+
+type Cell = (String, Option<Paint>);
+
+/// A line for each combination of values and a column for each property, and then the reports that have more to say. If the table is too wide,
+/// all reports take its place. For `timed`, see [`check_text`].
+pub fn table_text(rows: &[(&Check, CheckReport)], timed: bool, style: &Style) -> String {
+    let table = table(rows, style);
+    let says_more = |report: &CheckReport| {
+        !report.notes.is_empty()
+            || report.rows.iter().any(|row| shows_trace(row) || !row.expected || row.reason.is_some())
+    };
+    let reports = rows.iter().map(|(_, report)| report).filter(|report| table.is_none() || says_more(report));
+    let reports: String = reports.map(|report| check_text(report, timed, style) + "\n").collect();
+    table.unwrap_or_default() + &reports
+}
+
+fn table(rows: &[(&Check, CheckReport)], style: &Style) -> Option<String> {
+    let ((check, first), columns) = (rows.first()?, columns(rows, style)?);
+    let widths: Vec<usize> =
+        columns.iter().map(|cells| cells.iter().map(|(text, _)| width(text)).max().unwrap_or(0)).collect();
+    if widths.iter().map(|width| width + 2).sum::<usize>() > style.width {
+        return None;
+    }
+    let declared = check.row.as_ref()?;
+    let under = if has_one_network(rows) { format!(" under {}", first.network) } else { String::new() };
+    let mut out = heading(&declared.title, &format!("{}{under}", declared.subject_text), style);
+    for at in 0..=rows.len() {
+        let cell = |(cells, wide): (&Vec<Cell>, &usize)| {
+            let (text, paint) = &cells[at];
+            let painted = paint.map_or_else(|| text.clone(), |paint| style.paint(paint, text));
+            format!("  {painted}{}", " ".repeat(wide - width(text)))
+        };
+        out.push_str(columns.iter().zip(&widths).map(cell).collect::<String>().trim_end());
+        out.push('\n');
+    }
+    for line in limits(rows).iter().flat_map(|text| wrap(&printable(text), style.width.saturating_sub(2))) {
+        out.push_str(&format!("  {}\n", style.paint(Paint::Faint, &line)));
+    }
+    Some(out + "\n")
+}
+
+fn has_one_network(rows: &[(&Check, CheckReport)]) -> bool {
+    rows.windows(2).all(|pair| pair[0].1.network == pair[1].1.network)
+}
+
+/// Each with its heading first.
+fn columns(rows: &[(&Check, CheckReport)], style: &Style) -> Option<Vec<Vec<Cell>>> {
+    let column = |title: &str, cell: &dyn Fn(&Check, &CheckReport) -> Cell| -> Vec<Cell> {
+        let cells = rows.iter().map(|(check, report)| cell(check, report));
+        [(title.to_owned(), Some(Paint::Strong))].into_iter().chain(cells).collect()
+    };
+    let plain = |text: &str| (printable(text).to_string(), None);
+    let mut columns = Vec::new();
+    for (at, (name, _)) in rows.first()?.0.row.as_ref()?.values.iter().enumerate() {
+        columns.push(column(name, &|check, _| plain(check.row.as_ref().map_or("", |row| &row.values[at].1))));
+    }
+    if !has_one_network(rows) {
+        columns.push(column("under", &|_, report| plain(&report.network)));
+    }
+    let properties: IndexSet<&str> =
+        rows.iter().flat_map(|(_, report)| &report.rows).map(|row| row.property.as_str()).collect();
+    for property in properties {
+        columns.push(column(property, &|_, report| match report
+            .rows
+            .iter()
+            .find(|row| row.property == property)
+        {
+            Some(row) => {
+                let (sign, paint) = sign(row, style);
+                (format!("{sign} {}", row.verdict.name()), Some(paint))
+            }
+            None => plain("-"),
+        }));
+    }
+    columns.push(column("worlds", &|_, report| plain(&grouped(report.work.distinct))));
+    Some(columns)
+}
+
+/// What the verdicts `bounded` cover: once, or for each line if that differs.
+fn limits(rows: &[(&Check, CheckReport)]) -> Vec<String> {
+    let bounded =
+        || rows.iter().filter(|(_, report)| report.rows.iter().any(|row| row.verdict == Verdict::Bounded));
+    let different: IndexSet<String> = bounded().map(|(_, report)| report.limits.join(", ")).collect();
+    if different.len() <= 1 {
+        return different.iter().map(|limits| format!("bounded: within {limits}")).collect();
+    }
+    let line = |(check, report): &(&Check, CheckReport)| {
+        let values = check.title.strip_prefix(check.declared_title()).unwrap_or_default();
+        format!("bounded{values}: within {}", report.limits.join(", "))
+    };
+    bounded().map(line).collect()
+}
