@@ -31,12 +31,16 @@ const PREC = {
 const SOFT = [
   'set', 'map', 'count',
   'send', 'broadcast', 'output', 'start', 'stop', 'assert',
-  'input', 'timeout', 'deliver', 'crash', 'reboot',
+  'input', 'timeout', 'deliver', 'crash', 'reboot', 'always',
 ];
 
 /** `rule`, one or more times, separated by commas, a trailing comma allowed. */
 const commaSep1 = (rule) => seq(rule, repeat(seq(',', rule)), optional(','));
 const commaSep = (rule) => optional(commaSep1(rule));
+
+/** The same at the end of a line, which goes on after a comma. */
+const listed = ($, rule) =>
+  seq(rule, repeat(choice(seq(',', rule), prec(1, seq(',', $._newline, optional(rule))))), optional(','));
 
 /** `{ … }` around things that each end at a newline or `;`. */
 const lines = ($, rule) => seq('{', optional($._ends), optional(seq(rule, repeat(seq($._ends, rule)), optional($._ends))), '}');
@@ -54,7 +58,8 @@ module.exports = grammar({
   supertypes: ($) => [$._item, $._statement, $._expression, $._pattern, $._type, $._clause, $._step],
 
   // The comma after an `assert` in an arm is the arm's, or stands before the reason.
-  conflicts: ($) => [[$.assert_statement]],
+  // `always` after `eventually` may be a name.
+  conflicts: ($) => [[$.assert_statement], [$._eventuality]],
 
   rules: {
     source_file: ($) => seq(optional($._ends), optional(seq($._item, repeat(seq($._ends, $._item)), optional($._ends)))),
@@ -386,16 +391,16 @@ module.exports = grammar({
         field('limit', $._expression),
         optional(seq('per', 'node')),
       ),
-    without_clause: ($) => seq('without', commaSep1($.identifier)),
-    only_clause: ($) => seq('only', commaSep1($._constructor)),
+    without_clause: ($) => seq('without', listed($, $.identifier)),
+    only_clause: ($) => seq('only', listed($, $._constructor)),
     domain_clause: ($) =>
       seq('domain', field('input', $._constructor), '.', field('field', $._any_name), '=', field('values', $._expression)),
     clients_clause: ($) => seq('clients', $._expression),
     constraint_clause: ($) => seq('constraint', $._expression),
-    symmetric_clause: ($) => seq('symmetric', commaSep1($.type_identifier)),
+    symmetric_clause: ($) => seq('symmetric', listed($, $.type_identifier)),
     reduce_clause: (_) => 'reduce',
-    holds_clause: ($) => seq(choice('holds', 'proves'), commaSep1(choice($.identifier, $.type_identifier))),
-    violates_clause: ($) => seq('violates', commaSep1(choice($.identifier, $.type_identifier))),
+    holds_clause: ($) => seq(choice('holds', 'proves'), listed($, choice($.identifier, $.type_identifier))),
+    violates_clause: ($) => seq('violates', listed($, choice($.identifier, $.type_identifier))),
     reaches_clause: ($) => seq('reaches', field('name', $.identifier), ':', field('goal', $._expression)),
     deadlock_clause: (_) => seq('deadlock', 'free'),
     refines_clause: ($) => seq(optional('violates'), 'refines', $._expression, 'under', $._network),

@@ -27,7 +27,7 @@ const FINDINGS: [(&str, &[&str]); 7] = [
 ];
 
 /// What the second implementation does not have.
-const UNSUPPORTED: [&str; 2] = ["a transformer of machines", "all values of int"];
+const UNSUPPORTED: [&str; 3] = ["a transformer of machines", "all values of int", "all values of string"];
 
 #[test]
 fn the_interpreter_has_the_expected_findings() {

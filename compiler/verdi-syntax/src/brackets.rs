@@ -298,7 +298,7 @@ fn find_too_deep(file: FileId, tokens: &[Lexeme], found: &mut Brackets) {
         found.diagnostics.push(too_deep(Span::new(file, tokens[first].start, tokens[first].end)));
     }
     for &(from, to) in &cut {
-        let inner: Vec<_> = found.closed_before.range(from + 1..=to).map(|(at, _)| *at).collect();
+        let inner: Vec<_> = found.closed_before.range(from + 1..to + 1).map(|(at, _)| *at).collect();
         for at in inner {
             found.closed_before.remove(&at);
         }

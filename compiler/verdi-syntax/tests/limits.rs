@@ -114,3 +114,11 @@ fn long_lines_take_no_time_to_speak_of() {
         assert!(took < Duration::from_secs(20), "{took:?} for {shown}");
     }
 }
+
+#[test]
+fn unclosed_brackets_around_the_deepest_level_are_errors() {
+    let deepest = usize::from(verdi_syntax::MAX_DEPTH);
+    for depth in deepest - 2..deepest + 3 {
+        assert!(codes(format!("fn f(): int {{ {} }}", "(".repeat(depth))).contains(&"V0102"), "{depth}");
+    }
+}
