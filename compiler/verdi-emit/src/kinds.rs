@@ -4,7 +4,7 @@ use crate::Emitter;
 use crate::body::{Body, ReturnForm, Site};
 use crate::data::renamed;
 use crate::forms::Form;
-use crate::names::{NameScope, bare, durable_part, snake};
+use crate::names::{NameScope, bare, snake};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use verdi_core::Durability;
@@ -106,17 +106,22 @@ impl<'a> Emitter<'a> {
         let mut text = format!(
             "{doc}{DERIVE}pub struct {name} {{\n/// The node itself.\n#[serde(rename = \"self\")]\npub me: Node,\n"
         );
-        let (durable, part) = (fields(kind, Durability::Durable), durable_part(name));
+        let durable = fields(kind, Durability::Durable);
         if !durable.is_empty() {
             let _ = writeln!(
                 text,
-                "/// The state that survives a crash.\n#[serde(rename = \"durable state\")]\npub durable: Durable<{part}>,"
+                "/// The state that survives a crash.\n#[serde(rename = \"durable state\")]\npub durable: Durable<{name}Durable>,"
             );
         }
         self.state_fields(&mut text, &fields(kind, Durability::Volatile));
         text.push_str("}\n\n");
         if !durable.is_empty() {
-            let _ = writeln!(text, "/// The durable state of a [`{name}`].\n{DERIVE}pub struct {part} {{");
+            // `Self_Durable` is not in camel case, but programs may name it.
+            let allow = if name.ends_with('_') { "#[allow(non_camel_case_types)]\n" } else { "" };
+            let _ = writeln!(
+                text,
+                "/// The durable state of a [`{name}`].\n{allow}{DERIVE}pub struct {name}Durable {{"
+            );
             self.state_fields(&mut text, &durable);
             text.push_str("}\n\n");
         }
@@ -151,10 +156,10 @@ impl<'a> Emitter<'a> {
             text
         };
         let volatile = values(self, &fields(kind, Durability::Volatile));
-        let (durable, part) = (fields(kind, Durability::Durable), durable_part(name));
+        let durable = fields(kind, Durability::Durable);
         let durable = match durable.is_empty() {
             true => String::new(),
-            false => format!("durable: Durable::new({part} {{ {} }}), ", values(self, &durable)),
+            false => format!("durable: Durable::new({name}Durable {{ {} }}), ", values(self, &durable)),
         };
         format!(
             "/// The initial state of a node.\n///\n/// # Errors\n/// Returns the fault of an initial value.\npub fn new(me: Node) -> Result<Self, Fault> {{ Ok(Self {{ me, {durable}{volatile} }}) }}\n\n"

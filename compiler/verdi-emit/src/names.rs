@@ -87,11 +87,6 @@ pub(crate) fn camel(name: &str) -> String {
     }
 }
 
-/// The name of the type that holds the durable state of the type `kind`.
-pub(crate) fn durable_part(kind: &str) -> String {
-    format!("{}Durable", kind.trim_end_matches('_'))
-}
-
 /// A name without `r#`, to form other names.
 pub(crate) fn bare(name: &str) -> &str {
     name.trim_start_matches("r#")
@@ -160,7 +155,7 @@ impl Names {
         }
         // Kinds can have these names, because no module uses both.
         types.extend(PRELUDE.iter().map(|name| (*name).to_owned()));
-        types.extend(kinds.values().map(|kind| durable_part(&kind.ty)));
+        types.extend(kinds.values().map(|kind| format!("{}Durable", kind.ty)));
         Self {
             kinds,
             timers: distinct(system.members.timers.iter().map(|timer| timer.name.as_str()), camel),

@@ -1,7 +1,7 @@
 //! Functions that turn the values of one program into those of another.
 
 use super::types::{Constructor, Side, Type};
-use crate::names::{NameScope, durable_part, snake};
+use crate::names::{NameScope, snake};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
@@ -305,7 +305,7 @@ impl<'s> Translator<'s> {
                 return Err(format!("the nodes `{}` are gone", kind.name));
             };
             let Some((_, new)) = new.fields.first() else { continue };
-            let durable = |ty: &Type| Type::named(&durable_part(&ty.name));
+            let durable = |ty: &Type| Type::named(&format!("{}Durable", ty.name));
             let (old_durable, new_durable) = (durable(old), durable(new));
             let keeps = match self.before.types.contains_key(&old_durable.name)
                 && self.now.types.contains_key(&new_durable.name)
