@@ -215,7 +215,7 @@ module.exports = grammar({
       seq(
         'timer',
         field('name', $.identifier),
-        choice(seq('every', $.duration), seq('after', $.duration, optional(seq('..', $.duration)))),
+        optional(seq(choice('every', 'after'), field('duration', $._expression))),
       ),
 
     handler: ($) => seq(optional(choice($._fairness, 'unfair')), 'on', $._event, optional($._guard), field('body', $.block)),
@@ -391,6 +391,7 @@ module.exports = grammar({
         $.constraint_clause,
         $.symmetric_clause,
         $.reduce_clause,
+        $.clocks_clause,
         $.holds_clause,
         $.violates_clause,
         $.reaches_clause,
@@ -420,6 +421,7 @@ module.exports = grammar({
     constraint_clause: ($) => seq('constraint', $._expression),
     symmetric_clause: ($) => seq('symmetric', listed($, $.type_identifier)),
     reduce_clause: (_) => 'reduce',
+    clocks_clause: ($) => seq('clocks', optional($.arguments)),
     holds_clause: ($) => seq(choice('holds', 'proves'), listed($, choice($.identifier, $.type_identifier))),
     violates_clause: ($) => seq('violates', listed($, choice($.identifier, $.type_identifier))),
     reaches_clause: ($) => seq('reaches', field('name', $.identifier), ':', field('goal', $._expression)),
@@ -439,7 +441,7 @@ module.exports = grammar({
       ),
     step_choices: ($) => seq('choosing', listed($, $._expression)),
 
-    _step: ($) => choice($.expect_step, $.input_step, $.packet_step, $.timeout_step, $.rule_step),
+    _step: ($) => choice(alias($.clocks_clause, $.clocks_step), $.expect_step, $.input_step, $.packet_step, $.timeout_step, $.rule_step),
 
     expect_step: ($) => seq('expect', $._expression),
     input_step: ($) =>
@@ -510,10 +512,11 @@ module.exports = grammar({
     send_statement: ($) => seq('send', field('message', $._expression), 'to', field('to', $._expression)),
     broadcast_statement: ($) => seq('broadcast', field('message', $._expression), 'to', field('to', $._expression)),
     output_statement: ($) => seq('output', field('output', $._expression), optional(seq('to', field('to', $._expression)))),
-    start_statement: ($) => seq('start', field('timer', $.identifier)),
+    start_statement: ($) => seq('start', field('timer', $.identifier), optional(seq('after', field('duration', $._expression)))),
     stop_statement: ($) => seq('stop', field('timer', $.identifier)),
     until_statement: ($) => seq(alias($._await, 'await'), alias($._until, 'until'), field('condition', $._expression)),
-    sleep_statement: ($) => seq('sleep', $.duration),
+    // Only the compiler knows whether `sleep(x)` calls a proc of that name. It is taken for a call here.
+    sleep_statement: ($) => prec(-2, seq('sleep', $._expression)),
     choose_statement: ($) => seq(alias($._choose, 'choose'), $.draw, optional(seq('if', field('filter', $._expression)))),
     for_statement: ($) => seq('for', field('pattern', $._pattern), 'in', field('domain', $._expression), field('body', $.block)),
     assert_statement: ($) => seq('assert', field('condition', $._expression), optional(seq(',', field('reason', $.string)))),
@@ -533,6 +536,7 @@ module.exports = grammar({
     _expression: ($) =>
       choice(
         $.integer,
+        $.duration,
         $.boolean,
         $.string,
         $.self,
@@ -562,7 +566,7 @@ module.exports = grammar({
     self: (_) => 'self',
     boolean: (_) => choice('true', 'false'),
     integer: (_) => /[0-9][0-9_]*/,
-    duration: (_) => /[0-9][0-9_]*(us|ms|s|min|h)/,
+    duration: (_) => /[0-9][0-9_]*(us|ms|s|min|h|d)/,
 
     string: ($) => seq('"', repeat(choice($.string_content, $.escape_sequence)), token.immediate('"')),
     string_content: (_) => token.immediate(prec(1, /[^"\\\n]+/)),
@@ -609,7 +613,7 @@ module.exports = grammar({
           alias($._await, 'await'),
           optional(seq(field('quorum', $._expression), 'of')),
           field('call', $._expression),
-          optional(seq('within', field('timeout', $.duration))),
+          optional(seq('within', field('timeout', $._expression))),
         ),
       ),
 

@@ -21,7 +21,7 @@
   "inductive" "invariant" "liveness" "eventually" "always" "monitor" "step" "lift" "requires"
   "proof" "lemma" "uses" "without" "before" "keeps"
   "packets" "var" "fair" "strong" "unfair" "rule" "restrict"
-  "under" "bound" "only" "ordered" "quiet" "per" "domain" "clients" "constraint" "symmetric" "holds" "proves" "violates" "reaches"
+  "under" "bound" "only" "ordered" "quiet" "clocks" "per" "domain" "clients" "constraint" "symmetric" "holds" "proves" "violates" "reaches"
   "deadlock" "free" "refines" "linearizable" "as" "expect"
   "on" "reboot" "timeout" "when" "from" "to" "at" "inner"
   "let" "send" "broadcast" "start" "stop" "assert" "deliver" "crash"

@@ -88,7 +88,7 @@ test('a wrong escape is invalid', () => {
 test('soft keywords are names elsewhere', () => {
   const ofProofs = ['proof', 'lemma', 'uses', 'without', 'before', 'keeps', 'ghost'];
   const ofWaits = ['call', 'await', 'of', 'within', 'until', 'sleep', 'yield', 'choose', 'choosing', 'answer'];
-  for (const name of [...ofProofs, ...ofWaits, 'ordered', 'quiet', 'fair', 'unfair']) {
+  for (const name of [...ofProofs, ...ofWaits, 'ordered', 'quiet', 'clocks', 'fair', 'unfair']) {
     for (const form of ['@ := 1', '@[0] := @', '@(x)', '@ - 1', '@ != x', '@ in xs', 'x.@', 'send @ to n', '[@ for x in @ if p]']) {
       const text = form.replaceAll('@', name);
       const [line] = scopes(grammar, text);
