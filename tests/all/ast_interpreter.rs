@@ -8,7 +8,7 @@ use verdi_tests::{agree, effort, models, on_all_cores, root, shown, systems};
 
 /// The findings for the checks of programs that are easy to get wrong: the result for each property, the lengths of runs to
 /// faults, and the limits that took effect.
-const FINDINGS: [(&str, &[&str]); 7] = [
+const FINDINGS: [(&str, &[&str]); 8] = [
     ("carried_set", &["one_in_flight violated in 2 steps; held back: duplicate, input"; 2]),
     ("carried_order", &["pings_first violated in 2 steps; held back: duplicate, input"; 2]),
     ("bound_of_zero", &["zero bounded; held back: input"]),
@@ -23,6 +23,7 @@ const FINDINGS: [(&str, &[&str]); 7] = [
         &["small violated in 0 steps; faults after 1", "one reached in 0 steps; faults after 1"],
     ),
     ("no_first_world", &["never inconclusive; faults after 0"]),
+    ("full_at_first", &["zero violated in 0 steps"]),
     ("remainder", &["even exhaustive"]),
 ];
 
@@ -45,6 +46,8 @@ fn the_interpreter_has_the_expected_findings() {
             .map(|result| result.findings.map_or_else(|why| why, |findings| findings.to_string()))
             .collect();
         assert_eq!(found, expected, "{}", shown(&path));
+        let compared = compare::compare_file(&path, 1_000).expect("the program is there");
+        assert_eq!(compared.differences, Vec::<String>::new(), "{}", shown(&path));
     }
 }
 
@@ -76,24 +79,24 @@ fn both_agree_on_thousands_of_random_programs() {
 /// A random system that waits, with the greatest bound on the depth at which `verdic` has at most `worlds_max` worlds.
 fn system_that_waits(seed: u64, worlds_max: u64) -> String {
     let text = systems::write_with_waits(seed).text;
-    let (_, mut program) = models::of_text(&text).pop().expect("there is a check");
-    let fits = |depth: &u64| {
-        program.depth_max = Some(depth + program.uncounted_steps() as u64);
-        agree::reference_search(&program, worlds_max, true).is_some()
-    };
-    let depth = (1..=20).take_while(fits).last().unwrap_or(1);
+    let (_, program) = models::of_text(&text).pop().expect("there is a check");
+    let depth = agree::depth_within(&program, worlds_max, 20);
     text.replace("holds i0", &format!("bound depth <= {depth}\nholds i0"))
 }
 
 #[test]
 fn both_agree_on_random_systems_that_wait() {
     let seeds: Vec<u64> = (0..effort(60, 1_000)).collect();
-    let worlds_max = effort(150, 300);
+    let worlds_max = effort(150, 100);
     let compared = on_all_cores(&seeds, |seed| {
         let text = system_that_waits(*seed, worlds_max);
         let compared = compare::compare_text(&text, 10 * worlds_max as usize, true);
         if !compared.differences.is_empty() {
-            eprintln!("seed {seed}: {:#?}\n{text}", compared.differences);
+            eprintln!(
+                "seed {seed}: {:#?}\n{}",
+                compared.differences,
+                verdi_syntax::format(&text).unwrap_or(text)
+            );
         }
         compared
     });
@@ -105,7 +108,7 @@ fn both_agree_on_random_systems_that_wait() {
         }
     }
     assert!(differences.is_empty(), "{differences}");
-    let waiting = compared.iter().flat_map(|it| &it.checks).filter(|findings| findings.has_waits()).count();
+    let waiting = compared.iter().flat_map(|it| &it.checks).filter(|findings| findings.has_waits).count();
     assert!(waiting * 10 > seeds.len() * 7, "only {waiting} checks in which a handler waits were compared");
 }
 

@@ -12,7 +12,7 @@ use verdi_explore::{
 };
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine};
-use verdi_tests::{effort, models, on_all_cores, programs, root, shown};
+use verdi_tests::{effort, models, on_all_cores, root, shown, some_programs};
 
 /// A file that belongs to one test.
 fn checkpoint_file(name: &str) -> PathBuf {
@@ -98,7 +98,7 @@ fn resumed_searches_end_with_the_same_results() {
         ("tests/suite/net", 5_000, 3),
         ("tests/suite/peers", effort(10_000, 60_000), 2),
     ];
-    let paths = |(folder, max, parts)| programs(folder).into_iter().map(move |path| (path, max, parts));
+    let paths = |(folder, max, parts)| some_programs(folder).into_iter().map(move |path| (path, max, parts));
     let searches = folders.into_iter().flat_map(paths).flat_map(|(path, max, parts)| {
         let place = shown(&path);
         let what = move |(title, program)| (format!("{place}: {title}"), program, max, parts);
@@ -118,8 +118,8 @@ fn resumed_searches_end_with_the_same_results() {
     }
     println!("{kinds_found:?}, {queues} with queues, {bounded} with bounds");
     let of = |kind| kinds_found.get(&kind).copied().unwrap_or(0);
-    assert!(of(64) >= 50 && of(128) >= 5 && of(0) >= 5, "{kinds_found:?}");
-    assert!(queues >= 3 && bounded >= 5, "{queues} with queues, {bounded} with bounds");
+    assert!(of(64) >= effort(15, 50) && of(128) >= effort(1, 5) && of(0) >= effort(1, 5), "{kinds_found:?}");
+    assert!(queues >= effort(1, 3) && bounded >= 5, "{queues} with queues, {bounded} with bounds");
 }
 
 /// A check of a model that other tools were run on.

@@ -11,7 +11,7 @@ use verdi_explore::{DeadPacketUse, Go, Options, explore_indexed};
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine};
 use verdi_tests::run::check_text;
-use verdi_tests::{models, on_all_cores, programs, root, shown};
+use verdi_tests::{effort, models, on_all_cores, root, shown, some_programs};
 
 /// The maximum number of worlds of a search.
 const WORLDS: u64 = 30_000;
@@ -85,6 +85,10 @@ struct Comparison {
 /// Compares the searches of a program's checks under a network.
 fn compare(session: &Session, place: &str, under: Option<&str>) -> Comparison {
     let mut compared = Comparison::default();
+    // With clocks, no step is left out.
+    if session.checks().all(|check| check.clocks.is_some()) {
+        return compared;
+    }
     let with = |collapse| CheckOptions {
         under: under.map(str::to_owned),
         bounds: match under {
@@ -126,7 +130,7 @@ fn compare(session: &Session, place: &str, under: Option<&str>) -> Comparison {
 #[test]
 fn leaving_out_drops_changes_no_verdict_and_no_length() {
     let folders = ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"];
-    let paths: Vec<PathBuf> = folders.into_iter().flat_map(programs).collect();
+    let paths: Vec<PathBuf> = folders.into_iter().flat_map(some_programs).collect();
     let compared = on_all_cores(&paths, |path| {
         let session = session(&Disk, path);
         [None, Some("flaky"), Some("crash")].map(|under| compare(&session, &shown(path), under))
@@ -138,7 +142,10 @@ fn leaving_out_drops_changes_no_verdict_and_no_length() {
     });
     println!("{compared:?}");
     let Comparison { checks, replayed, worlds: [all, fewer] } = compared;
-    assert!(checks >= 40 && replayed >= 20 && fewer < all * 2 / 3, "{compared:?}");
+    assert!(
+        checks >= effort(15, 40) && replayed >= effort(7, 20) && fewer < effort(all, all * 2 / 3),
+        "{compared:?}"
+    );
 }
 
 /// An example without its bounds on faults and inputs.

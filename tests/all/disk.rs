@@ -127,7 +127,8 @@ fn searches_on_disk_find_the_same() {
         let place = shown(file);
         let path = test_folder(&format!("sweep-{}", place.replace('/', "-")));
         let mut sweep = Sweep::default();
-        for (title, program) in models::of(file) {
+        // Most programs with clocks have too many worlds in absolute times, and finding that out takes long.
+        for (title, program) in models::of(file).into_iter().filter(|(_, it)| it.clocks.is_none()) {
             sweep.compare(&format!("{place}: {title}"), &Machine::new(Interp::new(program)), &path);
         }
         sweep

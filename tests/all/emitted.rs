@@ -162,6 +162,13 @@ impl Batch {
         self.add_inputs(file, &std::fs::read_to_string(root().join(file)).expect("the program is there"));
     }
 
+    /// Adds the program with every use of time.
+    fn add_clocks(&mut self) {
+        let (file, before) = ("compiler/verdic/tests/cli/deployed/clocks.verdi", self.events);
+        self.add(&Session::load(&Disk, &[root().join(file)]), file, None);
+        assert!(self.events > before + 100, "{file} has only {} events", self.events - before);
+    }
+
     /// Adds a program, with each input that its first check allows in the first world. Returns the inputs that fault, by name.
     fn add_inputs(&mut self, from: &str, text: &str) -> BTreeSet<(String, FaultKind)> {
         let fs = Memory::new().with("program.verdi", text);
@@ -322,7 +329,7 @@ fn run<P: verdi_runtime::Process>(number: usize) {
             Err(divergence) => divergence.what,
             Ok(_) => "the handler does not fault".to_owned(),
         };
-        if !found.starts_with(&format!("the handler faults: {fault} at ")) {
+        if !found.starts_with(&format!("the handler has a runtime error: {fault} at ")) {
             wrong(number, &format!("the model faults with {fault}: {found}"), event);
         }
     }
@@ -361,6 +368,7 @@ fn emitted_handlers_do_what_the_interpreter_does() {
     let mut batch = batch("emitted", &["examples", "tests/suite/lang"], 0..effort(3, 8), 0..effort(20, 60));
     batch.add_operations();
     batch.add_order();
+    batch.add_clocks();
     batch.add_successor();
     batch.run();
 }

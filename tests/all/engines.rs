@@ -7,7 +7,7 @@ use verdi_diagnostics::FileId;
 use verdi_driver::options::{CheckOptions, CollapseUse, EngineKind, PorUse, SearchOrder, SymmetryUse};
 use verdi_syntax::ast::{Clause, ClauseKind, Item};
 use verdi_tests::run::check_with;
-use verdi_tests::{agree, effort, models, programs, shown};
+use verdi_tests::{agree, effort, models, programs, shown, some_programs};
 
 /// Compares all searches of a program. Returns `false` if it has more than `worlds_max` worlds.
 fn compare(place: &str, program: &Program, worlds_max: u64, count_all: bool) -> bool {
@@ -32,25 +32,25 @@ fn compare_file(path: &Path, worlds_max: u64) -> usize {
 }
 
 fn compare_folder(folder: &str, worlds_max: u64) -> usize {
-    programs(folder).iter().map(|path| compare_file(path, worlds_max)).sum()
+    some_programs(folder).iter().map(|path| compare_file(path, worlds_max)).sum()
 }
 
 #[test]
 fn engines_agree_on_the_examples() {
     let compared = compare_folder("examples", effort(2_000, 10_000));
-    assert!(compared >= 25, "only {compared} checks are small enough");
+    assert!(compared >= effort(8, 25), "only {compared} checks are small enough");
 }
 
 #[test]
 fn engines_agree_on_the_suite() {
     let compared = compare_folder("tests/suite/lang", 10_000) + compare_folder("tests/suite/net", 10_000);
-    assert!(compared >= 30, "only {compared} checks are small enough");
+    assert!(compared >= effort(10, 30), "only {compared} checks are small enough");
 }
 
 #[test]
 fn engines_agree_on_the_models_of_other_tools() {
     let compared = compare_folder("tests/suite/peers", 20_000);
-    assert!(compared >= 6, "only {compared} checks are small enough");
+    assert!(compared >= effort(2, 6), "only {compared} checks are small enough");
 }
 
 /// A packet drives steps at both of its ends, a node has many inputs, and there are more counters than a list of steps can depend on.

@@ -23,5 +23,6 @@ mod simulate;
 mod soundness;
 mod swarm;
 mod symmetry;
+mod time;
 mod translation;
 mod tree_sitter;

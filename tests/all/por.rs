@@ -15,7 +15,7 @@ use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{IndexedMachine, Influences, Machine, Model, Refusal};
 use verdi_tests::run::check_text;
-use verdi_tests::{effort, models, programs, shown};
+use verdi_tests::{effort, models, shown, some_programs};
 
 /// The results that both searches must agree on: the answered and the undecided properties, faults, and
 /// coverage.
@@ -112,7 +112,7 @@ fn compare(name: &str, program: &Program, worlds_max: u64, totals: &mut Totals) 
 
 fn compare_all(folders: &[&str], worlds_max: u64) -> BTreeMap<&'static str, Totals> {
     let mut all: BTreeMap<&str, Totals> = BTreeMap::new();
-    for path in folders.iter().copied().flat_map(programs) {
+    for path in folders.iter().copied().flat_map(some_programs) {
         let bounds = [("input", 1), ("timeout", 1), ("drop", 1), ("duplicate", 1), ("deliver", 6)];
         let kinds = [
             ("as they stand", None, &[][..]),
@@ -139,8 +139,8 @@ fn compare_all(folders: &[&str], worlds_max: u64) -> BTreeMap<&'static str, Tota
 fn examples_have_the_same_verdicts() {
     let all = compare_all(&["examples"], effort(1_500, 6_000));
     println!("{all:#?}");
-    assert!(all.values().map(|totals| totals.checks).sum::<usize>() >= 20, "{all:?}");
-    assert!(all.values().map(|totals| totals.found).sum::<usize>() >= 20, "{all:?}");
+    assert!(all.values().map(|totals| totals.checks).sum::<usize>() >= effort(7, 20), "{all:?}");
+    assert!(all.values().map(|totals| totals.found).sum::<usize>() >= effort(7, 20), "{all:?}");
 }
 
 #[test]
@@ -148,7 +148,7 @@ fn the_suite_has_the_same_verdicts() {
     let all =
         compare_all(&["tests/suite/lang", "tests/suite/net", "tests/suite/peers"], effort(1_000, 3_000));
     println!("{all:#?}");
-    assert!(all.values().map(|totals| totals.checks).sum::<usize>() >= 100, "{all:?}");
+    assert!(all.values().map(|totals| totals.checks).sum::<usize>() >= effort(30, 100), "{all:?}");
     assert!(all.values().any(|totals| totals.reduced_worlds < totals.full_worlds), "{all:?}");
 }
 

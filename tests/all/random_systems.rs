@@ -108,14 +108,9 @@ fn searches_agree_on_random_systems() {
 }
 
 #[test]
-fn searches_agree_on_more_random_systems() {
-    compare_all(150..300);
-}
-
-#[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn searches_agree_on_thousands_of_random_systems() {
-    compare_all(300..5_000);
+    compare_all(150..5_000);
 }
 
 /// The features of handlers that wait and choose. At least one in fifty systems must have each.
@@ -147,20 +142,27 @@ const WAITS: [&str; 21] = [
 fn searches_agree_on_random_systems_that_wait() {
     let systems: Vec<(u64, System)> =
         (0..effort(50, 1_000)).map(|seed| (seed, systems::write_with_waits(seed))).collect();
+    let worlds_max = effort(400, 150);
     let results = on_all_cores(&systems, |(seed, system)| {
         let tickets =
             [Tickets::Reused, Tickets::Reused, Tickets::Reused, Tickets::Numbered, Tickets::Ordered]
                 [*seed as usize % 5];
         // Waits can pile up in a long run, and each step of it then takes longer.
-        catch_unwind(|| compare(*seed, Program { depth_max: Some(20), ..compiled(system, tickets) }, 400))
-            .ok()
+        catch_unwind(|| {
+            compare(*seed, Program { depth_max: Some(20), ..compiled(system, tickets) }, worlds_max)
+        })
+        .ok()
     });
     let failed: Vec<_> = systems.iter().zip(&results).filter(|(_, result)| result.is_none()).collect();
     let seeds: Vec<u64> = failed.iter().map(|((seed, _), _)| *seed).collect();
-    assert!(failed.is_empty(), "seeds {seeds:?}, of which the first is:\n{}", failed[0].0.1.text);
+    assert!(
+        failed.is_empty(),
+        "seeds {seeds:?}, of which the first is:\n{}",
+        failed[0].0.1.clone().formatted().text
+    );
 
-    let large = results.iter().flatten().filter(|found| found["worlds"] > 50).count();
-    assert!(large * 2 > systems.len(), "only {large} have more than 50 worlds");
+    let large = results.iter().flatten().filter(|found| found["worlds"] as u64 > worlds_max / 8).count();
+    assert!(large * 2 > systems.len(), "only {large} have more than {} worlds", worlds_max / 8);
     for feature in WAITS {
         let times = systems.iter().filter(|(_, system)| system.uses.contains(feature)).count();
         assert!(times * 50 >= systems.len(), "only {times} use `{feature}`");

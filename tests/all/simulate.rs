@@ -10,7 +10,7 @@ use verdi_explore::{
 };
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Fired, IndexedMachine, IndexedModel, Machine, Model, Refusal};
-use verdi_tests::{models, programs, shown};
+use verdi_tests::{models, programs, shown, some_programs};
 
 const STRATEGIES: [Strategy; 4] =
     [Strategy::Uniform, Strategy::Pct { depth: 3 }, Strategy::Coverage, Strategy::Novelty];
@@ -97,7 +97,8 @@ fn the_sampler_takes_the_steps_of_the_machine() {
     assert!(worlds > 5_000, "only {worlds} worlds");
 }
 
-/// The checks of the examples that expect violated invariants, with these invariants.
+/// The checks of the examples that expect violated invariants, with these invariants. Those with clocks are left out, because
+/// a random run may use up their bound on ticks before anything else happens.
 fn bugs() -> Vec<(String, Machine, Vec<PropertyId>)> {
     let mut found = Vec::new();
     for path in programs("examples").into_iter().filter(|path| shown(path).ends_with("_bug.verdi")) {
@@ -106,7 +107,7 @@ fn bugs() -> Vec<(String, Machine, Vec<PropertyId>)> {
                 property.kind == PropertyKind::Invariant && property.expect == Expect::Violates
             });
             let violated: Vec<PropertyId> = violated.map(|(id, _)| id).collect();
-            if !violated.is_empty() {
+            if !violated.is_empty() && program.clocks.is_none() {
                 found.push((format!("{}: {title}", shown(&path)), machine(program), violated));
             }
         }
@@ -146,7 +147,7 @@ fn every_strategy_finds_the_bugs_of_the_examples() {
 
 #[test]
 fn results_do_not_depend_on_the_number_of_workers() {
-    for path in programs("examples") {
+    for path in some_programs("examples") {
         for (title, program) in models::of(&path) {
             let machine = machine(program);
             for strategy in STRATEGIES {

@@ -5,7 +5,9 @@ use std::path::PathBuf;
 use verdi_driver::Session;
 use verdi_driver::fs::{Disk, Memory};
 use verdi_hir::hir::{Check, ClaimKind, NetworkId, PropertyRef};
-use verdi_prove::{Arguments, Claimed, ExternalSolvers, Outcome, Subject, Tested, Work, prove, self_test};
+use verdi_prove::{
+    Arguments, Claimed, ExternalSolvers, Outcome, Subject, Tested, Timing, Work, prove, self_test,
+};
 use verdi_tests::{on_all_cores, provable, shown, systems};
 
 /// Tries proofs for the system of a check. Returns how many it has tested, or which one is wrong.
@@ -20,6 +22,7 @@ impl Guard {
         for check in session.checks() {
             let system = session.program.system_of(&check.subject);
             let (Some(system), Some(network)) = (system, check.network) else { continue };
+            let Some(Timing { time, .. }) = Timing::of(&session.program, check, network) else { continue };
             let polls = std::cell::Cell::new(0);
             let stop = || polls.replace(polls.get() + 1) > polls_max;
             let subject = Subject {
@@ -27,6 +30,7 @@ impl Guard {
                 system: &session.program.systems[system],
                 network: &session.program.networks[network],
                 arguments: &Arguments::default(),
+                time,
                 work: &Work::new(&stop),
                 external: &ExternalSolvers::default(),
             };
@@ -93,9 +97,16 @@ fn prove_and_run(subject: Subject<'_>, check: &Check, network: NetworkId) -> Res
     let tried = prove(subject, &|_| true, None, None).map(|it| it.properties).unwrap_or_default();
     let proved = tried.iter().filter(|it| matches!(it.outcome, Outcome::Proved));
     let invariants: Vec<&str> = proved.map(|it| it.name.as_str()).collect();
-    let Subject { program, arguments, .. } = subject;
-    let claimed =
-        Claimed { program, check, network, arguments, invariants: &invariants, limits: &Default::default() };
+    let Subject { program, arguments, time, .. } = subject;
+    let claimed = Claimed {
+        program,
+        check,
+        network,
+        arguments,
+        time,
+        invariants: &invariants,
+        limits: &Default::default(),
+    };
     match (!invariants.is_empty()).then(|| self_test(claimed, &|| false)) {
         Some(Tested::Refuted(it)) => {
             Err(format!("`{}` is proved, and violated", it.machine.program().properties[it.property].name))

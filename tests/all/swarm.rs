@@ -10,7 +10,7 @@ use verdi_explore::{
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{IndexedMachine, Machine};
-use verdi_tests::{agree, effort, models, programs, root, shown};
+use verdi_tests::{agree, effort, models, programs, root, shown, some_programs};
 
 fn machine(program: Program) -> Machine {
     Machine::new(Interp::new(program))
@@ -117,7 +117,7 @@ fn comparable(outcome: (Outcome, SwarmCoverage)) -> impl PartialEq + std::fmt::D
 
 #[test]
 fn results_do_not_depend_on_the_number_of_workers() {
-    for path in programs("examples") {
+    for path in some_programs("examples") {
         for (title, program) in models::of(&path) {
             // Larger models would delay the other tests.
             if agree::reference_search(&program, effort(500, 5_000), true).is_none() {

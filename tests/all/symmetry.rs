@@ -111,7 +111,7 @@ fn lengths(outcome: &Outcome) -> Vec<Option<usize>> {
 
 /// Compares the reduced search of a program with the full one. Returns `false` for programs without
 /// interchangeable nodes, and for those with more than `worlds_max` worlds.
-fn compare(name: &str, program: &Program, worlds_max: u64) -> bool {
+pub(crate) fn compare(name: &str, program: &Program, worlds_max: u64) -> bool {
     let groups: Vec<Vec<u32>> = reduce::symmetry(program)
         .into_all_groups(program)
         .into_iter()

@@ -1,16 +1,20 @@
 //! The translation to logic agrees with the interpreter, and proves what is inductive.
 
-use verdi_core::Value;
+use verdi_core::{TyId, Value};
 use verdi_driver::Session;
 use verdi_driver::fs::{Disk, Memory};
+use verdi_hir::Tickets;
 use verdi_hir::hir::{Check, Code, PropertyKind};
 use verdi_interp::Interp;
 use verdi_logic::agreement::{Claim, Sample, excludes};
-use verdi_logic::{Problem, Request};
-use verdi_machine::{Fired, Machine, Model, World};
-use verdi_prove::{Arguments, ExternalSolvers, Work};
+use verdi_logic::{Problem, Request, time_to_ints};
+use verdi_machine::{Choice, Fired, Machine, Model, World};
+use verdi_prove::{Arguments, ExternalSolvers, Timing, Work};
 use verdi_tests::mutate::Random;
 use verdi_tests::{effort, models, on_all_cores, operations, programs, provable, root, shown, systems};
+
+/// The most first worlds of a check that are compared.
+const FIRST_WORLDS_MAX: usize = 6;
 
 /// Calls a function for the system of a check, with all its arguments or with none. `None` if the check has no network.
 fn with_problem<T>(
@@ -30,6 +34,7 @@ fn with_problem<T>(
         system,
         network,
         arguments: &arguments,
+        time: Timing::of(program, check, check.network?)?.time,
         work: &Work::default(),
         external: &ExternalSolvers::default(),
     }))
@@ -45,20 +50,42 @@ fn invariants<'p>(problem: Problem<'p>) -> Vec<(&'p str, &'p Code)> {
 
 fn sample(machine: &Machine, world: &World) -> Sample {
     let program = machine.program();
+    let plain = |ty: TyId, value: &Value| time_to_ints(&program.types, ty, value, &|us, _| us);
     let state = |node: u32| {
-        let fields = program.kind_of(node).fields.keys().map(|field| world.node(node).field(field).clone());
+        // Countdowns follow the clock.
+        let fields =
+            program.kind_of(node).fields.iter().take_while(|(_, field)| field.name != verdi_core::NOW);
+        let fields = fields.map(|(id, field)| plain(field.ty, world.node(node).field(id)));
         fields
             .chain(
                 (0..program.timers.len() as u32)
                     .map(|timer| Value::Bool(world.node(node).armed().contains(&timer))),
             )
+            .chain(machine.clock(world, node).map(Value::Int))
             .collect()
     };
+    let without_age =
+        |packet: &Value| Value::tuple(plain(program.special.packet, packet).fields()[..3].to_vec());
+    let declared = program.network.vars.iter().filter(|(_, var)| !verdi_core::is_hidden(&var.name));
     Sample {
         states: (0..world.node_count()).map(state).collect(),
-        vars: program.network.vars.keys().map(|var| world.var(var).clone()).collect(),
-        packets: world.packets().to_vec(),
+        vars: declared.map(|(id, var)| plain(var.ty, world.var(id))).collect(),
+        packets: world.packets().iter().map(without_age).collect(),
     }
+}
+
+/// The worlds in which a proof begins. If nodes choose how to begin, they follow from a hidden step.
+fn first_worlds(machine: &Machine) -> Vec<World> {
+    let Ok(world) = machine.initial() else { return Vec::new() };
+    if machine.has_started(&world) {
+        return vec![world];
+    }
+    let starts = machine.choices(&world).enabled;
+    starts.iter().filter_map(|choice| successor(machine, &world, choice)).collect()
+}
+
+fn successor(machine: &Machine, world: &World, choice: &Choice) -> Option<World> {
+    if let Fired::World(after) = machine.fire(world, choice) { Some(after) } else { None }
 }
 
 /// How many true claims were not excluded, and how many of the false ones were.
@@ -78,7 +105,8 @@ fn walk(
 ) -> Result<(), String> {
     let program = machine.program();
     let nodes: Vec<usize> = program.kinds.values().map(|kind| kind.nodes.len()).collect();
-    let Some(mut world) = machine.initial().ok().filter(|_| !nodes.contains(&0)) else { return Ok(()) };
+    let (firsts, mut random) = (first_worlds(machine), Random::new(steps as u64));
+    let Some(mut world) = firsts.last().filter(|_| !nodes.contains(&0)).cloned() else { return Ok(()) };
     let mut ask =
         |claim: Claim<'_>, is_true: bool| match (excludes(problem, &nodes, claim), is_true) {
             (Ok(true), true) => Err(format!("{:.2000}", format!("this is true, and excluded: {claim:?}"))),
@@ -93,25 +121,23 @@ fn walk(
                 Ok(())
             }
         };
-    let (first, mut random) = (sample(machine, &world), Random::new(steps as u64));
-    ask(Claim::Start(&first), true)?;
+    let firsts: Vec<Sample> = firsts.iter().map(|first| sample(machine, first)).collect();
+    for first in firsts.iter().step_by(firsts.len().div_ceil(FIRST_WORLDS_MAX)) {
+        ask(Claim::Start(first), true)?;
+    }
     let all_choices = machine.choices(&world).enabled;
     for step in 0..steps {
         let before = sample(machine, &world);
         let choices = if restarts { all_choices.clone() } else { machine.choices(&world).enabled };
-        let fired =
-            (0..8).filter_map(|_| random.of(&choices)).map(|choice| (choice, machine.fire(&world, choice)));
-        let successors =
-            fired.filter_map(
-                |(choice, fired)| if let Fired::World(after) = fired { Some((choice, after)) } else { None },
-            );
+        let drawn = (0..8).filter_map(|_| random.of(&choices));
+        let successors = drawn.filter_map(|choice| Some((choice, successor(machine, &world, choice)?)));
         let Some((choice, after)) = successors.max_by_key(|(_, after)| sample(machine, after) != before)
         else {
             break;
         };
         let reached = sample(machine, &after);
         ask(Claim::Step(&before, &reached), true).map_err(|error| format!("{choice:?}: {error}"))?;
-        if step == 0 && reached != first {
+        if step == 0 && !firsts.contains(&reached) {
             ask(Claim::Start(&reached), false)?;
         }
         for (name, code) in invariants(problem).into_iter().filter(|_| step % 3 == 2) {
@@ -140,11 +166,9 @@ fn compare(texts: &[(String, String)], walk_of: (usize, bool)) -> Counts {
         if session.has_errors() {
             return counts;
         }
-        for (check, (_, program)) in session.checks().zip(models::of_text(text)).take(2) {
-            // These worlds are not those of a proof: they begin before or after the start, or use tickets again.
-            if program.start.is_some() || program.prefix.is_some() || program.calls.is_some() {
-                continue;
-            }
+        // A proof numbers the waits, whereas a search uses their tickets again.
+        let lowered = models::with_tickets(text, Tickets::Numbered);
+        for (check, (_, program)) in session.checks().zip(lowered).take(2) {
             let machine = Machine::new(Interp::new(program));
             let walked =
                 with_problem(&session, check, true, |problem| walk(problem, &machine, walk_of, &mut counts));
@@ -179,10 +203,10 @@ fn programs_take_steps_that_the_translation_allows() {
         ("tests/suite/net", effort(2, 1)),
         ("tests/proofs", effort(12, 1)),
     ];
-    compare(
-        &folders.into_iter().flat_map(|(folder, every)| files(folder, every)).collect::<Vec<_>>(),
-        (6, false),
-    );
+    let texts = folders.into_iter().flat_map(|(folder, every)| files(folder, every));
+    // The formulas of `Database` are so large that a question takes many seconds.
+    let is_quick = |(_, text): &(String, String)| !text.contains("= Database<");
+    compare(&texts.filter(is_quick).collect::<Vec<_>>(), (6, false));
 }
 
 #[test]
@@ -198,6 +222,29 @@ fn every_construct_is_translated_as_the_engine_runs_it() {
 fn generated_systems_take_steps_that_the_translation_allows() {
     compare(&generated(provable::write, effort(20, 500)), (6, false));
     compare(&generated(|seed| systems::write_small(seed).text, effort(20, 500)), (6, false));
+}
+
+#[test]
+fn calls_waits_and_choices_are_translated_as_the_engine_runs_them() {
+    let read = |path: String| (path.clone(), std::fs::read_to_string(root().join(path)).unwrap());
+    let names = ["calls", "calls_to_several", "choices", "fair_handlers", "library_nodes", "pauses", "waits"];
+    let texts = names.map(|name| read(format!("tests/suite/lang/{name}.verdi")));
+    let counts = compare(&texts, (12, false));
+    assert!(counts.allowed >= 120, "most steps were not compared: {counts:?}");
+}
+
+#[test]
+fn clocks_are_translated_as_the_engine_runs_them() {
+    let read = |path: String| (path.clone(), std::fs::read_to_string(root().join(path)).unwrap());
+    let texts =
+        ["exact/clocks", "exact/slips", "inferred/leases"].map(|name| read(format!("tests/{name}.verdi")));
+    let counts = compare(&texts, (12, false));
+    assert!(counts.allowed >= 60, "most steps were not compared: {counts:?}");
+}
+
+#[test]
+fn generated_systems_that_wait_take_steps_that_the_translation_allows() {
+    compare(&generated(|seed| systems::write_with_waits(seed).text, effort(8, 100)), (12, false));
 }
 
 #[test]

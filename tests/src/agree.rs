@@ -47,6 +47,20 @@ pub fn reference_search(program: &Program, worlds_max: u64, count_all: bool) -> 
     (outcome.coverage != Coverage::Stopped(StopReason::Worlds)).then_some(outcome)
 }
 
+/// A bound on the depth, from 1 to `most`, with which a check has about `worlds_max` worlds at most. Like `bound depth`, it does not count
+/// the step that starts the nodes.
+pub fn depth_within(program: &Program, worlds_max: u64, most: u64) -> u64 {
+    let uncounted = program.uncounted_steps() as u64;
+    let machine = Machine::new(Interp::new(Program { depth_max: Some(most + uncounted), ..program.clone() }));
+    let options = Options { count_all: true, worlds_max: Some(worlds_max), ..Options::default() };
+    let outcome = explore(&machine, &options, &mut |_| Go::On);
+    match outcome.coverage {
+        // The first level has depth 0, and the last one is incomplete.
+        Coverage::Stopped(_) => outcome.stats.levels.saturating_sub(2 + uncounted).max(1),
+        Coverage::Complete(_) | Coverage::Decided | Coverage::Sampled => most,
+    }
+}
+
 /// Compares the fast search with the outcome of the reference search, with interpreted and compiled steps, with one and two workers, with
 /// and without recorded parents, and with worlds as records.
 ///

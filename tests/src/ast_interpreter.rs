@@ -20,6 +20,7 @@ pub mod programs;
 mod statements;
 mod steps;
 mod system;
+mod time;
 mod value;
 mod visible;
 mod waits;

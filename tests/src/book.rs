@@ -44,7 +44,7 @@ pub fn blocks() -> Vec<Block> {
 
 fn chapters() -> Vec<PathBuf> {
     let mut found = Vec::new();
-    let mut folders = vec![root().join("spec/src"), root().join("spec/decisions")];
+    let mut folders = vec![root().join("spec/src")];
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
             let path = entry.path();

@@ -22,6 +22,7 @@ pub mod provable;
 pub mod run;
 pub mod shortcuts;
 pub mod systems;
+pub mod timed;
 pub mod words;
 
 /// The root of the repository.
@@ -32,6 +33,11 @@ pub fn root() -> &'static Path {
 /// How much a test does: what is `quick`, unless the variable `VERDI_THOROUGH` is set, as it is in `tests/long`.
 pub fn effort<T>(quick: T, thorough: T) -> T {
     if std::env::var_os("VERDI_THOROUGH").is_some() { thorough } else { quick }
+}
+
+/// Every third of the [`programs`] of a folder, or all of them if the test is [thorough](effort).
+pub fn some_programs(folder: &str) -> Vec<PathBuf> {
+    programs(folder).into_iter().step_by(effort(3, 1)).collect()
 }
 
 /// The `.verdi` files below a folder of the repository, sorted by path. Empty if there is no such folder.
@@ -54,10 +60,18 @@ pub fn programs(folder: &str) -> Vec<PathBuf> {
 
 /// All programs without errors: the examples, the library, and most of the suite.
 pub fn right_programs() -> Vec<PathBuf> {
-    ["examples", "stdlib", "tests/contract", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"]
-        .into_iter()
-        .flat_map(programs)
-        .collect()
+    [
+        "examples",
+        "stdlib",
+        "tests/contract",
+        "tests/suite/lang",
+        "tests/suite/net",
+        "tests/suite/peers",
+        "tests/suite/applications",
+    ]
+    .into_iter()
+    .flat_map(programs)
+    .collect()
 }
 
 /// Calls a function for each item, on all cores. The results are in the order of the items. After a panic, no further item is begun.

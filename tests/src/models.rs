@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use verdi_core::{FaultKind, FuncId, Program, Span, Value};
+use verdi_core::{Bound, FaultKind, FuncId, Program, Span, Value};
 use verdi_driver::Session;
 use verdi_driver::fs::{Disk, FileSystem, Memory};
 use verdi_hir::Tickets;
@@ -10,11 +10,22 @@ use verdi_hir::lower::{self, lower_check};
 use verdi_interp::Interp;
 use verdi_machine::{Engine, Env};
 
-/// The title and Core program of each check in a file.
+/// The title and Core program of each check in a file. Time that would pass for ever gets a bound, because only the driver lets a program
+/// forget instants.
 ///
 /// # Panics
 /// If the file has errors.
 pub fn of(path: &Path) -> Vec<(String, Program)> {
+    let mut found = as_written(path);
+    found.iter_mut().for_each(|(_, program)| bound_time(program));
+    found
+}
+
+/// The same without a bound that the check does not have.
+///
+/// # Panics
+/// If the file has errors.
+pub fn as_written(path: &Path) -> Vec<(String, Program)> {
     in_files(&Disk, path, None, &[], Tickets::Reused)
 }
 
@@ -36,12 +47,31 @@ pub fn with_tickets(text: &str, tickets: Tickets) -> Vec<(String, Program)> {
 }
 
 /// The checks of a file under another network and with further bounds, which count per node. Checks that cannot be lowered
-/// with this network are left out.
+/// with this network are left out. So are those with `clocks`, which rule out the reductions that depend on the network.
 ///
 /// # Panics
 /// If the file has errors.
 pub fn under(path: &Path, network: Option<&str>, bounds: &[(&str, u64)]) -> Vec<(String, Program)> {
-    in_files(&Disk, path, network, bounds, Tickets::Reused)
+    let mut found = in_files(&Disk, path, network, bounds, Tickets::Reused);
+    found.retain(|(_, program)| program.clocks.is_none());
+    found
+}
+
+/// Lets the longest duration pass about twice, unless the program has its own bound on ticks.
+fn bound_time(program: &mut Program) {
+    let Some(clocks) = &program.clocks else { return };
+    let timers = program.timers.iter().map(|timer| timer.to_us);
+    let longest = timers.fold(clocks.longest.unsigned_abs(), u64::max);
+    let limit = 2 * (longest / clocks.step.unsigned_abs() + 1);
+    if program.bounds_on(clocks.tick).next().is_none() {
+        program.bounds.push(Bound {
+            rule: clocks.tick,
+            only: None,
+            limit,
+            per_node: false,
+            span: clocks.span,
+        });
+    }
 }
 
 fn in_files(

@@ -50,12 +50,16 @@ pub struct Counts {
     pub found: Vec<Option<u64>>,
 }
 
-/// Explores all worlds of a program, breadth first. Returns `None` if there are more than `worlds_max`.
+/// Explores all worlds of a program, breadth first. Returns `None` if there are more than `worlds_max`, or if the program has clocks.
+/// The second implementation of time is in [`crate::ast_interpreter`].
 ///
 /// # Errors
 /// Returns the fault of the initial world.
 pub fn count(engine: &dyn Engine, worlds_max: u64) -> Result<Option<Counts>, Fault> {
     let program = engine.program();
+    if program.clocks.is_some() {
+        return Ok(None);
+    }
     let first = first_world(engine)?;
     let mut visited = BTreeSet::from([first.clone()]);
     let mut frontier = VecDeque::from([(first, 0)]);
@@ -176,7 +180,8 @@ fn successors(engine: &dyn Engine, world: &World) -> (Vec<World>, bool) {
                     == (&world.nodes, &world.packets, &world.vars);
                 stuck &= taken && !scene.answers && same;
                 if taken {
-                    let fits = program.packets_max.is_none_or(|most| after.packets.len() as u64 <= most);
+                    let fits =
+                        is_start || program.packets_max.is_none_or(|most| after.packets.len() as u64 <= most);
                     watch::settle(engine, &mut scene.world, world.trace.len(), !is_start);
                     found.extend(fits.then_some(scene.world));
                 }

@@ -27,24 +27,32 @@ pub struct System {
     pub uses: BTreeSet<&'static str>,
 }
 
+impl System {
+    /// The same in the standard layout. Formatting takes about as long as a small search.
+    #[must_use]
+    pub fn formatted(self) -> Self {
+        Self { text: verdi_syntax::format(&self.text).unwrap_or(self.text), ..self }
+    }
+}
+
 /// The system of a seed.
 pub fn write(seed: u64) -> System {
-    Writer::new(seed).all()
+    Writer::new(seed).all().formatted()
 }
 
 /// A system of a seed that permits reductions: nothing but the rules of the network sees packets, and nothing counts steps. In half of the
 /// systems, the code rarely distinguishes nodes of the first kind.
 pub fn write_reducible(seed: u64) -> System {
-    Writer::reducible(seed).all()
+    Writer::reducible(seed).all().formatted()
 }
 
 /// Such a system whose nodes count their inputs. Many of these only send a message.
 pub fn write_with_requests(seed: u64) -> System {
-    Writer { has_requests: true, ..Writer::reducible(seed) }.all()
+    Writer { has_requests: true, ..Writer::reducible(seed) }.all().formatted()
 }
 
 /// A system of a seed whose handlers wait and choose. Its check has no bound on the depth. Every fourth system permits reductions, and
-/// rarely distinguishes nodes of the first kind.
+/// rarely distinguishes nodes of the first kind. Its text is not formatted.
 pub fn write_with_waits(seed: u64) -> System {
     let writer = if seed.is_multiple_of(4) { Writer::reducible(seed) } else { Writer::new(seed) };
     Writer { has_waits: true, ..writer }.all()
@@ -57,7 +65,7 @@ pub fn write_small(seed: u64) -> System {
     writer.network.name = "async";
     let text = writer.system() + &writer.check();
     let text = disguise::disguise(&text, &mut writer.random);
-    System { text: verdi_syntax::format(&text).unwrap_or(text), uses: writer.uses }
+    System { text, uses: writer.uses }.formatted()
 }
 
 /// A kind of node.
@@ -143,7 +151,7 @@ impl Writer {
     /// A network, a system and a check.
     fn all(mut self) -> System {
         let text = [self.network(), self.system(), self.library(), self.check()].concat();
-        System { text: verdi_syntax::format(&text).unwrap_or(text), uses: self.uses }
+        System { text, uses: self.uses }
     }
 
     fn one_in(&mut self, n: usize) -> bool {

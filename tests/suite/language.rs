@@ -5,7 +5,7 @@ use std::fs;
 
 use verdi_core::{Op, Surface};
 use verdi_diagnostics::FileId;
-use verdi_tests::{models, programs, root, systems};
+use verdi_tests::{models, programs, root, systems, timed};
 
 /// The kinds of statements in a program, by their names in the syntax tree.
 fn statements(program: &str) -> BTreeSet<String> {
@@ -38,7 +38,7 @@ fn the_suite_and_the_generator_use_every_statement() {
     assert!(missing.is_empty(), "no program of tests/suite/lang or net has the statements {missing:?}");
     // Many generated systems run under a network of the library.
     let mut generated = statements(&text(root().join("stdlib/network.verdi")));
-    for write in [systems::write, systems::write_with_waits] {
+    for write in [systems::write, systems::write_with_waits, timed::write] {
         generated.extend((0..200).flat_map(|seed| statements(&write(seed).text)));
     }
     let missing: Vec<_> = all.difference(&generated).collect();

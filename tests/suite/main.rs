@@ -42,8 +42,18 @@ fn programs_about_the_language_have_their_verdicts() {
 }
 
 #[test]
+fn models_of_applications_have_their_verdicts() {
+    assert_verdicts(&programs("tests/suite/applications"));
+}
+
+#[test]
 fn programs_about_networks_have_their_verdicts() {
     assert_verdicts(&programs("tests/suite/net"));
+}
+
+#[test]
+fn applications_have_their_bugs_and_the_fixes_hold() {
+    assert_verdicts(&programs("tests/suite/applications"));
 }
 
 #[test]

@@ -1,17 +1,17 @@
 //! A process from start to end: its time, its memory and what it printed.
 
-#![expect(unsafe_code, reason = "the standard library does not tell what a process used")]
+#[cfg(unix)]
+mod unix;
 
 use std::fs::{self, File};
-use std::io;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
-use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
-use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
+#[cfg(unix)]
+use unix::finish;
 
 /// How a process ended.
 #[derive(Clone, Debug)]
@@ -34,28 +34,13 @@ pub fn run(command: &mut Command, limit: Duration) -> Result<Run> {
     command.stdin(Stdio::null()).stdout(log.writer()?).stderr(log.writer()?);
     let start = Instant::now();
     let child = command.spawn().with_context(|| format!("{} does not start", name(command)))?;
-    let process = libc::pid_t::try_from(child.id()).context("a process's number")?;
-    let watch = Watch::start(process, limit);
-    let ended = wait_for_end(process);
-    let seconds = start.elapsed().as_secs_f64();
-    // The process is not reaped before the watch has ended, so that its number is not another's meanwhile.
-    let stopped = watch.end();
-    ended.with_context(|| format!("waiting for {}", name(command)))?;
-    let (status, usage) = reap(process).with_context(|| format!("waiting for {}", name(command)))?;
-    let failure = if stopped {
-        Some(format!("stopped after {} s", limit.as_secs()))
-    } else if libc::WIFEXITED(status) {
-        Some(libc::WEXITSTATUS(status)).filter(|code| *code != 0).map(|code| format!("exit code {code}"))
-    } else {
-        Some(format!("signal {}", libc::WTERMSIG(status)))
-    };
-    Ok(Run {
-        seconds,
-        processor_seconds: span(usage.ru_utime) + span(usage.ru_stime),
-        memory: resident(&usage),
-        failure,
-        output: log.read()?,
-    })
+    let run = finish(&child, start, limit).with_context(|| format!("waiting for {}", name(command)))?;
+    Ok(Run { output: log.read()?, ..run })
+}
+
+#[cfg(not(unix))]
+fn finish(_: &std::process::Child, _: Instant, _: Duration) -> Result<Run> {
+    anyhow::bail!("only Unix tells what a process used")
 }
 
 /// Runs a command that has to succeed, such as a compiler.
@@ -100,71 +85,6 @@ impl Drop for Log {
         // A file that is left behind in the build folder harms nobody.
         let _ = fs::remove_file(&self.0);
     }
-}
-
-/// Ends a process that takes too long.
-struct Watch {
-    ended: Sender<()>,
-    thread: thread::JoinHandle<bool>,
-}
-
-impl Watch {
-    fn start(process: libc::pid_t, limit: Duration) -> Watch {
-        let (ended, wait) = channel::<()>();
-        let thread = thread::spawn(move || {
-            let late = wait.recv_timeout(limit) == Err(RecvTimeoutError::Timeout);
-            if late {
-                // SAFETY: it is a child that has not been reaped.
-                unsafe { libc::kill(process, libc::SIGKILL) };
-            }
-            late
-        });
-        Watch { ended, thread }
-    }
-
-    /// Whether the process was stopped.
-    fn end(self) -> bool {
-        // It may have gone already.
-        let _ = self.ended.send(());
-        self.thread.join().unwrap_or(false)
-    }
-}
-
-/// Waits for a process, and leaves it to be reaped.
-fn wait_for_end(process: libc::pid_t) -> io::Result<()> {
-    let id = process.unsigned_abs();
-    loop {
-        // SAFETY: all zero bytes are a `siginfo_t`, and the call writes no more than one.
-        let ended = unsafe {
-            let mut info: libc::siginfo_t = std::mem::zeroed();
-            libc::waitid(libc::P_PID, id, &raw mut info, libc::WEXITED | libc::WNOWAIT)
-        };
-        if ended == 0 {
-            return Ok(());
-        }
-        let error = io::Error::last_os_error();
-        if error.kind() != io::ErrorKind::Interrupted {
-            return Err(error);
-        }
-    }
-}
-
-fn reap(process: libc::pid_t) -> io::Result<(libc::c_int, libc::rusage)> {
-    let mut status = 0;
-    // SAFETY: all zero bytes are a `rusage`.
-    let mut usage: libc::rusage = unsafe { std::mem::zeroed() };
-    // SAFETY: both places are valid for what is written to them.
-    let reaped = unsafe { libc::wait4(process, &raw mut status, 0, &raw mut usage) };
-    if reaped == process { Ok((status, usage)) } else { Err(io::Error::last_os_error()) }
-}
-
-fn span(time: libc::timeval) -> f64 {
-    time.tv_sec as f64 + time.tv_usec as f64 / 1e6
-}
-
-fn resident(usage: &libc::rusage) -> u64 {
-    let unit = if cfg!(target_os = "macos") { 1 } else { 1024 };
-    u64::try_from(usage.ru_maxrss).unwrap_or(0) * unit
 }
 
 #[cfg(test)]

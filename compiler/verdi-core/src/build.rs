@@ -41,6 +41,7 @@ impl Program {
             start: None,
             prefix: None,
             ordered: None,
+            clocks: None,
         }
     }
 

@@ -12,6 +12,9 @@ pub const WAITS: &str = "#waits";
 /// The field of a node that counts its waits, unless tickets are used again.
 pub const TICKETS: &str = "#tickets";
 
+/// The name of the type of tickets, and of its constructor.
+pub const TICKET: &str = "#Ticket";
+
 /// Begins the name of the message that answers a call.
 pub const ANSWER: &str = "answer ";
 
@@ -36,9 +39,13 @@ pub fn is_hidden(name: &str) -> bool {
     name.contains(HIDDEN)
 }
 
-/// What reports call a field. Of those that the compiler has added, they show only the waits.
+/// What reports call a field. Of those that the compiler has added, they show only the waits and the clock.
 pub fn shown_field(name: &str) -> Option<&str> {
-    if name.ends_with(WAITS) { Some("waits at") } else { Some(name).filter(|name| !is_hidden(name)) }
+    match name {
+        crate::NOW => Some("now"),
+        _ if name.ends_with(WAITS) => Some("waits at"),
+        _ => Some(name).filter(|name| !is_hidden(name)),
+    }
 }
 
 /// The messages of calls whose tickets are used again.
@@ -77,7 +84,7 @@ impl Calls {
         (asker, peer): (u32, u32),
         ticket: Option<&Value>,
     ) -> Option<Value> {
-        let [src, dst, body] = packet.fields() else { return Some(packet.clone()) };
+        let [src, dst, body, ..] = packet.fields() else { return Some(packet.clone()) };
         let (ends, is_meant) =
             ((src.as_node(), dst.as_node()), |it| ticket.is_none_or(|ticket| it == ticket));
         match self.ticket(body) {
@@ -103,7 +110,7 @@ impl Calls {
 
     /// Whether a packet is an answer for a silent place, and the only one that this wait can still get from the others.
     pub fn is_only_silent_answer(&self, packet: &Value, others: &[Value]) -> bool {
-        let [src, dst, body] = packet.fields() else { return false };
+        let [src, dst, body, ..] = packet.fields() else { return false };
         let Some(ticket) = self.ticket(body).filter(|_| self.is_answer(body)) else { return false };
         let is_of_wait = |other: &Value| {
             self.released(other, (dst.as_node(), src.as_node()), Some(ticket)).as_ref() != Some(other)
@@ -130,11 +137,11 @@ impl Ctor {
 }
 
 impl Program {
-    /// The name of a timer in the logs of deployed nodes. There is a timer `within` for each duration. Kinds of nodes can have
+    /// The name of a timer in the logs of deployed nodes. There is a timer `within` for each literal duration, and one for all others. Kinds of nodes can have
     /// different timers of one name, which are numbered from the second on.
     pub fn logged_timer(&self, at: usize) -> String {
         let timer = &self.timers[at];
-        if timer.ends_waits && !is_hidden(&timer.name) {
+        if timer.ends_waits && timer.from_us > 0 {
             return format!("{} {:?}", timer.name, std::time::Duration::from_micros(timer.from_us));
         }
         match self.timers[..at].iter().filter(|earlier| earlier.name == timer.name).count() {
@@ -177,6 +184,6 @@ impl Program {
 
     /// Whether this is the type of tickets.
     pub fn is_ticket(&self, ty: TyId) -> bool {
-        matches!(self.types.get(ty), Ty::Data(id) if self.types.data(*id).name.starts_with("#Ticket"))
+        matches!(self.types.get(ty), Ty::Data(id) if self.types.data(*id).name.starts_with(TICKET))
     }
 }

@@ -18,6 +18,7 @@ mod program;
 pub mod reduce;
 mod refinement;
 mod show;
+mod time;
 mod transformed;
 mod types;
 mod verify;
@@ -25,8 +26,8 @@ mod walk;
 
 pub use build::FunctionBuilder;
 pub use calls::{
-    ANSWER, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, PromptAnswers, TICKETS,
-    WAITS, is_hidden, shown_field,
+    ANSWER, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, PromptAnswers, TICKET,
+    TICKETS, WAITS, is_hidden, shown_field,
 };
 pub use ir::*;
 
@@ -35,6 +36,7 @@ pub use ops::*;
 pub use program::*;
 pub use refinement::RefinementMapping;
 pub use show::{show, show_folded};
+pub use time::{COUNTDOWNS, Clocks, Countdown, DEADLINES, Micros, NOW, PAUSES, SLIP, TICK, UNDECIDED};
 pub use transformed::{InnerHandler, TransformedSystem};
 pub use types::*;
 pub use verdi_diagnostics::{FileId, Span};

@@ -88,6 +88,8 @@ pub struct Program {
     pub prefix: Option<Prefix>,
     /// The messages that keep their order, if the check names any.
     pub ordered: Option<Ordered>,
+    /// What it assumes about time, if time passes.
+    pub clocks: Option<crate::Clocks>,
 }
 
 /// The steps of a test, after which the runs of a program begin. Observers see them, and bounds do not.
@@ -135,7 +137,7 @@ pub struct SpecialTypes {
     pub output: TyId,
     /// One constructor for each timer.
     pub timer: TyId,
-    /// One constructor: `(src: Node, dst: Node, body: message)`.
+    /// One constructor: `(src: Node, dst: Node, body: message)`, and perhaps [an age](crate::Clocks::delay).
     pub packet: TyId,
     /// One constructor: `(caller: Caller, body: input)`. `inputs(n)` is a list of these.
     pub invocation: TyId,
@@ -191,7 +193,7 @@ pub struct Field {
     pub ty: TyId,
     /// Whether it survives a crash.
     pub durability: Durability,
-    /// Node function `() -> ty`: its initial value. It reads nothing but `self`.
+    /// Node function `() -> ty`: its initial value. It reads nothing but `self` and the clock.
     pub init: FuncId,
     /// Whether `init` chooses. Then it runs when the node starts, and at each crash that resets the field.
     pub is_chosen: bool,

@@ -40,11 +40,12 @@ impl Display for DisplayValue<'_> {
                 self.items(f, "[", *ty, &values)
             }
             (Ty::Map(key, ty), Value::Map(entries)) => self.entries(f, *key, *ty, entries),
+            (Ty::Data(_), value) if self.program.types.is_time(self.ty) => crate::Micros::of(value).fmt(f),
             (Ty::Data(id), Value::Data(tag, fields)) => {
                 let data = self.program.types.data(*id);
                 match data.ctors.get(*tag as usize) {
                     Some(ctor) if self.folds.contains(&self.ty) && !fields.is_empty() => {
-                        write!(f, "{}(..)", ctor.name)
+                        write!(f, "{}(..)", ctor.shown_name())
                     }
                     Some(ctor) if ctor.fields.len() == fields.len() => self.data(f, data.style, ctor, fields),
                     _ => write!(f, "{:?}", self.value),

@@ -53,6 +53,10 @@ pub enum DataStyle {
     Tuple,
     /// `Name`, `Name(label: a)`.
     Named,
+    /// An instant, as the time since the start: see [`crate::Micros`].
+    Time,
+    /// A duration, which has the same fields.
+    Duration,
 }
 
 /// A constructor.

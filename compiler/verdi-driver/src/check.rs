@@ -1,14 +1,14 @@
 //! Decides the properties of a check.
 //!
 //! `prepare` lowers a check to a closed program. `plan` says which flags go with it, and `reductions` what its search may leave out. `search` runs
-//! that, `size` says why it is large, and `second_opinion` repeats it with other reductions if need be. `verdict` turns the outcome into verdicts;
+//! that, `size` says why it is large, and `second_opinion` repeats it with other reductions if need be, as `time` does with a longer memory. `verdict` turns the outcome into verdicts;
 //! `evidence` and `lasso` explain counterexamples.
 
 mod beginning;
 pub(crate) mod evidence;
 pub mod generic;
 pub(crate) mod ladder;
-mod lasso;
+pub(crate) mod lasso;
 pub(crate) mod plan;
 pub(crate) mod prepare;
 mod proofs;
@@ -19,6 +19,7 @@ pub(crate) mod rules;
 pub(crate) mod search;
 mod second_opinion;
 mod size;
+pub(crate) mod time;
 mod unbounded;
 pub(crate) mod verdict;
 
@@ -72,12 +73,13 @@ pub(crate) fn run(
         network,
         rows: Vec::new(),
         limits: Vec::new(),
+        assumptions: time::assumptions(&lowered.program),
         work: Work::default(),
         seed: options.seed,
         notes: lowered.notes,
         options: options.clone(),
     };
-    let (program, options) = (Arc::new(lowered.program), &options.for_check(check));
+    let (mut program, options) = (Arc::new(lowered.program), &options.for_check(check));
     if check.reduce && !options.reduce {
         report.notes.push("the clause `reduce` gives way to `--symmetry` and `--collapse`".to_owned());
     }
@@ -93,6 +95,7 @@ pub(crate) fn run(
     for rule in endless_rules(reductions.searched(&program), &is_at_limit) {
         reporter.warn(&session.files, unbounded_warning(&program, rule, check));
     }
+    let mut memory = None;
     let refinements: Vec<_> = lowered
         .refinements
         .iter()
@@ -103,11 +106,17 @@ pub(crate) fn run(
     let implicit = search::implicit_no_fault(&remaining, check);
     match refinements.iter().find(|refinement| refinement.decides_all(&remaining, implicit)) {
         Some(refinement) => refinement.report_carried(&remaining, &mut report),
-        None => search(session, check, options, (remaining, &reductions), reporter, &mut report)?,
+        None => match search(session, check, options, (remaining, &reductions), reporter, &mut report)? {
+            Ok(used) => memory = used,
+            Err(errors) => return Ok(Err(errors)),
+        },
     }
     refinements.into_iter().for_each(|refinement| refinement.add_to_report(&program, &mut report));
     accept_one_violation(&mut report.rows);
     proofs::prove_claims(session, check, (lowering.network, &program), &mut report, reporter)?;
+    if memory.is_some() {
+        Arc::make_mut(&mut program).clocks.iter_mut().for_each(|clocks| clocks.memory = memory);
+    }
     Ok(Ok((report, program)))
 }
 
@@ -141,7 +150,7 @@ fn unbounded_warning(program: &Program, rule: RuleId, check: &hir::Check) -> Dia
         )
 }
 
-/// Searches the worlds of a program and adds the results to the report.
+/// Searches the worlds of a program and adds the results to the report. Returns the memory of instants, if the search had one.
 fn search(
     session: &Session,
     check: &hir::Check,
@@ -149,16 +158,19 @@ fn search(
     (program, reductions): (Arc<Program>, &Reductions),
     reporter: &mut dyn Reporter,
     report: &mut CheckReport,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Result<Option<i64>, Vec<Diagnostic>>> {
     if reporter.stop() {
         report.rows.extend(program.properties.values().map(|property| Row {
             reason: Some(stop_reason(StopReason::Interrupted)),
             ..Row::new(property, Verdict::Inconclusive, false)
         }));
-        return Ok(());
+        return Ok(Ok(None));
     }
     let target = SearchTarget { check, title: &report.name, network: &report.network, worlds_max: None };
-    let result = second_opinion::search(program, reductions, &target, options, reporter)?;
+    let result = match time::search(program, reductions, &target, options, reporter)? {
+        Ok(result) => result,
+        Err(errors) => return Ok(Err(errors)),
+    };
     let (program, outcome) = (result.machine.program(), &result.outcome);
     report.limits = limits(program, &outcome.coverage);
     report.work = Work::of(&outcome.stats).without_start(program);
@@ -173,16 +185,20 @@ fn search(
             report.rows.push(row);
         }
     }
-    Ok(())
+    Ok(Ok(result.forgetful.as_ref().and_then(|machine| machine.program().clocks.as_ref()?.memory)))
 }
 
 /// The result for one property.
 fn row(session: &Session, result: &SearchResult, id: PropertyId, layer: Layer) -> Row {
     let SearchResult { machine, outcome, .. } = result;
     let PropertyVerdict { verdict, expected, reason } = verdict_of(machine.program(), outcome, id);
+    let reason = time::doubt(result).filter(|_| verdict == Verdict::Inconclusive).or(reason);
     let trace = match &outcome.answers[id.as_u32() as usize] {
         Answer::Found(run) => Some(trace_for(machine, &session.files, id, run, layer)),
-        Answer::Lasso(lasso) => Some(trace_of_lasso(machine, &session.files, id, lasso, layer)),
+        Answer::Lasso(lasso) => {
+            let searched = result.forgetful.as_ref().unwrap_or(machine);
+            Some(trace_of_lasso((searched, machine), &session.files, id, lasso, layer))
+        }
         Answer::NotFound | Answer::Unknown(_) => None,
     };
     Row { reason, trace, ..Row::new(&machine.program().properties[id], verdict, expected) }

@@ -5,6 +5,8 @@
 //! received what the other sent (Lamport 1978). The logs are therefore followed in turns, and a node that is to receive
 //! a packet which is not in flight yet has to wait. Each event must be a firing of a rule of the network: only the
 //! network defines which packets can be lost, repeated or reordered.
+//!
+//! If handlers read their clocks, the model reads what they recorded, and the event with the earliest time goes first.
 
 mod cursor;
 mod explain;
@@ -81,6 +83,8 @@ pub struct ConformanceReport {
     pub undecided: Vec<String>,
     /// The invariants that read the whole history, which are not checked.
     pub skipped: Vec<String>,
+    /// The invariants that read clocks, which are not checked: a log has the time of a node only at its own events.
+    pub skipped_for_clocks: Vec<String>,
 }
 
 /// An event that the model cannot repeat.
@@ -139,9 +143,14 @@ pub fn check_logs(
         symmetric: Vec::new(),
         ordered: Vec::new(),
         from: None,
+        clocks: None,
         ..check.clone()
     };
-    let lowering = verdi_hir::lower::Options { tickets: verdi_hir::Tickets::Numbered, ..lowering };
+    let lowering = verdi_hir::lower::Options {
+        tickets: verdi_hir::Tickets::Numbered,
+        recorded_clocks: true,
+        ..lowering
+    };
     let prepared = match prepare(session, check, &lowering) {
         Ok(prepared) => prepared,
         Err(diagnostics) => return Ok(Err(diagnostics)),

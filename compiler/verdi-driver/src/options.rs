@@ -3,6 +3,7 @@
 //! Each option is declared once. A field of [`CheckOptions`] is also a flag of `verdic check`: its doc comment is the help
 //! text (the first paragraph alone for `-h`), and its default is the flag's.
 
+mod clocks;
 mod command;
 mod search_order;
 
@@ -17,6 +18,7 @@ use std::time::{Duration, Instant};
 use verdi_explore::StopReason;
 
 pub use crate::trace::Layer;
+pub use clocks::ClocksFlag;
 pub use command::quote;
 pub use search_order::SearchOrder;
 pub use verdi_explore::Strategy;
@@ -119,7 +121,8 @@ impl std::str::FromStr for BoundFlag {
             None => (limit, false),
         };
         let limit = limit.trim().parse().map_err(|_| wrong())?;
-        let rule = rule.trim();
+        // A check has `<=` here.
+        let rule = rule.trim_end_matches('<').trim();
         if rule.is_empty() {
             return Err(wrong());
         }
@@ -150,6 +153,9 @@ pub struct CheckOptions {
     /// This replaces the bound of a check on the same rule, or adds one. `depth` and `packets` can be bounded too.
     #[arg(long = "bound", value_name = "RULE=N[/node]", help_heading = SUBJECT)]
     pub bounds: Vec<BoundFlag>,
+    /// Replace arguments of the checks' `clocks`, as in `skew=2s,delay=500ms`
+    #[arg(long, value_name = "NAME=DURATION,...", help_heading = SUBJECT, hide_short_help = true)]
+    pub clocks: Option<ClocksFlag>,
     /// Whether tests are run too.
     #[arg(
         long = "no-tests",
@@ -174,7 +180,7 @@ pub struct CheckOptions {
     pub workers: Option<usize>,
     /// Share large searches with the workers that this file lists
     ///
-    /// `verdic worker` runs on the other machines.
+    /// `verdic worker` runs on the other hosts.
     #[arg(
         long,
         value_name = "FILE.toml",
@@ -354,6 +360,7 @@ mod tests {
         for text in ["drop=1", "input=2/node", "depth=10"] {
             assert_eq!(text.parse::<BoundFlag>().unwrap().to_string(), text);
         }
+        assert_eq!("drop <= 1".parse::<BoundFlag>().unwrap().to_string(), "drop=1");
         for wrong in ["drop", "drop=", "=1", "drop=1/x", "drop=-1"] {
             assert!(wrong.parse::<BoundFlag>().is_err(), "{wrong}");
         }

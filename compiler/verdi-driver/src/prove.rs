@@ -3,6 +3,7 @@
 mod by_hand;
 mod cache;
 mod certificates;
+mod clocks;
 mod instances;
 mod report;
 mod solvers;
@@ -28,7 +29,7 @@ use text::{SystemText, arguments_text, one_line};
 use transformed::prove_transformed;
 use verdi_core::PacketStore;
 use verdi_hir::hir::{Check, Domain, ExprKind, Members, NetworkId};
-use verdi_prove::{ExternalSolvers, SearchOptions, Subject, Work, is_within, sizes};
+use verdi_prove::{ExternalSolvers, SearchOptions, Subject, Timing, Work, is_within, sizes};
 use watch::Watch;
 
 pub use certificates::Certified;
@@ -184,14 +185,14 @@ pub fn with_found(session: &Session, reports: &[ProofReport]) -> anyhow::Result<
 pub(crate) fn prove_claims(
     session: &Session,
     (check, limits): (&Check, &CheckOptions),
-    network: NetworkId,
+    (network, timing): (NetworkId, Timing<'_>),
     wanted: &dyn Fn(&str) -> bool,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<Option<ProofReport>> {
     let time = limits.until.map(|until| until.saturating_duration_since(Instant::now())).or(limits.time);
     // The check has searched already.
     let options = ProveOptions { skips_search: true, time, memory: limits.memory, ..ProveOptions::default() };
-    let Some(goal) = goal_of(session, check, network, wanted) else { return Ok(None) };
+    let Some(goal) = goal_of(session, (check, timing), network, wanted) else { return Ok(None) };
     let mut report = prove_goal(session, &goal, Vec::new(), &options, &Watch::new(&options, reporter))?.pop();
     let inputs = &session.program.systems[goal.general.system].members.inputs;
     let is_excluded = |name: &SmolStr| {
@@ -235,6 +236,11 @@ fn described(
     mut report: ProofReport,
 ) -> ProofReport {
     test_proofs(session, target, watch, &mut report);
+    if report.properties.iter().any(ProofRow::is_open) {
+        let has_timers = !session.program.systems[target.system].members.timers.is_empty();
+        let unused = target.timing.assumed.and_then(|it| clocks::unused_note(it, has_timers));
+        report.notes.extend(unused.filter(|note| !report.notes.contains(note)));
+    }
     let mut assumptions = assumptions(session, &session.program.systems[target.system].members);
     let own: Vec<String> = report.assumptions.drain(..).filter(|it| !assumptions.contains(it)).collect();
     assumptions.extend(own);
@@ -245,6 +251,7 @@ fn described(
         arguments: arguments_text(session, target.system, &target.arguments),
         open: (0..system.params.len()).filter(is_open).map(|at| system.params[at].name.clone()).collect(),
         has_any_size: !sizes.is_empty(),
+        clocks: target.timing.assumed,
         assumptions,
         ..report
     }
@@ -274,7 +281,7 @@ fn prove_directly(
     };
     let stop = || watch.poll();
     let (program, arguments, work) = (&session.program, &target.arguments, &Work::new(&stop));
-    let subject = Subject { program, system, network, arguments, work, external };
+    let subject = Subject { program, system, network, arguments, time: target.timing.time, work, external };
     let text = SystemText::of(session, system.span);
     let extend = |added: &[String]| text.as_ref()?.reload(session, added);
     let name = target.file_name(program);

@@ -2,7 +2,7 @@
 
 use crate::coverage::CoverageReport;
 
-pub use crate::check::ladder::{Cell, Ladder, LadderRow};
+pub use crate::check::ladder::{Breach, Cell, Ladder, LadderRow, Strain, Tolerance};
 pub use crate::results::{CheckReport, Exit, Row, TestOutcome, TestReport, Verdict, Work};
 
 /// The results of a command.

@@ -131,6 +131,8 @@ pub struct CheckReport {
     pub rows: Vec<Row>,
     /// The bounds and other limits of the check that prevented steps.
     pub limits: Vec<String>,
+    /// What the verdicts assume about time, such as `clocks at most 2s apart`.
+    pub assumptions: Vec<String>,
     /// The amount of work.
     pub work: Work,
     /// The seed.

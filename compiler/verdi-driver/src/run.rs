@@ -85,7 +85,8 @@ pub fn run_script(
         Err(error) => return Ok(Err(vec![*error])),
     };
     let (steps, mut diagnostics) = verdi_syntax::parse_steps(file, session.files.text(file));
-    let (steps, more) = verdi_hir::check_steps(&session.program, &check.subject, network, &steps);
+    let (steps, more) =
+        verdi_hir::check_steps(&session.program, &check.subject, (network, check.clocks.as_ref()), &steps);
     diagnostics.extend(more);
     if diagnostics.iter().any(Diagnostic::is_error) {
         return Ok(Err(diagnostics));

@@ -264,6 +264,15 @@ impl Session {
         (!self.has_errors()).then_some(&evaluate)
     }
 
+    /// Whether a file is of the library, in scope or imported. One that the user asks to check is the user's.
+    pub(crate) fn is_library(&self, file: FileId) -> bool {
+        let is_it = |module: &stdlib::LibraryModule| {
+            module.path == self.files.name(file) && module.text == self.files.text(file)
+        };
+        (file.0 as usize) < stdlib::in_scope().count()
+            || !self.roots.contains(&file) && stdlib::MODULES.iter().any(is_it)
+    }
+
     fn sources(&self) -> Vec<Source<'_>> {
         self.units
             .iter()
@@ -272,7 +281,11 @@ impl Session {
                 module: &unit.module,
                 text: self.files.text(unit.file),
                 imports: unit.imports.clone(),
-                role: if unit.path.is_some() { Role::User } else { Role::Library },
+                role: match unit.path {
+                    None => Role::Library,
+                    Some(_) if self.is_library(unit.file) => Role::Imported,
+                    Some(_) => Role::User,
+                },
                 root: unit.root,
             })
             .collect()

@@ -13,6 +13,7 @@ mod json;
 mod layer;
 mod printer;
 mod recorded;
+mod time;
 pub mod values;
 
 pub(crate) use build::is_ignored;
@@ -24,6 +25,8 @@ pub(crate) use json::packet_json;
 pub use json::{steps_json, view_json};
 pub use layer::Layer;
 pub use printer::fault_text;
+pub use time::Moment;
+pub(crate) use time::ignored_durations;
 
 use serde_json::Value as Json;
 use std::borrow::Cow;
@@ -92,6 +95,8 @@ pub struct Step {
     pub changes: Vec<Change>,
     /// The fault of the step, if it has no world after it.
     pub fault: Option<String>,
+    /// Its time, if the run has clocks.
+    pub moment: Option<Moment>,
 }
 
 impl Step {
@@ -112,7 +117,13 @@ impl Step {
             acts: Vec::new(),
             changes: Vec::new(),
             fault: None,
+            moment: None,
         }
+    }
+
+    /// Whether nothing happens in it but that all clocks advance.
+    pub fn is_tick(&self) -> bool {
+        self.fault.is_none() && self.moment.as_ref().is_some_and(|it| it.passes > 0 && it.slip.is_none())
     }
 }
 
@@ -236,6 +247,21 @@ impl Trace {
                 Cow::Owned(Self { ending: self.ending.clone(), back: self.back, ..Self::clone(view) })
             }
         }
+    }
+
+    /// The run with ticks in a row as one step, which has the number of the last. The cycle of an infinite run begins a new one.
+    pub fn with_ticks_joined(&self) -> Cow<'_, Self> {
+        if !self.steps.iter().any(Step::is_tick) {
+            return Cow::Borrowed(self);
+        }
+        let joins =
+            |one: &Step, next: &Step| one.is_tick() && next.is_tick() && Some(one.number) != self.back;
+        let joined = self.steps.chunk_by(joins).map(|steps| {
+            let mut last = steps[steps.len() - 1].clone();
+            last.moment.iter_mut().for_each(|moment| moment.passes *= steps.len() as i64);
+            last
+        });
+        Cow::Owned(Self { steps: joined.collect(), ..self.clone() })
     }
 
     /// Whether the step at a position is the first with its number.

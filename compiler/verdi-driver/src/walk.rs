@@ -3,6 +3,9 @@
 //! A [`Path`] says which of the possible steps was taken in each world. It identifies a world, is short enough for an
 //! address, and is all that a client has to remember.
 
+mod endings;
+mod evaluation;
+mod formula;
 mod growth;
 mod opening;
 mod refinement;
@@ -12,29 +15,60 @@ mod view;
 mod world;
 
 pub use growth::growth;
-pub use opening::{Opening, opening, path_of_row};
+pub use opening::{Opening, opening, path_of_row, run_of_row};
 
 use crate::check::prepare::{Prepared, lowering_options, prepare};
-use crate::options::CheckOptions;
+use crate::options::{BoundFlag, CheckOptions};
 use crate::session::Session;
-use crate::trace::{Builder, choice_from};
+use crate::trace::choice_from;
 use anyhow::Context;
 use refinement::Claim;
 use serde_json::Value as Json;
 use std::sync::Arc;
 use verdi_diagnostics::Diagnostic;
-use verdi_hir::hir;
+use verdi_hir::{hir, lower};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model, World};
 
 /// For each step, its position among the steps that were possible.
 pub type Path = [usize];
 
+/// A check, and what replaces its network and its bounds, as `--under` and `--bound` do.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Variant {
+    /// The position of the check among those of the session.
+    pub check: usize,
+    /// The name of another network.
+    pub under: Option<String>,
+    /// Other bounds.
+    pub bounds: Vec<BoundFlag>,
+}
+
+impl From<usize> for Variant {
+    fn from(check: usize) -> Self {
+        Self { check, ..Self::default() }
+    }
+}
+
+/// The steps of a path, taken.
+struct Followed {
+    choices: Vec<Choice>,
+    /// The first world, and the one after each step. A step that faults has none.
+    worlds: Vec<Option<World>>,
+}
+
+impl Followed {
+    fn last_world(&self) -> Option<&World> {
+        self.worlds.last()?.as_ref()
+    }
+}
+
 /// The model of a check, to walk through.
 pub struct Walkable {
     session: Arc<Session>,
     /// The position of the check among those of the session.
     check: usize,
+    lowering: lower::Options,
     machine: Machine,
     claims: Vec<Claim>,
     /// The name of the network.
@@ -42,12 +76,17 @@ pub struct Walkable {
 }
 
 impl Walkable {
-    /// The model of a check, by its position in the session. The inner error is what lowering reports.
+    /// The model of a check. The inner error is what lowering reports.
     ///
     /// # Errors
-    /// There is no such check.
-    pub fn new(session: Arc<Session>, check: usize) -> anyhow::Result<Result<Self, Vec<Diagnostic>>> {
-        let lowering = lowering_options(&session, &CheckOptions::default()).map_err(anyhow::Error::msg)?;
+    /// There is no such check or network.
+    pub fn new(
+        session: Arc<Session>,
+        variant: impl Into<Variant>,
+    ) -> anyhow::Result<Result<Self, Vec<Diagnostic>>> {
+        let Variant { check, under, bounds } = variant.into();
+        let options = CheckOptions { under, bounds, ..CheckOptions::default() };
+        let lowering = lowering_options(&session, &options).map_err(anyhow::Error::msg)?;
         let found = session.checks().nth(check).context("there is no such check")?;
         let Prepared { lowered, network } = match prepare(&session, found, &lowering) {
             Ok(prepared) => prepared,
@@ -55,7 +94,7 @@ impl Walkable {
         };
         let claims = lowered.refinements.into_iter().map(Claim::new).collect();
         let machine = Machine::new(Interp::new(lowered.program));
-        Ok(Ok(Self { session, check, machine, claims, network }))
+        Ok(Ok(Self { session, check, lowering, machine, claims, network }))
     }
 
     fn check(&self) -> &hir::Check {
@@ -63,27 +102,12 @@ impl Walkable {
         self.session.checks().nth(self.check).unwrap_or_else(|| unreachable!("the check exists"))
     }
 
-    /// Takes the steps of a path. Calls `each` with every world, the first one included; a step that faults has none.
+    /// Takes the steps of a path.
     ///
     /// # Errors
     /// A step is not possible, because the path is from another version of the program.
-    fn follow(
-        &self,
-        path: &Path,
-        mut each: impl FnMut(Option<&World>),
-    ) -> anyhow::Result<(Vec<Choice>, Builder<'_>)> {
-        let mut builder = Builder::new(&self.machine);
-        let mut choices = Vec::new();
-        each(builder.world());
-        for (number, &at) in path.iter().enumerate() {
-            let possible = builder.world().map(|world| self.machine.choices(world).enabled);
-            let choice = possible.unwrap_or_default().into_iter().nth(at);
-            let choice = choice.with_context(|| format!("step {} is not possible any more", number + 1))?;
-            builder.step(&choice);
-            choices.push(choice);
-            each(builder.world());
-        }
-        Ok((choices, builder))
+    fn follow(&self, path: &Path) -> anyhow::Result<Followed> {
+        follow(&self.machine, path)
     }
 
     /// The path of a run, given as the rules and arguments of its steps, as traces have them. It ends before the first
@@ -103,4 +127,19 @@ impl Walkable {
         }
         path
     }
+}
+
+fn follow(machine: &Machine, path: &Path) -> anyhow::Result<Followed> {
+    let mut run = Followed { choices: Vec::new(), worlds: vec![machine.initial().ok()] };
+    for (number, &at) in path.iter().enumerate() {
+        let taken = run.last_world().and_then(|world| {
+            let choice = machine.choices(world).enabled.into_iter().nth(at)?;
+            Some((machine.step(world, &choice).after.ok(), choice))
+        });
+        let (after, choice) =
+            taken.with_context(|| format!("step {} is not possible any more", number + 1))?;
+        run.choices.push(choice);
+        run.worlds.push(after);
+    }
+    Ok(run)
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
-use verdi_core::{Program, RuleId, Span};
+use verdi_core::{Program, RuleId, Span, is_hidden};
 use verdi_diagnostics::render::{Style, width};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::commands::{check_all, core_of};
@@ -128,6 +128,68 @@ fn lines_are_counted_by_distinct_runs() {
     assert_eq!(ran("on message Refund"), Some(0));
     assert_eq!(ran("node Server {"), None, "nothing runs there");
     assert_eq!(ran("message Buy"), None);
+}
+
+#[test]
+fn a_step_that_is_not_enabled_counts_for_nothing() {
+    let text = r#"system Idle {
+      node A {
+        input Wait
+        timer pick every 1s
+        state ready: bool in [false]
+        on input Wait { await until ready }
+        on timeout pick { choose n in [1] if ready; ready := n > 0 }
+      }
+    }
+    check "idle" Idle { under crash; bound input <= 1; bound crash <= 0 }"#;
+    let (session, report) = covered(text);
+    let state = |name: &str| report.rules.iter().find(|rule| rule.name == name).map(|rule| rule.state);
+    assert_eq!(state("input"), Some(RuleState::Fired));
+    assert_eq!(state("crash"), Some(RuleState::HeldBack));
+    assert_eq!(state("timeout"), Some(RuleState::NeverEnabled));
+    assert_eq!(state("resume"), Some(RuleState::NeverEnabled));
+    assert!(report.rules.iter().all(|rule| !is_hidden(&rule.name)));
+    assert_eq!(ran(&session, &report, "on timeout pick"), Some(0));
+    assert_eq!(warned(text), [pair("V0732", "on timeout pick")], "the user has not written `resume`");
+}
+
+#[test]
+fn a_liveness_property_is_no_line_that_never_ran() {
+    let (session, report) = covered(
+        r#"system Once {
+      node A {
+        state done: bool = false
+        on start { done := true }
+      }
+      liveness ends: eventually A.done
+      liveness follows(a in [A]): !a.done ~> a.done
+    }
+    check "once" Once { under async }"#,
+    );
+    let text = coverage_text(&session.files, &report, &Style::PLAIN);
+    assert!(text.contains("lines      2 of 2 ran"), "{text}");
+}
+
+#[test]
+fn library_code_is_left_out_and_the_instances_of_a_node_are_one() {
+    let (session, report) = covered(
+        r#"use std.services.{Cache}
+        node Counter() {
+          state n: int = 0
+          on call Add { if n < 1 { n += 1 } }
+        }
+        system S {
+          node Memo = Cache<int, int>()
+          node Left = Counter()
+          node Right = Counter()
+          node A { on start { await Memo.Set(1, 1); await Left.Add; await Right.Add } }
+        }
+        check "c" S { under async }"#,
+    );
+    let heads: Vec<&str> = report.functions.iter().map(|it| session.files.slice(it.span)).collect();
+    assert_eq!(heads, ["on call Add", "on start"]);
+    assert_eq!((report.files.len(), report.branches.len()), (1, 1));
+    assert_eq!(ran(&session, &report, "on call Add"), Some(2));
 }
 
 #[test]
@@ -413,6 +475,8 @@ fn walk(program: &Program) -> Option<Walked> {
         level = next;
         depth += 1;
     }
+    walked.fired.retain(|name| !is_hidden(name));
+    walked.enabled.retain(|name| !is_hidden(name));
     Some(walked)
 }
 
@@ -474,11 +538,6 @@ fn handlers_and_rules_are_those_that_a_walk_meets() {
             };
             let met: BTreeSet<Span> = walked.handlers.iter().copied().filter(is_written).collect();
             assert_eq!(handlers, met, "{}: {title}", path.display());
-            // A rule counts as fired if its body has run, even if a handler then had nothing to choose from.
-            if program.chooses_or_releases() {
-                assert!(rules(RuleState::Fired).is_superset(&walked.fired), "{}: {title}", path.display());
-                continue;
-            }
             assert_eq!(rules(RuleState::Fired), walked.fired, "{}: {title}", path.display());
             assert_eq!(rules(RuleState::HeldBack), walked.enabled, "{}: {title}", path.display());
             compared += 1;

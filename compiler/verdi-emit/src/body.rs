@@ -13,6 +13,7 @@ mod pattern;
 mod place;
 mod rust_expr;
 mod stmt;
+mod time;
 mod uses;
 
 use crate::Emitter;

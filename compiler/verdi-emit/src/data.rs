@@ -50,6 +50,8 @@ impl<'a> Emitter<'a> {
         match ty {
             Ty::Bool => "bool".into(),
             Ty::Int => "i64".into(),
+            Ty::Time => self.names.time.into(),
+            Ty::Duration => "Duration".into(),
             Ty::Str => "Text".into(),
             Ty::Node | Ty::Kind(..) | Ty::Wrapper(..) => "Node".into(),
             Ty::Caller => "Caller".into(),
@@ -103,6 +105,7 @@ impl<'a> Emitter<'a> {
     /// Whether a type is `Copy` in Rust.
     pub(crate) fn is_copy(&self, ty: &Ty) -> bool {
         match ty {
+            Ty::Time | Ty::Duration => true,
             Ty::Bool | Ty::Int | Ty::Node | Ty::Kind(..) | Ty::Wrapper(..) | Ty::Caller | Ty::Timer => true,
             Ty::Tuple(parts) => parts.iter().all(|part| self.is_copy(part)),
             Ty::Data(id, _) if self.type_on_nodes(*id).is_some() => false,
@@ -142,7 +145,14 @@ impl<'a> Emitter<'a> {
     /// Whether a type implements `Default`.
     pub(crate) fn has_default(&self, ty: &Ty) -> bool {
         match ty {
-            Ty::Bool | Ty::Int | Ty::Str | Ty::List(_) | Ty::Set(_) | Ty::Map(..) => true,
+            Ty::Bool
+            | Ty::Int
+            | Ty::Time
+            | Ty::Duration
+            | Ty::Str
+            | Ty::List(_)
+            | Ty::Set(_)
+            | Ty::Map(..) => true,
             Ty::Tuple(parts) => parts.iter().all(|part| self.has_default(part)),
             Ty::Data(id, _) if self.program.builtin.option == Some(*id) => true,
             Ty::Data(id, _) if self.is_external(*id) || self.type_on_nodes(*id).is_some() => true,

@@ -50,6 +50,8 @@ impl<'a> Form<'a> {
             | ExprKind::Choose(_)
             | ExprKind::Wait(..)
             | ExprKind::Waiting(_)
+            | ExprKind::Duration(_)
+            | ExprKind::Now(_)
             | ExprKind::Tuple(_)
             | ExprKind::List(_)
             | ExprKind::Set(_)

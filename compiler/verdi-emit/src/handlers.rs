@@ -10,7 +10,7 @@ use std::fmt::Write;
 use verdi_core::Durability;
 use verdi_diagnostics::{Files, Span};
 use verdi_hir::Replicated;
-use verdi_hir::hir::{CtorRef, Event, ExprKind, FnId, PatternKind, Program, System};
+use verdi_hir::hir::{CtorRef, Delay, Event, ExprKind, FnId, PatternKind, Program, System};
 use verdi_hir::visit::{self, TreeNode};
 
 /// What the handlers of a system consist of, without its machine.
@@ -71,29 +71,51 @@ impl Handlers {
         });
     }
 
-    /// The outermost pieces of source, in the order in which they were found.
-    fn text(&self, files: &Files) -> String {
+    /// The outermost pieces of source, in the order in which they were found. They lack the parts that are `left_out`.
+    fn text(&self, files: &Files, left_out: &[Span]) -> String {
         let mut pieces: Vec<Span> = Vec::new();
         for span in &self.spans {
             if !pieces.iter().any(|piece| piece.file == span.file && piece.to(*span) == *piece) {
                 pieces.push(*span);
             }
         }
-        pieces.iter().map(|piece| without_layout(files.slice(*piece)) + ";").collect()
+        pieces.iter().map(|piece| without_layout(&without_parts(files, *piece, left_out)) + ";").collect()
     }
 }
 
 impl Emitter<'_> {
     /// The fingerprint. `None` without a machine: then no program could take over from this one.
     pub(crate) fn handlers(&self) -> Option<u64> {
-        Replicated::outermost(self.program, self.applied.system)?;
+        let machine = Replicated::outermost(self.program, self.applied.system)?.machine;
         let handlers = Handlers::of(self.program, self.system);
-        let mut text = handlers.text(self.source.files) + &handlers.names;
+        let left_out = self.program.left_out.get(&self.applied.system).map_or(&[][..], Vec::as_slice);
+        let mut text = handlers.text(self.source.files, left_out) + &handlers.names;
+        // The timers of a machine decide its states.
+        for timer in &self.program.systems[machine].members.timers {
+            let _ = write!(text, "{} {}", timer.name, timer.every);
+            if let Some([Delay::Fixed(us), _]) = timer.delays {
+                let _ = write!(text, " {us};");
+            }
+        }
         for (param, value) in handlers.params.iter().map(|at| self.param(*at)) {
             let _ = write!(text, "{}={value:?};", param.name);
         }
         Some(hash(&text))
     }
+}
+
+/// The source of a piece without some parts, and without the comma after each.
+fn without_parts(files: &Files, piece: Span, parts: &[Span]) -> String {
+    let mut parts: Vec<&Span> =
+        parts.iter().filter(|part| part.file == piece.file && piece.to(**part) == piece).collect();
+    parts.sort_by_key(|part| part.start);
+    let (mut text, mut start) = (String::new(), piece.start);
+    for part in parts {
+        text += files.slice(Span { start, end: part.start.max(start), ..piece });
+        let has_comma = files.slice(Span { start: part.end, ..piece }).starts_with(',');
+        start = start.max(part.end + u32::from(has_comma));
+    }
+    text + files.slice(Span { start, ..piece })
 }
 
 /// Source without comments and white space.

@@ -166,10 +166,10 @@ impl<'a> Emitter<'a> {
         )
     }
 
-    /// Statements that give some of the fields with `in` new values.
-    pub(crate) fn choose_fields(&mut self, kind: &'a Kind, is_new: fn(&Field) -> bool) -> String {
+    /// Statements that compute the initial values of some fields again.
+    pub(crate) fn reset_fields(&mut self, kind: &'a Kind, is_new: fn(&Field) -> bool) -> String {
         let mut text = String::new();
-        for (id, field) in kind.fields.iter().filter(|(_, field)| field.is_chosen && is_new(field)) {
+        for (id, field) in kind.fields.iter().filter(|(_, field)| is_new(field)) {
             if field.durability == Durability::Ghost {
                 self.unsupported(field.span, "ghost state with several first values");
                 continue;
@@ -181,7 +181,8 @@ impl<'a> Emitter<'a> {
     }
 
     fn crash_method(&mut self, kind: &'a Kind) -> String {
-        let chosen = self.choose_fields(kind, |field| field.durability == Durability::Volatile);
+        let chosen =
+            self.reset_fields(kind, |field| field.is_chosen && field.durability == Durability::Volatile);
         let (keeps, changed) = match fields(kind, Durability::Durable).is_empty() {
             true => ("*self = Self::new(self.me)?;", "false"),
             false => (

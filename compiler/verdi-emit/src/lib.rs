@@ -164,6 +164,8 @@ impl<'a> Emitter<'a> {
     /// Prepares to take over from an earlier crate.
     fn take_over(&mut self, earlier: &Earlier) -> Result<(), String> {
         let machine = verdi_hir::Replicated::outermost(self.program, self.applied.system);
+        let is_timed =
+            machine.as_ref().is_some_and(|it| verdi_hir::is_timed(&self.program.systems[it.machine].members));
         let defers = machine.is_some_and(|machine| machine.defers);
         let difference = if !earlier.has_protocol(&self.protocol()) || earlier.defers() != defers {
             "its types differ from those of this system"
@@ -175,6 +177,9 @@ impl<'a> Emitter<'a> {
         };
         if self.machine.is_some() {
             return Err(format!("{difference}, and its machine is `extern`"));
+        }
+        if is_timed {
+            return Err(format!("{difference}, and its machine has a clock or timers"));
         }
         self.succession = Some(Succession::new(self.program, self.applied.system, &mut self.names, earlier)?);
         Ok(())

@@ -4,7 +4,7 @@ use crate::Emitter;
 use crate::data::{Shape, is_boxed};
 use crate::names::labels;
 use std::fmt::Write;
-use verdi_core::Value;
+use verdi_core::{Micros, Value};
 use verdi_hir::hir::{CtorRef, Ty};
 
 impl Emitter<'_> {
@@ -15,6 +15,8 @@ impl Emitter<'_> {
                 let ty = self.ty_args[param].clone();
                 self.value(&ty, value)
             }
+            (Ty::Duration, _) => duration_literal(Micros::of(value).us),
+            (Ty::Time, _) => format!("{}::from_micros({})", self.names.time, Micros::of(value).us),
             (_, Value::Bool(value)) => value.to_string(),
             (_, Value::Int(value)) => value.to_string(),
             (_, Value::Str(text)) => text_literal(text),
@@ -112,4 +114,11 @@ impl Emitter<'_> {
 /// A `Text`.
 pub(crate) fn text_literal(text: &str) -> String {
     format!("Text::new_static({text:?})")
+}
+
+/// A `Duration`, in the largest unit that leaves no fraction.
+pub(crate) fn duration_literal(us: i64) -> String {
+    let units = [(1_000_000, "secs"), (1_000, "millis")];
+    let (scale, unit) = units.into_iter().find(|(scale, _)| us % scale == 0).unwrap_or((1, "micros"));
+    format!("Duration::from_{unit}({})", us / scale)
 }

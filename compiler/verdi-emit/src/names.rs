@@ -137,6 +137,8 @@ pub(crate) struct Names {
     pub(crate) functions: String,
     /// The module with the table of lines.
     pub(crate) lines: String,
+    /// The type of instants: its path, if the source has a name that would hide it.
+    pub(crate) time: &'static str,
     pub(crate) types: NameScope,
     pub(crate) modules: NameScope,
 }
@@ -156,7 +158,13 @@ impl Names {
         // Kinds can have these names, because no module uses both.
         types.extend(PRELUDE.iter().map(|name| (*name).to_owned()));
         types.extend(kinds.values().map(|kind| format!("{}Durable", kind.ty)));
+        let declared = program.types.values().map(|def| def.name.as_str());
+        let mut declared = declared
+            .chain(program.systems.values().map(|system| system.name.as_str()))
+            .chain(system.members.kinds.values().map(|kind| kind.name.as_str()))
+            .chain(program.ty_params.values().map(|name| name.as_str()));
         Self {
+            time: if declared.any(|name| camel(name) == "Time") { "verdi_runtime::Time" } else { "Time" },
             kinds,
             timers: distinct(system.members.timers.iter().map(|timer| timer.name.as_str()), camel),
             params: Vec::new(),

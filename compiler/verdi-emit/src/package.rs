@@ -120,7 +120,7 @@ provides the rest: the network, the disk, timers and clients.
 
 ```sh
 cargo build --release
-target/release/{name} init        # writes cluster.toml, with all nodes on this machine
+target/release/{name} init        # writes cluster.toml, with all nodes on this host
 target/release/{name} up          # starts all nodes, and shows their logs
 target/release/{name} --help      # lists all commands, also for clients and single nodes
 ```
@@ -171,6 +171,7 @@ impl Emitter<'_> {
         for (path, names) in LIBRARY.iter().chain(SYSTEM) {
             add(path, names.iter().map(|name| (*name).to_owned()).collect());
         }
+        add("verdi_runtime", vec![self.names.time.to_owned()]);
         add(&format!("super::{}", self.names.functions), self.function_names());
         add("super::system", self.names.params.clone());
         add("super::types", self.data_names().map(str::to_owned).collect());
@@ -203,7 +204,6 @@ const LIBRARY: &[(&str, &[&str])] = &[
     ("serde", &["Deserialize", "Serialize"]),
     ("std::cmp", &["max", "min"]),
     ("std::mem", &["take"]),
-    ("std::time", &["Duration"]),
     (
         "verdi_runtime::data",
         &[
@@ -224,7 +224,7 @@ const LIBRARY: &[(&str, &[&str])] = &[
     ("verdi_runtime::machine", &["Shared"]),
     ("verdi_runtime::process", &["Handled", "Schedule", "Wire"]),
     ("verdi_runtime::service", &["Constructor", "Kind", "Number", "Told"]),
-    ("verdi_runtime", &["Caller", "Durable", "Fault", "List", "Map", "Set", "Text"]),
+    ("verdi_runtime", &["Caller", "Durable", "Duration", "Fault", "List", "Map", "Set", "Text"]),
 ];
 
 /// The paths and names that modules import from each other if they use them, in every emitted crate.

@@ -83,7 +83,8 @@ impl Emitter<'_> {
 /// How a field is written on a command line.
 fn kind(ty: &Ty) -> &'static str {
     match ty {
-        Ty::Int => "Int",
+        Ty::Int | Ty::Time => "Int",
+        Ty::Duration => "Duration",
         Ty::Bool => "Bool",
         Ty::Str | Ty::Node | Ty::Kind(..) | Ty::Wrapper(..) => "Text",
         Ty::Caller

@@ -109,7 +109,7 @@ impl Emitter<'_> {
             let _ = writeln!(purposes, "Self::{name} => Purpose::{purpose},");
             let _ = writeln!(
                 schedules,
-                "Self::{name} => Schedule {{ every: {}, from: Duration::from_micros({}), to: Duration::from_micros({}) }},",
+                "Self::{name} => Schedule {{ every: {}, from: std::time::Duration::from_micros({}), to: std::time::Duration::from_micros({}) }},",
                 timer.every, timer.from_us, timer.to_us
             );
         }
@@ -159,12 +159,14 @@ impl Emitter<'_> {
             }
             None => makes,
         };
-        let has_durable = self
-            .system
-            .members
-            .kinds
-            .values()
-            .any(|kind| kind.fields.values().any(|field| field.durability == Durability::Durable));
+        // A clock must not go back, so it is durable too.
+        let has_durable = self.reads_clock()
+            || self
+                .system
+                .members
+                .kinds
+                .values()
+                .any(|kind| kind.fields.values().any(|field| field.durability == Durability::Durable));
         format!(
             "/// A node of any kind.\n#[allow(clippy::large_enum_variant, reason = \"there are few nodes, and they are not moved\")]\n#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]\npub enum Member {{ {variants} }}\n\n/// The effects of a handler.\npub type Effects = verdi_runtime::Effects<Member>;\n\nimpl verdi_runtime::Process for Member {{\ntype Node = Node;\ntype Message = Message;\ntype Input = Input;\ntype Output = Output;\ntype Timer = Timer;\n\nconst SYSTEM: &'static str = {:?};\nconst PROTOCOL: u64 = {};\nconst LOGIC: &'static [u64] = {};\n{}{}const DURABLE: bool = {has_durable};\n\nfn new(node: Node) -> Result<Self, Fault> {{ {makes} }}\n\nfn timers(&self) -> &'static [Timer] {{ match self {{ {} }} }}\n\nfn start(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn input(&mut self, input: Input, caller: Caller, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn message(&mut self, message: Message, source: Node, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn timeout(&mut self, timer: Timer, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn reboot(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn crash(&mut self) -> Result<(), Fault> {{ match self {{ {} }} }}\n\nfn take_changed(&mut self) -> bool {{ match self {{ {} }} }}\n{}}}\n",
             self.applied.core.name,
@@ -185,30 +187,22 @@ impl Emitter<'_> {
             each(&|_| "node.reboot(fx)".into()),
             each(&|_| "node.crash()".into()),
             each(&|_| "node.take_changed()".into()),
-            self.choices() + &self.may_answer() + &self.summary() + &self.relies_on() + methods,
+            self.recorded() + &self.may_answer() + &self.summary() + &self.relies_on() + methods,
         )
     }
 
-    /// What the runtime needs to know if handlers choose.
-    fn choices(&self) -> String {
-        if !self.applied.core.chooses() {
-            return String::new();
-        }
-        let kinds = self.system.members.kinds.values().zip(self.names.kinds.values());
-        let arms = kinds.map(|(kind, names)| {
-            let counter = [(Durability::Durable, "node.durable"), (Durability::Volatile, "node")]
-                .iter()
-                .find_map(|(durability, owner)| {
-                    let fields = fields(kind, *durability);
-                    let at = fields.iter().position(|field| field.name.ends_with(verdi_core::TICKETS))?;
-                    Some(format!("Self::{}(node) => {owner}.{},\n", names.ty, field_names(&fields)[at]))
-                });
-            counter.unwrap_or_else(|| format!("Self::{}(_) => 0,\n", names.ty))
-        });
-        format!(
-            "\nconst CHOOSES: bool = true;\n\nfn tickets(&self) -> i64 {{ match self {{ {} }} }}\n",
-            arms.collect::<String>()
-        )
+    /// What the runtime has to record besides events: choices, and the time.
+    fn recorded(&self) -> String {
+        let all = [("CHOOSES", self.applied.core.chooses()), ("READS_CLOCK", self.reads_clock())];
+        all.iter()
+            .filter(|(_, is_so)| *is_so)
+            .map(|(name, _)| format!("\nconst {name}: bool = true;\n"))
+            .collect()
+    }
+
+    /// Whether any node reads `now`.
+    pub(crate) fn reads_clock(&self) -> bool {
+        self.applied.core.kinds.values().any(|kind| kind.field_named(verdi_core::NOW).is_some())
     }
 
     /// The function that says which inputs never have an output.
@@ -256,7 +250,7 @@ impl Emitter<'_> {
     /// Whether all values of a type are short and have no parts: numbers, nodes and constructors.
     fn is_short(&self, ty: &Ty) -> bool {
         match ty {
-            Ty::Bool | Ty::Int => true,
+            Ty::Bool | Ty::Int | Ty::Time | Ty::Duration => true,
             Ty::Data(id, args) if self.program.builtin.option == Some(*id) => args.iter().all(is_node),
             Ty::Data(id, _) => {
                 let ctors = &self.program.types[*id].ctors;
@@ -315,7 +309,9 @@ impl Emitter<'_> {
                 .map(move |ctor| format!("{}{:?}", if is_named { &ctor.name } else { "" }, ctor.fields));
             std::iter::once(data.name.to_string()).chain(ctors)
         });
-        let text: String = core.nodes.values().map(|node| node.name.to_string()).chain(types).collect();
+        let mut text: String = core.nodes.values().map(|node| node.name.to_string()).chain(types).collect();
+        // Its snapshots have the time after the state.
+        text.extend(self.reads_clock().then_some(verdi_core::NOW));
         let number = crate::fingerprint::hash(&text);
         match (&self.machine, &self.succession) {
             (Some(machine), _) => format!("{number:#x} ^ {}", machine.version()),

@@ -155,6 +155,7 @@ fn answer(
         Some(stopped) => Some(Unknown::Stopped(stopped)),
         None if evaluated.faulted.contains(&property) => Some(Unknown::Faults),
         None if leaves => Some(Unknown::Leaves),
+        None if evaluated.graph.time_stops() => Some(Unknown::TimeStops),
         None => None,
     };
     Some((open.map_or(Answer::NotFound, Answer::Unknown), trigger))

@@ -54,6 +54,8 @@ pub enum Unknown {
     Leaves,
     /// Its evaluation faults in some world.
     Faults,
+    /// In some world, no time can pass ever again, so no run through it is fair.
+    TimeStops,
 }
 
 /// A run from the initial world.

@@ -14,6 +14,10 @@ pub enum Feature {
     WorldRules,
     /// Handlers wait, choose or declare their fairness, or messages keep their order.
     Waits,
+    /// Time passes.
+    Clocks,
+    /// It does so without a bound, so instants are forgotten.
+    EndlessTime,
     /// The first world is the last of a test.
     Beginning,
     /// Some messages keep their order.
@@ -113,8 +117,9 @@ const ALL_SYMBOLIC: &[Feature] = &[Symbolic, SymbolicRuns];
 const ONLY_FAST: &str = "that requires a breadth-first search with `--engine jit`";
 const ALL_STEPS: &str = "a claim about whole runs needs every world and every step";
 const NOT_SAVED: &str = "a checkpoint does not say which packets still have an effect";
-const NOT_SHARED: &str = "machines that share a search keep all packets in flight";
+const NOT_SHARED: &str = "hosts that share a search keep all packets in flight";
 const ONE_RESULT: &str = "it assumes that an event has one result, and leaves other packets alone";
+const ALL_AGE: &str = "a tick changes every node and packet, and any packet may keep time from passing";
 const FROM_START: &str = "it assumes that runs begin where the nodes start";
 const EACH_STEP: &str = "a refinement has to match every step";
 
@@ -127,10 +132,13 @@ const EXCLUSIONS: &[Exclusion] = &[
     ),
     refuse(&[DeadPackets], &[Checkpoint], NOT_SAVED),
     refuse(&[DeadPackets], &[Hosts], NOT_SHARED),
+    refuse(&[Checkpoint], &[EndlessTime], "the search may have to begin again, to remember more instants"),
     refuse(&[Disk], &[Checkpoint], "a checkpoint contains only what is in memory"),
     refuse(&[RandomRuns, Swarm, Disk, Collapse, PartialOrder], &[Liveness], ALL_STEPS),
     leave_out(&[Symmetry, AutomaticSymmetry, CollapseIfSound, PartialOrderIfSound], &[Liveness], ALL_STEPS),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, PromptAnswers], &[Liveness], ALL_STEPS),
+    leave_out(&[Collapse, CollapseIfSound, PartialOrder, PartialOrderIfSound], &[Clocks], ALL_AGE),
+    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, PromptAnswers], &[Clocks], ALL_AGE),
     leave_out(&[Collapse, CollapseIfSound, PartialOrder, PartialOrderIfSound], &[Waits], ONE_RESULT),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps], &[Waits], ONE_RESULT),
     leave_out(&[Collapse, CollapseIfSound, PartialOrder, PartialOrderIfSound], &[Refinement], EACH_STEP),
@@ -148,9 +156,9 @@ const EXCLUSIONS: &[Exclusion] = &[
     leave_out(
         &[Disk],
         &[Hosts],
-        "each machine keeps its part in memory; only the search for a run goes on disk",
+        "each host keeps its part in memory; only the search for a run goes on disk",
     ),
-    leave_out(PARTIAL_ORDERS, &[Hosts], "no machine knows which worlds the others have visited"),
+    leave_out(PARTIAL_ORDERS, &[Hosts], "no host knows which worlds the others have visited"),
     leave_out(FEWER_PACKETS, &[Checkpoint], NOT_SAVED),
     leave_out(FEWER_PACKETS, &[Hosts], NOT_SHARED),
     leave_out(

@@ -13,6 +13,7 @@ mod bounds;
 mod build;
 mod call;
 mod checks;
+mod clocks;
 mod collect;
 mod collections;
 mod cond;
@@ -55,6 +56,7 @@ mod suggest;
 mod summaries;
 mod table;
 mod tests;
+mod time;
 mod transformer;
 mod types;
 mod usefulness;
@@ -94,6 +96,8 @@ pub struct Source<'a> {
 pub enum Role {
     /// The library: its names are in scope everywhere.
     Library,
+    /// A module of the library that needs a `use`.
+    Imported,
     /// A user's file.
     User,
 }
@@ -155,6 +159,7 @@ fn run<'a>(mut checker: Checker<'a>, evaluate: Option<Evaluate<'_>>) -> Checker<
     checker.networks();
     checker.proof_state();
     checker.bodies();
+    checker.delay_bodies();
     checker.proof_claims();
     checker.instance_bodies();
     checker.rewrite_waits();
@@ -171,18 +176,36 @@ fn run<'a>(mut checker: Checker<'a>, evaluate: Option<Evaluate<'_>>) -> Checker<
     checker
 }
 
-/// Checks the steps of a script that runs on `subject` under `network`, both of `program`.
+/// Checks the steps of a script that runs on `subject` under `network` and `clocks`, all of `program`.
 pub fn check_steps(
     program: &Program,
     subject: &hir::Subject,
-    network: Option<hir::NetworkId>,
+    (network, clocks): (Option<hir::NetworkId>, Option<&hir::Clocks>),
     steps: &[ast::TestStep],
 ) -> (Vec<hir::TestStep>, Vec<Diagnostic>) {
     let mut checker = Checker::of_program(program.clone());
-    let steps = checker.script(subject, network, steps);
+    let steps = checker.script(subject, (network, clocks), steps);
     let mut diagnostics = checker.diagnostics;
     verdi_diagnostics::sort(&mut diagnostics);
     (steps, diagnostics)
+}
+
+/// Checks an expression of any type that reads a world of `subject` under `network`, both of `program`. `text` is that of
+/// the expression's file.
+pub fn check_expression(
+    program: &Program,
+    subject: &hir::Subject,
+    network: Option<hir::NetworkId>,
+    (expr, text): (&ast::Expr, &str),
+) -> (hir::Code, Vec<Diagnostic>) {
+    let module = &ast::Module::default();
+    let sources =
+        [Source { file: expr.span.file, module, text, imports: Vec::new(), role: Role::User, root: false }];
+    let mut checker = Checker { sources: &sources, ..Checker::of_program(program.clone()) };
+    let scope = checker.scope(0, subject.clone(), network);
+    let code = checker.chosen(&scope, expr);
+    verdi_diagnostics::sort(&mut checker.diagnostics);
+    (code, checker.diagnostics)
 }
 
 /// The state of type checking.
@@ -209,6 +232,8 @@ struct Checker<'a> {
     proofs: proof::Proofs<'a>,
     /// The values of `for` in the check that is being checked.
     row: table::Row,
+    /// The durations of timers that are not literals.
+    delays: Vec<time::ComputedDelay<'a>>,
 }
 
 impl<'a> Checker<'a> {
@@ -231,6 +256,7 @@ impl<'a> Checker<'a> {
             pattern_owner: Owner::Module,
             proofs: proof::Proofs::default(),
             row: table::Row::default(),
+            delays: Vec::new(),
         };
         checker.declare_builtins();
         checker

@@ -8,6 +8,7 @@
 //! - The subject's messages, timers and states become data types, which the transformer's messages can carry.
 //! - The subject's properties are checked in the lifted world.
 
+mod advance;
 mod deferred;
 mod effects;
 mod lift;
@@ -17,21 +18,24 @@ mod node;
 mod prune;
 mod refusals;
 mod subject;
+mod timed;
+mod timeless;
 mod transformer;
 mod types;
 mod wrapped;
 
 use crate::hir::{
     Code, FieldId, FnDef, FnId, KindId, Members, ProcId, Program, Subject, System, SystemId, Transformer,
-    TransformerId, Ty, TyParamId,
+    TransformerId, Ty, TyParamId, TypeId,
 };
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::format_smolstr;
 use verdi_core::{Span, TransformedSystem};
 
 pub(crate) use deferred::defers;
 pub use refusals::reads_caller;
 pub(crate) use refusals::{not_extern, refusal};
+pub use timed::is_timed;
 
 /// The system that a subject stands for, with its type arguments. Aliases are followed. `None` if the subject has an
 /// error, or a transformer in it was not applied.
@@ -88,7 +92,9 @@ pub(crate) fn apply(
         ty_args: s.type_params.iter().copied().zip(tys.iter().cloned()).collect(),
         program,
         defers: t.machine && defers(&s),
+        time: None,
         fields: FxHashMap::default(),
+        shortened: FxHashSet::default(),
         transformer: t,
         subject: s,
         subject_id: subject,
@@ -122,8 +128,12 @@ struct Elaboration<'p> {
     system: SystemId,
     /// `S.defers`: whether the subject is a machine that may give outputs to other callers than that of an input.
     defers: bool,
+    /// Given if the subject is a timed machine.
+    time: Option<timed::TimeFields>,
     /// The id that each field of a transformer of machines has after pruning.
     fields: FxHashMap<(KindId, FieldId), FieldId>,
+    /// The types of the transformer that have lost their last constructor in pruning.
+    shortened: FxHashSet<TypeId>,
     /// The type arguments of the subject.
     ty_args: FxHashMap<TyParamId, Ty>,
     types: types::SubjectTypes,
@@ -153,6 +163,12 @@ enum GeneratedFn {
     Init,
     /// `S.apply(state, input, caller)`.
     Apply,
+    /// From an instant to the state and the outputs of a timed machine that starts then.
+    Start,
+    /// `S.due(state)`.
+    Due,
+    /// `S.advance(state, time)`.
+    Advance,
     /// A proc of a machine, as a function from state to state.
     Proc(ProcId),
 }
@@ -160,6 +176,7 @@ enum GeneratedFn {
 impl Elaboration<'_> {
     fn run(&mut self, transformer: TransformerId) {
         if self.transformer.machine {
+            self.add_time_fields();
             self.prune(transformer);
         }
         self.kinds();
@@ -180,6 +197,7 @@ impl Elaboration<'_> {
             }
         }
         self.functions();
+        self.delays();
         self.properties();
     }
 
@@ -218,6 +236,16 @@ impl Elaboration<'_> {
             }
             self.timers.push(timers.len() as u32);
             timers.push(timer);
+        }
+        self.program.systems[self.system].members.timers = timers;
+    }
+
+    /// Lets timers refer to the copies of their constants.
+    fn delays(&mut self) {
+        let mut timers = self.program.systems[self.system].members.timers.clone();
+        for (at, timer) in (0..).zip(&mut timers) {
+            let origin = if self.timers.contains(&at) { Origin::Subject } else { Origin::Transformer };
+            timer.constants_mut().for_each(|constant| *constant = self.function(origin, *constant));
         }
         self.program.systems[self.system].members.timers = timers;
     }

@@ -24,7 +24,7 @@ mod systems;
 mod types;
 
 pub use checks::{
-    Beginning, Bound, Check, Claim, ClaimKind, Counted, Domain, PropertyRef, Subject, TableRow, Test,
+    Beginning, Bound, Check, Claim, ClaimKind, Clocks, Counted, Domain, PropertyRef, Subject, TableRow, Test,
     TestStep, TestStepKind, declared_name,
 };
 pub use expressions::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, MachineOp, Quorum, Wait, WaitFor};
@@ -34,10 +34,12 @@ pub use networks::{NetVar, Network, Rule};
 pub use patterns::{Pattern, PatternKind};
 pub use proofs::{Annotations, Keeps, Proof, ProofClaim};
 pub use properties::{Binders, Monitor, MonitorEvent, MonitorHandler, Property, PropertyKind};
-pub use statements::{Effect, FiredEvent, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind};
+pub use statements::{
+    Countdown, Effect, FiredEvent, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind,
+};
 pub use systems::{
-    Call, Event, EventClass, Field, Handler, Kind, Lifting, Members, Param, Proc, System, Timer, Transformer,
-    Written,
+    Call, Delay, Event, EventClass, Field, Handler, Kind, Lifting, Members, Param, Proc, System, Timer,
+    Transformer, Written,
 };
 pub use types::{CtorRef, SubjectTy, Ty, TypeDef, Variant};
 pub use verdi_core::{Durability, Eventuality, Expect, Fairness, FieldId, Fire, KindId, Span};
@@ -69,6 +71,10 @@ pub struct Program {
     pub tests: Vec<Test>,
     /// The built-in types.
     pub builtin: Builtin,
+    /// The places at which nodes of the library read their clock. In a check without `clocks`, time stands still for them.
+    pub library_clocks: Vec<Span>,
+    /// For each transformed system whose machine has no time: the statements and arms of its transformer that it lacks for this reason.
+    pub left_out: FxHashMap<SystemId, Vec<Span>>,
 }
 
 impl Program {

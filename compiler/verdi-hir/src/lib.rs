@@ -12,8 +12,9 @@ mod replicated;
 pub mod visit;
 mod waits;
 
-pub use check::{Checked, Role, Source, check, check_proofs, check_steps, complete};
-pub use elaborate::reads_caller;
-pub use reads::{may_answer, only_reads};
+pub use check::{Checked, Role, Source, check, check_expression, check_proofs, check_steps, complete};
+pub use elaborate::{is_timed, reads_caller};
+
+pub use reads::{may_answer, only_reads, reads_clock};
 pub use replicated::{Replicated, innermost};
 pub use waits::Tickets;

@@ -15,8 +15,11 @@ mod beginning;
 mod bounds;
 mod branch;
 mod claims;
+mod clocks;
 mod collect;
+mod countdowns;
 mod expr;
+mod forgetting;
 mod function;
 mod inputs;
 mod kinds;
@@ -32,10 +35,12 @@ mod steps;
 mod stmt;
 mod subject;
 mod symmetric;
+mod time;
 mod types;
 mod waits;
 mod wrapped;
 
+pub use clocks::fired_timer;
 pub use lowered_system::{LoweredSystem, lower_system};
 pub use machine::lower_machine;
 pub use refine::Refinement;
@@ -62,6 +67,25 @@ pub struct Options {
     pub without: Vec<SmolStr>,
     /// How waits are told apart.
     pub tickets: crate::Tickets,
+    /// Replace arguments of the check's `clocks`, if it has that clause.
+    pub clocks: ClockArguments,
+    /// Further code that reads the world, such as the expressions that a user types into a debugger.
+    pub probes: Vec<hir::Code>,
+    /// Every node has a clock that is set from outside, as a deployed one recorded it. The check must have no `clocks`.
+    pub recorded_clocks: bool,
+}
+
+/// Some arguments of `clocks`, in microseconds; see [`core::Clocks`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ClockArguments {
+    /// `tick`.
+    pub tick: Option<i64>,
+    /// `skew`.
+    pub skew: Option<i64>,
+    /// `delay`.
+    pub delay: Option<i64>,
+    /// `late`.
+    pub late: Option<i64>,
 }
 
 /// A bound on a rule.
@@ -86,6 +110,8 @@ pub struct LoweredCheck {
     pub faults_bounded: Vec<SmolStr>,
     /// The claims that the system refines its subject.
     pub refinements: Vec<Refinement>,
+    /// A World function for each of [`Options::probes`].
+    pub probes: Vec<FuncId>,
 }
 
 /// Lowers a check.
@@ -103,13 +129,11 @@ pub fn lower_check(
 ) -> Result<LoweredCheck, Vec<Diagnostic>> {
     let network = declared(options.network.or(check.network));
     let program = &*crate::waits::with_tickets(program, &check.subject, network, options.tickets);
-    let mut lowering = Lowering::with_network(
-        program,
-        &check.subject,
-        &check.subject_text,
-        (network, &check.ordered),
-        evaluate,
-    )?;
+    let mut lowering = Lowering::new(program, &check.subject, &check.subject_text, evaluate)?;
+    let slips = clocks::may_slip(program, check, options);
+    lowering.define_clocks(check.clocks.as_ref(), options.clocks, slips);
+    (lowering.time.is_real, lowering.time.is_recorded) = (options.recorded_clocks, options.recorded_clocks);
+    lowering.define_surroundings(network, &check.ordered);
     lowering.without.clone_from(&options.without);
     lowering.replaced_bounds.clone_from(&options.bounds);
     lowering.note_liveness(check);
@@ -117,6 +141,7 @@ pub fn lower_check(
     let inputs = lowering.check_inputs(check);
     lowering.define_kinds(&inputs);
     let details = lowering.add_check(check, &inputs, options);
+    lowering.finish_clocks(check.span);
     match &check.from {
         Some(from) => lowering.match_beginning(check, from, &inputs),
         None => lowering.define_start(),
@@ -127,6 +152,9 @@ pub fn lower_check(
             "give each field its first value with `=`, or check the properties of the transformed system",
         )]);
     }
+    let probes = options.probes.iter().map(|code| lowering.probe(code)).collect();
+    let timeless = lowering.missing_clocks();
+    lowering.diagnostics.extend(timeless);
     let program = lowering.finish()?;
     symmetric::refuse_liveness(&program)?;
     symmetric::refuse(&program)?;
@@ -135,6 +163,7 @@ pub fn lower_check(
         notes: details.notes,
         faults_bounded: details.faults_bounded,
         refinements: details.refinements,
+        probes,
     })
 }
 
@@ -153,7 +182,9 @@ pub fn lower_test(
 ) -> Result<LoweredTest, Vec<Diagnostic>> {
     let network = declared(test.network);
     let program = &*crate::waits::with_tickets(program, &test.subject, network, tickets);
-    steps::lower_steps(program, &test.subject, &test.subject_text, network, &test.steps, evaluate)
+    let mut lowering = Lowering::new(program, &test.subject, &test.subject_text, evaluate)?;
+    lowering.define_clocks(test.clocks.as_ref(), ClockArguments::default(), true);
+    lowering.with_steps(network, &test.steps, test.span)
 }
 
 /// Lowers steps for the system of a check, under its network or another.
@@ -172,7 +203,9 @@ pub fn lower_script(
 ) -> Result<LoweredTest, Vec<Diagnostic>> {
     let network = declared(network.or(check.network));
     let program = &*crate::waits::with_tickets(program, &check.subject, network, crate::Tickets::Ordered);
-    steps::lower_steps(program, &check.subject, &check.subject_text, network, steps, evaluate)
+    let mut lowering = Lowering::new(program, &check.subject, &check.subject_text, evaluate)?;
+    lowering.define_clocks(check.clocks.as_ref(), ClockArguments::default(), true);
+    lowering.with_steps(network, steps, check.span)
 }
 
 /// The value of code without parameters. It may read those of a system.
@@ -226,27 +259,21 @@ struct Lowering<'a> {
     without: Vec<SmolStr>,
     /// The bounds of [`Options::bounds`].
     replaced_bounds: Vec<ExtraBound>,
+    time: clocks::TimeInLowering<'a>,
     diagnostics: Vec<Diagnostic>,
 }
 
 impl<'a> Lowering<'a> {
-    /// Begins a program with the nodes of a system, and a network in which some messages keep their order.
-    fn with_network(
-        hir: &'a hir::Program,
-        subject: &'a Subject,
-        name: &SmolStr,
-        (network, ordered): (hir::NetworkId, &[u32]),
-        evaluate: Evaluate<'a>,
-    ) -> Result<Self, Vec<Diagnostic>> {
-        let mut lowering = Self::new(hir, subject, name, evaluate)?;
-        lowering.network = network;
-        lowering.define_network(ordered);
-        lowering.refuse_second_resume();
-        lowering.define_calls();
-        Ok(lowering)
+    /// Adds a network in which some messages keep their order, with the rules that waits and clocks need.
+    fn define_surroundings(&mut self, network: hir::NetworkId, ordered: &[u32]) {
+        self.network = network;
+        self.define_network(ordered);
+        self.refuse_second_resume();
+        self.define_clock_rules();
+        self.define_calls();
     }
 
-    /// The same without a network.
+    /// Begins a program with the nodes of a system.
     fn new(
         hir: &'a hir::Program,
         subject: &'a Subject,
@@ -259,6 +286,7 @@ impl<'a> Lowering<'a> {
             return Err(lowering.diagnostics);
         }
         lowering.define_special_types();
+        lowering.define_timers();
         lowering.define_nodes();
         lowering.check_requirements();
         if lowering.diagnostics.is_empty() { Ok(lowering) } else { Err(lowering.diagnostics) }
@@ -283,12 +311,15 @@ impl<'a> Lowering<'a> {
             has_liveness: false,
             without: Vec::new(),
             replaced_bounds: Vec::new(),
+            time: clocks::TimeInLowering::default(),
             diagnostics: Vec::new(),
         }
     }
 
     fn finish(mut self) -> Result<core::Program, Vec<Diagnostic>> {
         self.core.transformed = self.wrapped_layers();
+        let timeless = self.missing_clocks();
+        self.diagnostics.extend(timeless);
         if self.diagnostics.is_empty() { Ok(self.core) } else { Err(self.diagnostics) }
     }
 

@@ -4,6 +4,7 @@ use crate::hir::{
     CtorRef, Event, Expr, ExprKind, Handler, Kind, LocalId, Pattern, PatternKind, PlaceRoot, StmtKind,
 };
 use crate::visit::{self, TreeNode};
+use verdi_core::Span;
 
 /// Whether an input cannot change the state of a node of this kind. `input` is its position among the system's inputs.
 ///
@@ -34,6 +35,28 @@ pub fn may_answer(kind: &Kind, input: u32) -> bool {
         }
         answers
     })
+}
+
+/// Whether an expression itself, rather than a proc that it calls, reads `now`.
+pub fn reads_clock(expr: &Expr) -> bool {
+    clock_read_in(expr).is_some()
+}
+
+fn clock_read_in(expr: &Expr) -> Option<Span> {
+    let mut found = None;
+    visit::preorder(expr, |node| {
+        if let TreeNode::Expr(Expr { kind: ExprKind::Now(_), span, .. }) = node {
+            found.get_or_insert(*span);
+        }
+    });
+    found
+}
+
+/// The first place at which the nodes of a kind read their clock.
+pub(crate) fn clock_read_by(kind: &Kind) -> Option<Span> {
+    let fields = kind.fields.values().map(|it| &it.init.body);
+    let handlers = kind.handlers.iter().flat_map(|it| it.guard.iter().chain([&it.code.body]));
+    fields.chain(handlers).chain(kind.procs.values().map(|it| &it.code.body)).find_map(clock_read_in)
 }
 
 /// The handlers that may take an input, up to the first that certainly does.

@@ -8,8 +8,8 @@
 //! Every `match` lists all variants, so that a new statement or expression compiles only with its children listed here.
 
 use crate::hir::{
-    Clauses, Code, Condition, CtorRef, Expr, ExprKind, Fire, LocalId, Pattern, PatternKind, Place, PlaceRoot,
-    PlaceStepKind, Stmt, StmtKind, Ty,
+    Clauses, Code, Condition, Countdown, CtorRef, Expr, ExprKind, Fire, LocalId, Pattern, PatternKind, Place,
+    PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty,
 };
 use verdi_diagnostics::Span;
 
@@ -74,6 +74,8 @@ macro_rules! visitor {
                     ExprKind::Int(_)
                     | ExprKind::Bool(_)
                     | ExprKind::Str(_)
+                    | ExprKind::Duration(_)
+                    | ExprKind::Now(None)
                     | ExprKind::Param(_)
                     | ExprKind::SelfNode
                     | ExprKind::Field(_)
@@ -92,6 +94,7 @@ macro_rules! visitor {
                     | ExprKind::NodeIs(inner, _)
                     | ExprKind::Timers(inner)
                     | ExprKind::Waiting(inner)
+                    | ExprKind::Now(Some(inner))
                     | ExprKind::Choose(inner)
                     | ExprKind::Inputs(inner)
                     | ExprKind::EffectsField(inner, _)
@@ -246,6 +249,14 @@ macro_rules! visitor {
                         }
                     }
                     StmtKind::Start(_) | StmtKind::Stop(_) => {}
+                    StmtKind::Countdown(_, Countdown::Begin | Countdown::Clear) => {}
+                    StmtKind::Countdown(_, Countdown::Set(it) | Countdown::EndWait(it) | Countdown::Require(it)) => {
+                        self.visit_expr(it)
+                    }
+                    StmtKind::Countdown(_, Countdown::BeginWait(ticket, duration)) => {
+                        self.visit_expr(ticket);
+                        self.visit_expr(duration);
+                    }
                 }
             }
 

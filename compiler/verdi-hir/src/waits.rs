@@ -11,22 +11,24 @@
 
 mod dispatch;
 mod prepare;
+mod reach;
 mod rest;
 mod split;
 
 use crate::build::{self, unit};
 use crate::hir::{
-    Call, Code, CtorRef, Durability, Expr, ExprKind, Field, FieldId, Fire, Kind, KindId, Local, Members,
-    Network, NetworkId, Pattern, PatternKind, Place, PlaceRoot, ProcId, Program, Rule, Span, Stmt, StmtKind,
-    Subject, System, SystemId, Timer, Ty, TypeDef, TypeId, Variant, Wait, WaitFor, Written,
+    Call, Code, Countdown, CtorRef, Durability, Expr, ExprKind, Field, FieldId, Fire, Kind, KindId, Local,
+    Members, Network, NetworkId, Pattern, PatternKind, Place, PlaceRoot, ProcId, Program, Rule, Span, Stmt,
+    StmtKind, Subject, System, SystemId, Timer, Ty, TypeDef, TypeId, Variant, Wait, WaitFor, Written,
 };
 use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
 use smol_str::{SmolStr, format_smolstr};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
-use verdi_core::{ANSWER, Fairness, HIDDEN, Op, WAITS};
+use verdi_core::{ANSWER, Fairness, HIDDEN, Op, TICKET, WAITS};
 
+pub(crate) use reach::reached;
 pub(crate) use rest::waits;
 
 /// The most places at which the handlers of a system can wait. One in a proc counts once for each way to reach it.
@@ -98,7 +100,7 @@ impl System {
 impl Program {
     /// Whether this is a type of tickets.
     pub fn is_ticket(&self, ty: &Ty) -> bool {
-        matches!(ty, Ty::Data(id, _) if self.types[*id].name == "#Ticket")
+        matches!(ty, Ty::Data(id, _) if self.types[*id].name == TICKET)
     }
 }
 
@@ -116,7 +118,7 @@ pub(crate) fn rewrite(program: &mut Program, system: SystemId) -> Result<(), Fai
         return Ok(());
     }
     let (members, span) = (members.clone(), program.systems[system].span);
-    let [ticket, wait] = ["#Ticket", "#Wait"].map(|name| {
+    let [ticket, wait] = [TICKET, "#Wait"].map(|name| {
         let def =
             TypeDef { name: name.into(), span, system: Some(system), params: Vec::new(), ctors: Vec::new() };
         program.types.push(def)
@@ -144,7 +146,7 @@ pub(crate) fn with_tickets<'p>(
     program
 }
 
-fn hides_packets(program: &Program, network: &Network) -> bool {
+pub(crate) fn hides_packets(program: &Program, network: &Network) -> bool {
     let mut hides = network.vars.iter().any(|var| has_packets(program, &var.ty));
     for code in network.rules.iter().flat_map(|rule| rule.domains.iter().chain([&rule.body])) {
         preorder(&code.body, |node| {
@@ -161,13 +163,35 @@ fn hides_packets(program: &Program, network: &Network) -> bool {
     hides
 }
 
-fn has_packets(program: &Program, ty: &Ty) -> bool {
+pub(crate) fn has_packets(program: &Program, ty: &Ty) -> bool {
     let in_fields = |id: &TypeId| {
         program.types[*id].ctors.iter().flat_map(|ctor| &ctor.fields).any(|(_, ty)| has_packets(program, ty))
     };
     matches!(ty, Ty::Packet | Ty::Message)
         || matches!(ty, Ty::Data(id, _) if in_fields(id))
         || ty.parts().any(|part| has_packets(program, part))
+}
+
+fn timed_types(program: &Program) -> BTreeSet<TypeId> {
+    let mut found = BTreeSet::new();
+    loop {
+        let is_timed = |def: &TypeDef| {
+            let mut fields = def.ctors.iter().flat_map(|ctor| &ctor.fields);
+            !verdi_core::is_hidden(&def.name) && fields.any(|(_, ty)| has_time(ty, &found))
+        };
+        let more: BTreeSet<TypeId> =
+            program.types.iter().filter(|(_, def)| is_timed(def)).map(|(id, _)| id).collect();
+        if more == found {
+            return found;
+        }
+        found = more;
+    }
+}
+
+fn has_time(ty: &Ty, timed_types: &BTreeSet<TypeId>) -> bool {
+    matches!(ty, Ty::Time | Ty::Duration)
+        || matches!(ty, Ty::Data(id, _) if timed_types.contains(id))
+        || ty.parts().any(|part| has_time(part, timed_types))
 }
 
 fn kind_waits(kind: &Kind) -> bool {
@@ -193,6 +217,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         places: Vec::new(),
         silent: Vec::new(),
         count: 0,
+        timed_types: timed_types(program),
     };
     let Members { kinds, timers, messages, .. } = &mut members;
     for (id, kind) in kinds.iter_mut() {
@@ -215,7 +240,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     }
     let mut fields = vec![("#number".into(), Ty::Int)];
     fields.extend((tickets != Tickets::Numbered).then(|| ("#place".into(), shared.wait_ty())));
-    program.types[ticket].ctors = vec![Variant { name: "#Ticket".into(), span, fields }];
+    program.types[ticket].ctors = vec![Variant { name: TICKET.into(), span, fields }];
     members.silent_places = shared.silent;
     // A type needs a constructor.
     let nowhere =
@@ -241,11 +266,26 @@ struct Shared {
     silent: Vec<u32>,
     /// The number of places, and of copies of procs.
     count: usize,
+    /// The data types whose values may contain instants or durations, whatever their type arguments are.
+    timed_types: BTreeSet<TypeId>,
 }
 
 impl Shared {
     fn releases(&self) -> bool {
         self.tickets != Tickets::Numbered
+    }
+
+    /// What a ticket says of its wait. It has no instants or durations: tickets that differ only in these would be equal once they are forgotten.
+    fn timeless(&mut self, ctor: u32, wait: &Expr) -> Expr {
+        let Variant { span, fields, .. } = &self.places[ctor as usize];
+        if !self.releases() || !fields.iter().any(|(_, ty)| has_time(ty, &self.timed_types)) {
+            return wait.clone();
+        }
+        let place = Variant { name: format_smolstr!("{HIDDEN}{ctor}"), span: *span, fields: Vec::new() };
+        let known = self.places.iter().position(|known| known.name == place.name);
+        let at = known.unwrap_or(self.places.len()) as u32;
+        self.places.extend(known.is_none().then_some(place));
+        Expr { kind: ExprKind::Make(CtorRef::Data(self.wait, at), Vec::new()), ..wait.clone() }
     }
 
     fn ticket_ty(&self) -> Ty {
@@ -445,6 +485,10 @@ fn update(target: &Expr, op: Op, args: Vec<Expr>) -> Stmt {
 fn send(ctor: CtorRef, fields: Vec<Expr>, to: Expr) -> Stmt {
     let message = Expr { span: to.span, ty: Ty::Message, kind: ExprKind::Make(ctor, fields) };
     Stmt { span: to.span, kind: StmtKind::Send(message, to) }
+}
+
+fn countdown(span: Span, timer: u32, change: Countdown) -> Stmt {
+    Stmt { span, kind: StmtKind::Countdown(timer, change) }
 }
 
 fn int(span: Span, value: i64) -> Expr {

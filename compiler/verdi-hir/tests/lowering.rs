@@ -65,9 +65,9 @@ impl Loaded {
         self.diagnostics.extend(parse.diagnostics);
         let imports = imported(&parse.module, path);
         self.parsed.push((file, parse.module, path.to_owned(), role));
-        for (_, import) in imports {
+        for (written, import) in imports {
             if !self.parsed.iter().any(|(_, _, known, _)| *known == import) {
-                self.load(&import, Role::User);
+                self.load(&import, if written.starts_with("std.") { Role::Imported } else { Role::User });
             }
         }
     }

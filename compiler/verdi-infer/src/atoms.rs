@@ -65,7 +65,7 @@ pub(crate) fn signs(vocabulary: &Vocabulary<'_>, worlds: &[(World, bool)]) -> Ve
 }
 
 impl Atoms {
-    fn add(&mut self, term: Term, cost: u32) {
+    pub(crate) fn add(&mut self, term: Term, cost: u32) {
         self.0.push(Atom { term: Rc::new(term), cost, is_conclusion: false });
     }
 
@@ -82,6 +82,7 @@ impl Atoms {
             atoms.add_members(typed, terms);
         }
         atoms.add_arcs(terms);
+        atoms.add_distances(terms, is_small);
         if is_small {
             atoms.add_sums(terms);
             for (at, _) in context.binders.iter().enumerate().filter(|it| matches!(it.1, Binder::Packet(..)))
@@ -105,6 +106,7 @@ impl Atoms {
                     self.add(Term::Is(term(typed), Rc::clone(constructor)), cost);
                 }
             }
+            Form::Duration => self.add_limits(typed),
             Form::Collection(_) => self.add(Term::IsEmpty(term(typed)), cost),
             Form::Int | Form::Text if !matches!(*typed.term, Term::Count(_)) && !is_quorum(typed) => {
                 let is_size = matches!(*typed.term, Term::Len(_));

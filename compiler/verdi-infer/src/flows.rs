@@ -29,12 +29,16 @@ pub(crate) enum Part {
     Index(KindId),
     Message,
     Input,
+    /// The clocks of all nodes.
+    Clock,
 }
 
 /// What the code does with a class.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Uses {
     pub(crate) constants: BTreeSet<Value>,
+    /// The constants that are durations, in microseconds.
+    pub(crate) durations: BTreeSet<i64>,
     /// The constants that it is multiplied with or divided by.
     pub(crate) factors: BTreeSet<i64>,
     /// Whether the code mentions it.
@@ -66,6 +70,8 @@ pub(crate) struct Flows<'p> {
     result: Class,
     /// The ints and strings in the code.
     pub(crate) constants: BTreeSet<Value>,
+    /// The durations in the code, in microseconds.
+    pub(crate) durations: BTreeSet<i64>,
     /// How many more calls are followed.
     calls_left: usize,
 }
@@ -85,6 +91,7 @@ impl<'p> Flows<'p> {
             locals: FxHashMap::default(),
             result: SYSTEM,
             constants: BTreeSet::new(),
+            durations: BTreeSet::new(),
             calls_left: CALLS_MAX,
         };
         for (at, code) in arguments.iter().enumerate().filter_map(|(at, it)| Some((at, (*it)?))) {
@@ -157,6 +164,7 @@ impl<'p> Flows<'p> {
             let Node { parts, uses, .. } = std::mem::replace(&mut self.nodes[other.0], merged);
             let own = self.uses(kept);
             own.constants.extend(uses.constants);
+            own.durations.extend(uses.durations);
             own.factors.extend(uses.factors);
             own.is_used |= uses.is_used;
             own.is_ordered |= uses.is_ordered;
@@ -262,6 +270,17 @@ impl<'p> Flows<'p> {
         let class = match &expr.kind {
             ExprKind::Int(number) => self.constant(Value::Int(*number)),
             ExprKind::Str(text) => self.constant(Value::text(text)),
+            ExprKind::Duration(us) => {
+                self.durations.insert(*us);
+                self.uses(own).durations.insert(*us);
+                own
+            }
+            ExprKind::Now(node) => {
+                node.iter().for_each(|it| _ = self.expr(it));
+                let clock = self.part(SYSTEM, Part::Clock);
+                self.uses(clock).is_ordered = true;
+                clock
+            }
             ExprKind::Local(local) => self.local(*local),
             ExprKind::Param(at) => self.part(SYSTEM, Part::Param(*at as usize)),
             ExprKind::Field(field) => self.state(self.kind, field.as_u32()),

@@ -99,7 +99,8 @@ fn is_plain(typed: &&Typed) -> bool {
 /// The flags, constructors and empty collections among some terms.
 fn tests(terms: &[Typed]) -> Vec<Rc<Term>> {
     let mut atoms = Atoms::default();
-    let is_choice = |it: &&Typed| !matches!(it.shape.form, Form::Int | Form::Text);
+    let is_choice =
+        |it: &&Typed| !matches!(it.shape.form, Form::Int | Form::Text | Form::Time | Form::Duration);
     terms.iter().filter(is_plain).filter(is_choice).for_each(|it| atoms.add_tests(it));
     atoms.0.into_iter().map(|it| it.term).collect()
 }

@@ -10,7 +10,7 @@
 //! | `flows`, `shape` | which values belong together, and their types |
 //! | `world`, `runs` | the worlds that small instances reach |
 //! | `term`, `text` | clauses, their values in a world, and their text |
-//! | `vocabulary`, `atoms`, `laws` | what clauses can say |
+//! | `vocabulary`, `atoms`, `laws`, `time` | what clauses can say |
 //! | `exclusion` | the simplest clauses that exclude a world |
 //! | `search` | which of them are needed |
 
@@ -23,6 +23,7 @@ mod search;
 mod shape;
 mod term;
 mod text;
+mod time;
 mod vocabulary;
 mod world;
 

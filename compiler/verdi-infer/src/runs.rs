@@ -7,8 +7,9 @@ use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::rc::Rc;
-use verdi_core::{Fairness, FieldId, PropertyKind, Value};
+use verdi_core::{DataStyle, Fairness, PropertyKind, TyId, Value};
 use verdi_logic::solver::work::Work;
+use verdi_logic::time_to_ints;
 use verdi_machine::{Choice, Fired, Machine, Model};
 
 /// The steps of a run. Most runs begin where an earlier one has been.
@@ -193,19 +194,29 @@ impl<'i> Runs<'i> {
         let range = |nodes: &[verdi_core::NodeId]| {
             nodes.first().map_or(0..0, |it| it.as_u32()..it.as_u32() + nodes.len() as u32)
         };
+        // No clause tells worlds apart that differ by a shift of all instants.
+        let origin = machine.clock(reached, 0).unwrap_or(0);
+        let shifted = |us: i64, style| if style == DataStyle::Time { us.saturating_sub(origin) } else { us };
+        let plain = |ty: TyId, value: &Value| match self.shapes.has_time {
+            true => time_to_ints(&program.types, ty, value, &shifted),
+            false => value.clone(),
+        };
         let state = |(id, node): (verdi_core::NodeId, &verdi_core::NodeInfo)| {
             let state = reached.node(id.as_u32());
-            let fields = (0..program.kinds[node.kind].fields.len() as u32)
-                .map(|at| state.field(FieldId::from_u32(at)));
-            fields.cloned().chain([Value::Bool(!state.armed().is_empty())]).collect()
+            let declared =
+                program.kinds[node.kind].fields.iter().take(self.shapes.kind(node.kind).fields.len());
+            let clock = machine.clock(reached, id.as_u32()).map(|us| Value::Int(us - origin));
+            let fields = declared.map(|(at, field)| plain(field.ty, state.field(at)));
+            fields.chain([Value::Bool(!state.armed().is_empty())]).chain(clock).collect()
         };
-        let mut packets = reached.packets().to_vec();
+        let mut packets =
+            Vec::from_iter(reached.packets().iter().map(|it| plain(program.special.packet, it)));
         packets.sort_unstable();
         let world = World {
             params: Rc::from(params.as_slice()),
             kinds: program.kinds.values().map(|it| range(&it.nodes)).collect(),
             states: program.nodes.iter().map(state).collect(),
-            vars: program.network.vars.keys().map(|it| reached.var(it).clone()).collect(),
+            vars: program.network.vars.iter().map(|(id, var)| plain(var.ty, reached.var(id))).collect(),
             packets,
         };
         if !self.seen.insert(FxBuildHasher.hash_one(&world)) {

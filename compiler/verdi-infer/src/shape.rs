@@ -23,6 +23,9 @@ pub(crate) struct Shape {
 pub(crate) enum Form {
     Bool,
     Int,
+    /// Worlds have these two as ints of microseconds.
+    Time,
+    Duration,
     Text,
     Caller,
     /// Of this kind, or of any.
@@ -88,7 +91,13 @@ pub(crate) struct Shapes {
     pub(crate) vars: Vec<Rc<Shape>>,
     pub(crate) kinds: Vec<KindShape>,
     pub(crate) messages: Vec<Rc<Constructor>>,
-    /// The ints and strings in the code.
+    /// That of all clocks, if there are any.
+    pub(crate) clock: Option<Rc<Shape>>,
+    /// Whether any of these shapes has an instant or a duration.
+    pub(crate) has_time: bool,
+    /// See [`verdi_logic::Time::unit_us`].
+    pub(crate) unit_us: i64,
+    /// The ints and strings in the code. A duration is its number of units.
     pub(crate) numbers: Vec<i64>,
     pub(crate) texts: Vec<String>,
 }
@@ -103,12 +112,13 @@ pub(crate) struct KindShape {
 struct Builder<'p> {
     problem: Problem<'p>,
     flows: Flows<'p>,
+    has_time: bool,
 }
 
 impl Shapes {
     pub(crate) fn of(problem: Problem<'_>) -> Self {
-        let Problem { program, system, network, arguments, .. } = problem;
-        let mut builder = Builder { problem, flows: Flows::of(program, system, arguments) };
+        let Problem { program, system, network, arguments, time, .. } = problem;
+        let mut builder = Builder { problem, flows: Flows::of(program, system, arguments), has_time: false };
         let message = builder.flows.part(SYSTEM, Part::Message);
         let messages = builder.constructors(&system.members.messages, &|ty| ty.clone(), message, 0);
         let mut at = |ty: &Ty, path: &[Part]| {
@@ -118,6 +128,7 @@ impl Shapes {
         };
         let params = system.params.iter().enumerate().map(|(i, it)| at(&it.ty, &[Part::Param(i)])).collect();
         let vars = network.vars.iter().map(|it| at(&it.ty, &[])).collect();
+        let clock = time.clocks.map(|_| at(&Ty::Time, &[Part::Clock]));
         let mut kinds = Vec::new();
         for (id, kind) in &system.members.kinds {
             let node =
@@ -138,7 +149,18 @@ impl Shapes {
                 text => texts.push(text.as_str().to_owned()),
             }
         }
-        Self { params, vars, kinds, messages, numbers, texts }
+        numbers.extend(builder.flows.durations.iter().map(|us| us / time.unit_us));
+        Self {
+            params,
+            vars,
+            kinds,
+            messages,
+            clock,
+            has_time: builder.has_time,
+            unit_us: time.unit_us,
+            numbers,
+            texts,
+        }
     }
 
     pub(crate) fn kind(&self, kind: KindId) -> &KindShape {
@@ -148,6 +170,7 @@ impl Shapes {
 
 impl Builder<'_> {
     fn shape(&mut self, ty: &Ty, class: Class, depth: usize) -> Rc<Shape> {
+        self.has_time |= matches!(ty, Ty::Time | Ty::Duration);
         let mut inner = |ty: &Ty, path: &[Part]| {
             let class = self.flows.path(class, path);
             self.shape(ty, class, depth + 1)
@@ -156,6 +179,8 @@ impl Builder<'_> {
             _ if depth > DEPTH_MAX => Form::Other,
             Ty::Bool => Form::Bool,
             Ty::Int => Form::Int,
+            Ty::Time => Form::Time,
+            Ty::Duration => Form::Duration,
             Ty::Str => Form::Text,
             Ty::Caller => Form::Caller,
             Ty::Node => Form::Node(None),

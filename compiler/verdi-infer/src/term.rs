@@ -38,12 +38,16 @@ pub(crate) enum Term {
     End(usize, usize, KindId),
     Body(usize),
     Constant(Value),
+    /// In microseconds.
+    Duration(i64),
     Param(usize),
     NetVar(usize),
     Single(KindId),
     Count(KindId),
     /// A field of a node. The one after the last says whether a timer is armed.
     State(Rc<Term>, KindId, usize),
+    /// The clock of a node.
+    Clock(Rc<Term>),
     Index(Rc<Term>, KindId),
     Part(Rc<Term>, Rc<Constructor>, usize),
     Get(Rc<Term>, Rc<Term>),
@@ -54,6 +58,8 @@ pub(crate) enum Term {
     Make(Rc<Constructor>, Vec<Rc<Term>>),
     /// Ints with positive factors, and a constant.
     Sum(Vec<(i64, Rc<Term>)>, i64),
+    /// The first instant minus the second.
+    Difference(Rc<Term>, Rc<Term>),
     Total(Total),
     /// That a total without a weight is not 0.
     Exists(Total),
@@ -224,11 +230,14 @@ impl<'a> Binding<'a> {
             Term::End(binder, end, _) => (&self.packet(*binder)?.fields()[*end]).into(),
             Term::Body(binder) => (&self.packet(*binder)?.fields()[2]).into(),
             Term::Constant(value) => value.into(),
+            Term::Duration(us) => Known::Int(*us),
             Term::Param(at) => world.params[*at].as_ref()?.into(),
             Term::NetVar(at) => world.vars.get(*at)?.into(),
             Term::Single(kind) => Known::Node(world.nodes(*kind).start),
             Term::Count(kind) => Known::Int(world.nodes(*kind).len() as i64),
             Term::State(node, _, field) => world.states[self.node(node)? as usize].get(*field)?.into(),
+            Term::Clock(node) => world.states[self.node(node)? as usize].last()?.into(),
+            Term::Difference(a, b) => Known::Int(self.int(a)?.checked_sub(self.int(b)?)?),
             Term::Index(node, kind) => {
                 Known::Int(i64::from(self.node(node)?) - i64::from(world.nodes(*kind).start))
             }
@@ -283,6 +292,9 @@ impl<'a> Binding<'a> {
             Term::State(node, _, field) => {
                 self.node(node).is_some_and(|it| relevance.states[it as usize][*field])
             }
+            Term::Clock(node) => {
+                self.node(node).is_some_and(|it| relevance.states[it as usize].last() == Some(&true))
+            }
             Term::Total(_) | Term::Exists(_) => true,
             _ => !term.has_part(&mut |it| !self.matters(it, relevance)),
         }
@@ -302,7 +314,9 @@ impl Term {
             Self::State(a, ..) | Self::Index(a, _) | Self::Part(a, ..) | Self::Last(a) | Self::Len(a) => {
                 test(a)
             }
-            Self::OneIf((a, _)) | Self::Is(a, _) | Self::IsEmpty(a) => test(a),
+            Self::Duration(_) => false,
+            Self::OneIf((a, _)) | Self::Is(a, _) | Self::IsEmpty(a) | Self::Clock(a) => test(a),
+            Self::Difference(a, b) => test(a) || test(b),
             Self::Get(a, b) | Self::GetOrZero(a, b) | Self::Contains(a, b) => test(a) || test(b),
             Self::Equal(a, b) | Self::IsSome(a, b) | Self::AtMost(a, b) => test(a) || test(b),
             Self::Make(_, all) => all.iter().any(|it| test(it)),

@@ -3,7 +3,7 @@
 use crate::shape::Constructor;
 use crate::term::{Binder, Clause, Literal, Term, Total};
 use std::rc::Rc;
-use verdi_core::Value;
+use verdi_core::{Micros, Value};
 use verdi_hir::hir::{Kind, KindId};
 use verdi_logic::Problem;
 
@@ -238,6 +238,7 @@ impl<'p> Writer<'p> {
             Term::Body(binder) => format!("{}.body", self.binders[*binder][0]),
             Term::Constant(Value::Str(text)) => format!("{text:?}"),
             Term::Constant(number) => number.as_int().to_string(),
+            Term::Duration(us) => Micros::exact(*us).to_string(),
             Term::Param(at) => self.problem.system.params[*at].name.to_string(),
             Term::NetVar(at) => self.problem.network.vars[*at].name.to_string(),
             Term::Single(kind) => self.kind(*kind).name.to_string(),
@@ -246,6 +247,8 @@ impl<'p> Writer<'p> {
                 Some(field) => format!("{}.{}", self.term(node), field.name),
                 None => format!("!timers({}).is_empty()", self.term(node)),
             },
+            Term::Clock(node) => format!("{}.now", self.term(node)),
+            Term::Difference(a, b) => format!("{} - {}", self.term(a), self.term(b)),
             Term::Index(node, _) => format!("{}.index", self.term(node)),
             Term::Part(whole, of, at)
                 if of.is_only && !of.name.is_empty() && !matches!(**whole, Term::Body(_)) =>
@@ -330,7 +333,7 @@ impl<'p> Writer<'p> {
                 let (binders, filter, _) = self.clauses(total);
                 format!("{not}(exists {binders}: {filter})")
             }
-            Term::AtMost(a, b) if matches!(**a, Term::Constant(_)) => {
+            Term::AtMost(a, b) if matches!(**a, Term::Constant(_) | Term::Duration(_)) => {
                 format!("{} {} {}", self.term(b), if truth { ">=" } else { "<" }, self.term(a))
             }
             Term::AtMost(a, b) => {

@@ -298,6 +298,13 @@ impl<'p> Vocabulary<'p> {
             .iter()
             .enumerate()
             .for_each(|(at, shape)| self.add_term(context, node.with(state(at), shape, 0), false));
+        // A field may hide the clock. Otherwise, that of the node at the end of a packet is as near as the instants in the packet.
+        let is_read =
+            |clock: &&Rc<Shape>| clock.uses.is_used && kind.fields.values().all(|it| it.name != "now");
+        if let Some(shape) = self.shapes.clock.as_ref().filter(is_read) {
+            let clock = node.with(Term::Clock(Rc::clone(&node.term)), shape, 0);
+            context.terms.push(Typed { is_remote: false, ..clock });
+        }
         let timers = &self.problem.system.members.timers;
         if !kind.timers.is_empty() && kind.timers.iter().all(|it| !timers[*it as usize].every) {
             context.terms.push(node.with(state(fields.len()), &self.flag, 1));

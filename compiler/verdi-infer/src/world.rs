@@ -13,7 +13,7 @@ pub(crate) struct World {
     pub(crate) params: Rc<[Option<Value>]>,
     /// The nodes of each kind.
     pub(crate) kinds: Rc<[Range<u32>]>,
-    /// For each node: its fields, and then whether it has an armed timer.
+    /// For each node: its fields, and then whether it has an armed timer. Last comes the clock, if there are clocks.
     pub(crate) states: Vec<Vec<Value>>,
     pub(crate) vars: Vec<Value>,
     /// In ascending order, with copies.
@@ -44,12 +44,15 @@ impl World {
         };
         let (mut states, mut relevant) = (Vec::new(), Vec::new());
         for (nodes, kind) in snapshot.nodes.iter().zip(&shapes.kinds) {
-            for (fields, timers) in nodes.iter().map(|state| state.split_at(kind.fields.len())) {
+            for (fields, rest) in nodes.iter().map(|state| state.split_at(kind.fields.len())) {
+                let (timers, clock) = rest.split_at(rest.len() - shapes.clock.iter().len());
                 let is_armed = Value::Bool(timers.iter().any(|it| it.value.as_bool()));
-                states.push([values(fields, &kind.fields), vec![is_armed]].concat());
-                relevant.push(
-                    fields.iter().map(|it| it.matters).chain([timers.iter().any(|it| it.matters)]).collect(),
+                states.push(
+                    [values(fields, &kind.fields), vec![is_armed], values(clock, shapes.clock.as_slice())]
+                        .concat(),
                 );
+                let others = [timers, clock].map(|all| all.iter().any(|it| it.matters));
+                relevant.push(fields.iter().map(|it| it.matters).chain(others).collect());
             }
         }
         let mut packets: Vec<Value> = snapshot.packets.iter().map(|it| reader.packet(&it.value)).collect();
@@ -75,6 +78,7 @@ impl Reader<'_> {
     fn value(&self, value: &Value, shape: &Shape) -> Value {
         match &shape.form {
             Form::Bool | Form::Int | Form::Other => value.clone(),
+            Form::Time | Form::Duration => Value::Int(value.as_int().saturating_mul(self.shapes.unit_us)),
             Form::Text => match self.shapes.texts.get(value.as_int() as usize) {
                 Some(text) => Value::text(text),
                 None => Value::text(&format!("\0{}", value.as_int())),

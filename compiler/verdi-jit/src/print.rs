@@ -15,7 +15,7 @@ pub fn print_clif(program: &Program) -> String {
     let flags = settings::Flags::new(settings::builder());
     let isa = cranelift_native::builder().ok().and_then(|isa| isa.finish(flags).ok());
     let Some(mut target) = isa.map(|isa| isa.frontend_config()) else {
-        return "; there is no backend for this machine\n".into();
+        return "; there is no backend for this host\n".into();
     };
     target.default_call_conv = CallConv::SystemV;
     let (mut builder, mut text) = (FunctionBuilderContext::new(), String::new());

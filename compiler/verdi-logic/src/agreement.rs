@@ -10,10 +10,11 @@ use verdi_hir::hir::{Code, KindId};
 /// The part of the work that one question may take.
 const SHARE: f64 = 0.002;
 
-/// A world of an instance.
+/// A world of an instance. Instants and durations are ints.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sample {
     /// For each node, in the order of their kinds: its fields, and then for each timer of the system whether it is armed.
+    /// Last comes the clock, if there are clocks.
     pub states: Vec<Vec<verdi_core::Value>>,
     /// The variables of the network.
     pub vars: Vec<verdi_core::Value>,

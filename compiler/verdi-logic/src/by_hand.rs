@@ -51,12 +51,13 @@ pub enum Gap {
 /// As [`prove`](crate::prove).
 pub fn prove_by_hand(problem: Problem<'_>, with_conditions: bool) -> Result<Vec<Finding>, &'static str> {
     let proof = problem.system.members.proof.as_deref().ok_or("a system without a proof")?;
-    let Problem { program, system, network, arguments, work, external } = problem;
+    let Problem { program, system, network, arguments, time, work, external } = problem;
     let (solvers, next, is_over) = (external.chosen(), AtomicUsize::new(0), AtomicBool::new(false));
     // Terms belong to a thread, so each makes the same translation.
     let help = || {
         let (stop, external) = (|| is_over.load(Relaxed), &ExternalSolvers::new(&solvers));
-        let problem = Problem { program, system, network, arguments, work: &Work::new(&stop), external };
+        let problem =
+            Problem { program, system, network, arguments, time, work: &Work::new(&stop), external };
         let checked = with_store(|| Checker::new(problem, proof, with_conditions).take_turns(&next));
         (checked.unwrap_or_default(), external.trusted())
     };

@@ -90,7 +90,7 @@ pub fn within<'p, T>(
 
 impl<'p> Finite<'p> {
     fn new(problem: Problem<'p>, scope: &Scope) -> Self {
-        let mut translator = Translator::new(problem);
+        let mut translator = Translator::in_units(problem);
         let before = translator.any_world();
         let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
         let mut unfolder = Unfolder::new(&translator, scope);

@@ -5,6 +5,7 @@ use crate::logic::{Family, Head, Term, all, forall, give_up, with_store};
 use crate::solver::external::{Attempt, ExternalSolvers};
 use crate::solver::work::Work;
 use crate::solver::{refutation, refutes};
+use crate::time::Time;
 use crate::transformer::Refusal;
 use crate::translate::{Step, Translator, World};
 use std::cell::Cell;
@@ -26,6 +27,8 @@ pub struct Problem<'p> {
     pub network: &'p Network,
     /// For each parameter of the system, its argument. A proof covers all values of those that have none.
     pub arguments: &'p [Option<&'p Code>],
+    /// How time passes.
+    pub time: Time<'p>,
     /// The limit of the proof.
     pub work: &'p Work<'p>,
     /// Who is asked about what the built-in procedure leaves undecided.

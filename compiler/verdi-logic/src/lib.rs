@@ -4,6 +4,7 @@
 //! | --- | --- |
 //! | `logic` | terms, totals such as the sizes of sets, and SMT-LIB |
 //! | `value` | Verdi's values as terms |
+//! | `time` | what is assumed about clocks |
 //! | `translate` | expressions, statements, worlds and steps |
 //! | [`solver`] | the built-in procedure, and external solvers |
 //! | `induction` | the conditions of a proof |
@@ -20,10 +21,12 @@ mod induction;
 mod logic;
 pub mod scope;
 pub mod solver;
+mod time;
 pub mod transformer;
 mod translate;
 mod value;
 
 pub use by_hand::{Finding, Gap, fulfils, prove_by_hand};
 pub use induction::{Condition, Problem, Proof, Request, Uses, Verdict, prove};
+pub use time::{Clocks, Time, time_from_ints, time_to_ints};
 pub use translate::around_any_machine;

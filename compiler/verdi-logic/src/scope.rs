@@ -51,7 +51,8 @@ const WORK_OF_SOLVER: u64 = 10_000_000;
 /// That is counted after each query. Within one, the solver gives up the scope when it has asked so often whether to stop.
 const POLLS_MAX: u64 = 4_000;
 
-/// An instance of a system, and a world from which a step may break an invariant.
+/// An instance of a system, and a world from which a step may break an invariant. Instants and durations are numbers of
+/// [units](crate::Time::unit_us).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Example {
     /// The value of each parameter.

@@ -3,6 +3,7 @@
 //! Code runs once, for all values at the same time. Both branches of an `if` run, and each effect applies only where the `path` holds. What is
 //! not followed exactly becomes an *unknown*: a function of which less is known than is true. That costs proofs, and never soundness.
 
+mod clocks;
 mod expression;
 mod ghost;
 mod loops;
@@ -70,6 +71,8 @@ pub(crate) struct Translator<'p> {
     is_in_handler: bool,
     /// Whether a rule draws its packet; see [`Self::seen_packets`].
     sees_calls: bool,
+    /// What the instant or duration 1 stands for.
+    unit_us: i64,
 }
 
 /// What code can change.
@@ -115,7 +118,13 @@ impl Faults {
 
 impl<'p> Translator<'p> {
     pub(crate) fn new(problem: Problem<'p>) -> Self {
-        Self::with_requirements(problem, problem.system.members.proof.as_ref().map_or(&[], |it| &it.requires))
+        Self::with_requirements(problem, requirements_of_proof(problem))
+    }
+
+    /// One that counts time in [units](crate::Time::unit_us), so that small ints are enough. It is not for proofs.
+    pub(crate) fn in_units(problem: Problem<'p>) -> Self {
+        let blank = Self { unit_us: problem.time.unit_us, ..Self::blank(problem) };
+        blank.with_parameters(requirements_of_proof(problem))
     }
 
     fn blank(problem: Problem<'p>) -> Self {
@@ -141,6 +150,7 @@ impl<'p> Translator<'p> {
             is_ghost: false,
             is_in_handler: true,
             sees_calls: false,
+            unit_us: 1,
         }
     }
 
@@ -155,7 +165,11 @@ impl<'p> Translator<'p> {
 
     /// With some requirements besides those of the system.
     pub(crate) fn with_requirements(problem: Problem<'p>, of_proof: &[Code]) -> Self {
-        let mut this = Self::blank(problem);
+        Self::blank(problem).with_parameters(of_proof)
+    }
+
+    fn with_parameters(self, of_proof: &[Code]) -> Self {
+        let (problem, mut this) = (self.problem, self);
         for (param, argument) in problem.system.params.iter().zip(problem.arguments) {
             let value = match argument {
                 Some(code) if !is_generic(&param.ty) => this.call(code, Vec::new(), Vec::new()),
@@ -342,6 +356,10 @@ pub(crate) fn definitions(claim: &ProofClaim) -> Vec<(&Pattern, KindId, FieldId,
         .map(|(place, value)| (place.clone(), value))
         .filter_map(definition)
         .collect()
+}
+
+fn requirements_of_proof(problem: Problem<'_>) -> &[Code] {
+    problem.system.members.proof.as_ref().map_or(&[], |it| &it.requires)
 }
 
 /// Whether a type has a type parameter. A proof is for all types, and so for all values of them.

@@ -98,8 +98,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ),
     (
         "timer every after",
-        "timer name every 50ms\ntimer name after 150ms..300ms",
-        "Declares a timer. With `every` it fires repeatedly; with `after`, once after each `start`.",
+        "timer name every 50ms\ntimer name after 150ms..300ms\ntimer name",
+        "Declares a timer. With `every` it fires repeatedly; otherwise once after each `start`, which may give the duration.",
     ),
     (
         "on",
@@ -118,8 +118,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ),
     (
         "start",
-        "on start { … }\nstart timer",
-        "The event with which a node begins, or the statement that arms a timer.",
+        "on start { … }\nstart timer\nstart timer after duration",
+        "The event with which a node begins, or the statement that arms a timer. Only `after` changes one that is armed.",
     ),
     ("stop", "stop timer", "Disarms a timer."),
     ("timeout", "on timeout timer { … }\ntimeout timer at node", "The event of a timer that fires."),
@@ -168,7 +168,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "assert",
         "assert condition, \"message\"",
-        "Faults if the condition is false. A check reports the run that leads there.",
+        "A runtime error if the condition is false. A check reports the run that leads there.",
     ),
     (
         "from",
@@ -281,6 +281,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "Between two nodes, these messages arrive in the order in which they were sent.",
     ),
     ("quiet", "from \"a test\" quiet", "Begins where the test ends, but without packets in flight."),
+    (
+        "clocks",
+        "clocks\nclocks(tick: 1s, skew: 2s, delay: 3s, late: 1s)",
+        "Lets time pass in a check or a test. Nodes can read `now`, and timers fire only when they are due.",
+    ),
     ("clients", "clients n", "Sets the number of callers that inputs can come from."),
     (
         "constraint",

@@ -101,6 +101,10 @@ pub trait Env {
     fn choose(&mut self, _ty: verdi_core::TyId, _among: &[Value]) -> Option<Value> {
         None
     }
+    /// Node, Rule: whether the call only finds out what a step can choose. Such a trial is no part of a run.
+    fn is_trial(&self) -> bool {
+        false
+    }
 
     /// World: a field of the state of any node.
     fn node_field(&self, _node: u32, _kind: KindId, _field: FieldId) -> Value {

@@ -62,12 +62,16 @@ pub struct Shape {
     pub counters: Vec<u32>,
     /// The maximum number of packets in flight after a step.
     pub packets_max: Option<u64>,
+    /// The rule that leads to the first worlds, if there are several. Like any first world, they may have more packets.
+    pub start: Option<RuleId>,
     /// The maximum length of a run.
     pub depth_max: Option<u64>,
     /// Whether there are world rules.
     pub has_world_rules: bool,
     /// Whether several choices can keep the same promise of fairness; see [`IndexedModel::promised`].
     pub shares_promises: bool,
+    /// The rule in which time passes, if it does so for ever. A run is fair only if that fires again and again.
+    pub endless_tick: Option<RuleId>,
     /// The kinds of the properties, by id.
     pub properties: Vec<PropertyKind>,
     /// Everything that is evaluated in worlds: the parts of all properties, grouped by property, then
@@ -356,6 +360,11 @@ pub trait IndexedModel: Sync {
 
     /// The choice with an id.
     fn choice(&self, choice: u32) -> Choice;
+
+    /// Whether a choice leads to a first world; see [`Shape::start`].
+    fn is_start(&self, choice: u32) -> bool {
+        self.shape().start.is_some_and(|start| self.choice(choice).rule == start)
+    }
 
     /// Its [`Choice::own_fairness`].
     fn own_fairness(&self, _choice: u32) -> Option<verdi_core::Fairness> {

@@ -1,5 +1,6 @@
 //! Transition systems of Core programs: initial world, enabled firings, and steps.
 
+mod aging;
 mod choices;
 pub(crate) mod chooser;
 pub(crate) mod draw;
@@ -9,6 +10,7 @@ mod model;
 mod observers;
 mod order;
 mod releases;
+mod time;
 
 use crate::bounds::Bounds;
 use crate::env::{PureEnv, RuleEnv, WorldEnv};
@@ -43,6 +45,8 @@ pub(crate) struct Tables {
     pub(crate) chooses: bool,
     /// The checkers of linearizability, by observer.
     pub(crate) linearizable_observers: LinearizableObservers,
+    /// What the passing of time needs, if the program has clocks.
+    pub(crate) aging: Option<aging::Aging>,
     /// The fault of an initial value or of the inputs; then there is no initial world.
     initial_fault: Option<Fault>,
 }
@@ -77,6 +81,7 @@ impl Machine {
             chooses: program.chooses() || program.ordered.is_some(),
             initial_states: Vec::new(),
             linearizable_observers: linearizable_observers(&*engine),
+            aging: aging::Aging::of(program),
             initial_fault: None,
         };
         tables.initial_fault = tables.prepare(&*engine).err();
@@ -151,6 +156,8 @@ impl Machine {
         let (moved, mut ran) = env.finish();
         if self.program().start == Some(choice.rule) {
             result = self.start_nodes(world, &mut ran, chooser);
+        } else if self.program().passes_time(choice.rule) {
+            result = self.pass_time(world, choice, true);
         }
         (moved, ran, result)
     }

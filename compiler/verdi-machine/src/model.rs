@@ -47,12 +47,16 @@ impl Choice {
     }
 
     /// What fairness promises of this choice: that its rule fires with these values, and ends this wait or runs this handler if it is about one. It promises
-    /// nothing about what a handler chooses, or about the wait that a packet belongs to.
+    /// nothing about what a handler chooses, or about the wait that a packet belongs to, or its age.
     pub fn as_promised(&self, program: &Program) -> Self {
         let binders = program.network.rules[self.rule].binders.iter();
-        let drawn = binders.zip(&self.args).map(|(binder, value)| match &program.calls {
-            Some(calls) if binder.ty == program.special.packet => calls.without_ticket(value),
-            _ => value.clone(),
+        let drawn = binders.zip(&self.args).map(|(binder, value)| {
+            if binder.ty != program.special.packet {
+                return value.clone();
+            }
+            let [src, dst, body] = [0, 1, 2].map(|at| &value.fields()[at]);
+            let packet = program.new_packet(src.as_node(), dst.as_node(), body.clone());
+            program.calls.iter().fold(packet, |packet, calls| calls.without_ticket(&packet))
         });
         let wait = self.chosen(program).take(1).filter(|(ty, _)| program.is_hidden_ty(*ty));
         Self {

@@ -62,7 +62,7 @@ impl Machine {
         }
         let step = self.step(world, choice);
         let after = step.after.clone().map_err(Refusal::Faulted)?;
-        if self.program().packets_max.is_some_and(|max| after.packet_count() > max) {
+        if self.has_too_many_packets(choice, &after) {
             return Err(Refusal::TooManyPackets);
         }
         Ok((step, after))

@@ -1,8 +1,8 @@
 //! The questions of the page, and their answers.
 
 use crate::jobs::{Jobs, Kind};
-use crate::program::Program;
-use anyhow::Context;
+use crate::program::{Program, variant_from};
+use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
 use std::path::PathBuf;
 use verdi_driver::walk::{Opening, growth};
@@ -31,7 +31,7 @@ impl Api {
             steps.collect::<Option<_>>().context("`path` must be a list of numbers")
         };
         let version = self.program.version();
-        let model = || version.model(check()?);
+        let model = || version.model(&variant_from(&question)?);
         Ok(Some(match name {
             "program" => version.json(),
             "opening" => match version.opening(check().ok()) {
@@ -42,6 +42,11 @@ impl Api {
                 Opening::Undecided => json!({ "found": null, "decided": false }),
             },
             "walk" => model()?.view(&path()?)?,
+            "evaluate" => match (question["property"].as_str(), question["expression"].as_str()) {
+                (Some(name), _) => model()?.evaluate_property(&path()?, name)?,
+                (None, Some(text)) => model()?.evaluate_expression(&path()?, text)?,
+                (None, None) => bail!("`property` or `expression` must be a string"),
+            },
             "path" => {
                 let steps = question["steps"].as_array().context("`steps` must be a list")?;
                 json!({ "path": model()?.path_of(steps) })

@@ -1,14 +1,15 @@
 //! Refuses requests that other pages make, or make others send. A page in the same browser can reach this machine's
 //! loopback interface, directly or with a name that it resolves to it.
 
+use hyper::body::Incoming;
+use hyper::{Method, Request};
 use std::net::SocketAddr;
-use tiny_http::{Method, Request};
 
 /// Why a request is refused, if it is.
-pub(crate) fn refusal(request: &Request, address: SocketAddr) -> Option<&'static str> {
+pub(crate) fn refusal(request: &Request<Incoming>, address: SocketAddr) -> Option<&'static str> {
     let header = |name: &'static str| {
-        let found = request.headers().iter().find(|header| header.field.equiv(name));
-        found.map(|header| header.value.as_str().to_owned())
+        let found = request.headers().get(name);
+        found.map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned())
     };
     let origin = Headers {
         host: header("Host"),
@@ -16,7 +17,7 @@ pub(crate) fn refusal(request: &Request, address: SocketAddr) -> Option<&'static
         site: header("Sec-Fetch-Site"),
         content: header("Content-Type"),
     };
-    origin.refusal(*request.method() == Method::Post, address.port())
+    origin.refusal(request.method() == Method::POST, address.port())
 }
 
 /// The headers that say where a request comes from.

@@ -2,7 +2,7 @@
 //! how it is.
 
 use crate::BUG;
-use crate::program::Version;
+use crate::program::{Version, run_json};
 use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -14,6 +14,8 @@ use verdi_driver::internal::on_large_stack;
 use verdi_driver::options::CheckOptions;
 use verdi_driver::prove::{ProveOptions, proofs_exit, prove_all};
 use verdi_driver::render::{count_json, ladder_json, proofs_json, report_json};
+use verdi_driver::report::Ladder;
+use verdi_driver::walk::run_of_row;
 use verdi_driver::{CommandResult, Reporter, Session};
 use verdi_explore::Stats;
 
@@ -92,7 +94,7 @@ fn set(state: &Mutex<Json>, about: &Json, field: &str, value: Json) {
     *state.lock().unwrap_or_else(PoisonError::into_inner) = new;
 }
 
-fn run(session: &Session, kind: Kind, title: &str, reporter: &mut Follower<'_>) -> anyhow::Result<Json> {
+fn run(session: &Arc<Session>, kind: Kind, title: &str, reporter: &mut Follower<'_>) -> anyhow::Result<Json> {
     let options = CheckOptions {
         check: Some(title.to_owned()),
         tests: false,
@@ -111,7 +113,7 @@ fn run(session: &Session, kind: Kind, title: &str, reporter: &mut Follower<'_>) 
         }
         Kind::Ladder => {
             let report = complete(ladder_all(session, &options, 1, reporter)?)?;
-            Ok(report.ladders.first().map(ladder_json).unwrap_or_default())
+            Ok(report.ladders.first().map(|ladder| ladder_with_runs(session, ladder)).unwrap_or_default())
         }
         Kind::Prove => {
             let check =
@@ -122,6 +124,19 @@ fn run(session: &Session, kind: Kind, title: &str, reporter: &mut Follower<'_>) 
             Ok(proofs_json(&session.files, &reports, proofs_exit(&reports)))
         }
     }
+}
+
+/// A ladder as `--json` has it, and in each cell the `run` that shows its verdict.
+fn ladder_with_runs(session: &Arc<Session>, ladder: &Ladder) -> Json {
+    let mut json = ladder_json(ladder);
+    for (property, row) in ladder.rows().iter().enumerate() {
+        for (rung, cell) in row.cells.iter().enumerate() {
+            let run =
+                run_of_row(session, cell.run, cell.row).map(|(variant, path)| run_json(&variant, &path));
+            json["properties"][property]["cells"][rung]["run"] = run.into();
+        }
+    }
+    json
 }
 
 /// Publishes the progress of a job.

@@ -9,7 +9,7 @@ use verdi_diagnostics::render::human;
 use verdi_driver::Session;
 use verdi_driver::fs::Disk;
 use verdi_driver::session::stamps::Stamps;
-use verdi_driver::walk::{Opening, Walkable, opening};
+use verdi_driver::walk::{Opening, Variant, Walkable, opening};
 
 /// A version of the program.
 pub(crate) struct Version {
@@ -18,7 +18,7 @@ pub(crate) struct Version {
     pub(crate) session: Arc<Session>,
     stamps: Stamps,
     /// The models of its checks, made when they are asked for.
-    models: Mutex<BTreeMap<usize, Arc<Walkable>>>,
+    models: Mutex<Vec<(Variant, Arc<Walkable>)>>,
     /// Where the page opens, for one check or for all.
     openings: Mutex<BTreeMap<Option<usize>, Opening>>,
 }
@@ -56,44 +56,21 @@ impl Program {
 impl Version {
     /// What the page shows of the program itself.
     pub(crate) fn json(&self) -> Json {
-        let session = &self.session;
-        let checks = session.checks().map(|check| {
-            let (line, _) = session.files.position(check.span.file, check.span.start);
-            let network = check.network.map(|network| session.program.networks[network].name.as_str());
-            json!({
-                "title": check.title.as_str(),
-                "system": check.subject_text.as_str(),
-                "network": network,
-                "file": session.files.name(check.span.file),
-                "line": line,
-            })
-        });
-        let files = session
-            .roots
-            .iter()
-            .map(|&file| json!({ "name": session.files.name(file), "text": session.files.text(file) }));
-        let errors = session.has_errors().then(|| human(&session.files, &session.diagnostics, false));
-        json!({
-            "version": self.number,
-            "checks": checks.collect::<Vec<_>>(),
-            "files": files.collect::<Vec<_>>(),
-            "errors": errors,
-        })
+        program_json(&self.session, self.number, |_| true)
     }
 
     /// The model of a check.
-    pub(crate) fn model(&self, check: usize) -> anyhow::Result<Arc<Walkable>> {
+    pub(crate) fn model(&self, variant: &Variant) -> anyhow::Result<Arc<Walkable>> {
         if self.session.has_errors() {
             bail!("the program has errors");
         }
         let mut models = self.models.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(model) = models.get(&check) {
+        if let Some((_, model)) = models.iter().find(|(known, _)| known == variant) {
             return Ok(Arc::clone(model));
         }
-        match Walkable::new(Arc::clone(&self.session), check)? {
-            Ok(model) => Ok(Arc::clone(models.entry(check).or_insert(Arc::new(model)))),
-            Err(diagnostics) => bail!("{}", human(&self.session.files, &diagnostics, false)),
-        }
+        let model = Arc::new(walkable(&self.session, variant)?);
+        models.push((variant.clone(), Arc::clone(&model)));
+        Ok(model)
     }
 
     /// The counterexample of one check, or of any, on which the page opens.
@@ -110,4 +87,54 @@ impl Version {
         let check = self.session.checks().nth(check).context("there is no such check")?;
         Ok(check.title.to_string())
     }
+}
+
+/// The checks of a program and its files. Of the files that these use, it has those whose names are `wanted`.
+pub(crate) fn program_json(session: &Session, version: u64, wanted: impl Fn(&str) -> bool) -> Json {
+    let files = &session.files;
+    let checks = session.checks().map(|check| {
+        let (line, _) = files.position(check.span.file, check.span.start);
+        let network = check.network.map(|network| session.program.networks[network].name.as_str());
+        json!({
+            "title": check.title.as_str(),
+            "system": check.subject_text.as_str(),
+            "network": network,
+            "file": files.name(check.span.file),
+            "line": line,
+        })
+    });
+    let file_json = |file| json!({ "name": files.name(file), "text": files.text(file) });
+    let is_imported = |file| session.module(file).is_some() && !session.roots.contains(&file);
+    let imported = files.ids().filter(|&file| is_imported(file) && wanted(files.name(file)));
+    json!({
+        "version": version,
+        "checks": checks.collect::<Vec<_>>(),
+        "files": session.roots.iter().copied().map(file_json).collect::<Vec<_>>(),
+        "imported": imported.map(file_json).collect::<Vec<_>>(),
+        "errors": session.has_errors().then(|| human(files, &session.diagnostics, false)),
+    })
+}
+
+/// The model of a check.
+pub(crate) fn walkable(session: &Arc<Session>, variant: &Variant) -> anyhow::Result<Walkable> {
+    match Walkable::new(Arc::clone(session), variant.clone())? {
+        Ok(model) => Ok(model),
+        Err(diagnostics) => bail!("{}", human(&session.files, &diagnostics, false)),
+    }
+}
+
+/// Reads the fields `check`, `under` and `bounds` of a question. The last two are optional.
+pub(crate) fn variant_from(question: &Json) -> anyhow::Result<Variant> {
+    let check = question["check"].as_u64().context("`check` must be a number")? as usize;
+    let bounds = question["bounds"].as_array().into_iter().flatten().map(|bound| {
+        bound.as_str().context("`bounds` must be a list of strings")?.parse().map_err(anyhow::Error::msg)
+    });
+    let under = question["under"].as_str().map(str::to_owned);
+    Ok(Variant { check, under, bounds: bounds.collect::<anyhow::Result<_>>()? })
+}
+
+/// A run in the form in which questions name it.
+pub(crate) fn run_json(Variant { check, under, bounds }: &Variant, path: &[usize]) -> Json {
+    let bounds: Vec<String> = bounds.iter().map(ToString::to_string).collect();
+    json!({ "check": check, "under": under, "bounds": bounds, "path": path })
 }

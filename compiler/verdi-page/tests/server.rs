@@ -41,6 +41,50 @@ fn page(files: Vec<PathBuf>) -> Page {
     Page::new(files, Some(0)).expect("there is a free port")
 }
 
+/// Runs a job to its end, and returns what it found.
+fn finished(page: &Page, check: usize, kind: &str) -> Value {
+    ask(page, "start", &json!({ "check": check, "kind": kind })).expect("it starts");
+    loop {
+        let state = ask(page, "state", &json!({})).expect("it is there");
+        if state["job"]["running"] == false {
+            return state["job"]["result"]["found"].clone();
+        }
+        std::thread::sleep(Duration::from_millis(20));
+    }
+}
+
+/// A browser opens several connections at once, and keeps them open.
+#[test]
+fn connections_that_stay_open_are_all_answered() {
+    let page = page(vec![example("lock_server.verdi")]);
+    let url = page.url();
+    let address = url.trim_start_matches("http://").trim_end_matches('/');
+    let mut streams: Vec<_> =
+        (0..20).map(|_| TcpStream::connect(address).expect("the server listens")).collect();
+    for stream in &mut streams {
+        write!(stream, "GET /style.css HTTP/1.1\r\nHost: {address}\r\n\r\n").expect("it reads");
+    }
+    for stream in &mut streams {
+        let mut status = [0; 12];
+        stream.set_read_timeout(Some(Duration::from_secs(60))).expect("the socket is open");
+        stream.read_exact(&mut status).expect("it answers");
+        assert_eq!(&status, b"HTTP/1.1 200");
+    }
+}
+
+#[test]
+fn the_cells_of_a_ladder_have_their_runs() {
+    let page = page(vec![example("lock_server.verdi")]);
+    let ladder = finished(&page, 0, "ladder");
+    let row = &ladder["properties"][0];
+    assert_eq!((&row["property"], &row["cells"][1]["run"]), (&json!("mutual_exclusion"), &Value::Null));
+    let run = &row["cells"][3]["run"];
+    assert_eq!(run["under"], "busy");
+    let view = ask(&page, "walk", run).expect("it is possible");
+    assert_eq!(view["properties"][0]["why"]["headline"], "mutual_exclusion fails");
+    assert_eq!(json!(view["steps"].as_array().map(Vec::len)), row["cells"][3]["steps"]);
+}
+
 #[test]
 fn the_page_is_there_for_its_own_origin_only() {
     let page = page(vec![example("lock_server.verdi")]);
@@ -61,14 +105,7 @@ fn a_search_finds_a_run_that_can_be_walked() {
     let page = page(vec![example("lock_server.verdi")]);
     let program = ask(&page, "program", &json!({})).expect("it is there");
     assert_eq!(program["checks"][2]["network"], "busy");
-    ask(&page, "start", &json!({ "check": 2, "kind": "check" })).expect("it starts");
-    let found = loop {
-        let state = ask(&page, "state", &json!({})).expect("it is there");
-        if state["job"]["running"] == false {
-            break state["job"]["result"]["found"]["checks"][0].clone();
-        }
-        std::thread::sleep(Duration::from_millis(20));
-    };
+    let found = &finished(&page, 2, "check")["checks"][0];
     assert_eq!(found["verdict"], "violated");
     let path = ask(&page, "path", &json!({ "check": 2, "steps": found["trace"] })).expect("it is possible");
     let view = ask(&page, "walk", &json!({ "check": 2, "path": path["path"] })).expect("it is possible");
@@ -113,6 +150,9 @@ fn wrong_questions_get_a_reason() {
         ("walk", json!({ "check": 0, "path": [999] }), "step 1 is not possible any more"),
         ("walk", json!({ "check": 0, "path": "x" }), "`path` must be a list of numbers"),
         ("start", json!({ "check": 0, "kind": "x" }), "there is no job `x`"),
+        ("walk", json!({ "check": 0, "path": [], "bounds": [1] }), "`bounds` must be a list of strings"),
+        ("evaluate", json!({ "check": 0, "path": [] }), "`property` or `expression` must be a string"),
+        ("evaluate", json!({ "check": 0, "path": [], "property": "x" }), "there is no formula `x`"),
         ("nothing", json!({}), "there is nothing here"),
     ];
     for (name, question, reason) in wrong {

@@ -2,11 +2,12 @@
 
 use crate::arguments::{Arguments, set_argument, sizes};
 use crate::exact::{Effort, Query};
-use crate::instance::{argument, evaluate, next, set_numbers, unbounded};
+use crate::instance::{argument, next, set_numbers, unbounded};
 use crate::options::SearchOptions;
 use crate::outcome::SearchEnd;
 use crate::structure::invariants;
 use crate::subject::Subject;
+use crate::timing::lower_timed;
 use verdi_core::Value;
 use verdi_hir::hir::{Check, Claim, ClaimKind, Expr, ExprKind, PropertyKind, PropertyRef};
 use verdi_hir::lower;
@@ -166,7 +167,9 @@ fn with_other_arguments(
             Some(_) => 1 + next(random, nodes + attempt / 2),
             None => next(random, nodes + 2),
         };
-        if let Some(value) = argument(system, &param.ty, number, sizes.contains(&at), random) {
+        if let Some(value) =
+            argument(system, &param.ty, (number, subject.time.unit_us), sizes.contains(&at), random)
+        {
             set_argument(program, &mut check.subject, at, value);
         }
     }
@@ -193,17 +196,17 @@ fn instance(
         packets_max: Some(PACKETS_MAX),
         ..lower::Options::default()
     };
-    let lowered = lower::lower_check(program, &check, &options, &evaluate).ok()?.program;
+    let lowered = lower_timed(program, &check, subject.time, options)?;
     let arguments = Arguments::all(program, &check.subject);
     let params = (0..system.params.len()).map(|at| literal(&arguments.get(at)?.body)).collect();
     let has_nodes = lowered.kinds.values().all(|kind| !kind.nodes.is_empty());
     has_nodes.then(|| Instance { machine: Machine::without_keys(Interp::new(lowered)), params })
 }
 
-/// The value of an expression that needs no computation.
+/// The value of an expression that needs no computation. A duration is its microseconds.
 fn literal(expr: &Expr) -> Option<Value> {
     match &expr.kind {
-        ExprKind::Int(number) => Some(Value::Int(*number)),
+        ExprKind::Int(number) | ExprKind::Duration(number) => Some(Value::Int(*number)),
         ExprKind::Bool(truth) => Some(Value::Bool(*truth)),
         ExprKind::List(elements) => Some(Value::list(elements.iter().map(literal).collect::<Option<_>>()?)),
         _ => None,

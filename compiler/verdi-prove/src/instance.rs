@@ -7,14 +7,16 @@ use verdi_hir::hir::{self, Domain, Expr, ExprKind, Ty};
 use verdi_interp::Interp;
 use verdi_machine::{Engine, Env};
 
-/// A check of the same system with `count` nodes of each kind that a parameter counts, without claims and bounds.
+/// A check of the same system with `count` nodes of each kind that a parameter counts, without claims and bounds. Its clocks
+/// slip as often as before.
 pub fn small_check(
     program: &hir::Program,
     system: &hir::System,
     check: &hir::Check,
     count: u32,
 ) -> hir::Check {
-    let mut check = unbounded(check);
+    let slips = check.bounds.iter().filter(|it| it.rule == verdi_core::SLIP && check.clocks.is_some());
+    let mut check = hir::Check { bounds: slips.cloned().collect(), ..unbounded(check) };
     for kind in system.members.kinds.values() {
         if let Some(ExprKind::Param(position)) = kind.count.as_ref().map(|code| &code.body.kind) {
             set_argument(program, &mut check.subject, *position as usize, int(system, count.into()));
@@ -43,16 +45,20 @@ pub(crate) fn ints(system: &hir::System, values: &[i64]) -> Expr {
     Expr { span: system.span, ty: Ty::List(Box::new(Ty::Int)), kind }
 }
 
-/// An argument for a parameter: a number, a random bool, or so many ints in random order if it `is_size`. `None` for other types.
+/// An argument for a parameter: a number, a duration of one unit less than that, a random bool, or so many ints in random order if it `is_size`. `None` for other types.
 pub(crate) fn argument(
     system: &hir::System,
     ty: &Ty,
-    number: usize,
+    (number, unit_us): (usize, i64),
     is_size: bool,
     random: &mut u64,
 ) -> Option<Expr> {
     match ty {
         Ty::Int => Some(int(system, number as i64)),
+        Ty::Duration => {
+            let kind = ExprKind::Duration((number as i64 - 1).checked_mul(unit_us)?);
+            Some(Expr { span: system.span, ty: Ty::Duration, kind })
+        }
         Ty::Bool => {
             Some(Expr { span: system.span, ty: Ty::Bool, kind: ExprKind::Bool(next(random, 2) == 0) })
         }

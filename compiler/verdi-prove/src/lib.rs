@@ -12,6 +12,7 @@ mod self_test;
 mod signs;
 mod structure;
 mod subject;
+mod timing;
 mod transformer;
 mod violation;
 
@@ -22,7 +23,9 @@ pub use outcome::{Obstacle, Outcome, Proof, PropertyProof, SearchEnd};
 pub use proof::{Certify, prove};
 pub use self_test::{Claimed, Limits, Refutation, Tested, self_test};
 pub use subject::Subject;
+pub use timing::{Assumed, Timing};
 pub use transformer::{TransformerProof, prove_transformer};
+pub use verdi_logic::Time;
 pub use verdi_logic::solver::external::{ExternalSolvers, SmtSolver};
 pub use verdi_logic::solver::work::Work;
 pub use verdi_logic::transformer::{Refusal, is_within, speaks_of_nodes};

@@ -3,12 +3,14 @@
 //! It uses nothing of the translation to formulas. Its amount is fixed and its choices are seeded, so it always has the same result.
 
 use crate::arguments::{Arguments, constant, set_argument, sizes};
-use crate::instance::{argument, evaluate, int, next, set_numbers, unbounded};
+use crate::instance::{argument, int, next, set_numbers, unbounded};
+use crate::timing::lower_timed;
 use smol_str::SmolStr;
 use verdi_core::{FaultKind, PropertyId, PropertyKind};
 use verdi_hir::hir::{self, Check, Claim, ClaimKind, NetworkId, PropertyRef};
 use verdi_hir::lower;
 use verdi_interp::Interp;
+use verdi_logic::Time;
 use verdi_machine::{Choice, Fault, Fired, Machine, Model, World};
 
 /// The numbers in the inputs of each instance.
@@ -37,6 +39,8 @@ pub struct Claimed<'a> {
     pub network: NetworkId,
     /// The arguments that the proof is for. Other values are tried for the other parameters.
     pub arguments: &'a Arguments,
+    /// How time passes in the proof.
+    pub time: Time<'a>,
     /// The names of the invariants.
     pub invariants: &'a [&'a str],
     /// What a proof by hand leaves out.
@@ -126,7 +130,7 @@ impl Claimed<'_> {
             let number = count.filter(|_| is_size).unwrap_or_else(|| 1 + next(random, *NODES.end()));
             if self.arguments.get(position).is_none()
                 && !self.limits.params.contains(&param.name)
-                && let Some(value) = argument(system, &param.ty, number, is_size, random)
+                && let Some(value) = argument(system, &param.ty, (number, self.time.unit_us), is_size, random)
             {
                 set_argument(self.program, &mut check.subject, position, value);
             }
@@ -148,7 +152,7 @@ impl Claimed<'_> {
             without: self.limits.without.clone(),
             ..lower::Options::default()
         };
-        let program = lower::lower_check(self.program, &check, &options, &evaluate).ok()?.program;
+        let program = lower_timed(self.program, &check, self.time, options)?;
         let has_nodes = program.kinds.values().all(|kind| !kind.nodes.is_empty());
         has_nodes.then(|| (check, Machine::without_keys(Interp::new(program))))
     }

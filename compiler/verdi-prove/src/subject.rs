@@ -3,7 +3,7 @@
 use crate::arguments::Arguments;
 use crate::{ExternalSolvers, Work};
 use verdi_hir::hir;
-use verdi_logic::Problem;
+use verdi_logic::{Problem, Time};
 
 /// A system under a network.
 #[derive(Clone, Copy, Debug)]
@@ -16,6 +16,8 @@ pub struct Subject<'a> {
     pub network: &'a hir::Network,
     /// The arguments that the proof is for.
     pub arguments: &'a Arguments,
+    /// How time passes.
+    pub time: Time<'a>,
     /// How much was done to prove it: a proof ends at a limit that does not depend on the speed of the machine.
     pub work: &'a Work<'a>,
     /// Who is asked about what the built-in solver leaves undecided.
@@ -25,9 +27,9 @@ pub struct Subject<'a> {
 impl Subject<'_> {
     /// Runs a function with the same as a problem of logic.
     pub(crate) fn with_problem<T>(self, run: impl FnOnce(Problem<'_>) -> T) -> T {
-        let Self { program, system, network, work, external, .. } = self;
+        let Self { program, system, network, time, work, external, .. } = self;
         let arguments: Vec<_> = (0..system.params.len()).map(|at| self.arguments.get(at)).collect();
-        run(Problem { program, system, network, arguments: &arguments, work, external })
+        run(Problem { program, system, network, arguments: &arguments, time, work, external })
     }
 
     /// The same system in a program that declares the same things.

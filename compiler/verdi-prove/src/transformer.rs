@@ -74,8 +74,8 @@ fn around_machine(
         (name.clone(), Outcome::Refused(Refusal { span, what }))
     });
     let invariants = invariants.collect();
-    // A machine has no timers.
-    TransformerProof { from, to, invariants, refines, carries, timers: true }
+    // Nothing is shown of the timers of a machine.
+    TransformerProof { from, to, invariants, refines, carries, timers: false }
 }
 
 fn around_system(
@@ -88,8 +88,8 @@ fn around_system(
 ) -> Result<TransformerProof> {
     let any = &AnySubject::new(program, transformer, [from, to], signs)?;
     let (system, network) = (&any.program.systems[any.system], &any.program.networks[any.network]);
-    let subject =
-        Subject { program: &any.program, system, network, arguments: &Arguments::default(), work, external };
+    let (arguments, time) = (&Arguments::default(), crate::Time::default());
+    let subject = Subject { program: &any.program, system, network, arguments, time, work, external };
     let query =
         Query { wanted: &|_| false, effort: Effort::Full, uses: &[], with_conditions: certify.is_some() };
     let proof = query.ask_with(subject, &|problem, request| any.prove(problem, request))?;

@@ -11,15 +11,17 @@ pub(crate) struct Choices {
     /// The number of draws that the handler has used.
     used: usize,
     random: Random,
-    /// The last ticket whose wait may end.
-    overdue: i64,
-    /// The oldest ticket, if it is too early to end any wait.
-    pub(crate) too_early: Option<i64>,
+    /// The tickets of the waits that have time left, in order.
+    early: Vec<i64>,
+    /// Whether there are waits, and all of them have time left.
+    pub(crate) is_too_early: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Draw {
     position: u32,
+    /// The position among all elements, if only some could be drawn.
+    among_all: Option<u32>,
     /// The number of elements, and how many of them have not been tried.
     among: u32,
     untried: u32,
@@ -32,14 +34,17 @@ thread_local! {
 
 impl Choices {
     /// Choices that are still to be drawn.
-    pub(crate) fn open(seed: u64, overdue: i64) -> Self {
-        Self { draws: Vec::new(), used: 0, random: Random::new(seed), overdue, too_early: None }
+    pub(crate) fn open(seed: u64, early: Vec<i64>) -> Self {
+        Self { draws: Vec::new(), used: 0, random: Random::new(seed), early, is_too_early: false }
     }
 
     /// Choices that were made before.
     pub(crate) fn given(positions: &[u32]) -> Self {
-        let draws = positions.iter().map(|&position| Draw { position, among: 0, untried: 0 }).collect();
-        Self { draws, ..Self::open(0, i64::MAX) }
+        let draws = positions
+            .iter()
+            .map(|&position| Draw { position, among_all: None, among: 0, untried: 0 })
+            .collect();
+        Self { draws, ..Self::open(0, Vec::new()) }
     }
 
     /// Runs a handler with these choices.
@@ -62,13 +67,13 @@ impl Choices {
 
     /// The positions of the chosen elements, in order.
     pub(crate) fn positions(&self) -> Vec<u32> {
-        self.draws[..self.used].iter().map(|draw| draw.position).collect()
+        self.draws[..self.used].iter().map(|draw| draw.among_all.unwrap_or(draw.position)).collect()
     }
 
     fn next(&mut self, among: u32, is_random: bool) -> Option<u32> {
         if self.used == self.draws.len() {
             let position = if is_random { self.random.below(among.into()) as u32 } else { 0 };
-            self.draws.push(Draw { position, among, untried: among.checked_sub(1)? });
+            self.draws.push(Draw { position, among_all: None, among, untried: among.checked_sub(1)? });
         }
         self.used += 1;
         Some(self.draws[self.used - 1].position)
@@ -108,9 +113,13 @@ pub fn choose_first<T: Data>(among: &List<T>) -> Result<T, Fault> {
 #[track_caller]
 pub fn choose_wait<T: Data>(tickets: &List<T>, number: impl Fn(&T) -> i64) -> Result<T, Fault> {
     element(tickets, |choices| {
-        let overdue = tickets.iter().take_while(|ticket| number(ticket) <= choices.overdue).count();
-        choices.too_early = tickets.iter().next().filter(|_| overdue == 0).map(&number);
-        choices.next(overdue as u32, false)
+        let all = (0..).zip(tickets.iter());
+        let due = all.filter(|(_, ticket)| choices.early.binary_search(&number(ticket)).is_err());
+        let due: Vec<u32> = due.map(|(position, _)| position).collect();
+        choices.is_too_early = due.is_empty() && !tickets.is_empty();
+        let position = *due.get(choices.next(due.len() as u32, false)? as usize)?;
+        choices.draws[choices.used - 1].among_all = Some(position);
+        Some(position)
     })
 }
 
@@ -120,7 +129,7 @@ mod tests {
 
     #[test]
     fn every_combination_is_tried_once() {
-        let mut choices = Choices::open(7, i64::MAX);
+        let mut choices = Choices::open(7, Vec::new());
         let mut tried = Vec::new();
         loop {
             tried
@@ -136,10 +145,13 @@ mod tests {
     #[test]
     fn only_a_wait_whose_time_is_over_ends() {
         let tickets = List::from([4_i64, 6]);
-        let mut early = Choices::open(1, 3);
+        let mut early = Choices::open(1, vec![4, 6]);
         assert!(early.during(|| choose_wait(&tickets, |it| *it)).is_err());
-        assert_eq!((early.too_early, early.advance()), (Some(4), false));
-        assert_eq!(Choices::open(1, 9).during(|| choose_wait(&tickets, |it| *it)), Ok(4));
+        assert_eq!((early.is_too_early, early.advance()), (true, false));
+        let mut younger = Choices::open(1, vec![4]);
+        assert_eq!(younger.during(|| choose_wait(&tickets, |it| *it)), Ok(6));
+        assert_eq!((younger.positions(), younger.advance()), (vec![1], false));
+        assert_eq!(Choices::open(1, Vec::new()).during(|| choose_wait(&tickets, |it| *it)), Ok(4));
         assert_eq!(Choices::given(&[1]).during(|| choose_wait(&tickets, |it| *it)), Ok(6));
     }
 }

@@ -41,7 +41,7 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Write a cluster file with all nodes on this machine
+    /// Write a cluster file with all nodes on this host
     Init {
         /// The name of the cluster: nodes reject connections from other clusters
         #[arg(long, default_value = "local")]
@@ -55,7 +55,7 @@ enum Command {
         /// The name of the node, or its number
         node: String,
     },
-    /// Run all nodes on this machine, and show their logs
+    /// Run all nodes on this host, and show their logs
     Up,
     /// Send an input as JSON, and print the output
     Call {
@@ -76,7 +76,7 @@ enum Command {
     Bench(bench::Options),
     /// Run whole clusters in virtual time, with all kinds of failures
     Simulate(simulate::Options),
-    /// Run a cluster on this machine, and kill, pause and disconnect its nodes under load
+    /// Run a cluster on this host, and kill, pause and disconnect its nodes under load
     Torture(torture::Options),
     /// Repeat a run of the model, for `verdic replay`
     #[command(hide = true)]

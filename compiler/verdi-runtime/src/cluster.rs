@@ -196,7 +196,7 @@ impl Cluster {
     /// If the file is invalid: the error names the line, and how to fix it.
     pub fn read<N: Identity>(path: &Path) -> Result<Self> {
         let text = std::fs::read_to_string(path).with_context(|| {
-            format!("cannot read the cluster file `{}`; `init` writes one for this machine", path.display())
+            format!("cannot read the cluster file `{}`; `init` writes one for this host", path.display())
         })?;
         let mut cluster =
             Self::parse::<N>(&text).with_context(|| format!("in the cluster file `{}`", path.display()))?;

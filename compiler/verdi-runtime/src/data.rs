@@ -9,11 +9,14 @@ mod map;
 mod set;
 #[cfg(test)]
 mod tests;
+mod time;
 
 pub use int::{add, div, int_range, int_range_inclusive, mul, neg, range, range_inclusive, rem, sub};
 pub use list::List;
 pub use map::Map;
 pub use set::Set;
+pub(crate) use time::DURATION;
+pub use time::{Duration, Time};
 
 /// Text: up to 23 bytes in place, longer ones shared.
 pub type Text = smol_str::SmolStr;

@@ -21,7 +21,7 @@ use crate::journal::{JournalError, Snapshot};
 use crate::members::Change;
 use crate::node::{Batch, Event, Node, Position, Released};
 use crate::process::{Caller, Identity, Process};
-use crate::{Fault, FaultKind};
+use crate::{Fault, FaultKind, Time};
 use meeting::Peer;
 use requests::Requests;
 use serde::{Deserialize, Serialize};
@@ -199,6 +199,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.happen(Event::Reboot, now);
     }
 
+    /// Reports what the machine's clock shows.
+    pub(crate) fn follow_clock(&mut self, machine: Time, now: Duration) {
+        self.node.follow_clock(machine, now);
+    }
+
     /// Handles a packet of another node.
     pub(crate) fn packet(&mut self, source: P::Node, packet: PacketOf<P>, now: Duration) {
         if self.is_new || !self.talks_to(source) {
@@ -294,7 +299,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             self.happen(Event::Message { source: self.node.me(), message }, now);
         }
         // Each timer fires at most once in a turn, so that short delays do not block everything else.
-        for _ in 0..self.node.process().timers().len() {
+        for _ in 0..self.node.process().timers().len().max(1) {
             let is_due = self.next_timer().is_some_and(|at| at <= now);
             let Some(timer) = is_due.then(|| self.node.due(now)).flatten() else { break };
             self.happen(Event::Timeout(timer), now);

@@ -7,7 +7,8 @@
 //! `n` is the position of the event, `at` the time in microseconds, and `sent` the number of messages that were sent. Each output is
 //! a pair of its caller and its value. An event is `"Start"`, `"Reboot"`, `{"Input": …}`,
 //! `{"Message": {"source": …, "message": …}}` or `{"Timeout": "election"}`. If the handler faulted, the object has the reason as
-//! `fault`, and neither `sent` nor `outputs`. If it chose, `chose` has the position of each chosen element.
+//! `fault`, and neither `sent` nor `outputs`. If it chose, `chose` has the position of each chosen element. If the system reads
+//! the clock, `now` is what it showed, in microseconds since 1970.
 
 mod rotated;
 #[cfg(test)]
@@ -15,6 +16,7 @@ mod tests;
 
 pub use rotated::Rotated;
 
+use crate::Time;
 use crate::node::{Event, Node, Position};
 use crate::process::{Caller, Handled, Identity, Process, Timer};
 use serde::Serialize;
@@ -56,6 +58,8 @@ enum After<'a, P: Process> {
 #[derive(Serialize)]
 #[serde(bound = "")]
 struct Outcome<'a, P: Process> {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    now: Option<Time>,
     #[serde(skip_serializing_if = "<[u32]>::is_empty")]
     chose: &'a [u32],
     #[serde(flatten)]
@@ -79,7 +83,7 @@ impl<W: Write> EventLog<W> {
             Event::Message { source, message } => Shown::Message { source: *source, message },
             Event::Timeout(timer) => Shown::Timeout(timer.name()),
             Event::Reboot => Shown::Reboot,
-            Event::Choosing(event, _) => return self.begin(node, event, now),
+            Event::Choosing(event, _) | Event::At(_, event) => return self.begin(node, event, now),
         };
         let (name, at) = (node.me().name(), now.as_micros() as u64);
         self.line.clear();
@@ -100,7 +104,7 @@ impl<W: Write> EventLog<W> {
         };
         // Two objects become one.
         let middle = self.line.len();
-        serde_json::to_writer(&mut self.line, &Outcome { chose, after })?;
+        serde_json::to_writer(&mut self.line, &Outcome { now: node.clock(), chose, after })?;
         self.line.remove(middle - 1);
         self.line[middle - 1] = b',';
         self.line.push(b'\n');

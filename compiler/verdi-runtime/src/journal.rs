@@ -184,7 +184,7 @@ impl<D: Disk> Journal<D> {
         process: P,
         sizes: Sizes,
     ) -> Result<(), JournalError> {
-        let snapshot = Snapshot { at, process }.write(&disk)?;
+        let snapshot = Snapshot { at, process, clock: crate::Time::default() }.write(&disk)?;
         identity::settle(&disk, &snapshot::new_name(at), &snapshot::name(at))?;
         Self::begin_after(disk, Identity::new::<P>(cluster, me), snapshot, sizes)
     }

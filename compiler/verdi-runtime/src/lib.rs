@@ -25,6 +25,7 @@ pub mod choices;
 pub mod cli;
 #[cfg(feature = "net")]
 pub mod client;
+mod clock;
 #[cfg(feature = "net")]
 pub mod cluster;
 #[cfg_attr(not(feature = "net"), allow(unreachable_pub, reason = "only real clients show their errors"))]
@@ -33,7 +34,7 @@ pub mod data;
 pub mod disk;
 #[cfg_attr(
     not(feature = "net"),
-    allow(dead_code, unreachable_pub, unused_imports, reason = "only nodes on real machines use all of it")
+    allow(dead_code, unreachable_pub, unused_imports, reason = "only nodes on real hosts use all of it")
 )]
 mod engine;
 pub mod events;
@@ -50,6 +51,8 @@ mod members;
 #[cfg(feature = "net")]
 mod net;
 pub mod node;
+#[cfg(feature = "net")]
+mod os;
 pub mod process;
 mod random;
 pub mod replay;
@@ -57,7 +60,7 @@ pub mod replay;
 pub mod serve;
 pub mod service;
 pub mod sim;
-#[cfg_attr(not(feature = "net"), allow(dead_code, reason = "only nodes on real machines use all of it"))]
+#[cfg_attr(not(feature = "net"), allow(dead_code, reason = "only nodes on real hosts use all of it"))]
 mod status;
 pub mod succession;
 #[cfg(any(test, feature = "fuzz"))]
@@ -68,7 +71,7 @@ mod translation;
 
 #[cfg(feature = "net")]
 pub use cli::main;
-pub use data::{List, Map, Set, Text};
+pub use data::{Duration, List, Map, Set, Text, Time};
 pub use fault::{Fault, FaultKind};
 pub use node::{Event, Node};
 pub use process::{Caller, Durable, Effects, Process};

@@ -1,17 +1,20 @@
 //! A single node without clock, disk and network. Events go in; records for the disk and effects come out. The caller provides the
 //! surroundings, which can be real or simulated.
 //!
-//! Handlers are deterministic, so the log of a node's events and choices is all that has to be stored. Messages and outputs are held back until
-//! all earlier events that changed durable state are on the disk.
+//! Handlers are deterministic, so the log of a node's events, choices and readings of its clock is all that has to be stored. Messages and
+//! outputs are held back until all earlier events that changed durable state are on the disk.
 
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod time_tests;
 mod timers;
 
 use crate::choices::Choices;
+use crate::clock::{self, Clock};
 use crate::machine::{Applied, record};
 use crate::process::{Caller, Effects, Handled, Process, Wire};
-use crate::{Fault, FaultKind, Random, Set};
+use crate::{Fault, FaultKind, Random, Set, Time};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -43,7 +46,12 @@ pub enum Event<P: Process> {
     Reboot,
     /// In a journal: an event, and the positions of the elements that its handler chose.
     Choosing(Box<Self>, Vec<u32>),
+    /// In the journal of a system that reads the clock: the time of an event.
+    At(Time, Box<Self>),
 }
+
+/// The position of [`Event::At`] among the variants.
+const AT: u32 = 6;
 
 /// The position of an event among all events of its node. The first has position 1.
 pub type Position = u64;
@@ -68,6 +76,9 @@ const PUT_OFF_MAX: usize = 1024;
 /// An event is put off after so many combinations of choices that lead to one without elements.
 const TRIES_MAX: usize = 1 << 16;
 
+/// What was put off and has read the clock is tried again after this time, even if nothing happens.
+const POLL: Duration = Duration::from_millis(10);
+
 /// Effects that may happen now.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Released<P: Process> {
@@ -83,6 +94,11 @@ pub struct Node<P: Process> {
     me: P::Node,
     process: P,
     timers: Timers<P>,
+    clock: Clock,
+    /// Whether the last handler has read the clock.
+    has_read_clock: bool,
+    /// When to try again what may only wait for the clock.
+    poll_at: Option<Duration>,
     at: Position,
     /// The last event that changed durable state.
     changed_at: Position,
@@ -128,6 +144,9 @@ impl<P: Process> Node<P> {
             me,
             process,
             timers,
+            clock: Clock::default(),
+            has_read_clock: false,
+            poll_at: None,
             at,
             changed_at: at,
             taken: at,
@@ -142,11 +161,35 @@ impl<P: Process> Node<P> {
         }
     }
 
+    /// Lets the clock of a [restored](Self::restored) node go on after the time of its last event.
+    pub(crate) fn with_clock_after(self, last: Time) -> Self {
+        Self { clock: Clock::after(last), ..self }
+    }
+
+    /// Reports what the machine's clock shows. The node's own follows it forwards, and otherwise advances with `now`.
+    pub fn follow_clock(&mut self, machine: Time, now: Duration) {
+        self.clock.follow(machine, now);
+    }
+
+    /// How long a node that has been restored should wait before it runs, or its clock is ahead of the machine's. This is more than a second
+    /// only if that was set back.
+    pub fn clock_lead(&self, machine: Time) -> Duration {
+        if P::READS_CLOCK { self.clock.lead(machine) } else { Duration::ZERO }
+    }
+
+    /// The time of the last event, if the system reads the clock.
+    pub fn clock(&self) -> Option<Time> {
+        P::READS_CLOCK.then_some(self.clock.last)
+    }
+
     /// Runs an event from the disk again. Its effects are dropped: they have happened already, or are lost.
     ///
     /// # Errors
     /// The handler's fault.
     pub fn replay(&mut self, event: Event<P>) -> Result<(), Fault> {
+        if let Event::At(time, _) = event {
+            self.clock = Clock::after(time);
+        }
         self.run(event, &mut Effects::new())?;
         self.at += 1;
         self.process.take_changed();
@@ -168,6 +211,9 @@ impl<P: Process> Node<P> {
         if is_reboot {
             self.timers.reset(self.process.timers(), now);
         }
+        if P::READS_CLOCK {
+            self.clock.read(now);
+        }
         let handled = if P::CHOOSES {
             self.run_choosing(event, &mut fx, now)
         } else {
@@ -179,10 +225,11 @@ impl<P: Process> Node<P> {
             return Ok(false);
         }
         self.at += 1;
-        if self.process.take_changed() {
+        let reserves = P::READS_CLOCK && self.clock.reserve();
+        if self.process.take_changed() || reserves {
             self.changed_at = self.at;
         }
-        self.timers.follow(&fx.timers, now);
+        self.timers.follow(&fx, now);
         let outputs = fx.outputs.into_iter().map(|(to, output)| (to.unwrap_or(asked), output)).collect();
         let effects = Released { sends: fx.sends, outputs };
         if !effects.is_empty() {
@@ -194,19 +241,32 @@ impl<P: Process> Node<P> {
     fn write(&mut self, event: &Event<P>) {
         if P::DURABLE {
             // This cannot fail: the buffer is a vector, and all values of the language can be serialized.
-            self.records = postcard::to_extend(event, std::mem::take(&mut self.records)).unwrap_or_default();
+            let records = std::mem::take(&mut self.records);
+            let written = match self.clock() {
+                // These are the bytes of an `Event::At`, for which the event would have to be copied.
+                Some(time) => postcard::to_extend(&(AT, time, event), records),
+                None => postcard::to_extend(event, records),
+            };
+            self.records = written.unwrap_or_default();
         }
     }
 
     fn run(&mut self, event: Event<P>, fx: &mut Effects<P>) -> Handled {
-        record(&mut self.applied, || event.happen(&mut self.process, fx))
+        let (me, time) = (self.me, self.clock.last);
+        let run = || record(&mut self.applied, || event.happen(me, &mut self.process, fx));
+        let (handled, has_read_clock) = clock::during(time, run);
+        self.has_read_clock |= has_read_clock;
+        handled
     }
 
     /// Runs and records an event with random choices, or with others if these lead to one without elements.
     fn run_choosing(&mut self, event: Event<P>, fx: &mut Effects<P>, now: Duration) -> Handled {
-        let overdue =
-            if let Event::Timeout(timer) = event { self.timers.overdue(timer, now) } else { i64::MAX };
-        let (before, mut choices) = (self.process.clone(), Choices::open(self.random.draw(), overdue));
+        let early = match event {
+            Event::Timeout(timer) => self.timers.early(timer, now).map(|(ticket, _)| ticket).collect(),
+            _ => Vec::new(),
+        };
+        self.has_read_clock = false;
+        let (before, mut choices) = (self.process.clone(), Choices::open(self.random.draw(), early));
         let mut tries = 1..TRIES_MAX;
         let nothing = loop {
             let handled = choices.during(|| self.run(event.clone(), fx));
@@ -219,8 +279,9 @@ impl<P: Process> Node<P> {
                     }
                 }
                 handled => {
-                    let first = Some(before.tickets() + 1).filter(|it| *it <= self.process.tickets());
-                    self.timers.follow_waits(self.process.timers(), first, now);
+                    let tickets = before.tickets() + 1..=self.process.tickets();
+                    self.timers.begin_waits(self.process.timers(), tickets, now);
+                    self.timers.resume(self.process.timers(), now);
                     self.untried = self.put_off.len();
                     match choices.positions() {
                         positions if positions.is_empty() => self.write(&event),
@@ -231,15 +292,18 @@ impl<P: Process> Node<P> {
             }
         };
         match event {
-            Event::Start | Event::Reboot | Event::Choosing(..) => return Err(nothing),
+            Event::Start | Event::Reboot | Event::Choosing(..) | Event::At(..) => return Err(nothing),
             Event::Input { .. } => {}
-            Event::Timeout(timer) => self.timers.put_off(timer, choices.too_early, now),
+            Event::Timeout(timer) => self.timers.put_off(timer, choices.is_too_early, now),
             Event::Message { .. } => {
                 if self.put_off.len() == PUT_OFF_MAX {
                     self.put_off.pop_front();
                 }
                 self.put_off.push_back(event);
             }
+        }
+        if self.has_read_clock {
+            self.poll_at.get_or_insert(now + POLL);
         }
         self.chosen = None;
         Ok(false)
@@ -295,13 +359,17 @@ impl<P: Process> Node<P> {
         self.pending.pop_front().map(|pending| pending.effects)
     }
 
-    /// When the next timer fires, if one is armed.
+    /// When [`Self::due`] has to be called next: a timer fires, or something that was put off is tried again.
     pub fn deadline(&self) -> Option<Duration> {
-        self.timers.deadline()
+        self.timers.deadline().into_iter().chain(self.poll_at).min()
     }
 
     /// Returns a timer that is due. It is disarmed, or armed again if it is periodic. The caller must run [`Event::Timeout`] for it.
     pub fn due(&mut self, now: Duration) -> Option<P::Timer> {
+        if self.poll_at.take_if(|at| *at <= now).is_some() {
+            self.timers.resume(self.process.timers(), now);
+            self.untried = self.put_off.len();
+        }
         self.timers.due(now)
     }
 
@@ -330,9 +398,9 @@ impl<P: Process> Node<P> {
 }
 
 impl<P: Process> Event<P> {
-    fn happen(self, process: &mut P, fx: &mut Effects<P>) -> Handled {
+    fn happen(self, me: P::Node, process: &mut P, fx: &mut Effects<P>) -> Handled {
         match self {
-            Self::Start => process.start(fx),
+            Self::Start => start(me, process, fx),
             Self::Input { caller, input } => process.input(input, caller, fx),
             Self::Message { source, message } => process.message(message, source, fx),
             Self::Timeout(timer) => process.timeout(timer, fx),
@@ -341,10 +409,19 @@ impl<P: Process> Event<P> {
                 process.reboot(fx)
             }
             Self::Choosing(event, positions) => {
-                Choices::given(&positions).during(|| event.happen(process, fx))
+                Choices::given(&positions).during(|| event.happen(me, process, fx))
             }
+            Self::At(_, event) => event.happen(me, process, fx),
         }
     }
+}
+
+/// Runs [`Event::Start`]. Initial values read the time of this event.
+pub(crate) fn start<P: Process>(me: P::Node, process: &mut P, fx: &mut Effects<P>) -> Handled {
+    if P::READS_CLOCK {
+        *process = P::new(me)?;
+    }
+    process.start(fx)
 }
 
 impl<P: Process> Released<P> {

@@ -1,7 +1,7 @@
 //! The interface between the handlers of a system and the runtime.
 //!
-//! A [`Process`] is the state of one node. Its handlers are deterministic functions of that state, an event and what they
-//! [choose](crate::choices). They perform no I/O, and return the actions to take as [`Effects`].
+//! A [`Process`] is the state of one node. Its handlers are deterministic functions of that state, an event, its
+//! [time](crate::Time::now) and what they [choose](crate::choices). They perform no I/O, and return the actions to take as [`Effects`].
 
 use crate::Fault;
 use crate::data::Data;
@@ -147,7 +147,7 @@ pub trait Timer: Copy + Wire {
 pub enum Purpose {
     /// The source declares it.
     Declared,
-    /// It ends each `within` or `sleep` of one duration, so long after that began.
+    /// It ends a `within` or `sleep` whose time is over.
     EndsWaits,
     /// It ends `yield` and `await until`, and is tried after every event.
     Resumes,
@@ -206,6 +206,10 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// Whether a handler [chooses](crate::choices), or waits for anything but an answer.
     const CHOOSES: bool = false;
 
+    /// Whether a handler or an initial value reads [`now`](crate::Time::now). Such a system must be [durable](Self::DURABLE), or its
+    /// clocks could go back in a restart.
+    const READS_CLOCK: bool = false;
+
     /// A node with its initial state. `on_start` has not run.
     ///
     /// # Errors
@@ -254,7 +258,8 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// Whether durable state may have changed since the last call.
     fn take_changed(&mut self) -> bool;
 
-    /// The number of waits that its handlers have begun. Each has a ticket with the next number.
+    /// The number of waits that its handlers have begun without [`Effects::begin_wait`]. Each has a ticket with the next number, and
+    /// lasts for the delay of its timer.
     fn tickets(&self) -> i64 {
         0
     }
@@ -321,12 +326,29 @@ pub struct Effects<P: Process> {
     pub outputs: Vec<(Option<Caller>, P::Output)>,
     /// Timers to arm (`true`) or disarm.
     pub timers: Vec<(P::Timer, bool)>,
+    /// Changes of when timers are due, each with the number of entries of `timers` that come before it.
+    pub countdowns: Vec<(usize, P::Timer, Countdown)>,
+}
+
+/// A change of the time at which a timer is due. If the timer is armed next, it has this time instead of a new delay.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Countdown {
+    /// It is due after this duration.
+    Set(Duration),
+    /// It is due after its own delay, unless it has a time.
+    Begin,
+    /// It has no time.
+    Clear,
+    /// The wait with this ticket is due after this duration.
+    BeginWait(i64, Duration),
+    /// The wait with this ticket has ended.
+    EndWait(i64),
 }
 
 impl<P: Process> Effects<P> {
     /// No actions.
     pub fn new() -> Self {
-        Self { sends: Vec::new(), outputs: Vec::new(), timers: Vec::new() }
+        Self { sends: Vec::new(), outputs: Vec::new(), timers: Vec::new(), countdowns: Vec::new() }
     }
 
     /// `send`.
@@ -349,7 +371,7 @@ impl<P: Process> Effects<P> {
         self.outputs.push((Some(caller), output));
     }
 
-    /// `start`.
+    /// `start`. The delay of an armed timer begins anew.
     pub fn arm(&mut self, timer: P::Timer) {
         self.timers.push((timer, true));
     }
@@ -357,6 +379,41 @@ impl<P: Process> Effects<P> {
     /// `stop`.
     pub fn disarm(&mut self, timer: P::Timer) {
         self.timers.push((timer, false));
+    }
+
+    /// `start`. An armed timer keeps its time.
+    pub fn keep_armed(&mut self, timer: P::Timer) {
+        self.begin_countdown(timer);
+        self.arm(timer);
+    }
+
+    /// The first half of `start … after …`, which arming the timer completes.
+    pub fn set_countdown(&mut self, timer: P::Timer, duration: crate::Duration) {
+        self.count(timer, Countdown::Set(duration.to_wait()));
+    }
+
+    /// `start` while the handler of the timer waits: its delay begins, and it is armed when the handler ends.
+    pub fn begin_countdown(&mut self, timer: P::Timer) {
+        self.count(timer, Countdown::Begin);
+    }
+
+    /// `stop` while the handler of the timer waits.
+    pub fn clear_countdown(&mut self, timer: P::Timer) {
+        self.count(timer, Countdown::Clear);
+    }
+
+    /// Begins a `within` or `sleep`, which a timer ends after a duration.
+    pub fn begin_wait(&mut self, timer: P::Timer, ticket: i64, duration: crate::Duration) {
+        self.count(timer, Countdown::BeginWait(ticket, duration.to_wait()));
+    }
+
+    /// Ends one.
+    pub fn end_wait(&mut self, timer: P::Timer, ticket: i64) {
+        self.count(timer, Countdown::EndWait(ticket));
+    }
+
+    fn count(&mut self, timer: P::Timer, change: Countdown) {
+        self.countdowns.push((self.timers.len(), timer, change));
     }
 }
 

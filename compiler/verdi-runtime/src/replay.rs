@@ -3,10 +3,10 @@
 //! Each line of a script is an event at a node, with the effects of the model's handler and the state after it. The emitted handler must
 //! do the same. `verdic replay --binary` and `verdic emit --test` write scripts.
 
-use crate::Fault;
 use crate::choices::Choices;
 use crate::machine::record;
 use crate::process::{Caller, Effects, Identity, Process, Timer};
+use crate::{Fault, Time, clock};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::HashMap;
@@ -25,6 +25,9 @@ struct Line<P: Process> {
     /// The positions of what the handler chooses.
     #[serde(default)]
     chose: Vec<u32>,
+    /// The clock of the node. Without it, no time passes.
+    #[serde(default)]
+    now: Time,
     then: Value,
 }
 
@@ -86,7 +89,8 @@ pub fn check<P: Process>(script: &str) -> Result<usize, Box<Divergence>> {
     let mut own: HashMap<String, P::Message> = HashMap::new();
     for (at, text) in script.lines().enumerate().filter(|(_, text)| !text.trim().is_empty()) {
         let unknown = |error| nothing(at + 1, format!("this is not an event of the system: {error}"));
-        let Line { node, event, chose, then } = serde_json::from_str::<Line<P>>(text).map_err(unknown)?;
+        let Line { node, event, chose, now, then } =
+            serde_json::from_str::<Line<P>>(text).map_err(unknown)?;
         let event = match own.get(&event["Message"]["message"].to_string()) {
             Some(message) => Event::Message {
                 source: P::Node::deserialize(&event["Message"]["source"]).map_err(unknown)?,
@@ -99,9 +103,10 @@ pub fn check<P: Process>(script: &str) -> Result<usize, Box<Divergence>> {
         let mut fx = Effects::new();
         let mut applied = Vec::new();
         // A node survives a fault of its machine, but a run of the model ends there.
-        record(&mut applied, || Choices::given(&chose).during(|| run(process, event, &mut fx)))
+        let handle = || clock::during(now, || run(node, process, event, &mut fx)).0;
+        record(&mut applied, || Choices::given(&chose).during(handle))
             .and_then(|()| applied.into_iter().find_map(|input| input.fault).map_or(Ok(()), Err))
-            .map_err(|fault| nothing(at + 1, format!("the handler faults: {fault}")))?;
+            .map_err(|fault| nothing(at + 1, format!("the handler has a runtime error: {fault}")))?;
         let found = json!({
             "sends": fx.sends,
             "outputs": fx.outputs.iter().map(|(to, output)| (to.unwrap_or(asked), output)).collect::<Vec<_>>(),
@@ -127,9 +132,9 @@ pub fn check<P: Process>(script: &str) -> Result<usize, Box<Divergence>> {
     Ok(events)
 }
 
-fn run<P: Process>(process: &mut P, event: Event<P>, fx: &mut Effects<P>) -> Result<(), Fault> {
+fn run<P: Process>(me: P::Node, process: &mut P, event: Event<P>, fx: &mut Effects<P>) -> Result<(), Fault> {
     match event {
-        Event::Start => process.start(fx)?,
+        Event::Start => crate::node::start(me, process, fx)?,
         Event::Input { caller, input } => process.input(input, caller, fx)?,
         Event::Message { source, message } => process.message(message, source, fx)?,
         Event::Timeout(timer) => process.timeout(timer, fx)?,

@@ -23,19 +23,20 @@ use crate::journal::{Journal, Opened};
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
 use crate::net::operators::Operators;
 use crate::net::trust::{Trust, check_uses};
+use crate::os::StopRequests;
 use crate::process::{Identity, Process};
+use crate::{Time, clock};
 use anyhow::{Context, Result};
 use log::Log;
 use metrics::Latencies;
 use peers::Peers;
 use requests::{Asker, Connection};
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, RefCell, RefMut};
 use std::io::Write;
 use std::net::SocketAddr;
 use std::rc::{Rc, Weak};
 use std::time::{Duration, Instant, SystemTime};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{Notify, oneshot};
 
 pub use crate::engine::Answer;
@@ -50,6 +51,9 @@ const QUEUED: Duration = Duration::from_secs(1);
 /// The size at which a file of the event log is full, in bytes.
 const EVENTS_MAX: u64 = 256 << 20;
 
+/// An engine that keeps its data in a folder, and answers clients.
+type ServedEngine<P> = Engine<P, Folder, Asker<<P as Process>::Output>>;
+
 /// A node with its connections, shared by all tasks on its thread.
 struct Host<P: Process> {
     me: P::Node,
@@ -58,7 +62,7 @@ struct Host<P: Process> {
     counters: Rc<Counters>,
     latencies: Latencies,
     operators: Operators<P>,
-    engine: RefCell<Engine<P, Folder, Asker<P::Output>>>,
+    engine: RefCell<ServedEngine<P>>,
     started: Instant,
     /// Notified when a turn is due.
     wake: Notify,
@@ -80,12 +84,8 @@ struct Host<P: Process> {
 /// If the node cannot start, or has to stop because of a fault or a disk error.
 pub fn serve<P: Process>(cluster: Cluster, me: P::Node) -> Result<()> {
     serve_until::<P>(cluster, me, async {
-        let (Ok(mut terminate), Ok(mut interrupt)) =
-            (signal(SignalKind::terminate()), signal(SignalKind::interrupt()))
-        else {
-            return std::future::pending().await;
-        };
-        tokio::select! { _ = terminate.recv() => {}, _ = interrupt.recv() => {} }
+        let Ok(mut stop) = StopRequests::listen() else { return std::future::pending().await };
+        stop.next().await;
     })
 }
 
@@ -150,11 +150,11 @@ async fn run<P: Process>(
     if let Some(before) = P::BEFORE {
         // The program before this one cannot use the folder afterwards.
         crate::folders::check_program(&folder, P::LOGIC)?;
-        if (before.take_over)(&folder, &cluster.name, me.index())? {
+        if clock::during(machine_time(), || (before.take_over)(&folder, &cluster.name, me.index())).0? {
             tracing::info!("took over the data of the program before this one");
         }
     }
-    let Opened { node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
+    let Opened { mut node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
     if place.spare && !fresh {
         tracing::warn!(
             "{me} has run: remove its `spare = true` from the cluster files, or emptied nodes may found another cluster without it"
@@ -164,6 +164,16 @@ async fn run<P: Process>(
         tracing::warn!(
             "a replicated log needs `transport = \"tcp\"`: entries that do not fit into a datagram never arrive"
         );
+    }
+    let lead = node.clock_lead(machine_time());
+    if lead > clock::RESERVED {
+        tracing::warn!(
+            "the clock of this host was set back: that of {me} stays {:.1?} ahead of it",
+            lead - clock::RESERVED
+        );
+    }
+    if !lead.is_zero() {
+        tokio::time::sleep(lead.min(clock::RESERVED)).await;
     }
     let latencies = Latencies::new()?;
     let mut log = Log::new(journal, latencies.clone())?;
@@ -177,6 +187,8 @@ async fn run<P: Process>(
         events: if cluster.log.events { Some(events(&place)?) } else { None },
         forgetful: false,
     };
+    node.follow_clock(machine_time(), Duration::ZERO);
+    let started = Instant::now();
     let engine = Engine::start(node, fresh, folder.clone(), settings)?;
     let host = Rc::new(Host {
         me,
@@ -186,7 +198,7 @@ async fn run<P: Process>(
         operators,
         latencies,
         engine: RefCell::new(engine),
-        started: Instant::now(),
+        started,
         wake: Notify::new(),
         introduction: introduction.clone(),
         folder,
@@ -210,16 +222,33 @@ async fn run<P: Process>(
     Ok(())
 }
 
+/// What the clock of this host shows.
+fn machine_time() -> Time {
+    Time::from_micros(SystemTime::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_micros() as i64))
+}
+
 impl<P: Process> Host<P> {
     /// The time of the engine.
     fn now(&self) -> Duration {
         self.started.elapsed()
     }
 
+    /// The engine and its time, for something that may run handlers. That time stands still while the machine is suspended, so their
+    /// clock is set first.
+    fn engine_now(&self) -> (RefMut<'_, ServedEngine<P>>, Duration) {
+        let (mut engine, machine, now) =
+            (self.engine.borrow_mut(), P::READS_CLOCK.then(machine_time), self.now());
+        if let Some(machine) = machine {
+            engine.follow_clock(machine, now);
+        }
+        (engine, now)
+    }
+
     /// Tells the engine of something, and lets a turn follow.
-    fn change<T>(&self, change: impl FnOnce(&mut Engine<P, Folder, Asker<P::Output>>, Duration) -> T) -> T {
+    fn change<T>(&self, change: impl FnOnce(&mut ServedEngine<P>, Duration) -> T) -> T {
         self.wake.notify_one();
-        change(&mut self.engine.borrow_mut(), self.now())
+        let (mut engine, now) = self.engine_now();
+        change(&mut engine, now)
     }
 
     /// Waits while the node stands still for a backup.
@@ -288,7 +317,11 @@ impl<P: Process> Host<P> {
         log: &Log,
         actions: &mut Vec<Action<P, Asker<P::Output>>>,
     ) -> Result<Option<Duration>> {
-        let next = self.engine.borrow_mut().turn(self.now(), actions).map_err(|stop| match stop {
+        let next = {
+            let (mut engine, now) = self.engine_now();
+            engine.turn(now, actions)
+        };
+        let next = next.map_err(|stop| match stop {
             Stop::Fault(fault) => {
                 let source = P::source_of(fault.at).map(|source| format!(" at {source}")).unwrap_or_default();
                 anyhow::Error::new(fault).context(format!("a handler failed{source}, and the node stops"))
@@ -378,7 +411,7 @@ async fn listen(place: &Place, address: &str) -> Result<TcpListener> {
     TcpListener::bind(&address).await.with_context(|| {
         format!(
             "cannot listen at {address}: check whether this node is already running, and whether the address \
-                 belongs to this machine"
+                 belongs to this host"
         )
     })
 }

@@ -71,6 +71,8 @@ pub enum Kind {
     Bool,
     /// A string, without quotes.
     Text,
+    /// A number with a unit, such as `2s`, or a number of microseconds.
+    Duration,
     /// Anything else, as JSON.
     Json,
 }
@@ -88,6 +90,7 @@ impl Kind {
             Self::Bool => {
                 text.parse::<bool>().map(Value::from).map_err(|_| format!("`{text}` is not true or false"))
             }
+            Self::Duration => text.parse().map(|it: crate::Duration| it.as_micros().into()),
             Self::Text => Ok(text.into()),
             Self::Json => {
                 serde_json::from_str(text).map_err(|error| format!("`{text}` is not JSON ({error}): {JSON}"))

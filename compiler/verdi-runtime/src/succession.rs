@@ -6,7 +6,7 @@
 
 #![cfg_attr(
     not(feature = "net"),
-    expect(dead_code, reason = "only nodes on real machines talk to other programs")
+    expect(dead_code, reason = "only nodes on real hosts talk to other programs")
 )]
 
 mod versioned;

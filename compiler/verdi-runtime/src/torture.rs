@@ -177,9 +177,7 @@ fn count(done: &mut BTreeMap<&'static str, u64>, what: Option<&'static str>) {
 /// port of a node that is down.
 fn port(random: &mut Random) -> Result<u16> {
     let mut ports = std::iter::repeat_with(|| 10_000 + random.below(22_000) as u16).take(1_000);
-    ports
-        .find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok())
-        .context("no port is free on this machine")
+    ports.find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()).context("no port is free on this host")
 }
 
 /// The cluster file with these ports for each node: for other nodes, for clients, and for HTTP.

@@ -2,7 +2,7 @@
 
 #![cfg_attr(
     not(feature = "net"),
-    allow(dead_code, reason = "only nodes on real machines talk to other programs")
+    allow(dead_code, reason = "only nodes on real hosts talk to other programs")
 )]
 
 use crate::disk::Folder;

@@ -141,6 +141,7 @@ impl BlockKind {
                 Tok::KwConstraint,
                 Tok::KwSymmetric,
                 Tok::KwReduce,
+                Tok::KwClocks,
                 Tok::KwHolds,
                 Tok::KwProves,
                 Tok::KwViolates,

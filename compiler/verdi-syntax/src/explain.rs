@@ -92,7 +92,7 @@ impl Failure<'_> {
         );
         let expected = self.expected();
         let message = if expected.is_empty() {
-            format!("unexpected {}", self.token(0).map_or(found, |token| self.describe(token)))
+            format!("unexpected {}", found.trim_start_matches("the ").trim_start_matches("a "))
         } else {
             format!("expected {expected}, found {found}")
         };
@@ -174,8 +174,8 @@ impl Group {
 }
 
 const OPERANDS: &[&str] = &[
-    "number", "string", "true", "false", "lower", "upper", "self", "(", "[", "{", "set", "map", "count",
-    "if", "match", "forall", "exists", "!", "-", "await",
+    "number", "duration", "string", "true", "false", "lower", "upper", "self", "(", "[", "{", "set", "map",
+    "count", "if", "match", "forall", "exists", "!", "-", "await",
 ];
 
 const GROUPS: &[Group] = &[
@@ -205,6 +205,7 @@ const GROUPS: &[Group] = &[
             "crash",
             "reboot",
             "number",
+            "duration",
             "string",
             "true",
             "false",

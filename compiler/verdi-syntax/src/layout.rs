@@ -22,7 +22,7 @@
 //! 1. After `.`, a word is a name.
 //! 2. The first word of a line in a declaration (file, system, node, network, monitor, `lift`, check) is a keyword if
 //!    it can begin such a line. The tables are in [`crate::blocks`].
-//! 3. The first word of a step of a test is `expect`, `input`, `timeout`, or the name of a rule.
+//! 3. The first word of a step of a test is `expect`, `input`, `timeout`, `clocks` before a label, or the name of a rule.
 //! 4. The first word of a statement (`send`, `output`, `start`, `deliver`, …) is a keyword if the rest of the line
 //!    can begin an operand but cannot continue an expression that begins with a name. `output x` and `send (a, b) to
 //!    n` are statements, `output := x`, `output.push(x)`, `start(x)` and `input[k] := v` are not.
@@ -191,6 +191,7 @@ impl<'a> Layout<'a> {
                 last,
                 Tok::Return | Tok::KwFree | Tok::KwReduce | Tok::KwQuiet | Tok::RuleName | Tok::PacketRule
             )
+            || last == Tok::KwClocks
             || (last == Tok::KwNode && self.before_last(1) == Some(Tok::KwPer))
             || (last == Tok::Gt && matches!(head, Some(Tok::KwType | Tok::KwNode)))
             || self.interrupts(last, lexeme);
@@ -210,6 +211,7 @@ impl<'a> Layout<'a> {
         let is_followed_by_name = next.is_some_and(|it| matches!(it.tok, Tok::LowerName | Tok::UpperName));
         let begins = |word: Tok| match word {
             Tok::KwRequires => false,
+            Tok::KwClocks => next.is_some_and(|it| it.tok == Tok::LParen) && block.can_begin_with(word),
             Tok::KwOnly | Tok::KwWithout | Tok::KwOrdered => {
                 is_followed_by_name && block.can_begin_with(word)
             }
@@ -443,6 +445,10 @@ impl<'a> Layout<'a> {
         if let Some(keyword @ (Tok::KwExpect | Tok::KwInput | Tok::KwTimeout)) = soft {
             return keyword;
         }
+        let ahead = |n: usize| self.tokens.get(self.at + n).map(|it| it.tok);
+        if soft == Some(Tok::KwClocks) && (ahead(1), ahead(3)) == (Some(Tok::LParen), Some(Tok::Colon)) {
+            return Tok::KwClocks;
+        }
         let mut depth = 0_i32;
         let mut from = false;
         for lexeme in self.tokens.iter().skip(self.at + 1) {
@@ -475,6 +481,7 @@ impl<'a> Layout<'a> {
             Tok::LParen | Tok::LSquare | Tok::Minus if starter == Starter::OfProofs => apart && is_in_proof,
             Tok::Let | Tok::Var | Tok::For => word == Tok::KwGhost,
             Tok::LParen if word == Tok::KwChoose => self.after_brackets().is_some_and(|it| it.tok == Tok::In),
+            Tok::LParen if word == Tok::KwSleep => !self.declares("sleep"),
             Tok::LParen => match starter {
                 Starter::Certain => true,
                 Starter::Possible | Starter::OfProofs => false,

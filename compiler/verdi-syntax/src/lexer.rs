@@ -256,7 +256,9 @@ impl Lexer<'_> {
                 if text.starts_with("0x") || text.starts_with("0b") || text.starts_with("0o") {
                     error.note("numbers are written in decimal")
                 } else {
-                    error.note("durations are written with `us`, `ms`, `s` or `min`, such as `150ms`")
+                    error.note(
+                        "durations are written with `us`, `ms`, `s`, `min`, `h` or `d`, such as `150ms`",
+                    )
                 }
             }
         }

@@ -84,6 +84,11 @@ pub fn parse_steps(file: FileId, text: &str) -> (Vec<ast::TestStep>, Vec<Diagnos
     read(file, text, blocks::BlockKind::Steps, |parser, tokens| parser.steps(tokens))
 }
 
+/// The microseconds of a duration as programs write it, such as `150ms`.
+pub fn duration(text: &str) -> Option<u64> {
+    literal::duration(text).ok()
+}
+
 /// The tokens of a text, comments and line ends included. Each has its text, or a description such as `a number`.
 pub fn tokens(file: FileId, text: &str) -> Vec<(&'static str, Span)> {
     lexer::raw(text).map(|(tok, start, end)| (tok.text(), Span::new(file, start, end))).collect()

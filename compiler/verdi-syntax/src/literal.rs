@@ -26,7 +26,7 @@ pub(crate) enum BadDuration {
     Range,
 }
 
-/// `150ms`, `2s`, `1min`, `10us`, in microseconds.
+/// `150ms`, `2s`, `1min`, `1h`, `7d`, `10us`, in microseconds.
 pub(crate) fn duration(text: &str) -> Result<u64, BadDuration> {
     let split = text.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(text.len());
     let (digits, unit) = text.split_at(split);
@@ -35,6 +35,8 @@ pub(crate) fn duration(text: &str) -> Result<u64, BadDuration> {
         "ms" => 1_000,
         "s" => 1_000_000,
         "min" => 60_000_000,
+        "h" => 3_600_000_000,
+        "d" => 86_400_000_000,
         _ => return Err(BadDuration::Unit),
     };
     let digits: String = digits.chars().filter(|&c| c != '_').collect();
@@ -112,7 +114,8 @@ mod tests {
         assert_eq!(duration("1_0us"), Ok(10));
         assert_eq!(duration("2s"), Ok(2_000_000));
         assert_eq!(duration("1min"), Ok(60_000_000));
-        assert_eq!(duration("1h"), Err(BadDuration::Unit));
+        assert_eq!(duration("24h"), duration("1d"));
+        assert_eq!(duration("1w"), Err(BadDuration::Unit));
         assert_eq!(duration("99999999999999999999s"), Err(BadDuration::Range));
         assert_eq!(duration("99999999999999999min"), Err(BadDuration::Range));
     }

@@ -22,6 +22,8 @@ impl Failure<'_> {
     /// The first mistake that explains the error. The order matters.
     pub(crate) fn slip(&self) -> Option<Diagnostic> {
         self.body_after_equals()
+            .or_else(|| self.timer_arguments())
+            .or_else(|| self.timed_condition())
             .or_else(|| self.assignment_sign())
             .or_else(|| self.arrow())
             .or_else(|| self.word_operator())
@@ -48,6 +50,7 @@ impl Failure<'_> {
             .or_else(|| self.unknown_member())
             .or_else(|| self.nameless_field())
             .or_else(|| self.fraction())
+            .or_else(|| self.tuple_index())
             .or_else(|| self.format_string())
             .or_else(|| self.statement_as_value())
             .or_else(|| self.two_on_a_line())

@@ -114,7 +114,7 @@ tokens! {
         KwBound "bound", KwDomain "domain", KwClients "clients", KwConstraint "constraint",
         KwSymmetric "symmetric", KwHolds "holds", KwProves "proves", KwViolates "violates", KwReaches "reaches",
         KwDeadlock "deadlock", KwFree "free", KwRefines "refines", KwLinearizable "linearizable", KwReduce "reduce",
-        KwOnly "only", KwOrdered "ordered", KwQuiet "quiet", KwUnfair "unfair",
+        KwOnly "only", KwOrdered "ordered", KwQuiet "quiet", KwUnfair "unfair", KwClocks "clocks",
         KwCall "call", KwAwait "await", KwOf "of", KwWithin "within", KwUntil "until", KwSleep "sleep",
         KwChoose "choose", KwChoosing "choosing", KwAnswer "answer",
         KwExpect "expect", KwSend "send", KwBroadcast "broadcast", KwAssert "assert",

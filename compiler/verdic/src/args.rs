@@ -1,11 +1,14 @@
 //! The command line as a whole: the commands, and tips for those that do not exist.
 
 use crate::commands::check::CheckArgs;
+use crate::commands::completions::CompletionsArgs;
 use crate::commands::emit::EmitArgs;
 use crate::commands::explain::ExplainArgs;
 use crate::commands::explore::ExploreArgs;
 use crate::commands::fmt::FmtArgs;
 use crate::commands::lsp::LspArgs;
+use crate::commands::man::ManArgs;
+use crate::commands::new::NewArgs;
 use crate::commands::prove::ProveArgs;
 use crate::commands::replay::ReplayArgs;
 use crate::commands::run::RunArgs;
@@ -48,12 +51,13 @@ impl Args {
 }
 
 /// Commands of other tools, and what does the same here.
-const ELSEWHERE: [(&[&str], &str); 5] = [
+const ELSEWHERE: [(&[&str], &str); 6] = [
     (&["test", "verify", "model-check"], "`verdic check FILE` checks a file and runs its tests"),
     (&["typecheck", "parse", "lint"], "`verdic check --only-types FILE` reports errors and warnings"),
     (&["format"], "`verdic fmt FILE` formats a file"),
     (&["build", "compile"], "`verdic emit FILE --out DIR` writes a system as a Rust crate"),
-    (&["init", "new"], "a program is one file: write it, and run `verdic check FILE`"),
+    (&["init", "create"], "`verdic new FILE` writes a model to start from"),
+    (&["doc", "docs", "tutorial", "manual"], "`verdic guide` prints the language on one page"),
 ];
 
 /// Adds what the user may have meant by a command that does not exist.
@@ -82,11 +86,13 @@ fn version_flag() -> Arg {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
+    /// Write a model with a check, to start from
+    New(NewArgs),
     /// Explore every reachable world of each check, and run the tests
     Check(Box<CheckArgs>),
-    /// Check files again whenever they change, and show what is different
+    /// Check files again whenever they change, and show what differs
     Watch(Box<WatchArgs>),
-    /// Walk through the worlds of a check in a browser
+    /// Debug the runs of a check in a browser
     Explore(ExploreArgs),
     /// Prove invariants for any number of nodes, packets and steps
     Prove(ProveArgs),
@@ -94,13 +100,13 @@ pub(crate) enum Command {
     Run(RunArgs),
     /// Write a system as a Rust crate that runs it for real
     Emit(EmitArgs),
-    /// Test an emitted crate in virtual time, with every kind of failure
+    /// Test an emitted crate in virtual time, with all kinds of faults
     ///
-    /// Whole clusters are simulated, and the histories that their clients see are checked against a machine.
+    /// Whole clusters are simulated, and the histories that their clients see are checked against a state machine.
     Simulate(SimulateArgs),
-    /// Test an emitted crate on this machine, with nodes killed and cut off
+    /// Test an emitted crate for real, with nodes killed and cut off
     ///
-    /// A real cluster runs here, and the history that its clients see is checked against a machine.
+    /// A real cluster runs here, and the history that its clients see is checked against a state machine.
     Torture(TortureArgs),
     /// Compare an emitted program with a run of the model
     ///
@@ -111,6 +117,8 @@ pub(crate) enum Command {
     Trace(TraceCommand),
     /// Format files
     Fmt(FmtArgs),
+    /// Print the language, and how to work with it, on one page
+    Guide,
     /// Explain an error code
     Explain(ExplainArgs),
     /// Print the standard library
@@ -119,10 +127,14 @@ pub(crate) enum Command {
     ///
     /// Editors start it. How to set them up is in the book, under "In your editor".
     Lsp(LspArgs),
-    /// Take part in the searches of other machines
+    /// Take part in the searches of other hosts
     ///
     /// `verdic check --hosts` shares large searches with workers.
     Worker(WorkerArgs),
+    /// Print a script that completes commands in a shell
+    Completions(CompletionsArgs),
+    /// Write the manual pages
+    Man(ManArgs),
 }
 
 #[cfg(test)]
@@ -140,13 +152,13 @@ mod tests {
     const ACCEPTED: [(&str, &str); 3] = [
         (
             "ladder",
-            "check bound no-tests engine workers search reduce seed runs steps count-all symmetry collapse \
+            "check bound clocks no-tests engine workers search reduce seed runs steps count-all symmetry collapse \
              por symbolic depth max-worlds memory time checkpoint-every faults as history-format history-fail \
              chart layer out format json junit sarif color ascii width help",
         ),
         (
             "replay",
-            "check under bound no-tests engine workers search simulate swarm seed runs steps \
+            "check under bound clocks no-tests engine workers search simulate swarm seed runs steps \
              count-all symmetry symbolic depth max-worlds memory time checkpoint-every faults generic as \
              history-format history-fail chart layer out format json junit sarif print color ascii \
              width help",

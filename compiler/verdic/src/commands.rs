@@ -1,11 +1,15 @@
 //! One module for each command: its options, and what it does.
 
 pub(crate) mod check;
+pub(crate) mod completions;
 pub(crate) mod emit;
 pub(crate) mod explain;
 pub(crate) mod explore;
 pub(crate) mod fmt;
+pub(crate) mod guide;
 pub(crate) mod lsp;
+pub(crate) mod man;
+pub(crate) mod new;
 pub(crate) mod prove;
 pub(crate) mod replay;
 pub(crate) mod run;

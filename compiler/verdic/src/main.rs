@@ -1,6 +1,7 @@
 //! The `verdic` command.
 
 mod args;
+mod book;
 mod commands;
 mod console;
 mod emitted;
@@ -11,8 +12,8 @@ mod reporter;
 
 use args::{Args, Command};
 use commands::{
-    check, emit, explain, explore, fmt, lsp, prove, replay, run, simulate, stdlib, torture, trace_check,
-    watch, worker,
+    check, completions, emit, explain, explore, fmt, guide, lsp, man, new, prove, replay, run, simulate,
+    stdlib, torture, trace_check, watch, worker,
 };
 use console::Console;
 use std::process::ExitCode;
@@ -38,6 +39,7 @@ fn main() -> ExitCode {
 fn run_command(args: &Args) -> Exit {
     let console = Console::new(&args.output);
     let result = match &args.command {
+        Command::New(args) => new::run(args, &console),
         Command::Check(args) => check::run(args, &console),
         Command::Prove(args) => prove::run(args, &console),
         Command::Run(args) => run::run(args, &console),
@@ -47,11 +49,14 @@ fn run_command(args: &Args) -> Exit {
         Command::Replay(args) => replay::run(args, &console),
         Command::Trace(trace_check::TraceCommand::Check(args)) => trace_check::run(args, &console),
         Command::Fmt(args) => fmt::run(args, &console),
+        Command::Guide => Ok(guide::run(&console)),
         Command::Explain(args) => explain::run(args, &console),
         Command::Stdlib(args) => stdlib::run(args, &console),
         Command::Explore(args) => explore::run(args, &console),
         Command::Watch(args) => watch::run(args, &console),
         Command::Lsp(args) => lsp::run(args, &console),
+        Command::Completions(args) => completions::run(args, &console),
+        Command::Man(args) => man::run(args, &console),
         Command::Worker(args) => worker::run(args, &console),
     };
     result.unwrap_or_else(|error| {

@@ -6,6 +6,7 @@ use verdi_syntax::ast::{Arg, Event, Expr, ExprKind, Handler, NodeItem, VariantDe
 use super::constructors::{is_capital, is_name};
 use super::evaluator::{Evaluator, Frame};
 use super::system::System;
+use super::time::{age, with_age};
 use super::value::{ConstructorType, Data, Outcome, Stop, Value, unsupported};
 use super::waits::{Answers, End};
 use super::world::{World, add_packet};
@@ -30,7 +31,12 @@ pub(super) fn wait_of(body: &Value) -> Option<usize> {
 
 impl<'a> Evaluator<'a> {
     /// Evaluates `await quorum of call within …`.
-    pub(super) fn awaited(&mut self, quorum: Option<&'a Expr>, call: &'a Expr, has_timeout: bool) -> Outcome {
+    pub(super) fn awaited(
+        &mut self,
+        quorum: Option<&'a Expr>,
+        call: &'a Expr,
+        within: Option<&'a Expr>,
+    ) -> Outcome {
         let (callee, args) = match &call.kind {
             ExprKind::Call(callee, args) => (&**callee, args.as_slice()),
             _ => (call, &[][..]),
@@ -41,18 +47,19 @@ impl<'a> Evaluator<'a> {
         };
         let answers = self.asked(quorum, nodes)?;
         let fields = self.request_fields(answers.open.first().copied(), name, args)?;
+        let deadline = within.map(|e| self.deadline_after(e, None)).transpose()?;
         let request =
             message(ConstructorType::Request, name, fields, (answers.needed > 0).then_some(self.waits_made));
         self.effects.sends.extend(answers.open.iter().map(|node| (request.clone(), *node)));
         let received = match answers.needed > 0 {
-            true => self.wait(has_timeout.then_some(End::Within), Some(answers))?,
+            true => self.wait(deadline.map(|it| (End::Within, it)), Some(answers))?,
             false => Some(answers.received),
         };
         let value = received.and_then(|all| match quorum {
             Some(_) => Some(Value::Map(all)),
             None => all.into_values().next(),
         });
-        if has_timeout {
+        if within.is_some() {
             Ok(Value::option(value))
         } else {
             value.map_or_else(|| unsupported("no answer"), Ok)
@@ -192,7 +199,8 @@ impl<'a> System<'a> {
                     continue;
                 }
                 let fields = data.fields.iter().filter(|(label, _)| label != WAIT).cloned().collect();
-                packet = Value::packet(*src, *dst, message(data.ty.clone(), &data.name, fields, wait));
+                let body = message(data.ty.clone(), &data.name, fields, wait);
+                packet = with_age(Value::packet(*src, *dst, body), age(&packet));
             }
             add_packet(self.network.packets(), &mut world.packets, packet);
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use smol_str::SmolStr;
 use verdi_syntax::ast::{
-    CheckDecl, Clause, ClauseKind, Expr, Item, MonitorDecl, Name, NodeItem, PropertyDecl, PropertyKind,
+    Arg, CheckDecl, Clause, ClauseKind, Expr, Item, MonitorDecl, Name, NodeItem, PropertyDecl, PropertyKind,
     SystemItem,
 };
 
@@ -12,6 +12,7 @@ use super::constructors::{data, product};
 use super::evaluator::{Access, Evaluator, Namespace};
 use super::names::Program;
 use super::system::{Network, System};
+use super::time::{Clocks, default_step};
 use super::value::{ConstructorType, Fields, Outcome, Value, unsupported};
 use super::world::World;
 
@@ -82,6 +83,12 @@ impl<'a> CheckModel<'a> {
         if !clauses.iter().copied().any(named) {
             model.add_all();
         }
+        for clause in &clauses {
+            if let ClauseKind::Clocks(args) = &clause.kind {
+                model.system.clocks = Some(clocks(&model.system, check, args)?);
+                model.system.network.add_timeouts(program);
+            }
+        }
         let (domains, callers) = domains(&model.system, &clauses)?;
         model.system.inputs = inputs(&model.system, &domains, model.only, callers)?;
         model.has_domains = !domains.is_empty();
@@ -125,7 +132,7 @@ impl<'a> CheckModel<'a> {
                 let kind = PredicateKind::Linearizable;
                 self.predicates.push(Predicate { name: "linearizable".into(), layer: 0, kind });
             }
-            ClauseKind::Domain(..) | ClauseKind::Clients(_) => {}
+            ClauseKind::Domain(..) | ClauseKind::Clients(_) | ClauseKind::Clocks(_) => {}
             // These clauses change no verdict of a property.
             ClauseKind::Symmetric(_)
             | ClauseKind::Reduce
@@ -232,6 +239,19 @@ pub(super) fn checks(program: &Program) -> impl Iterator<Item = &CheckDecl> {
 
 fn constant<'a>(system: &System<'a>, e: &'a Expr) -> Outcome {
     Evaluator::new(system, World::default(), Namespace::Check(0), Access::Nothing).value(e)
+}
+
+fn clocks<'a>(system: &System<'a>, check: &CheckDecl, args: &'a [Arg]) -> Outcome<Clocks> {
+    let given = |name: &str| {
+        let arg = args.iter().find(|arg| arg.label.as_ref().is_some_and(|label| label.text == name));
+        arg.map(|arg| constant(system, &arg.value)?.as_int()).transpose()
+    };
+    Ok(Clocks {
+        step: given("tick")?.unwrap_or_else(|| default_step(system.program, check.span)),
+        skew: given("skew")?.unwrap_or(0),
+        delay: given("delay")?,
+        late: given("late")?,
+    })
 }
 
 /// The values in the `domain` clauses of a check, by input and field.

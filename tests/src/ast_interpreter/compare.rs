@@ -50,7 +50,7 @@ pub fn compare_file(path: &Path, worlds_max: usize) -> std::io::Result<Compariso
         })
     });
     let checked: Vec<_> = checked.collect();
-    Ok(compare(results, |at| checked[at].as_ref(), || models::of(path)))
+    Ok(compare(results, |at| checked[at].as_ref(), || models::as_written(path)))
 }
 
 /// Compares the checks of a text that have at most `worlds_max` worlds. Without `count_all`, the search of `verdic` ends as
@@ -107,7 +107,10 @@ fn differences(findings: &Findings, report: &CheckReport) -> Vec<String> {
         let row = rows.nth(before);
         // What is proved holds in the instance, too.
         let holds = |verdict: &str| verdict == "exhaustive" || verdict == "bounded";
-        if row.is_some_and(|row| row.verdict == Verdict::Proved) && holds(&findings.verdict(answer)) {
+        // Where instants are forgotten, the worlds may end before the bound on the depth.
+        let is_stronger =
+            |row: &Row| row.verdict == Verdict::Proved || findings.is_endless && holds(row.verdict.name());
+        if row.is_some_and(is_stronger) && holds(&findings.verdict(answer)) {
             continue;
         }
         differ(&answer.name, findings.verdict(answer), row.map_or("nothing".to_owned(), shown));
@@ -121,10 +124,10 @@ fn differences(findings: &Findings, report: &CheckReport) -> Vec<String> {
     }
     // The report of a refinement includes the worlds and limits of a second search.
     let refines = report.rows.iter().any(|row| row.property.starts_with("refines "));
-    if !report.options.count_all || refines {
+    if !report.options.count_all || refines || findings.is_endless {
         return found;
     }
-    if !findings.histories && !findings.has_waits() {
+    if !findings.histories && findings.visible.is_none() {
         differ("the number of worlds", findings.worlds.to_string(), report.work.distinct.to_string());
     }
     let limits = report.limits.iter().filter_map(|limit| limit.split(' ').next());

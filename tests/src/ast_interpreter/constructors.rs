@@ -7,6 +7,7 @@ use verdi_syntax::ast::{
 };
 
 use super::evaluator::{Access, Callee, Evaluator, Frame, Namespace};
+use super::time::{Deadline, with_age};
 use super::value::{ConstructorType, Data, Outcome, Value, unsupported};
 use super::waits::End;
 
@@ -63,10 +64,17 @@ impl<'a> Evaluator<'a> {
             return Ok(value.clone());
         }
         match name {
-            "packets" => Ok(Value::List(self.world.packets.clone())),
+            "packets" if self.frame.access == Access::Rule => Ok(Value::List(self.world.packets.clone())),
+            "packets" => {
+                Ok(Value::List(self.world.packets.iter().map(|it| with_age(it.clone(), 0)).collect()))
+            }
+            "now" => match self.frame.node {
+                Some(node) => Ok(Value::Int(self.world.nodes[node].clock)),
+                None => unsupported("`now` outside of a node"),
+            },
             "trace" => Ok(Value::List(self.world.trace.clone())),
             "nodes" => Ok(Value::List((0..self.system.nodes.len()).map(Value::Node).collect())),
-            "yield" => self.wait(Some(End::Resume), None).map(|_| Value::unit()),
+            "yield" => self.wait(Some((End::Resume, Deadline::default())), None).map(|_| Value::unit()),
             "inner" => match (self.frame.node, self.frame.namespace) {
                 (Some(node), Namespace::Layer(layer)) => Ok(self.state(node, layer + 1)),
                 _ => unsupported("`inner` outside of a node"),

@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 use verdi_syntax::ast::{
-    Block, FnDecl, MonitorDecl, NetworkItem, NodeItem, Param, ProcDecl, SystemItem, TypeDecl,
+    Block, FnDecl, MonitorDecl, NetworkItem, NodeItem, Param, ProcDecl, StateDecl, SystemItem, TypeDecl,
 };
 
 use super::system::{Layer, System};
@@ -69,6 +69,10 @@ pub(super) struct Evaluator<'a> {
     pub(super) run: Option<Run>,
     /// The number of the next wait. No packet has it yet.
     pub(super) waits_made: usize,
+    /// Whether the current step is one before which no more time may pass.
+    pub(super) is_urgent: bool,
+    /// The number of the wait that `resume` has ended in the current step.
+    pub(super) resumed: Option<usize>,
 }
 
 /// A function or procedure.
@@ -92,6 +96,8 @@ impl<'a> Evaluator<'a> {
             picks,
             run: None,
             waits_made,
+            is_urgent: false,
+            resumed: None,
         }
     }
 
@@ -247,11 +253,11 @@ impl<'a> Evaluator<'a> {
         )
     }
 
-    /// Sets the fields of a node with the selected durability to their initial values.
+    /// Sets the fields of a node that are selected to their initial values.
     pub(super) fn initialise(
         &mut self,
         node: usize,
-        is_selected: impl Fn(verdi_syntax::ast::Durability) -> bool,
+        is_selected: impl Fn(&StateDecl) -> bool,
     ) -> Outcome<()> {
         for layer in 0..=self.system.nodes[node].home {
             let Some(decl) = self.system.declaration(layer, node) else {
@@ -259,7 +265,7 @@ impl<'a> Evaluator<'a> {
             };
             for item in &decl.items {
                 let NodeItem::State(field) = item else { continue };
-                if let (true, Some(init)) = (is_selected(field.durability), &field.init) {
+                if let (true, Some(init)) = (is_selected(field), &field.init) {
                     let frame = Frame {
                         namespace: Namespace::Layer(layer),
                         access: Access::Nothing,

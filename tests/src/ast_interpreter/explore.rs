@@ -27,7 +27,11 @@ pub struct Findings {
     pub histories: bool,
     /// The limits of the check that took effect: bounded rules, `packets`, `depth`, `constraint` and `domain`.
     pub held_back: BTreeSet<String>,
-    /// The visible states, if a handler waits in some world. The number of worlds then depends on the implementation.
+    /// Whether time passes without a bound. `verdic` then forgets instants, and other limits may take effect.
+    pub(super) is_endless: bool,
+    /// Whether a handler waits in some world.
+    pub has_waits: bool,
+    /// The visible states, if a handler waits or time passes. The number of worlds then depends on the implementation.
     pub(super) visible: Option<Distances>,
 }
 
@@ -49,11 +53,6 @@ pub struct Answer {
 }
 
 impl Findings {
-    /// Whether a handler waits in some world.
-    pub fn has_waits(&self) -> bool {
-        self.visible.is_some()
-    }
-
     /// The number of earlier answers about a property with the same name.
     pub(super) fn namesakes_before(&self, at: usize, answer: &Answer) -> usize {
         self.answers[..at].iter().filter(|other| other.name == answer.name).count()
@@ -72,10 +71,18 @@ impl Findings {
     }
 }
 
+#[derive(Clone, Copy)]
+enum Rule {
+    /// By its position in the network.
+    Declared(usize),
+    Resume,
+    Tick,
+    Slip,
+}
+
 /// A rule with values for its binders.
 struct Firing {
-    /// The position of the rule. `resume` follows those of the network.
-    rule: usize,
+    rule: Rule,
     drawn: Vec<Value>,
     /// The variables that the binders bind.
     locals: Vec<(SmolStr, Value)>,
@@ -89,6 +96,10 @@ struct Firings {
     /// The positions of the bounds that prevent firings.
     held_back: BTreeSet<usize>,
     faults: bool,
+    /// Whether no more time may pass before one of them, even if a bound prevents it.
+    is_urgent: bool,
+    /// The numbers of the waits that `resume` can end.
+    resumable: BTreeSet<usize>,
 }
 
 impl CheckModel<'_> {
@@ -97,6 +108,7 @@ impl CheckModel<'_> {
         let mut findings =
             Findings { answers: self.predicates.iter().map(unanswered).collect(), ..Findings::default() };
         findings.histories = self.system.machine.is_some();
+        findings.is_endless = self.system.clocks.is_some() && !self.is_bounded("tick");
         findings.held_back.extend(self.only.map(|_| "only".to_owned()));
         if self.has_domains {
             findings.held_back.insert("domain".to_owned());
@@ -131,7 +143,8 @@ impl CheckModel<'_> {
             }
             expanded.push((world, depth));
         }
-        if visited.iter().flat_map(|world| &world.nodes).any(|node| !node.waits.is_empty()) {
+        findings.has_waits = visited.iter().flat_map(|world| &world.nodes).any(|node| !node.waits.is_empty());
+        if findings.has_waits || self.system.clocks.is_some() {
             // Of equal keys, a map keeps the last.
             findings.visible =
                 Some(expanded.iter().rev().map(|(world, depth)| (world.visible(), *depth)).collect());
@@ -232,18 +245,34 @@ impl CheckModel<'_> {
         let mut found = Firings::default();
         let mut evaluator = Evaluator::new(&self.system, world.clone(), Namespace::Network(0), Access::Rule);
         for (at, (home, rule)) in self.system.network.rules().enumerate() {
-            let firing = Firing { rule: at, drawn: Vec::new(), locals: Vec::new() };
+            let firing = Firing { rule: Rule::Declared(at), drawn: Vec::new(), locals: Vec::new() };
             self.draw(&mut evaluator, (home, rule), firing, &mut found)?;
         }
+        let added = |rule, drawn| Firing { rule, drawn, locals: Vec::new() };
         for node in (0..world.nodes.len()).filter(|node| world.nodes[*node].waits_for(End::Resume)) {
-            let rule = self.system.network.rules().count();
-            self.enable(
-                world,
-                &Firing { rule, drawn: vec![Value::Node(node)], locals: Vec::new() },
-                &mut found,
-            )?;
+            self.enable(world, &added(Rule::Resume, vec![Value::Node(node)]), &mut found)?;
+        }
+        if self.system.clocks.is_some() && !found.is_urgent {
+            self.enable(world, &added(Rule::Tick, Vec::new()), &mut found)?;
+            for node in (0..world.nodes.len()).filter(|_| self.is_bounded("slip")) {
+                for steps in [0, 2] {
+                    self.enable(
+                        world,
+                        &added(Rule::Slip, vec![Value::Node(node), Value::Int(steps)]),
+                        &mut found,
+                    )?;
+                }
+            }
         }
         Ok(found)
+    }
+
+    fn is_bounded(&self, rule: &str) -> bool {
+        self.bounds.iter().any(|bound| bound.rule == rule)
+    }
+
+    fn declared(&self, at: usize) -> (usize, &RuleDecl) {
+        self.system.network.rules().nth(at).expect("a firing is of a rule of the network")
     }
 
     /// Finds all values for the remaining binders of a rule.
@@ -296,7 +325,11 @@ impl CheckModel<'_> {
                 picks,
                 ..Evaluator::new(&self.system, world.clone(), Namespace::Network(0), Access::Rule)
             };
-            let next = self.fire(&mut evaluator, firing);
+            let next = self.fire(&mut evaluator, firing, &found.resumable);
+            if !matches!(next, Err(Stop::Disabled)) {
+                found.is_urgent |= evaluator.is_urgent;
+                found.resumable.extend(evaluator.resumed);
+            }
             (evaluator.picks, next)
         });
         for result in results {
@@ -334,7 +367,12 @@ impl CheckModel<'_> {
 
     /// The bounds that limit a firing, each with the position of its counter.
     fn counters(&self, firing: &Firing) -> impl Iterator<Item = (usize, usize)> {
-        let rule = self.system.network.rules().nth(firing.rule).map_or("resume", |(_, rule)| &rule.name.text);
+        let rule = match firing.rule {
+            Rule::Declared(at) => self.declared(at).1.name.text.as_str(),
+            Rule::Resume => "resume",
+            Rule::Tick => "tick",
+            Rule::Slip => "slip",
+        };
         let node = firing.drawn.iter().find_map(|value| value.as_node().ok());
         let dst = || firing.drawn.iter().find_map(|value| value.field("dst")?.as_node().ok());
         let acted_on = node.or_else(dst).unwrap_or(0);
@@ -356,16 +394,31 @@ impl CheckModel<'_> {
         bounds.map(move |(at, bound)| (at, if bound.per_node { acted_on } else { 0 }))
     }
 
-    fn fire<'s>(&'s self, evaluator: &mut Evaluator<'s>, firing: &Firing) -> Outcome<World> {
-        if let Some((at, rule)) = self.system.network.rules().nth(firing.rule) {
-            evaluator.frame.namespace = Namespace::Network(at);
-            evaluator.locals.clone_from(&firing.locals);
-            match evaluator.run(&rule.body) {
-                Ok(()) | Err(Stop::Return(_)) => {}
-                Err(other) => return Err(other),
+    fn fire<'s>(
+        &'s self,
+        evaluator: &mut Evaluator<'s>,
+        firing: &Firing,
+        resumable: &BTreeSet<usize>,
+    ) -> Outcome<World> {
+        match firing.rule {
+            Rule::Declared(at) => {
+                let (home, rule) = self.declared(at);
+                evaluator.frame.namespace = Namespace::Network(home);
+                evaluator.locals.clone_from(&firing.locals);
+                match evaluator.run(&rule.body) {
+                    Ok(()) | Err(Stop::Return(_)) => {}
+                    Err(other) => return Err(other),
+                }
             }
-        } else {
-            evaluator.end_a_wait(firing.drawn[0].as_node()?, End::Resume)?;
+            Rule::Resume => evaluator.end_a_wait(firing.drawn[0].as_node()?, End::Resume)?,
+            Rule::Tick | Rule::Slip => {
+                let slip = match firing.drawn[..] {
+                    [Value::Node(node), Value::Int(steps)] => Some((node, steps)),
+                    _ => None,
+                };
+                let clocks = self.system.clocks.expect("time passes only with clocks");
+                clocks.pass(&mut evaluator.world, slip, resumable);
+            }
         }
         for (bound, node) in self.counters(firing) {
             evaluator.world.remaining[bound][node] -= 1;

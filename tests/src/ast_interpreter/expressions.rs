@@ -29,6 +29,7 @@ impl<'a> Evaluator<'a> {
     fn evaluate(&mut self, e: &'a Expr, types: &[ConstructorType]) -> Outcome {
         Ok(match &e.kind {
             ExprKind::Int(int) => Value::Int(*int),
+            ExprKind::Duration(us) => Value::Int(*us as i64),
             ExprKind::Bool(truth) => Value::Bool(*truth),
             ExprKind::Str(text) => Value::Str(text.clone()),
             ExprKind::Name(name) => self.name(&name.text, types)?,
@@ -102,7 +103,7 @@ impl<'a> Evaluator<'a> {
             }
             ExprKind::Block(block) => self.block(block, types)?,
             ExprKind::Await { quorum, call, within } => {
-                self.awaited(quorum.as_deref(), call, within.is_some())?
+                self.awaited(quorum.as_deref(), call, within.as_deref())?
             }
             ExprKind::Error | ExprKind::Lambda(..) => return unsupported("what could not be parsed"),
         })
@@ -244,7 +245,12 @@ impl<'a> Evaluator<'a> {
                 return Ok(self.state(node, layer + 1));
             }
             let state = self.state(node, layer);
-            return state.field(name).cloned().map_or_else(|| unsupported(format!("the field {name}")), Ok);
+            let clock = (name == "now").then(|| Value::Int(self.world.nodes[node].clock));
+            return state
+                .field(name)
+                .cloned()
+                .or(clock)
+                .map_or_else(|| unsupported(format!("the field {name}")), Ok);
         }
         value.field(name).cloned().map_or_else(|| unsupported(format!("the field {name}")), Ok)
     }

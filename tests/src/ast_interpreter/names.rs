@@ -3,11 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use smol_str::SmolStr;
-use verdi_diagnostics::FileId;
+use verdi_diagnostics::{FileId, Span};
 use verdi_driver::stdlib::{self, Visibility};
 use verdi_syntax::ast::{
     FnDecl, Item, Module, Name, NetworkDecl, SystemDecl, TransformerDecl, TypeDecl, UseSource,
 };
+
+/// The rule that `clocks` adds to a network that fires no timers.
+const TIMEOUTS: &str = "network timeouts { rule timeout(n in nodes, t in timers(n)) { timeout t at n } }";
 
 /// The syntax trees of a program, its imports and the library.
 pub(super) struct Program {
@@ -26,13 +29,16 @@ struct File {
 }
 
 impl Program {
-    /// Parses a program, its imports and the library.
+    /// Parses a program, its imports and the modules of the library that they name.
     pub(super) fn load(path: &Path, text: &str) -> Self {
         let mut program = Self { files: Vec::new() };
         program.open(path, text.to_owned(), false);
-        for module in stdlib::in_scope() {
+        let names = program.files.iter().flat_map(|file| verdi_syntax::names(&file.text)).collect();
+        let needed: Vec<_> = stdlib::in_scope().filter(|module| stdlib::is_needed(module, &names)).collect();
+        for module in needed {
             program.open(Path::new(module.name), module.text.to_owned(), true);
         }
+        program.open(Path::new("timeouts"), TIMEOUTS.to_owned(), false);
         program
     }
 
@@ -81,7 +87,7 @@ impl Program {
     }
 
     /// The source text of a span.
-    pub(super) fn text(&self, span: verdi_diagnostics::Span) -> &str {
+    pub(super) fn text(&self, span: Span) -> &str {
         &self.files[span.file.0 as usize].text[span.start as usize..span.end as usize]
     }
 
@@ -119,6 +125,23 @@ impl Program {
             Item::Network(decl) => Some((&decl.name, decl)),
             _ => None,
         })
+    }
+
+    /// The network of [`TIMEOUTS`].
+    pub(super) fn timeouts(&self) -> Option<(usize, &NetworkDecl)> {
+        self.network(self.files.len() - 1, "timeouts")
+    }
+
+    /// The place of the system, transformer, constant or function with a name.
+    pub(super) fn declaration(&self, file: usize, name: &str) -> Option<Span> {
+        let found = self.find(file, name, |item| match item {
+            Item::System(decl) => Some((&decl.name, decl.span)),
+            Item::Transformer(decl) => Some((&decl.name, decl.span)),
+            Item::Constant(decl) => Some((&decl.name, decl.span)),
+            Item::Fn(decl) => Some((&decl.name, decl.span)),
+            _ => None,
+        });
+        found.map(|(_, span)| span)
     }
 
     pub(super) fn constant(&self, file: usize, name: &str) -> Option<(usize, &verdi_syntax::ast::Expr)> {

@@ -8,6 +8,7 @@ use verdi_syntax::ast::{
 use super::constructors::is_name;
 use super::evaluator::{Access, Evaluator, Namespace};
 use super::methods::change;
+use super::time::Deadline;
 use super::value::{ConstructorType, Outcome, Stop, Value, fault, unsupported};
 use super::waits::End;
 use super::world::add_packet;
@@ -59,12 +60,15 @@ impl<'a> Evaluator<'a> {
         let layer = self.layer();
         match &stmt.kind {
             StmtKind::AwaitUntil(e) => {
-                self.wait(Some(End::Resume), None)?;
+                self.wait(Some((End::Resume, Deadline::default())), None)?;
                 if !self.value(e)?.as_bool()? {
                     return Err(Stop::Disabled);
                 }
             }
-            StmtKind::Sleep(_) => drop(self.wait(Some(End::Sleep), None)?),
+            StmtKind::Sleep(e) => {
+                let deadline = self.deadline_after(e, None)?;
+                self.wait(Some((End::Sleep, deadline)), None)?;
+            }
             StmtKind::Choose(pattern, domain, filter) => self.choice(pattern, domain, filter.as_ref())?,
             StmtKind::Let(pattern, ty, e) => {
                 let value = self.typed(ty.as_ref(), e)?;
@@ -96,7 +100,13 @@ impl<'a> Evaluator<'a> {
             }
             StmtKind::Start(timer) => {
                 if let Some(node) = self.frame.node {
-                    self.world.nodes[node].timers.insert((layer, timer.text.clone()));
+                    self.arm(node, [(layer, timer.text.clone())])?;
+                }
+            }
+            StmtKind::StartAfter(timer, e) => {
+                let deadline = self.deadline_after(e, None)?;
+                if let Some(node) = self.frame.node {
+                    self.world.nodes[node].timers.insert((layer, timer.text.clone()), deadline);
                 }
             }
             StmtKind::Stop(timer) => {

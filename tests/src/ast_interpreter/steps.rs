@@ -199,6 +199,7 @@ impl<'a> Evaluator<'a> {
             }
             StmtKind::FireDeliver(packet) => {
                 let packet = self.value(packet)?;
+                self.is_urgent |= self.system.clocks.is_some_and(|clocks| clocks.is_oldest(&packet));
                 match (packet.field("src"), packet.field("dst"), packet.field("body")) {
                     (Some(src), Some(dst), Some(body)) => {
                         self.handle(dst.as_node()?, &NodeEvent::Message(body.clone(), src.as_node()?))
@@ -210,8 +211,11 @@ impl<'a> Evaluator<'a> {
                 let (timer, node) = (self.value(timer)?, self.value(at)?.as_node()?);
                 let Value::Timer(layer, name) = timer else { return unsupported("a timer of another form") };
                 let timer = (layer, name.clone());
-                if !self.periodic_timers(node).contains(&timer) {
-                    self.world.nodes[node].timers.remove(&timer);
+                if let Some(deadline) = self.world.nodes[node].timers.remove(&timer) {
+                    self.meet(node, deadline);
+                }
+                if self.periodic_timers(node).contains(&timer) {
+                    self.arm(node, [timer])?;
                 }
                 self.handle(node, &NodeEvent::Timeout(layer, name))
             }
@@ -219,12 +223,16 @@ impl<'a> Evaluator<'a> {
                 let node = self.value(at)?.as_node()?;
                 self.world.nodes[node].timers.clear();
                 self.world.nodes[node].waits.clear();
-                inevitable(self.initialise(node, |durability| durability == Durability::Volatile))
+                inevitable(self.initialise(node, |field| field.durability == Durability::Volatile))
             }
             StmtKind::FireReboot(at) => {
                 let node = self.value(at)?.as_node()?;
-                let every = self.periodic_timers(node);
-                self.world.nodes[node].timers.extend(every);
+                let System { program, clocks, .. } = self.system;
+                inevitable(self.initialise(node, |field| {
+                    let reads_clock = verdi_syntax::names(program.text(field.span)).any(|name| name == "now");
+                    field.durability == Durability::Volatile && clocks.is_some() && reads_clock
+                }))?;
+                self.arm(node, self.periodic_timers(node))?;
                 inevitable(self.handle(node, &NodeEvent::Reboot))
             }
             _ => unsupported("another event"),
@@ -332,9 +340,10 @@ impl System<'_> {
                 evaluator.world.vars.insert(var.name.text.clone(), value);
             }
         }
+        evaluator.set_clocks()?;
         for node in 0..self.nodes.len() {
             evaluator.initialise(node, |_| true)?;
-            evaluator.world.nodes[node].timers = evaluator.periodic_timers(node).into_iter().collect();
+            evaluator.arm(node, evaluator.periodic_timers(node))?;
         }
         for node in 0..self.nodes.len() {
             evaluator.handle(node, &NodeEvent::Start)?;

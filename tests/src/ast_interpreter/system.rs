@@ -8,6 +8,7 @@ use verdi_syntax::ast::{
 
 use super::evaluator::{Access, Evaluator, Namespace};
 use super::names::Program;
+use super::time::Clocks;
 use super::value::{Fields, Outcome, Value, unsupported};
 use super::world::World;
 
@@ -52,6 +53,7 @@ pub(super) struct System<'a> {
     pub(super) machine: Option<Box<System<'a>>>,
     /// Whether worlds include the history of inputs and outputs.
     pub(super) records_trace: bool,
+    pub(super) clocks: Option<Clocks>,
 }
 
 impl<'a> System<'a> {
@@ -92,6 +94,7 @@ impl<'a> System<'a> {
             monitors: Vec::new(),
             machine: None,
             records_trace: false,
+            clocks: None,
         }
     }
 
@@ -254,6 +257,14 @@ impl<'a> Network<'a> {
         found.0.push((home, decl));
         found.1.push(params);
         Ok(found)
+    }
+
+    /// Adds the rule `timeout`, unless a rule fires timers.
+    pub(super) fn add_timeouts(&mut self, program: &'a Program) {
+        if !self.rules().any(|(_, rule)| program.text(rule.body.span).contains("timeout ")) {
+            self.0.extend(program.timeouts());
+            self.1.push(Fields::new());
+        }
     }
 
     /// The items of all declarations, each with the position of its declaration.

@@ -1,10 +1,10 @@
-//! What the language defines of a world in which handlers wait. Two implementations may keep different things for a wait, and so have
+//! What the language defines of a world with waits or clocks. Two implementations may keep different things for them, and so have
 //! different numbers of worlds, but they must reach the same visible states in the same numbers of steps.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use smol_str::SmolStr;
-use verdi_core::{INTERNAL, Program, WAITS, is_hidden};
+use verdi_core::{INTERNAL, Micros, NOW, Program, Ty, TyId, WAITS, is_hidden};
 use verdi_interp::Interp;
 use verdi_machine::{Fired, Machine, Model};
 use verdi_values::Value as CoreValue;
@@ -15,8 +15,8 @@ use super::world::World;
 /// The visible part of a world.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Visible {
-    /// The declared fields of each node, and the number of its handlers that wait.
-    nodes: Vec<(BTreeMap<SmolStr, CoreValue>, usize)>,
+    /// The declared fields of each node, the number of its handlers that wait, and its clock.
+    nodes: Vec<(BTreeMap<SmolStr, CoreValue>, usize, i64)>,
     /// The source and destination of each packet, sorted.
     packets: Vec<(u32, u32)>,
 }
@@ -28,7 +28,7 @@ impl World {
     pub(super) fn visible(&self) -> Visible {
         let nodes = self.nodes.iter().map(|node| {
             let fields = node.layers.iter().flatten().map(|(name, value)| (name.clone(), in_core(value)));
-            (fields.collect(), node.waits.len())
+            (fields.collect(), node.waits.len(), node.clock)
         });
         Visible { nodes: nodes.collect(), packets: ends(self.packets.iter().map(in_core)) }
     }
@@ -85,16 +85,41 @@ pub(super) fn of_compiled(program: &Program, worlds_max: usize) -> Distances {
 fn visible(program: &Program, world: &verdi_machine::World) -> Visible {
     let nodes = (0..world.node_count()).map(|node| {
         let fields = program.kind_of(node).fields.iter();
-        let fields: BTreeMap<_, _> =
-            fields.map(|(id, it)| (it.name.clone(), world.node(node).field(id).clone())).collect();
+        let fields: BTreeMap<_, _> = fields
+            .map(|(id, it)| (it.name.clone(), with_ints(program, it.ty, world.node(node).field(id))))
+            .collect();
+        let clock = fields.get(NOW).map_or(0, CoreValue::as_int);
         let waiting = fields.get(WAITS).map_or(0, |waits| waits.as_map().len());
         let declared = fields.into_iter().filter_map(|(name, value)| match name.strip_prefix(INTERNAL) {
             Some(own) => Some((format!("_{own}").into(), value)),
             None => (!is_hidden(&name)).then_some((name, value)),
         });
-        (declared.collect(), waiting)
+        (declared.collect(), waiting, clock)
     });
     Visible { nodes: nodes.collect(), packets: ends(world.packets().iter().cloned()) }
+}
+
+/// A value with ints in place of instants and durations.
+fn with_ints(program: &Program, ty: TyId, value: &CoreValue) -> CoreValue {
+    let part = |ty: &TyId, value: &CoreValue| with_ints(program, *ty, value);
+    match (program.types.get(ty), value) {
+        _ if program.types.is_time(ty) => CoreValue::Int(Micros::of(value).us),
+        (Ty::List(of), CoreValue::List(items)) => {
+            CoreValue::list(items.iter().map(|it| part(of, it)).collect())
+        }
+        (Ty::Set(of), CoreValue::Set(items)) => CoreValue::set(items.iter().map(|it| part(of, it)).collect()),
+        (Ty::Map(from, to), CoreValue::Map(pairs)) => {
+            CoreValue::map(pairs.iter().map(|(key, it)| (part(from, key), part(to, it))).collect())
+        }
+        (Ty::Data(id), CoreValue::Data(tag, fields)) => {
+            let declared = &program.types.data(*id).ctors[*tag as usize].fields;
+            CoreValue::data(
+                *tag,
+                declared.iter().zip(fields.iter()).map(|((_, ty), it)| part(ty, it)).collect(),
+            )
+        }
+        _ => value.clone(),
+    }
 }
 
 /// The nearest visible state whose distances differ.

@@ -11,8 +11,9 @@ use smol_str::SmolStr;
 
 use super::evaluator::Evaluator;
 use super::steps::NodeEvent;
+use super::time::Deadline;
 use super::value::{Fields, Outcome, Stop, Value, unsupported};
-use super::world::NodeState;
+use super::world::{NodeState, Timers};
 
 /// The layer of the timers `within` and `sleep`, which no layer declares.
 pub(super) const UNDECLARED: usize = usize::MAX;
@@ -24,7 +25,8 @@ pub(super) struct Wait {
     context: Vec<Value>,
     caller: Option<usize>,
     /// What ends it without an answer.
-    end: Option<End>,
+    pub(super) end: Option<End>,
+    pub(super) deadline: Deadline,
     pub(super) answers: Option<Answers>,
     /// The wait that its own answer belongs to, if it handles a call that is still waited for.
     pub(super) serves: Option<usize>,
@@ -77,9 +79,10 @@ impl Eq for Past {}
 /// The part of a handler between two waits.
 #[derive(Clone, Debug)]
 struct Segment {
-    /// The fields and timers of the node at its beginning.
+    /// The fields, timers and clock of the node at its beginning.
     layers: Vec<Fields>,
-    timers: BTreeSet<(usize, SmolStr)>,
+    timers: Timers,
+    clock: i64,
     /// The answers with which the wait before it ended.
     answers: Option<BTreeMap<Value, Value>>,
     chosen: Vec<Value>,
@@ -87,12 +90,19 @@ struct Segment {
 
 impl Segment {
     fn new(state: &NodeState, answers: Option<BTreeMap<Value, Value>>) -> Self {
-        Self { layers: state.layers.clone(), timers: state.timers.clone(), answers, chosen: Vec::new() }
+        Self {
+            layers: state.layers.clone(),
+            timers: state.timers.clone(),
+            clock: state.clock,
+            answers,
+            chosen: Vec::new(),
+        }
     }
 
     fn restore(&self, state: &mut NodeState) {
         state.layers.clone_from(&self.layers);
         state.timers.clone_from(&self.timers);
+        state.clock = self.clock;
     }
 }
 
@@ -131,7 +141,8 @@ impl NodeState {
             let mut events = self.waits.iter().map(|wait| &wait.past.0.0);
             events.any(|event| matches!(event, NodeEvent::Timeout(at, own) if at == layer && own == name))
         };
-        let declared = self.timers.iter().filter(|timer| !is_held(timer)).cloned();
+        let declared = self.timers.iter().filter(|(timer, it)| it.is_due(self.clock) && !is_held(timer));
+        let declared = declared.map(|(timer, _)| timer.clone());
         let others = [(End::Within, "within"), (End::Sleep, "sleep")].into_iter();
         let others =
             others.filter(|(end, _)| self.waits_for(*end)).map(|(_, name)| (UNDECLARED, name.into()));
@@ -139,7 +150,13 @@ impl NodeState {
     }
 
     pub(super) fn waits_for(&self, end: End) -> bool {
-        self.waits.iter().any(|wait| wait.end == Some(end))
+        !self.due_waits(end).is_empty()
+    }
+
+    /// The positions of the waits that an event can end now.
+    fn due_waits(&self, end: End) -> Vec<usize> {
+        let is_due = |wait: &Wait| wait.end == Some(end) && wait.deadline.is_due(self.clock);
+        (0..self.waits.len()).filter(|at| is_due(&self.waits[*at])).collect()
     }
 }
 
@@ -182,7 +199,7 @@ impl Evaluator<'_> {
     /// after another end.
     pub(super) fn wait(
         &mut self,
-        end: Option<End>,
+        end: Option<(End, Deadline)>,
         answers: Option<Answers>,
     ) -> Outcome<Option<BTreeMap<Value, Value>>> {
         self.keep_locals();
@@ -199,7 +216,8 @@ impl Evaluator<'_> {
         state.waits.push(Wait {
             context: run.context.clone(),
             caller: self.frame.caller,
-            end,
+            end: end.map(|(end, _)| end),
+            deadline: end.map(|(_, deadline)| deadline).unwrap_or_default(),
             answers,
             serves: run.serves,
             number: self.waits_made,
@@ -211,9 +229,10 @@ impl Evaluator<'_> {
 
     /// Ends any wait of a node that an event can end.
     pub(super) fn end_a_wait(&mut self, node: usize, end: End) -> Outcome<()> {
-        let waits = &self.world.nodes[node].waits;
-        let ended: Vec<usize> = (0..waits.len()).filter(|at| waits[*at].end == Some(end)).collect();
-        let at = *self.picks.one_of(&ended).ok_or(Stop::Disabled)?;
+        let at = *self.picks.one_of(&self.world.nodes[node].due_waits(end)).ok_or(Stop::Disabled)?;
+        let Wait { deadline, number, .. } = self.world.nodes[node].waits[at];
+        self.meet(node, deadline);
+        self.resumed = (end == End::Resume).then_some(number);
         self.go_on(node, at, None)
     }
 

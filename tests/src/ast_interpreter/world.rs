@@ -1,12 +1,13 @@
 //! Worlds, and the `lift` of transformers.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use smol_str::SmolStr;
 use verdi_syntax::ast::SystemItem;
 
 use super::evaluator::{Access, Evaluator, Namespace};
 use super::system::System;
+use super::time::Deadline;
 use super::value::{ConstructorType, Data, Fields, Outcome, Value, unsupported};
 use super::waits::Wait;
 
@@ -32,9 +33,12 @@ pub(super) struct NodeState {
     /// Its fields in each layer, starting with the outermost.
     pub(super) layers: Vec<Fields>,
     /// The running timers, with their layers.
-    pub(super) timers: BTreeSet<(usize, SmolStr)>,
+    pub(super) timers: Timers,
     pub(super) waits: Vec<Wait>,
+    pub(super) clock: i64,
 }
+
+pub(super) type Timers = BTreeMap<(usize, SmolStr), Deadline>;
 
 /// Whether an input or output was declared by a layer or one inside it.
 pub(super) fn is_within(event: &Value, layer: usize) -> bool {
@@ -67,8 +71,10 @@ impl System<'_> {
             let Value::State(layers) = evaluator.value(state)? else {
                 return unsupported("the state of a lifted node");
             };
-            let timers = world.nodes[node].timers.iter().filter(|(at, _)| *at > layer).cloned().collect();
-            lifted.nodes[node] = NodeState { layers, timers, waits: Vec::new() };
+            let mut timers = world.nodes[node].timers.clone();
+            timers.retain(|(at, _), _| *at > layer);
+            lifted.nodes[node] =
+                NodeState { layers, timers, waits: Vec::new(), clock: world.nodes[node].clock };
         }
         lifted.packets = match &lift.packets {
             Some(packets) => Evaluator::new(self, world.clone(), Namespace::Layer(layer), Access::World)

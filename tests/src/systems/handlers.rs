@@ -39,7 +39,8 @@ impl Writer {
         }
         for (name, ty) in self.kinds[kind].fields.clone() {
             let durable = if self.one_in(4) { "durable " } else { "" };
-            let is_chosen = self.has_waits && self.one_in(16);
+            let is_chosen = self.has_waits && self.one_in(16) && !self.waits.chooses_at_first;
+            self.waits.chooses_at_first |= is_chosen;
             let value = if is_chosen { self.chosen_initial(&ty) } else { format!("= {}", self.initial(&ty)) };
             lines.push(format!("{durable}state {name}: {ty} {value}"));
         }
@@ -82,7 +83,7 @@ impl Writer {
         }
         if self.one_in(if self.has_waits { 4 } else { 2 }) {
             self.uses("on start");
-            let body = self.body(1);
+            let body = self.start_body(all.contains("choose"));
             all += &format!("on start {{\n{body}\n}}\n");
         }
         for input in self.kinds[kind].inputs.clone() {
@@ -105,6 +106,24 @@ impl Writer {
             all += &format!("on reboot {{\n{body}\n}}\n");
         }
         all
+    }
+
+    /// The body of `on start`. The choices of all nodes multiply to the number of first worlds, so a system has at most one, outside of
+    /// loops and procedures.
+    fn start_body(&mut self, procedures_may_choose: bool) -> String {
+        loop {
+            let uses = self.uses.clone();
+            let body = self.body(1);
+            let choices = body.matches("choose").count();
+            let allowed = usize::from(!self.waits.chooses_at_first && !body.contains("for "));
+            if choices <= allowed
+                && !(procedures_may_choose && (body.contains("tell(") || body.contains("ask(")))
+            {
+                self.waits.chooses_at_first |= choices > 0;
+                return body;
+            }
+            self.uses = uses;
+        }
     }
 
     fn body(&mut self, sends: usize) -> String {

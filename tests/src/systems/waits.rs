@@ -23,6 +23,8 @@ pub(super) struct Waits {
     pub(super) tell_waits: bool,
     /// Whether the current kind has the procedure `ask`, which waits for a number.
     pub(super) has_ask: bool,
+    /// Whether a field or an `on start` of the system chooses.
+    pub(super) chooses_at_first: bool,
 }
 
 /// Whether some code waits.

@@ -10,6 +10,9 @@ impl Display for Program {
             self.kind(f, kind)?;
         }
         self.network(f)?;
+        if let Some(clocks) = &self.clocks {
+            writeln!(f, "{clocks}")?;
+        }
         self.properties(f)?;
         for function in self.functions.values() {
             writeln!(f, "\n{}", DisplayFunction { program: self, function })?;

@@ -65,7 +65,7 @@ fn pair_of(types: &Types, ty: TyId) -> Option<(TyId, TyId)> {
     }
 }
 
-/// Whether programs may order values of a type: int, string, bool, and tuples and lists of these.
+/// Whether programs may order values of a type: int, string, bool, instants, durations, and tuples and lists of these.
 fn is_ordered(types: &Types, ty: TyId) -> bool {
     match types.get(ty) {
         Ty::Bool | Ty::Int | Ty::Str => true,
@@ -73,7 +73,7 @@ fn is_ordered(types: &Types, ty: TyId) -> bool {
         Ty::Data(id) => {
             let data = types.data(*id);
             let mut fields = data.ctors.iter().flat_map(|ctor| &ctor.fields);
-            data.style == DataStyle::Tuple && fields.all(|(_, ty)| is_ordered(types, *ty))
+            data.style != DataStyle::Named && fields.all(|(_, ty)| is_ordered(types, *ty))
         }
         Ty::Node | Ty::Caller | Ty::Set(_) | Ty::Map(..) => false,
     }

@@ -22,7 +22,8 @@ impl Verifier<'_> {
                 format!("the {name} type is no data type")
             });
         }
-        self.shape("packet", special.packet, &[&[node, node, message]]);
+        let packet = [node, node, special.message, special.int];
+        self.shape("packet", special.packet, &[&packet[..3 + usize::from(self.program.has_packet_ages())]]);
         self.shape("invocation", special.invocation, &[&[caller, special.input]]);
         self.shape(
             "event",

@@ -71,8 +71,9 @@ fn answers(machine: &Machine, world: &World) -> Vec<Option<bool>> {
 #[test]
 fn handlers_have_no_other_effects() {
     let (mut steps, mut invisible) = (0, 0);
-    // No search asks for the independence of handlers that wait or choose.
-    for case in repository().into_iter().filter(|case| !case.program.chooses_or_releases()) {
+    // No search asks for the independence of handlers that wait, choose or have clocks.
+    let is_asked = |program: &Program| !program.chooses_or_releases() && program.clocks.is_none();
+    for case in repository().into_iter().filter(|case| is_asked(&case.program)) {
         let (program, found) = (&case.program, independence(&case.program));
         let machine = Machine::new(Interp::new(program.clone()));
         let Ok(first) = machine.initial() else { continue };

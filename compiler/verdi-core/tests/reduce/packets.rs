@@ -186,7 +186,15 @@ fn reasons_are_named() {
             "",
             "cannot fire on every packet",
         ),
-        (Drops, "rough", "restrict drop(p) when 1 / seen > 0", "", "true", "1 / seen", "may fault"),
+        (
+            Drops,
+            "rough",
+            "restrict drop(p) when 1 / seen > 0",
+            "",
+            "true",
+            "1 / seen",
+            "may have a runtime error",
+        ),
         (
             Drops,
             "rough",
@@ -214,7 +222,15 @@ fn reasons_are_named() {
             "packets.remove",
             "may take other packets",
         ),
-        (Drops, "flaky", "", "", "forall p in packets: 1 / N[0].x == 1", "1 / N[0].x", "may fault here"),
+        (
+            Drops,
+            "flaky",
+            "",
+            "",
+            "forall p in packets: 1 / N[0].x == 1",
+            "1 / N[0].x",
+            "may have a runtime error here",
+        ),
     ] {
         let case = case(network, rules, clauses, invariant);
         let reasons = refusals(&case, which);

@@ -89,14 +89,15 @@ pub(crate) fn difference(program: &Program, a: NodeId, b: NodeId, worlds: usize)
     let (a, b) = (a.as_u32(), b.as_u32());
     let machine = Machine::new(Interp::new(program.clone()));
     let bag = program.network.packets != verdi_core::PacketStore::Fifo;
+    let expected = |world: &World| in_pairs(image(&contents(program, world), a, b), bag);
+    let found = |world: &World| in_pairs(contents(program, world), bag);
+    let is_image = |world: &World, other: &World| expected(world) == found(other);
     let first = machine.initial().ok()?;
     let mut known = HashMap::from([(machine.key(&first), machine.key(&first))]);
     let mut waiting = VecDeque::from([(first.clone(), first)]);
     while let Some((world, other)) = waiting.pop_front() {
-        let expected = in_pairs(image(&contents(program, &world), a, b), bag);
-        let found = in_pairs(contents(program, &other), bag);
-        if expected != found {
-            return Some(format!("{expected:?} became {found:?}"));
+        if !is_image(&world, &other) {
+            return Some(format!("{:?} became {:?}", expected(&world), found(&other)));
         }
         if let Some(difference) = different_verdict(&machine, &world, &other) {
             return Some(difference);
@@ -113,7 +114,16 @@ pub(crate) fn difference(program: &Program, a: NodeId, b: NodeId, worlds: usize)
             return Some(format!("{enabled:?} became {alike:?}"));
         }
         for choice in &choices.enabled {
-            match (machine.fire(&world, choice), machine.fire(&other, &chosen(choice, a, b))) {
+            let fired = machine.fire(&world, choice);
+            let twin = match &fired {
+                // The start has an argument for the clock of each node, in the order of the nodes.
+                Fired::World(next) if Some(choice.rule) == program.start && program.clocks.is_some() => {
+                    let is_twin = |twin: &&Choice| matches!(machine.fire(&other, twin), Fired::World(it) if is_image(next, &it));
+                    others.enabled.iter().find(is_twin).cloned()
+                }
+                _ => None,
+            };
+            match (fired, machine.fire(&other, &twin.unwrap_or_else(|| chosen(choice, a, b)))) {
                 (Fired::World(next), Fired::World(image)) => {
                     let (key, twin) = (machine.key(&next), machine.key(&image));
                     let before = known.insert(key, twin.clone());

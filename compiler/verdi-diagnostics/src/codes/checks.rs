@@ -59,7 +59,8 @@ flight are kept:
     V0514 "missing argument of a system" r#"The system has a parameter without a default value, and this
 parameter is not given. Add it: `LockServ(clients: 3)`."#;
     V0515 "wrong kind of system" r#"A transformer takes a system with nodes as its first argument. `raft` and
-`primary_backup` take a machine: a system of one node that sends nothing. `refines` works only for transformed
+`primary_backup` take a machine: a system of one node that sends nothing. If the machine reads `now` or has timers,
+the transformer must let time pass with `S.advance`, as `raft` and `sessions` do. `refines` works only for transformed
 systems."#;
     V0516 "variable of another network" r#"The property reads a variable that the network of this check does
 not have. Check the property under a network that declares the variable, or name other properties in `holds`."#;
@@ -73,7 +74,7 @@ be negative. `bound drop <= 0` means never."#;
 definition leads back to itself. Name a system that does not depend on this one."#;
     V0521 "extern system is not a machine" r#"`extern system KV { node Store { … } }` means that your own Rust
 code runs in place of `KV` when the system is deployed. This requires a machine: a system of one node that
-takes inputs and answers, sends no messages, sets no timers and does not know which node it is. Its handlers
+takes inputs and answers, sends no messages, has no clock or timers and does not know which node it is. Its handlers
 are the model of your code.
 
 A system of several nodes is deployed as it was checked. Declare the machine inside it as extern instead, such
@@ -99,4 +100,27 @@ them. Each has a name, or is a tuple with a name for each part: `for (n, quorum)
     check "it stays the only one" Cluster(3) { under flaky; from "a leader is elected" }
 
 The test must pass, and have the system, the arguments and the network of the check. The check needs `clients` for all of its callers, and cannot have `refines`."#;
+    V0526 "`clocks` cannot be used like this" r#"`clocks` lets time pass in a check or a test. In a test, it is the first line. Its arguments have labels:
+
+```verdi
+clocks(tick: 1s, skew: 2s, delay: 3s, late: 1s)
+```
+
+It adds the rules `tick` and `slip`, and `timeout` if the network fires no timers, so the network cannot have other rules of these names. A rule that
+fires a timer has to fire the one that it draws, always. With `delay`, each packet has an age: the network has to deliver and remove the packets that it
+draws, and cannot keep packets in a set or in its variables. `refines` cannot be checked with `clocks`."#;
+    V0527 "the tick does not divide a duration" r#"Time passes in steps of one tick, so every duration of a check and its system has to be a multiple of it.
+Leave out `tick:`, and the longest such step is taken. A shorter step shows more of what can happen in between, and has more worlds."#;
+    V0528 "no time passes" r#"A system that reads `now` needs the clause `clocks` in each of its checks and tests:
+
+```verdi
+check "leases do not overlap" Lease() {
+  under async
+  clocks(skew: 1s)
+}
+```"#;
+    V0529 "time needs a bound" r#"A check with `clocks` needs no bound on time, because it forgets instants that are too long ago to matter. That is
+impossible if a program compares such instants with each other, keeps them in a set or as keys of a map, or uses how long ago they are.
+
+Compare with `now` instead, as in `now - last > timeout`, or count with an `int`. Otherwise, limit the time that passes: `bound tick <= 10`."#;
 }

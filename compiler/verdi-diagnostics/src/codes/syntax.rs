@@ -61,7 +61,7 @@ processor. Type them again."#;
 let n = 9_223_372_036_854_775_808   // one too many
 ```
 
-Use a smaller number. If arithmetic leaves this range while a program runs, that is a fault."#;
+Use a smaller number. If arithmetic leaves this range while a program runs, that is a runtime error."#;
     V0107 "unknown escape in a string" r#"A backslash in a string must be followed by `n` (line break), `t`
 (tab), `"`, `\`, or `u{…}` with the one to six hexadecimal digits of a Unicode character.
 

@@ -23,6 +23,13 @@ pub(super) fn begin(
     let test = hir::Test { network: options.network.or(test.network), ..test.clone() };
     let run = |tickets: Tickets| {
         let lowered = lower::lower_test(&session.program, &test, tickets, &evaluate)?;
+        let timing = |program: &Program| program.clocks.as_ref().map(|it| (it.step, it.delay, it.late));
+        if timing(&lowered.program) != timing(program)
+            || program.clocks.as_ref().is_some_and(|it| it.skew > 0)
+        {
+            let note = "give both the same `tick`, `delay` and `late`, and no `skew`: a test begins with clocks that agree";
+            return Err(vec![refusal("this test has other clocks than the check").note(note)]);
+        }
         match play(session, lowered, Layer::All) {
             (TestOutcome::Failed { span, message, .. }, _) => {
                 Err(vec![refusal("this test does not pass").also(span, message)])
@@ -43,7 +50,7 @@ pub(super) fn begin(
     let firings = firings.collect::<Result<_, Vec<Diagnostic>>>()?;
     program.prefix = Some(Prefix { firings, is_quiet: from.is_quiet });
     if let Err(fault) = Machine::new(Interp::new(program.clone())).initial_step().1 {
-        return Err(vec![refusal(&format!("this test faults here: {}", fault_text(&fault)))]);
+        return Err(vec![refusal(&format!("this test has a runtime error here: {}", fault_text(&fault)))]);
     }
     let packets = if from.is_quiet { ", without the packets that it leaves in flight" } else { "" };
     Ok(format!(

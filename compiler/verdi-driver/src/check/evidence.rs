@@ -28,11 +28,17 @@ pub(crate) fn trace_for(
         },
         None => explain_run(machine, files, property, run).unwrap_or_default(),
     };
+    trace.ending.details.extend(crate::trace::ignored_durations(machine, &run.choices));
     trace
 }
 
 /// Explains the last world of a run, with the operations of clients that led to it. `None` if a step faults.
-fn explain_run(machine: &Machine, files: &Files, property: PropertyId, run: &Run) -> Option<Ending> {
+pub(crate) fn explain_run(
+    machine: &Machine,
+    files: &Files,
+    property: PropertyId,
+    run: &Run,
+) -> Option<Ending> {
     let (started, first) = machine.initial_step();
     let (mut steps, mut before, mut world) = (vec![started], None, first.ok()?);
     for choice in &run.choices {
@@ -53,10 +59,14 @@ fn fault_headline(program: &Program, run: &Run, site: FaultSite, fault: &str) ->
         FaultSite::Step if run.choices.len() <= program.uncounted_steps() => {
             "the first world cannot be computed".to_owned()
         }
-        FaultSite::Step => "the last step faults".to_owned(),
-        FaultSite::Rule(rule) => format!("the rule {} faults here", program.network.rules[rule].name),
-        FaultSite::Property(property) => format!("{} faults here", program.properties[property].name),
-        FaultSite::Constraint => "the constraint faults here".to_owned(),
+        FaultSite::Step => "the last step has a runtime error".to_owned(),
+        FaultSite::Rule(rule) => {
+            format!("the rule {} has a runtime error here", program.network.rules[rule].name)
+        }
+        FaultSite::Property(property) => {
+            format!("{} has a runtime error here", program.properties[property].name)
+        }
+        FaultSite::Constraint => "the constraint has a runtime error here".to_owned(),
     };
     format!("{site}: {fault}")
 }
@@ -119,7 +129,7 @@ fn explain_invariant(
         details.push(format!("it read {}{more}", reads.join(", ")));
     }
     if let Some(fault) = &explanation.fault {
-        details.push(format!("its evaluation faults: {}", fault_text(fault)));
+        details.push(format!("its evaluation fails: {}", fault_text(fault)));
     }
     details.push(place(files, explanation.span));
     Ending { headline: format!("{name} fails"), details }

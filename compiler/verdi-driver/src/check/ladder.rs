@@ -1,11 +1,15 @@
 //! The fault ladder: a check under networks with more and more kinds of faults, all with the same bounds.
 
+mod tolerance;
+
+pub use tolerance::{Breach, Strain, Tolerance};
+
 use super::prepare::{bound_options, find_network, prepare};
 use super::proofs::prove_claims;
 use super::reductions::Reductions;
 use super::rules::fires;
 use super::search::SearchTarget;
-use super::second_opinion;
+use super::time;
 use super::verdict::limits;
 use crate::options::{BoundFlag, CheckOptions};
 use crate::reporter::Reporter;
@@ -41,6 +45,8 @@ pub struct Ladder {
     pub bounded: Vec<Vec<String>>,
     /// The bound on each of these rules.
     pub faults: u64,
+    /// With `clocks`: how much each property tolerates, under the check's own network.
+    pub tolerances: Vec<Tolerance>,
     /// Notes for the reader of the verdicts.
     pub notes: Vec<String>,
 }
@@ -142,6 +148,7 @@ pub(crate) fn climb(
         runs: Vec::new(),
         bounded: Vec::new(),
         faults,
+        tolerances: Vec::new(),
         notes: Vec::new(),
     };
     for network in RUNGS {
@@ -153,6 +160,7 @@ pub(crate) fn climb(
         }
     }
     ladder.drop_implicit(check.span);
+    ladder.tolerances = tolerance::measure(session, check, options, reporter)?;
     Ok(Ok(ladder))
 }
 
@@ -173,11 +181,14 @@ fn rung(
     // The first model has the most bounds.
     ladder.bounded.extend(models.first().map(|model| model.bounded.iter().map(SmolStr::to_string).collect()));
     for model in models {
-        match Reductions::of(&model.program, options, check.span) {
+        let searched = match Reductions::of(&model.program, options, check.span) {
             Ok(reductions) => {
-                search(session, check, options, network, (model, &reductions), ladder, reporter)?;
+                search(session, check, options, network, (model, &reductions), ladder, reporter)?
             }
-            Err(unsound) => return Ok(Err(unsound)),
+            Err(unsound) => Err(unsound),
+        };
+        if searched.is_err() {
+            return Ok(searched);
         }
     }
     Ok(Ok(()))
@@ -237,6 +248,8 @@ fn unbounded_timeouts(program: &Program) -> Vec<SmolStr> {
         .filter(|(id, _)| {
             fires(program, *id, |fire| matches!(fire, Fire::Timeout { .. }))
                 && !program.is_resume(*id)
+                // A timer that must fire in time and may not would stop the clocks.
+                && program.clocks.as_ref().is_none_or(|clocks| clocks.late.is_none())
                 && program.timers.iter().any(|timer| !verdi_core::is_hidden(&timer.name))
                 && program.bounds_on(*id).next().is_none()
         })
@@ -253,7 +266,7 @@ fn search(
     (model, reductions): (RungModel, &Reductions),
     ladder: &mut Ladder,
     reporter: &mut dyn Reporter,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Result<(), Vec<Diagnostic>>> {
     let mut repeat = CheckOptions { under: Some(network.to_owned()), ..options.clone() };
     repeat.bounds.extend(model.bounded.iter().map(|rule| BoundFlag {
         rule: rule.clone(),
@@ -262,7 +275,10 @@ fn search(
     }));
     let title = format!("{} under {network}", check.title);
     let target = SearchTarget { check, title: &title, network, worlds_max: Some(WORLDS_MAX) };
-    let result = second_opinion::search(model.program, reductions, &target, options, reporter)?;
+    let result = match time::search(model.program, reductions, &target, options, reporter)? {
+        Ok(result) => result,
+        Err(errors) => return Ok(Err(errors)),
+    };
     let program = result.machine.program();
     let rows = program.properties.keys().map(|id| super::row(session, &result, id, options.layer));
     let mut rows: Vec<Row> = rows.collect();
@@ -286,6 +302,7 @@ fn search(
         network: network.to_owned(),
         rows,
         limits: limits(program, &result.outcome.coverage),
+        assumptions: time::assumptions(program),
         work: Work::of(&result.outcome.stats).without_start(result.machine.program()),
         seed: options.seed,
         notes: result.notes,
@@ -301,5 +318,5 @@ fn search(
         }
     }
     ladder.runs.push(report);
-    Ok(())
+    Ok(Ok(()))
 }

@@ -4,20 +4,22 @@
 //! explained.
 
 use super::evidence::{one_line, place};
+use super::time;
 use super::verdict::bound_text;
 use crate::trace::{Ending, Layer, Trace, describe, is_ignored, trace_of};
 use std::collections::BTreeSet;
 use verdi_core::{Eventuality, Fairness, Program, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_explore::Lasso;
+use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model, World};
 
 /// The most fair firings that are listed.
 const FIRINGS_MAX: usize = 16;
 
-/// The trace of a lasso that a search found.
+/// The trace of a lasso that a search found. `shown` differs from `machine` if that forgets instants.
 pub(crate) fn trace_of_lasso(
-    machine: &Machine,
+    (machine, shown): (&Machine, &Machine),
     files: &Files,
     property: PropertyId,
     lasso: &Lasso,
@@ -28,10 +30,16 @@ pub(crate) fn trace_of_lasso(
     let Some(violation) = run.as_ref().and_then(|run| run.violates(&case)) else {
         unreachable!("the reference engine does not find `{}` violated by this run: {lasso:?}", case.name)
     };
-    violation.trace(machine, files, &case, layer)
+    let trace = violation.trace(machine, files, &case, layer);
+    if std::ptr::eq(machine, shown) {
+        return trace;
+    }
+    let choices = time::translate((machine, &lasso.choices), shown, &|_| true)
+        .unwrap_or_else(|| unreachable!("this is no run if no instant is forgotten: {lasso:?}"));
+    Trace { back: trace.back, ending: trace.ending, ..trace_of(shown, &choices, layer) }
 }
 
-/// The trace of an infinite run, if it is fair and violates a property.
+/// The trace of an infinite run, if it is fair and violates a property, with the position of the first case that it violates.
 pub(crate) fn replay_lasso(
     machine: &Machine,
     files: &Files,
@@ -39,13 +47,35 @@ pub(crate) fn replay_lasso(
     choices: &[Choice],
     back: usize,
     layer: Layer,
-) -> Option<Trace> {
+) -> Option<(usize, Trace)> {
+    if time::is_endless(machine.program()) {
+        // A cycle closes only up to a shift of all clocks.
+        return time::forgetting(machine.program()).find_map(|program| {
+            let forgetful = Machine::new(Interp::new(program));
+            let own = time::translate((machine, choices), &forgetful, &|_| true)?;
+            let (case, trace) = replay_cycle(&forgetful, files, property, (&own, back), layer)?;
+            Some((
+                case,
+                Trace { back: trace.back, ending: trace.ending, ..trace_of(machine, choices, layer) },
+            ))
+        });
+    }
+    replay_cycle(machine, files, property, (choices, back), layer)
+}
+
+fn replay_cycle(
+    machine: &Machine,
+    files: &Files,
+    property: PropertyId,
+    (choices, back): (&[Choice], usize),
+    layer: Layer,
+) -> Option<(usize, Trace)> {
     let info = &machine.program().properties[property];
     let cases = info.parts.len() / info.kind.case_parts()?;
     let run = InfiniteRun::new(machine, choices, back)?;
-    (0..cases).find_map(|case| {
-        let case = Case::new(machine, property, case);
-        Some(run.violates(&case)?.trace(machine, files, &case, layer))
+    (0..cases).find_map(|at| {
+        let case = Case::new(machine, property, at);
+        Some((at, run.violates(&case)?.trace(machine, files, &case, layer)))
     })
 }
 
@@ -146,7 +176,9 @@ impl<'a> InfiniteRun<'a> {
             _ => self.waits_since(case)?,
         };
         let is_fair = self.fair_firings().into_iter().all(|firing| self.fairness_to(firing).is_some());
-        is_fair.then_some(LassoViolation { run: self, since })
+        let tick = self.program.clocks.as_ref().filter(|it| it.memory.is_some()).map(|it| it.tick);
+        let time_passes = tick.is_none_or(|tick| self.choices[self.back..].iter().any(|it| it.rule == tick));
+        (is_fair && time_passes).then_some(LassoViolation { run: self, since })
     }
 
     /// The first step after which the goal of a case has to become true and never does.
@@ -187,7 +219,8 @@ impl<'a> InfiniteRun<'a> {
     /// accept it elsewhere in the cycle. This is fair and surprises readers.
     fn ignored_firing(&self, machine: &Machine, firings: &BTreeSet<&Choice>) -> Option<String> {
         // A firing as fairness sees it cannot be taken if it leaves open what is chosen.
-        let cycle = Some(&self.worlds[self.back..]).filter(|_| !self.program.chooses_or_releases())?;
+        let cycle = Some(&self.worlds[self.back..])
+            .filter(|_| !self.program.chooses_or_releases() && !self.program.has_packet_ages())?;
         let is_handled = |at: usize, firing: &Choice| {
             self.enabled[at].contains(firing) && !is_ignored(&machine.step(&cycle[at], firing).ran)
         };

@@ -41,6 +41,8 @@ pub(super) fn plan(program: &Program, options: &CheckOptions) -> Plan {
         (Feature::History, program.keeps_trace),
         (Feature::Ordered, program.ordered.is_some()),
         (Feature::Beginning, program.prefix.is_some()),
+        (Feature::Clocks, program.clocks.is_some()),
+        (Feature::EndlessTime, super::time::is_endless(program)),
         (Feature::Waits, program.chooses_or_releases()),
     ]))
 }
@@ -65,7 +67,8 @@ pub(crate) fn validate(options: &CheckOptions) -> anyhow::Result<()> {
 pub(super) fn conflict(plan: &Plan, program: &Program, span: Span) -> Option<Diagnostic> {
     let error =
         Diagnostic::error(codes::V0706, span, cannot_be_combined(plan.conflict()?)).label("in this check");
-    let live = program.properties.values().find(|property| property.kind.is_live());
+    let is_live = plan.conflict()?.obstacle == Feature::Liveness;
+    let live = program.properties.values().find(|property| is_live && property.kind.is_live());
     Some(live.into_iter().fold(error, |error, live| {
         error.also(live.span, format!("`{}` is a claim about whole runs", live.name))
     }))
@@ -94,6 +97,8 @@ fn name(feature: Feature) -> &'static str {
         Feature::WorldRules => "a rule that reads the world",
         Feature::Waits => "`await`, `choose`, `ordered` or a fair handler",
         Feature::PromptAnswers => "answers that arrive at once",
+        Feature::Clocks => "`clocks`",
+        Feature::EndlessTime => "`clocks` without `bound tick`",
         Feature::Ordered => "`ordered`",
         Feature::Beginning => "`from`",
         Feature::PacketContents => "a property that reads the packets",

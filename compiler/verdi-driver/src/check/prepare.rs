@@ -38,7 +38,7 @@ pub(crate) fn assert_verified(program: &Program) {
     assert!(verified.is_ok(), "the verifier rejects the Core of {}: {verified:?}", program.name);
 }
 
-/// How `--under`, `--bound` and `--depth` change the lowering of a check.
+/// How `--under`, `--bound`, `--clocks` and `--depth` change the lowering of a check.
 ///
 /// # Errors
 /// There is no network of that name.
@@ -47,10 +47,11 @@ pub(crate) fn lowering_options(session: &Session, options: &CheckOptions) -> Res
     Ok(lower::Options { network, ..bound_options(options) })
 }
 
-/// How `--bound` and `--depth` change the lowering of a check.
+/// How `--bound`, `--clocks` and `--depth` change the lowering of a check.
 pub(crate) fn bound_options(options: &CheckOptions) -> lower::Options {
     let mut lowering = lower::Options {
         depth_max: options.depth,
+        clocks: options.clocks.unwrap_or_default().0,
         tickets: verdi_hir::Tickets::Reused,
         ..lower::Options::default()
     };

@@ -7,7 +7,7 @@ use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;
 use verdi_core::Program;
 use verdi_hir::hir;
-use verdi_prove::SearchEnd;
+use verdi_prove::{SearchEnd, Timing};
 
 /// Proves the invariants that a check names with `proves`, unless its search has found a violation.
 ///
@@ -32,7 +32,10 @@ pub(super) fn prove_claims(
     // Proofs are about one node of each kind or more.
     let has_nodes = program.kinds.values().all(|kind| !kind.nodes.is_empty());
     let proof = match network.filter(|_| !is_interrupted && has_nodes) {
-        Some(network) => prove(session, (check, &report.options), network, &wanted, reporter)?,
+        Some(network) => {
+            let timing = Timing::of_lowered(check, program);
+            prove(session, (check, &report.options), (network, timing), &wanted, reporter)?
+        }
         None => None,
     };
     for row in report.rows.iter_mut().filter(|row| open(row)) {

@@ -73,7 +73,7 @@ pub(super) fn check(
     if verdict != Verdict::Violated && has_fault {
         verdict = Verdict::Inconclusive;
         expected = false;
-        reason = Some("a step faults: see `no_fault`".to_owned());
+        reason = Some("a step has a runtime error: see `no_fault`".to_owned());
     }
     let trace = match &outcome.answers[REFINES as usize] {
         Answer::Found(run) => {

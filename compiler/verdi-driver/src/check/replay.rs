@@ -46,6 +46,7 @@ pub fn find_traced_check<'a>(
     let mut options = options.clone();
     options.check = options.check.or_else(|| file.check.clone());
     options.under = options.under.or_else(|| file.under.clone());
+    options.clocks = options.clocks.or(file.clocks);
     options.depth = options.depth.or(file.depth);
     if options.bounds.is_empty() {
         options.bounds.clone_from(&file.bounds);
@@ -82,6 +83,10 @@ pub(crate) fn replay_steps(
     };
     let machine = Machine::new(Interp::new(lowered.program));
     let mut choices = Vec::new();
+    if machine.program().start.is_some() {
+        let start = choice_from(machine.program(), "start", &file.start);
+        choices.push(start.map_err(|why| anyhow::anyhow!("the start of the trace is not possible: {why}"))?);
+    }
     for (position, (rule, args)) in file.steps.iter().enumerate() {
         let choice = choice_from(machine.program(), rule, args)
             .map_err(|why| anyhow::anyhow!("step {} of the trace is not possible: {why}", position + 1))?;
@@ -123,6 +128,7 @@ pub fn replay(
         refinements.filter_map(|claim| refinement::replay(&machine, claim, &run, options.layer)).collect();
     let path = session.file_of(check.span).to_owned();
     Ok(Ok(CheckReport {
+        assumptions: super::time::assumptions(machine.program()),
         again: options.command(&path, &check.title),
         file: path,
         span: check.span,
@@ -140,7 +146,7 @@ pub fn replay(
         limits: Vec::new(),
         work: Work { transitions: run.choices.len() as u128, ..Work::default() },
         seed: options.seed,
-        notes: vec![format!("replayed {} steps", run.choices.len())],
+        notes: vec![format!("replayed {} steps", file.steps.len())],
         options: options.clone(),
     }))
 }
@@ -164,14 +170,15 @@ fn refusal_text(machine: &Machine, choices: &[Choice], at: usize, why: &Refusal)
             format!("it is prevented by {}", bounds.join(" and "))
         }
         Refusal::TooManyPackets => "more packets would be in flight than `bound packets` allows".to_owned(),
-        Refusal::Faulted(fault) => format!("it faults: {}", fault_text(fault)),
+        Refusal::Faulted(fault) => format!("it has a runtime error: {}", fault_text(fault)),
     };
     let step = choices.get(at).map_or(String::new(), |choice| describe(program, choice));
-    format!("step {} of the trace is not possible: {step}: {reason} (see {})", at + 1, codes::V0704)
+    let number = at + 1 - program.uncounted_steps();
+    format!("step {number} of the trace is not possible: {step}: {reason} (see {})", codes::V0704)
 }
 
 /// The first fault in a world. The order is that of a search: properties, the constraint, rules.
-fn fault_in(machine: &Machine, world: &World) -> Option<(Fault, FaultSite)> {
+pub(crate) fn fault_in(machine: &Machine, world: &World) -> Option<(Fault, FaultSite)> {
     let properties = machine.program().properties.iter().find_map(|(id, property)| {
         let fault = match property.kind {
             PropertyKind::Invariant | PropertyKind::Reach => machine.holds(id, world).err(),
@@ -210,7 +217,7 @@ fn rows(
         let lasso =
             back.and_then(|back| replay_lasso(machine, &session.files, id, &run.choices, back, layer));
         let (verdict, trace) = match lasso {
-            Some(trace) => (Verdict::Violated, trace),
+            Some((_, trace)) => (Verdict::Violated, trace),
             None => {
                 let shown = if property.kind == PropertyKind::NoFault { &faulted } else { run };
                 let Some(verdict) = last_verdict(machine, id, &faulted, world.as_ref()) else { continue };
@@ -243,7 +250,7 @@ fn last_verdict(machine: &Machine, id: PropertyId, run: &Run, world: Option<&Wor
         (PropertyKind::Invariant, Some(world)) => is(world, false).then_some(Verdict::Violated),
         (PropertyKind::Reach, Some(world)) => is(world, true).then_some(Verdict::Reached),
         (PropertyKind::NoDeadlock, Some(world)) => {
-            machine.is_dead(world, &machine.choices(world)).then_some(Verdict::Violated)
+            super::time::ends_in_deadlock(machine, &run.choices, world).then_some(Verdict::Violated)
         }
         (PropertyKind::LeadsTo | PropertyKind::Eventually(_), _) | (_, None) => None,
     }

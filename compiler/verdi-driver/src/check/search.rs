@@ -8,6 +8,7 @@ mod shrinking;
 mod swarm;
 
 use super::plan;
+use super::prepare::bound_options;
 use super::reductions::Reductions;
 use super::size::Adviser;
 use crate::memory;
@@ -38,6 +39,8 @@ pub(crate) struct SearchTarget<'a> {
 pub(crate) struct SearchResult {
     /// The reference engine for the program without reductions.
     pub(crate) machine: Machine,
+    /// The same for the program that was searched instead, if that forgets instants. Lassos are runs of this one.
+    pub(crate) forgetful: Option<Machine>,
     /// The answers. Their runs are runs of that program.
     pub(crate) outcome: Outcome,
     /// The `no_fault` that the check does not name.
@@ -58,6 +61,8 @@ pub(crate) fn run(
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<SearchResult> {
     let implicit = implicit_no_fault(&program, target.check);
+    let forgets =
+        program.clocks.as_ref().is_some_and(|clocks| clocks.memory.is_some()) && program.keeps_instants();
     let general = explore_options(options);
     let explore_with = reductions.applied_to(Options {
         // The search ends when all properties that the check names are decided.
@@ -68,7 +73,8 @@ pub(crate) fn run(
             SymbolicChoice::Auto => SymbolicUse::IfFaster,
         },
         // Other machines would not know that it ends.
-        ends_at_fault: reductions.without_strict_properties().is_some() && options.hosts.is_none(),
+        ends_at_fault: (reductions.without_strict_properties().is_some() || forgets)
+            && options.hosts.is_none(),
         disk: disk::open(options)?,
         worlds_max: general.worlds_max.or(target.worlds_max),
         ..general
@@ -86,22 +92,35 @@ pub(crate) fn run(
     };
     let (mut outcome, swarm_notes) =
         search(target.title, &reduced, options, &explore_with, &mut checkpoints, &mut progress)?;
-    let liveness_notes = liveness::check(&reduced, options, &explore_with, &mut outcome, &mut progress);
+    let machine = Machine::new(Interp::new(Arc::clone(&program)));
+    let liveness_notes = match super::time::undecided(&machine, &outcome) {
+        Some(_) => Vec::new(),
+        None => liveness::check(&reduced, options, &explore_with, &mut outcome, &mut progress),
+    };
     reporter.done();
     let finds_shortest = options.search == SearchOrder::Bfs && explore_with.influences.is_none();
-    let machine = Machine::new(Interp::new(Arc::clone(&program)));
     if reductions.restore_runs(&mut outcome) || !finds_shortest {
         shrink_runs(&machine, &mut outcome, &explore_with, reporter);
     }
     let is_stopped = matches!(outcome.coverage, Coverage::Stopped(_));
     let mut notes = reductions.notes(&program, &outcome.stats);
+    notes.extend(idle_bounds(&program, options));
     notes.extend(symbolic_note(options.symbolic, &outcome.stats));
     notes.extend(swarm_notes);
     notes.extend(liveness_notes);
     notes.extend(adviser.notes(&outcome, &|| reporter.stop()));
     notes.extend(disk::note(&outcome.stats));
     notes.extend(checkpoint::note(options, &checkpoints, is_stopped));
-    Ok(SearchResult { machine, outcome, implicit, notes })
+    Ok(SearchResult { machine, forgetful: None, outcome, implicit, notes })
+}
+
+/// A note for each `--bound` on a rule that the check lacks. It is no error, because the flag is for all checks and networks.
+fn idle_bounds(program: &Program, options: &CheckOptions) -> Vec<String> {
+    let is_rule = |name: &str| program.network.rules.values().any(|rule| rule.name == name);
+    let bounds = bound_options(options).bounds.into_iter();
+    let idle = bounds.filter(|bound| bound.limit > 0 && !is_rule(&bound.rule));
+    idle.map(|bound| format!("`--bound` has no effect on `{}`: this check has no such rule", bound.rule))
+        .collect()
 }
 
 /// The title for progress reports: that of the check, and what the search does at the moment.
@@ -113,9 +132,8 @@ fn phase_title(title: &str, program: &Program, phase: Phase) -> String {
     };
     match phase {
         Phase::Search => title.to_owned(),
-        Phase::Retrace(property) => {
-            property.map_or_else(|| format!("{title}: a step faults; reconstructing the run"), retrace)
-        }
+        Phase::Retrace(property) => property
+            .map_or_else(|| format!("{title}: a step has a runtime error; reconstructing the run"), retrace),
         Phase::Liveness => format!("{title}: liveness"),
         Phase::Reconnect => format!("{title}: waiting for a worker that was lost"),
     }
@@ -193,7 +211,7 @@ fn cores() -> usize {
 fn symbolic_note(choice: SymbolicChoice, stats: &Stats) -> Option<String> {
     match (stats.sets, choice) {
         (0, SymbolicChoice::On) => Some(
-            "`--symbolic on` was not applied: something faults or depends on several packets, or another option needs single worlds".to_owned(),
+            "`--symbolic on` was not applied: something has a runtime error or depends on several packets, or another option needs single worlds".to_owned(),
         ),
         (0, _) => None,
         (sets, _) => Some(format!("worlds that differ only in their packets were explored together, in {} sets", grouped(sets))),

@@ -72,7 +72,7 @@ impl Doubt {
         let again = "so the search began again with `--symmetry off`";
         match self {
             Self::Symmetry(Asymmetry::Faults) => {
-                format!("whether something faults depends on the order of the nodes, {again}")
+                format!("whether there is a runtime error depends on the order of the nodes, {again}")
             }
             Self::Symmetry(Asymmetry::Distinguished) => {
                 format!("nodes that seemed interchangeable are not, {again}. {PLEASE_REPORT}")

@@ -3,6 +3,7 @@
 mod remedies;
 
 use super::reductions::Reductions;
+use super::rules::fires;
 use super::unbounded::{causes_handled_event, rules_to_bound};
 use super::verdict::bound_text;
 use crate::numbers::grouped;
@@ -10,7 +11,7 @@ use crate::options::{CheckOptions, SearchOrder};
 use remedies::Trials;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-use verdi_core::{Program, Span};
+use verdi_core::{Fire, Program, RuleId, Span};
 use verdi_explore::{Coverage, Go, Options, Outcome, Phase, Stats, StopReason};
 use verdi_machine::Component;
 
@@ -119,15 +120,33 @@ impl<'a> Adviser<'a> {
     }
 }
 
-/// A note that suggests bounds for rules that have none.
+/// A note that names the rules without a bound, and says how to make the search smaller.
 pub(super) fn bounds_note(program: &Program) -> Option<String> {
-    let rules = rules_to_bound(program).into_iter();
-    let rules: Vec<String> = rules.map(|rule| format!("`{}`", program.network.rules[rule].name)).collect();
-    let first = rules.first()?.trim_matches('`');
-    Some(format!(
-        "there is no bound on {}: `bound {first} <= 2 per node` or `bound depth <= 20` would make the search smaller",
-        rules.join(", ")
-    ))
+    let rules = rules_to_bound(program);
+    let names: Vec<String> =
+        rules.iter().map(|rule| format!("`{}`", program.network.rules[*rule].name)).collect();
+    let fires_timers = |rule: &RuleId| fires(program, *rule, |fire| matches!(fire, Fire::Timeout { .. }));
+    let is_live = program.properties.values().any(|property| property.kind.is_live());
+    // A bound on timeouts ends the retries that liveness needs, and with `late`, it stops time.
+    let needs_timers = is_live || program.clocks.as_ref().is_some_and(|clocks| clocks.late.is_some());
+    let advice = match rules.iter().find(|rule| !(needs_timers && fires_timers(rule))) {
+        Some(rule) => {
+            let depth = if is_live { "" } else { " or `bound depth <= 20`" };
+            format!(
+                "`bound {} <= 2 per node`{depth} would make the search smaller",
+                program.network.rules[*rule].name
+            )
+        }
+        None if rules.is_empty() => return None,
+        None if program.clocks.is_none() => {
+            "liveness may need every timeout, so limit the packets in flight with `clocks(delay: 1s)`"
+                .to_owned()
+        }
+        None => {
+            "this check needs every timeout, so look for a field that timers increase without end".to_owned()
+        }
+    };
+    Some(format!("there is no bound on {}: {advice}", names.join(", ")))
 }
 
 /// Whether the levels still grow, if they are large enough to tell.

@@ -94,7 +94,11 @@ pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
         let rules = program.network.rules.keys().filter(|id| !is_bounded(program, *id));
         rules.filter(|id| unbounded.contains(id) || causes(program, *id)).collect()
     };
-    let found = candidates(causes_handled_event);
+    let mut found = candidates(causes_handled_event);
+    // A handler that cannot resume is stuck, so it is better to bound what starts it.
+    if found.iter().any(|rule| !program.is_resume(*rule)) {
+        found.retain(|rule| !program.is_resume(*rule));
+    }
     if found.is_empty() && answers_messages(program) { candidates(delivers) } else { found }
 }
 

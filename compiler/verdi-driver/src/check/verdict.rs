@@ -35,7 +35,7 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
     let verdict = if found {
         if is_reach { Verdict::Reached } else { Verdict::Violated }
     } else if outcome.undecided.contains(&id) {
-        return undecided("its evaluation faulted in some world: see `no_fault`".into());
+        return undecided("it has a runtime error in some world: see `no_fault`".into());
     } else {
         match &outcome.coverage {
             Coverage::Stopped(reason) => return undecided(stop_reason(*reason)),
@@ -49,6 +49,13 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
             }
             Coverage::Sampled => Verdict::Sampled,
             Coverage::Complete(_) if is_reach => Verdict::Unreached,
+            Coverage::Complete(_)
+                if property.kind == PropertyKind::NoDeadlock && time_hides_deadlocks(program) =>
+            {
+                return undecided(
+                    "a slip, or a tick that has a bound, counts as a step in every world: check this without them".into(),
+                );
+            }
             Coverage::Complete(limits)
                 if limits.none() && !program.domain_limited && program.only_inputs.is_empty() =>
             {
@@ -67,6 +74,14 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
     PropertyVerdict { verdict, expected: fails == (property.expect == Expect::Violates), reason }
 }
 
+/// Whether every world has a step of time that changes it or is held back.
+fn time_hides_deadlocks(program: &Program) -> bool {
+    program
+        .clocks
+        .iter()
+        .any(|clocks| clocks.slip.is_some() || program.bounds_on(clocks.tick).next().is_some())
+}
+
 /// Whether computing the first world faulted, so that the search visited nothing.
 fn has_no_world(program: &Program, outcome: &Outcome) -> bool {
     let found = outcome.answers.iter().filter_map(|answer| match answer {
@@ -83,7 +98,12 @@ fn has_no_world(program: &Program, outcome: &Outcome) -> bool {
 fn unknown_reason(why: &Unknown, program: &Program) -> String {
     match why {
         Unknown::Stopped(reason) => stop_reason(*reason),
-        Unknown::Faults => "its evaluation faulted in some world: see `no_fault`".to_owned(),
+        Unknown::Faults => "it has a runtime error in some world: see `no_fault`".to_owned(),
+        Unknown::TimeStops => {
+            "time stops for ever in some runs: a bound forbids a step that `late` or `delay` demands, or a \
+                               timer is always due at once"
+                .to_owned()
+        }
         Unknown::Leaves => {
             let mut limits = Vec::new();
             let all = Limits {

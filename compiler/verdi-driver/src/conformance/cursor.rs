@@ -1,9 +1,9 @@
 //! The position in a node's log.
 
-use super::log::{HandlerResult, LogEntry, Reader};
+use super::log::{HandlerResult, LogEntry, Reader, Start};
 use super::survey::{LogSummary, Survey};
 use crate::trace::values::emitted::is_partly_unknown;
-use verdi_core::{Durability, Program};
+use verdi_core::{Durability, Field, FieldId, NOW, Program};
 use verdi_machine::{Event, NodeState, World};
 
 /// The next event in a node's log, and what is known about the node before it.
@@ -11,6 +11,8 @@ use verdi_machine::{Event, NodeState, World};
 pub(super) struct Cursor<'a> {
     pub(super) node: u32,
     log: Reader<'a>,
+    /// See [`super::survey::LogSummary::start`].
+    pub(super) start: Start,
     /// See [`super::survey::LogSummary::remembered`].
     remembered: Vec<Option<u64>>,
     /// The number of restarts so far.
@@ -40,10 +42,11 @@ pub(super) enum Gap {
 
 impl<'a> Cursor<'a> {
     pub(super) fn new(log: Reader<'a>, node: u32, summary: LogSummary) -> Self {
-        let LogSummary { remembered, events: left, .. } = summary;
+        let LogSummary { remembered, events: left, start, .. } = summary;
         Self {
             node,
             log,
+            start,
             remembered,
             restarts: 0,
             has_rebooted: false,
@@ -89,8 +92,9 @@ impl<'a> Cursor<'a> {
         let missing = is_missing.then(|| {
             format!("{place}: events of {name} are missing before this one, which has the number {n}")
         });
-        let fields = || program.kind_of(self.node).fields.values();
-        if *event == Event::Reboot && fields().all(|field| field.durability == Durability::Volatile) {
+        if *event == Event::Reboot
+            && fields(program, self.node).all(|(_, field)| field.durability == Durability::Volatile)
+        {
             return Ok(Gap::StateReset(missing));
         }
         if has_lost_data {
@@ -116,9 +120,14 @@ impl<'a> Cursor<'a> {
     /// because this change never reached the disk. Until then, no effects of this event and of those after it are
     /// visible to others.
     pub(super) fn undoes(&mut self, program: &Program, before: &NodeState, after: &NodeState) -> bool {
-        let fields = program.kind_of(self.node).fields.iter();
-        let mut durable = fields.filter(|(_, field)| field.durability == Durability::Durable);
+        let mut durable =
+            fields(program, self.node).filter(|(_, field)| field.durability == Durability::Durable);
         self.undone |= durable.any(|(id, _)| before.field(id) != after.field(id));
         self.undone
     }
+}
+
+/// The fields of a node without its clock, which each event sets.
+fn fields(program: &Program, node: u32) -> impl Iterator<Item = (FieldId, &Field)> {
+    program.kind_of(node).fields.iter().filter(|(_, field)| field.name != NOW)
 }

@@ -5,7 +5,7 @@ use crate::check::evidence::explain_world;
 use crate::session::Session;
 use crate::trace::{Ending, fault_text};
 use std::sync::Arc;
-use verdi_core::{FaultKind, Program, PropertyId, PropertyKind};
+use verdi_core::{FaultKind, FuncId, NOW, ObserverKind, Program, PropertyId, PropertyKind};
 use verdi_jit::Jit;
 use verdi_machine::{Footprint, Machine, Model, NodeRef, NodeState, StatePart, World};
 
@@ -50,6 +50,8 @@ pub(super) struct Invariants {
     pub(super) undecided: Vec<String>,
     /// The invariants that read the whole history. It is not kept, because it would grow with every event.
     pub(super) skipped: Vec<String>,
+    /// The invariants that read clocks.
+    pub(super) skipped_for_clocks: Vec<String>,
 }
 
 impl Invariants {
@@ -78,6 +80,7 @@ impl Invariants {
         let (skipped, all): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|invariant| invariant.reads.reads_trace);
         let names = skipped.iter().map(|invariant| program.properties[invariant.id].name.to_string());
+        let (timed, all): (Vec<_>, Vec<_>) = all.into_iter().partition(|it| reads_clocks(program, it.id));
         let engine = Arc::new(Jit::new(program.clone()));
         Self {
             machine: Machine::without_keys(Arc::clone(&engine)),
@@ -88,6 +91,7 @@ impl Invariants {
             last: 0,
             is_sampled: false,
             skipped: names.collect(),
+            skipped_for_clocks: timed.iter().map(|it| program.properties[it.id].name.to_string()).collect(),
             all,
             violations: Vec::new(),
             undecided: Vec::new(),
@@ -165,12 +169,25 @@ impl Invariants {
                     ));
                     continue;
                 }
-                Err(fault) => {
-                    Ending { headline: format!("{name} faults: {}", fault_text(&fault)), details: Vec::new() }
-                }
+                Err(fault) => Ending {
+                    headline: format!("{name} has a runtime error: {}", fault_text(&fault)),
+                    details: Vec::new(),
+                },
             };
             invariant.is_done = true;
             self.violations.push(Violation { property: name.to_string(), place: place.to_owned(), ending });
         }
     }
+}
+
+/// Whether a property, or the monitor that decides it, reads the clock of a node.
+fn reads_clocks(program: &Program, id: PropertyId) -> bool {
+    let mut functions: Vec<FuncId> = program.properties[id].parts.iter().map(|part| part.func).collect();
+    for observer in program.observers.values().filter(|observer| observer.property == id) {
+        if let ObserverKind::Monitor(monitor) = &observer.kind {
+            functions.extend(monitor.on_event.into_iter().chain(monitor.on_step));
+        }
+    }
+    let mut parts = functions.into_iter().flat_map(|func| Footprint::of(program, func).states);
+    parts.any(|(_, part)| matches!(part, StatePart::Field(kind, field) if program.kinds[kind].fields[field].name == NOW))
 }

@@ -21,8 +21,13 @@ pub(super) struct LogEntry {
     pub(super) event: Event,
     /// The positions of the elements that the handler chose.
     pub(super) chosen: Vec<u32>,
+    /// What the clock of the node showed, if the program reads it.
+    pub(super) clock_us: Option<i64>,
     pub(super) result: HandlerResult,
 }
+
+/// What the clock of a node showed at its start, and the positions of what it chose.
+pub(super) type Start = (i64, Vec<u32>);
 
 /// What the program's handler did.
 #[derive(Clone, Debug, PartialEq)]
@@ -63,7 +68,18 @@ impl<'a> Reader<'a> {
                 let chosen = json.get("chose").cloned().map(serde_json::from_value).transpose();
                 let chosen =
                     chosen.with_context(|| format!("{place}: its `chose` is not a list of positions"))?;
-                Ok(Some(LogEntry { place, node, n, event, chosen: chosen.unwrap_or_default(), result }))
+                let clock_us = json.get("now").cloned().map(serde_json::from_value).transpose();
+                let clock_us = clock_us
+                    .with_context(|| format!("{place}: its `now` is not a number of microseconds"))?;
+                Ok(Some(LogEntry {
+                    place,
+                    node,
+                    n,
+                    event,
+                    chosen: chosen.unwrap_or_default(),
+                    clock_us,
+                    result,
+                }))
             }
             Err(why) => bail!(
                 "{place} is not an event of {}: {why}; check that the program was emitted from this system",

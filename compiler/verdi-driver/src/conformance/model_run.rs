@@ -2,7 +2,7 @@
 
 use super::cursor::{Cursor, Gap};
 use super::invariants::Invariants;
-use super::log::{HandlerResult, LogEntry};
+use super::log::{HandlerResult, LogEntry, Start};
 use super::survey::Survey;
 use super::{ConformanceReport, UnexplainedEvent, Violation, explain};
 use crate::reporter::Reporter;
@@ -91,15 +91,14 @@ impl<'a> ModelRun<'a> {
         for cursor in &mut cursors {
             self.advance(cursor)?;
         }
-        let mut chosen = vec![&[][..]; self.unknown.len()];
-        for entry in cursors.iter().flat_map(|it| &it.next).filter(|it| it.event == Event::Start) {
-            chosen[entry.node as usize] = &entry.chosen;
-        }
-        (self.started, self.world) = start(self.machine, &chosen)?;
+        let mut starts = vec![Start::default(); self.unknown.len()];
+        cursors.iter().for_each(|cursor| starts[cursor.node as usize].clone_from(&cursor.start));
+        (self.started, self.world) = start(self.machine, &starts)?;
         let mut place = "the start".to_owned();
         self.check_invariants(&place);
         while self.report.unexplained.is_none() && cursors.iter().any(|cursor| cursor.next.is_some()) {
             let mut moved = false;
+            cursors.sort_by_key(|cursor| cursor.next.as_ref().and_then(|entry| entry.clock_us));
             for cursor in &mut cursors {
                 let Some(entry) = cursor.next.clone() else { continue };
                 match self.accept(cursor, &entry) {
@@ -114,6 +113,9 @@ impl<'a> ModelRun<'a> {
                 (place, self.processed) = (entry.place, self.processed + 1);
                 if self.invariants.is_time_to_check(self.processed) {
                     self.check_invariants(&place);
+                }
+                if entry.clock_us.is_some() {
+                    break;
                 }
             }
             if !moved && self.report.unexplained.is_none() {
@@ -144,6 +146,7 @@ impl<'a> ModelRun<'a> {
         self.report.violations.append(&mut self.invariants.violations);
         self.report.undecided.append(&mut self.invariants.undecided);
         self.report.skipped = self.invariants.skipped;
+        self.report.skipped_for_clocks = self.invariants.skipped_for_clocks;
         Ok(self.report)
     }
 
@@ -181,6 +184,17 @@ impl<'a> ModelRun<'a> {
             self.finish_event(entry);
             *(if cursor.undone { &mut self.report.undone } else { &mut self.report.assumed }) += 1;
             return EventResult::Accepted;
+        }
+        if let Some(clock_us) = entry.clock_us {
+            // A restart may follow events that never reached the disk, and that nobody has seen.
+            if let Some(last_us) = self.machine.clock(&self.world, node).filter(|last_us| clock_us < *last_us)
+                && !matches!(entry.event, Event::Start | Event::Reboot)
+            {
+                return EventResult::Unexplained(vec![format!(
+                    "the clock goes back from {last_us} to {clock_us}"
+                )]);
+            }
+            self.machine.set_clock(&mut self.world, node, clock_us);
         }
         // The world is changed in place, unless the one before is needed: to undo the event, or to find out what it
         // changed.
@@ -221,10 +235,16 @@ impl<'a> ModelRun<'a> {
     fn compare_undone(&self, cursor: &mut Cursor<'_>, entry: &LogEntry) -> Option<Vec<String>> {
         let (world, ran) = match &entry.event {
             Event::Start => {
-                (self.world.clone(), self.started.iter().find(|ran| ran.node == entry.node).cloned())
+                let mut starts = vec![Start::default(); self.unknown.len()];
+                starts[entry.node as usize] = (entry.clock_us.unwrap_or(0), entry.chosen.clone());
+                let (started, world) = self.machine.logged_start(&starts).ok()?;
+                (world, started.into_iter().find(|ran| ran.node == entry.node))
             }
             event => {
                 let mut world = cursor.undone_world.take()?;
+                if let Some(clock_us) = entry.clock_us {
+                    self.machine.set_clock(&mut world, entry.node, clock_us);
+                }
                 if let Event::Message { src, body } = event {
                     self.machine.add_packet(&mut world, LoggedEvent::packet(*src, entry.node, body.clone()));
                 }
@@ -360,11 +380,11 @@ fn fire(
     Ok(machine.advance(world, &choice, chosen)?.pop())
 }
 
-/// The events of the start and the first world, if each node chooses the elements at some positions.
-fn start(machine: &Machine, chosen: &[&[u32]]) -> anyhow::Result<(Vec<NodeEvent>, World)> {
-    match machine.logged_start(chosen) {
-        (started, Ok(world)) => Ok((started, world)),
-        (_, Err(fault)) => bail!("the first world cannot be computed: {}", fault_text(&fault)),
+/// The events of the start and the first world.
+fn start(machine: &Machine, starts: &[Start]) -> anyhow::Result<(Vec<NodeEvent>, World)> {
+    match machine.logged_start(starts) {
+        Ok(started) => Ok(started),
+        Err(fault) => bail!("the first world cannot be computed: {}", fault_text(&fault)),
     }
 }
 

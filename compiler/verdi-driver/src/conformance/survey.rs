@@ -1,6 +1,6 @@
 //! A first pass over all logs, which collects what has to be known before they are followed.
 
-use super::log::{LogEntry, Reader};
+use super::log::{LogEntry, Reader, Start};
 use crate::reporter::Reporter;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeSet;
@@ -30,6 +30,8 @@ pub(super) struct LogSummary {
     pub(super) remembered: Vec<Option<u64>>,
     /// The number of its events. A log may grow after the first pass.
     pub(super) events: u64,
+    /// The last start before its first reboot. Earlier ones were undone.
+    pub(super) start: Start,
 }
 
 impl Survey {
@@ -40,17 +42,25 @@ impl Survey {
         reporter: &dyn Reporter,
     ) -> anyhow::Result<LogSummary> {
         let mut callers = BTreeSet::from([0]);
-        let mut summary = LogSummary { node: None, remembered: Vec::new(), events: 0 };
-        while let Some(LogEntry { place, node, n, event, .. }) = log.next(&mut |caller| {
-            callers.insert(caller);
-            0
-        })? {
+        let mut summary =
+            LogSummary { node: None, remembered: Vec::new(), events: 0, start: Start::default() };
+        let mut has_rebooted = false;
+        while let Some(LogEntry { place, node, n, event, chosen, clock_us, .. }) =
+            log.next(&mut |caller| {
+                callers.insert(caller);
+                0
+            })?
+        {
             let is_first = summary.node.is_none();
             if *summary.node.get_or_insert(node) != node {
                 anyhow::bail!(
                     "{place} is from a different node than the lines before it: the log of each node must be a \
                      separate file"
                 );
+            }
+            has_rebooted |= event == Event::Reboot;
+            if event == Event::Start && !has_rebooted {
+                summary.start = (clock_us.unwrap_or(0), chosen);
             }
             match event {
                 Event::Start if !is_first => summary.remembered.push(None),

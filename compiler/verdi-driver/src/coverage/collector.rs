@@ -4,14 +4,14 @@ mod lines;
 
 use super::counts::CountedEvent;
 use super::index::Index;
-use super::points::{FunctionPoint, Points, system_of};
+use super::points::{Points, system_of};
 use super::report::{Branch, CoverageReport, Function, RuleCount, Side, Traffic, TrafficKind};
 use super::rules::{is_ruled_out, rules, triggers};
 use super::tally::{Exploration, RuleTally, Tally, TriggerSupport};
-use crate::session::{Session, stdlib};
+use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{FuncId, Program};
-use verdi_diagnostics::{FileId, Span};
+use verdi_diagnostics::Span;
 use verdi_hir::hir;
 
 /// Adds up what the checks of a session run.
@@ -34,7 +34,7 @@ pub struct CoverageCollector {
 impl CoverageCollector {
     /// Finds the places to count in a session; all counts are 0.
     pub fn new(session: &Session) -> Self {
-        let points = Points::new(&session.program);
+        let points = Points::new(session);
         Self {
             heads: points.heads.iter().copied().collect(),
             regions: BTreeMap::new(),
@@ -127,6 +127,7 @@ impl CoverageCollector {
             let known = self.rules.entry(key).or_insert_with(|| RuleTally {
                 count: RuleCount { bounds: Vec::new(), fired: 0, ..count.clone() },
                 tally: Tally::default(),
+                is_own: self.points.is_own_rule(program, id),
             });
             known.tally.add(Some(fired), explored, !is_ruled_out(program, id));
             known.count.fired += fired;
@@ -160,14 +161,14 @@ impl CoverageCollector {
         let takers =
             |of: fn(&verdi_core::Kind) -> Option<FuncId>| program.kinds.values().filter_map(of).collect();
         let (on_message, on_input) = (takers(|kind| kind.on_message), takers(|kind| kind.on_input));
-        for (tag, variant) in (0..).zip(&members.messages) {
+        for (tag, variant) in (0..).zip(&members.messages).filter(|(_, it)| self.points.is_own(it.span)) {
             let traffic =
                 self.traffic.entry(variant.span).or_insert_with(|| traffic(TrafficKind::Message, variant));
             traffic.sent += events(&|event| *event == CountedEvent::Sent(tag));
             traffic.arrived += events(&|event| *event == CountedEvent::Delivered(tag));
             traffic.taken += taken(&on_message, tag);
         }
-        for (tag, variant) in (0..).zip(&members.inputs) {
+        for (tag, variant) in (0..).zip(&members.inputs).filter(|(_, it)| self.points.is_own(it.span)) {
             let traffic =
                 self.traffic.entry(variant.span).or_insert_with(|| traffic(TrafficKind::Input, variant));
             traffic.arrived += events(&|event| *event == CountedEvent::Given(tag));
@@ -176,12 +177,10 @@ impl CoverageCollector {
     }
 
     fn add_regions(&mut self, index: &Index) {
-        for (span, ran) in lines::regions(index, &self.points.synthetic, &self.heads) {
+        for (span, ran) in lines::regions(index, &self.points, &self.heads) {
             *self.regions.entry(span).or_default() += ran;
         }
-        let own =
-            |point: &&FunctionPoint| self.heads.contains_key(&point.span) && !is_library(point.span.file);
-        for point in self.points.functions.iter().filter(own) {
+        for point in self.points.functions.iter().filter(|point| self.heads.contains_key(&point.span)) {
             if let Some(ran) = index.count(&point.counter) {
                 *self.regions.entry(point.span).or_default() += ran;
             }
@@ -189,24 +188,16 @@ impl CoverageCollector {
     }
 
     /// The finished report.
-    pub fn finish(mut self, session: &Session) -> CoverageReport {
-        let imported = imported_library(session);
-        let is_own = |span: Span| !imported.contains(&span.file);
-        self.regions.retain(|span, _| is_own(*span));
-        self.traffic.retain(|span, _| is_own(*span));
+    pub fn finish(self, session: &Session) -> CoverageReport {
         let mut functions: Vec<Function> = Vec::new();
         for (point, tally) in self.points.functions.iter().zip(&self.functions) {
-            if let Some(ran) = tally.ran.filter(|_| !is_library(point.span.file) && is_own(point.span)) {
+            if let Some(ran) = tally.ran {
                 let (name, kind) = (point.name.clone(), point.kind);
                 functions.push(Function { kind, name, span: point.span, whole: point.whole, ran });
             }
         }
         functions.sort_by_key(|function| function.span);
-        let mut branches = self.branches();
-        branches.retain(|branch| is_own(branch.span));
-        // Each instance of a node has a copy of its code, and all copies have the same counts.
-        functions.dedup_by_key(|function| (function.span, function.whole, function.kind));
-        branches.dedup_by_key(|branch| (branch.span, branch.word));
+        let branches = self.branches();
         CoverageReport {
             files: lines::files(session, &self.regions, &functions, &branches),
             functions,
@@ -220,7 +211,7 @@ impl CoverageCollector {
     fn branches(&self) -> Vec<Branch> {
         let mut branches: Vec<Branch> = Vec::new();
         for (point, taken) in self.points.branches.iter().zip(&self.branches) {
-            if is_library(point.span.file) || taken.iter().all(Option::is_none) {
+            if taken.iter().all(Option::is_none) {
                 continue;
             }
             let sides = point.sides.iter().zip(taken);
@@ -248,20 +239,4 @@ impl CoverageCollector {
 
 fn traffic(kind: TrafficKind, variant: &hir::Variant) -> Traffic {
     Traffic { kind, name: variant.name.to_string(), span: variant.span, sent: 0, arrived: 0, taken: 0 }
-}
-
-/// Whether a file belongs to the library, which reports do not mention.
-pub(super) fn is_library(file: FileId) -> bool {
-    (file.0 as usize) < stdlib::in_scope().count()
-}
-
-/// The other files of the library, which a program gets by a `use`.
-fn imported_library(session: &Session) -> BTreeSet<FileId> {
-    let files = &session.files;
-    let is_module = |file: FileId| {
-        stdlib::MODULES
-            .iter()
-            .any(|module| module.path == files.name(file) && module.text == files.text(file))
-    };
-    files.ids().filter(|file| !session.roots.contains(file) && is_module(*file)).collect()
 }

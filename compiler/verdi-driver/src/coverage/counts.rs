@@ -16,6 +16,8 @@ pub struct Counts {
     pub(super) called: Vec<u64>,
     /// How often the result had an effect: `true`, a list with elements, or a handler.
     pub(super) answered: Vec<u64>,
+    /// The functions that ran in a [trial](verdi_machine::Env::is_trial), and whether one of these came to an end.
+    pub(super) tried: BTreeMap<FuncId, bool>,
 }
 
 /// An event that is counted. Messages, inputs, outputs and timers are given by their position in the program.

@@ -5,9 +5,11 @@ mod walk;
 use super::index::CountSource;
 use super::report::{FunctionKind, Mark};
 use super::rules::{Trigger, trigger};
+use crate::session::Session;
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
-use verdi_core::Span;
+use std::mem::take;
+use verdi_core::{FileId, Program, RuleId, Span};
 use verdi_hir::hir::{
     self, ClaimKind, Code, CtorRef, Event, Expr, ExprKind, PatternKind, PropertyKind, Subject, SystemId,
 };
@@ -17,12 +19,16 @@ use walk::{CodeRole, Walk};
 /// The places to count in a session.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Points {
+    /// The files of the library. Reports do not mention their code.
+    library: BTreeSet<FileId>,
     pub(super) functions: Vec<FunctionPoint>,
     pub(super) branches: Vec<BranchPoint>,
     /// The heads of handlers, each with its guard. The tests that select a handler are not counted.
     pub(super) heads: Vec<(Span, Option<Span>)>,
     /// Spans of code that lowering adds: names, whole declarations, and bindings of elements.
     pub(super) synthetic: BTreeSet<Span>,
+    /// The formulas of liveness properties. They are evaluated after the search, which nothing counts.
+    pub(super) uncounted: Vec<Span>,
     pub(super) implications: Vec<Implication>,
     pub(super) draws: Vec<DrawPoint>,
 }
@@ -85,8 +91,9 @@ pub(super) struct DrawPoint {
 }
 
 impl Points {
-    pub(super) fn new(program: &hir::Program) -> Self {
-        let mut points = Self::default();
+    pub(super) fn new(session: &Session) -> Self {
+        let library = session.files.ids().filter(|file| session.is_library(*file)).collect();
+        let (program, mut points) = (&session.program, Self { library, ..Self::default() });
         for def in program.fns.values() {
             points.function(FunctionKind::Fn, def.name.to_string(), def.span, &def.code);
         }
@@ -110,7 +117,28 @@ impl Points {
         for check in &program.checks {
             points.check(check);
         }
+        points.keep_own_once();
         points
+    }
+
+    /// Whether a span is in the user's code, and not in the library.
+    pub(super) fn is_own(&self, span: Span) -> bool {
+        !self.library.contains(&span.file)
+    }
+
+    /// Whether the user has written a rule, and neither the library nor the compiler.
+    pub(super) fn is_own_rule(&self, program: &Program, rule: RuleId) -> bool {
+        self.is_own(program.network.rules[rule].span) && !program.is_resume(rule)
+    }
+
+    /// Removes the functions and branches of the library, and copies. Each instance of a node has a copy of its code, and
+    /// counts are found by spans, so all copies have the same.
+    fn keep_own_once(&mut self) {
+        let (mut functions, mut branches) = (take(&mut self.functions), take(&mut self.branches));
+        let (mut known_functions, mut known_branches) = (BTreeSet::new(), BTreeSet::new());
+        functions.retain(|it| self.is_own(it.span) && known_functions.insert((it.span, it.whole, it.kind)));
+        branches.retain(|it| self.is_own(it.span) && known_branches.insert((it.span, it.word)));
+        (self.functions, self.branches) = (functions, branches);
     }
 
     fn function(&mut self, kind: FunctionKind, name: String, span: Span, code: &Code) {
@@ -178,20 +206,27 @@ impl Points {
     }
 
     fn property(&mut self, property: &hir::Property) {
-        if let PropertyKind::Invariant { code, .. } = &property.kind {
-            let body = code.body.span;
-            self.functions.push(FunctionPoint {
-                kind: FunctionKind::Invariant,
-                name: format!("invariant {}", property.name),
-                span: property.span,
-                whole: property.span.to(body),
-                // Each part of a conjunction becomes a function.
-                counter: CountSource::Most(body),
-                trigger: None,
-                subject: None,
-            });
-            self.code(&code.body, CodeRole::Claim);
+        match &property.kind {
+            PropertyKind::Invariant { code, .. } => self.invariant(property, code),
+            PropertyKind::LeadsTo(.., code) | PropertyKind::Eventually(.., code) => {
+                self.uncounted.push(property.span.to(code.body.span));
+            }
         }
+    }
+
+    fn invariant(&mut self, property: &hir::Property, code: &Code) {
+        let body = code.body.span;
+        self.functions.push(FunctionPoint {
+            kind: FunctionKind::Invariant,
+            name: format!("invariant {}", property.name),
+            span: property.span,
+            whole: property.span.to(body),
+            // Each part of a conjunction becomes a function.
+            counter: CountSource::Most(body),
+            trigger: None,
+            subject: None,
+        });
+        self.code(&code.body, CodeRole::Claim);
     }
 
     fn network(&mut self, network: &hir::Network) {

@@ -5,7 +5,7 @@ use super::reads::RecordingEnv;
 use super::sites::{base, bases};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use verdi_core::{FuncId, Program, Value};
+use verdi_core::{FaultKind, FuncId, Program, Value};
 use verdi_interp::{Interp, Tracer};
 use verdi_machine::{Engine, Env, Fault};
 
@@ -61,6 +61,7 @@ impl RecordingEngine {
             happened: BTreeMap::new(),
             called: vec![0; functions],
             answered: vec![0; functions],
+            tried: BTreeMap::new(),
         };
         let distinct = known.is_some();
         let tally = Mutex::new(Tally { known, statements: 0, spare: Vec::new(), counts });
@@ -96,7 +97,8 @@ impl Engine for RecordingEngine {
 
     fn call(&self, func: FuncId, args: &[Value], env: &mut dyn Env) -> Result<Option<Value>, Fault> {
         let Some(mut steps) = self.begin() else { return self.interp.call(func, args, env) };
-        let mut reads = RecordingEnv::new(self.distinct, func, args, env);
+        let is_trial = env.is_trial();
+        let mut reads = RecordingEnv::new(self.distinct && !is_trial, func, args, env);
         let result = self.interp.call_traced(func, args, &mut reads, &mut steps);
         let answered = matches!(&result, Ok(Some(value)) if is_something(value));
         let (key, mut happened) = reads.finish();
@@ -106,7 +108,10 @@ impl Engine for RecordingEngine {
         }
         let mut tally = self.tally();
         tally.statements += steps.executed.ran.len() as u64;
-        if tally.is_new(key) {
+        if is_trial {
+            let is_put_off = matches!(&result, Err(fault) if fault.kind == FaultKind::NothingToChoose);
+            *tally.counts.tried.entry(func).or_default() |= !is_put_off;
+        } else if tally.is_new(key) {
             tally.counts.add(func, &steps.executed, &happened, answered);
         }
         steps.executed.ran.clear();

@@ -29,9 +29,9 @@ pub(super) fn trigger(event: &hir::Event) -> Trigger {
     }
 }
 
-/// The rules of a program. Without counts, none was ever enabled.
+/// The rules of a program, apart from its hidden first step. Without counts, none was ever enabled.
 pub(super) fn rules(program: &Program, counts: Option<&Counts>) -> Vec<(RuleId, RuleCount)> {
-    let rules = program.network.rules.iter();
+    let rules = program.network.rules.iter().filter(|(id, _)| program.start != Some(*id));
     rules.map(|(id, rule)| (id, rule_count(program, counts, id, rule))).collect()
 }
 
@@ -53,8 +53,12 @@ fn rule_count(program: &Program, counts: Option<&Counts>, id: RuleId, rule: &Rul
     }
 }
 
-/// Whether the guard was ever true or, without a guard, the last binder ever had something to draw.
+/// Whether the guard was ever true or, without a guard, the last binder ever had something to draw. If handlers choose,
+/// one must also have had something to choose from.
 fn is_enabled(counts: &Counts, rule: &Rule) -> bool {
+    if let Some(has_ended) = counts.tried.get(&rule.body) {
+        return *has_ended;
+    }
     match rule.guard.or(rule.binders.last().map(|binder| binder.domain)) {
         Some(last) => counts.answered[last.as_u32() as usize] > 0,
         None => true,

@@ -29,6 +29,8 @@ pub(super) struct TriggerSupport {
 pub(super) struct RuleTally {
     pub(super) count: RuleCount,
     pub(super) tally: Tally,
+    /// Whether the user has written it.
+    pub(super) is_own: bool,
 }
 
 /// How much of a check the second search explored.

@@ -1,6 +1,6 @@
 //! Warnings about vacuous claims and about code that no check runs.
 
-use super::collector::{CoverageCollector, is_library};
+use super::collector::CoverageCollector;
 use super::counts::Counts;
 use super::index::{CountSource, Index};
 use super::points::FunctionPoint;
@@ -35,17 +35,16 @@ pub(super) fn rules_out_warnings(earlier: &CoverageCollector, program: &Program,
     };
     let mut implications = points.implications.iter().zip(&earlier.implications);
     let mut draws = points.draws.iter().zip(&earlier.draws);
-    let mut handlers =
-        points.functions.iter().zip(&earlier.functions).filter(|(point, _)| is_own_handler(point));
+    let mut handlers = points.functions.iter().zip(&earlier.functions).filter(|(point, _)| is_handler(point));
     handlers.all(|(point, tally)| happened(tally.ran.unwrap_or(0), &point.counter, &point.counter))
         && implications.all(|(point, (_, applied))| happened(*applied, &point.evaluated, &point.applied))
         && draws.all(|(point, (_, drawn))| happened(*drawn, &point.evaluated, &point.drawn))
         && (rules::rules(program, Some(counts)).iter())
-            .all(|(_, rule)| rule.state != RuleState::NeverEnabled || is_library(rule.span.file))
+            .all(|(id, rule)| rule.state != RuleState::NeverEnabled || !points.is_own_rule(program, *id))
 }
 
-fn is_own_handler(point: &FunctionPoint) -> bool {
-    point.kind == FunctionKind::Handler && !is_library(point.span.file)
+fn is_handler(point: &FunctionPoint) -> bool {
+    point.kind == FunctionKind::Handler
 }
 
 /// Adds the first warnings of a list. The last of them mentions the number of others.
@@ -101,10 +100,7 @@ fn draws(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
 fn handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
     let counted = collector.points.functions.iter().zip(&collector.functions);
     let idle = counted.filter(|(point, tally)| {
-        is_own_handler(point)
-            && tally.is_idle()
-            && !is_explained(session, point)
-            && !is_offered(session, point)
+        is_handler(point) && tally.is_idle() && !is_explained(session, point) && !is_offered(session, point)
     });
     idle.map(|(point, _)| {
         Diagnostic::warning(codes::V0732, point.span, format!("`{}` never ran", point.name))
@@ -117,7 +113,7 @@ fn handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic>
 fn unsupported_handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
     let counted = collector.points.functions.iter().zip(&collector.trigger_support);
     let denied = counted.filter(|(point, chance)| {
-        is_own_handler(point)
+        is_handler(point)
             && !chance.given
             && !chance.denied.is_empty()
             && !is_explained(session, point)
@@ -161,11 +157,10 @@ fn is_explained(session: &Session, handler: &FunctionPoint) -> bool {
 }
 
 fn rules(collector: &CoverageCollector) -> Vec<Diagnostic> {
-    let idle = collector.rules.values().filter(|rule| {
-        rule.count.state == RuleState::NeverEnabled
-            && rule.tally.is_idle()
-            && !is_library(rule.count.span.file)
-    });
+    let idle = collector
+        .rules
+        .values()
+        .filter(|rule| rule.count.state == RuleState::NeverEnabled && rule.tally.is_idle() && rule.is_own);
     idle.map(|rule| {
         let count = &rule.count;
         let message = format!("the rule `{}` of `{}` could never fire", count.name, count.network);

@@ -1,7 +1,7 @@
 //! Runs of the model as scripts, which an emitted program repeats to compare its handlers with the model.
 //!
 //! A script has one line of JSON for each event at a node, with the effects of the handler and the state of the node
-//! after it. Values have the format of [`crate::trace::values::emitted`]. `verdi_runtime::replay` reads scripts.
+//! after it. If time passes in the run, `now` is the clock of the node. Values have the format of [`crate::trace::values::emitted`]. `verdi_runtime::replay` reads scripts.
 
 use crate::check::prepare::{evaluate, lowering_options, prepare};
 use crate::check::replay::{TracedCheck, replay_steps};
@@ -13,7 +13,7 @@ use crate::trace::choice_from;
 use crate::trace::values::emitted::to_plain;
 use anyhow::anyhow;
 use serde_json::{Map, Value as Json, json};
-use verdi_core::{Durability, Program};
+use verdi_core::{COUNTDOWNS, DEADLINES, Durability, NOW, PAUSES, Program};
 use verdi_diagnostics::Diagnostic;
 use verdi_explore::Walk;
 use verdi_hir::{Tickets, hir, lower};
@@ -85,7 +85,22 @@ pub fn of_choices(machine: &Machine, choices: impl IntoIterator<Item = Choice>) 
     for choice in choices {
         let step = machine.step(&world, &choice);
         let Ok(after) = step.after else { break };
-        all.extend(lines(machine, &step.ran, &after));
+        let mut ran = step.ran;
+        if !machine.has_started(&world) && machine.program().clocks.is_some() {
+            // The initial values of a node read its first clock, even if it has no `on start`.
+            for node in 0..after.node_count() {
+                if ran.iter().all(|ran| ran.node != node) {
+                    ran.push(NodeEvent {
+                        node,
+                        event: Event::Start,
+                        handler: None,
+                        effects: Vec::new(),
+                        chosen: Vec::new(),
+                    });
+                }
+            }
+        }
+        all.extend(lines(machine, &ran, &after));
         world = after;
     }
     all.iter().map(|line| format!("{line}\n")).collect()
@@ -128,6 +143,9 @@ fn lines(machine: &Machine, ran: &[NodeEvent], after: &World) -> Vec<Json> {
                 "state": state(program, ran.node, after.node(ran.node)),
             },
         });
+        if let Some(clock_us) = machine.clock(after, ran.node) {
+            line["now"] = clock_us.into();
+        }
         if !ran.chosen.is_empty() {
             line["chose"] = json!(ran.chosen);
         }
@@ -152,12 +170,14 @@ fn event(program: &Program, event: &Event) -> Json {
     }
 }
 
-/// The state of a node as the emitted program writes it, without ghost fields.
+/// The state of a node as the emitted program writes it, without ghost fields. Its runtime has the clock and the countdowns.
 fn state(program: &Program, node: u32, state: &NodeState) -> Json {
     let kind = program.kind_of(node);
     let (mut volatile, mut durable) = (Map::new(), Map::new());
     volatile.insert("self".into(), program.node_name(node).into());
-    for (id, field) in &kind.fields {
+    for (id, field) in
+        kind.fields.iter().filter(|(_, it)| ![NOW, COUNTDOWNS, DEADLINES, PAUSES].contains(&&*it.name))
+    {
         let value = || to_plain(program, field.ty, state.field(id));
         match field.durability {
             Durability::Volatile => volatile.insert(field.name.to_string(), value()),

@@ -14,6 +14,7 @@ impl CheckOptions {
             generic,
             under,
             bounds,
+            clocks,
             tests: _,
             engine,
             workers: _,
@@ -53,6 +54,7 @@ impl CheckOptions {
         }
         line.flag("under", under.as_deref().map(quote));
         bounds.iter().for_each(|bound| line.flag("bound", Some(bound)));
+        line.flag("clocks", *clocks);
         line.flag("depth", *depth);
         if *reduce {
             line.word("--reduce");
@@ -132,7 +134,7 @@ mod tests {
 
     #[test]
     fn a_command_yields_the_options_that_it_was_made_of() {
-        let flags = "--check c --under busy --bound drop=1 --depth 9 --symmetry auto --collapse drops --por auto \
+        let flags = "--check c --under busy --bound drop=1 --clocks skew=2s --depth 9 --symmetry auto --collapse drops --por auto \
                      --engine interp --simulate=pct:5 --steps 7 --runs 8 --max-worlds 6 --memory 5 --disk d --time 1.5 --seed 3";
         let options = parsed(&flags.split_whitespace().collect::<Vec<_>>());
         assert_eq!(options.command("a.verdi", "c"), format!("verdic check a.verdi {flags}"));

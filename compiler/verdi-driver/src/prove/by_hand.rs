@@ -1,6 +1,7 @@
 //! Proofs by hand, and those of transformers for any machine.
 
 use super::certificates::with_certificates;
+use super::clocks::name_part;
 use super::instances::{QUICK, find_violations};
 use super::subject::Target;
 use super::text::one_line;
@@ -13,7 +14,7 @@ use verdi_hir::hir::{self, Code, NetworkId, Program, PropertyKind, System, Trans
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder_with_calls};
 use verdi_logic::transformer::claim_of_refinement;
 use verdi_logic::{Finding, Gap, Problem, fulfils, prove_by_hand};
-use verdi_prove::{Arguments, ExternalSolvers, Limits, SearchEnd, SmtSolver, Work};
+use verdi_prove::{Arguments, Assumed, ExternalSolvers, Limits, SearchEnd, SmtSolver, Timing, Work};
 
 /// A proof by hand, and all that is needed to check it.
 struct Attempt<'a, 'w> {
@@ -21,6 +22,7 @@ struct Attempt<'a, 'w> {
     program: &'a Program,
     system: &'a System,
     network: NetworkId,
+    timing: Timing<'a>,
     options: &'a ProveOptions,
     external: &'a ExternalSolvers,
     watch: &'a Watch<'w>,
@@ -28,7 +30,7 @@ struct Attempt<'a, 'w> {
 
 /// What was found of the proof of a system under a network, and the solvers that this rests on.
 pub(super) struct Checked {
-    of: (Span, NetworkId),
+    of: (Span, NetworkId, Option<Assumed>),
     findings: Vec<Finding>,
     solvers: Vec<SmtSolver>,
 }
@@ -44,7 +46,16 @@ pub(super) fn of_system(
     let is_declared = session.program.systems[target.system].transformed.is_none();
     let Some(program) = is_declared.then(|| session.with_proofs()).flatten() else { return Ok(None) };
     let system = &program.systems[target.system];
-    let attempt = Attempt { session, program, system, network: target.network, options, external, watch };
+    let attempt = Attempt {
+        session,
+        program,
+        system,
+        network: target.network,
+        timing: target.timing,
+        options,
+        external,
+        watch,
+    };
     system.members.proof.as_ref().map(|_| attempt.for_target(target, 0)).transpose()
 }
 
@@ -58,7 +69,16 @@ pub(super) fn of_machine_transformer(
 ) -> anyhow::Result<Option<ProofReport>> {
     let Some((id, machine)) = session.program.systems[target.system].transformed else { return Ok(None) };
     let Some((program, system)) = &with_any_machine(session, id) else { return Ok(None) };
-    let attempt = Attempt { session, program, system, network: target.network, options, external, watch };
+    let attempt = Attempt {
+        session,
+        program,
+        system,
+        network: target.network,
+        timing: target.timing,
+        options,
+        external,
+        watch,
+    };
     attempt.for_target(target, session.program.systems[machine].params.len()).map(Some)
 }
 
@@ -72,7 +92,8 @@ pub(super) fn around_any_machine(
 ) -> anyhow::Result<Option<(ProofReport, Option<bool>)>> {
     let Some((program, system)) = &with_any_machine(session, id) else { return Ok(None) };
     let Some(network) = program.transformers[id].to else { return Ok(None) };
-    let attempt = Attempt { session, program, system, network, options, external, watch };
+    let attempt =
+        Attempt { session, program, system, network, timing: Timing::default(), options, external, watch };
     let mut report = attempt.empty_report();
     let refinement = claim_of_refinement(&program.transformers[id]);
     let findings = attempt.prove(&[], &|_| true, refinement.is_some(), &mut report)?;
@@ -94,7 +115,7 @@ pub(super) fn covers_arguments(
         return true;
     };
     let others = session.program.systems[whole].params.len() - system.params.len();
-    Attempt { session, program, system, network, options, external, watch }
+    Attempt { session, program, system, network, timing: Timing::default(), options, external, watch }
         .unfulfilled(subject, others)
         .is_none()
 }
@@ -189,7 +210,15 @@ impl Attempt<'_, '_> {
         let arguments: Vec<_> = (0..system.params.len()).map(|at| arguments.get(at)?.as_ref()).collect();
         let (stop, program, external) = (|| self.watch.poll(), self.program, self.external);
         let (work, network) = (&Work::new(&stop), &program.networks[self.network]);
-        run(Problem { program, system, network, arguments: &arguments, work, external })
+        run(Problem {
+            program,
+            system,
+            network,
+            arguments: &arguments,
+            time: self.timing.time,
+            work,
+            external,
+        })
     }
 
     /// A requirement of the proof that the arguments of a subject are not found to fulfil.
@@ -257,7 +286,7 @@ impl Attempt<'_, '_> {
             report.properties.extend(self.rows(wanted, |_| false));
             return Ok(Vec::new());
         }
-        let title = format!("{name}.{}", report.network);
+        let title = format!("{name}.{}{}", report.network, name_part(self.timing.assumed));
         let (findings, certified) = with_certificates(self.options, &title, self.watch, |mut certify| {
             let findings = self.findings(arguments, certify.is_some());
             for (at, finding) in findings.iter().flatten().enumerate().filter(|it| it.1.gap.is_none()) {
@@ -297,7 +326,8 @@ impl Attempt<'_, '_> {
         arguments: &[Option<Code>],
         with_conditions: bool,
     ) -> Result<Vec<Finding>, &'static str> {
-        let (of, is_general) = ((self.system.span, self.network), arguments.iter().all(Option::is_none));
+        let (of, is_general) =
+            ((self.system.span, self.network, self.timing.assumed), arguments.iter().all(Option::is_none));
         if let Some(known) = self.watch.checked.borrow().iter().find(|it| is_general && it.of == of) {
             self.external.trust(&known.solvers);
             return Ok(known.findings.clone());

@@ -14,7 +14,7 @@ use std::time::Duration;
 use verdi_explore::{FaultSite, Run};
 use verdi_hir::hir::{Check, Claim, ClaimKind, PropertyRef};
 use verdi_hir::lower;
-use verdi_prove::{Arguments, Claimed, Refutation, Tested, self_test, small_check};
+use verdi_prove::{Arguments, Claimed, Refutation, Tested, Timing, self_test, small_check};
 
 /// How far a small instance is searched.
 pub(super) struct Effort {
@@ -30,7 +30,7 @@ pub(super) const LONG: Effort = Effort { inputs_per_node: 4, worlds_max: 1_000_0
 /// How long the test of a proof goes on after the command is stopped, so that what was proved until then is not lost.
 const GRACE: Duration = Duration::from_millis(300);
 
-/// The invariants that an instance with two nodes of each kind violates, or that of a check with the same arguments which expects a
+/// The invariants that an instance with two nodes of each kind violates, or that of a check with the same arguments and clocks which expects a
 /// violation or lacks a kind of nodes. Adds what was found to the report.
 pub(super) fn find_violations(
     session: &Session,
@@ -47,6 +47,8 @@ pub(super) fn find_violations(
             && check.network == Some(target.network)
             && Arguments::of(program, &check.subject) == arguments
             && (expects_violation(check) || lacks_nodes(session, check))
+            && Timing::of(program, check, target.network)
+                .is_some_and(|it| it.assumed == target.timing.assumed)
     });
     let (mut violations, mut faults) = (Vec::new(), Vec::new());
     for check in std::iter::once(&small).chain(others).take_while(|_| !watch.poll()) {
@@ -126,8 +128,9 @@ pub(super) fn test_proofs(
     if let (Some(written), false) = (target.written.first(), limits.params.is_empty()) {
         check.subject = written.clone();
     }
+    let (network, time) = (*network, target.timing.time);
     let claimed =
-        Claimed { program, check: &check, network: *network, arguments, invariants: &invariants, limits };
+        Claimed { program, check: &check, network, arguments, time, invariants: &invariants, limits };
     let task = format!("testing the proofs of {} with random runs", report.system);
     let refutation = match watch.during(task, || self_test(claimed, &|| watch.is_overdue(GRACE))) {
         Tested::Passed => return,

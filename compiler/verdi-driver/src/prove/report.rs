@@ -1,11 +1,11 @@
 //! The results of proofs.
 
-use super::Certified;
+use super::{Certified, clocks};
 use crate::results::Row;
 use smol_str::SmolStr;
 use verdi_core::Span;
 use verdi_explore::StopReason;
-use verdi_prove::{Limits, Obstacle, Outcome, SearchEnd};
+use verdi_prove::{Assumed, Limits, Obstacle, Outcome, SearchEnd};
 
 /// Names of parameters, each with the text of its argument.
 pub type NamedArguments = Vec<(SmolStr, String)>;
@@ -19,6 +19,8 @@ pub struct ProofReport {
     pub span: Span,
     /// The network.
     pub network: SmolStr,
+    /// What the checks assume about time, if they have `clocks`.
+    pub clocks: Option<Assumed>,
     /// The arguments that the results are for.
     pub arguments: NamedArguments,
     /// The other parameters that no number of nodes depends on. A proof covers all their values.
@@ -60,6 +62,7 @@ impl ProofReport {
             system: system.clone(),
             span,
             network: network.clone(),
+            clocks: None,
             arguments: Vec::new(),
             open: Vec::new(),
             has_any_size: true,
@@ -88,6 +91,11 @@ impl ProofReport {
         }
     }
 
+    /// The network with the clocks that the results are for.
+    pub fn surroundings(&self) -> String {
+        format!("{}{}", self.network, self.clocks.map(clocks::title_part).unwrap_or_default())
+    }
+
     /// The instances that its proofs cover.
     pub fn scope(&self) -> &'static str {
         if self.has_any_size {
@@ -107,10 +115,11 @@ impl ProofReport {
             _ => " for all arguments".to_owned(),
         };
         let assumed: String = self.assumptions.iter().map(|it| format!(", assume `{it}`")).collect();
+        let time = self.clocks.map(clocks::basis_part).unwrap_or_default();
         let without: String = self.limits.without.iter().map(|it| format!(" or the input `{it}`")).collect();
         let solvers: String = self.solvers.iter().map(|it| format!(" and `{it}`")).collect();
         Some(format!(
-            "cover runs without a fault{without}{values}{assumed}, ignore the overflow of ints, and trust the translation and solver of \
+            "cover runs without a runtime error{without}{values}{assumed}{time}, ignore the overflow of ints, and trust the translation and solver of \
              `verdic`{solvers}"
         ))
     }

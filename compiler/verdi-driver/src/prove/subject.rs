@@ -1,6 +1,7 @@
 //! Which systems are proved, under which networks and for which arguments.
 
 use super::ProveOptions;
+use super::clocks::name_part;
 use super::transformed::inner_subject;
 use crate::check::prepare::{find_network, network_for};
 use crate::session::Session;
@@ -9,7 +10,7 @@ use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use verdi_core::Span;
 use verdi_hir::hir::{self, Check, ClaimKind, NetworkId, PropertyKind, PropertyRef, SystemId};
-use verdi_prove::Arguments;
+use verdi_prove::{Arguments, Timing};
 
 /// What is to be proved of a system under a network.
 pub(super) struct Goal<'a> {
@@ -32,6 +33,8 @@ pub(super) struct Target<'a> {
     pub(super) written: Vec<hir::Subject>,
     /// Those arguments of the check that the proof is for.
     pub(super) arguments: Arguments,
+    /// What its checks say about time.
+    pub(super) timing: Timing<'a>,
     /// Which of the variants of its goal it is, from 1 on.
     variant: Option<usize>,
     /// Invariants that were found under networks which allow all steps of this one.
@@ -54,7 +57,7 @@ impl<'a> Target<'a> {
     pub(super) fn of<'n>(
         system: SystemId,
         network: NetworkId,
-        check: &'a Check,
+        (check, timing): (&'a Check, Timing<'a>),
         invariants: impl Iterator<Item = &'n SmolStr>,
     ) -> Self {
         let properties = invariants.map(|name| (name.clone(), Provable::Yes)).collect();
@@ -64,6 +67,7 @@ impl<'a> Target<'a> {
             check,
             written: vec![check.subject.clone()],
             arguments: Arguments::default(),
+            timing,
             variant: None,
             properties,
             hints: Vec::new(),
@@ -84,7 +88,8 @@ impl<'a> Target<'a> {
     /// What its cache and its certificates are called.
     pub(super) fn file_name(&self, program: &hir::Program) -> String {
         let variant = self.variant.map(|number| format!(".{number}")).unwrap_or_default();
-        format!("{}.{}{variant}", program.systems[self.system].name, program.networks[self.network].name)
+        let (system, network) = (&program.systems[self.system].name, &program.networks[self.network].name);
+        format!("{system}.{network}{}{variant}", name_part(self.timing.assumed))
     }
 
     pub(super) fn wants(&self, invariant: &str) -> bool {
@@ -109,7 +114,7 @@ impl<'a> Target<'a> {
 }
 
 impl<'a> Goal<'a> {
-    /// The goal of some checks, given by a target for each. They have the same system and network.
+    /// The goal of some checks, given by a target for each. They have the same system, network and clocks.
     fn of(session: &Session, checks: &[Target<'a>]) -> Option<Self> {
         let program = &session.program;
         // A check that expects a violation does not say for which arguments the system is meant to be right.
@@ -151,12 +156,13 @@ pub(super) fn expects_violation(check: &Check) -> bool {
 /// Those invariants that are `wanted` of what a check claims with `proves`. `None` if there are none.
 pub(super) fn goal_of<'a>(
     session: &Session,
-    check: &'a Check,
+    (check, timing): (&'a Check, Timing<'a>),
     network: NetworkId,
     wanted: &dyn Fn(&str) -> bool,
 ) -> Option<Goal<'a>> {
     let system = session.program.system_of(&check.subject)?;
-    let target = Target::of(system, network, check, check.proves.iter().filter(|name| wanted(name)));
+    let target =
+        Target::of(system, network, (check, timing), check.proves.iter().filter(|name| wanted(name)));
     Goal::of(session, &[target]).filter(|goal| !goal.general.properties.is_empty())
 }
 
@@ -165,7 +171,8 @@ pub(super) fn goals<'a>(session: &'a Session, options: &ProveOptions) -> anyhow:
     let under = options.under.as_deref().map(|name| find_network(session, name)).transpose();
     let under = under.map_err(anyhow::Error::msg)?;
     let mut attempts = [false, true].into_iter().map(|all| of_checks(session, options, under, all));
-    match (attempts.find(|targets| !targets.is_empty()), &options.only) {
+    let found = attempts.find(|targets| !targets.as_ref().is_ok_and(Vec::is_empty)).transpose()?;
+    match (found, &options.only) {
         (Some(targets), _) => Ok(targets.iter().filter_map(|checks| Goal::of(session, checks)).collect()),
         (None, Some(only)) => bail!("no system that is checked has a property `{only}`"),
         (None, None) if session.with_proofs().is_some() && session.checks().next().is_none() => {
@@ -179,13 +186,13 @@ pub(super) fn goals<'a>(session: &'a Session, options: &ProveOptions) -> anyhow:
     }
 }
 
-/// A target for each of `all` checks, or for those that expect no violation, grouped by system and network.
+/// A target for each of `all` checks, or for those that expect no violation, grouped by system, network and clocks.
 fn of_checks<'a>(
     session: &'a Session,
     options: &ProveOptions,
     under: Option<NetworkId>,
     all: bool,
-) -> Vec<Vec<Target<'a>>> {
+) -> anyhow::Result<Vec<Vec<Target<'a>>>> {
     let mut targets: Vec<Vec<Target<'a>>> = Vec::new();
     for check in session.checks() {
         let Some(system) = session.program.system_of(&check.subject) else { continue };
@@ -218,13 +225,18 @@ fn of_checks<'a>(
         if properties.is_empty() {
             continue;
         }
-        let target = Target { properties, ..Target::of(system, network, check, std::iter::empty()) };
-        match targets.iter_mut().find(|known| (known[0].system, known[0].network) == (system, network)) {
+        let Some(timing) = Timing::of(&session.program, check, network) else {
+            bail!("the check \"{}\" has an error under this network, which `verdic check` shows", check.title)
+        };
+        let target =
+            Target { properties, ..Target::of(system, network, (check, timing), std::iter::empty()) };
+        let key = |it: &Target<'_>| (it.system, it.network, it.timing.assumed);
+        match targets.iter_mut().find(|known| key(&known[0]) == key(&target)) {
             Some(known) => known.push(target),
             None => targets.push(vec![target]),
         }
     }
-    targets
+    Ok(targets)
 }
 
 /// The properties and monitors that a system declares.

@@ -5,7 +5,7 @@ use crate::session::Session;
 use crate::session::fs::{Disk, FileSystem};
 use std::io;
 use std::path::{Path, PathBuf};
-use verdi_core::{FileId, Span};
+use verdi_core::{FileId, Micros, Span};
 use verdi_hir::hir::{self, Expr, ExprKind, SystemId};
 use verdi_prove::Arguments;
 use verdi_syntax::ast::{Item, SystemBody};
@@ -107,6 +107,7 @@ pub(super) fn arguments_text(session: &Session, system: SystemId, arguments: &Ar
 fn value_text(session: &Session, expr: &Expr) -> String {
     match &expr.kind {
         ExprKind::Int(value) => value.to_string(),
+        ExprKind::Duration(us) => Micros::exact(*us).to_string(),
         ExprKind::Bool(value) => value.to_string(),
         ExprKind::List(parts) => {
             format!("[{}]", parts.iter().map(|part| value_text(session, part)).collect::<Vec<_>>().join(", "))

@@ -1,6 +1,7 @@
 //! Transformed systems: what is proved of the subject holds for them, too, if the transformer is proved for any subject.
 
 use super::certificates::{Certified, with_certificates};
+use super::clocks::is_timeless;
 use super::instances::test_proofs;
 use super::solvers::with_solvers;
 use super::subject::Target;
@@ -17,7 +18,7 @@ use verdi_hir::hir::{
 };
 use verdi_hir::visit::{TreeNode, preorder_with_calls};
 use verdi_prove::{
-    ExternalSolvers, Limits, Outcome, Refusal, SearchEnd, TransformerProof, Work, is_within,
+    ExternalSolvers, Limits, Outcome, Refusal, SearchEnd, Timing, TransformerProof, Work, is_within,
     prove_transformer, small_check, speaks_of_nodes, without_aliases,
 };
 
@@ -41,11 +42,20 @@ pub(super) fn prove_transformed(
         });
         return Ok(Err(for_others));
     }
+    if declared.machine && verdi_hir::is_timed(&inner.members) {
+        return Ok(Err(Some(format!("The proof of `{}` is for machines without time.", declared.name))));
+    }
     if declared.machine && speaks_of_nodes(program, inner) {
         let name = &inner.name;
         return Ok(Err(Some(format!(
             "{name} has values that are nodes, so what holds for it alone may not hold here."
         ))));
+    }
+    // The nodes of a machine's transformer may use time, because each state of the machine is one that it reaches whatever they do.
+    let lifted_from = if declared.machine { inner } else { system };
+    if target.timing.assumed.is_some() && !is_timeless(program, lifted_from, network) {
+        let name = &declared.name;
+        return Ok(Err(Some(format!("The proof of `{name}` for any system does not cover `clocks`."))));
     }
     let (proof, certified) = prove_for_any(program, transformer, options, external, watch)?;
     let proof = match carries(proof, &declared.name, inner) {
@@ -72,7 +82,7 @@ pub(super) fn prove_transformed(
         true => None,
         false => Some(super::prove(
             session,
-            &Target::of(subject, proof.from, &check, names).within(program, target),
+            &Target::of(subject, proof.from, (&check, target.timing), names).within(program, target),
             options,
             external,
             watch,
@@ -140,8 +150,8 @@ fn prove_own(
     watch: &Watch<'_>,
 ) -> anyhow::Result<ProofReport> {
     let names = own.iter().map(|property| &property.name);
-    let target =
-        Target::of(target.system, target.network, target.check, names).within(&session.program, target);
+    let target = Target::of(target.system, target.network, (target.check, target.timing), names)
+        .within(&session.program, target);
     match super::by_hand::of_machine_transformer(session, &target, options, external, watch)? {
         Some(report) => Ok(report),
         None => super::prove_directly(session, &target, options, external, Vec::new(), watch),
@@ -286,7 +296,12 @@ fn generic_report(
         && super::by_hand::covers_arguments(session, id, &check.subject, options, external, watch)
     {
         let names = transformer.members.properties.iter().map(|property| &property.name);
-        test_proofs(session, &Target::of(system, proof.to, check, names), watch, &mut report);
+        test_proofs(
+            session,
+            &Target::of(system, proof.to, (check, Timing::default()), names),
+            watch,
+            &mut report,
+        );
     }
     if watch.stopped().is_some() || report.is_refuted {
         return Ok(report);
@@ -295,7 +310,7 @@ fn generic_report(
         report.notes.push(format!(
             "So what holds in every world of a {} under {from} also holds for {system} under {}.",
             match (transformer.machine, proof.timers) {
-                (true, _) => "machine",
+                (true, _) => "machine without time",
                 (false, true) => "system",
                 (false, false) => "system without timers",
             },

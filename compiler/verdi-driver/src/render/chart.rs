@@ -43,7 +43,8 @@ struct Layout {
 
 /// The whole chart, with a legend. If the lanes do not fit, a message that says so.
 pub fn chart(trace: &Trace, style: &Style) -> String {
-    let trace = &*trace.visible();
+    let visible = trace.visible();
+    let trace = &*visible.with_ticks_joined();
     let all: Vec<usize> = (0..trace.nodes.len()).collect();
     let layout = Layout::new(all, trace.len(), longest_label(trace), style)
         .or_else(|| Layout::new(taking_part(trace), trace.len(), longest_label(trace), style));

@@ -54,6 +54,15 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
                 .as_slice(),
         );
     }
+    if !report.skipped_for_clocks.is_empty() {
+        let names = report.skipped_for_clocks.join(", ");
+        line(
+            Paint::Faint,
+            "left out",
+            &format!("{names}: a log has the clock of a node only at its own events"),
+            &[],
+        );
+    }
     if !report.skipped.is_empty() {
         let what = format!("{}: the whole history is not stored", report.skipped.join(", "));
         line(

@@ -2,7 +2,7 @@
 
 use super::trace_text::shown_line;
 use crate::check::ladder::RUNGS;
-use crate::report::{Cell, Ladder, LadderRow, Verdict};
+use crate::report::{Cell, Ladder, LadderRow, Strain, Tolerance, Verdict};
 use serde_json::{Value as Json, json};
 use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
 
@@ -28,7 +28,69 @@ pub fn ladder_text(ladder: &Ladder, style: &Style) -> String {
         }
     }
     out.push_str(&commands(&rows, style));
+    out.push_str(&tolerances_text(&ladder.tolerances, style));
     out
+}
+
+/// For each property, a line for each strain, with the command that repeats its violation.
+fn tolerances_text(tolerances: &[Tolerance], style: &Style) -> String {
+    let mut out = String::new();
+    for of_property in tolerances.chunk_by(|one, next| one.property == next.property) {
+        let name = style.paint(Paint::Strong, &shown_line(&of_property[0].property, style));
+        out.push_str(&format!(
+            "\n  {name} {}\n",
+            style.paint(Paint::Faint, "if one assumption about time changes")
+        ));
+        for tolerance in of_property {
+            let paint = match (&tolerance.broken_by, tolerance.undecided_with) {
+                (Some(_), _) => Paint::Bad,
+                (None, Some(_)) => Paint::Doubt,
+                (None, None) => Paint::Good,
+            };
+            for (i, line) in
+                wrap(&tolerance_text(tolerance), style.width.saturating_sub(11)).iter().enumerate()
+            {
+                let strain = if i == 0 { tolerance.strain.name() } else { "" };
+                out.push_str(&format!("    {strain:<5}  {}\n", style.paint(paint, line)));
+            }
+            if let Some(breach) = &tolerance.broken_by {
+                out.push_str(&format!("           {}\n", style.paint(Paint::Faint, &breach.again)));
+            }
+        }
+    }
+    out
+}
+
+fn tolerance_text(tolerance: &Tolerance) -> String {
+    if tolerance.is_unlimited {
+        return "holds with any".to_owned();
+    }
+    let is_open_ended = tolerance.broken_by.is_none() && tolerance.undecided_with.is_none();
+    let untried = if is_open_ended { ", the most that was tried" } else { "" };
+    let holds = tolerance.holds_with.map(|most| format!("holds up to {}{untried}", tolerance.show(most)));
+    let undecided =
+        tolerance.undecided_with.map(|least| format!("not decided with {}", tolerance.show(least)));
+    let broken = tolerance.broken_by.as_ref().map(|breach| {
+        let even = if holds.is_none() && undecided.is_none() { "even with" } else { "by" };
+        let word = if breach.steps == 1 { "step" } else { "steps" };
+        format!("broken {even} {}, in {} {word}", tolerance.show(breach.amount), breach.steps)
+    });
+    [holds, undecided, broken].into_iter().flatten().collect::<Vec<_>>().join("; ")
+}
+
+fn tolerance_json(tolerance: &Tolerance) -> Json {
+    let breach = tolerance.broken_by.as_ref();
+    json!({
+        "property": tolerance.property,
+        "of": tolerance.strain.name(),
+        "unit": if tolerance.strain == Strain::Slips { "slips" } else { "us" },
+        "unlimited": tolerance.is_unlimited,
+        "holds_with": tolerance.holds_with,
+        "undecided_with": tolerance.undecided_with,
+        "broken_by": breach.map(|it| it.amount),
+        "steps": breach.map(|it| it.steps),
+        "again": breach.map(|it| &it.again),
+    })
 }
 
 /// For each rung with a violation, the command that repeats it.
@@ -197,7 +259,7 @@ pub fn ladder_json(ladder: &Ladder) -> Json {
             json!({ "property": row.property, "weakest": row.weakest().map(|at| RUNGS[at]), "cells": cells })
         })
         .collect();
-    json!({
+    let mut value = json!({
         "name": ladder.check,
         "system": ladder.system,
         "file": ladder.file,
@@ -205,5 +267,9 @@ pub fn ladder_json(ladder: &Ladder) -> Json {
         "held": ladder.bounded,
         "notes": ladder.notes,
         "properties": rows,
-    })
+    });
+    if !ladder.tolerances.is_empty() {
+        value["tolerances"] = ladder.tolerances.iter().map(tolerance_json).collect();
+    }
+    value
 }

@@ -6,7 +6,8 @@ use verdi_diagnostics::render::printable;
 
 /// The diagram, without the Markdown code fence.
 pub fn mermaid(trace: &Trace) -> String {
-    let trace = &*trace.visible();
+    let visible = trace.visible();
+    let trace = &*visible.with_ticks_joined();
     let mut out = String::from("sequenceDiagram\n  autonumber\n");
     let outside = trace.steps.iter().any(|step| {
         matches!(step.event, Event::Input { .. })
@@ -30,7 +31,7 @@ pub fn mermaid(trace: &Trace) -> String {
             let _ = writeln!(out, "  Note {over}: {path}: {before} → {after}");
         }
         if let Some(fault) = &step.fault {
-            let _ = writeln!(out, "  Note {}: fault: {}", over_all(trace), escape(fault));
+            let _ = writeln!(out, "  Note {}: runtime error: {}", over_all(trace), escape(fault));
         }
     }
     match (trace.back, trace.loop_start()) {

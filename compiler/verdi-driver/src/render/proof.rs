@@ -21,7 +21,7 @@ const FOUND_MAX: usize = 12;
 /// The results for a system, with what the proofs need and what is in their way.
 pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String {
     let mut out = String::new();
-    let title = format!("{} under {}", report.subject(), report.network);
+    let title = format!("{} under {}", report.subject(), report.surroundings());
     out.push_str(&format!("{}, {}\n", style.paint(Paint::Strong, &title), report.scope()));
     if let Some((span, what)) = &report.refused {
         out.push_str(&format!("  {}\n", refusal(files, *span, what)));
@@ -93,7 +93,7 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
         lines(&mut out, end, "  ", style);
     }
     if report.faults {
-        let note = "A step faults in a small instance. The proofs are about runs without faults.";
+        let note = "A step has a runtime error in a small instance. The proofs are about runs without one.";
         lines(&mut out, note, "  ", style);
     }
     if let Some(Counterexample { row, arguments }) = report.counterexample.as_deref()
@@ -122,7 +122,7 @@ fn violation_text(files: &Files, violation: &Violation, style: &Style) -> String
             bindings.iter().map(|(name, value)| format!("{name} = {value}")).collect();
         let mut details = vec![one_line(files.slice(*span))];
         details.extend((!bindings.is_empty()).then(|| format!("for {}", bindings.join(", "))));
-        details.extend(fault.iter().map(|fault| format!("its evaluation faults: {fault}")));
+        details.extend(fault.iter().map(|fault| format!("its evaluation fails: {fault}")));
         details.push(place(files, *span));
         out.push_str(&labelled("fails", &details, 6, style));
         notes.extend(is_partial.then(|| "What is not shown is as at the start.".to_owned()));
@@ -226,6 +226,9 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
             "notes": report.notes,
             "refused": report.refused.as_ref().map(|(span, what)| place(span, what)),
         });
+        if let Some(clocks) = report.clocks {
+            object["clocks"] = json!({ "skew_us": clocks.skew_us, "slips": clocks.slips > 0 });
+        }
         if let Some(certified) = &report.certified {
             object["certificates"] = json!({ "files": certified.files, "solver": certified.solver });
         }

@@ -62,6 +62,12 @@ fn row_json(files: &Files, check: &CheckReport, row: &Row) -> Json {
         "reason": row.reason,
         "again": check.again,
     });
+    if !check.assumptions.is_empty() {
+        value["assumptions"] = check.assumptions.clone().into();
+    }
+    if let Some(clocks) = check.options.clocks {
+        value["clocks"] = clocks.to_string().into();
+    }
     if let Some(trace) = &row.trace {
         add_run(&mut value, trace, check.options.layer);
     }

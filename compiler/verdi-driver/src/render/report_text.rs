@@ -87,6 +87,9 @@ fn row_text(out: &mut String, report: &CheckReport, row: &Row, longest: usize, s
         });
     }
     tail.extend(meaning(row, report));
+    if !matches!(row.verdict, Verdict::Inconclusive | Verdict::Proved) {
+        tail.extend(report.assumptions.iter().cloned());
+    }
     tail.extend(row.reason.clone());
     let tail = tail.join(", ");
     let head = format!(
@@ -112,7 +115,10 @@ fn row_text(out: &mut String, report: &CheckReport, row: &Row, longest: usize, s
 
 /// What the verdict means for the claim of the check.
 fn meaning(row: &Row, report: &CheckReport) -> Option<String> {
-    let within = || report.limits.join(", ");
+    // The assumptions name the slips.
+    let is_named = |limit: &&str| limit.starts_with("slip <=") && !report.assumptions.is_empty();
+    let limits: Vec<&str> = report.limits.iter().map(String::as_str).filter(|it| !is_named(it)).collect();
+    let within = || if limits.is_empty() { String::new() } else { format!(" within {}", limits.join(", ")) };
     Some(match (row.verdict, row.expect, row.expected) {
         (Verdict::Inconclusive, ..) | (Verdict::Reached, _, true) => return None,
         (_, _, _) if row.kind.is_none() => return None,
@@ -125,16 +131,16 @@ fn meaning(row: &Row, report: &CheckReport) -> Option<String> {
             "holds on every fair run".into()
         }
         (Verdict::Bounded, Expect::Holds, _) if row.kind.is_some_and(PropertyKind::is_live) => {
-            format!("holds on every fair run within {}", within())
+            format!("holds on every fair run{}", within())
         }
-        (Verdict::Bounded, Expect::Holds, _) => format!("holds within {}", within()),
+        (Verdict::Bounded, Expect::Holds, _) => format!("holds{}", within()),
         (Verdict::Exhaustive, Expect::Holds, _) => "holds in every reachable world".into(),
         (Verdict::Sampled, ..) if matches!(report.options.search, SearchOrder::Swarm(_)) => {
             "holds in every world that the bitstate searches visited".into()
         }
         (Verdict::Sampled, ..) => "holds in every world that the random runs visited".into(),
         (Verdict::Bounded, Expect::Violates, _) => {
-            format!("holds within {}, but the check claims that it is violated", within())
+            format!("holds{}, but the check claims that it is violated", within())
         }
         (Verdict::Exhaustive, Expect::Violates, _) => {
             "holds, but the check claims that it is violated".into()

@@ -17,7 +17,8 @@ const NOTE_CHARS: usize = 58;
 
 /// The chart with a title, on a white background.
 pub fn svg(trace: &Trace, title: &str) -> String {
-    let trace = &*trace.visible();
+    let visible = trace.visible();
+    let trace = &*visible.with_ticks_joined();
     let rows = Rows::new(trace);
     let lanes_end = LEFT + LANE * trace.nodes.len().max(1);
     let width = lanes_end + NOTE_WIDTH;
@@ -252,7 +253,8 @@ fn notes(out: &mut String, trace: &Trace, step: &Step, y: usize, x: usize) {
 
 fn note_lines(trace: &Trace, step: &Step) -> Vec<(String, bool)> {
     let changes = step.changes.iter().map(|change| (clip(&trace.change(change), NOTE_CHARS, false), false));
-    let fault = step.fault.iter().map(|fault| (clip(&format!("fault: {fault}"), NOTE_CHARS, false), true));
+    let fault =
+        step.fault.iter().map(|fault| (clip(&format!("runtime error: {fault}"), NOTE_CHARS, false), true));
     changes.chain(fault).take(12).collect()
 }
 

@@ -41,7 +41,13 @@ fn table(rows: &[(&Check, CheckReport)], style: &Style) -> Option<String> {
         out.push_str(columns.iter().zip(&widths).map(cell).collect::<String>().trim_end());
         out.push('\n');
     }
-    for line in limits(rows).iter().flat_map(|text| wrap(&printable(text), style.width.saturating_sub(2))) {
+    for line in limits(rows)
+        .into_iter()
+        .chain(assumptions(rows))
+        .collect::<Vec<_>>()
+        .iter()
+        .flat_map(|text| wrap(&printable(text), style.width.saturating_sub(2)))
+    {
         out.push_str(&format!("  {}\n", style.paint(Paint::Faint, &line)));
     }
     Some(out + "\n")
@@ -82,6 +88,18 @@ fn columns(rows: &[(&Check, CheckReport)], style: &Style) -> Option<Vec<Vec<Cell
     }
     columns.push(column("worlds", &|_, report| plain(&grouped(report.work.distinct))));
     Some(columns)
+}
+
+/// What the verdicts assume about time: once, or for each line if that differs.
+fn assumptions(rows: &[(&Check, CheckReport)]) -> Vec<String> {
+    let timed = || rows.iter().filter(|(_, report)| !report.assumptions.is_empty());
+    let is_shared = rows.windows(2).all(|pair| pair[0].1.assumptions == pair[1].1.assumptions);
+    let line = |(check, report): &(&Check, CheckReport)| {
+        let values =
+            check.title.strip_prefix(check.declared_title()).filter(|_| !is_shared).unwrap_or_default();
+        format!("time{values}: {}", report.assumptions.join(", "))
+    };
+    timed().take(if is_shared { 1 } else { rows.len() }).map(line).collect()
 }
 
 /// What the verdicts `bounded` cover: once, or for each line if that differs.

@@ -12,7 +12,8 @@ const LINES_MAX: usize = 6;
 
 /// The steps, and an explanation of the last world.
 pub fn trace_text(trace: &Trace, style: &Style) -> String {
-    let trace = &*trace.visible();
+    let visible = trace.visible();
+    let trace = &*visible.with_ticks_joined();
     let mut out = String::new();
     let digits = trace.len().to_string().len().max(2);
     let rows = rows(trace);
@@ -46,6 +47,9 @@ fn rows(trace: &Trace) -> Vec<(String, Cow<'_, Step>)> {
                     sender.to_mut().acts.retain(|act| !is_request(act));
                 }
                 (format!("{}-{}", step.number, call.number), Cow::Owned(call))
+            }
+            None if step.is_tick() && trace.steps[at - 1].number + 1 < step.number => {
+                (format!("{}-{}", trace.steps[at - 1].number + 1, step.number), Cow::Borrowed(step))
             }
             None if trace.is_numbered(at) => (step.number.to_string(), Cow::Borrowed(step)),
             None => (String::new(), Cow::Borrowed(step)),
@@ -113,7 +117,7 @@ fn effects(trace: &Trace, step: &Step, room: usize, style: &Style) -> Vec<Effect
     let changes = step.changes.len();
     let mut out: Vec<Effect> = Vec::new();
     for (i, text) in all.enumerate() {
-        let paint = if step.fault.is_some() && text.starts_with("fault:") {
+        let paint = if step.fault.is_some() && text.starts_with("runtime error:") {
             Paint::Bad
         } else if i < changes {
             Paint::Strong
@@ -134,6 +138,8 @@ fn effects(trace: &Trace, step: &Step, room: usize, style: &Style) -> Vec<Effect
 fn headline_paint(step: &Step) -> Paint {
     match step.event {
         _ if step.fault.is_some() => Paint::Bad,
+        _ if step.is_tick() => Paint::Faint,
+        _ if step.moment.as_ref().is_some_and(|moment| moment.late > 0) => Paint::Doubt,
         Event::Crash { .. } | Event::Network => Paint::Doubt,
         Event::Start | Event::Folded { .. } => Paint::Faint,
         _ => Paint::Name,

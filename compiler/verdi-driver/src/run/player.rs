@@ -3,6 +3,7 @@
 
 use crate::check::evidence::{explain_world, one_line};
 use crate::check::prepare::assert_verified;
+use crate::check::time::differ_only_in_time;
 use crate::results::TestOutcome;
 use crate::session::Session;
 use crate::trace::{Builder, Layer, Trace, fault_text, list};
@@ -61,6 +62,18 @@ fn keep_oldest(program: &verdi_core::Program, choices: &mut Vec<&Choice>) {
     if choices.iter().all(|choice| wait(choice).is_some()) {
         *choices = choices.iter().copied().min_by_key(|choice| wait(choice)).into_iter().collect();
     }
+    // No pattern tells packets apart by their instants or ages. The oldest is taken.
+    if program.clocks.is_some()
+        && choices.windows(2).all(|pair| differ_only_in_time(program, pair[0], pair[1]))
+    {
+        let age = |choice: &Choice| match (choice.drawn(program), program.network.rules[choice.rule].acts_on)
+        {
+            (args, Some(verdi_core::ActsOn::PacketDst(at))) => args[at].fields().get(3).cloned(),
+            _ => None,
+        };
+        choices.sort_by_key(|choice| std::cmp::Reverse(age(choice)));
+        choices.truncate(1);
+    }
     let mut seen = std::collections::BTreeSet::new();
     choices.retain(|choice| !program.chooses_or_releases() || seen.insert(choice.as_promised(program)));
 }
@@ -86,7 +99,10 @@ struct Player<'a> {
 
 impl Player<'_> {
     fn world(&self) -> Result<World, Failure> {
-        self.builder.world().cloned().ok_or_else(|| ("the previous step faulted".to_owned(), Vec::new()))
+        self.builder
+            .world()
+            .cloned()
+            .ok_or_else(|| ("the previous step had a runtime error".to_owned(), Vec::new()))
     }
 
     fn expect(&mut self, property: PropertyId) -> Result<(), Failure> {
@@ -101,7 +117,7 @@ impl Player<'_> {
                 details.retain(|detail| !detail.starts_with("at "));
                 Err((format!("this does not hold: {source}"), details))
             }
-            Err(fault) => Err((format!("this faults: {source}"), vec![fault_text(&fault)])),
+            Err(fault) => Err((format!("this has a runtime error: {source}"), vec![fault_text(&fault)])),
         }
     }
 
@@ -113,7 +129,7 @@ impl Player<'_> {
         let mut selected: Vec<&Choice> = Vec::new();
         let program = self.machine.program();
         let value = |func: FuncId, args: &[Value]| {
-            let faults = |fault: Fault| ("the step faults".to_owned(), vec![fault_text(&fault)]);
+            let faults = |fault: Fault| ("the step has a runtime error".to_owned(), vec![fault_text(&fault)]);
             self.machine.evaluate(&world, func, args).map_err(faults)
         };
         let wanted: Vec<Value> = choosing.iter().map(|func| value(*func, &[])).collect::<Result<_, _>>()?;
@@ -156,6 +172,6 @@ impl Player<'_> {
     fn take(&mut self, choice: &Choice) -> Result<(), Failure> {
         self.builder.step(choice);
         let fault = self.builder.trace().steps.last().and_then(|step| step.fault.clone());
-        fault.map_or(Ok(()), |fault| Err((format!("this step faults: {fault}"), Vec::new())))
+        fault.map_or(Ok(()), |fault| Err((format!("this step has a runtime error: {fault}"), Vec::new())))
     }
 }

@@ -119,7 +119,7 @@ impl RandomRun<'_> {
             let name = property.name.to_string();
             match (is_reach, self.machine.holds(id, world)) {
                 (_, Err(fault)) => {
-                    self.ending.headline = format!("`{name}` faults: {}", fault_text(&fault));
+                    self.ending.headline = format!("`{name}` has a runtime error: {}", fault_text(&fault));
                     self.report.violated.push(PropertyKind::NO_FAULT.into());
                 }
                 (false, Ok(false)) => {
@@ -143,6 +143,6 @@ fn end_text(end: &WalkEnd) -> String {
         WalkEnd::HeldBack(_) => "the run ended because the bounds prevent every further step".into(),
         WalkEnd::Depth => "the run ended at the bound on depth".into(),
         WalkEnd::Constraint => "the run ended because the constraint is false".into(),
-        WalkEnd::Fault(fault, _) => format!("the run ended in a fault: {}", fault_text(fault)),
+        WalkEnd::Fault(fault, _) => format!("the run ended in a runtime error: {}", fault_text(fault)),
     }
 }

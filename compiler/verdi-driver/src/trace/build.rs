@@ -5,7 +5,7 @@ use super::diff::{FOLDED, differences};
 use super::flight::Flight;
 use super::printer::{ValuePrinter, fault_text, has_several_callers};
 use super::{Act, Change, Event, Layer, Packet, Step, Trace, inner, itf};
-use verdi_core::{Program, TransformedSystem, TyId, Value, is_hidden, show, shown_field};
+use verdi_core::{HIDDEN, NOW, Program, TransformedSystem, TyId, is_hidden, show, shown_field};
 use verdi_machine::{Choice, Effect, Event as MachineEvent, Fault, Machine, NodeEvent, PacketMove, World};
 
 /// Builds a [`Trace`] step by step.
@@ -19,6 +19,7 @@ pub struct Builder<'a> {
     trace: Trace,
     callers: bool,
     requests: super::calls::Requests,
+    stopwatch: super::time::Stopwatch,
 }
 
 /// The trace of a run, up to the first fault; with a view if `layer` selects one.
@@ -52,6 +53,7 @@ impl<'a> Builder<'a> {
             },
             callers: has_several_callers(machine),
             requests: Default::default(),
+            stopwatch: Default::default(),
         };
         let (ran, first) = machine.initial_step();
         // No event of the trace has sent the packets that a test has left in flight.
@@ -123,8 +125,14 @@ impl<'a> Builder<'a> {
         let mut acts: Vec<Act> = ran.iter().flat_map(|ran| self.acts(ran, number)).collect();
         acts.extend(added.into_iter().map(Act::Add));
         acts.extend(gone.into_iter().map(Act::Lose));
+        let world = after.as_ref().ok().or(self.world.as_ref());
+        let moment = world.and_then(|world| self.stopwatch.moment(self.machine, choice, ran, world));
+        if moment.as_ref().is_some_and(|moment| moment.passes > 0) {
+            self.flight.age();
+        }
         let step = Step {
             number,
+            moment,
             rule: choice
                 .map_or("start", |choice| super::choice::rule_name(self.program, choice.rule))
                 .to_owned(),
@@ -179,7 +187,7 @@ impl<'a> Builder<'a> {
                 body: show(self.program, self.program.special.input, body),
             },
             MachineEvent::Message { src, body } => {
-                let value = Value::data(0, vec![Value::Node(*src), Value::Node(ran.node), body.clone()]);
+                let value = self.program.new_packet(*src, ran.node, body.clone());
                 let arrived = self.flight.new_packet(&value, number);
                 let like = |p: &Packet| (p.src, p.dst, &p.body) == (arrived.src, arrived.dst, &arrived.body);
                 if let Some(found) = gone.iter().position(like) {
@@ -204,8 +212,7 @@ impl<'a> Builder<'a> {
                 }
                 _ if is_unwritten(effect) => return None,
                 Effect::Send { to, body } => {
-                    let packet = vec![Value::Node(ran.node), Value::Node(*to), body.clone()];
-                    Act::Send(self.flight.send(&Value::data(0, packet), number))
+                    Act::Send(self.flight.send(&self.program.new_packet(ran.node, *to, body.clone()), number))
                 }
                 Effect::Output { to, body } => Act::Output {
                     at,
@@ -223,7 +230,7 @@ impl<'a> Builder<'a> {
         ran.iter()
             .filter_map(|ran| {
                 let handlers = &self.program.kind_of(ran.node).handlers;
-                Some((ran.node as usize, handlers.get(ran.handler?)?.name.to_string()))
+                Some((ran.node as usize, handlers.get(ran.handler?)?.name.replace(HIDDEN, "")))
             })
             .collect()
     }
@@ -248,7 +255,7 @@ impl<'a> Builder<'a> {
                     carried |= old != new;
                     continue;
                 }
-                let Some(name) = shown_field(&field.name) else { continue };
+                let Some(name) = shown_field(&field.name).filter(|_| field.name != NOW) else { continue };
                 let found = differences(self.printer, field.ty, name.to_owned(), old, new);
                 out.extend(found.into_iter().map(|d| d.at(Some(node as usize))));
             }

@@ -1,6 +1,6 @@
 //! Choices of a rule and its arguments: as text, and as JSON that can be read back.
 
-use super::values::{json_to_value, value_to_json};
+use super::values::{is_name, json_name, json_to_value, value_to_json};
 use serde_json::Value as Json;
 use verdi_core::{Program, RuleId, Value, show};
 use verdi_machine::Choice;
@@ -13,7 +13,10 @@ pub fn choice_args(program: &Program, choice: &Choice) -> Vec<Json> {
     let binders = &program.network.rules[choice.rule].binders;
     let drawn =
         binders.iter().zip(&choice.args).map(|(binder, value)| value_to_json(program, binder.ty, value));
-    let chosen = |(ty, value)| serde_json::json!({ "type": program.ty_name(ty), "chosen": value_to_json(program, ty, value) });
+    let chosen = |(ty, value)| {
+        let (name, value) = (json_name(&program.ty_name(ty)), value_to_json(program, ty, value));
+        serde_json::json!({ "type": name, "chosen": value })
+    };
     drawn.chain(choice.chosen(program).map(chosen)).collect()
 }
 
@@ -30,7 +33,8 @@ pub(crate) fn rule_name(program: &Program, rule: RuleId) -> &str {
 }
 
 fn chosen_from(program: &Program, json: &Json) -> Result<Value, String> {
-    let mut types = program.types.all().filter(|ty| json["type"] == program.ty_name(*ty));
+    let name = json["type"].as_str().unwrap_or_default();
+    let mut types = program.types.all().filter(|ty| is_name(name, &program.ty_name(*ty)));
     let chosen =
         types.find_map(|ty| Some(Choice::typed(ty, json_to_value(program, ty, &json["chosen"]).ok()?)));
     chosen.ok_or_else(|| format!("no handler chooses {json}"))
@@ -85,7 +89,7 @@ fn firing(program: &Program, choice: &Choice) -> String {
     let rule = &program.network.rules[choice.rule];
     if let ([binder], [Value::Data(_, fields)]) = (rule.binders.as_slice(), choice.drawn(program))
         && binder.ty == program.special.packet
-        && let [src, dst, body] = &**fields
+        && let [src, dst, body, ..] = &**fields
     {
         let node = |value: &Value| program.node_name(value.as_node()).to_owned();
         let body = show(program, program.special.message, body);

@@ -1,6 +1,7 @@
 //! Steps, packets and changes as text.
 
-use super::{Act, Change, Event, Packet, Step, Trace};
+use super::{Act, Change, Event, Moment, Packet, Step, Trace};
+use verdi_core::Micros;
 
 impl Trace {
     /// For an infinite run: how it continues after the last step.
@@ -30,9 +31,41 @@ impl Trace {
             Event::Timeout { at, timer } if timer.is_empty() => format!("{rule} {}", self.node(*at)),
             Event::Timeout { at, timer } => format!("{rule} {timer} at {}", self.node(*at)),
             Event::Crash { at } | Event::Reboot { at } => format!("{rule} {}", self.node(*at)),
-            Event::Network => self.quiet_headline(step),
+            Event::Network => self.passing_time(step).unwrap_or_else(|| self.quiet_headline(step)),
             Event::Folded { steps: 1, of } => format!("(1 step of {of})"),
             Event::Folded { steps, of } => format!("({steps} steps of {of})"),
+        }
+    }
+
+    /// The headline of a tick or slip.
+    fn passing_time(&self, step: &Step) -> Option<String> {
+        let moment = step.moment.as_ref().filter(|moment| moment.passes > 0)?;
+        let time = Micros::exact(moment.passes).to_string();
+        let is_one = time.trim_end_matches(char::is_alphabetic) == "1";
+        Some(match moment.slip {
+            None => format!("{time} {}", if is_one { "passes" } else { "pass" }),
+            Some((node, 0)) => format!("slip: {} loses {time}", self.node(node)),
+            Some((node, _)) => format!("slip: {} gains {time}", self.node(node)),
+        })
+    }
+
+    /// What the clocks say after a step that sets them or lets time pass, and how late its timer is.
+    fn time_effect(&self, step: &Step) -> Option<String> {
+        let Moment { clocks, passes, late, .. } = step.moment.as_ref()?;
+        let agree = clocks.iter().all(|clock| *clock == clocks[0]);
+        let each = || {
+            clocks
+                .iter()
+                .enumerate()
+                .map(|(node, clock)| format!("{} {}", self.node(node), Micros::exact(*clock)))
+        };
+        match (*passes > 0, agree) {
+            _ if *late > 0 => Some(format!("{} late", Micros::exact(*late))),
+            (true, true) => Some(format!("now {}", Micros::exact(*clocks.first()?))),
+            (passes, false) if passes || step.event == Event::Start => {
+                Some(format!("now: {}", each().collect::<Vec<_>>().join(", ")))
+            }
+            _ => None,
         }
     }
 
@@ -52,6 +85,7 @@ impl Trace {
     /// What a step did, in short sentences. Changes of state come first.
     pub fn effects(&self, step: &Step) -> Vec<String> {
         let mut out: Vec<String> = step.changes.iter().map(|change| self.change(change)).collect();
+        out.extend(self.time_effect(step));
         // The headline already names the packet.
         let named = matches!(step.event, Event::Network) && step.acts.len() == 1;
         for act in &step.acts {
@@ -78,7 +112,7 @@ impl Trace {
             out.push("no such message was in flight".to_owned());
         }
         if let Some(fault) = &step.fault {
-            out.push(format!("fault: {fault}"));
+            out.push(format!("runtime error: {fault}"));
         }
         out
     }

@@ -77,6 +77,20 @@ impl<'a> Flight<'a> {
         }
     }
 
+    /// Makes the packets one step older, if they have ages.
+    pub(super) fn age(&mut self) {
+        let Some((step, delay)) =
+            self.printer.program.clocks.as_ref().and_then(|it| Some((it.step, it.delay?)))
+        else {
+            return;
+        };
+        self.change(|packet| {
+            let mut fields = packet.fields().to_vec();
+            fields[3] = Value::Int(delay.min(fields[3].as_int() + step));
+            Some(Value::data(0, fields))
+        });
+    }
+
     fn put(&mut self, value: &Value, number: usize) -> Packet {
         let packet = self.new_packet(value, number);
         self.live.push((value.clone(), packet.clone()));

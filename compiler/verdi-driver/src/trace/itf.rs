@@ -135,6 +135,9 @@ pub fn value_to_itf(program: &Program, ty: TyId, value: &Value) -> Json {
 }
 
 fn ctor_to_itf(program: &Program, data: &Data, ctor: &Ctor, fields: &[Value]) -> Json {
+    if matches!(data.style, DataStyle::Time | DataStyle::Duration) {
+        return value_to_itf(program, program.special.int, &fields[0]);
+    }
     let parts: Vec<_> = ctor.fields.iter().zip(fields).filter(|((label, _), _)| !is_hidden(label)).collect();
     let encoded =
         parts.iter().map(|((label, ty), field)| (label.to_string(), value_to_itf(program, *ty, field)));

@@ -68,6 +68,13 @@ fn step_json(trace: &Trace, step: &Step) -> Json {
             })
         })
         .collect();
+    if let Some(moment) = &step.moment {
+        value["time_us"] = moment.at.into();
+        value["clocks_us"] = moment.clocks.clone().into();
+        if moment.late > 0 {
+            value["late_us"] = moment.late.into();
+        }
+    }
     if step.unsent {
         value["unsent"] = true.into();
     }

@@ -4,17 +4,20 @@
 //! | --- | --- |
 //! | `bool`, `string` | the same |
 //! | `int` | a number, or a string of digits if a double cannot represent it |
+//! | `Time`, `Duration` | its microseconds, as an `int` |
 //! | node | its name |
 //! | caller | its number |
 //! | list, set, tuple | an array |
 //! | map | an array of pairs |
 //! | constructor without fields | its name |
 //! | constructor with fields | `{"Name": {"label": …}}`, or `{"Name": […]}` if the fields have no labels |
+//!
+//! What the compiler has added to a name stands in parentheses: `(ticket)`, `Get (3)`.
 
 pub mod emitted;
 
 use serde_json::{Map, Value as Json, json};
-use verdi_core::{Ctor, Data, DataStyle, Program, Ty, TyId, Value};
+use verdi_core::{Ctor, Data, DataStyle, HIDDEN, Micros, Program, Ty, TyId, Value, is_hidden};
 
 /// Not every JSON reader represents larger ints exactly.
 const EXACT: i64 = 1 << 53;
@@ -25,6 +28,9 @@ pub fn value_to_json(program: &Program, ty: TyId, value: &Value) -> Json {
         items.iter().map(|item| value_to_json(program, ty, item)).collect()
     };
     match (program.types.get(ty), value) {
+        _ if program.types.is_time(ty) => {
+            value_to_json(program, program.special.int, &Value::Int(Micros::of(value).us))
+        }
         (_, Value::Bool(b)) => (*b).into(),
         (_, Value::Int(n)) if (-EXACT..=EXACT).contains(n) => (*n).into(),
         (_, Value::Int(n)) => n.to_string().into(),
@@ -53,17 +59,29 @@ fn ctor_to_json(program: &Program, data: &Data, ctor: &Ctor, fields: &[Value]) -
         return parts.map(|((_, ty), field)| value_to_json(program, *ty, field)).collect();
     }
     if ctor.fields.is_empty() {
-        return ctor.name.as_str().into();
+        return json_name(&ctor.name).into();
     }
     let inner: Json = if is_labelled(ctor) {
         let object: Map<String, Json> = parts
-            .map(|((label, ty), field)| (label.to_string(), value_to_json(program, *ty, field)))
+            .map(|((label, ty), field)| (json_name(label), value_to_json(program, *ty, field)))
             .collect();
         object.into()
     } else {
         parts.map(|((_, ty), field)| value_to_json(program, *ty, field)).collect()
     };
-    json!({ (ctor.name.as_str()): inner })
+    json!({ (json_name(&ctor.name)): inner })
+}
+
+/// The name of a type, constructor or field. Different names stay different, so that values can be read back.
+pub(super) fn json_name(name: &str) -> String {
+    let mut parts = name.split(HIDDEN);
+    let written = parts.next().filter(|it| !it.is_empty()).map(str::to_owned);
+    written.into_iter().chain(parts.map(|added| format!("({added})"))).collect::<Vec<_>>().join(" ")
+}
+
+/// Whether a text in JSON stands for a name. Saved traces may have the compiler's own spelling.
+pub(super) fn is_name(text: &str, name: &str) -> bool {
+    text == name || is_hidden(name) && text == json_name(name)
 }
 
 pub(super) fn is_labelled(ctor: &Ctor) -> bool {
@@ -77,6 +95,7 @@ pub(super) fn is_labelled(ctor: &Ctor) -> bool {
 pub fn json_to_value(program: &Program, ty: TyId, json: &Json) -> Result<Value, String> {
     let shape = || format!("`{}` is not {}", brief(json), a_type(program, ty));
     match program.types.get(ty) {
+        _ if program.types.is_time(ty) => int(json).map(|us| Micros::exact(us).into()).ok_or_else(shape),
         Ty::Bool => json.as_bool().map(Value::Bool).ok_or_else(shape),
         Ty::Int => int(json).map(Value::Int).ok_or_else(shape),
         Ty::Str => json.as_str().map(Value::text).ok_or_else(shape),
@@ -119,17 +138,17 @@ fn json_to_data(program: &Program, data: &Data, json: &Json) -> Option<Result<Va
         return fields(program, data.ctors.first()?, json.as_array()?).map(|all| all.map(Value::tuple));
     }
     if let Some(name) = json.as_str() {
-        let tag = data.ctors.iter().position(|ctor| ctor.name == name && ctor.fields.is_empty())?;
+        let tag = data.ctors.iter().position(|ctor| is_name(name, &ctor.name) && ctor.fields.is_empty())?;
         return Some(Ok(Value::unit(tag as u32)));
     }
     let object = json.as_object()?;
     let (name, inner) = object.iter().next().filter(|_| object.len() == 1)?;
-    let tag = data.ctors.iter().position(|ctor| ctor.name == name.as_str())?;
+    let tag = data.ctors.iter().position(|ctor| is_name(name, &ctor.name))?;
     let ctor = &data.ctors[tag];
     let all = if is_labelled(ctor) {
         let inner = inner.as_object()?;
-        let parts: Option<Vec<Json>> =
-            ctor.fields.iter().map(|(label, _)| inner.get(label.as_str()).cloned()).collect();
+        let part = |label: &str| inner.get(label).or_else(|| inner.get(&json_name(label))).cloned();
+        let parts: Option<Vec<Json>> = ctor.fields.iter().map(|(label, _)| part(label)).collect();
         fields(program, ctor, &parts?)?
     } else {
         fields(program, ctor, inner.as_array()?)?
@@ -150,6 +169,7 @@ fn brief(json: &Json) -> String {
 
 fn a_type(program: &Program, ty: TyId) -> String {
     match program.types.get(ty) {
+        _ if program.types.is_time(ty) => "a number of microseconds".into(),
         Ty::Bool => "a bool".into(),
         Ty::Int => "a 64-bit int".into(),
         Ty::Str => "a string".into(),
@@ -158,6 +178,6 @@ fn a_type(program: &Program, ty: TyId) -> String {
         Ty::List(_) => "a list".into(),
         Ty::Set(_) => "a set".into(),
         Ty::Map(..) => "a map: an array of pairs".into(),
-        Ty::Data(id) => format!("of type `{}`", program.types.data(*id).name),
+        Ty::Data(id) => format!("of type `{}`", json_name(&program.types.data(*id).name)),
     }
 }

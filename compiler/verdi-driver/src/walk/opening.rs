@@ -1,6 +1,6 @@
 //! The world on which the page opens: the end of the counterexample that `verdic check` shows.
 
-use super::Walkable;
+use super::{Variant, Walkable};
 use crate::commands::check_all;
 use crate::options::CheckOptions;
 use crate::report::{CheckReport, Row, Verdict};
@@ -57,7 +57,16 @@ pub fn opening(session: &Arc<Session>, only: Option<usize>) -> Opening {
 
 /// The run of a property as a path through the worlds of its check.
 pub fn path_of_row(session: &Arc<Session>, report: &CheckReport, row: &Row) -> Option<Vec<usize>> {
+    run_of_row(session, report, row).map(|(_, path)| path)
+}
+
+/// The same, with the network and the bounds under which the run was found.
+pub fn run_of_row(session: &Arc<Session>, report: &CheckReport, row: &Row) -> Option<(Variant, Vec<usize>)> {
+    let steps = steps_json(row.trace.as_ref()?);
     let check = session.checks().position(|check| check.span == report.span && check.title == report.name)?;
-    let model = Walkable::new(Arc::clone(session), check).ok()?.ok()?;
-    Some(model.path_of(steps_json(row.trace.as_ref()?).as_array()?))
+    let variant =
+        Variant { check, under: report.options.under.clone(), bounds: report.options.bounds.clone() };
+    let model = Walkable::new(Arc::clone(session), variant.clone()).ok()?.ok()?;
+    let steps = steps.as_array()?;
+    Some((variant, model.path_of(steps))).filter(|(_, path)| path.len() == steps.len())
 }

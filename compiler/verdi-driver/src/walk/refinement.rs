@@ -74,18 +74,15 @@ impl ClaimAt<'_> {
 
     /// The claim as a property.
     pub(super) fn property(&self) -> Json {
-        let broken_at = self.truth.iter().position(|truth| *truth == Some(false));
-        let why = broken_at.map(|at| {
-            let run = Run { choices: self.choices[..at].to_vec(), fault: None };
-            ending(&format!("step {at}"), self.machine, &self.refining, &run, &self.claim.refinement)
-        });
-        json!({
-            "name": self.name(),
-            "reach": false,
-            "source": null,
-            "truth": self.truth,
-            "why": why.map(|why| json!({ "headline": why.headline, "details": why.details })),
-        })
+        json!({ "name": self.name(), "reach": false, "source": null, "truth": self.truth, "why": self.why() })
+    }
+
+    /// Explains the first step that has no counterpart in the subject, if there is one.
+    pub(super) fn why(&self) -> Option<Json> {
+        let at = self.truth.iter().position(|truth| *truth == Some(false))?;
+        let run = Run { choices: self.choices[..at].to_vec(), fault: None };
+        let why = ending(&format!("step {at}"), self.machine, &self.refining, &run, &self.claim.refinement);
+        Some(json!({ "headline": why.headline, "details": why.details }))
     }
 
     /// The world of the subject, with what the last step changed there.

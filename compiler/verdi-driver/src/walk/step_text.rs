@@ -16,7 +16,7 @@ fn firing(program: &Program, choice: &Choice) -> String {
     let node = |value: &Value| show(program, special.node, value);
     if let ([ty], [Value::Data(_, packet)]) = (types.as_slice(), choice.drawn(program))
         && *ty == special.packet
-        && let [src, dst, body] = &**packet
+        && let [src, dst, body, ..] = &**packet
     {
         let body = pattern(program, special.message, body);
         return format!("{} {body} from {} to {}", rule.name, node(src), node(dst));
@@ -47,7 +47,7 @@ fn firing(program: &Program, choice: &Choice) -> String {
     }
 }
 
-/// A pattern that matches a value, and as few others as possible. There are no patterns for nodes, callers, sets and
+/// A pattern that matches a value, and as few others as possible. There are no patterns for nodes, callers, times, sets and
 /// maps.
 fn pattern(program: &Program, ty: TyId, value: &Value) -> String {
     let all = |parts: &mut dyn Iterator<Item = (TyId, &Value)>| -> String {
@@ -68,6 +68,7 @@ fn pattern(program: &Program, ty: TyId, value: &Value) -> String {
                 .map(|(_, ty)| *ty)
                 .zip(fields.iter()));
             match (data.style, parts.is_empty()) {
+                (DataStyle::Time | DataStyle::Duration, _) => "_".to_owned(),
                 (DataStyle::Tuple, _) => format!("({parts})"),
                 (DataStyle::Named, true) => ctor.name.to_string(),
                 (DataStyle::Named, false) => format!("{}({parts})", ctor.name),

@@ -9,7 +9,6 @@ use crate::session::fs::Disk;
 use crate::{SilentReporter, commands::test_all, trace::Layer};
 use anyhow::{Context, bail};
 use std::path::PathBuf;
-use verdi_hir::hir::{ClaimKind, PropertyKind};
 
 impl Walkable {
     /// A test that takes the steps of a path. It ends with the expectation that a property is as it is in the last
@@ -18,10 +17,13 @@ impl Walkable {
     /// # Errors
     /// No test can take these steps, or expect this.
     pub fn test(&self, path: &Path, property: Option<&str>) -> anyhow::Result<String> {
-        let (choices, builder) = self.follow(path, |_| {})?;
-        let world = builder.world().context("the last step faults, and a test cannot expect that")?;
+        let run = self.follow(path)?;
+        let choices = &run.choices;
+        let world =
+            run.last_world().context("the last step has a runtime error, and a test cannot expect that")?;
         let program = self.machine.program();
-        let mut steps: Vec<String> = choices.iter().map(|choice| step_text(program, choice)).collect();
+        let taken = choices.iter().map(|choice| step_text(program, choice));
+        let mut steps: Vec<String> = program.clocks.iter().map(ToString::to_string).chain(taken).collect();
         let mut title = format!("{} steps of {}", choices.len(), self.check().title);
         if let Some(name) = property {
             let source = self.source_of(name).with_context(|| format!("a test cannot expect `{name}`"))?;
@@ -37,23 +39,6 @@ impl Walkable {
         let text = format!("test {title:?} for {subject} under {} {{\n{}}}\n", self.network, steps.concat());
         self.passes(&text, &title)?;
         Ok(text)
-    }
-
-    /// The source of an invariant or `reaches` claim.
-    pub(super) fn source_of(&self, name: &str) -> Option<&str> {
-        let program = &self.session.program;
-        let claims = self.check().claims.iter().find_map(|claim| match &claim.kind {
-            ClaimKind::Reaches(known, code) if known == name => Some(code.body.span),
-            _ => None,
-        });
-        let system = program.system_of(&self.check().subject);
-        let properties = system.into_iter().flat_map(|system| &program.systems[system].members.properties);
-        let declared = properties.filter(|property| property.name == name).find_map(|property| {
-            let PropertyKind::Invariant { code, .. } = &property.kind else { return None };
-            Some(code.body.span)
-        });
-        let source = self.session.files.slice(claims.or(declared)?);
-        (!source.is_empty()).then_some(source)
     }
 
     /// A title that no test has.

@@ -3,13 +3,14 @@
 use super::refinement::ClaimAt;
 use super::step_text::step_text;
 use super::world::world_json;
-use super::{Path, Walkable};
-use crate::check::evidence::explain_world;
+use super::{Followed, Path, Walkable};
+use crate::check::evidence::explain_run;
 use crate::check::verdict::bound_text;
 use crate::render::svg;
-use crate::trace::{Layer, steps_json, trace_itf, trace_of};
+use crate::trace::{Layer, Trace, steps_json, trace_itf, trace_of};
 use serde_json::{Value as Json, json};
 use verdi_core::{Program, PropertyId, PropertyKind, Value};
+use verdi_explore::Run;
 use verdi_machine::{Choice, Fired, Model, World};
 
 impl Walkable {
@@ -19,39 +20,49 @@ impl Walkable {
     /// A step is not possible.
     pub fn view(&self, path: &Path) -> anyhow::Result<Json> {
         let program = self.machine.program();
-        let mut truth: Vec<Vec<Option<bool>>> = vec![Vec::new(); program.properties.len()];
-        let mut first: Option<World> = None;
-        let (choices, builder) = self.follow(path, |world| {
-            for (id, values) in program.properties.keys().zip(&mut truth) {
-                values.push(world.and_then(|world| self.truth(id, world)));
-            }
-            first = first.take().or_else(|| world.cloned());
-        })?;
-        let (trace, world) = (builder.trace(), builder.world());
-        let mut steps = steps_json(trace);
-        for (json, step) in steps.as_array_mut().into_iter().flatten().zip(trace.steps.iter().skip(1)) {
-            json["line"] = step.span.map(|span| self.session.files.position(span.file, span.start).0).into();
-            json["ignored"] = step.ignored.into();
-        }
-        let inner = program.transformed.as_ref().map(|_| {
-            let inner = trace_of(&self.machine, &choices, Layer::Inner);
+        let run = self.follow(path)?;
+        let trace = trace_of(&self.machine, &run.choices, Layer::All);
+        let inner = program.transformed.as_ref().and_then(|_| {
+            let inner = trace_of(&self.machine, &run.choices, Layer::Inner);
             inner.view.map(|view| steps_json(&view))
         });
-        let claims: Vec<ClaimAt<'_>> =
-            self.claims.iter().map(|claim| claim.at(&self.machine, &choices)).collect();
-        let mut properties = self.properties(&truth, world);
+        let claims = self.claims_after(&run.choices);
+        let mut properties = self.properties(&run);
         properties.extend(claims.iter().map(ClaimAt::property));
         Ok(json!({
             "path": path,
+            "uncounted": program.uncounted_steps(),
             "nodes": trace.nodes,
-            "steps": steps,
-            "inner": inner.flatten(),
+            "steps": self.steps(&trace),
+            "inner": inner,
             "fault": trace.steps.last().and_then(|step| step.fault.clone()),
-            "world": world.zip(first.as_ref()).map(|(world, first)| world_json(program, world, first)),
+            "endings": self.endings(&run),
+            "world": self.world_after(&run, path.len()),
             "subjects": claims.iter().map(ClaimAt::world).collect::<Vec<_>>(),
             "properties": properties,
-            "possible": world.map(|world| self.possible(world, &claims)),
+            "possible": run.last_world().map(|world| self.possible(world, &claims)),
         }))
+    }
+
+    /// For each world of a path, the parts of its [view](Self::view) that the view of the whole path lacks: `world`,
+    /// `subjects`, and in `why` the explanations of the properties that are false, by their names.
+    ///
+    /// # Errors
+    /// A step is not possible.
+    pub fn moments(&self, path: &Path) -> anyhow::Result<Vec<Json>> {
+        let run = self.follow(path)?;
+        let moment = |at: usize| {
+            let claims = self.claims_after(&run.choices[..at]);
+            let properties = self.machine.program().properties.iter();
+            let own = properties.map(|(id, property)| (property.name.to_string(), self.why(id, &run, at)));
+            let all = own.chain(claims.iter().map(|claim| (claim.name(), claim.why())));
+            json!({
+                "world": self.world_after(&run, at),
+                "subjects": claims.iter().map(ClaimAt::world).collect::<Vec<_>>(),
+                "why": all.filter_map(|(name, why)| Some((name, why?))).collect::<serde_json::Map<_, _>>(),
+            })
+        };
+        Ok((0..=path.len()).map(moment).collect())
     }
 
     /// The steps of a path as a sequence chart in SVG.
@@ -59,7 +70,7 @@ impl Walkable {
     /// # Errors
     /// A step is not possible.
     pub fn chart(&self, path: &Path) -> anyhow::Result<String> {
-        let (choices, _) = self.follow(path, |_| {})?;
+        let choices = self.follow(path)?.choices;
         Ok(svg(&trace_of(&self.machine, &choices, Layer::default()), &self.check().title))
     }
 
@@ -68,12 +79,41 @@ impl Walkable {
     /// # Errors
     /// A step is not possible.
     pub fn itf(&self, path: &Path) -> anyhow::Result<Json> {
-        let (choices, _) = self.follow(path, |_| {})?;
+        let choices = self.follow(path)?.choices;
         Ok(trace_itf(&trace_of(&self.machine, &choices, Layer::default()), &self.check().title))
+    }
+
+    /// The steps as traces have them, with what only the page shows.
+    fn steps(&self, trace: &Trace) -> Json {
+        let files = &self.session.files;
+        let mut steps = steps_json(trace);
+        // The start is not always among them.
+        for (json, step) in steps.as_array_mut().into_iter().flatten().rev().zip(trace.steps.iter().rev()) {
+            json["file"] = step.span.map(|span| files.name(span.file)).into();
+            json["line"] = step.span.map(|span| files.position(span.file, span.start).0).into();
+            json["ignored"] = step.ignored.into();
+            json["call"] = step.call.clone().into();
+            json["choosing"] = step.choosing.clone().into();
+            if let Some(moment) = &step.moment {
+                json["at_ms"] = (moment.at as f64 / 1000.0).into();
+            }
+        }
+        steps
+    }
+
+    fn claims_after<'a>(&'a self, choices: &'a [Choice]) -> Vec<ClaimAt<'a>> {
+        self.claims.iter().map(|claim| claim.at(&self.machine, choices)).collect()
+    }
+
+    fn world_after(&self, run: &Followed, steps: usize) -> Option<Json> {
+        Some(world_json(self.machine.program(), run.worlds[steps].as_ref()?, run.worlds[0].as_ref()?))
     }
 
     /// Whether a property is true in a world. Liveness is about runs, so it has no value.
     fn truth(&self, id: PropertyId, world: &World) -> Option<bool> {
+        if !self.machine.has_started(world) {
+            return None;
+        }
         match self.machine.program().properties[id].kind {
             PropertyKind::Invariant | PropertyKind::Reach => self.machine.holds(id, world).ok(),
             PropertyKind::NoDeadlock => Some(!self.machine.is_dead(world, &self.machine.choices(world))),
@@ -81,27 +121,31 @@ impl Walkable {
         }
     }
 
-    fn properties(&self, truth: &[Vec<Option<bool>>], world: Option<&World>) -> Vec<Json> {
-        let program = self.machine.program();
-        let known =
-            program.properties.iter().zip(truth).filter(|(_, truth)| truth.iter().any(Option::is_some));
-        known
-            .map(|((id, property), truth)| {
-                let is_reach = property.kind == PropertyKind::Reach;
-                let fails = truth.last() == Some(&Some(false)) && !is_reach;
-                let why = world.filter(|_| fails).map(|world| {
-                    let ending = explain_world(&self.machine, &self.session.files, id, world);
-                    json!({ "headline": ending.headline, "details": ending.details })
-                });
+    fn properties(&self, run: &Followed) -> Vec<Json> {
+        let properties = self.machine.program().properties.iter().filter_map(|(id, property)| {
+            let truth: Vec<_> = run.worlds.iter().map(|world| self.truth(id, world.as_ref()?)).collect();
+            truth.iter().any(Option::is_some).then(|| {
                 json!({
                     "name": property.name.as_str(),
-                    "reach": is_reach,
+                    "reach": property.kind == PropertyKind::Reach,
                     "source": self.source_of(&property.name),
                     "truth": truth,
-                    "why": why,
+                    "why": self.why(id, run, run.choices.len()),
                 })
             })
-            .collect()
+        });
+        properties.collect()
+    }
+
+    /// Why a property is violated after some steps of a run, if it is.
+    fn why(&self, id: PropertyId, run: &Followed, steps: usize) -> Option<Json> {
+        let is_reach = self.machine.program().properties[id].kind == PropertyKind::Reach;
+        if is_reach || self.truth(id, run.worlds[steps].as_ref()?)? {
+            return None;
+        }
+        let run = Run { choices: run.choices[..steps].to_vec(), fault: None };
+        let ending = explain_run(&self.machine, &self.session.files, id, &run)?;
+        Some(json!({ "headline": ending.headline, "details": ending.details }))
     }
 
     /// The possible steps. For each, whether it changes anything, and which properties it makes false or reaches.
@@ -119,10 +163,10 @@ impl Walkable {
                     Fired::World(after) => {
                         for (id, property) in &program.properties {
                             match (property.kind, self.truth(id, &after), self.truth(id, world)) {
-                                (PropertyKind::Invariant, Some(false), Some(true)) => {
+                                (PropertyKind::Invariant, Some(false), Some(true) | None) => {
                                     breaks.push(property.name.to_string())
                                 }
-                                (PropertyKind::Reach, Some(true), Some(false)) => {
+                                (PropertyKind::Reach, Some(true), Some(false) | None) => {
                                     reaches.push(property.name.as_str());
                                 }
                                 _ => {}

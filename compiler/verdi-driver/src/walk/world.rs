@@ -46,7 +46,7 @@ fn packets(program: &Program, world: &World) -> Vec<Json> {
         *found.entry(packet).or_default() += 1;
     }
     let shown = found.into_iter().filter_map(|(packet, copies)| {
-        let [src, dst, body] = packet.fields() else { return None };
+        let [src, dst, body, ..] = packet.fields() else { return None };
         Some(json!({
             "src": program.node_name(src.as_node()),
             "dst": program.node_name(dst.as_node()),

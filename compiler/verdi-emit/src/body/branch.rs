@@ -452,6 +452,7 @@ fn returns(stmt: &Stmt) -> bool {
         | StmtKind::Output(..)
         | StmtKind::Start(_)
         | StmtKind::Stop(_)
+        | StmtKind::Countdown(..)
         | StmtKind::For(..)
         | StmtKind::Assert(..)
         | StmtKind::AddPacket(_)

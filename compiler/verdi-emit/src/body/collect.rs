@@ -33,9 +33,11 @@ impl<'a> Body<'_, 'a> {
 
     /// `sum(e for …)`.
     pub(super) fn sum(&mut self, term: &'a Expr, clauses: &'a Clauses) -> RustExpr {
-        self.accumulate(clauses, &[term], "0".to_owned(), "sum", &mut |body, sum| {
+        let (zero, add) =
+            if term.ty == Ty::Duration { ("Duration::ZERO", "Duration::plus") } else { ("0", "add") };
+        self.accumulate(clauses, &[term], zero.to_owned(), "sum", &mut |body, sum| {
             let term = body.owned(term).text();
-            format!("{sum} = {};", body.checked("add", &format!("{sum}, {term}")).text())
+            format!("{sum} = {};", body.checked(add, &format!("{sum}, {term}")).text())
         })
     }
 

@@ -9,6 +9,7 @@ use crate::forms::bound_variables;
 use crate::names::{NameScope, bare, snake};
 use rustc_hash::FxHashSet;
 use std::fmt::Write;
+use verdi_core::Durability;
 use verdi_hir::hir::{
     CtorRef, Event, EventClass, Expr, ExprKind, Handler, Kind, LocalId, Pattern, PatternKind,
 };
@@ -46,8 +47,14 @@ impl<'a> Emitter<'a> {
                 self.cases_without_payload(kind, &methods)
             }
         };
-        let cases =
-            if class == EventClass::Start { self.choose_fields(kind, |_| true) + &cases } else { cases };
+        let resets = match class {
+            EventClass::Start => self.reset_fields(kind, |field| field.is_chosen),
+            EventClass::Reboot => self.reset_fields(kind, |field| {
+                field.durability == Durability::Volatile && verdi_hir::reads_clock(&field.init.body)
+            }),
+            EventClass::Input | EventClass::Message | EventClass::Timeout => String::new(),
+        };
+        let cases = resets + &cases;
         let params: String = params
             .iter()
             .map(|(name, ty)| {

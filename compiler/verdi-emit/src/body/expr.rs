@@ -6,7 +6,7 @@ use super::uses::ReadSet;
 use super::{Body, Site};
 use crate::data::Shape;
 use crate::kinds::{field_names, fields};
-use crate::literal::text_literal;
+use crate::literal::{duration_literal, text_literal};
 use crate::names::labels;
 use verdi_core::{Durability, KindId, Op};
 use verdi_diagnostics::Span;
@@ -29,6 +29,11 @@ impl<'a> Body<'_, 'a> {
         match &e.kind {
             ExprKind::Int(value) if *value < 0 => RustExpr::unary(value.to_string()),
             ExprKind::Int(value) => RustExpr::atom(value.to_string()),
+            ExprKind::Duration(us) if e.ty == Ty::Time => {
+                RustExpr::atom(format!("{}::from_micros({us})", self.emitter.names.time))
+            }
+            ExprKind::Duration(us) => RustExpr::atom(duration_literal(*us)),
+            ExprKind::Now(None) => RustExpr::atom(format!("{}::now()", self.emitter.names.time)),
             ExprKind::Bool(value) => RustExpr::atom(value.to_string()),
             ExprKind::Str(text) => RustExpr::atom(text_literal(text)),
             ExprKind::Local(local) => self.local(*local),
@@ -88,6 +93,7 @@ impl<'a> Body<'_, 'a> {
             ExprKind::Choose(among) => self.choice(&e.ty, among),
             ExprKind::NodeField(..)
             | ExprKind::Waiting(_)
+            | ExprKind::Now(Some(_))
             | ExprKind::NetVar(_)
             | ExprKind::Packets
             | ExprKind::DistinctPackets

@@ -52,6 +52,9 @@ impl<'a> Body<'_, 'a> {
     /// An operation as a value. The type checker guarantees the number of operands.
     pub(super) fn op(&mut self, e: &'a Expr, op: Op, args: &'a [Expr]) -> RustExpr {
         use Op::*;
+        if let Some(of_times) = self.time_op(op, args) {
+            return of_times;
+        }
         match op {
             Add => self.fallible_function("add", args),
             Sub => self.fallible_function("sub", args),
@@ -124,7 +127,7 @@ impl<'a> Body<'_, 'a> {
     }
 
     /// `name(a, b)?`, with arguments by value.
-    fn fallible_function(&mut self, name: &str, args: &'a [Expr]) -> RustExpr {
+    pub(super) fn fallible_function(&mut self, name: &str, args: &'a [Expr]) -> RustExpr {
         let args = self.args(Value, args);
         self.checked(name, &args)
     }

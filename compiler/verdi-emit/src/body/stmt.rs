@@ -72,7 +72,8 @@ impl<'a> Body<'_, 'a> {
             StmtKind::Output(body, Some(to)) => {
                 self.effect_call("output_to", &[(body, "value"), (to, "caller")])
             }
-            StmtKind::Start(timer) => format!("fx.arm({});\n", self.emitter.timer(*timer)),
+            StmtKind::Start(timer) => self.start_timer(stmt.span, *timer),
+            StmtKind::Countdown(timer, change) => self.countdown(*timer, change),
             StmtKind::Stop(timer) => format!("fx.disarm({});\n", self.emitter.timer(*timer)),
             StmtKind::For(pattern, source, inner) => {
                 self.for_loop(pattern, source, &[inner], &mut |body| body.effect(inner))

@@ -68,7 +68,10 @@ impl<'s> Translator<'s> {
     /// Whether a value is the same in both programs.
     fn is_same(&self, ty: &Type) -> bool {
         let is_caller = ty.name == "Caller" && self.before.nodes.len() == self.now.nodes.len();
-        (is_caller || SAME.contains(&ty.name.as_str())) && ty.args.iter().all(|arg| self.is_same(arg))
+        let is_time = ["Time", "Duration"].contains(&ty.name.as_str())
+            && [self.before, self.now].iter().all(|side| !side.types.contains_key(&ty.name));
+        (is_caller || is_time || SAME.contains(&ty.name.as_str()))
+            && ty.args.iter().all(|arg| self.is_same(arg))
     }
 
     /// An expression for the translated value of a place. It may return `None` from the function that it is in.

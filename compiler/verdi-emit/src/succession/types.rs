@@ -163,7 +163,9 @@ impl Side {
         let name = match ty.name.as_str() {
             "()" => return format!("({})", args.iter().map(|arg| format!("{arg}, ")).collect::<String>()),
             name if self.types.contains_key(name) => self.path(name),
-            "List" | "Map" | "Set" | "Text" | "Caller" => format!("verdi_runtime::{}", ty.name),
+            "List" | "Map" | "Set" | "Text" | "Caller" | "Time" | "Duration" => {
+                format!("verdi_runtime::{}", ty.name)
+            }
             name => name.to_owned(),
         };
         if args.is_empty() { name } else { format!("{name}<{}>", args.join(", ")) }

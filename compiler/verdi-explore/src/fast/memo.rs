@@ -33,9 +33,9 @@ pub(super) struct Memo<'p> {
 impl<'p> Memo<'p> {
     pub(super) fn new(model: &'p dyn IndexedModel, options: &Options) -> Self {
         let shape = model.shape();
-        let is_crowded = shape
-            .packets_max
-            .is_some_and(|max| model.initial().is_ok_and(|initial| initial.packets.len() as u64 > max));
+        let is_crowded = shape.packets_max.is_some_and(|max| {
+            shape.start.is_some() || model.initial().is_ok_and(|initial| initial.packets.len() as u64 > max)
+        });
         let nodes = if shape.packets == PacketStore::Fifo { shape.kinds.len() } else { 0 };
         let futile = options.skips_futile.then(FutileSteps::default);
         Self {

@@ -1,4 +1,4 @@
-#![expect(unsafe_code, reason = "prefetching has no safe form")]
+#![cfg_attr(target_arch = "x86_64", expect(unsafe_code, reason = "prefetching has no safe form"))]
 
 /// Asks for the cache line of `place` before it is used.
 #[inline]

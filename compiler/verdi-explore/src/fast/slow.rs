@@ -120,7 +120,7 @@ pub(super) trait SlowPath {
         choice: u32,
     ) {
         let max = self.shape().packets_max;
-        if max.is_some_and(|max| self.packet_count(&successor) > max) {
+        if max.is_some_and(|max| self.packet_count(&successor) > max && !self.model().is_start(choice)) {
             Self::local(sink).tally.packets = true;
             return;
         }

@@ -11,7 +11,7 @@ use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::crew::Crew;
 use super::word::Key;
 use line::{LINE, Line};
-use memmap2::{Advice, MmapMut, MmapOptions};
+use memmap2::{MmapMut, MmapOptions};
 use slots::{read, take_keys};
 use std::io;
 use std::marker::PhantomData;
@@ -72,11 +72,14 @@ impl<K: Key> VisitedSet<K> {
         #[cfg(target_os = "linux")]
         {
             if self.bytes() >= HUGE_FROM {
-                let _ = self.memory.advise(Advice::HugePage);
+                let _ = self.memory.advise(memmap2::Advice::HugePage);
             }
             // Otherwise each small page would take two faults: one when it is read, and one when it is written.
-            let _ =
-                self.memory.advise_range(Advice::PopulateWrite, 0, self.bytes().min(SMALL_PAGES) as usize);
+            let _ = self.memory.advise_range(
+                memmap2::Advice::PopulateWrite,
+                0,
+                self.bytes().min(SMALL_PAGES) as usize,
+            );
         }
     }
 

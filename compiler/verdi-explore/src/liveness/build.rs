@@ -52,7 +52,7 @@ pub(super) fn build(
         new: Vec::new(),
         predicates: PredicateCache::new(shape),
         evaluated: EvaluatedGraph {
-            graph: Graph::with_room(room),
+            graph: Graph::with_room(room).with_tick(shape.endless_tick.map(|_| UNKNOWN)),
             truth: properties.iter().map(|_| Vec::with_capacity(room)).collect(),
             properties,
             faulted: Vec::new(),
@@ -365,10 +365,13 @@ impl Builder<'_> {
     /// Stores the fairness of a label.
     #[inline(always)]
     fn learn_fairness(&mut self, label: u32) {
-        let Graph { fairness, promise, .. } = &mut self.evaluated.graph;
+        let Graph { fairness, promise, tick, .. } = &mut self.evaluated.graph;
         while fairness.len() <= label as usize {
             let next = fairness.len() as u32;
             fairness.push(fairness_of(self.model, self.rules, next));
+            if self.shape.endless_tick.is_some_and(|rule| self.model.choice(next).rule == rule) {
+                *tick = Some(next);
+            }
             if self.shape.shares_promises {
                 promise.push(*self.promises.entry(self.model.promised(next)).or_insert(next));
             }

@@ -67,7 +67,7 @@ impl FairComponents {
 enum ComponentFairness {
     /// It may, and visit all of it.
     Fair,
-    /// It may not: some weakly fair label is enabled everywhere and never taken.
+    /// It may not: some weakly fair label is enabled everywhere and never taken, or no time passes.
     Unfair,
     /// It may only if it avoids these worlds from some point on: a strongly fair label is enabled there and
     /// never taken.
@@ -171,7 +171,9 @@ impl CycleSearch<'_> {
             self.graph.promises(label_use.label) == Fairness::Weak
                 && label_use.enabled as usize == component.len()
         };
-        if uses.iter().filter(missed).any(unfair) {
+        let stops_time =
+            self.graph.tick.is_some_and(|tick| !uses.iter().any(|it| it.label == tick && it.taken));
+        if stops_time || uses.iter().filter(missed).any(unfair) {
             return ControlFlow::Continue(ComponentFairness::Unfair);
         }
         let strong = |label_use: &&LabelUse| self.graph.promises(label_use.label) == Fairness::Strong;

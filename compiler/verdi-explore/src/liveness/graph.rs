@@ -37,12 +37,19 @@ pub(super) struct Graph {
     pub(super) fairness: Vec<Fairness>,
     /// By label: the first label that keeps the same promise. Empty if each has its own; otherwise all fair self-loops are edges.
     pub(super) promise: Vec<u32>,
+    /// If time passes for ever, the label that every fair cycle has. It is [`UNKNOWN`] as long as no step has it.
+    pub(super) tick: Option<u32>,
 }
 
 impl Graph {
     /// An empty graph with room for some number of worlds.
     pub(super) fn with_room(worlds: usize) -> Self {
         Self { ends: Vec::with_capacity(worlds), ..Self::default() }
+    }
+
+    /// The same with [`Self::tick`].
+    pub(super) fn with_tick(self, tick: Option<u32>) -> Self {
+        Self { tick, ..self }
     }
 
     /// The number of expanded worlds. Worlds after them are known to exist, but have no edges.
@@ -77,6 +84,25 @@ impl Graph {
         edges
             .iter()
             .any(|edge| edge.to != world && self.promises(edge.label) != Fairness::None && !stays(edge.label))
+    }
+
+    /// Whether time has to pass for ever, but no run from some world has a tick. A step out of the graph may lead to one.
+    pub(super) fn time_stops(&self) -> bool {
+        let Some(tick) = self.tick else { return false };
+        let mut is_stuck = vec![true; self.len()];
+        let mut stuck: Vec<u32> = (0..self.len() as u32).rev().collect();
+        loop {
+            let before = stuck.len();
+            stuck.retain(|world| {
+                let is_in_vain =
+                    |edge: &Edge| edge.label != tick && is_stuck.get(edge.to as usize) == Some(&true);
+                is_stuck[*world as usize] = self.edges(*world).iter().all(is_in_vain);
+                is_stuck[*world as usize]
+            });
+            if stuck.len() == before {
+                return before > 0;
+            }
+        }
     }
 
     /// The fairness of a label.

@@ -98,7 +98,7 @@ impl Walk<'_> {
             Fairness::Strong => true,
         };
         let enabled: BTreeSet<u32> = enabled.collect();
-        enabled.into_iter().filter(|label| !is_taken(label)).filter(wanted).collect()
+        enabled.into_iter().filter(wanted).chain(self.graph.tick).filter(|label| !is_taken(label)).collect()
     }
 
     /// The shortest path to a step that serves an open label; to the start if there is none.
@@ -109,7 +109,9 @@ impl Walk<'_> {
     ) -> ControlFlow<StopReason, Option<Vec<Edge>>> {
         let component_of = self.fair.component_of(self.start);
         let meets = |edge: &Edge| {
-            let weak = |label: &&u32| self.graph.promises(**label) == Fairness::Weak;
+            let weak = |label: &&u32| {
+                self.graph.promises(**label) == Fairness::Weak && Some(**label) != self.graph.tick
+            };
             let disabled = |label: &u32| !self.graph.is_enabled(edge.to, *label);
             if open.is_empty() {
                 edge.to == self.start

@@ -217,7 +217,7 @@ impl<'p> Sampler<'p> {
     /// Takes one of the enabled steps.
     pub fn take(&mut self, at: usize) -> StepOutcome {
         let candidate = self.enabled[at];
-        let max = self.model.shape().packets_max;
+        let max = self.model.shape().packets_max.filter(|_| !self.model.is_start(candidate.choice));
         let changes = if candidate.firing == NONE {
             match &self.moves.moves[candidate.target as usize].1 {
                 Err(fault) => return StepOutcome::Fault(fault.clone()),

@@ -299,6 +299,9 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
                 "a kind with several nodes stands for the list of them: select one, such as `Client[0]`",
             );
         }
+        if let Some(note) = super::time::mismatch_note(&found, &expected) {
+            error = error.note(note);
+        }
         if too_wide(&found, &expected) {
             error =
                 error.note("a `Node` may be of any kind; `from n: Client` restricts a handler to one kind");
@@ -482,6 +485,7 @@ impl Visitor for PatternChecker<'_, '_> {
             | StmtKind::Output(..)
             | StmtKind::Start(_)
             | StmtKind::Stop(_)
+            | StmtKind::Countdown(..)
             | StmtKind::Assert(..)
             | StmtKind::Return(_)
             | StmtKind::AddPacket(_)

@@ -115,10 +115,11 @@ impl Checker<'_> {
         Some(at as u32)
     }
 
-    /// A rule of the check's network, or the one that its system adds.
+    /// A rule of the check's network, or one that its system or its clocks add.
     pub(super) fn rule_of(&self, scope: &CheckScope, name: &str) -> Option<Rule> {
         let declared = self.program.networks[scope.network?].rules.iter().find(|rule| rule.name == name);
         declared
+            .or_else(|| scope.clocks.as_ref()?.rules.iter().find(|rule| rule.name == name))
             .cloned()
             .or_else(|| self.program.systems[scope.system?].resume.clone().filter(|it| it.name == name))
     }
@@ -225,8 +226,11 @@ impl Checker<'_> {
         let message = format!("the network `{}` has no rule `{}`", network.name, what.text);
         let report = Diagnostic::error(codes::V0502, what.span, message);
         let known = names.iter().map(SmolStr::as_str).chain(further.iter().copied());
-        let report = did_you_mean(report, what.span, &what.text, known)
+        let mut report = did_you_mean(report, what.span, &what.text, known)
             .note(format!("its rules are {}", listed(names.iter().map(SmolStr::as_str))));
+        if matches!(&*what.text, verdi_core::TICK | verdi_core::SLIP) {
+            report = report.note("the clause `clocks` adds the rules `tick` and `slip`");
+        }
         self.report(report);
     }
 }

@@ -8,8 +8,8 @@ use super::owner::Owner;
 use super::suggest::{did_you_mean, listed};
 use super::table::Table;
 use crate::hir::{
-    Beginning, Bound, Check, Claim, ClaimKind, Code, Domain, Expect, ExprKind, NetworkId, PropertyKind,
-    PropertyRef, Rule, Subject, SystemId, Ty, TyParamId, declared_name,
+    Beginning, Bound, Check, Claim, ClaimKind, Clocks, Code, Domain, Expect, ExprKind, NetworkId,
+    PropertyKind, PropertyRef, Rule, Subject, SystemId, Ty, TyParamId, declared_name,
 };
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
@@ -26,6 +26,7 @@ pub(super) struct CheckScope {
     pub(super) system: Option<SystemId>,
     pub(super) ty_args: Vec<(TyParamId, Ty)>,
     pub(super) network: Option<NetworkId>,
+    pub(super) clocks: Option<Clocks>,
 }
 
 impl CheckScope {
@@ -96,7 +97,14 @@ impl<'a> Checker<'a> {
         let bottom = self.bottom(&subject);
         let (system, tys) = bottom.map_or((None, Vec::new()), |(system, tys)| (Some(system), tys));
         let params = system.map(|id| self.program.systems[id].type_params.clone()).unwrap_or_default();
-        CheckScope { module, subject, system, ty_args: params.into_iter().zip(tys).collect(), network }
+        CheckScope {
+            module,
+            subject,
+            system,
+            ty_args: params.into_iter().zip(tys).collect(),
+            network,
+            clocks: None,
+        }
     }
 
     /// A check with those of its clauses that apply.
@@ -108,7 +116,11 @@ impl<'a> Checker<'a> {
         clauses: &[&'a ast::Clause],
     ) -> Check {
         let network = self.under(module, decl, clauses);
-        let scope = self.scope(module, subject, network);
+        let mut scope = self.scope(module, subject, network);
+        scope.clocks = clauses.iter().find_map(|clause| match &clause.kind {
+            ClauseKind::Clocks(args) => Some(self.clocks(&scope, clause.span, args)),
+            _ => None,
+        });
         let mut check = Check {
             title: decl.title.0.clone(),
             row: None,
@@ -123,6 +135,7 @@ impl<'a> Checker<'a> {
             only: None,
             ordered: Vec::new(),
             from: None,
+            clocks: scope.clocks.clone(),
             clients: None,
             constraints: Vec::new(),
             symmetric: Vec::new(),
@@ -171,6 +184,7 @@ impl<'a> Checker<'a> {
             ClauseKind::Under(_) => "under".to_string(),
             ClauseKind::Clients(_) => "clients".to_string(),
             ClauseKind::Reduce => "reduce".to_string(),
+            ClauseKind::Clocks(_) => "clocks".to_string(),
             ClauseKind::DeadlockFree => "deadlock free".to_string(),
             ClauseKind::Only(_) => "only".to_string(),
             ClauseKind::Ordered(_) => "ordered".to_string(),
@@ -209,7 +223,7 @@ impl<'a> Checker<'a> {
 
     fn clause(&mut self, scope: &CheckScope, check: &mut Check, clause: &'a ast::Clause) {
         match &clause.kind {
-            ClauseKind::Under(_) | ClauseKind::Error => {}
+            ClauseKind::Under(_) | ClauseKind::Clocks(_) | ClauseKind::Error => {}
             ClauseKind::Bound { what, only, limit, per_node } => {
                 self.bound(scope, check, clause.span, (what, only.as_ref()), limit, *per_node)
             }
@@ -263,6 +277,18 @@ impl<'a> Checker<'a> {
                     self.report(
                         Diagnostic::error(codes::V0515, clause.span, message)
                             .note("apply a transformer, such as `reliable(…)`"),
+                    );
+                }
+                if let Some(clocks) = &scope.clocks {
+                    let report = Diagnostic::error(
+                        codes::V0526,
+                        clause.span,
+                        "a refinement cannot be checked with `clocks`",
+                    );
+                    self.report(
+                        report
+                            .also(clocks.span, "time passes here")
+                            .note("check the properties of the transformed system"),
                     );
                 }
                 let kind = ClaimKind::Refines(subject, network, expect);

@@ -65,7 +65,7 @@ impl BodyChecker<'_, '_> {
     /// Whether `<` and the like are defined for a type.
     fn is_ordered(ty: &Ty) -> bool {
         match ty {
-            Ty::Int | Ty::Str | Ty::Bool | Ty::Error => true,
+            Ty::Int | Ty::Str | Ty::Bool | Ty::Time | Ty::Duration | Ty::Error => true,
             Ty::List(t) => Self::is_ordered(t),
             Ty::Tuple(parts) => parts.iter().all(Self::is_ordered),
             _ => false,
@@ -83,7 +83,7 @@ impl BodyChecker<'_, '_> {
             span,
             format!("`{what}` needs ordered values, but `{shown}` has no order"),
         )
-        .note("ints, strings, bools, and lists and tuples of these are ordered");
+        .note("ints, strings, bools, times, durations, and lists and tuples of these are ordered");
         if matches!(ty, Ty::Node | Ty::Kind(..) | Ty::Wrapper(..)) {
             error = error.note("compare the positions of nodes: `a.index < b.index`");
         }

@@ -22,6 +22,7 @@ impl BodyChecker<'_, '_> {
     pub(super) fn expr(&mut self, e: &ast::Expr, hint: Option<&Ty>) -> Expr {
         match &e.kind {
             ast::ExprKind::Int(i) => make(e.span, Ty::Int, ExprKind::Int(*i)),
+            ast::ExprKind::Duration(us) => self.duration_literal(e.span, *us),
             ast::ExprKind::Bool(b) => make(e.span, Ty::Bool, ExprKind::Bool(*b)),
             ast::ExprKind::Str(s) => make(e.span, Ty::Str, ExprKind::Str(s.clone())),
             ast::ExprKind::Name(name) => self.name(name, hint),
@@ -51,7 +52,7 @@ impl BodyChecker<'_, '_> {
             ast::ExprKind::Match(a, arms) => self.match_expr(e.span, a, arms, ValueUse::Used(hint)),
             ast::ExprKind::Block(block) => self.braces(e.span, block, hint),
             ast::ExprKind::Await { quorum, call, within } => {
-                self.await_expr(e.span, quorum.as_deref(), call, *within)
+                self.await_expr(e.span, quorum.as_deref(), call, within.as_deref())
             }
             ast::ExprKind::Lambda(..) => self.function_as_value(e),
             ast::ExprKind::Error => error(e.span),
@@ -347,12 +348,13 @@ impl BodyChecker<'_, '_> {
             ast::FoldKind::Max => (FoldKind::Max, "max"),
             ast::FoldKind::Min => (FoldKind::Min, "min"),
         };
+        let sum = if self.infer.shallow(&body.ty) == Ty::Duration { Ty::Duration } else { Ty::Int };
         if kind == FoldKind::Sum {
-            self.expect(&body, &Ty::Int, format_args!("each value in a `sum`"));
+            self.expect(&body, &sum, format_args!("each value in a `sum`"));
         } else {
             self.deferred.push(super::body::DeferredCheck::Ordered(body.ty.clone(), body.span, name));
         }
-        let ty = if kind == FoldKind::Sum { Ty::Int } else { body.ty.clone() };
+        let ty = if kind == FoldKind::Sum { sum } else { body.ty.clone() };
         make(span, ty, ExprKind::Fold(kind, Box::new(body), clauses))
     }
 

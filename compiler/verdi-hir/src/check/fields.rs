@@ -119,6 +119,13 @@ impl BodyChecker<'_, '_> {
             }
             return make(span, Ty::Subject(SubjectTy::State), ExprKind::InnerState(Some(Box::new(node))));
         }
+        let is_field = |checker: &Self| match checker.checker.kind_of(checker.env.owner, ty) {
+            Some((owner, kind)) => checker.checker.field_named(owner, kind, "now").is_some(),
+            None => checker.foreign_field("now").is_some(),
+        };
+        if name.text == "now" && !is_field(self) {
+            return self.clock_of(span, node);
+        }
         let Some((owner, kind)) = self.checker.kind_of(self.env.owner, ty) else {
             return self.field_of_any_node(span, name);
         };
@@ -247,6 +254,12 @@ impl BodyChecker<'_, '_> {
             return None;
         }
         let shown = self.show(&Ty::Data(id, args.to_vec()));
+        if Some(id) == self.checker.program.builtin.option {
+            let message = format!("this `{shown}` may be `None`, which has no `{}`", name.text);
+            let note = "take it apart with `if let Some(x) = … { }`, or give a default with `.or(…)`";
+            self.report(Diagnostic::error(codes::V0319, name.span, message).note(note));
+            return None;
+        }
         let has = self.checker.program.types[id]
             .ctors
             .iter()
@@ -330,17 +343,37 @@ impl BodyChecker<'_, '_> {
                 (MachineOp::Deferred, params, Ty::List(Box::new(addressed)))
             }
             "defers" => (MachineOp::Defers, vec![], Ty::Bool),
+            "timed" => (MachineOp::Timed, vec![], Ty::Bool),
+            "now" if !self.is_at_node() => {
+                self.error(
+                    codes::V0414,
+                    span,
+                    format!("there is no `{}.now` outside handlers and procs", qualifier.text),
+                );
+                return Some(error(span));
+            }
+            "now" => (MachineOp::Now, vec![], Ty::Time),
+            "advance" => {
+                let addressed = Ty::Tuple(vec![Ty::Caller, Ty::Subject(SubjectTy::Output)]);
+                let result = Ty::Tuple(vec![state.clone(), Ty::List(Box::new(addressed))]);
+                (MachineOp::Advance, vec![("state".into(), state), ("time".into(), Ty::Time)], result)
+            }
+            "due" => {
+                let option = self.checker.program.builtin.option;
+                let result = option.map_or(Ty::Error, |id| Ty::Data(id, vec![Ty::Time]));
+                (MachineOp::Due, vec![("state".into(), state)], result)
+            }
             "reads" => (MachineOp::Reads, vec![("input".into(), Ty::Subject(SubjectTy::Input))], Ty::Bool),
             _ => {
                 let message = format!("a machine has no `{}`", name.text);
                 let report = Diagnostic::error(codes::V0207, name.span, message).note(
-                    "it has `init`, `apply(state, input)`, `apply(state, input, caller)`, `reads(input)`, `defers` and `deferred(state, input, caller)`",
+                    "it has `init`, `apply(state, input)`, `apply(state, input, caller)`, `reads(input)`, `defers`, `deferred(state, input, caller)`, `timed`, `now`, `advance(state, time)` and `due(state)`",
                 );
                 self.report(did_you_mean(
                     report,
                     name.span,
                     &name.text,
-                    ["init", "apply", "reads", "defers", "deferred"],
+                    ["init", "apply", "reads", "defers", "deferred", "timed", "now", "advance", "due"],
                 ));
                 return Some(error(span));
             }

@@ -168,6 +168,7 @@ pub(crate) fn diverges_stmt(stmt: &Stmt) -> bool {
         | StmtKind::Output(..)
         | StmtKind::Start(_)
         | StmtKind::Stop(_)
+        | StmtKind::Countdown(..)
         | StmtKind::For(..)
         | StmtKind::Assert(..)
         | StmtKind::AddPacket(_)

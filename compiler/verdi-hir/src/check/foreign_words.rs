@@ -138,7 +138,7 @@ const NOTES: &[(&[&str], &str)] = &[
     ),
     (
         &["sleep", "setTimeout", "now", "time"],
-        "a node has no clock: wait with `sleep 150ms`, or declare `timer t after 150ms` and handle `on timeout t`",
+        "a node reads its clock as `now`, and waits with `sleep 150ms` or with `timer t after 150ms` and `on timeout t`",
     ),
     (&["receive", "recv"], RECEIVE),
     (&["waiting"], "only a property can read `waiting(n)`: a node counts its own handlers in a field"),

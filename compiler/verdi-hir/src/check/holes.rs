@@ -19,6 +19,7 @@ const UNKNOWN: &[Code] = &[
     codes::V0502,
     codes::V0505,
     codes::V0518,
+    codes::V0523,
 ];
 
 /// Removes errors about unknown names, and all warnings, from files with declarations that could not be parsed. The

@@ -7,8 +7,8 @@ use super::owner::Owner;
 use super::suggest::did_you_mean;
 use super::types::TypeScope;
 use crate::hir::{
-    Code, Event, Expr, ExprKind, FnDef, FnId, KindId, Span, Stmt, StmtKind, SystemId, Ty, TyParamId, Wait,
-    WaitFor,
+    Code, Event, Expr, ExprKind, FnDef, FnId, KindId, Span, Stmt, StmtKind, SystemId, Timer, Ty, TyParamId,
+    Wait, WaitFor,
 };
 use crate::visit::VisitorMut;
 use rustc_hash::FxHashMap;
@@ -209,7 +209,11 @@ impl<'a> Checker<'a> {
         let members = &mut self.program.systems[instance.system].members;
         let first = instance.first_call as usize;
         members.calls.splice(first..first + if has_code { node.calls.len() } else { 0 }, node.calls);
-        members.timers.extend(node.timers.into_iter().filter(|_| !has_code));
+        for constant in node.timers.iter_mut().flat_map(Timer::constants_mut) {
+            *constant = fns.get(constant).copied().unwrap_or(*constant);
+        }
+        let first = instance.first_timer as usize;
+        members.timers.splice(first..first + if has_code { node.timers.len() } else { 0 }, node.timers);
         let own = &mut members.kinds[instance.kind];
         (own.fields, own.procs, own.handlers, own.timers) =
             (kind.fields, kind.procs, kind.handlers, kind.timers);
@@ -255,7 +259,8 @@ impl VisitorMut for Copier<'_> {
 
     fn visit_stmt(&mut self, stmt: &mut Stmt) {
         self.walk_stmt(stmt);
-        if let StmtKind::Start(timer) | StmtKind::Stop(timer) = &mut stmt.kind {
+        if let StmtKind::Start(timer) | StmtKind::Stop(timer) | StmtKind::Countdown(timer, _) = &mut stmt.kind
+        {
             *timer += self.instance.first_timer;
         }
     }

@@ -38,6 +38,8 @@ impl Checker<'_> {
             Ty::Int => "0",
             Ty::Bool => "false",
             Ty::Str => "\"\"",
+            Ty::Time => "now",
+            Ty::Duration => "0s",
             Ty::List(_) => "[]",
             Ty::Set(_) => "set[]",
             Ty::Map(..) => "map[]",
@@ -93,6 +95,7 @@ impl Checker<'_> {
     ) -> Diagnostic {
         let values = match ty {
             Ty::Int => Some("0, 1".to_owned()),
+            Ty::Duration => Some("1s, 2s".to_owned()),
             Ty::Str => Some("\"a\", \"b\"".to_owned()),
             _ => self.example(ty),
         };

@@ -17,7 +17,7 @@ use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
 /// Names with a built-in meaning in some contexts.
-const BUILTIN_VALUES: &[&str] = &["self", "packets", "trace", "nodes", "inner"];
+const BUILTIN_VALUES: &[&str] = &["self", "packets", "trace", "nodes", "inner", "now"];
 
 impl BodyChecker<'_, '_> {
     #[inline(never)]
@@ -103,7 +103,9 @@ impl BodyChecker<'_, '_> {
             "trace" => self.trace(span),
             "nodes" if self.in_network() => make(span, Ty::List(Box::new(Ty::Node)), ExprKind::Nodes(None)),
             "inner" => self.inner_state(span),
-            _ => self.constant(name).unwrap_or_else(|| self.not_a_value(name, hint)),
+            _ => {
+                self.constant(name).or_else(|| self.now(name)).unwrap_or_else(|| self.not_a_value(name, hint))
+            }
         }
     }
 
@@ -126,7 +128,7 @@ impl BodyChecker<'_, '_> {
         error(span)
     }
 
-    fn is_at_node(&self) -> bool {
+    pub(super) fn is_at_node(&self) -> bool {
         matches!(self.env.context, Context::Handler | Context::Proc(_))
     }
 
@@ -322,7 +324,7 @@ impl BodyChecker<'_, '_> {
     }
 
     /// A kind of this system with a field of this name, and the field.
-    fn foreign_field(&self, name: &str) -> Option<(SmolStr, Span)> {
+    pub(super) fn foreign_field(&self, name: &str) -> Option<(SmolStr, Span)> {
         let members = self.checker.members(self.env.owner)?;
         members.kinds.values().find_map(|kind| {
             let field = kind.fields.values().find(|field| field.name == name)?;

@@ -415,6 +415,7 @@ fn events_of(stmt: &Stmt, looped: bool) -> Result<usize, MisplacedEvent> {
         | StmtKind::Output(..)
         | StmtKind::Start(_)
         | StmtKind::Stop(_)
+        | StmtKind::Countdown(..)
         | StmtKind::Assert(..)
         | StmtKind::Return(_)
         | StmtKind::AddPacket(_)

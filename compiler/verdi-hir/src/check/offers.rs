@@ -51,9 +51,9 @@ fn declared(name: &str, kind: OfferKind, detail: impl Into<String>, declaration:
 }
 
 /// The names of types that no file declares.
-const TYPES: [&str; 15] = [
-    "bool", "int", "string", "Node", "Caller", "Packet", "Event", "Message", "Input", "Output", "Timer",
-    "List", "Set", "Map", "Option",
+const TYPES: [&str; 17] = [
+    "bool", "int", "string", "Time", "Duration", "Node", "Caller", "Packet", "Event", "Message", "Input",
+    "Output", "Timer", "List", "Set", "Map", "Option",
 ];
 
 impl Checker<'_> {
@@ -293,7 +293,7 @@ impl Checker<'_> {
                 monitors.map(|monitor| declared(&monitor.name, OfferKind::Property, "monitor", monitor.span)),
             );
         }
-        let no_fault = "no handler faults, and every `assert` holds";
+        let no_fault = "no handler has a runtime error, and every `assert` holds";
         offers.push(plain(verdi_core::PropertyKind::NO_FAULT, OfferKind::Property, no_fault));
         self.offer(offers);
     }

@@ -33,6 +33,8 @@ impl BodyChecker<'_, '_> {
             UnaryOp::Neg => ("-", Ty::Int),
         };
         let a = self.expr(a, Some(&hint));
+        let hint =
+            if op == UnaryOp::Neg && self.infer.shallow(&a.ty) == Ty::Duration { Ty::Duration } else { hint };
         self.expect(&a, &hint, format_args!("the operand of `{symbol}`"));
         match rows(symbol, 1).next() {
             Some(row) => make(span, hint, ExprKind::Op(row, vec![a])),
@@ -151,8 +153,14 @@ impl BodyChecker<'_, '_> {
         let ordering = matches!(op, BinaryOp::Lt | BinaryOp::Le | BinaryOp::Gt | BinaryOp::Ge);
         let (a, b) = self.operands(a, b, hint.filter(|_| !ordering));
         let (left, right) = (self.infer.shallow(&a.ty), self.infer.shallow(&b.ty));
-        if left == Ty::Error && right == Ty::Error {
+        // The other factor of an int may have been a duration.
+        if left == Ty::Error && right == Ty::Error
+            || op == BinaryOp::Mul && (left == Ty::Error || right == Ty::Error)
+        {
             return error(span);
+        }
+        if !ordering && [&left, &right].into_iter().any(|ty| matches!(ty, Ty::Time | Ty::Duration)) {
+            return self.time_operation(span, (op, at), a, b);
         }
         // If the type of one operand is unknown, the other one decides.
         let known = if matches!(left, Ty::Infer(_) | Ty::Error) { &right } else { &left };

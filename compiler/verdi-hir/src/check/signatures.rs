@@ -7,7 +7,7 @@ use super::owner::Owner;
 use super::recursion::cycles;
 use super::types::TypeScope;
 use crate::hir::{
-    Code, Durability, Field, FieldId, KindId, Local, Members, Param, Proc, Timer, Ty, TypeId, Variant,
+    Code, Delay, Durability, Field, FieldId, KindId, Local, Members, Param, Proc, Timer, Ty, TypeId, Variant,
 };
 use cranelift_entity::EntityRef;
 use indexmap::IndexMap;
@@ -335,15 +335,18 @@ impl<'a> Checker<'a> {
 
     fn timer_signature(&mut self, owner: Owner, kind: KindId, decl: &'a ast::TimerDecl) {
         self.capital(&decl.name, "timer", false);
-        let (every, from_us, to_us) = match decl.schedule {
-            Schedule::Every(period) => (true, period, period),
-            Schedule::After { from, to } => (false, from, to),
+        let delays = match &decl.schedule {
+            Schedule::Every(period) => Some([period, period]),
+            Schedule::After { from, to } => Some([from, to.as_ref().unwrap_or(from)]),
+            Schedule::None => None,
         };
-        if from_us > to_us {
+        let delays = delays.map(|ends| ends.map(|end| self.declared_delay(owner, kind, end)));
+        if matches!(delays, Some([Delay::Fixed(from), Delay::Fixed(to)]) if from > to) {
             let message = format!("the range of the timer `{}` ends before it begins", decl.name.text);
             self.report(Diagnostic::error(codes::V0324, decl.span, message));
         }
-        let timer = Timer { name: decl.name.text.clone(), every, from_us, to_us, ends_waits: false };
+        let every = matches!(decl.schedule, Schedule::Every(_));
+        let timer = Timer { name: decl.name.text.clone(), every, delays, ends_waits: false };
         let Some(members) = self.members(owner) else { return };
         let namesakes = self.index.all(List::Timers(owner), &members.timers, &timer.name);
         let at = namesakes.into_iter().find(|&at| members.timers[at] == timer);

@@ -28,10 +28,11 @@ impl BodyChecker<'_, '_> {
             ast::StmtKind::Broadcast(e, to) => self.broadcast(s.span, e, to),
             ast::StmtKind::Output(e, to) => self.output(s.span, e, to.as_ref()),
             ast::StmtKind::Start(timer) => self.timer(s.span, timer, true),
+            ast::StmtKind::StartAfter(timer, duration) => self.start_after(s.span, timer, duration),
             ast::StmtKind::Stop(timer) => self.timer(s.span, timer, false),
             ast::StmtKind::For(pattern, e, body) => self.for_stmt(s.span, pattern, e, body),
             ast::StmtKind::AwaitUntil(e) => self.await_until(s.span, e),
-            ast::StmtKind::Sleep(us) => self.pause(s.span, Some(*us)),
+            ast::StmtKind::Sleep(duration) => self.pause(s.span, Some(duration)),
             ast::StmtKind::Choose(pattern, e, filter) => self.choose(s.span, pattern, e, filter.as_ref()),
             ast::StmtKind::Proof(stmt) => self.proof_stmt(s.span, stmt),
             ast::StmtKind::Assert(e, why) => self.assert(e, why.as_ref()),
@@ -329,6 +330,7 @@ impl BodyChecker<'_, '_> {
         let Some(at) = self.timer_named(name) else { return error_stmt(span) };
         if start {
             self.checker.used.started.insert((self.env.owner, at));
+            self.needs_own_duration(span, at);
             StmtKind::Start(at)
         } else {
             StmtKind::Stop(at)

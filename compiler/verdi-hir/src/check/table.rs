@@ -264,6 +264,7 @@ const DEPEND_ON_ROW: &[verdi_diagnostics::Code] =
 fn literal(program: &Program, value: &Value, ty: &Ty, span: Span) -> Expr {
     let of = |value: &Value, ty: &Ty| literal(program, value, ty, span);
     let kind = match (value, ty) {
+        (_, Ty::Duration) => ExprKind::Duration(verdi_core::Micros::of(value).us),
         (Value::Bool(value), _) => ExprKind::Bool(*value),
         (Value::Int(value), _) => ExprKind::Int(*value),
         (Value::Str(text), _) => ExprKind::Str(text.as_ref().into()),
@@ -284,7 +285,7 @@ fn literal(program: &Program, value: &Value, ty: &Ty, span: Span) -> Expr {
                 fields.map(|(it, (_, ty))| of(it, &subst(ty, &args))).collect(),
             )
         }
-        _ => unreachable!("outside of systems, there are no nodes, callers or events"),
+        _ => unreachable!("outside of systems, there are no nodes, callers, instants or events"),
     };
     make(span, ty.clone(), kind)
 }
@@ -295,6 +296,7 @@ fn written(program: &Program, literal: &Expr) -> String {
     match &literal.kind {
         ExprKind::Bool(value) => value.to_string(),
         ExprKind::Int(value) => value.to_string(),
+        ExprKind::Duration(us) => verdi_core::Micros::exact(*us).to_string(),
         ExprKind::Str(text) => format!("{text:?}"),
         ExprKind::List(parts) => format!("[{}]", all(parts)),
         ExprKind::Set(parts) => format!("set[{}]", all(parts)),

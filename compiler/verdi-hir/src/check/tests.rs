@@ -9,7 +9,7 @@ use super::scope::{ModuleScope, OwnerScope, TypeName};
 use super::suggest::{did_you_mean, listed};
 use super::summaries::BodyId;
 use crate::hir::{
-    Code, CtorRef, ExprKind, NetworkId, Program, Rule, Subject, Test, TestStep, TestStepKind, Ty,
+    Clocks, Code, CtorRef, ExprKind, NetworkId, Program, Rule, Subject, Test, TestStep, TestStepKind, Ty,
 };
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -19,14 +19,19 @@ impl<'a> Checker<'a> {
     pub(super) fn test_decl(&mut self, module: usize, decl: &'a ast::TestDecl) -> Test {
         let subject = self.subject(module, Owner::Module, &decl.subject);
         let network = self.used_network(module, Owner::Module, &decl.network);
-        let scope = self.scope(module, subject, network);
-        let steps = decl.steps.iter().filter_map(|step| self.step(&scope, step)).collect();
+        let mut scope = self.scope(module, subject, network);
+        let mut steps = &decl.steps[..];
+        if let Some((first, args)) = steps.first().and_then(|it| Some((it, self.as_clocks(&scope, it)?))) {
+            (scope.clocks, steps) = (Some(self.clocks(&scope, first.span, &args)), &steps[1..]);
+        }
+        let steps = steps.iter().filter_map(|step| self.step(&scope, step)).collect();
         Test {
             title: decl.title.0.clone(),
             span: decl.span,
             subject_text: self.text_of(decl.subject.span),
             subject: scope.subject,
             network,
+            clocks: scope.clocks,
             steps,
         }
     }
@@ -66,18 +71,26 @@ impl<'a> Checker<'a> {
     pub(super) fn script(
         &mut self,
         subject: &Subject,
-        network: Option<NetworkId>,
+        (network, clocks): (Option<NetworkId>, Option<&Clocks>),
         steps: &[ast::TestStep],
     ) -> Vec<TestStep> {
-        let scope = self.scope(0, subject.clone(), network);
+        let scope = CheckScope { clocks: clocks.cloned(), ..self.scope(0, subject.clone(), network) };
         steps.iter().filter_map(|step| self.step(&scope, step)).collect()
     }
 
     fn step(&mut self, scope: &CheckScope, step: &ast::TestStep) -> Option<TestStep> {
         // A system that was not found is reported once.
         scope.system?;
+        if self.as_clocks(scope, step).is_some() {
+            self.report(Diagnostic::error(
+                codes::V0526,
+                step.span,
+                "`clocks` must be the first line of a test",
+            ));
+            return None;
+        }
         let kind = match &step.kind {
-            ast::TestStepKind::Error => return None,
+            ast::TestStepKind::Error | ast::TestStepKind::Clocks(_) => return None,
             ast::TestStepKind::Expect(e) => {
                 TestStepKind::Expect(self.const_code(scope.world(), e, &Ty::Bool, "an expectation"))
             }
@@ -94,8 +107,8 @@ impl<'a> Checker<'a> {
         Some(TestStep { span: step.span, kind, choosing })
     }
 
-    /// A value after `choosing`, of any type.
-    fn chosen(&mut self, scope: &CheckScope, e: &ast::Expr) -> Code {
+    /// A value of any type that reads the world, as after `choosing`.
+    pub(super) fn chosen(&mut self, scope: &CheckScope, e: &ast::Expr) -> Code {
         let mut body = BodyChecker::new(self, scope.world());
         let expr = body.expr(e, None);
         let (code, effects) = body.finish(Vec::new(), expr);
@@ -107,11 +120,7 @@ impl<'a> Checker<'a> {
     fn needs_rule(&mut self, scope: &CheckScope, span: Span, name: &str, drawn: &Ty) -> bool {
         let Some(network) = scope.network else { return true };
         let network = &self.program.networks[network];
-        if network
-            .rules
-            .iter()
-            .any(|rule| rule.name == name && rule.binders.iter().any(|(_, ty)| ty == drawn))
-        {
+        if self.rule_of(scope, name).is_some_and(|rule| rule.binders.iter().any(|(_, ty)| ty == drawn)) {
             return true;
         }
         let message = format!("the network `{}` has no rule `{name}`", network.name);

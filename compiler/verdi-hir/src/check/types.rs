@@ -36,6 +36,9 @@ const SIMPLE: &[(&str, Ty)] = &[
     ("Timer", Ty::Timer),
 ];
 
+/// Built-in types that a declaration of the same name hides.
+const OF_TIME: &[(&str, Ty)] = &[("Time", Ty::Time), ("Duration", Ty::Duration)];
+
 impl Checker<'_> {
     /// The type that is written; [`Ty::Error`] after an error.
     pub(super) fn resolve_type(&mut self, scope: &TypeScope, written: &ast::Type) -> Ty {
@@ -127,6 +130,9 @@ impl Checker<'_> {
                 subst(&ty, &params.into_iter().zip(args).collect::<Vec<_>>())
             }
             None => {
+                if let Some((_, ty)) = OF_TIME.iter().find(|(built_in, _)| *built_in == key) {
+                    return if wants(self, 0, &args) { ty.clone() } else { Ty::Error };
+                }
                 self.unknown_type(scope, name, args.is_empty());
                 match foreign_words::type_name(&name.text) {
                     Some(meant) if !args.is_empty() || SIMPLE.iter().any(|(simple, _)| *simple == meant) => {
@@ -160,7 +166,7 @@ impl Checker<'_> {
 
     fn unknown_type(&mut self, scope: &TypeScope, name: &ast::Name, bare: bool) {
         let mut known: Vec<&str> = vec!["List", "Set", "Map", "Option"];
-        known.extend(SIMPLE.iter().map(|(simple, _)| *simple));
+        known.extend(SIMPLE.iter().chain(OF_TIME).map(|(simple, _)| *simple));
         known.extend(scope.params.iter().map(|(param, _)| param.as_str()));
         if let Some(owner) = self.owner(scope.owner) {
             known.extend(owner.types.keys().map(SmolStr::as_str));
@@ -288,6 +294,8 @@ impl Program {
             simple @ (Ty::Bool
             | Ty::Int
             | Ty::Str
+            | Ty::Time
+            | Ty::Duration
             | Ty::Node
             | Ty::Caller
             | Ty::Message
@@ -296,7 +304,8 @@ impl Program {
             | Ty::Timer
             | Ty::Packet
             | Ty::Event) => {
-                let name = SIMPLE.iter().find(|(_, ty)| ty == simple).map_or("_", |(name, _)| name);
+                let name =
+                    SIMPLE.iter().chain(OF_TIME).find(|(_, ty)| ty == simple).map_or("_", |(name, _)| name);
                 out.push_str(name);
             }
         }

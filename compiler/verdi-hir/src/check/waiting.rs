@@ -12,7 +12,7 @@ use super::summaries::BodyId;
 use crate::build;
 use crate::hir::{
     Call, Check, Clauses, Code, CtorRef, Expr, ExprKind, Fire, KindId, LocalId, Pattern, PatternKind, Quorum,
-    Stmt, StmtKind, Timer, Ty, Wait, WaitFor, declared_name,
+    Stmt, StmtKind, Ty, Wait, WaitFor,
 };
 use crate::visit::{TreeNode, preorder};
 use crate::waits::{self, Failure, PLACES_MAX};
@@ -41,8 +41,8 @@ impl<'a> Checker<'a> {
     pub(super) fn waits_without_timeouts(&self, check: &Check) -> Option<Diagnostic> {
         let (system, network) =
             (self.program.system_of(&check.subject)?, &self.program.networks[check.network?]);
-        let is_timed = |timer: &&Timer| timer.ends_waits && !verdi_core::is_hidden(&timer.name);
-        let timer = self.program.systems[system].members.timers.iter().find(is_timed)?;
+        let wait =
+            waits::reached(&self.program, system, check).into_iter().find(|it| it.timeout_us.is_some())?;
         let mut fires = false;
         for rule in &network.rules {
             preorder(&rule.body.body, |node| {
@@ -50,11 +50,11 @@ impl<'a> Checker<'a> {
                     matches!(node, TreeNode::Stmt(Stmt { kind: StmtKind::Fire(Fire::Timeout { .. }), .. }));
             });
         }
-        let word = declared_name(&timer.name);
+        let word = if wait.until == WaitFor::Step { "sleep" } else { "within" };
         let message =
             format!("the time of a `{word}` is never over: under `{}` no timer fires", network.name);
         let note = "to let timers fire and lose no packet, write `under flaky` and `without drop`";
-        (!fires).then(|| {
+        (!fires && check.clocks.is_none()).then(|| {
             Diagnostic::warning(codes::V0736, Span { end: check.span.start + 5, ..check.span }, message)
                 .note(note)
         })
@@ -144,8 +144,8 @@ impl BodyChecker<'_, '_> {
         &mut self,
         span: Span,
         what: &str,
-        (until, timeout_us): (WaitFor, Option<u64>),
-        operands: Vec<Expr>,
+        (until, timeout): (WaitFor, Option<&ast::Expr>),
+        mut operands: Vec<Expr>,
         ty: Ty,
     ) -> Expr {
         if !self.node_action(span, what, "whether the handler waits") {
@@ -159,14 +159,16 @@ impl BodyChecker<'_, '_> {
             return error(span);
         }
         self.effects.waits.get_or_insert(span);
+        operands.extend(timeout.map(|duration| self.delay(duration)));
+        let timeout_us = timeout.map(|it| if let ast::ExprKind::Duration(us) = it.kind { us } else { 0 });
         let wait = Wait { until, timeout_us, line: self.checker.line_of(span), number: 0 };
         make(span, ty, ExprKind::Wait(wait, operands))
     }
 
     /// `sleep d`, or `yield`.
-    pub(super) fn pause(&mut self, span: Span, timeout_us: Option<u64>) -> StmtKind {
-        let what = if timeout_us.is_some() { "`sleep`" } else { "`yield`" };
-        StmtKind::Expr(self.wait(span, what, (WaitFor::Step, timeout_us), Vec::new(), unit()))
+    pub(super) fn pause(&mut self, span: Span, duration: Option<&ast::Expr>) -> StmtKind {
+        let what = if duration.is_some() { "`sleep`" } else { "`yield`" };
+        StmtKind::Expr(self.wait(span, what, (WaitFor::Step, duration), Vec::new(), unit()))
     }
 
     pub(super) fn await_until(&mut self, span: Span, e: &ast::Expr) -> StmtKind {
@@ -182,7 +184,7 @@ impl BodyChecker<'_, '_> {
         span: Span,
         quorum: Option<&ast::Expr>,
         call: &ast::Expr,
-        within: Option<u64>,
+        within: Option<&ast::Expr>,
     ) -> Expr {
         let (callee, args) = match &call.kind {
             ast::ExprKind::Call(callee, args) => (&**callee, &args[..]),
@@ -245,7 +247,7 @@ impl BodyChecker<'_, '_> {
         span: Span,
         (quorum, nodes): (Option<&ast::Expr>, &ast::Expr),
         (name, args): (&ast::Name, &[ast::Arg]),
-        within: Option<u64>,
+        within: Option<&ast::Expr>,
     ) -> Expr {
         let mut operands = Vec::new();
         let quorum = quorum.map(|quorum| match &quorum.kind {

@@ -4,7 +4,8 @@
 use super::Elaboration;
 use super::mapper::{Context, EffectSink, Mapper};
 use crate::build::{bind, block, define, get, read, tuple, update, variable};
-use crate::hir::{Condition, CtorRef, Expr, ExprKind, Local, LocalId, Stmt, StmtKind, Ty};
+use crate::hir::{Condition, CtorRef, Expr, ExprKind, Local, LocalId, PlaceRoot, Stmt, StmtKind, Ty};
+use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
 use verdi_core::{Op, Span};
 
@@ -89,7 +90,7 @@ impl Mapper<'_, '_> {
 
     /// An output with its caller. Those of a machine that does not defer need none.
     pub(super) fn gather_output(
-        &self,
+        &mut self,
         span: Span,
         sink: &EffectSink,
         output: Expr,
@@ -102,7 +103,18 @@ impl Mapper<'_, '_> {
         } else {
             self.with_caller(span, output, to)
         };
-        update(sink.outputs, self.elaboration.outputs_ty(), Op::ListPush, output)
+        let (list, ty) = (sink.outputs, self.elaboration.outputs_ty());
+        let mut calls_proc = false;
+        preorder(&output, |node| {
+            calls_proc |= matches!(node, TreeNode::Place(place) if place.root == PlaceRoot::Local(list));
+        });
+        if !calls_proc {
+            return update(list, ty, Op::ListPush, output);
+        }
+        // The proc adds to the same list, which emitted code cannot borrow twice.
+        let held = self.fresh("output", span, output.ty.clone());
+        let kind = update(list, ty, Op::ListPush, read(span, held, output.ty.clone()));
+        StmtKind::Expr(block(span, vec![define(span, held, output), Stmt { span, kind }]))
     }
 
     /// The caller that an `output` names, as an `Option`.

@@ -16,7 +16,7 @@ use verdi_core::Span;
 
 impl Elaboration<'_> {
     /// The one kind of the subject.
-    fn machine(&self) -> Kind {
+    pub(super) fn machine(&self) -> Kind {
         self.subject.members.kinds[machine_kind()].clone()
     }
 
@@ -25,47 +25,83 @@ impl Elaboration<'_> {
         if let Some(known) = self.generated.get(&GeneratedFn::Init) {
             return *known;
         }
-        let kind = self.machine();
-        let span = kind.span;
-        let mut locals = PrimaryMap::new();
-        let machine = self.new_machine_locals(&kind, &mut locals);
-        let mut stmts = self.define_sink(span, &machine.sink);
-        for (local, field) in machine.fields.iter().zip(kind.fields.values()) {
-            let value = self.map_initial_value(&field.init, &mut locals);
-            stmts.push(define(span, *local, value));
-        }
-        let id = match kind.handlers.iter().find(|handler| matches!(handler.event, Event::Start)) {
-            Some(handler) => {
-                let context = Context::Machine(machine.clone());
-                stmts.push(self.handler_attempt(handler, &[], &context, &mut locals));
-                let start = self.machine_fn("start", Vec::new(), locals, stmts, &machine);
-                self.first_state(span, start)
-            }
-            None => {
-                let state = self.machine_state(span, &machine.fields);
-                self.init_fn(locals, block_with(span, stmts, state))
-            }
+        let id = match self.time.clone() {
+            Some(time) => self.provisional_init(&time),
+            None => self.untimed_init(),
         };
         self.program.fns[id].machine_op = Some((MachineOp::Init, self.subject_id));
         self.generated.insert(GeneratedFn::Init, id);
         id
     }
 
-    /// `{ let (state, _) = start(); state }`, without the outputs of the start handler.
-    fn first_state(&mut self, span: Span, start: FnId) -> FnId {
-        let tys = vec![self.state_ty(), self.outputs_ty()];
+    fn untimed_init(&mut self) -> FnId {
+        let (kind, mut locals) = (self.machine(), PrimaryMap::new());
+        let span = kind.span;
+        let (stmts, machine) = self.starting(None, &mut locals);
+        if !kind.handlers.iter().any(|handler| matches!(handler.event, Event::Start)) {
+            let state = self.machine_state(span, &machine.fields);
+            return self.init_fn(locals, block_with(span, stmts, state));
+        }
+        let start = self.machine_fn("start", Vec::new(), locals, stmts, &machine);
         let mut locals = PrimaryMap::new();
+        let state = self.state_after(span, ExprKind::Call(start, Vec::new(), Vec::new()), &mut locals);
+        self.init_fn(locals, state)
+    }
+
+    /// See [`GeneratedFn::Start`].
+    pub(super) fn timed_start(&mut self) -> FnId {
+        if let Some(known) = self.generated.get(&GeneratedFn::Start) {
+            return *known;
+        }
+        let (span, mut locals) = (self.machine().span, PrimaryMap::new());
+        let time = locals.push(variable("time", span, Ty::Time, false));
+        let (stmts, machine) = self.starting(Some(read(span, time, Ty::Time)), &mut locals);
+        let id = self.machine_fn("S.start", vec![time], locals, stmts, &machine);
+        self.generated.insert(GeneratedFn::Start, id);
+        id
+    }
+
+    /// The statements that define the fields and run the start handler. A timed machine starts at `time`.
+    fn starting(
+        &mut self,
+        time: Option<Expr>,
+        locals: &mut PrimaryMap<LocalId, Local>,
+    ) -> (Vec<Stmt>, MachineLocals) {
+        let kind = self.machine();
+        let span = kind.span;
+        let machine = self.new_machine_locals(&kind, locals);
+        let context = Context::Machine(machine.clone());
+        let mut stmts = self.define_sink(span, &machine.sink);
+        let clock = self.time.as_ref().map(|it| it.clock);
+        stmts.extend(clock.zip(time).map(|(clock, time)| define(span, machine.field(clock), time)));
+        for (id, field) in kind.fields.iter().filter(|(id, _)| Some(*id) != clock) {
+            let value = self.map_initial_value(&field.init, context.clone(), locals);
+            stmts.push(define(span, machine.field(id), value));
+        }
+        if let Some(handler) = kind.handlers.iter().find(|handler| matches!(handler.event, Event::Start)) {
+            stmts.push(self.handler_attempt(handler, &[], &context, locals));
+        }
+        (stmts, machine)
+    }
+
+    /// `{ let (state, _) = start; state }`, without the outputs of the start handler.
+    pub(super) fn state_after(
+        &self,
+        span: Span,
+        start: ExprKind,
+        locals: &mut PrimaryMap<LocalId, Local>,
+    ) -> Expr {
+        let tys = vec![self.state_ty(), self.outputs_ty()];
         let state = locals.push(variable("state", span, self.state_ty(), false));
         let outputs = Pattern { span, ty: self.outputs_ty(), kind: PatternKind::Wildcard };
         let parts = PatternKind::Tuple(vec![bind(span, state, self.state_ty()), outputs]);
         let parts = Pattern { span, ty: Ty::Tuple(tys.clone()), kind: parts };
-        let call = ExprKind::Call(start, Vec::new(), Vec::new());
-        let call = Expr { span, ty: Ty::Tuple(tys), kind: call };
+        let call = Expr { span, ty: Ty::Tuple(tys), kind: start };
         let stmts = vec![Stmt { span, kind: StmtKind::Let(parts, call) }];
-        self.init_fn(locals, block_with(span, stmts, read(span, state, self.state_ty())))
+        block_with(span, stmts, read(span, state, self.state_ty()))
     }
 
-    fn init_fn(&mut self, locals: PrimaryMap<LocalId, Local>, body: Expr) -> FnId {
+    pub(super) fn init_fn(&mut self, locals: PrimaryMap<LocalId, Local>, body: Expr) -> FnId {
         self.add_fn("S.init", body.span, self.state_ty(), false, Code { params: Vec::new(), locals, body })
     }
 
@@ -93,7 +129,8 @@ impl Elaboration<'_> {
         id
     }
 
-    /// `S.reads(input)`: whether the input is one that cannot change the state, and concerns only its caller.
+    /// `S.reads(input)`: whether the input is one that cannot change the state, and concerns only its caller. No input of a
+    /// timed machine is: it needs a time, and timers may have to fire first.
     pub(super) fn machine_reads(&self, span: Span, input: Expr) -> ExprKind {
         let machine = self.machine();
         let defers = |input| {
@@ -104,7 +141,7 @@ impl Elaboration<'_> {
             .filter(|(at, _)| crate::only_reads(&machine, *at) && !defers(*at))
             .map(|(at, variant)| any_of(span, CtorRef::Input(at), variant.fields.len(), Ty::Input))
             .collect();
-        if reads.is_empty() {
+        if reads.is_empty() || self.time.is_some() {
             return ExprKind::Bool(false);
         }
         ExprKind::Is(Box::new(input), Pattern { span, ty: Ty::Input, kind: PatternKind::Or(reads) })
@@ -137,7 +174,11 @@ impl Elaboration<'_> {
     }
 
     /// Adds the variables of a function that runs handlers.
-    fn new_machine_locals(&mut self, kind: &Kind, locals: &mut PrimaryMap<LocalId, Local>) -> MachineLocals {
+    pub(super) fn new_machine_locals(
+        &mut self,
+        kind: &Kind,
+        locals: &mut PrimaryMap<LocalId, Local>,
+    ) -> MachineLocals {
         let fields = self.field_locals(kind, locals);
         MachineLocals { fields, sink: self.new_machine_sink(kind.span, false, locals) }
     }
@@ -154,7 +195,7 @@ impl Elaboration<'_> {
     }
 
     /// A function that ends with the state and the outputs.
-    fn machine_fn(
+    pub(super) fn machine_fn(
         &mut self,
         name: &str,
         params: Vec<LocalId>,
@@ -174,10 +215,15 @@ impl Elaboration<'_> {
     }
 
     /// Maps the initial value of a field, as part of a function with these variables.
-    fn map_initial_value(&mut self, init: &Code, locals: &mut PrimaryMap<LocalId, Local>) -> Expr {
+    fn map_initial_value(
+        &mut self,
+        init: &Code,
+        context: Context,
+        locals: &mut PrimaryMap<LocalId, Local>,
+    ) -> Expr {
         let shift = self.append_locals(init, locals);
         let mut value = init.body.clone();
-        let mut mapper = Mapper::new(self, Origin::Subject, Context::World, locals.len()).with_shift(shift);
+        let mut mapper = Mapper::new(self, Origin::Subject, context, locals.len()).with_shift(shift);
         mapper.visit_expr(&mut value);
         mapper.finish(locals);
         value
@@ -209,6 +255,6 @@ impl Elaboration<'_> {
 }
 
 /// The id of a machine's one kind.
-fn machine_kind() -> KindId {
+pub(super) fn machine_kind() -> KindId {
     KindId::from_u32(0)
 }

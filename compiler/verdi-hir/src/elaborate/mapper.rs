@@ -4,8 +4,8 @@
 use super::{Elaboration, Origin};
 use crate::build::variable;
 use crate::hir::{
-    Code, CtorRef, Expr, ExprKind, KindId, Local, LocalId, Pattern, Place, PlaceRoot, ProcId, Stmt, StmtKind,
-    Ty,
+    Code, CtorRef, Expr, ExprKind, KindId, Local, LocalId, MachineOp, Pattern, Place, PlaceRoot, ProcId,
+    Stmt, StmtKind, Ty,
 };
 use crate::visit::VisitorMut;
 use cranelift_entity::PrimaryMap;
@@ -57,6 +57,13 @@ pub(super) struct MachineLocals {
     /// One for each field of the state.
     pub(super) fields: Vec<LocalId>,
     pub(super) sink: EffectSink,
+}
+
+impl MachineLocals {
+    /// The variable of a field.
+    pub(super) fn field(&self, field: FieldId) -> LocalId {
+        self.fields[field.as_u32() as usize]
+    }
 }
 
 /// Maps code in place.
@@ -171,7 +178,7 @@ impl VisitorMut for Mapper<'_, '_> {
         self.walk_place(place);
         if let (PlaceRoot::Field(field), Origin::Subject) = (&place.root, self.origin) {
             place.root = match &self.context {
-                Context::Machine(machine) => PlaceRoot::Local(machine.fields[field.as_u32() as usize]),
+                Context::Machine(machine) => PlaceRoot::Local(machine.field(*field)),
                 Context::TransformedSystem(sink) => PlaceRoot::Field(inner_field(*field, sink.first_field)),
                 Context::World | Context::Monitor | Context::Transformer(_) => PlaceRoot::Field(*field),
             };
@@ -209,6 +216,7 @@ impl Mapper<'_, '_> {
                 self.elaboration.lifted_field(*node, kind, field)
             }
             (ExprKind::Field(field), Origin::Subject) => self.subject_field(field),
+            (ExprKind::Now(node), Origin::Subject) => self.subject_now(node),
             (ExprKind::Packets, Origin::Subject) => {
                 ExprKind::Call(self.elaboration.lifted_packets(), Vec::new(), Vec::new())
             }
@@ -226,12 +234,19 @@ impl Mapper<'_, '_> {
                 ExprKind::Call(self.elaboration.inner_state_fn(), Vec::new(), vec![*node])
             }
             (ExprKind::InnerHandler(class, args), Origin::Transformer) => self.inner_handler(class, args),
-            (ExprKind::Machine(op, args), Origin::Transformer) => self.machine_op(span, op, args),
+            (ExprKind::Machine(op, args), Origin::Transformer) => {
+                // A check without `clocks` is refused at a place in the user's machine.
+                if let (MachineOp::Now, Some(time)) = (op, &self.elaboration.time) {
+                    e.span = time.place;
+                }
+                self.machine_op(span, op, args)
+            }
             // In the transformer, these mean the new system.
             (
                 same @ (ExprKind::Nodes(None)
                 | ExprKind::NodeIs(..)
                 | ExprKind::Field(_)
+                | ExprKind::Now(_)
                 | ExprKind::Packets
                 | ExprKind::Trace
                 | ExprKind::Timers(_)
@@ -255,6 +270,7 @@ impl Mapper<'_, '_> {
                 | ExprKind::Int(_)
                 | ExprKind::Bool(_)
                 | ExprKind::Str(_)
+                | ExprKind::Duration(_)
                 | ExprKind::Local(_)
                 | ExprKind::SelfNode
                 | ExprKind::FirstCaller
@@ -294,12 +310,19 @@ impl Mapper<'_, '_> {
             return self.transformer_stmt(span, kind);
         }
         let Some(sink) = self.context.sink().cloned() else { return kind };
+        let kind = match self.context.clone() {
+            Context::Machine(machine) => self.machine_timer_stmt(span, kind, &machine),
+            _ => kind,
+        };
         match kind {
             StmtKind::Send(message, to) => self.gather_send(span, &sink, message, to),
             StmtKind::Broadcast(message, to) => self.gather_broadcast(span, &sink, message, to),
             StmtKind::Output(output, to) => self.gather_output(span, &sink, output, to),
             StmtKind::Start(timer) => StmtKind::Start(self.elaboration.timers[timer as usize]),
             StmtKind::Stop(timer) => StmtKind::Stop(self.elaboration.timers[timer as usize]),
+            StmtKind::Countdown(timer, change) => {
+                StmtKind::Countdown(self.elaboration.timers[timer as usize], change)
+            }
             StmtKind::Return(value) => StmtKind::Return(Some(self.result(span, value))),
             same @ (StmtKind::Let(..)
             | StmtKind::Assign(..)

@@ -1,6 +1,7 @@
 //! Which systems a transformer cannot be applied to, and which cannot be `extern`: those that should be machines and
 //! are not.
 
+use super::timed::time_use;
 use crate::hir::{
     Code, Effect, Event, Expr, ExprKind, Handler, LocalId, MachineOp, Members, Program, Stmt, StmtKind,
     System, SystemId, TransformerId,
@@ -28,10 +29,31 @@ pub(crate) fn refusal(
         Ok(Some(read)) if applies_without_caller(program, transformer) => {
             NotMachine::uses(read, "it needs the caller, which `apply(state, input)` does not pass")
         }
-        Ok(_) => return None,
+        Ok(_) => return gives_no_time(program, transformer, system, span),
     };
     let message = format!("`{}` replicates a machine: a system of one node that sends nothing", t.name);
     Some(why.explain(Diagnostic::error(codes::V0515, span, message)))
+}
+
+/// The error for a timed machine, if the transformer never calls `S.advance`.
+fn gives_no_time(
+    program: &Program,
+    transformer: TransformerId,
+    machine: SystemId,
+    span: Span,
+) -> Option<Diagnostic> {
+    let place = time_use(&program.systems[machine].members)?;
+    if has_machine_op(program, transformer, |op, _| op == MachineOp::Advance) {
+        return None;
+    }
+    let message =
+        format!("`{}` does not let time pass for its machine", program.transformers[transformer].name);
+    let error = Diagnostic::error(codes::V0515, span, message).label("this machine has a clock or timers");
+    Some(
+        error
+            .also(place, "this needs time")
+            .note("`raft` and `sessions` take such machines, as does any transformer that calls `S.advance`"),
+    )
 }
 
 /// Why a system that is declared `extern` cannot be.
@@ -42,7 +64,12 @@ pub(crate) fn not_extern(system: &System) -> Option<Diagnostic> {
         let error = Diagnostic::error(codes::V0521, system.span, message);
         return Some(error.note("declare the machine itself extern, where its node is declared"));
     }
-    let why = machine_caller_use(&system.members).err()?;
+    let Err(why) = machine_caller_use(&system.members) else {
+        let message = format!("`{name}` cannot be extern, because it has a clock or timers");
+        let error = Diagnostic::error(codes::V0521, system.span, message);
+        let note = "your own code only gets inputs: pass the time in them, or write the machine in Verdi";
+        return time_use(&system.members).map(|place| error.also(place, "this needs time").note(note));
+    };
     let message = format!(
         "`{name}` cannot be extern, because it is not a machine: a system of one node that sends nothing"
     );
@@ -83,7 +110,7 @@ impl NotMachine {
 /// Where a machine first uses the caller of an input for more than to address its outputs, if it does.
 ///
 /// # Errors
-/// Why the system is not a machine: a machine has one node, sends nothing, sets no timers, and does not know which
+/// Why the system is not a machine: a machine has one node, sends nothing, and does not know which
 /// node it is.
 fn machine_caller_use(members: &Members) -> Result<Option<Span>, NotMachine> {
     let refuse = |why: String| Err(NotMachine { why, place: None });
@@ -97,8 +124,8 @@ fn machine_caller_use(members: &Members) -> Result<Option<Span>, NotMachine> {
     if !members.calls.is_empty() || members.kinds.values().any(|kind| kind.waits().is_some()) {
         return refuse("this has calls or waits".into());
     }
-    if !members.messages.is_empty() || !members.timers.is_empty() {
-        return refuse("this declares messages or timers".into());
+    if !members.messages.is_empty() {
+        return refuse("this declares messages".into());
     }
     let mut uses = NodeUses::default();
     kind.fields.values().filter(|field| field.is_chosen).for_each(|field| uses.visit_expr(&field.init.body));
@@ -112,23 +139,32 @@ fn machine_caller_use(members: &Members) -> Result<Option<Span>, NotMachine> {
 
 /// Whether a transformer applies its machine to inputs without their callers.
 fn applies_without_caller(program: &Program, transformer: TransformerId) -> bool {
+    has_machine_op(program, transformer, |op, args| op == MachineOp::Apply && args.len() == 2)
+}
+
+/// Whether the code of a transformer has an operation of its machine, with arguments, that is `wanted`.
+fn has_machine_op(
+    program: &Program,
+    transformer: TransformerId,
+    wanted: impl Fn(MachineOp, &[Expr]) -> bool,
+) -> bool {
     let members = &program.transformers[transformer].members;
     let handlers = members.kinds.values().flat_map(|kind| &kind.handlers);
     let in_handlers = handlers.flat_map(|handler| handler.guard.iter().chain([&handler.code.body]));
     let in_procs = members.kinds.values().flat_map(|kind| kind.procs.values()).map(|proc| &proc.code.body);
     let fns = program.fns.values().filter(|def| def.transformer == Some(transformer));
-    let mut without = false;
+    let mut found = false;
     for body in in_handlers.chain(in_procs).chain(fns.map(|def| &def.code.body)) {
         visit::preorder(body, |node| {
-            if let TreeNode::Expr(Expr { kind: ExprKind::Machine(MachineOp::Apply, args), .. }) = node {
-                without |= args.len() == 2;
+            if let TreeNode::Expr(Expr { kind: ExprKind::Machine(op, args), .. }) = node {
+                found |= wanted(*op, args);
             }
         });
     }
-    without
+    found
 }
 
-/// Finds where code uses what a replica of a machine does not have: an identity, other nodes, a network, timers.
+/// Finds where code uses what a replica of a machine does not have: an identity, other nodes, a network.
 #[derive(Default)]
 struct NodeUses {
     /// The first such use, with what is wrong with it.
@@ -148,8 +184,8 @@ impl NodeUses {
             Event::Input(_) => handler.code.params.first().copied(),
             Event::Start | Event::Message(..) | Event::Timeout(_) | Event::Reboot => None,
         };
-        if let Event::Reboot | Event::Timeout(_) | Event::Message(..) = handler.event {
-            self.forbid(handler.span, "a machine can only handle its start and its inputs");
+        if let Event::Reboot | Event::Message(..) = handler.event {
+            self.forbid(handler.span, "a machine can only handle its start, its inputs and its timers");
         }
         if let Some(guard) = &handler.guard {
             self.visit_expr(guard);
@@ -188,8 +224,8 @@ impl Visitor for NodeUses {
             StmtKind::Output(body, _) if self.in_handler => self.visit_expr(body),
             _ => self.walk_stmt(stmt),
         }
-        if let Effect::Send(..) | Effect::Timer = stmt.kind.effect() {
-            self.forbid(stmt.span, "a machine sends nothing and sets no timers");
+        if let Effect::Send(..) = stmt.kind.effect() {
+            self.forbid(stmt.span, "a machine sends nothing");
         }
     }
 }

@@ -75,7 +75,7 @@ impl Mapper<'_, '_> {
     /// A field of the subject's own node.
     pub(super) fn subject_field(&self, field: FieldId) -> ExprKind {
         match &self.context {
-            Context::Machine(machine) => ExprKind::Local(machine.fields[field.as_u32() as usize]),
+            Context::Machine(machine) => ExprKind::Local(machine.field(field)),
             Context::TransformedSystem(sink) => ExprKind::Field(inner_field(field, sink.first_field)),
             Context::World | Context::Monitor | Context::Transformer(_) => ExprKind::Field(field),
         }
@@ -83,6 +83,9 @@ impl Mapper<'_, '_> {
 
     /// `timers(n)` in the subject: for each of its timers, `[t for timer in timers(n) if timer is …]`.
     pub(super) fn subject_timers(&mut self, span: Span, node: &Expr) -> ExprKind {
+        if let Some(time) = self.elaboration.time.clone() {
+            return self.elaboration.armed_timers(span, node, &time);
+        }
         let timer = self.elaboration.types.timer;
         let ty = Ty::Data(timer, Vec::new());
         let list = |kind| Expr { span, ty: Ty::List(Box::new(ty.clone())), kind };

@@ -1,6 +1,7 @@
 //! Expressions and statements that only a transformer can write.
 
 use super::mapper::{Context, Mapper, inner_field};
+use super::timed::origin;
 use crate::build::{bind, block, define, get, read};
 use crate::hir::{
     Condition, CtorRef, EventClass, Expr, ExprKind, MachineOp, Pattern, PatternKind, Stmt, StmtKind, Ty,
@@ -53,6 +54,20 @@ impl Mapper<'_, '_> {
             MachineOp::Deferred if self.elaboration.defers => self.deferred_outputs(span, args),
             MachineOp::Deferred => ExprKind::List(Vec::new()),
             MachineOp::Defers => ExprKind::Bool(self.elaboration.defers),
+            MachineOp::Timed => ExprKind::Bool(self.elaboration.time.is_some()),
+            MachineOp::Now => ExprKind::Now(None),
+            MachineOp::Due => match self.elaboration.time.clone() {
+                Some(time) => ExprKind::Call(self.elaboration.machine_due(&time), Vec::new(), args),
+                None => self.elaboration.due_after(span, origin(span), None).kind,
+            },
+            MachineOp::Advance => match self.elaboration.time.clone() {
+                Some(time) => ExprKind::Call(self.elaboration.machine_advance(&time), Vec::new(), args),
+                None => {
+                    let ty = Ty::List(Box::new(Ty::Tuple(vec![Ty::Caller, Ty::Output])));
+                    args[1] = Expr { span, ty, kind: ExprKind::List(Vec::new()) };
+                    ExprKind::Tuple(args)
+                }
+            },
             MachineOp::Reads => match args.pop() {
                 Some(input) => self.elaboration.machine_reads(span, input),
                 None => ExprKind::Error,

@@ -151,6 +151,8 @@ impl Elaboration<'_> {
             Ty::Bool
             | Ty::Int
             | Ty::Str
+            | Ty::Time
+            | Ty::Duration
             | Ty::Node
             | Ty::Kind(..)
             | Ty::Caller
@@ -174,6 +176,9 @@ impl Elaboration<'_> {
         self.types.copies.insert((id, origin), id);
         let before = self.program.types[id].ctors.clone();
         let mut after = before.clone();
+        if origin == Origin::Transformer && self.shortened.contains(&id) {
+            after.pop();
+        }
         self.variants(origin, &mut after);
         let same = before.iter().zip(&after).all(|(a, b)| a.fields == b.fields);
         if same {

@@ -1,6 +1,6 @@
 //! Checks and tests, and the systems that they are about.
 
-use super::{Code, Expect, KindId, NetworkId, Span, SystemId, TransformerId, Ty};
+use super::{Code, Expect, KindId, NetworkId, Rule, Span, SystemId, TransformerId, Ty};
 use smol_str::SmolStr;
 use verdi_core::TransformedSystem;
 
@@ -46,6 +46,8 @@ pub struct Check {
     pub ordered: Vec<u32>,
     /// `from "a test"`.
     pub from: Option<Beginning>,
+    /// `clocks(…)`.
+    pub clocks: Option<Clocks>,
     /// `clients n`.
     pub clients: Option<Code>,
     /// `constraint e`, each a `bool` over the world.
@@ -58,6 +60,23 @@ pub struct Check {
     pub proves: Vec<SmolStr>,
     /// What it expects, in order. If it names no property, it expects that all properties of the system hold.
     pub claims: Vec<Claim>,
+}
+
+/// The clause `clocks`. Its arguments are durations.
+#[derive(Clone, Debug)]
+pub struct Clocks {
+    /// The clause.
+    pub span: Span,
+    /// The step in which time passes.
+    pub tick: Option<Code>,
+    /// How far the clocks may be apart at first.
+    pub skew: Option<Code>,
+    /// The time within which a packet is delivered.
+    pub delay: Option<Code>,
+    /// The time within which a timer that is due fires.
+    pub late: Option<Code>,
+    /// The rules `timeout`, `tick` and `slip`. The first is for a network that fires no timers.
+    pub rules: Box<[Rule; 3]>,
 }
 
 /// The test at whose end a check begins.
@@ -211,6 +230,8 @@ pub struct Test {
     pub subject_text: SmolStr,
     /// The network.
     pub network: Option<NetworkId>,
+    /// `clocks(…)`.
+    pub clocks: Option<Clocks>,
     /// Its steps.
     pub steps: Vec<TestStep>,
 }

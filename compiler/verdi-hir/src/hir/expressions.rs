@@ -24,6 +24,10 @@ pub enum ExprKind {
     Bool(bool),
     /// A `string`.
     Str(SmolStr),
+    /// A `Duration`, in microseconds. With the type `Time`, it is the provisional instant in `S.init` of a timed machine.
+    Duration(i64),
+    /// `now`, or in a property `n.now`.
+    Now(Option<Box<Expr>>),
     /// A variable of the current [`Code`](super::Code).
     Local(LocalId),
     /// A value parameter of the current system or transformer, by position.
@@ -88,7 +92,7 @@ pub enum ExprKind {
     InnerHandler(EventClass, Vec<Expr>),
     /// In a transformer of a machine: `S.init`, `S.apply(…)` and the like.
     Machine(MachineOp, Vec<Expr>),
-    /// A primitive operation.
+    /// A primitive operation. Those on ints also take the instants and durations that the language allows.
     Op(Op, Vec<Expr>),
     /// `a && b`; `b` sees what `a` binds with `is`.
     And(Box<Expr>, Box<Expr>),
@@ -123,7 +127,7 @@ pub enum ExprKind {
 pub struct Wait {
     /// What ends it.
     pub until: WaitFor,
-    /// The duration after `within` or `sleep`.
+    /// Given for `within` and `sleep`, whose last operand is their duration. It is that duration if it is a literal, and otherwise 0.
     pub timeout_us: Option<u64>,
     /// The line of the source, by which reports name it.
     pub line: u32,
@@ -170,6 +174,14 @@ pub enum MachineOp {
     Defers,
     /// `S.reads(input)`: whether the input changes no state and defers no output.
     Reads,
+    /// `S.timed`: whether the machine reads `now` or has timers.
+    Timed,
+    /// `S.now`: the clock of the node, as the time for a timed machine.
+    Now,
+    /// `S.advance(state, time)`: the state at that time, and the outputs of the timers that have fired, each with its caller.
+    Advance,
+    /// `S.due(state)`: when its next timer is due.
+    Due,
 }
 
 /// `sum`, `max` or `min`.

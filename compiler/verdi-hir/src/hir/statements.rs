@@ -34,6 +34,8 @@ pub enum StmtKind {
     Start(u32),
     /// `stop t`, by position in [`Members::timers`](super::Members::timers).
     Stop(u32),
+    /// Says when a timer is due. It arms nothing, and has no effect where time does not count.
+    Countdown(u32, Countdown),
     /// `for p in e { … }` over a list, a set, or a map as pairs.
     For(Pattern, Expr, Expr),
     /// `assert e, "why"`; the text is the reason, by default the source of `e`.
@@ -46,6 +48,43 @@ pub enum StmtKind {
     RemovePacket(Expr),
     /// In a rule: `input i at n`, `deliver p`, `timeout t at n`, `crash n` or `reboot n`.
     Fire(Fire<Expr>),
+}
+
+/// A change of the time at which a timer is due. `start t` begins its countdown too, and `stop t` or a timeout clears it.
+#[derive(Clone, Debug)]
+pub enum Countdown {
+    /// It is due after this duration. `start t after e` is this, and then `start t`.
+    Set(Expr),
+    /// It is due after its own duration, unless it has a countdown.
+    Begin,
+    /// It has no countdown.
+    Clear,
+    /// Of a timer that ends waits: the wait with this ticket is due after this duration.
+    BeginWait(Expr, Box<Expr>),
+    /// The wait with this ticket has ended.
+    EndWait(Expr),
+    /// The step is enabled only if the wait with this ticket is due.
+    Require(Expr),
+}
+
+impl Countdown {
+    /// Its expressions, in the order of their evaluation.
+    pub fn operands(&self) -> Vec<&Expr> {
+        match self {
+            Self::Begin | Self::Clear => Vec::new(),
+            Self::Set(only) | Self::EndWait(only) | Self::Require(only) => vec![only],
+            Self::BeginWait(ticket, duration) => vec![ticket, duration],
+        }
+    }
+
+    /// The same, to change them.
+    pub fn operands_mut(&mut self) -> Vec<&mut Expr> {
+        match self {
+            Self::Begin | Self::Clear => Vec::new(),
+            Self::Set(only) | Self::EndWait(only) | Self::Require(only) => vec![only],
+            Self::BeginWait(ticket, duration) => vec![ticket, duration],
+        }
+    }
 }
 
 /// What a statement itself does beyond its body: not what its expressions and nested statements do.
@@ -94,7 +133,7 @@ impl StmtKind {
                 PlaceRoot::Field(_) | PlaceRoot::NetVar(_) => Effect::State,
             },
             Self::Send(message, to) | Self::Broadcast(message, to) => Effect::Send(message, to),
-            Self::Start(_) | Self::Stop(_) => Effect::Timer,
+            Self::Start(_) | Self::Stop(_) | Self::Countdown(..) => Effect::Timer,
             Self::Output(..) => Effect::Output,
             Self::AddPacket(_) | Self::RemovePacket(_) => Effect::Packets,
             Self::Fire(Fire::Input { .. }) => Effect::Fire(FiredEvent::Input),

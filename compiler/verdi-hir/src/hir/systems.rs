@@ -181,12 +181,29 @@ pub struct Timer {
     pub name: SmolStr,
     /// Whether it is an `every` timer.
     pub every: bool,
-    /// The least delay, in microseconds.
-    pub from_us: u64,
-    /// The end of the range of delays, in microseconds.
-    pub to_us: u64,
+    /// The least delay and the end of the range of delays, unless it is declared without.
+    pub delays: Option<[Delay; 2]>,
     /// Whether it ends waits, and is not declared.
     pub ends_waits: bool,
+}
+
+/// A duration in the declaration of a timer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Delay {
+    /// A literal, in microseconds.
+    Fixed(u64),
+    /// The value of a constant, which may read the parameters of the system.
+    Computed(FnId),
+}
+
+impl Timer {
+    /// The constants among its delays.
+    pub(crate) fn constants_mut(&mut self) -> impl Iterator<Item = &mut FnId> {
+        self.delays.iter_mut().flatten().filter_map(|delay| match delay {
+            Delay::Fixed(_) => None,
+            Delay::Computed(constant) => Some(constant),
+        })
+    }
 }
 
 /// A kind of node.

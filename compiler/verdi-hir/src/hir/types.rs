@@ -12,6 +12,10 @@ pub enum Ty {
     Int,
     /// `string`.
     Str,
+    /// `Time`: an instant on the clock of a node.
+    Time,
+    /// `Duration`.
+    Duration,
     /// `Node`: any node.
     Node,
     /// A kind of node of a system. A subtype of `Node`.
@@ -68,6 +72,8 @@ impl Ty {
             Self::Bool
             | Self::Int
             | Self::Str
+            | Self::Time
+            | Self::Duration
             | Self::Node
             | Self::Kind(..)
             | Self::Wrapper(..)
@@ -99,6 +105,8 @@ impl Ty {
             Self::Bool
             | Self::Int
             | Self::Str
+            | Self::Time
+            | Self::Duration
             | Self::Node
             | Self::Kind(..)
             | Self::Wrapper(..)

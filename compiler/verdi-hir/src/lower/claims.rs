@@ -192,6 +192,12 @@ impl<'a> Lowering<'a> {
         self.core.functions.push(function)
     }
 
+    /// A World function for code of any type.
+    pub(super) fn probe(&mut self, code: &'a Code) -> FuncId {
+        let ty = self.ty_with(&code.body.ty, &Default::default());
+        self.add_function("probe", Context::World, code, Some(ty))
+    }
+
     fn built_in_property(&mut self, kind: PropertyKind, expect: Expect, span: Span) {
         let name = match kind {
             PropertyKind::NoFault => PropertyKind::NO_FAULT,

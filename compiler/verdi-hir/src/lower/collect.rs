@@ -69,16 +69,19 @@ impl<'a> FunctionBuilder<'_, 'a> {
     /// `sum(e for …)`, and `count(…)` with 1 for each term.
     pub(super) fn sum(
         &mut self,
-        span: Span,
+        expr: &'a Expr,
         clauses: &'a Clauses,
         term: impl FnOnce(&mut Self) -> Operand,
     ) -> Operand {
-        let total = self.temp(self.lowering.core.special.int);
-        let zero = self.int(0);
+        let (span, ty) = (expr.span, self.ty(&expr.ty));
+        let total = self.temp(ty);
+        let zero = if self.lowering.core.types.is_time(ty) { self.duration(span, 0) } else { self.int(0) };
         self.set(span, total, Rvalue::Use(zero));
         self.clauses(clauses, |builder| {
             let term = term(builder);
-            builder.set(span, total, Rvalue::Op(Op::Add, vec![Operand::Local(total), term]));
+            let terms = vec![Operand::Local(total), term];
+            let sum = builder.time_op(span, ty, Op::Add, &terms);
+            builder.set(span, total, sum.map_or(Rvalue::Op(Op::Add, terms), Rvalue::Use));
         });
         Operand::Local(total)
     }

@@ -9,10 +9,16 @@ impl<'a> FunctionBuilder<'_, 'a> {
     /// Computes an expression.
     pub(super) fn expr(&mut self, expr: &'a Expr) -> Operand {
         let span = expr.span;
+        if self.lowering.has_clocks() {
+            self.lowering.time.packet_uses.expr(expr);
+        }
         match &expr.kind {
             ExprKind::Int(int) => self.int(*int),
             ExprKind::Bool(bool) => self.bool(*bool),
             ExprKind::Str(text) => self.text(text),
+            ExprKind::Duration(us) if expr.ty == Ty::Time => self.fixed_instant(span, *us),
+            ExprKind::Duration(us) => self.duration(span, *us),
+            ExprKind::Now(node) => self.now(span, node.as_deref()),
             ExprKind::Local(variable) => self.read_variable(span, *variable),
             ExprKind::Param(index) => Operand::Const(self.lowering.params[*index as usize]),
             ExprKind::SelfNode => self.self_node(span),
@@ -57,9 +63,9 @@ impl<'a> FunctionBuilder<'_, 'a> {
             ExprKind::MapComprehension(key, value, clauses) => {
                 self.map_comprehension(expr, (key, value), clauses)
             }
-            ExprKind::Count(clauses) => self.sum(span, clauses, |builder| builder.int(1)),
+            ExprKind::Count(clauses) => self.sum(expr, clauses, |builder| builder.int(1)),
             ExprKind::Fold(FoldKind::Sum, term, clauses) => {
-                self.sum(span, clauses, |builder| builder.expr(term))
+                self.sum(expr, clauses, |builder| builder.expr(term))
             }
             ExprKind::Fold(FoldKind::Max, term, clauses) => self.extreme(expr, Op::ListMax, term, clauses),
             ExprKind::Fold(FoldKind::Min, term, clauses) => self.extreme(expr, Op::ListMin, term, clauses),
@@ -182,7 +188,10 @@ impl<'a> FunctionBuilder<'_, 'a> {
 
     fn make(&mut self, expr: &'a Expr, tag: u32, fields: &'a [Expr]) -> Operand {
         let ty = self.ty(&expr.ty);
-        let fields = self.exprs(fields);
+        let mut fields = self.exprs(fields);
+        if ty == self.lowering.core.special.packet && self.lowering.core.has_packet_ages() {
+            fields.push(self.int(0));
+        }
         self.assign(expr.span, ty, Rvalue::Make(tag, fields))
     }
 

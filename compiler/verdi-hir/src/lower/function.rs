@@ -143,7 +143,7 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
     }
 
     pub(super) fn op(&mut self, span: Span, ty: TyId, op: Op, args: Vec<Operand>) -> Operand {
-        self.assign(span, ty, Rvalue::Op(op, args))
+        self.time_op(span, ty, op, &args).unwrap_or_else(|| self.assign(span, ty, Rvalue::Op(op, args)))
     }
 
     /// The same for an operation with a `bool` as its result.

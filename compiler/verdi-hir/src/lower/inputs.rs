@@ -138,6 +138,7 @@ impl<'a> Lowering<'a> {
             Ty::Bool => vec![Value::Bool(false)],
             Ty::Int => vec![Value::Int(0)],
             Ty::Str => vec![Value::text("")],
+            Ty::Time | Ty::Duration => vec![verdi_core::Micros::exact(0).into()],
             Ty::Caller => vec![Value::Caller(0)],
             Ty::List(_) => vec![Value::List(Vec::new().into())],
             Ty::Set(_) => vec![Value::Set(Vec::new().into())],

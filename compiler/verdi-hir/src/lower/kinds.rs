@@ -14,6 +14,7 @@ impl<'a> Lowering<'a> {
     pub(super) fn define_kinds(&mut self, inputs: &Inputs) {
         for (id, kind) in self.members().kinds.iter() {
             self.fields(id, kind);
+            self.clock_fields(id, kind);
             self.core.kinds[id].handlers = kind
                 .handlers
                 .iter()

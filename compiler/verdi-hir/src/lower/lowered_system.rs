@@ -35,6 +35,7 @@ pub fn lower_system(
 ) -> Result<LoweredSystem, Vec<Diagnostic>> {
     let mut lowering = Lowering::new(program, subject, name, evaluate)?;
     let inputs = Inputs::new(vec![Vec::new(); lowering.members().inputs.len()], 0);
+    lowering.time.is_real = true;
     lowering.define_kinds(&inputs);
     let system = lowering.system;
     let mut ty_args: Vec<_> = lowering.ty_args.iter().map(|(param, ty)| (*param, ty.clone())).collect();

@@ -31,18 +31,8 @@ impl<'a> Lowering<'a> {
     /// Reports a network in which `ordered` has no meaning.
     pub(super) fn refuse_disorder(&mut self, check: Span) {
         let Some(ordered) = &self.core.ordered else { return };
-        let is_unclear = |rule: &&core::Rule| {
-            let body = &self.core.functions[rule.body].body;
-            let of_binder = |stmt: &&core::Stmt| matches!(stmt.kind, StmtKind::Rule(core::RuleAction::Fire(core::Fire::Deliver(Operand::Local(packet)))) if (packet.as_u32() as usize) < rule.binders.len());
-            let all = body.fires().filter(|fire| matches!(fire, core::Fire::Deliver(_))).count();
-            let may_return = body
-                .stmts
-                .iter()
-                .flat_map(|it| it.blocks())
-                .flat_map(|it| it.walk())
-                .any(|it| matches!(it.kind, StmtKind::Return(_)));
-            all > body.stmts.iter().filter(of_binder).count() || all > 0 && may_return
-        };
+        let is_unclear =
+            |rule: &&core::Rule| self.fires_unclearly(rule, |fire| matches!(fire, core::Fire::Deliver(_)));
         let error =
             |why: &str| Diagnostic::error(codes::V0419, check, format!("`ordered` needs a network {why}"));
         self.diagnostics.extend(match self.core.network.rules.values().find(is_unclear) {
@@ -55,7 +45,21 @@ impl<'a> Lowering<'a> {
         });
     }
 
-    fn rule(&mut self, rule: &'a hir::Rule) -> core::Rule {
+    /// Whether a rule causes some events only at times, or with other values than those that it draws.
+    pub(super) fn fires_unclearly(&self, rule: &core::Rule, is_meant: fn(&core::Fire) -> bool) -> bool {
+        let body = &self.core.functions[rule.body].body;
+        let is_drawn = |operand: &Operand| matches!(operand, Operand::Local(it) if (it.as_u32() as usize) < rule.binders.len());
+        let is_clear = |stmt: &&core::Stmt| {
+            matches!(&stmt.kind, StmtKind::Rule(core::RuleAction::Fire(fire)) if is_meant(fire))
+                && stmt.operands().iter().all(is_drawn)
+        };
+        let all = body.fires().filter(|fire| is_meant(fire)).count();
+        let mut nested = body.stmts.iter().flat_map(|it| it.blocks()).flat_map(|it| it.walk());
+        all > body.stmts.iter().filter(is_clear).count()
+            || all > 0 && nested.any(|it| matches!(it.kind, StmtKind::Return(_)))
+    }
+
+    pub(super) fn rule(&mut self, rule: &'a hir::Rule) -> core::Rule {
         let mut binders = Vec::new();
         for ((name, ty), domain) in rule.binders.iter().zip(&rule.domains) {
             let ty = self.ty_with(ty, &Substitution::default());
@@ -76,6 +80,7 @@ impl<'a> Lowering<'a> {
 
     fn domain_function(&mut self, name: &str, domain: &'a Code, element: core::TyId) -> FuncId {
         let result = self.list_of(element);
+        self.time.packet_uses.domain(&domain.body);
         let mut builder = FunctionBuilder::new(self, Context::World);
         builder.enter_with_params(domain);
         let list = builder.iterable(&domain.body);
@@ -86,13 +91,18 @@ impl<'a> Lowering<'a> {
 
     /// One function for the guard of a rule and all restrictions of it.
     fn guard(&mut self, rule: &'a hir::Rule, binders: &[core::RuleBinder]) -> Option<FuncId> {
-        if rule.guards.is_empty() {
+        let fired = self.time.clause.and_then(|_| super::clocks::fired_timer(rule));
+        if rule.guards.is_empty() && fired.is_none() {
             return None;
         }
         let bool = self.core.special.bool;
         let mut builder = FunctionBuilder::new(self, Context::World);
         let params: Vec<_> = binders.iter().map(|binder| builder.param(&binder.name, binder.ty)).collect();
         builder.scope(rule.span, |builder, fails| {
+            if let Some(positions) = fired {
+                let [node, timer] = positions.map(|at| Operand::Local(params[at]));
+                builder.leave_unless_due(rule.span, (node, timer), fails);
+            }
             for guard in &rule.guards {
                 builder.enter(guard);
                 for (variable, local) in guard.params.iter().zip(&params) {

@@ -109,14 +109,14 @@ impl<'a> Lowering<'a> {
     ) -> Option<core::Program> {
         let inner = self.hir.systems[self.system].transformed?.1;
         let name = self.hir.systems[inner].name.clone();
-        let mut lowered =
-            match Lowering::with_network(self.hir, subject, &name, (network, &[]), self.evaluate) {
-                Ok(lowered) => lowered,
-                Err(diagnostics) => {
-                    self.diagnostics.extend(diagnostics);
-                    return None;
-                }
-            };
+        let mut lowered = match Lowering::new(self.hir, subject, &name, self.evaluate) {
+            Ok(lowered) => lowered,
+            Err(diagnostics) => {
+                self.diagnostics.extend(diagnostics);
+                return None;
+            }
+        };
+        lowered.define_surroundings(network, &[]);
         let theirs = lowered.params.iter().map(|id| &lowered.core.consts[*id].value);
         let ours = self.params.iter().map(|id| &self.core.consts[*id].value);
         if theirs.zip(ours).any(|(theirs, ours)| theirs != ours) {

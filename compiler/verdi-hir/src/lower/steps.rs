@@ -1,10 +1,9 @@
 //! Steps of tests and scripts. Each selects one firing of a rule.
 
+use super::Lowering;
 use super::function::FunctionBuilder;
 use super::inputs::Inputs;
-use super::{Evaluate, Lowering};
-use crate::hir::{self, Code, ExprKind, Subject, TestStep, TestStepKind, Ty};
-use smol_str::SmolStr;
+use crate::hir::{self, Code, ExprKind, TestStep, TestStepKind, Ty};
 use verdi_core::{self as core, FuncId, Op, Operand, RuleId, Rvalue, Span, Value};
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -42,23 +41,23 @@ pub enum StepKind {
     },
 }
 
-pub(super) fn lower_steps<'a>(
-    program: &'a hir::Program,
-    subject: &'a Subject,
-    name: &SmolStr,
-    network: hir::NetworkId,
-    steps: &'a [TestStep],
-    evaluate: Evaluate<'a>,
-) -> Result<LoweredTest, Vec<Diagnostic>> {
-    let mut lowering = Lowering::with_network(program, subject, name, (network, &[]), evaluate)?;
-    let inputs = lowering.step_inputs(steps);
-    lowering.define_kinds(&inputs);
-    let steps = steps.iter().filter_map(|step| lowering.step(step)).collect();
-    lowering.define_start();
-    Ok(LoweredTest { program: lowering.finish()?, steps })
-}
-
 impl<'a> Lowering<'a> {
+    /// Completes the program of the test at `span`.
+    pub(super) fn with_steps(
+        mut self,
+        network: hir::NetworkId,
+        steps: &'a [TestStep],
+        span: Span,
+    ) -> Result<LoweredTest, Vec<Diagnostic>> {
+        self.define_surroundings(network, &[]);
+        let inputs = self.step_inputs(steps);
+        self.define_kinds(&inputs);
+        let steps = steps.iter().filter_map(|step| self.step(step)).collect();
+        self.finish_clocks(span);
+        self.define_start();
+        Ok(LoweredTest { program: self.finish()?, steps })
+    }
+
     /// The inputs that the steps name, from all callers up to the highest that they name.
     pub(super) fn step_inputs(&mut self, steps: &'a [TestStep]) -> Inputs {
         let mut bodies: Vec<Vec<Value>> = vec![Vec::new(); self.members().inputs.len()];
@@ -148,8 +147,9 @@ impl<'a> Lowering<'a> {
 
     /// The position of the first binder of a rule that has this type.
     fn binder(&mut self, rule: RuleId, span: Span, ty: &Ty) -> Option<usize> {
-        let rule = &self.hir.networks[self.network].rules[rule.as_u32() as usize];
-        let position = rule.binders.iter().position(|(_, binder)| binder == ty);
+        let ty = self.ty_with(ty, &Default::default());
+        let rule = &self.core.network.rules[rule];
+        let position = rule.binders.iter().position(|binder| binder.ty == ty);
         if position.is_none() {
             let message = format!("the rule `{}` cannot be written this way", rule.name);
             let error = Diagnostic::error(codes::V0726, span, message)

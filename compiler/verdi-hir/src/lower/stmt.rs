@@ -1,7 +1,7 @@
 //! Statements, and the places they change.
 
 use super::function::FunctionBuilder;
-use crate::hir::{Expr, Pattern, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind};
+use crate::hir::{Countdown, Expr, Pattern, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind};
 use verdi_core::{
     self as core, Ambient, Block, Fire, NodeAction, Op, Operand, RuleAction, Rvalue, Span, Value,
 };
@@ -17,6 +17,9 @@ enum Access {
 impl<'a> FunctionBuilder<'_, 'a> {
     pub(super) fn stmt(&mut self, stmt: &'a Stmt) {
         let span = stmt.span;
+        if self.lowering.has_clocks() {
+            self.lowering.time.packet_uses.stmt(stmt);
+        }
         let kind = match &stmt.kind {
             StmtKind::Let(pattern, value) => {
                 let value = self.expr(value);
@@ -40,8 +43,15 @@ impl<'a> FunctionBuilder<'_, 'a> {
                 let body = self.expr(output);
                 core::StmtKind::Node(NodeAction::Output { to: to.as_ref().map(|to| self.expr(to)), body })
             }
-            StmtKind::Start(timer) => core::StmtKind::Node(NodeAction::StartTimer(self.timer(*timer))),
-            StmtKind::Stop(timer) => core::StmtKind::Node(NodeAction::StopTimer(self.timer(*timer))),
+            StmtKind::Start(timer) => {
+                self.countdown(span, *timer, &Countdown::Begin);
+                core::StmtKind::Node(NodeAction::StartTimer(self.timer(*timer)))
+            }
+            StmtKind::Stop(timer) => {
+                self.countdown(span, *timer, &Countdown::Clear);
+                core::StmtKind::Node(NodeAction::StopTimer(self.timer(*timer)))
+            }
+            StmtKind::Countdown(timer, change) => return self.countdown(span, *timer, change),
             StmtKind::AddPacket(packet) => core::StmtKind::Rule(RuleAction::AddPacket(self.expr(packet))),
             StmtKind::RemovePacket(packet) => {
                 core::StmtKind::Rule(RuleAction::RemovePacket(self.expr(packet)))
@@ -93,7 +103,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
         });
     }
 
-    fn timer(&mut self, timer: u32) -> Operand {
+    pub(super) fn timer(&mut self, timer: u32) -> Operand {
         self.constant(self.lowering.core.special.timer, Value::Data(timer, Vec::new().into()))
     }
 

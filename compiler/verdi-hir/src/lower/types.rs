@@ -11,6 +11,8 @@ use verdi_core::{self as core, Ctor, Data, DataStyle, TyId};
 pub(super) enum DataKey {
     Named(hir::TypeId, Vec<TyId>),
     Tuple(Vec<TyId>),
+    Time,
+    Duration,
 }
 
 /// The type arguments of a generic function or type.
@@ -35,17 +37,6 @@ impl Lowering<'_> {
             let ctors = self.ctors(variants, &FxHashMap::default());
             self.define(ty, name.into(), DataStyle::Named, ctors);
         }
-        self.core.timers = members
-            .timers
-            .iter()
-            .map(|timer| core::Timer {
-                name: timer.name.clone(),
-                every: timer.every,
-                from_us: timer.from_us,
-                to_us: timer.to_us,
-                ends_waits: timer.ends_waits,
-            })
-            .collect();
     }
 
     fn ctors(&mut self, variants: &[Variant], args: &Substitution) -> Vec<Ctor> {
@@ -73,7 +64,7 @@ impl Lowering<'_> {
         (ty, true)
     }
 
-    fn define(&mut self, ty: TyId, name: SmolStr, style: DataStyle, ctors: Vec<Ctor>) {
+    pub(super) fn define(&mut self, ty: TyId, name: SmolStr, style: DataStyle, ctors: Vec<Ctor>) {
         if let core::Ty::Data(id) = *self.core.types.get(ty) {
             self.core.types.set_data(id, Data { name, style, ctors });
         }
@@ -85,6 +76,8 @@ impl Lowering<'_> {
             Ty::Bool => self.core.special.bool,
             Ty::Int => self.core.special.int,
             Ty::Str => self.core.types.intern(core::Ty::Str),
+            Ty::Time => self.micros(DataKey::Time, "Time", DataStyle::Time),
+            Ty::Duration => self.micros(DataKey::Duration, "Duration", DataStyle::Duration),
             Ty::Node | Ty::Kind(..) => self.core.special.node,
             Ty::Caller => self.core.special.caller,
             Ty::List(element) => {
@@ -122,6 +115,15 @@ impl Lowering<'_> {
             // Nothing uses the type of a branch that never ends. The others do not occur after elaboration.
             Ty::Wrapper(..) | Ty::Subject(_) | Ty::Effects | Ty::Infer(_) | Ty::Error => self.unit(),
         }
+    }
+
+    fn micros(&mut self, key: DataKey, name: &str, style: DataStyle) -> TyId {
+        let (ty, new) = self.data_ty(key, name.into());
+        if new {
+            let fields = core::Micros::FIELDS.map(|label| (label, self.core.special.int));
+            self.define(ty, name.into(), style, vec![Ctor::new(name, &fields)]);
+        }
+        ty
     }
 
     /// The empty tuple.

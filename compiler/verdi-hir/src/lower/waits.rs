@@ -71,13 +71,13 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// Adds the rule that starts the nodes, if they choose how to begin; see [`core::Program::start`].
+    /// Adds the rule that starts the nodes, if they choose how to begin or their clocks differ; see [`core::Program::start`].
     pub(super) fn define_start(&mut self) {
         let chooses = |kind: &core::Kind| {
             kind.fields.values().any(|field| field.is_chosen)
                 || kind.on_start.is_some_and(|it| self.may_choose(it))
         };
-        if !self.core.kinds.values().any(chooses) {
+        if !self.core.kinds.values().any(chooses) && self.core.clocks.as_ref().is_none_or(|it| it.skew == 0) {
             return;
         }
         let (span, bool) = (self.hir.systems[self.system].span, self.core.special.bool);
@@ -127,7 +127,13 @@ impl<'a> Lowering<'a> {
         false
     }
 
-    fn constant_function(&mut self, span: Span, context: Context, ty: TyId, value: Value) -> FuncId {
+    pub(super) fn constant_function(
+        &mut self,
+        span: Span,
+        context: Context,
+        ty: TyId,
+        value: Value,
+    ) -> FuncId {
         let mut builder = FunctionBuilder::new(self, context);
         let value = builder.constant(ty, value);
         builder.emit(span, StmtKind::Return(Some(value)));

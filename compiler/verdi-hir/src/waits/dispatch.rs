@@ -1,11 +1,11 @@
 //! The handlers that end waits: those of answers, timeouts and releases.
 
 use super::rest::Locals;
-use super::{REPLIES, RESUME, Rest, Rewriter, assign, boolean, nothing, send, update};
+use super::{REPLIES, RESUME, Rest, Rewriter, assign, boolean, countdown, nothing, send, update};
 use crate::build::{self, block, fresh, named, op, run, unit, when, wildcard};
 use crate::hir::{
-    Arm, Clauses, Code, CtorRef, Event, Expr, ExprKind, Handler, Pattern, PatternKind, Span, Stmt, StmtKind,
-    Ty, WaitFor,
+    Arm, Clauses, Code, Countdown, CtorRef, Event, Expr, ExprKind, Handler, Pattern, PatternKind, Span, Stmt,
+    StmtKind, Ty, WaitFor,
 };
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeSet;
@@ -184,6 +184,7 @@ impl Rewriter<'_> {
             "#ticket",
             Expr { span, ty: ticket_ty, kind: ExprKind::Choose(Box::new(due)) },
         );
+        stmts.push(countdown(span, timer, Countdown::Require(ticket.clone())));
         let mut arms = Vec::new();
         for site in sites {
             let found = self.found(site, &mut locals);
@@ -248,7 +249,9 @@ impl Rewriter<'_> {
                 stmts.extend(self.release(ticket, peer).map(|release| Stmt { span, kind: each(release) }));
             }
         }
-        let timer = self.sites[found.site].timer.filter(|timer| self.timers[*timer as usize].name != RESUME);
+        let timer = self.sites[found.site].timer;
+        stmts.extend(timer.map(|timer| countdown(span, timer, Countdown::EndWait(ticket.clone()))));
+        let timer = timer.filter(|timer| self.timers[*timer as usize].name != RESUME);
         stmts.extend(timer.map(|timer| self.arm_for_others(timer, span, locals)));
         stmts.push(self.go_on(&self.sites[found.site].rests, &saved, value, locals));
         stmts

@@ -1,11 +1,11 @@
 //! Makes explicit what the rest of a handler needs after a wait: the call that it answers, its caller, and the timer that it runs for.
 
 use super::rest::{Locals, change_exprs, change_stmts, prune, waits, with_own_variables};
-use super::{REPLY, Rewriter, assign, boolean, send};
+use super::{REPLY, Rewriter, assign, boolean, countdown, send};
 use crate::build::{self, block, fresh, named, op, run, unit, when, wildcard};
 use crate::hir::{
-    Call, Code, Durability, Event, Expr, ExprKind, Handler, KindId, Pattern, PatternKind, ProcId, Stmt,
-    StmtKind, Ty, Wait, WaitFor,
+    Call, Code, Countdown, Durability, Event, Expr, ExprKind, Handler, KindId, Pattern, PatternKind, ProcId,
+    Stmt, StmtKind, Ty, Wait, WaitFor,
 };
 use crate::visit::{TreeNode, preorder};
 use smol_str::format_smolstr;
@@ -136,9 +136,11 @@ impl Rewriter<'_> {
                         && it == timer
                     {
                         let is_held = system.is_some(held.clone(), wildcard(span, Ty::Bool));
+                        let starts = matches!(stmt.kind, StmtKind::Start(_));
+                        let change = if starts { Countdown::Begin } else { Countdown::Clear };
                         *stmt = when(
                             is_held,
-                            vec![hold(matches!(stmt.kind, StmtKind::Start(_)))],
+                            vec![hold(starts), countdown(span, timer, change)],
                             vec![stmt.clone()],
                         );
                     }
@@ -153,9 +155,10 @@ impl Rewriter<'_> {
                     let start = Stmt { span, kind: StmtKind::Start(timer) };
                     vec![when(is_armed, vec![start], Vec::new()), assign(&held, system.none(span, Ty::Bool))]
                 });
-                let stop = every.then_some(Stmt { span, kind: StmtKind::Stop(timer) });
-                code.body =
-                    block(span, stop.into_iter().chain([hold(every), run(code.body.clone())]).collect());
+                let stop =
+                    [Stmt { span, kind: StmtKind::Stop(timer) }, countdown(span, timer, Countdown::Begin)];
+                let stop = stop.into_iter().filter(|_| every);
+                code.body = block(span, stop.chain([hold(every), run(code.body.clone())]).collect());
             }
         }
     }

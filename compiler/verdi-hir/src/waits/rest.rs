@@ -59,6 +59,7 @@ fn stmt_operands(stmt: &mut Stmt) -> Vec<&mut Expr> {
         StmtKind::Output(what, to) => (None, std::iter::once(what).chain(to).collect()),
         StmtKind::Return(value) => (None, value.iter_mut().collect()),
         StmtKind::Start(_) | StmtKind::Stop(_) => (None, Vec::new()),
+        StmtKind::Countdown(_, change) => (None, change.operands_mut()),
         StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) | StmtKind::Fire(_) => (None, Vec::new()),
     };
     let indices =
@@ -72,7 +73,11 @@ fn stmt_operands(stmt: &mut Stmt) -> Vec<&mut Expr> {
 /// Whether an expression has the same value whenever it is evaluated.
 pub(super) fn is_fixed(expr: &Expr, locals: &Locals) -> bool {
     match expr.kind {
-        ExprKind::Int(_) | ExprKind::Bool(_) | ExprKind::Str(_) | ExprKind::Param(_) => true,
+        ExprKind::Int(_)
+        | ExprKind::Bool(_)
+        | ExprKind::Str(_)
+        | ExprKind::Duration(_)
+        | ExprKind::Param(_) => true,
         ExprKind::SelfNode | ExprKind::SingleNode(_) | ExprKind::Nodes(_) | ExprKind::FirstCaller => true,
         ExprKind::Local(local) => !locals[local].mutable,
         _ => false,

@@ -4,12 +4,13 @@ use super::rest::{
     Locals, change_exprs, change_stmts, cut, free_variables, is_fixed, name_intermediates, prune, waits,
 };
 use super::{
-    Failure, PLACES_MAX, REPLY, RESUME, Rest, Rewriter, Site, Tickets, assign, int, nothing, send, update,
+    Failure, PLACES_MAX, REPLY, RESUME, Rest, Rewriter, Site, Tickets, assign, countdown, int, nothing, send,
+    update,
 };
 use crate::build::{self, block, block_with, either, fresh, named, op, run, unit, when};
 use crate::hir::{
-    Arm, Clauses, Code, CtorRef, Durability, Expr, ExprKind, FoldKind, Local, LocalId, Pattern, PatternKind,
-    Proc, ProcId, Quorum, Span, Stmt, StmtKind, Timer, Ty, Variant, Wait, WaitFor,
+    Arm, Clauses, Code, Countdown, CtorRef, Delay, Durability, Expr, ExprKind, FoldKind, Local, LocalId,
+    Pattern, PatternKind, Proc, ProcId, Quorum, Span, Stmt, StmtKind, Timer, Ty, Variant, Wait, WaitFor,
 };
 use smol_str::{SmolStr, format_smolstr};
 use verdi_core::{CONTINUATION, HIDDEN, Op, TICKETS};
@@ -183,7 +184,8 @@ impl Rewriter<'_> {
 
     /// A timer of this kind, which is added if it is new.
     fn timer(&mut self, name: &str, us: u64) -> u32 {
-        let timer = Timer { name: name.into(), every: false, from_us: us, to_us: us, ends_waits: true };
+        let timer =
+            Timer { name: name.into(), every: false, delays: Some([Delay::Fixed(us); 2]), ends_waits: true };
         let at = self.timers.iter().position(|known| *known == timer).unwrap_or_else(|| {
             self.timers.push(timer);
             self.timers.len() - 1
@@ -249,10 +251,12 @@ impl Rewriter<'_> {
         let mut operands: Vec<Expr> = operands
             .map(|it| if is_fixed(&it, locals) { it } else { named(locals, &mut stmts, "#operand", it) })
             .collect();
+        let at_once = || Expr { span, ty: Ty::Duration, kind: ExprKind::Duration(0) };
+        let duration = wait.timeout_us.and_then(|_| operands.pop()).unwrap_or_else(at_once);
         match wait.until {
             WaitFor::Answer(call) => {
                 let peer = operands.remove(0);
-                let ticket = self.begin(site, saved, vec![peer.clone()], (locals, &mut stmts));
+                let ticket = self.begin((site, duration), saved, vec![peer.clone()], (locals, &mut stmts));
                 operands.push(self.system.some(ticket));
                 stmts.push(send(self.system.request(call), operands, peer));
             }
@@ -261,7 +265,7 @@ impl Rewriter<'_> {
                 let answers = Expr { span, ty: self.answers_ty(call), kind: ExprKind::Map(Vec::new()) };
                 let mut waiting = Vec::new();
                 let ticket = self.begin(
-                    site,
+                    (site, duration),
                     saved,
                     vec![asked.clone(), answers.clone(), needed.clone()],
                     (locals, &mut waiting),
@@ -284,7 +288,7 @@ impl Rewriter<'_> {
                 return block_with(span, stmts, either(ty, must_wait, waiting, at_once));
             }
             WaitFor::Proc(_) | WaitFor::Condition | WaitFor::Step => {
-                drop(self.begin(site, saved, Vec::new(), (locals, &mut stmts)))
+                drop(self.begin((site, duration), saved, Vec::new(), (locals, &mut stmts)))
             }
         }
         stmts.push(leave);
@@ -294,7 +298,7 @@ impl Rewriter<'_> {
     /// Stores a wait, and starts its timer. Returns its ticket.
     fn begin(
         &mut self,
-        site: usize,
+        (site, duration): (usize, Expr),
         saved: Vec<Expr>,
         asked: Vec<Expr>,
         (locals, stmts): (&mut Locals, &mut Vec<Stmt>),
@@ -311,7 +315,8 @@ impl Rewriter<'_> {
             kind: ExprKind::Make(CtorRef::Data(self.system.wait, ctor), fields),
         };
         let wait = named(locals, stmts, "#wait", wait);
-        let ticket = self.new_ticket(&wait, (locals, stmts));
+        let place = self.system.timeless(ctor, &wait);
+        let ticket = self.new_ticket(&place, (locals, stmts));
         let ticket = named(locals, stmts, "#ticket", ticket);
         stmts.push(update(&self.waits(span), Op::MapInsert, vec![ticket.clone(), wait]));
         if let Some(reply) = reply {
@@ -319,6 +324,8 @@ impl Rewriter<'_> {
             let keep = update(&self.replies(span), Op::MapInsert, vec![ticket.clone(), asker]);
             stmts.push(when(self.system.is_some(reply, binds), vec![keep], Vec::new()));
         }
+        let begins = Countdown::BeginWait(ticket.clone(), Box::new(duration));
+        stmts.extend(timer.map(|timer| countdown(span, timer, begins)));
         let timer = timer.filter(|timer| self.timers[*timer as usize].name != RESUME);
         stmts.extend(timer.map(|timer| Stmt { span, kind: StmtKind::Start(timer) }));
         ticket

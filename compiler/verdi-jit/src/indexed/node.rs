@@ -186,6 +186,10 @@ impl CompiledMachine<'_> {
     fn at_node(&self, script: &Script, node: u32, event: &Event) -> Option<NodeReaction> {
         let shared = &self.jit.shared;
         let (program, special) = (&shared.program, &shared.program.special);
+        // These also change countdowns.
+        if program.clocks.is_some() && matches!(event, Event::Timeout(_) | Event::Crash | Event::Reboot) {
+            return None;
+        }
         let kind = program.kind_of(node);
         let kind_id = self.shape().kinds[node as usize];
         let fresh =
@@ -318,6 +322,7 @@ impl CompiledMachine<'_> {
                     value_words.clear();
                     value_words.extend([u64::from(at.node), rest[0]]);
                     value_words.extend_from_slice(&rest[1..=message]);
+                    value_words.extend(shared.program.has_packet_ages().then_some(0));
                     shared.box_if_needed(special.packet, 0, value_words);
                     update.packets.push(PacketOp::Add(self.packet_id(value_words)));
                     1 + message

@@ -14,7 +14,8 @@ use verdi_core::Value as Known;
 pub struct Snapshot<T> {
     /// The parameters of the system.
     pub params: Vec<T>,
-    /// By kind, for each node: its fields, and then for each timer of the system whether it is armed.
+    /// By kind, for each node: its fields, and then for each timer of the system whether it is armed. Last comes the clock,
+    /// if there are clocks.
     pub nodes: Vec<Vec<Vec<T>>>,
     /// The variables of the network.
     pub vars: Vec<T>,
@@ -29,6 +30,7 @@ pub struct Snapshot<T> {
 pub struct Seen {
     /// A node is its kind as a constructor, with its index unless it is a single one. A string is its position in
     /// [`Scope::texts`](super::Scope::texts), or a greater int, and a caller is an int. A set is a map. Keys are in any order.
+    /// Instants and durations are numbers of [units](crate::Time::unit_us).
     pub value: Known,
     /// Whether the step or the violation depends on it.
     pub matters: bool,

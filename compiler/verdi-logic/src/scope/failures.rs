@@ -2,11 +2,11 @@
 
 use super::{Condition, Example, find};
 use crate::Problem;
-use crate::logic::{Term, all, with_store};
+use crate::logic::{Term, all, forall, with_store};
 use crate::solver::external::Attempt;
 use crate::solver::refutes;
 use crate::translate::{Step, Translator, World};
-use verdi_hir::hir::Code;
+use verdi_hir::hir::{Code, Kind, KindId};
 
 /// The work with which the built-in procedure looks for the conditions that need no search.
 const WORK_OF_GLANCE: u64 = 100_000;
@@ -35,7 +35,7 @@ pub fn with_failures<T>(
     run: impl FnOnce(&Failures<'_>) -> T,
 ) -> Result<T, &'static str> {
     with_store(|| {
-        let mut translator = Translator::new(problem);
+        let mut translator = Translator::in_units(problem);
         let before = translator.any_world();
         let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
         let worlds = || [&before].into_iter().chain(steps.iter().map(|step| &step.after));
@@ -59,7 +59,7 @@ impl Failures<'_> {
         let condition = |step: usize| {
             let open: Vec<Term> = self.open_parts(step, goal, assumed, WORK_OF_GLANCE).collect();
             (!open.is_empty()).then(|| Condition {
-                formulas: self.formulas(step, all(open), assumed),
+                formulas: [self.formulas(step, all(open), assumed), self.one_tick_at_most(step)].concat(),
                 before: (step > 0).then_some(&self.before),
                 after: &self.steps[step].after,
             })
@@ -70,6 +70,25 @@ impl Failures<'_> {
             .problem
             .work
             .with_share(0.5, |work| find(&self.translator, &conditions, work, confirm))
+    }
+
+    /// That no clock advances by more than a unit in a step, as in the engine that confirms it.
+    fn one_tick_at_most(&self, step: usize) -> Vec<Term> {
+        let Problem { system, time, .. } = self.translator.problem;
+        let of_kind = |(id, kind): (KindId, &Kind)| {
+            let (nodes, clock) =
+                (self.translator.any_node(id), kind.fields.len() + system.members.timers.len());
+            let [before, after] =
+                [&self.before, &self.steps[step].after].map(|it| it.read(&nodes.element.cases()[0], clock));
+            Some(forall(&nodes.variables, after?.term().at_most(before?.term() + Term::ONE)))
+        };
+        system
+            .members
+            .kinds
+            .iter()
+            .filter(|_| time.clocks.is_some() && step > 0)
+            .filter_map(of_kind)
+            .collect()
     }
 
     /// The first step after which no solver shows that an invariant holds, in words. `None` if there is none, or if the work is used up.

@@ -127,6 +127,7 @@ impl Reader<'_, '_, '_> {
                 let node = self.translator.nodes(id).nth(Term::int(index));
                 let types =
                     kind.fields.values().map(|it| &it.ty).chain(members.timers.iter().map(|_| &Ty::Bool));
+                let types = types.chain(problem.time.clocks.map(|_| &Ty::Time));
                 let state =
                     (0..).zip(types).map(|(at, ty)| self.value(&world.read(&node.cases()[0], at)?, ty));
                 states.push(state.collect::<Option<_>>()?);
@@ -140,7 +141,9 @@ impl Reader<'_, '_, '_> {
     fn value(&mut self, value: &Value, ty: &Ty) -> Option<Known> {
         Some(match (value, ty) {
             (Value::Atom(term), Ty::Bool) => Known::Bool(self.solved.value(*term) == 1),
-            (Value::Atom(term), Ty::Int) => Known::Int(self.solved.value(*term).try_into().ok()?),
+            (Value::Atom(term), Ty::Int | Ty::Time | Ty::Duration) => {
+                Known::Int(self.solved.value(*term).try_into().ok()?)
+            }
             (Value::Atom(term), Ty::Caller) => Known::Caller(self.solved.value(*term) as u32),
             (Value::Atom(term), Ty::Str) => {
                 let others = ('a'..='z').map(String::from).filter(|it| !self.texts.contains(it));

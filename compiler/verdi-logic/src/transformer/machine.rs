@@ -160,9 +160,9 @@ fn other_assignment<'c>(
     found
 }
 
-/// Whether an expression is `S.apply` of a variable.
+/// Whether an expression is `S.apply` of a variable, or `S.advance`, which leaves a machine without time as it is.
 fn applies(value: &Expr, variable: &PlaceRoot) -> bool {
-    let ExprKind::Machine(MachineOp::Apply, args) = &value.kind else { return false };
+    let ExprKind::Machine(MachineOp::Apply | MachineOp::Advance, args) = &value.kind else { return false };
     match (&args[0].kind, variable) {
         (ExprKind::Field(read), PlaceRoot::Field(field)) => read == field,
         (ExprKind::NetVar(read), PlaceRoot::NetVar(name)) => read == name,

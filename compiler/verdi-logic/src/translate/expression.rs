@@ -45,6 +45,7 @@ impl<'p> Translator<'p> {
         let Self { problem, .. } = *self;
         match &expr.kind {
             ExprKind::Int(number) => Term::int(*number).into(),
+            ExprKind::Duration(us) => self.duration(*us).into(),
             ExprKind::Bool(truth) => Term::bool(*truth).into(),
             ExprKind::Str(text) => string(text),
             ExprKind::FirstCaller => first_caller(),
@@ -99,6 +100,7 @@ impl<'p> Translator<'p> {
                 self.fault_if(!is_possible);
                 chosen
             }
+            ExprKind::Now(node) => self.now(expr.span, node.as_deref()),
             ExprKind::Wait(..) => give_up("a wait that is not rewritten"),
             ExprKind::Waiting(node) => self.expr(node).by_case(|node| {
                 let waits = problem.system.members.kinds[KindId::from_u32(node.tag)].waits();

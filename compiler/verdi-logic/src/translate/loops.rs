@@ -73,6 +73,7 @@ impl Writes {
                 StmtKind::Start(timer) | StmtKind::Stop(timer) => {
                     self.slots.insert(translator.timer_slot(*timer), (Type::Atom(Sort::Bool), None));
                 }
+                StmtKind::Countdown(..) => {}
                 StmtKind::Send(..) | StmtKind::Broadcast(..) => self.sends = true,
                 StmtKind::Output(..) => self.outputs = true,
                 StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) => self.packets = true,

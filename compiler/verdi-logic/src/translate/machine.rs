@@ -5,7 +5,7 @@ use crate::logic::{Family, Sort, Term};
 use crate::value::{Type, Value};
 use verdi_hir::hir::{Event, Kind, MachineOp, SubjectTy, System, Transformer, Ty};
 
-/// A transformer of machines as a system. What is proved of it holds around every machine.
+/// A transformer of machines as a system. What is proved of it holds around every machine without time.
 pub fn around_any_machine(transformer: &Transformer) -> Option<System> {
     transformer.machine.then(|| System {
         name: transformer.name.clone(),
@@ -48,6 +48,9 @@ impl Translator<'_> {
     }
 
     pub(super) fn machine_operation(&self, op: MachineOp, args: &[Value], result: &Ty) -> Value {
+        if op == MachineOp::Timed {
+            return Term::FALSE.into();
+        }
         let mut args: Vec<Term> = args.iter().map(Value::term).collect();
         if op == MachineOp::Apply && args.len() == 2 {
             args.push(super::first_caller().term());

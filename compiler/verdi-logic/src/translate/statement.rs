@@ -64,6 +64,10 @@ impl Translator<'_> {
                     vec![running.node.clone(), to.unwrap_or(running.caller.clone()), body],
                 ));
             }
+            // A timer that is armed may fire at any time.
+            StmtKind::Countdown(_, change) => {
+                change.operands().into_iter().for_each(|it| drop(self.expr(it)))
+            }
             StmtKind::Start(timer) => self.assign(self.timer_slot(*timer), &Term::TRUE.into()),
             StmtKind::Stop(timer) => self.assign(self.timer_slot(*timer), &Term::FALSE.into()),
             StmtKind::For(_, Expr { kind: ExprKind::EffectsField(effects, field), .. }, _)

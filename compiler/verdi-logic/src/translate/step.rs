@@ -74,11 +74,13 @@ impl<'p> Translator<'p> {
         for (id, kind) in &self.problem.system.members.kinds {
             let (nodes, World { trace, vars, .. }) = (self.any_node(id), self.world.clone());
             let state = self.for_all(&nodes, |this| {
+                // Initial values read no state but the clock.
+                let clock = Vec::from_iter(this.first_clock(id, &nodes.variables).map(Value::from));
                 this.node = Some(Running {
                     kind: id,
                     node: nodes.element.clone(),
                     caller: first_caller(),
-                    state: Vec::new(),
+                    state: clock.clone(),
                 });
                 let mut state: Vec<Value> = kind.fields.values().map(|it| this.initial(&it.init)).collect();
                 state.extend(
@@ -86,6 +88,7 @@ impl<'p> Translator<'p> {
                         .zip(&this.problem.system.members.timers)
                         .map(|(at, it)| Value::from(Term::bool(it.every && kind.timers.contains(&at)))),
                 );
+                state.extend(clock);
                 this.node.iter_mut().for_each(|running| running.state.clone_from(&state));
                 this.handle(kind, EventClass::Start, None, &[], false);
                 this.node.take().map_or(state, |running| running.state)
@@ -113,7 +116,8 @@ impl<'p> Translator<'p> {
     /// All steps from a world that do not fault.
     pub(crate) fn steps(&mut self, before: &World) -> Vec<Step> {
         let mut steps = Vec::new();
-        for (at, rule) in self.problem.network.rules.iter().chain(&self.problem.system.resume).enumerate() {
+        let rules = self.problem.network.rules.iter().chain(&self.problem.system.resume);
+        for (at, rule) in rules.chain(self.timeout_of_clocks()).enumerate() {
             let mut next = Some(Cases::default());
             while let Some(cases) = next {
                 self.begin(before);
@@ -125,6 +129,13 @@ impl<'p> Translator<'p> {
                 next = std::mem::take(&mut self.cases).next();
             }
         }
+        steps.extend(self.later(before).map(|after| Step {
+            title: "after time passes".to_owned(),
+            since: Some(0),
+            given: Term::TRUE,
+            after,
+            notes: Notes::default(),
+        }));
         steps
     }
 
@@ -204,12 +215,7 @@ impl<'p> Translator<'p> {
             Fire::Crash(node) => {
                 let node = self.expr(node);
                 self.at_node(&node, &first_caller(), &|this, kind| {
-                    for (id, field) in
-                        kind.fields.iter().filter(|(_, field)| field.durability == Durability::Volatile)
-                    {
-                        let value = this.call(&field.init, Vec::new(), Vec::new());
-                        this.assign(Slot::State(id.as_u32() as usize), &value);
-                    }
+                    this.reset_volatile_fields(kind, |_| true);
                     (0..members.timers.len() as u32)
                         .for_each(|timer| this.assign(this.timer_slot(timer), &Term::FALSE.into()));
                 });
@@ -218,12 +224,24 @@ impl<'p> Translator<'p> {
                 let node = self.expr(node);
                 self.note_event(FiredEvent::Reboot, &[]);
                 self.at_node(&node, &first_caller(), &|this, kind| {
+                    if this.problem.time.clocks.is_some() {
+                        this.reset_volatile_fields(kind, |init| verdi_hir::reads_clock(&init.body));
+                    }
                     for timer in kind.timers.iter().filter(|timer| members.timers[**timer as usize].every) {
                         this.assign(this.timer_slot(*timer), &Term::TRUE.into());
                     }
                     this.handle(kind, EventClass::Reboot, None, &[], true);
                 });
             }
+        }
+    }
+
+    /// Gives some volatile fields of the running node their initial values.
+    fn reset_volatile_fields(&mut self, kind: &'p Kind, is_reset: fn(&Code) -> bool) {
+        let volatile = kind.fields.iter().filter(|(_, field)| field.durability == Durability::Volatile);
+        for (id, field) in volatile.filter(|(_, field)| is_reset(&field.init)) {
+            let value = self.call(&field.init, Vec::new(), Vec::new());
+            self.assign(Slot::State(id.as_u32() as usize), &value);
         }
     }
 

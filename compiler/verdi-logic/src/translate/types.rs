@@ -49,7 +49,7 @@ impl Translator<'_> {
         let of = |ty: &Ty| self.ty_with(ty, params);
         let translated = match ty {
             Ty::Bool => Type::Atom(Sort::Bool),
-            Ty::Int => Type::Atom(Sort::Int),
+            Ty::Int | Ty::Time | Ty::Duration => Type::Atom(Sort::Int),
             Ty::Str => Type::Atom(string_sort()),
             Ty::Caller => first_caller().ty(),
             Ty::Node => self.node_type(members.kinds.keys()),

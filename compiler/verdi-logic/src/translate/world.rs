@@ -4,6 +4,7 @@ use super::Translator;
 use super::machine::takes_machine_inputs;
 use crate::logic::{Family, Sort, Term, all, any, exists, give_up};
 use crate::value::{Case, List, Part, Table, Type, Value};
+use std::cell::OnceCell;
 use verdi_core::PacketStore;
 use verdi_hir::hir::{ExprKind, KindId, NetVar, SubjectTy, Ty};
 
@@ -22,7 +23,7 @@ pub(crate) struct World {
 pub(super) struct States {
     /// The variable for the node, unless it is a single one.
     pub(super) variables: Vec<Term>,
-    /// The fields, and then for each timer of the system whether it is armed.
+    /// The fields, and then for each timer of the system whether it is armed. Last comes the clock, if there are clocks.
     pub(super) state: Vec<Value>,
 }
 
@@ -91,6 +92,8 @@ impl<'p> Translator<'p> {
         let (members, any) = (&self.problem.system.members, |ty: &Ty, name: &str, args: &[Term]| {
             self.ty(ty).unknown(name, args).0
         });
+        let elapsed = OnceCell::new();
+        let elapsed = || *elapsed.get_or_init(|| any(&Ty::Duration, "elapsed", &[]).term());
         let states = |(id, kind): (KindId, &verdi_hir::hir::Kind)| {
             let variables = self.any_node(id).variables;
             let fields =
@@ -99,7 +102,8 @@ impl<'p> Translator<'p> {
                 .timers
                 .iter()
                 .map(|it| any(&Ty::Bool, &format!("{}.{}", kind.name, it.name), &variables));
-            States { state: fields.chain(timers).collect(), variables }
+            let clock = self.any_clock(id, &variables, &elapsed).map(Value::from);
+            States { state: fields.chain(timers).chain(clock).collect(), variables }
         };
         World {
             nodes: members.kinds.iter().map(states).collect(),

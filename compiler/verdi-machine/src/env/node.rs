@@ -29,6 +29,10 @@ impl Env for NodeEnv<'_, '_> {
         self.chooser.choose(ty, among)
     }
 
+    fn is_trial(&self) -> bool {
+        self.chooser.is_trial
+    }
+
     fn self_node(&self) -> u32 {
         self.node
     }

@@ -65,6 +65,10 @@ impl<'a, 'c> RuleEnv<'a, 'c> {
 }
 
 impl Env for RuleEnv<'_, '_> {
+    fn is_trial(&self) -> bool {
+        self.chooser.is_trial
+    }
+
     fn timers(&self, node: u32) -> Value {
         self.machine.tables.armed(self.world.node(node).armed())
     }

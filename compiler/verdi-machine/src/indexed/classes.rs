@@ -57,7 +57,9 @@ impl ClassifiedRule {
         let body = Footprint::of(program, rule.body);
         let is_prompt = program.calls.as_ref().is_some_and(|calls| calls.prompt.is_some());
         if is_prompt
-            || program.start.is_some()
+            || program.start == Some(id)
+            || program.start.is_some() && program.chooses()
+            || program.passes_time(id)
             || program.ordered.is_some()
             || !body.fires.is_empty() && program.chooses_or_releases()
         {

@@ -155,6 +155,9 @@ impl IndexedMachine<'_> {
     /// Enumerates the values of a rule's binders, given the first ones. A deferred guard counts as true.
     fn draw(&self, position: usize, given: &[Value], vars: &[Value], state: Option<&NodeState>) -> Drawn {
         let ClassifiedRule { id, guard, .. } = &self.rules[position];
+        if !self.machine.has_started_with(vars) {
+            return Drawn::default();
+        }
         draw(&self.machine.program().network.rules[*id], given, &|func, args| match guard {
             Some(guard) if guard.func == func => Ok(Value::Bool(true)),
             _ => self.evaluate_local(vars, state, func, args),
@@ -247,7 +250,7 @@ impl IndexedMachine<'_> {
         }
         self.record_event(input_event(node, event), update);
         for effect in &reaction.effects {
-            match external_effect(node, effect) {
+            match external_effect(self.machine.program(), node, effect) {
                 Some(ExternalEffect::Packet(packet)) => {
                     update.packets.push(PacketOp::Add(self.packets.id(packet)))
                 }

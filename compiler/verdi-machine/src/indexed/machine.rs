@@ -101,9 +101,15 @@ fn shape(program: &Program, counters: Vec<u32>) -> Shape {
         has_events: program.tells_events(),
         counters,
         packets_max: program.packets_max,
+        start: program.start,
         depth_max: program.depth_max,
         has_world_rules: false,
-        shares_promises: program.chooses_or_releases(),
+        shares_promises: program.chooses_or_releases() || program.clocks.is_some(),
+        endless_tick: program
+            .clocks
+            .as_ref()
+            .filter(|clocks| clocks.memory.is_some())
+            .map(|clocks| clocks.tick),
         properties: program.properties.values().map(|property| property.kind).collect(),
         predicates: Vec::new(),
         constraint: None,

@@ -16,13 +16,15 @@ impl Machine {
             return choices;
         }
         let is_start = |id: &RuleId| self.program().start == Some(*id);
-        for id in rules.filter(|id| is_start(id) != self.has_started(world)) {
+        let is_time_held = std::cell::LazyCell::new(|| self.is_time_held(world));
+        let is_held = |id: &RuleId| self.program().passes_time(*id) && *is_time_held;
+        for id in rules.filter(|id| is_start(id) != self.has_started(world) && !is_held(id)) {
             let drawn =
                 draw(&self.program().network.rules[id], &[], &|func, args| self.evaluate(world, func, args));
             choices.faults.extend(drawn.faults.into_iter().map(|fault| (id, fault)));
             for args in drawn.enabled {
                 let firing = Choice { rule: id, args };
-                if !self.tables.chooses {
+                if self.program().passes_time(id) || !self.tables.chooses && !is_start(&id) {
                     self.enabled(world, firing, &mut choices);
                     continue;
                 }

@@ -19,6 +19,8 @@ pub(crate) struct Chooser<'a> {
     logged: &'a [u32],
     /// The positions of the elements that the current event has chosen.
     pub(super) positions: Vec<u32>,
+    /// See [`crate::Env::is_trial`].
+    pub(crate) is_trial: bool,
 }
 
 impl<'a> Chooser<'a> {
@@ -85,7 +87,10 @@ pub(crate) fn outcomes<T>(mut run: impl FnMut(&mut Chooser<'_>) -> T) -> Option<
 impl Machine {
     /// A firing with each sequence of values that its handler can choose. There is none if it has nothing to choose from.
     pub(super) fn variants(&self, world: &World, firing: &Choice) -> Result<Vec<Choice>, Fault> {
-        let found = outcomes(|chooser| drop(self.run_body(&mut world.clone(), firing, chooser)));
+        let found = outcomes(|chooser| {
+            chooser.is_trial = true;
+            drop(self.run_body(&mut world.clone(), firing, chooser));
+        });
         let found = found.ok_or_else(|| self.chooses_too_much(firing))?;
         Ok(found.into_iter().map(|(chosen, ())| firing.choosing(&chosen)).collect())
     }

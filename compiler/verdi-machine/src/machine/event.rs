@@ -6,7 +6,7 @@ use crate::Env;
 use crate::env::NodeEnv;
 use crate::{Effect, Event, Fault, NodeEvent, NodeState, World};
 use std::sync::Arc;
-use verdi_core::{Durability, FuncId, Kind, Value};
+use verdi_core::{Durability, FuncId, Kind, Program, Value};
 
 /// The constructors of the program's event type.
 const INPUT: u32 = 0;
@@ -57,7 +57,7 @@ impl Machine {
             if let Effect::Release { peer, ticket } = effect {
                 self.release(world, (node, *peer), ticket.as_ref())?;
             }
-            match external_effect(node, effect) {
+            match external_effect(self.program(), node, effect) {
                 Some(ExternalEffect::Packet(packet)) => self.put(world, packet),
                 Some(ExternalEffect::Event(output)) => self.append_to_history(world, output),
                 None => {}
@@ -92,10 +92,17 @@ impl Machine {
         let kind = self.program().kind_of(node);
         let caller = if let Event::Input { caller, .. } = event { *caller } else { 0 };
         self.on_event(kind, node, event, &mut state);
+        if self.tables.aging.is_some() {
+            self.on_timed_event(node, event, &mut state)?;
+        } else if matches!(event, Event::Crash) && kind.field_named(verdi_core::NOW).is_some() {
+            self.read_clock_anew(node, &mut state, |field| field.durability == Durability::Volatile)?;
+        }
         let (func, args) = handler(kind, event);
         let mut env = NodeEnv::new(node, caller, state, chooser);
         if self.tables.chooses {
-            for (id, field) in kind.fields.iter().filter(|(_, field)| is_chosen_at(field, event)) {
+            for (id, field) in
+                kind.fields.iter().filter(|(_, field)| is_chosen_at(self.program(), field, event))
+            {
                 let value = super::result(self.engine(), field.init, &[], &mut env)?;
                 env.store_field(id, value);
             }
@@ -153,17 +160,20 @@ pub(crate) fn sends_output(ran: &[NodeEvent]) -> bool {
 }
 
 /// The packet or the output that an effect is; `None` for other effects.
-pub(crate) fn external_effect(node: u32, effect: &Effect) -> Option<ExternalEffect> {
+pub(crate) fn external_effect(program: &Program, node: u32, effect: &Effect) -> Option<ExternalEffect> {
     match effect {
         Effect::Send { to, body } => {
-            let packet = vec![Value::Node(node), Value::Node(*to), body.clone()];
-            Some(ExternalEffect::Packet(Value::data(0, packet)))
+            Some(ExternalEffect::Packet(program.new_packet(node, *to, body.clone())))
         }
-        Effect::Output { to, body } => {
-            Some(ExternalEffect::Event(event_value(OUTPUT, node, to.unwrap_or(0), body)))
-        }
+        Effect::Output { .. } => output_event(node, effect).map(ExternalEffect::Event),
         Effect::StartTimer(_) | Effect::StopTimer(_) | Effect::Release { .. } => None,
     }
+}
+
+/// The entry of an effect in the history; only outputs have one.
+pub(crate) fn output_event(node: u32, effect: &Effect) -> Option<Value> {
+    let Effect::Output { to, body } = effect else { return None };
+    Some(event_value(OUTPUT, node, to.unwrap_or(0), body))
 }
 
 /// A value of the program's event type.
@@ -184,9 +194,9 @@ fn handler(kind: &Kind, event: &Event) -> (Option<FuncId>, Vec<Value>) {
 }
 
 /// Whether an event chooses the value of a field anew.
-fn is_chosen_at(field: &verdi_core::Field, event: &Event) -> bool {
-    let is_reset = *event == Event::Crash && field.durability == Durability::Volatile;
-    field.is_chosen && (*event == Event::Start || is_reset)
+fn is_chosen_at(program: &Program, field: &verdi_core::Field, event: &Event) -> bool {
+    let resets = || *event == Event::Crash || *event == Event::Reboot && program.starts_from_clock(field);
+    field.is_chosen && (*event == Event::Start || field.durability == Durability::Volatile && resets())
 }
 
 /// Resets the volatile fields to their initial values, and disarms all timers.

@@ -5,7 +5,7 @@ use crate::packets::Packets;
 use crate::world::Interned;
 use crate::{Choice, Engine, Event, Fault, NodeEvent, NodeState, World};
 use std::sync::Arc;
-use verdi_core::{Prefix, Program, Value};
+use verdi_core::{Micros, Prefix, Program, Value};
 
 impl Tables {
     /// Computes the initial states and the inputs of all nodes.
@@ -33,13 +33,16 @@ impl Tables {
 fn initial_state(engine: &dyn Engine, program: &Program, node: u32) -> Result<NodeState, Fault> {
     let kind = program.kind_of(node);
     let mut state = NodeState::default();
+    // An initial value reads no field but the clock.
+    let at_zero = Arc::new(NodeState::new(vec![Micros::exact(0).into(); kind.fields.len()], Vec::new()));
     for field in kind.fields.values() {
         let mut chooser = Chooser::first();
-        let mut env = NodeEnv::new(node, 0, Arc::default(), &mut chooser);
+        let mut env = NodeEnv::new(node, 0, Arc::clone(&at_zero), &mut chooser);
         state.fields.push(result(engine, field.init, &[], &mut env)?);
     }
     for timer in kind.timers.iter().filter(|timer| program.timers[**timer as usize].every) {
         state.arm(*timer);
+        super::time::begin_countdown(program, kind, &mut state, *timer);
     }
     Ok(state)
 }
@@ -53,21 +56,27 @@ impl Machine {
         (ran, world)
     }
 
-    /// The same after [`Program::start`], in which each node chooses the elements at some positions.
-    pub fn logged_start(&self, chosen: &[&[u32]]) -> (Vec<NodeEvent>, Result<World, Fault>) {
-        let (mut ran, world) = self.initial_step();
-        let (Some(_), Ok(mut world)) = (self.program().start, world.clone()) else { return (ran, world) };
-        let mut vars = world.vars.value.to_vec();
-        vars.last_mut().into_iter().for_each(|started| *started = Value::Bool(true));
-        world.vars = self.tables.interner.vars(vars);
-        for (node, chosen) in (0..).zip(chosen) {
-            match self.run_event(&mut world, node, Event::Start, &mut Chooser::logged(chosen)) {
-                Ok(event) => ran.push(event),
-                Err(fault) => return (ran, Err(fault)),
+    /// The same after [`Program::start`], for deployed nodes. Each has read its clock, and chosen the elements at some positions.
+    ///
+    /// # Errors
+    /// The fault of an initial value or of a handler.
+    pub fn logged_start(&self, starts: &[(i64, Vec<u32>)]) -> Result<(Vec<NodeEvent>, World), Fault> {
+        let (mut ran, mut world) = (Vec::new(), self.unstarted()?);
+        for (node, (clock_us, _)) in (0..).zip(starts) {
+            self.set_first_clock(&mut world, node, *clock_us)?;
+        }
+        if self.program().start.is_none() {
+            self.start_nodes(&mut world, &mut ran, &mut Chooser::first())?;
+        } else {
+            let mut vars = world.vars.value.to_vec();
+            vars.last_mut().into_iter().for_each(|started| *started = Value::Bool(true));
+            world.vars = self.tables.interner.vars(vars);
+            for (node, (_, chosen)) in (0..).zip(starts) {
+                ran.push(self.run_event(&mut world, node, Event::Start, &mut Chooser::logged(chosen))?);
             }
         }
         self.notify_observers(&mut world, &ran, false);
-        (ran, Ok(world))
+        Ok((ran, world))
     }
 
     fn start(&self, ran: &mut Vec<NodeEvent>) -> Result<World, Fault> {
@@ -87,6 +96,12 @@ impl Machine {
         let remaining = world.remaining.clone();
         for (rule, args) in &prefix.firings {
             let choice = Choice { rule: *rule, args: args.clone() };
+            // The later steps name instants as the test did.
+            if self.program().passes_time(*rule) {
+                self.pass_time(world, &choice, false)?;
+                self.notify_observers(world, &[], true);
+                continue;
+            }
             let chosen = &args[choice.drawn(self.program()).len()..];
             self.run_choosing(world, &choice, &mut Chooser::at_least(chosen)).2?;
         }
@@ -103,6 +118,7 @@ impl Machine {
         ran: &mut Vec<NodeEvent>,
         chooser: &mut Chooser<'_>,
     ) -> Result<(), Fault> {
+        self.set_clocks(world, chooser)?;
         for node in 0..world.node_count() {
             let kind = self.program().kind_of(node);
             if kind.on_start.is_some() || kind.fields.values().any(|field| field.is_chosen) {
@@ -114,7 +130,12 @@ impl Machine {
 
     /// Whether a world is any other than the one before [`Program::start`].
     pub fn has_started(&self, world: &World) -> bool {
-        self.program().start.is_none() || world.vars.value.last().is_some_and(Value::as_bool)
+        self.has_started_with(&world.vars.value)
+    }
+
+    /// The same, given the variables of the network.
+    pub(crate) fn has_started_with(&self, vars: &[Value]) -> bool {
+        self.program().start.is_none() || vars.last().is_some_and(Value::as_bool)
     }
 
     /// A world with the given parts. Variables that are `None` have their initial values.

@@ -4,6 +4,14 @@ use crate::{Choice, Choices, Fault, Fired, Model, World};
 use verdi_core::{PropertyId, PropertyKind};
 
 impl Machine {
+    /// Whether the bound on packets forbids a step. It does not apply to a first world.
+    pub(crate) fn has_too_many_packets(&self, choice: &Choice, after: &World) -> bool {
+        let program = self.program();
+        program
+            .packets_max
+            .is_some_and(|max| after.packet_count() > max && program.start != Some(choice.rule))
+    }
+
     /// Whether one part of a property holds in a world.
     ///
     /// # Errors
@@ -54,9 +62,7 @@ impl Model for Machine {
         let mut after = world.clone();
         match self.run_rule(&mut after, choice).2 {
             Err(fault) => Fired::Fault(fault),
-            Ok(()) if self.program().packets_max.is_some_and(|max| after.packet_count() > max) => {
-                Fired::TooManyPackets
-            }
+            Ok(()) if self.has_too_many_packets(choice, &after) => Fired::TooManyPackets,
             Ok(()) => Fired::World(after),
         }
     }

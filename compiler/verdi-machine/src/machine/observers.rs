@@ -6,7 +6,7 @@
 
 mod linear;
 
-use super::event::{ExternalEffect, external_effect, input_event};
+use super::event::{input_event, output_event};
 use super::{Tables, pure, result};
 use crate::env::{PureEnv, WorldEnv};
 use crate::world::ObserverState;
@@ -29,10 +29,7 @@ pub(crate) fn linearizable_observers(engine: &dyn Engine) -> LinearizableObserve
 /// The client events of a step as values of the program's event type, oldest first.
 pub(crate) fn events(ran: &[NodeEvent]) -> impl Iterator<Item = Value> {
     ran.iter().flat_map(|ran| {
-        let outputs = ran.effects.iter().filter_map(|effect| match external_effect(ran.node, effect) {
-            Some(ExternalEffect::Event(output)) => Some(output),
-            Some(ExternalEffect::Packet(_)) | None => None,
-        });
+        let outputs = ran.effects.iter().filter_map(|effect| output_event(ran.node, effect));
         input_event(ran.node, &ran.event).into_iter().chain(outputs)
     })
 }

@@ -53,12 +53,13 @@ fn agrees_with_the_machine_on_models_of_other_tools() {
 }
 
 #[test]
-fn only_examples_that_wait_or_choose_have_world_rules() {
+fn only_examples_that_wait_choose_or_have_clocks_have_world_rules() {
     for path in programs("examples") {
         for (title, program) in models(&path).into_iter().filter(|(_, it)| !it.chooses_or_releases()) {
+            let has_clocks = program.clocks.is_some();
             let machine = Machine::new(Interp::new(program));
             let indexed = IndexedMachine::new(&machine);
-            assert!(!indexed.shape().has_world_rules, "{}: {title}", path.display());
+            assert_eq!(indexed.shape().has_world_rules, has_clocks, "{}: {title}", path.display());
         }
     }
 }

@@ -10,6 +10,9 @@ export type Tab = (typeof TABS)[number];
 export interface Address {
   /** `null` stands for any check that has a counterexample. */
   check: number | null;
+  /** The network and the bounds that replace those of the check, in a run from the fault ladder. */
+  under: string | null;
+  bounds: readonly string[];
   /** The run. `null` asks for a counterexample. */
   path: Path | null;
   /** The number of steps before the cursor. `null` is the end of the run. */
@@ -32,15 +35,19 @@ export function parse(hash: string): Address {
   const at = number(fields.get('at'));
   return {
     check: number(fields.get('check')),
+    under: path && fields.get('under'),
+    bounds: path ? fields.getAll('bound') : [],
     path,
     at: path && at !== null && at < path.length ? at : null,
     tab: TABS.find((tab) => tab === fields.get('tab')) ?? 'explore',
   };
 }
 
-export function format({ check, path, at, tab }: Address): string {
+export function format({ check, under, bounds, path, at, tab }: Address): string {
   const fields = [
     check !== null && `check=${check}`,
+    path && under !== null && `under=${encodeURIComponent(under)}`,
+    ...(path ? bounds.map((bound) => `bound=${encodeURIComponent(bound).replace('%3D', '=')}`) : []),
     path && `steps=${path.join('.')}`,
     path && at !== null && at < path.length && `at=${at}`,
     tab !== 'explore' && `tab=${tab}`,

@@ -1,6 +1,24 @@
 // The questions that the server answers, and the shape of its answers.
 
+import { answerFromFile, saved } from './saved/file.ts';
+
 export type Path = readonly number[];
+
+/** A check, and what replaces its network and its bounds, as `--under` and `--bound` do. */
+export interface Model {
+  check: number;
+  under: string | null;
+  bounds: readonly string[];
+}
+
+export interface Run extends Model {
+  path: Path;
+}
+
+export interface SourceFile {
+  name: string;
+  text: string;
+}
 
 export interface Check {
   title: string;
@@ -13,7 +31,9 @@ export interface Check {
 export interface Program {
   version: number;
   checks: Check[];
-  files: { name: string; text: string }[];
+  files: SourceFile[];
+  /** The files that these use. */
+  imported: SourceFile[];
   errors: string | null;
 }
 
@@ -55,8 +75,15 @@ export interface Step {
   handlers: { node: string; handler: string }[];
   acts: Act[];
   changes: Change[];
-  /** The line of the first handler. It may be in a file that the page does not have. */
+  /** Where the first handler is. */
+  file?: string | null;
   line?: number | null;
+  /** If the step brings the answer to a call: `Worker[0] line 22: Db.Read → 1`. */
+  call?: string | null;
+  /** The wait that the step ends, and what its handler chose: ` (line 8) choosing 1`. */
+  choosing?: string;
+  /** The time of the run after this step. Only checks with clocks have it. */
+  at_ms?: number;
   ignored?: boolean;
   /** In the run of an inner system: whether it received a packet that was not in flight. */
   unsent?: boolean;
@@ -89,6 +116,33 @@ export interface Explanation {
   details: string[];
 }
 
+/** What is wrong with a run as a whole: a runtime error, or a loop that violates a liveness property. */
+export interface Ending extends Explanation {
+  /** For an infinite run: the length of the path before the steps that repeat. */
+  loop: number | null;
+  /** The steps of the loop that are fair, by the length of the path up to them. */
+  fair: number[];
+  /** The parts of the liveness property, with their truth in each world. */
+  parts: { text: string; truth: (boolean | null)[] }[];
+}
+
+/** An expression in one world, and the parts that its value depends on. */
+export interface Part {
+  text: string;
+  value?: string;
+  fault?: string;
+  /** The variables that a quantifier or pattern has bound for it: `a = Client[0]`. */
+  bindings?: string[];
+  parts: Part[];
+  /** The number of cases of a quantifier or sum that are not among the parts. */
+  more?: number;
+}
+
+/** An expression in each world of a path, or the mistake in it. A step that faults has no world. */
+export type Evaluation = { worlds: (Part | null)[] } | { error: { message: string; notes: string[] } };
+
+export type Formula = { property: string } | { expression: string };
+
 export interface Property {
   name: string;
   reach: boolean;
@@ -109,11 +163,15 @@ export interface PossibleStep {
 
 export interface View {
   path: number[];
+  /** 1 if the path begins with the choice of a first world, which is step 0, and 0 otherwise. */
+  uncounted: number;
   nodes: string[];
   steps: Step[];
   /** The same run as the subject of a transformer sees it. */
   inner: Step[] | null;
   fault: string | null;
+  /** If there are several, they have the same loop. */
+  endings: Ending[];
   world: World | null;
   /** The worlds that `refines` compares this one with. */
   subjects: ({ title: string; world: World } | null)[];
@@ -154,7 +212,7 @@ export interface Ladder {
   properties: {
     property: string;
     weakest: string | null;
-    cells: { network: string; verdict: string; steps: number | null; distinct: number }[];
+    cells: { network: string; verdict: string; steps: number | null; distinct: number; run: Run | null }[];
   }[];
   notes: string[];
 }
@@ -203,17 +261,19 @@ export interface Questions {
   state: [Record<string, never>, { version: number; job: Job | null }];
   stop: [Record<string, never>, Job | null];
   opening: [{ check: number | null }, { found: { check: number; path: number[] } | null; decided: boolean }];
-  walk: [{ check: number; path: Path }, View];
-  path: [{ check: number; steps: Step[] }, { path: number[] }];
+  walk: [Run, View];
+  evaluate: [Run & Formula, Evaluation];
+  path: [Model & { steps: Step[] }, { path: number[] }];
   growth: [{ check: number }, Growth];
   start: [{ check: number; kind: JobKind }, Job];
-  chart: [{ check: number; path: Path }, { text: string }];
-  itf: [{ check: number; path: Path }, { text: string }];
-  test: [{ check: number; path: Path; property?: string }, { text: string }];
+  chart: [Run, { text: string }];
+  itf: [Run, { text: string }];
+  test: [Run & { property?: string }, { text: string }];
 }
 
-/** Asks the server. An error has the message that it answered. */
+/** Asks the server, or the file that the page was saved in. An error has the message that it answered. */
 export async function ask<Q extends keyof Questions>(name: Q, question: Questions[Q][0]): Promise<Questions[Q][1]> {
+  if (saved) return answerFromFile(saved, name, question);
   let response: Response;
   try {
     response = await fetch(`/api/${name}`, {

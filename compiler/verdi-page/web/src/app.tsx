@@ -2,7 +2,7 @@
 
 import { useState } from 'preact/hooks';
 import { type Navigate, useAddress } from './address.ts';
-import { type Coverage, type JobKind, type Step, ask } from './api.ts';
+import { type Coverage, type JobKind, type Model, type Run, type Step, ask } from './api.ts';
 import { Controls } from './controls.tsx';
 import { Debugger } from './debugger.tsx';
 import { Header } from './header.tsx';
@@ -12,9 +12,9 @@ import { ProofsPanel } from './jobs/proofs.tsx';
 import { Results } from './jobs/results.tsx';
 import { useProgram } from './program.ts';
 import { taken } from './run/cursor.ts';
-import { reportedEnding, useLoopSearch } from './run/ending.ts';
 import { useOpening } from './run/opening.ts';
 import { useWalk } from './run/walk.ts';
+import { saved } from './saved/file.ts';
 import { Source } from './source/source.tsx';
 
 export function App() {
@@ -23,11 +23,7 @@ export function App() {
   const { address, push, replace } = useAddress();
   const { frame, lost } = useWalk(program, address, replace, setError);
   const opening = useOpening(address, program?.version, replace, setError);
-  // The check in which the user has last taken a step of their own.
-  const [branched, setBranched] = useState<number | null>(null);
   const check = address.check ?? 0;
-  const isCurrent = frame?.check === check && frame.run.path.join() === address.path?.join();
-  useLoopSearch(frame, isCurrent && branched !== check, jobs.check ?? null, refresh, setError);
 
   if (!program) return error ? <p role="alert">{error.message}</p> : <p>Loading…</p>;
 
@@ -37,36 +33,36 @@ export function App() {
     start: () => ask('start', { check, kind }).then(refresh, setError),
     stop: () => ask('stop', {}).then(refresh, setError),
   });
-  const open = (steps: Step[]) => ask('path', { check, steps }).then(({ path }) => push({ check, path, at: null, tab: 'explore' }), setError);
+  const show = (run: Run) => push({ ...run, at: null, tab: 'explore' });
+  const own: Model = { check, under: null, bounds: [] };
+  const open = (steps: Step[]) => ask('path', { ...own, steps }).then(({ path }) => show({ ...own, path }), setError);
 
   const view = () => {
     if (program.errors) return <Message text={program.errors} />;
     if (program.checks.length === 0) return <Message text="This program has no checks. Add one to explore its worlds." />;
     if (address.tab === 'results') return <Results {...jobProps('check')} check={check} open={open} />;
-    if (address.tab === 'ladder') return <LadderPanel {...jobProps('ladder')} />;
+    if (address.tab === 'ladder') return <LadderPanel {...jobProps('ladder')} show={show} />;
     if (address.tab === 'proofs') return <ProofsPanel {...jobProps('prove')} />;
     if (!frame) return <main />;
     const { job } = jobProps('check');
-    const ending = reportedEnding(frame, job);
-    const controls = <Controls frame={frame} loop={ending?.loop ?? null} push={push} replace={replace} />;
+    const controls = <Controls frame={frame} push={push} replace={replace} />;
     if (address.tab === 'source') {
       const coverage = job?.version === program.version ? (job.result?.found as { coverage?: Coverage } | undefined)?.coverage : undefined;
-      const note = coverage ? 'Numbers show how often a line ran in the last search. Red lines never ran.' : 'Run the check under “Results” to see which lines run.';
+      const hint = saved ? null : 'Run the check under “Results” to see which lines run.';
+      const note = coverage ? 'Numbers show how often a line ran in the last search. Red lines never ran.' : hint;
       return (
         <main class="reader">
           <div class="tools">{controls}</div>
-          <Source files={program.files} step={frame.now.steps.at(-1)} coverage={coverage} note={note} />
+          <Source program={program} step={frame.now.steps.at(-1)} coverage={coverage} note={note} />
         </main>
       );
     }
     const take = (step: number) => {
       // The steps of an earlier version of the program may have had other numbers.
       if (frame.version !== program.version) return;
-      const next = taken(frame.run.path, frame.at, step);
-      if (next.path !== frame.run.path) setBranched(frame.check);
-      push({ check: frame.check, ...next });
+      push({ ...frame.model, ...taken(frame.run.path, frame.at, step) });
     };
-    return <Debugger program={program} frame={frame} ending={ending} controls={controls} visit={(at) => push({ at })} take={take} fail={setError} />;
+    return <Debugger program={program} frame={frame} controls={controls} visit={(at) => push({ at })} take={take} fail={setError} />;
   };
 
   const notice = lost === null || program.errors ? opening : `The program has changed, and step ${lost} is no longer possible. The run now ends before it.`;

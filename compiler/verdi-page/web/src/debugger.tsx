@@ -6,9 +6,9 @@ import type { Program } from './api.ts';
 import { Chart } from './chart/chart.tsx';
 import { Exports } from './exports.tsx';
 import { useKeys } from './keys.ts';
-import { Properties } from './properties.tsx';
-import type { Ending } from './run/ending.ts';
+import { Properties } from './properties/properties.tsx';
 import type { Frame } from './run/walk.ts';
+import { saved } from './saved/file.ts';
 import { Source } from './source/source.tsx';
 import { Steps } from './steps.tsx';
 import { WorldPanel } from './world/world.tsx';
@@ -16,7 +16,6 @@ import { WorldPanel } from './world/world.tsx';
 interface DebuggerProps {
   program: Program;
   frame: Frame;
-  ending: Ending | null;
   controls: ComponentChildren;
   /** Moves the cursor to the world after this many steps. */
   visit: (at: number) => void;
@@ -25,7 +24,7 @@ interface DebuggerProps {
   fail: (error: Error) => void;
 }
 
-export function Debugger({ program, frame, ending, controls, visit, take, fail }: DebuggerProps) {
+export function Debugger({ program, frame, controls, visit, take, fail }: DebuggerProps) {
   const [filter, setFilter] = useState('');
   const search = useRef<HTMLInputElement>(null);
   const wanted = (text: string) => text.toLowerCase().includes(filter.trim().toLowerCase());
@@ -43,13 +42,15 @@ export function Debugger({ program, frame, ending, controls, visit, take, fail }
           onInput={(event) => setFilter(event.currentTarget.value)}
           onKeyDown={(event) => event.key === 'Escape' && event.currentTarget.blur()}
         />
-        <Exports check={frame.check} path={frame.run.path} properties={frame.run.properties} isStale={frame.version !== program.version} fail={fail} />
+        {saved ? null : <Exports run={{ ...frame.model, path: frame.run.path }} properties={frame.run.properties} isStale={frame.version !== program.version} fail={fail} />}
       </div>
-      <Chart frame={frame} ending={ending} visit={visit} />
-      <WorldPanel frame={frame} wanted={wanted} />
-      <Properties frame={frame} ending={ending} visit={visit} />
-      <Steps frame={frame} wanted={wanted} take={take} />
-      <Source files={program.files} step={frame.now.steps.at(-1)} />
+      <Chart frame={frame} visit={visit} />
+      <div class="inspector">
+        <WorldPanel frame={frame} wanted={wanted} />
+        <Properties frame={frame} system={program.checks[frame.model.check]?.system ?? ''} visit={visit} />
+      </div>
+      {saved ? null : <Steps frame={frame} wanted={wanted} take={take} />}
+      <Source program={program} step={frame.now.steps.at(-1)} />
     </main>
   );
 }

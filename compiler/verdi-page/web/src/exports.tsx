@@ -1,7 +1,7 @@
 // The run as a file: a chart, a trace for other tools, or a test for the program.
 
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type Path, type Property, ask } from './api.ts';
+import { type Property, type Run, ask } from './api.ts';
 
 function download(name: string, text: string, type: string) {
   const link = document.createElement('a');
@@ -12,21 +12,20 @@ function download(name: string, text: string, type: string) {
 }
 
 interface ExportsProps {
-  check: number;
-  path: Path;
+  run: Run;
   properties: Property[];
-  /** Whether `path` is from an earlier version of the program, in which the steps may have had other numbers. */
+  /** Whether the run is from an earlier version of the program, in which the steps may have had other numbers. */
   isStale: boolean;
   fail: (error: Error) => void;
 }
 
-export function Exports({ check, path, properties, isStale, fail }: ExportsProps) {
+export function Exports({ run, properties, isStale, fail }: ExportsProps) {
   const [test, setTest] = useState<string | null>(null);
   const [property, setProperty] = useState('');
   const dialog = useRef<HTMLDialogElement>(null);
   const write = (name: string) => {
     setProperty(name);
-    ask('test', name === '' ? { check, path } : { check, path, property: name }).then(({ text }) => setTest(text), fail);
+    ask('test', name === '' ? run : { ...run, property: name }).then(({ text }) => setTest(text), fail);
   };
   useEffect(() => {
     if (test !== null && !dialog.current?.open) dialog.current?.showModal();
@@ -34,10 +33,10 @@ export function Exports({ check, path, properties, isStale, fail }: ExportsProps
   const interesting = properties.find((property) => (property.truth.at(-1) ?? property.reach) === property.reach)?.name ?? '';
   return (
     <div class="exports">
-      <button type="button" disabled={isStale} onClick={() => ask('chart', { check, path }).then(({ text }) => download('run.svg', text, 'image/svg+xml'), fail)}>
+      <button type="button" disabled={isStale} onClick={() => ask('chart', run).then(({ text }) => download('run.svg', text, 'image/svg+xml'), fail)}>
         Save chart
       </button>
-      <button type="button" disabled={isStale} onClick={() => ask('itf', { check, path }).then(({ text }) => download('run.itf.json', text, 'application/json'), fail)}>
+      <button type="button" disabled={isStale} onClick={() => ask('itf', run).then(({ text }) => download('run.itf.json', text, 'application/json'), fail)}>
         Save as ITF
       </button>
       <button type="button" disabled={isStale} onClick={() => write(interesting)}>

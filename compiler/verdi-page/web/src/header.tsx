@@ -2,33 +2,50 @@
 
 import { type Address, type Navigate, TABS, type Tab, format } from './address.ts';
 import type { Check } from './api.ts';
+import { saved } from './saved/file.ts';
 
 const TITLES: Record<Tab, string> = { explore: 'Explore', results: 'Results', source: 'Source', ladder: 'Fault ladder', proofs: 'Proofs' };
+
+/** The other views need the server. */
+const SAVED_TABS: readonly Tab[] = ['explore', 'source'];
 
 export function Header({ checks, address, push }: { checks: Check[]; address: Address; push: Navigate }) {
   const check = address.check ?? 0;
   const chosen = checks[check];
+  // Searches and proofs are about the check as it is written.
+  const { under, bounds } = address.tab === 'explore' || address.tab === 'source' ? address : { under: null, bounds: [] };
   return (
     <header>
       <h1>
-        verdic <span>explore</span>
+        verdic <span>{saved ? 'check' : 'explore'}</span>
       </h1>
       <p class="checks">
-        <select aria-label="Check" value={check} onChange={(event) => push({ check: Number(event.currentTarget.value), path: null })}>
-          {checks.map(({ title }, at) => (
-            <option key={at} value={at}>
-              {title}
-            </option>
-          ))}
-        </select>
+        {saved ? (
+          <b>{chosen?.title}</b>
+        ) : (
+          <select aria-label="Check" value={check} onChange={(event) => push({ check: Number(event.currentTarget.value), path: null })}>
+            {checks.map(({ title }, at) => (
+              <option key={at} value={at}>
+                {title}
+              </option>
+            ))}
+          </select>
+        )}
       </p>
       {chosen ? (
         <p class="subject">
-          <code>{chosen.system}</code> under <code>{chosen.network}</code>
+          <code>{chosen.system}</code> under <code>{under ?? chosen.network}</code>
+          {bounds.length > 0 ? (
+            <>
+              {' '}
+              with <code>{bounds.map((bound) => bound.replace('=', ' <= ').replace('/node', ' per node')).join(', ')}</code>
+            </>
+          ) : null}{' '}
+          {under === null || saved ? null : <a href={format({ ...address, path: null })}>Back to the check</a>}
         </p>
       ) : null}
       <nav aria-label="Views">
-        {TABS.map((tab) => (
+        {(saved ? SAVED_TABS : TABS).map((tab) => (
           <a key={tab} href={format({ ...address, tab })} aria-current={tab === address.tab ? 'page' : undefined}>
             {TITLES[tab]}
           </a>

@@ -2,10 +2,11 @@
 
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import { type Job, type JobKind, type Program, ask } from './api.ts';
+import { saved } from './saved/file.ts';
 
 /** The program, the last job of each kind, and a function that asks for both now. */
 export function useProgram(fail: (error: Error | null) => void) {
-  const [program, setProgram] = useState<Program | null>(null);
+  const [program, setProgram] = useState<Program | null>(saved?.program ?? null);
   const [jobs, setJobs] = useState<Partial<Record<JobKind, Job>>>({});
   const version = useRef(0);
   const running = useRef(false);
@@ -26,6 +27,7 @@ export function useProgram(fail: (error: Error | null) => void) {
     }
   }, [fail]);
   useEffect(() => {
+    if (saved) return;
     let timer = 0;
     const poll = async () => {
       if (!document.hidden) await refresh();

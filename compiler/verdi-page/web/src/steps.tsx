@@ -78,8 +78,8 @@ export function Steps({ frame, wanted, take }: { frame: Frame; wanted: (text: st
       <div class="head">
         <h2>Next steps</h2>
         {steps.some(({ outcome }) => outcome === 'idle') ? (
-          <label class="options">
-            <input type="checkbox" checked={withIdle} onChange={(event) => setWithIdle(event.currentTarget.checked)} /> Steps that change nothing
+          <label class="options" title="Also list the steps that change nothing">
+            <input type="checkbox" checked={withIdle} onChange={(event) => setWithIdle(event.currentTarget.checked)} /> Idle steps
           </label>
         ) : null}
       </div>
@@ -88,7 +88,11 @@ export function Steps({ frame, wanted, take }: { frame: Frame; wanted: (text: st
         {rules.map((rule) => (
           <Rule key={rule} rule={rule} choices={listed.filter(({ step }) => step.rule === rule)} take={take} />
         ))}
-        {heldBack.length > 0 ? <p class="quiet">Bounds that prevent steps: {heldBack.join(', ')}</p> : null}
+        {heldBack.map((bound) => (
+          <p key={bound} class="quiet">
+            <code>bound {bound}</code> prevents further steps.
+          </p>
+        ))}
       </div>
     </section>
   );

@@ -41,6 +41,14 @@ test('labels name the event, the outputs, and the packets that never arrive', ()
   assert.deepEqual(texts, [['input Go', 'send Hello to C'], ['duplicate Hello'], ['Hello', 'output Done to caller 1'], ['drop Hello']]);
 });
 
+test('an answer is named by its call, without the arguments if they do not fit', () => {
+  const call = 'A line 9: B.Put("a long key that takes room", 1) → Some(2)';
+  const answer = step(1, { event: 'deliver', node: 'A', packet: packet(0, 'B', 'A', 0), call, choosing: ' choosing 3' });
+  const lines = (room_px: number) => layout(['A', 'B'], [answer], room_px, false).rows[1]?.lines.map(({ text }) => text);
+  assert.deepEqual(lines(1200), [call.slice(2), 'choosing 3']);
+  assert.deepEqual(lines(500), ['line 9: B.Put(…) → Some(2)', 'choosing 3']);
+});
+
 test('a long label is wrapped within the chart, and not cut', () => {
   const body = 'RequestVote(term: 1, last: Position(index: 0, term: 0), pre: false)';
   for (const room_px of [360, 600, 1200]) {

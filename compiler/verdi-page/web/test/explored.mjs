@@ -1,10 +1,11 @@
-// Opens `verdic explore` in a browser.
+// Opens `verdic explore`, or a file of `verdic check --out`, in a browser.
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 
 export const root = new URL('../../../../', import.meta.url).pathname;
@@ -19,29 +20,53 @@ async function serveDist(route) {
   await route.fulfill({ response: await route.fetch(), path });
 }
 
-/** Serves a program, and calls `visit` with a page of 1280 by 800 pixels, the server's address and the program's file. The page must log no errors. */
-export async function explored(browser, program, visit, options = {}) {
+/** Writes a program to a file, and calls `visit` with a page of 1280 by 800 pixels and that file. The page must log no errors. */
+async function withPage(browser, program, options, visit) {
   const folder = mkdtempSync(join(tmpdir(), 'verdi-'));
   const file = join(folder, 'program.verdi');
   writeFileSync(file, program);
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...options });
-  const server = spawn(verdic, ['explore', file, '--port', '0'], { stdio: ['ignore', 'pipe', 'ignore'] });
   try {
-    const url = await new Promise((found, failed) => {
-      server.stdout.once('data', (text) => found(String(text).trim()));
-      server.once('error', failed).once('exit', (code) => failed(new Error(`verdic explore exited with code ${code}`)));
-    });
-    await context.route(/\/(app\.js|style\.css)$/, serveDist);
-    context.setDefaultTimeout(20_000);
+    context.setDefaultTimeout(60_000);
     const page = await context.newPage();
     const problems = [];
     page.on('pageerror', (error) => problems.push(String(error)));
     page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
-    await visit(page, url, file);
+    await visit(page, file);
     assert.deepEqual(problems, []);
   } finally {
     await context.close();
-    server.kill();
     rmSync(folder, { recursive: true });
   }
 }
+
+/** Serves a program, and calls `visit` with a page, the server's address and the program's file. */
+export const explored = (browser, program, visit, options = {}) =>
+  withPage(browser, program, options, async (page, file) => {
+    const server = spawn(verdic, ['explore', file, '--port', '0'], { stdio: ['ignore', 'pipe', 'ignore'] });
+    try {
+      const url = await new Promise((found, failed) => {
+        server.stdout.once('data', (text) => found(String(text).trim()));
+        server.once('error', failed).once('exit', (code) => failed(new Error(`verdic explore exited with code ${code}`)));
+      });
+      await page.context().route(/\/(app\.js|style\.css)$/, serveDist);
+      await visit(page, url, file);
+    } finally {
+      // Otherwise the page would log that the server is gone.
+      await page.close();
+      server.kill();
+    }
+  });
+
+/** Saves the counterexample of a program as HTML, and calls `visit` with a page and the address of that file. The page must load nothing else. */
+export const saved = (browser, program, visit, { flags = [], ...options } = {}) =>
+  withPage(browser, program, { offline: true, ...options }, async (page, file) => {
+    const html = file.replace(/verdi$/, 'html');
+    const { status, stderr } = spawnSync(verdic, ['check', file, '--out', html, ...flags], { encoding: 'utf8' });
+    assert.ok(status === 0 || status === 1, stderr);
+    rmSync(file);
+    const [url, loaded] = [pathToFileURL(html).href, new Set()];
+    page.on('request', (request) => loaded.add(request.url().replace(/#.*/, '')));
+    await visit(page, url);
+    assert.deepEqual([...loaded], [url]);
+  });

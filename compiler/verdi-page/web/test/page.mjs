@@ -48,3 +48,26 @@ export async function assertFits(page) {
   const overflow = await page.evaluate(() => [document.documentElement.scrollWidth - innerWidth, document.documentElement.scrollHeight - innerHeight]);
   assert.deepEqual(overflow, [0, 0]);
 }
+
+/** Types an expression, and returns its entry in the panel once that has a value or an error. */
+export async function evaluate(page, text) {
+  await page.getByLabel('Expression', { exact: true }).fill(text);
+  await page.keyboard.press('Enter');
+  const entry = panel(page, 'Properties').getByRole('group', { name: text, exact: true });
+  await entry.locator('.history, [role=status]').waitFor();
+  return entry;
+}
+
+/** The values of an expression in all worlds of the run. */
+export async function along(page, text) {
+  const squares = (await evaluate(page, text)).locator('.history button');
+  const titles = await squares.evaluateAll((all) => all.map(({ title }) => title));
+  return titles.map((title) => title.replace(/^.*?: /, '').replace(/^runtime error.*/, 'runtime error'));
+}
+
+/** The parts of a formula that are shown, each as `text = value`. */
+export async function partsOf(page, name) {
+  const equations = panel(page, 'Properties').getByRole('group', { name: `Parts of ${name}` }).locator('.equation');
+  await equations.first().waitFor();
+  return equations.evaluateAll((all) => all.map(({ children: [text, value] }) => `${text.textContent} = ${value.textContent}`));
+}

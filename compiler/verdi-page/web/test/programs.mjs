@@ -50,3 +50,63 @@ check "bumps" Table {
   bound input <= 3
 }
 `;
+
+/** The nodes choose their first state, and then make calls. */
+export const CALLS = `system Counter {
+  node Db {
+    state value: int in [0, 10]
+    on call Read: int { value }
+    on call Write(n: int) { value := n }
+  }
+
+  node Worker[2] {
+    state done: bool = false
+
+    on start {
+      let value = await Db.Read
+      await Db.Write(value + 1)
+      done := true
+    }
+  }
+
+  invariant nothing_is_lost: Db.value % 10 >= count(w in Worker if w.done)
+}
+
+check "both additions count" Counter { under async }
+`;
+
+/** A read misses a write that was answered. */
+export const STALE_READ = `system Register {
+  node Store {
+    input  Read | Write(value: int)
+    output Value(value: int) | Written
+    state value: int = 0
+    on input Read { output Value(value) }
+    on input Write(fresh) { value := fresh; output Written }
+  }
+}
+
+system Hasty {
+  message Copy(value: int)
+  node Primary {
+    input  Write(value: int)
+    output Written
+    on input Write(value) { send Copy(value) to Backup; output Written }
+  }
+  node Backup {
+    input  Read
+    output Value(value: int)
+    state value: int = 0
+    on input Read { output Value(value) }
+    on message Copy(fresh) { value := fresh }
+  }
+}
+
+check "reads see writes" Hasty {
+  under async
+  bound input <= 2
+  clients 2
+  domain Write.value = [1]
+  linearizable as Register
+}
+`;

@@ -1,20 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Address, TABS, format, parse } from '../src/address.ts';
-import type { Job, View } from '../src/api.ts';
+import type { Ending, Property, View } from '../src/api.ts';
 import { size } from '../src/jobs/numbers.ts';
-import { stretches } from '../src/properties.tsx';
+import { marksOf } from '../src/properties/expressions.tsx';
+import { stretches, truthMark } from '../src/properties/history.tsx';
 import { distance } from '../src/reveal.ts';
 import { moved, taken } from '../src/run/cursor.ts';
-import { continuation, reportedEnding } from '../src/run/ending.ts';
-import { step } from './steps.ts';
+import { continuation, headline } from '../src/run/ending.ts';
+
+const OWN = { under: null, bounds: [] };
 
 test('an address names a check, a run, a cursor and a view', () => {
-  const places: Pick<Address, 'path' | 'at'>[] = [
-    { path: null, at: null },
-    { path: [], at: null },
-    { path: [3, 0, 12], at: null },
-    { path: [3, 0, 12], at: 0 },
+  const places: Omit<Address, 'check' | 'tab'>[] = [
+    { ...OWN, path: null, at: null },
+    { ...OWN, path: [], at: null },
+    { ...OWN, path: [3, 0, 12], at: null },
+    { under: 'busy', bounds: ['drop=1', 'input=2/node'], path: [3, 0, 12], at: 0 },
   ];
   for (const tab of TABS) {
     for (const place of places) {
@@ -24,8 +26,8 @@ test('an address names a check, a run, a cursor and a view', () => {
 });
 
 test('malformed parts of an address are ignored', () => {
-  for (const hash of ['', '#', '#check=x&at=1', '#check=-1&tab=nowhere', '#%']) {
-    assert.deepEqual(parse(hash), { check: null, path: null, at: null, tab: 'explore' }, hash);
+  for (const hash of ['', '#', '#check=x&at=1', '#check=-1&tab=nowhere', '#%', '#under=busy&bound=drop=1']) {
+    assert.deepEqual(parse(hash), { check: null, ...OWN, path: null, at: null, tab: 'explore' }, hash);
   }
   assert.deepEqual(parse('#steps=1.y').path, []);
   assert.equal(parse('#steps=1.2&at=7').at, null);
@@ -43,16 +45,11 @@ test('only a step that the run does not take starts a branch', () => {
   assert.deepEqual(taken([4], 1, 0), { path: [4, 0], at: 2 });
 });
 
-test('a loop is shown only for the run, the check and the program that it was found for', () => {
-  const steps = [step(1, { args: [1] }), step(2, { args: [2] })];
-  const ending = { headline: 'granted fails', details: [] };
-  const checks = [{ verdict: 'violated', trace: steps, loop: 1, ending }];
-  const job: Job = { kind: 'check', check: 0, version: 1, running: false, result: { found: { checks }, notes: [] } };
-  const frame = (run: Partial<View>) => ({ check: 0, title: '', version: 1, at: 0, run: run as View, now: run as View, before: null });
-  assert.deepEqual(reportedEnding(frame({ steps }), job), { ...ending, loop: 1 });
-  assert.equal(reportedEnding(frame({ steps: steps.toReversed() }), job), null);
-  assert.equal(reportedEnding(frame({ steps }), { ...job, check: 1 }), null);
-  assert.equal(reportedEnding(frame({ steps }), { ...job, version: 2 }), null);
+test('the headline of a run is its loop, unless it has only come to rest where a property is false', () => {
+  const ending = (loop: number): Ending => ({ headline: 'granted fails', details: [], loop, fair: [], parts: [] });
+  const failing: Property = { name: 'safe', reach: false, source: null, truth: [], why: { headline: 'safe fails', details: [] } };
+  const of = (endings: Ending[], properties: Property[]) => headline({ path: [0, 0], endings, properties } as View);
+  assert.deepEqual([of([], []), of([ending(1)], [failing]), of([ending(2)], [failing]), of([ending(2)], [])], [null, 'granted fails', 'safe fails', 'granted fails']);
   assert.deepEqual(
     [4, 8, 9].map((loop) => continuation(loop, 9)),
     ['steps 5 to 9 repeat forever', 'step 9 repeats forever', 'nothing more happens'],
@@ -60,13 +57,15 @@ test('a loop is shown only for the run, the check and the program that it was fo
 });
 
 test('worlds of a long run share squares', () => {
-  assert.deepEqual(stretches([true, true, false]).length, 3);
-  const long = [...Array(99).fill(true), false, null];
-  assert.deepEqual(stretches(long), [
-    { value: true, first: 0, last: 98 },
-    { value: false, first: 99, last: 99 },
-    { value: null, first: 100, last: 100 },
-  ]);
+  assert.equal(stretches([true, true, false].map(truthMark)).length, 3);
+  const long = stretches([...Array(99).fill(true), false, null].map(truthMark));
+  assert.deepEqual(long.map(({ word, first, last }) => `${word} ${first} ${last}`), ['true 0 98', 'false 99 99', 'unknown 100 100']);
+});
+
+test('an expression is marked where it is true, changes or faults', () => {
+  const looks = (values: string[]) => marksOf(values.map((value) => ({ text: '', parts: [], ...(value === '' ? { fault: 'overflow' } : { value }) }))).map(({ look }) => look);
+  assert.deepEqual(looks(['1', '1', '2', '']), ['same', 'same', 'changes', 'bad']);
+  assert.deepEqual(looks(['false', 'true']), ['open', 'good']);
 });
 
 test('a panel scrolls no further than needed', () => {

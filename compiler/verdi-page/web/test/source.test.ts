@@ -26,14 +26,14 @@ test('a soft keyword that is used as a name has no colour', () => {
   assert.deepEqual(coloured('state := max(from, to)'), []);
 });
 
-test('a handler is found in the file that has it at that line', () => {
+test('a handler ends with its block, and a wait is one line', () => {
   const files = [
     { name: 'a', text: '\n// on message Lock\n' },
     { name: 'b', text: 'node A {\r\n  on message Lock {\r\n    if x { say("}") } // }\r\n  }\r\n}' },
   ];
-  const ran = (line: number, handler: string) => handlerLines(files, step(1, { line, handlers: [{ node: 'A', handler }] }));
-  assert.deepEqual(ran(2, 'on message Lock'), { file: 'b', first: 2, last: 4 });
-  assert.equal(ran(2, 'on message Data'), null);
-  assert.equal(ran(99, 'on message Lock'), null);
-  assert.equal(handlerLines(files, step(1, { line: null })), null);
+  const ran = (file: string, line: number, handler: string) => handlerLines(files, step(1, { file, line, handlers: [{ node: 'A', handler }] }));
+  assert.deepEqual(ran('b', 2, 'on message Lock'), { file: 'b', first: 2, last: 4 });
+  assert.deepEqual(ran('b', 1, 'line 1'), { file: 'b', first: 1, last: 1 });
+  assert.equal(ran('c', 2, 'on message Lock'), null);
+  assert.equal(handlerLines(files, step(1, { file: null, line: null })), null);
 });

@@ -9,9 +9,9 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { explored, launch, verdic } from './explored.mjs';
-import { assertFits, backAndForth, button, cursor, example, marked, panel } from './page.mjs';
-import { LARGE, MAP } from './programs.mjs';
+import { explored, launch, saved, verdic } from './explored.mjs';
+import { along, assertFits, backAndForth, button, cursor, evaluate, example, marked, panel, partsOf } from './page.mjs';
+import { CALLS, LARGE, MAP, STALE_READ } from './programs.mjs';
 
 const shots = process.argv[2];
 const browser = await launch();
@@ -36,20 +36,98 @@ const fails = (page) => panel(page, 'Properties').getByText('mutual_exclusion fa
 const take = (page, step) => panel(page, 'Next steps').getByRole('button', { name: step }).click();
 const open = (page, view) => page.getByRole('link', { name: view }).click();
 
-test('the page opens on the counterexample, and the cursor keeps the run', () =>
+for (const [form, opened] of Object.entries({ served: explored, saved })) {
+  test(`${form}: the page opens on the counterexample, and the cursor keeps the run`, () =>
+    opened(browser, LOCK_SERVER, async (page, url) => {
+      await page.goto(url);
+      await fails(page).waitFor();
+      assert.deepEqual(await partsOf(page, 'mutual_exclusion'), [
+        'a.held && b.held ==> a == b = false',
+        'a.held && b.held = true',
+        'a.held = true',
+        'b.held = true',
+        'a == b = false',
+      ]);
+      await assertFits(page);
+      await backAndForth(page, 10);
+      assert.deepEqual(await along(page, 'count(c in Client if c.held)'), [...'00000010112']);
+
+      await button(panel(page, 'Run'), /^Step 4:/).click();
+      await cursor(page, 4, 10);
+      assert.deepEqual(await marked(page), { removed: [], added: ['Client[1]'] });
+      assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*on message Lock [^]*queue\.push\(c\)\s*}$/);
+      await page.reload();
+      await cursor(page, 4, 10);
+      assert.equal(await (await evaluate(page, 'Server.queue')).locator('.result').innerText(), '[Client[0], Client[1]]');
+    }));
+
+  test(`${form}: a counterexample of Raft has whole labels, and its replicas share a table`, () =>
+    opened(browser, example('kv_raft_bug'), async (page, url) => {
+      await page.goto(url);
+      await panel(page, 'Run').getByText('election_safety fails').waitFor();
+      await assertFits(page);
+      await backAndForth(page, 8);
+      const table = panel(page, 'World').getByRole('table').first();
+      assert.deepEqual(await table.getByRole('columnheader').allInnerTexts(), ['Replica[0]', 'Replica[1]', 'Replica[2]']);
+      assert.match(await table.getByRole('row', { name: /^role/ }).innerText(), /Candidate Leader/);
+      const label = await button(panel(page, 'Run'), /^Step 3:/).locator('.labels').innerText();
+      assert.equal(label.replace(/\s+/g, ' '), 'RequestVote(term: 1, last: Position(index: 0, term: 0), pre: false)');
+      assert.equal(await panel(page, 'Run').locator('.flight.delivered').count(), 4);
+      assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*on message Vote/);
+      assert.deepEqual((await along(page, 'count(r in Replica if 1 in r.led)')).slice(-2), ['1', '2']);
+    }));
+
+  test(`${form}: a liveness counterexample shows its loop, and which steps are fair`, () =>
+    opened(browser, example('lock_server_live_bug'), async (page, url) => {
+      await page.goto(url);
+      await page.getByText('steps 5 to 9 repeat forever').waitFor();
+      assert.deepEqual(await panel(page, 'Run').locator('.repeats .number').allInnerTexts(), ['5', '6', '7', '8', '9']);
+      assert.deepEqual(await panel(page, 'Run').locator('li:has(.fair) .number').allInnerTexts(), ['5', '6', '8', '9']);
+      assert.match(await panel(page, 'Properties').locator('.why').innerText(), /c\.waits\s+true\s+c\.held\s+false/);
+      await backAndForth(page, 9);
+      await button(page, 'Next').click();
+      await cursor(page, 5, 9);
+      await button(panel(page, 'Properties').getByRole('listitem').filter({ hasText: 'fair: timeout' }), 'step 6').click();
+      await cursor(page, 6, 9);
+      assert.equal((await along(page, 'exists c in Client: c.waits')).at(-1), 'true');
+    }));
+
+  test(`${form}: steps have the numbers of the report if the nodes choose how to start, and calls are named by their lines`, () =>
+    opened(browser, CALLS, async (page, url) => {
+      await page.goto(url);
+      await cursor(page, 8, 8);
+      assert.equal(await panel(page, 'Run').locator('[aria-current] .number').innerText(), '8');
+      assert.match(await panel(page, 'Run').locator('[aria-current] .labels').innerText(), /^line 13:\s+Db\.Write\(1\)\s+→\s+done$/);
+      assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*await Db\.Write\(value \+ 1\)$/);
+      assert.equal((await along(page, 'Db.value')).length, 9);
+      await button(panel(page, 'Run'), /^Step 0: start with Db.value = 0/).click();
+      await cursor(page, 0, 8);
+      await button(page, 'Previous').click();
+      await page.getByText('Before the start', { exact: true }).waitFor();
+    }));
+
+  test(`${form}: the source follows the cursor into the library`, () =>
+    opened(browser, example('bank_layers_bug'), async (page, url) => {
+      await page.goto(url);
+      await panel(page, 'Source').locator('.head').getByText(/^(?!program)\w+\.verdi:\d+$/).waitFor();
+      assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*on message /);
+    }));
+
+  test(`${form}: a stale read is explained with its values`, () =>
+    opened(browser, STALE_READ, async (page, url) => {
+      await page.goto(url);
+      await cursor(page, 2, 2);
+      assert.match(await panel(page, 'Run').innerText(), /input Write\(value: 1\)[^]*output Value\(value: 0\)/);
+      assert.match(await panel(page, 'Properties').locator('.why').innerText(), /Write\(value: 1\)[^]*Value\(value: 0\)/);
+    }));
+}
+
+test('another step branches the run, and the history of the browser undoes that', () =>
   explored(browser, LOCK_SERVER, async (page, url) => {
     await page.goto(url);
     await fails(page).waitFor();
     assert.equal(await page.getByLabel('Check', { exact: true }).locator(':checked').innerText(), 'a duplicated Locked breaks it');
-    assert.match(await panel(page, 'Properties').innerText(), /Client\[0\]\.held = true/);
-    await assertFits(page);
-    await backAndForth(page, 10);
-
     await button(panel(page, 'Run'), /^Step 4:/).click();
-    await cursor(page, 4, 10);
-    assert.deepEqual(await marked(page), { removed: [], added: ['Client[1]'] });
-    assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*on message Lock [^]*queue\.push\(c\)\s*}$/);
-    await page.reload();
     await cursor(page, 4, 10);
 
     // The run's own step keeps it, another step branches, and the browser's history undoes both.
@@ -103,6 +181,9 @@ test('a run can be built by hand, survives a change of the program, and becomes 
     appendFileSync(file, `\n${text}`);
     assert.match(execFileSync(verdic, ['check', file], { encoding: 'utf8' }), /test {2}"mutual_exclusion fails" {2}✓ passed/);
     await button(page, 'Close').click();
+    await panel(page, 'Source').getByText('test "mutual_exclusion fails"').waitFor();
+    await page.locator('.exports > button:enabled').first().waitFor();
+    await partsOf(page, 'mutual_exclusion');
 
     writeFileSync(file, LOCK_SERVER.replaceAll('bound duplicate <= 1', 'bound duplicate <= 0'));
     await page.getByText('step 5 is no longer possible').waitFor();
@@ -115,32 +196,11 @@ test('a run can be built by hand, survives a change of the program, and becomes 
     assert.equal(await page.getByRole('alert').count(), 0);
   }));
 
-test('a counterexample of Raft has whole labels, and its replicas share a table', () =>
-  explored(browser, example('kv_raft_bug'), async (page, url) => {
-    await page.goto(url);
-    await panel(page, 'Run').getByText('election_safety fails').waitFor();
-    await assertFits(page);
-    await backAndForth(page, 8);
-    const table = panel(page, 'World').getByRole('table').first();
-    assert.deepEqual(await table.getByRole('columnheader').allInnerTexts(), ['Replica[0]', 'Replica[1]', 'Replica[2]']);
-    assert.match(await table.getByRole('row', { name: /^role/ }).innerText(), /Candidate Leader/);
-    const label = await button(panel(page, 'Run'), /^Step 3:/).locator('.labels').innerText();
-    assert.equal(label.replace(/\s+/g, ' '), 'RequestVote(term: 1, last: Position(index: 0, term: 0), pre: false)');
-    assert.equal(await panel(page, 'Run').locator('.flight.delivered').count(), 4);
-  }));
-
-test('a liveness counterexample shows its loop', () =>
+test('a loop belongs to its run and its check', () =>
   explored(browser, example('lock_server_live_bug'), async (page, url) => {
     const loop = page.getByText('steps 5 to 9 repeat forever');
     await page.goto(url);
     await loop.waitFor();
-    assert.deepEqual(await panel(page, 'Run').locator('.repeats .number').allInnerTexts(), ['5', '6', '7', '8', '9']);
-    await backAndForth(page, 9);
-    await button(page, 'Next').click();
-    await cursor(page, 5, 9);
-    await button(panel(page, 'Properties').getByRole('listitem').filter({ hasText: 'fair: timeout' }), 'step 6').click();
-    await cursor(page, 6, 9);
-
     await page.keyboard.press('Home');
     await take(page, 'input Acquire at Client[1]');
     await loop.waitFor({ state: 'detached' });
@@ -153,6 +213,76 @@ test('a liveness counterexample shows its loop', () =>
     await page.getByLabel('Check', { exact: true }).selectOption({ label: 'one may wait for ever' });
     await loop.waitFor();
   }));
+
+test('a cell of the ladder leads to its run, under its network', () =>
+  explored(browser, LOCK_SERVER, async (page, url) => {
+    await page.goto(`${url}#check=0&tab=ladder`);
+    await button(page, 'Run the ladder').click();
+    await button(page, /mutual_exclusion under busy/).click();
+    await fails(page).waitFor();
+    assert.match(await page.getByRole('banner').innerText(), /under busy with drop <= 1, duplicate <= 1/);
+    await page.reload();
+    await button(panel(page, 'Run'), /: duplicate Locked/).click();
+    assert.equal((await along(page, 'Client[0].held && Client[1].held')).at(-1), 'true');
+    await open(page, 'Back to the check');
+    await cursor(page, 0, 0);
+    assert.match(await page.getByRole('banner').innerText(), /under async/);
+  }));
+
+test('the server evaluates what a property can say, and explains mistakes', () =>
+  explored(browser, LOCK_SERVER, async (page, url) => {
+    await page.goto(url);
+    await fails(page).waitFor();
+    assert.deepEqual(await along(page, 'count(p in packets if p.body is Locked)'), [...'00011211010']);
+    assert.deepEqual(await along(page, 'count(e in trace if e is Event.Output(..))'), [...'00000011223']);
+    assert.match(await (await evaluate(page, 'Client[0].hold')).innerText(), /did you mean `held`\?/);
+    await button(page, 'Edit Client[0].hold').click();
+    assert.equal(await page.getByLabel('Expression', { exact: true }).inputValue(), 'Client[0].hold');
+    await page.reload();
+    await button(page, 'Remove count(p in packets if p.body is Locked)').click();
+    assert.equal(await button(page, /^Remove/).count(), 1);
+  }));
+
+const EXPRESSIONS = {
+  lock_server: [
+    'Server.queue[0]',
+    'Server.queue == [Client[0], Client[1]] || Client[1] not in Server.queue',
+    'forall a in Client, b in Client: a.held && b.held ==> a == b',
+    '[c for c in Client if !c.held]',
+    '-Server.queue.len() * 2 - 1 - 1',
+  ],
+  kv_raft_bug: ['sum(r.term for r in Replica if r.role != Follower)', 'exists r in Replica: r.role == Leader && !r.log.is_empty()', 'Replica[0].log[0].term', '1 in Replica[0].led'],
+  bank_layers_bug: ['[b.balance for b in Branch]'],
+};
+
+test('a saved page and the server agree on the values of expressions', async () => {
+  for (const [name, expressions] of Object.entries(EXPRESSIONS)) {
+    const values = async (page, url) => {
+      await page.goto(url);
+      await panel(page, 'Run').locator('.verdict').waitFor();
+      const found = [];
+      for (const text of expressions) found.push(await along(page, text));
+      return found;
+    };
+    let expected;
+    await explored(browser, example(name), async (page, url) => (expected = await values(page, url)));
+    assert.ok(expected.every((worlds) => worlds.length > 1));
+    await saved(browser, example(name), async (page, url) => assert.deepEqual(await values(page, url), expected));
+  }
+});
+
+test('a run of the ladder can be saved, and a saved page refuses what it cannot evaluate', () =>
+  saved(
+    browser,
+    LOCK_SERVER,
+    async (page, url) => {
+      await page.goto(url);
+      await fails(page).waitFor();
+      assert.match(await page.getByRole('banner').innerText(), /under busy with/);
+      assert.match(await (await evaluate(page, 'trace.len()')).innerText(), /verdic explore evaluates any expression/);
+    },
+    { flags: ['--ladder', '--check', LOCK_SERVER.match(/^check "(.*?)"/m)[1]] },
+  ));
 
 test('changes are marked inside a large value, and a runtime error ends the run', () =>
   explored(browser, MAP, async (page, url) => {
@@ -228,11 +358,12 @@ test('every view is accessible and fits the window', async () => {
   const views = async (page, url) => {
     await page.goto(url);
     await fails(page).waitFor();
+    await evaluate(page, 'Server.queue');
     await inBothSchemes(page, 'explore');
     for (const { view, start } of JOBS) {
       await open(page, view);
       await button(page, start).click();
-      await button(page, `${start} again`).waitFor({ timeout: 60_000 });
+      await button(page, `${start} again`).waitFor();
       await inBothSchemes(page, view.toLowerCase().replace(' ', '-'));
     }
     await open(page, 'Source');
@@ -246,6 +377,12 @@ test('every view is accessible and fits the window', async () => {
     await cursor(page, 8, 9);
     await inBothSchemes(page, 'loop');
   };
+  const raft = async (page, url) => {
+    await page.goto(url);
+    await partsOf(page, 'election_safety');
+    await inBothSchemes(page, 'saved');
+  };
+  await saved(browser, example('kv_raft_bug'), raft, options);
   await explored(browser, LOCK_SERVER, views, options);
   await explored(browser, example('lock_server_live_bug'), loop, options);
 });

@@ -22,6 +22,7 @@ test('values are parsed as they are printed', () => {
   const cases = {
     '[Client[0], Server]': '<[Client[0]|Server>',
     'set[]': '<set[>',
+    '[line 3, line 12 (n: 1)]': '<[line 3|<line 12 (n=1>>',
     'map[(1, -2): [caller 0], (3, 4): []]': '<map[(1, -2)=<[caller 0>|(3, 4)=<[>>',
     'Data(seq: 1, body: Some(None))': '<Data(seq=1|body=<Some(None>>',
     '("a, b: \\"c\\")", "\\\\", ())': '<("a, b: \\"c\\")"|"\\\\"|<(>>',

@@ -1,9 +1,9 @@
 //! The instance that an example is a world of.
 
 use crate::arguments::constant;
-use crate::instance::evaluate;
 use crate::subject::Subject;
-use verdi_core::{Op, Program, Span, Value, show};
+use crate::timing::lower_timed;
+use verdi_core::{Micros, Op, Program, Span, Value, show};
 use verdi_hir::hir::{self, Check, ClaimKind, Code, CtorRef, Domain, Expr, ExprKind, PropertyRef, Ty};
 use verdi_hir::lower::{self, substitute};
 use verdi_logic::scope::Example;
@@ -13,7 +13,8 @@ pub(super) fn lowered(subject: Subject<'_>, example: &Example, conditions: Vec<C
     let Subject { program, system, .. } = subject;
     let (id, _) = program.systems.iter().find(|(_, it)| std::ptr::eq(*it, system))?;
     let (network, _) = program.networks.iter().find(|(_, it)| std::ptr::eq(*it, subject.network))?;
-    let (span, literals) = (system.span, Literals { program, span: system.span });
+    let (span, literals) =
+        (system.span, Literals { program, span: system.span, unit_us: subject.time.unit_us });
     let mut args = Vec::new();
     for ((at, param), value) in system.params.iter().enumerate().zip(&example.arguments) {
         args.push(match (subject.arguments.get(at), &param.default) {
@@ -43,6 +44,7 @@ pub(super) fn lowered(subject: Subject<'_>, example: &Example, conditions: Vec<C
         only: None,
         ordered: Vec::new(),
         from: None,
+        clocks: None,
         title: system.name.clone(),
         span,
         subject: hir::Subject::System(id, Vec::new(), args),
@@ -59,17 +61,21 @@ pub(super) fn lowered(subject: Subject<'_>, example: &Example, conditions: Vec<C
         proves: Vec::new(),
         claims: claims.map(|kind| hir::Claim { span, kind }).collect(),
     };
-    Some(lower::lower_check(program, &check, &lower::Options::default(), &evaluate).ok()?.program)
+    lower_timed(program, &check, subject.time, lower::Options::default())
 }
 
 /// The text of an argument. The instance has it as a constant, whose type has the names of constructors.
-pub(super) fn argument_text(program: &Program, value: &Value) -> Option<String> {
+pub(super) fn argument_text(program: &Program, ty: &Ty, value: &Value, unit_us: i64) -> Option<String> {
+    if *ty == Ty::Duration {
+        return Some(Micros::exact(value.as_int().checked_mul(unit_us)?).to_string());
+    }
     program.consts.values().find(|it| it.value == *value).map(|it| show(program, it.ty, value))
 }
 
 struct Literals<'p> {
     program: &'p hir::Program,
     span: Span,
+    unit_us: i64,
 }
 
 impl Literals<'_> {
@@ -79,6 +85,8 @@ impl Literals<'_> {
         let each = |values: &[Value], ty| values.iter().map(|it| self.of(it, ty)).collect::<Option<_>>();
         let kind = match (value, ty) {
             (Value::Bool(truth), _) => ExprKind::Bool(*truth),
+            (Value::Int(units), Ty::Duration) => ExprKind::Duration(units.checked_mul(self.unit_us)?),
+            (Value::Int(_), Ty::Time) => return None,
             (Value::Int(number), _) => ExprKind::Int(*number),
             (Value::Str(text), _) => ExprKind::Str(text.as_ref().into()),
             (Value::Caller(0), _) => ExprKind::FirstCaller,

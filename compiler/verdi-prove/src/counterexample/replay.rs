@@ -5,10 +5,11 @@ use super::shown::Shown;
 use crate::structure::Declared;
 use crate::subject::Subject;
 use crate::violation::{Failure, Violation};
-use verdi_core::{FaultKind, PacketStore, PropertyId, Value, show};
+use verdi_core::{FaultKind, NOW, PacketStore, Program, PropertyId, TyId, Value, show};
 use verdi_hir::hir::Code;
 use verdi_interp::Interp;
 use verdi_logic::scope::Example;
+use verdi_logic::{time_from_ints, time_to_ints};
 use verdi_machine::{Fault, Fired, Machine, Model, NodeState, World};
 
 /// So many simpler worlds are tried.
@@ -23,13 +24,14 @@ pub(super) struct Claim<'c> {
     pub(super) assumed: &'c [usize],
 }
 
-/// A world that can be changed.
+/// A world that can be changed. Its instants and durations are numbers of units.
 #[derive(Clone)]
 struct Draft {
     /// For each node its fields and timers, and last the variables of the network.
     states: Vec<Vec<Value>>,
     /// The packets and the history.
     lists: [Vec<Value>; 2],
+    unit_us: i64,
 }
 
 impl Claim<'_> {
@@ -42,12 +44,15 @@ impl Claim<'_> {
         let conditions = self.declared.iter().map(|it| it.code.clone()).chain(parts).collect();
         let machine = Machine::without_keys(Interp::new(lowered(self.subject, example, conditions)?));
         let (program, initial) = (machine.program(), machine.initial().ok()?);
+        let unit_us = self.subject.time.unit_us;
         let (before, step) = match &example.before {
             Some(sample) => {
-                let states = sample.states.iter().chain([&sample.vars]).cloned().collect();
+                let firsts = states_of(&machine, &initial, unit_us);
+                let states = sample.states.iter().zip(&firsts).map(|(own, first)| self.laid_out(own, first));
+                let states = states.chain([sample.vars.clone()]).collect();
                 let trace = if program.keeps_trace { example.trace.clone() } else { Vec::new() };
-                let draft = Draft { states, lists: [sample.packets.clone(), trace] };
-                let draft = self.simplified(&machine, self.in_order(&machine, draft)?, &initial);
+                let draft = Draft { states, lists: [sample.packets.clone(), trace], unit_us };
+                let draft = self.simplified(&machine, self.in_order(&machine, draft)?, &firsts);
                 let (before, choice) = self.breaking_step(&machine, &draft)?;
                 let step = machine.step(&before, &choice);
                 (before, Some(step))
@@ -64,7 +69,9 @@ impl Claim<'_> {
         let excluding = (0..first_part).filter(|at| step.is_some() && is_broken(&machine, *at, &before));
         let failure = Failure {
             arguments: arguments
-                .filter_map(|(_, (it, value))| Some((it.name.clone(), argument_text(program, value)?)))
+                .filter_map(|(_, (it, value))| {
+                    Some((it.name.clone(), argument_text(program, &it.ty, value, unit_us)?))
+                })
                 .collect(),
             span: explanation.span,
             bindings: bindings.map(|it| (it.name.clone(), show(program, it.ty, &it.value))).collect(),
@@ -73,6 +80,18 @@ impl Claim<'_> {
             is_partial: false,
         };
         Some(Shown::new(program, [&initial, &before, after], step.as_ref(), &explanation).violation(failure))
+    }
+
+    /// The state of a node of an example, as a draft has it. The clock follows the declared fields, and then come as many maps of
+    /// countdowns as its `first` state has.
+    fn laid_out(&self, state: &[Value], first: &[Value]) -> Vec<Value> {
+        let Some((clock, state)) = state.split_last().filter(|_| self.subject.time.clocks.is_some()) else {
+            return state.to_vec();
+        };
+        let (fields, timers) = state.split_at(state.len() - self.subject.system.members.timers.len());
+        // Without a countdown, a timer is due.
+        let countdowns = vec![Value::map(Vec::new()); first.len().saturating_sub(state.len() + 1)];
+        [fields, std::slice::from_ref(clock), &countdowns, timers].concat()
     }
 
     /// The world of a draft and a step that breaks the invariant, if the world has all that are assumed.
@@ -100,10 +119,11 @@ impl Claim<'_> {
     }
 
     /// A draft that still has such a step, and is as much like the initial world as possible.
-    fn simplified(&self, machine: &Machine, mut draft: Draft, initial: &World) -> Draft {
-        let (initial, mut tries) = (states_of(machine, initial), 0..TRIES_MAX);
+    fn simplified(&self, machine: &Machine, mut draft: Draft, initial: &[Vec<Value>]) -> Draft {
+        let mut tries = 0..TRIES_MAX;
         loop {
-            let mut simpler = draft.simpler(&initial).into_iter().zip(&mut tries).map(|it| it.0);
+            let mut simpler =
+                draft.simpler(machine.program(), initial).into_iter().zip(&mut tries).map(|it| it.0);
             match simpler
                 .find(|it| !self.subject.work.is_stopped() && self.breaking_step(machine, it).is_some())
             {
@@ -129,15 +149,17 @@ fn is_broken(machine: &Machine, invariant: usize, world: &World) -> bool {
 }
 
 /// See [`Draft::states`].
-fn states_of(machine: &Machine, world: &World) -> Vec<Vec<Value>> {
+fn states_of(machine: &Machine, world: &World, unit_us: i64) -> Vec<Vec<Value>> {
     let program = machine.program();
+    let plain = |ty: TyId, value: &Value| time_to_ints(&program.types, ty, value, &|us, _| us / unit_us);
     let state = |node: u32| {
-        let fields = program.kind_of(node).fields.keys().map(|it| world.node(node).field(it).clone());
+        let fields =
+            program.kind_of(node).fields.iter().map(|(id, it)| plain(it.ty, world.node(node).field(id)));
         let timers =
             (0..program.timers.len() as u32).map(|it| Value::Bool(world.node(node).armed().contains(&it)));
         fields.chain(timers).collect()
     };
-    let vars = program.network.vars.keys().map(|var| world.var(var).clone()).collect();
+    let vars = program.network.vars.iter().map(|(id, it)| plain(it.ty, world.var(id))).collect();
     (0..world.node_count()).map(state).chain([vars]).collect()
 }
 
@@ -147,19 +169,24 @@ impl Draft {
         if states.len() != program.nodes.len() {
             return None;
         }
+        let timed = |(value, ty): (&Value, TyId)| time_from_ints(&program.types, ty, value, self.unit_us);
         let state = |(node, state): (u32, &Vec<Value>)| {
             let kind = program.kind_of(node);
             let (fields, timers) = state.split_at(kind.fields.len());
             let armed = (0..).zip(timers).filter(|(timer, it)| it.as_bool() && kind.timers.contains(timer));
-            NodeState::new(fields.to_vec(), armed.map(|it| it.0).collect())
+            let fields = fields.iter().zip(kind.fields.values().map(|it| it.ty)).map(timed);
+            NodeState::new(fields.collect(), armed.map(|it| it.0).collect())
         };
         // A last variable may say that the nodes have started.
-        let vars: Vec<Value> = vars.iter().cloned().chain(program.start.map(|_| Value::Bool(true))).collect();
-        machine.any_world((0..).zip(states).map(state).collect(), &self.lists[0], &vars, &self.lists[1]).ok()
+        let vars = vars.iter().zip(program.network.vars.values().map(|it| it.ty)).map(timed);
+        let vars: Vec<Value> = vars.chain(program.start.map(|_| Value::Bool(true))).collect();
+        let [packets, trace] = [(0, program.special.packet), (1, program.special.event)]
+            .map(|(at, ty)| Vec::from_iter(self.lists[at].iter().map(|it| timed((it, ty)))));
+        machine.any_world((0..).zip(states).map(state).collect(), &packets, &vars, &trace).ok()
     }
 
-    /// The drafts with one thing less, or with one value that is simpler or as at the start.
-    fn simpler(&self, initial: &[Vec<Value>]) -> Vec<Self> {
+    /// The drafts with one thing less, or with one value that is simpler or as at the start. Clocks stay: others may be too far apart.
+    fn simpler(&self, program: &Program, initial: &[Vec<Value>]) -> Vec<Self> {
         let mut drafts = Vec::new();
         let mut add = |change: &dyn Fn(&mut Self)| {
             let mut draft = self.clone();
@@ -169,10 +196,14 @@ impl Draft {
         for (at, list) in self.lists.iter().enumerate() {
             shorter(list).for_each(|list| add(&|draft| draft.lists[at].clone_from(&list)));
         }
+        let is_clock = |row: usize, at: usize| {
+            let kind = (row < program.nodes.len()).then(|| program.kind_of(row as u32));
+            kind.and_then(|kind| kind.field_named(NOW)).is_some_and(|now| now.as_u32() as usize == at)
+        };
         let slots = || {
             let all =
                 self.states.iter().enumerate().flat_map(|(row, it)| (0..it.len()).map(move |at| (row, at)));
-            all.filter(|(row, at)| self.states[*row][*at] != initial[*row][*at])
+            all.filter(|(row, at)| self.states[*row][*at] != initial[*row][*at] && !is_clock(*row, *at))
         };
         for (row, at) in slots() {
             add(&|draft| draft.states[row][at] = initial[row][at].clone());

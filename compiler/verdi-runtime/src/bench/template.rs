@@ -58,7 +58,7 @@ impl Template {
             let fields = constructor.fields.iter().enumerate().map(|(at, (_, kind))| match kind {
                 Kind::Text if is_key(at) => Some(" $key"),
                 Kind::Text => Some(" $value:8"),
-                Kind::Int => Some(" $int:1000000"),
+                Kind::Int | Kind::Duration => Some(" $int:1000000"),
                 Kind::Bool | Kind::Json => None,
             });
             Some(constructor.verb() + &fields.collect::<Option<String>>()?)

@@ -20,7 +20,7 @@ pub(super) struct Backup {
 pub(super) struct Restore {
     /// The backup
     file: PathBuf,
-    /// A node whose folder is on this machine [default: all nodes]
+    /// A node whose folder is on this host [default: all nodes]
     #[arg(long, value_name = "NODE")]
     node: Vec<String>,
 }

@@ -58,7 +58,11 @@ pub(super) fn add_verbs<S: Service>(program: Command) -> Command {
             Arg::new(name)
                 .required(true)
                 .value_name(name.to_uppercase())
-                .help(if kind == Kind::Json { format!("JSON: {JSON}") } else { String::new() })
+                .help(match kind {
+                    Kind::Json => format!("JSON: {JSON}"),
+                    Kind::Duration => "A duration, such as 500ms or 2s".to_owned(),
+                    Kind::Int | Kind::Bool | Kind::Text => String::new(),
+                })
                 .allow_negative_numbers(true)
                 .value_parser(move |text: &str| kind.parse(text))
         });

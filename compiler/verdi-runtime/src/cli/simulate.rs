@@ -185,6 +185,7 @@ fn failures<P: Process>(list: &str, has_members: bool, with_events: bool) -> Res
     match list {
         "all" => Ok(Failure::SURVIVABLE
             .iter()
+            .chain(Failure::OF_CLOCKS.iter().filter(|_| P::READS_CLOCK))
             .copied()
             .chain(can.into_iter().map(|(failure, _)| failure))
             .collect()),

@@ -32,6 +32,6 @@ pub(super) fn status<P: Process>(cluster: &Cluster) -> Result<()> {
             }
         }
     }
-    ensure!(is_up, "no node answers: `up` starts all nodes on this machine, and `serve` starts one");
+    ensure!(is_up, "no node answers: `up` starts all nodes on this host, and `serve` starts one");
     Ok(())
 }

@@ -1,14 +1,13 @@
 use crate::cluster::Cluster;
+use crate::os::{self, Signal, StopRequests};
 use crate::process::{Identity, Process};
 use anyhow::{Context, Result, bail};
-use rustix::process::{Pid, Signal, kill_process};
 use std::io::{IsTerminal, Write};
 use std::path::Path;
 use std::process::Stdio;
 use std::time::Duration;
 use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
 use tokio::process::{Child, Command};
-use tokio::signal::unix::{SignalKind, signal};
 
 /// A node that has not stopped this long after SIGTERM is killed.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -17,21 +16,18 @@ const PATIENCE: Duration = Duration::from_secs(5);
 pub(super) fn up<P: Process>(cluster: &Cluster, path: &Path) -> Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
-        let mut terminate = signal(SignalKind::terminate())?;
-        let mut interrupt = signal(SignalKind::interrupt())?;
+        let mut stop = StopRequests::listen()?;
         let lanes =
             P::Node::NAMES.iter().enumerate().map(|(index, name)| Lane::new(index, name, P::Node::NAMES));
         let children = lanes.map(|lane| start(lane, path)).collect::<Result<Vec<_>>>()?;
-        let pids: Vec<Pid> =
-            children.iter().filter_map(|(_, child)| Pid::from_raw(child.id()? as i32)).collect();
+        let pids: Vec<u32> = children.iter().filter_map(|(_, child)| child.id()).collect();
         let mut ends = tokio::task::JoinSet::new();
         for (lane, child) in children {
             ends.spawn(watch(lane, child));
         }
         tracing::debug!("{} nodes of {} run", pids.len(), cluster.name);
         let signalled = tokio::select! {
-            _ = terminate.recv() => true,
-            _ = interrupt.recv() => true,
+            () = stop.next() => true,
             // A cluster can lose some of its nodes, but not all.
             () = all(&mut ends) => false,
         };
@@ -40,7 +36,7 @@ pub(super) fn up<P: Process>(cluster: &Cluster, path: &Path) -> Result<()> {
         }
         for pid in pids {
             // This fails for nodes that have already stopped.
-            let _ = kill_process(pid, Signal::TERM);
+            let _ = os::send(pid, Signal::Terminate);
         }
         // Nodes that still run are killed when their handles are dropped.
         let _ = tokio::time::timeout(PATIENCE, all(&mut ends)).await;
@@ -88,14 +84,13 @@ impl Lane {
 
 fn start(lane: Lane, path: &Path) -> Result<(Lane, Child)> {
     let program = std::env::current_exe().context("cannot find this program")?;
-    let child = Command::new(program)
+    // An interrupt from the terminal must only reach this process, which then stops the nodes.
+    let child = os::leave_process_group(&mut Command::new(program))
         .args(["serve", lane.name, "--cluster"])
         .arg(path)
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
-        // An interrupt from the terminal must only reach this process, which then stops the nodes.
-        .process_group(0)
         .kill_on_drop(true)
         .spawn()
         .with_context(|| format!("cannot start {}", lane.name))?;

@@ -1,6 +1,6 @@
 use super::frame::Frame;
 use super::identity::Identity;
-use super::{JournalError, LOG, Written, log_name, position, snapshot, successor};
+use super::{JournalError, LOG, Snapshot, Written, log_name, position, snapshot, successor};
 use crate::disk::Disk;
 use crate::journal_error::{Doing, path};
 use crate::node::{Event, Node, Position};
@@ -36,8 +36,8 @@ pub(super) fn recover<P: Process, D: Disk>(
     let last = at(snapshot::SNAPSHOT).max().map(|at| (at, snapshot::name(at)));
     let (node, snapshot) = match last.or(taken_over.map(|at| (at, successor::FIRST.to_owned()))) {
         Some((at, name)) => {
-            let (process, snapshot) = snapshot::read(disk, at, name)?;
-            (Node::restored(me, process, at, seed), Some(snapshot))
+            let (Snapshot { process, clock, .. }, snapshot) = snapshot::read(disk, at, name)?;
+            (Node::restored(me, process, at, seed).with_clock_after(clock), Some(snapshot))
         }
         None => (Node::new(me, seed).map_err(JournalError::Fault)?, None),
     };

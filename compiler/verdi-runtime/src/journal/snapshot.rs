@@ -1,5 +1,6 @@
 use super::frame::checksum;
 use super::{JournalError, Position};
+use crate::Time;
 use crate::data::apart::{self, Parts, PartsRead};
 use crate::disk::{Disk, File};
 use crate::journal_error::{Doing, path};
@@ -14,6 +15,8 @@ use std::rc::Rc;
 pub struct Snapshot<P: Process> {
     pub(super) at: Position,
     pub(super) process: P,
+    /// The time of that event. It is only stored if the system reads the clock.
+    pub(super) clock: Time,
 }
 
 /// A snapshot that is on the disk. Recovery uses it after [`Journal::adopt`](super::Journal::adopt).
@@ -48,7 +51,7 @@ pub(super) fn new_name(at: Position) -> String {
 impl<P: Process> Snapshot<P> {
     /// The current state of a node.
     pub fn of(node: &Node<P>) -> Self {
-        Self { at: node.at(), process: node.process().clone() }
+        Self { at: node.at(), process: node.process().clone(), clock: node.clock().unwrap_or_default() }
     }
 
     /// Writes the snapshot. This can be done on any thread.
@@ -70,7 +73,10 @@ impl<P: Process> Snapshot<P> {
     pub fn write_to<D: Disk>(&self, disk: &D, name: &str) -> io::Result<Written> {
         let file = BufWriter::with_capacity(1 << 18, disk.create(name, 0)?);
         let parts = Rc::new(RefCell::new(PartsFile { file, at: 0 }));
-        let rest = apart::to_bytes(&self.process, Box::new(Rc::clone(&parts)))?;
+        let rest = match P::READS_CLOCK {
+            true => apart::to_bytes(&(&self.process, self.clock), Box::new(Rc::clone(&parts)))?,
+            false => apart::to_bytes(&self.process, Box::new(Rc::clone(&parts)))?,
+        };
         let mut parts = parts.borrow_mut();
         let rest_at = parts.at;
         parts.write_part(&rest)?;
@@ -86,10 +92,10 @@ pub(super) fn read<P: Process, D: Disk>(
     disk: &D,
     at: Position,
     name: String,
-) -> Result<(P, Written), JournalError> {
+) -> Result<(Snapshot<P>, Written), JournalError> {
     let file = disk.open(&name).doing("open", disk, || name.clone())?;
     match parse(file) {
-        Ok((process, bytes)) => Ok((process, Written { at, bytes })),
+        Ok((process, clock, bytes)) => Ok((Snapshot { at, process, clock }, Written { at, bytes })),
         Err((source, offset)) => match source.kind() {
             io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof => {
                 Err(JournalError::Damaged { file: path(disk, &name), offset })
@@ -101,21 +107,24 @@ pub(super) fn read<P: Process, D: Disk>(
 
 /// The state in the bytes of a snapshot. `None` if they are damaged.
 pub(crate) fn state_in<P: Process>(bytes: Vec<u8>) -> Option<P> {
-    parse(io::Cursor::new(bytes)).ok().map(|(process, _)| process)
+    parse(io::Cursor::new(bytes)).ok().map(|(process, ..)| process)
 }
 
-/// Returns the state in a snapshot and the size of its parts, or an error and its offset.
-fn parse<P: Process>(file: impl Read + Seek + 'static) -> Result<(P, u64), (Error, u64)> {
+/// Returns the state in a snapshot, its time and the size of its parts, or an error and its offset.
+fn parse<P: Process>(file: impl Read + Seek + 'static) -> Result<(P, Time, u64), (Error, u64)> {
     let parts = Rc::new(RefCell::new(PartsFile { file, at: 0 }));
-    let read = || -> io::Result<(P, u64)> {
+    let read = || -> io::Result<(P, Time, u64)> {
         let mut rest = Vec::new();
         let rest_at = parts.borrow_mut().seek_rest()?;
         parts.borrow_mut().read_part(&mut rest)?;
         let bytes = parts.borrow().at;
         parts.borrow_mut().seek(0)?;
-        let process = apart::from_bytes(&rest, Box::new(Rc::clone(&parts)))?;
+        let (process, clock) = match P::READS_CLOCK {
+            true => apart::from_bytes(&rest, Box::new(Rc::clone(&parts)))?,
+            false => (apart::from_bytes(&rest, Box::new(Rc::clone(&parts)))?, Time::default()),
+        };
         if parts.borrow().at == rest_at {
-            Ok((process, bytes))
+            Ok((process, clock, bytes))
         } else {
             Err(io::ErrorKind::InvalidData.into())
         }

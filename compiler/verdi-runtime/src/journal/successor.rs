@@ -5,6 +5,7 @@ use crate::disk::Disk;
 use crate::journal_error::Doing;
 use crate::process::Process;
 use crate::succession::Successor;
+use crate::{Time, clock};
 
 /// The first snapshot of a program that takes over from an earlier one. It has this name until there is another, because a file that is
 /// being renamed could be lost. If a crash comes before the new program owns the folder, the earlier one removes a file with this ending.
@@ -13,7 +14,7 @@ pub(super) const FIRST: &str = "successor.new";
 /// Turns the journal of an earlier program into one of this program. Returns whether there was one.
 ///
 /// The state that the node had last is written beside the old files. Once the identity names the new program, these are removed. If a crash
-/// comes between, the next start does the rest.
+/// comes between, the next start does the rest. The initial values of new fields read [`Time::now`].
 ///
 /// # Errors
 /// As [`Journal::open`].
@@ -41,13 +42,16 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
         Journal::open_sized::<S::Before>(disk.clone(), cluster, before, 0, sizes)?;
     let mut identity = Identity::new::<S>(cluster, me);
     if !fresh {
-        let process = S::state(node.process()).map_err(JournalError::Fault)?;
+        let clock = node.clock().unwrap_or_default().max(Time::now());
+        let process = clock::during(clock, || S::state(node.process())).0.map_err(JournalError::Fault)?;
         let process = process.ok_or_else(|| JournalError::Foreign {
             folder: disk.to_string(),
             found: found.to_string(),
             wanted: identity.to_string(),
         })?;
-        Snapshot { at: node.at(), process }.write_to(disk, FIRST).doing("write", disk, || FIRST.into())?;
+        Snapshot { at: node.at(), process, clock }
+            .write_to(disk, FIRST)
+            .doing("write", disk, || FIRST.into())?;
         disk.sync().doing("sync", disk, String::new)?;
         (identity.begun, identity.taken_over) = (true, Some(node.at()));
     }

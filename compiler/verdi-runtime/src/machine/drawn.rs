@@ -106,10 +106,13 @@ impl<'de> Deserializer<'de> for Drawn<'_> {
     }
 
     fn deserialize_newtype_struct<V: Visitor<'de>>(
-        self,
-        _: &'static str,
+        mut self,
+        name: &'static str,
         visitor: V,
     ) -> Result<V::Value, Error> {
+        if name == crate::data::DURATION {
+            return visitor.visit_i64(crate::Duration::from_secs(self.int()).as_micros());
+        }
         visitor.visit_newtype_struct(self)
     }
 

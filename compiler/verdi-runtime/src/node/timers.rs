@@ -1,43 +1,80 @@
-use crate::process::{Process, Purpose, Timer};
+use crate::process::{Countdown, Effects, Process, Purpose, Timer};
 use crate::{Random, Set};
-use std::collections::VecDeque;
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 /// The armed timers of a node, and when each fires. There are few, so a list is enough.
 #[derive(Debug)]
 pub(super) struct Timers<P: Process> {
     armed: Vec<(Duration, P::Timer)>,
-    /// The first ticket of the waits that began at each time, as long as one of them may have time left.
-    begun: VecDeque<(i64, Duration)>,
+    /// When timers are due that are still to be armed.
+    counting: BTreeMap<P::Timer, Duration>,
+    /// When waits are due, by timer and ticket. One that is not here is due.
+    waits: BTreeMap<(P::Timer, i64), Duration>,
     random: Random,
 }
 
-/// A wait that cannot end when its time is over is tried again after its duration, or after this.
+/// A timer whose handler cannot go on is tried again after its delay, or after this.
 const RETRY_MIN: Duration = Duration::from_millis(1);
 
 impl<P: Process> Timers<P> {
     pub(super) fn new(seed: u64) -> Self {
-        Self { armed: Vec::new(), begun: VecDeque::new(), random: Random::new(seed) }
+        Self {
+            armed: Vec::new(),
+            counting: BTreeMap::new(),
+            waits: BTreeMap::new(),
+            random: Random::new(seed),
+        }
     }
 
     /// Arms the periodic timers and disarms all others, as when a node starts.
     pub(super) fn reset(&mut self, timers: &[P::Timer], now: Duration) {
         self.armed.clear();
+        self.counting.clear();
+        self.waits.clear();
         for timer in timers.iter().filter(|timer| timer.schedule().every) {
             self.arm(*timer, now);
         }
     }
 
     /// Arms and disarms timers as a handler requests.
-    pub(super) fn follow(&mut self, changes: &[(P::Timer, bool)], now: Duration) {
-        for (timer, arm) in changes {
-            if *arm && timer.purpose() != Purpose::Declared {
-                self.try_soon(*timer, now);
-                continue;
+    pub(super) fn follow(&mut self, fx: &Effects<P>, now: Duration) {
+        let mut countdowns = fx.countdowns.iter().peekable();
+        for at in 0..=fx.timers.len() {
+            while let Some((_, timer, change)) = countdowns.next_if(|(before, ..)| *before <= at) {
+                self.count(*timer, *change, now);
             }
-            self.disarm(*timer);
-            if *arm {
-                self.arm(*timer, now);
+            match fx.timers.get(at) {
+                Some(&(timer, true)) if timer.purpose() == Purpose::Declared => self.arm(timer, now),
+                Some(&(timer, true)) => self.try_soon(timer, now),
+                Some(&(timer, false)) => self.count(timer, Countdown::Clear, now),
+                None => {}
+            }
+        }
+    }
+
+    fn count(&mut self, timer: P::Timer, change: Countdown, now: Duration) {
+        match change {
+            Countdown::Set(duration) => {
+                self.take(timer);
+                self.counting.insert(timer, now + duration);
+            }
+            Countdown::Begin => {
+                let at = self.take(timer).unwrap_or_else(|| now + self.delay(timer));
+                self.counting.insert(timer, at);
+            }
+            Countdown::Clear => {
+                self.take(timer);
+            }
+            Countdown::BeginWait(ticket, duration) => {
+                self.waits.insert((timer, ticket), now + duration);
+                for (at, _) in self.armed.iter_mut().filter(|(_, armed)| *armed == timer) {
+                    *at = (now + duration).min(*at);
+                }
+            }
+            Countdown::EndWait(ticket) => {
+                self.waits.remove(&(timer, ticket));
             }
         }
     }
@@ -49,41 +86,54 @@ impl<P: Process> Timers<P> {
         }
     }
 
-    /// Notes an event of a node with these timers, and the first wait that it has begun.
-    pub(super) fn follow_waits(&mut self, timers: &[P::Timer], first: Option<i64>, now: Duration) {
-        let of = |purpose: Purpose| timers.iter().filter(move |timer| timer.purpose() == purpose);
-        of(Purpose::Resumes).for_each(|timer| self.try_soon(*timer, now));
-        let longest = of(Purpose::EndsWaits).map(|timer| timer.schedule().from).max().unwrap_or_default();
-        self.begun.extend(first.map(|ticket| (ticket, now)));
-        self.begun.drain(..self.begun.partition_point(|(_, at)| *at + longest <= now));
-    }
-
-    /// The last ticket whose wait has lasted as long as a timer says.
-    pub(super) fn overdue(&self, timer: P::Timer, now: Duration) -> i64 {
-        let is_over = |(_, at): &(i64, Duration)| *at + timer.schedule().from <= now;
-        self.begun.get(self.begun.partition_point(is_over)).map_or(i64::MAX, |(first, _)| first - 1)
-    }
-
-    /// Arms a timer again whose handler had nothing to choose from, maybe because it is too early for the wait with a ticket.
-    pub(super) fn put_off(&mut self, timer: P::Timer, too_early: Option<i64>, now: Duration) {
-        let begun = too_early.and_then(|ticket| {
-            self.begun.get(self.begun.partition_point(|(first, _)| *first <= ticket).checked_sub(1)?)
-        });
-        let (delay, begun) = (timer.schedule().from, begun.map(|(_, at)| *at));
-        if timer.purpose() != Purpose::Resumes && !timer.schedule().every {
-            self.armed.push((begun.map_or(now + delay.max(RETRY_MIN), |at| at + delay), timer));
+    /// Lets the timers among these fire now that end `yield` and `await until`.
+    pub(super) fn resume(&mut self, timers: &[P::Timer], now: Duration) {
+        for timer in timers.iter().filter(|timer| timer.purpose() == Purpose::Resumes) {
+            self.try_soon(*timer, now);
         }
     }
 
-    fn arm(&mut self, timer: P::Timer, now: Duration) {
-        let schedule = timer.schedule();
-        let spread = schedule.to.saturating_sub(schedule.from).as_micros() as u64;
-        let more = self.random.below(spread.saturating_add(1));
-        self.armed.push((now + schedule.from + Duration::from_micros(more), timer));
+    /// Notes waits without durations of their own; see [`Process::tickets`].
+    pub(super) fn begin_waits(&mut self, timers: &[P::Timer], tickets: RangeInclusive<i64>, now: Duration) {
+        for ticket in tickets {
+            self.waits.retain(|_, at| *at > now);
+            for timer in timers.iter().filter(|timer| timer.purpose() == Purpose::EndsWaits) {
+                self.count(*timer, Countdown::BeginWait(ticket, timer.schedule().from), now);
+            }
+        }
     }
 
-    fn disarm(&mut self, timer: P::Timer) {
-        self.armed.retain(|(_, armed)| *armed != timer);
+    /// The tickets of a timer's waits that have time left, in order, and when each is due.
+    pub(super) fn early(&self, timer: P::Timer, now: Duration) -> impl Iterator<Item = (i64, Duration)> {
+        let waits = self.waits.range((timer, i64::MIN)..=(timer, i64::MAX));
+        waits.filter(move |(_, at)| **at > now).map(|((_, ticket), at)| (*ticket, *at))
+    }
+
+    /// Arms a timer again whose handler had nothing to choose from, maybe because it is too early for all of its waits.
+    pub(super) fn put_off(&mut self, timer: P::Timer, is_too_early: bool, now: Duration) {
+        if timer.purpose() != Purpose::Resumes && !timer.schedule().every {
+            let retry = (!is_too_early).then(|| now + timer.schedule().from.max(RETRY_MIN));
+            let next = self.early(timer, now).map(|(_, at)| at).chain(retry).min();
+            self.armed.extend(next.map(|at| (at, timer)));
+        }
+    }
+
+    fn delay(&mut self, timer: P::Timer) -> Duration {
+        let schedule = timer.schedule();
+        let spread = schedule.to.saturating_sub(schedule.from).as_micros() as u64;
+        schedule.from + Duration::from_micros(self.random.below(spread.saturating_add(1)))
+    }
+
+    fn arm(&mut self, timer: P::Timer, now: Duration) {
+        let at = self.counting.remove(&timer).unwrap_or_else(|| now + self.delay(timer));
+        self.take(timer);
+        self.armed.push((at, timer));
+    }
+
+    /// Disarms a timer, and ends its countdown. Returns when it was due.
+    fn take(&mut self, timer: P::Timer) -> Option<Duration> {
+        let armed = self.armed.iter().position(|(_, armed)| *armed == timer);
+        self.counting.remove(&timer).or(armed.map(|at| self.armed.remove(at).0))
     }
 
     pub(super) fn deadline(&self) -> Option<Duration> {
@@ -95,7 +145,7 @@ impl<P: Process> Timers<P> {
         if at > now {
             return None;
         }
-        self.disarm(timer);
+        self.take(timer);
         if timer.schedule().every {
             self.arm(timer, now);
         }

@@ -97,7 +97,7 @@ fn take_some<P: Process>(
     connection: &Rc<Connection>,
     frames: &mut Incoming,
 ) -> io::Result<bool> {
-    let (mut engine, now) = (host.engine.borrow_mut(), host.now());
+    let (mut engine, now) = host.engine_now();
     host.wake.notify_one();
     while connection.open.get() < host.cluster.limits.open_requests && !engine.is_busy(now) {
         let Some(frame) = frames.next()? else { return Ok(true) };

@@ -229,7 +229,7 @@ fn take_all<P: Process>(
     frames: &mut Incoming,
     before: Option<Translation>,
 ) -> io::Result<()> {
-    let (mut engine, now) = (host.engine.borrow_mut(), host.now());
+    let (mut engine, now) = host.engine_now();
     while let Some(frame) = frames.next()? {
         engine.packet(peer, PacketOf::<P>::read(frame, before)?, now);
     }

@@ -1,6 +1,6 @@
 use super::operator::Operator;
 use super::server::Server;
-use super::{Next, World};
+use super::{Arrival, Next, World};
 use crate::Random;
 use crate::process::Process;
 use std::time::Duration;
@@ -57,9 +57,16 @@ pub enum Failure {
     OldCopy,
     /// All nodes but one lose their disks.
     LostMajority,
+    /// For a while, the date of a machine is up to two seconds ahead or behind.
+    Skew,
+    /// A clock stands still for up to a second, or jumps that far ahead.
+    Slip,
 }
 
 impl Failure {
+    /// What only matters to a system that reads the clock.
+    pub const OF_CLOCKS: &'static [Self] = &[Self::Skew, Self::Slip];
+
     /// What an operator does to a system with members.
     pub const OF_MEMBERS: &'static [Self] = &[
         Self::LostDisk,
@@ -170,6 +177,18 @@ fn begin<P: Process>(failure: Failure, node: usize, servers: &mut [Server<P>], w
             server.paused_until = world.now + world.between(Duration::ZERO, Duration::from_secs(3))
         }
         Failure::Drift => server.clock.set_speed(900_000 + world.random.below(200_001), world.now),
+        Failure::Skew => server.clock.skew_us = world.random.below(4_000_001) as i64 - 2_000_000,
+        Failure::Slip => {
+            let by = world.between(Duration::from_millis(1), Duration::from_secs(1));
+            if world.random.chance(0.5) {
+                server.clock.stand_still(by, world.now)
+            } else {
+                server.clock.jump(by)
+            }
+            if let Some(life) = server.running() {
+                world.arrange(Duration::ZERO, Next::Arrive { node, arrival: Arrival::Turn { life } });
+            }
+        }
         Failure::Crash | Failure::PowerCut => {
             let Some(life) = server.running() else { return false };
             server.loses_power |= failure == Failure::PowerCut;
@@ -238,6 +257,7 @@ pub(super) fn mend<P: Process>(
         Failure::Delay => world.links.delay = 0.0,
         Failure::Partition => world.links.cut.iter_mut().for_each(|row| row.fill(false)),
         Failure::Drift => server.clock.set_speed(1_000_000, world.now),
+        Failure::Skew => server.clock.skew_us = 0,
         Failure::SlowDisks => servers.iter_mut().for_each(|server| server.slow_disk = false),
         Failure::FullDisk => server.disk.set_full(false),
         Failure::Lie => server.disk.set_lying(false),

@@ -1,7 +1,7 @@
 //! A machine of the simulated cluster. It drives the same [engine](crate::engine) as a real one.
 
 use super::asker::Asker;
-use super::clock::Clock;
+use super::clock::{BEGINNING_US, Clock};
 use super::{Arrival, Failure, Next, Stopped, World};
 use crate::disk::Simulated;
 use crate::engine::{self, Action, Answer, Engine, Stop, Visit};
@@ -26,9 +26,6 @@ const REQUEST_TIME: Duration = Duration::from_secs(5);
 
 /// So little that nodes do get full.
 const PENDING_BYTES: usize = 2 << 10;
-
-/// The time at which a simulation begins, in microseconds since 1970.
-const BEGINNING_US: u64 = 1 << 50;
 
 pub(super) type SimulatedEngine<P> = Engine<P, Simulated, Asker>;
 
@@ -126,7 +123,13 @@ impl<P: Process> Server<P> {
             forgetful: world.settings.forgetful,
         };
         let opened = Journal::open_sized(self.disk.clone(), CLUSTER, self.me, world.random.draw(), SIZES);
-        let started = opened.and_then(|Opened { node, journal, fresh }| {
+        let date = self.clock.date(world.now);
+        let lead = opened.as_ref().map_or(Duration::ZERO, |opened| opened.node.clock_lead(date));
+        if !lead.is_zero() && lead <= crate::clock::RESERVED {
+            return world.arrange(lead, Next::Begin { node: self.me.index() });
+        }
+        let started = opened.and_then(|Opened { mut node, journal, fresh }| {
+            node.follow_clock(date, Duration::ZERO);
             let started = (self.clock.show(world.now), node.at());
             let engine = Engine::start(node, fresh, self.disk.clone(), settings)?;
             let visits = vec![None; P::Node::NAMES.len()];
@@ -226,6 +229,7 @@ impl<P: Process> Server<P> {
         let running = self.process.as_mut()?;
         let now = self.clock.show(world.now) - running.started.0;
         let before = running.engine.node().at();
+        running.engine.follow_clock(self.clock.date(world.now), now);
         let result = change(&mut running.engine, now);
         let mut actions = Vec::new();
         let next = match running.engine.turn(now, &mut actions) {

@@ -28,7 +28,7 @@ pub(super) struct Link {
 }
 
 impl Link {
-    /// Forwards connections from one port of this machine to another.
+    /// Forwards connections from one port of this host to another.
     pub(super) async fn open(from: u16, to: u16) -> io::Result<Self> {
         let listener = TcpListener::bind(("127.0.0.1", from)).await?;
         let (condition, now) = watch::channel(Condition::Open);

@@ -1,8 +1,8 @@
 use super::Settings;
 use crate::Random;
+use crate::os::{self, Signal};
 use crate::service::Service;
 use anyhow::{Context, Result};
-use rustix::process::{Pid, Resource, Rlimit, Signal, kill_process, prlimit};
 use std::fs::File;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -79,7 +79,7 @@ impl Machine {
         let log = File::options().create(true).append(true).open(&self.log);
         let mut log =
             tokio::fs::File::from_std(log.with_context(|| format!("cannot write `{}`", self.log.display()))?);
-        let mut process = Command::new("sh")
+        let mut process = os::leave_process_group(&mut Command::new("sh"))
             .args(["-c", WITHOUT_SIGXFSZ])
             .arg(&self.program)
             .args(["serve", self.name, "--cluster"])
@@ -87,7 +87,6 @@ impl Machine {
             .stdin(Stdio::null())
             .stdout(if self.events.is_some() { Stdio::piped() } else { Stdio::null() })
             .stderr(Stdio::piped())
-            .process_group(0)
             .kill_on_drop(true)
             .spawn()
             .with_context(|| format!("cannot start {}", self.name))?;
@@ -150,11 +149,8 @@ impl Machine {
             _ => (Condition::Full, "disks full"),
         };
         match condition {
-            Condition::Stopped => kill_process(pid, Signal::STOP)?,
-            Condition::Full => {
-                let most = Some(random.below(256 << 10));
-                prlimit(Some(pid), Resource::Fsize, Rlimit { current: most, maximum: None })?;
-            }
+            Condition::Stopped => os::send(pid, Signal::Pause)?,
+            Condition::Full => os::limit_file_size(pid, random.below(256 << 10))?,
             Condition::Down | Condition::Healthy => self.kill().await,
         }
         self.condition = condition;
@@ -192,7 +188,7 @@ impl Machine {
         self.keeps = 0;
         match (self.condition, self.pid()) {
             (Condition::Healthy, Some(_)) => {}
-            (Condition::Stopped, Some(pid)) => kill_process(pid, Signal::CONT)?,
+            (Condition::Stopped, Some(pid)) => os::send(pid, Signal::Continue)?,
             _ => {
                 self.kill().await;
                 self.start().await?;
@@ -202,8 +198,8 @@ impl Machine {
         Ok(())
     }
 
-    fn pid(&self) -> Option<Pid> {
-        Pid::from_raw(self.process.as_ref()?.id()? as i32)
+    fn pid(&self) -> Option<u32> {
+        self.process.as_ref()?.id()
     }
 
     /// Kills the process, and waits for its end, because the next process needs the same ports.
@@ -227,6 +223,6 @@ impl Machine {
 fn events(folder: &Path, index: usize) -> Result<PathBuf> {
     let data = folder.join("data");
     std::fs::create_dir_all(&data)?;
-    std::os::unix::fs::symlink("/dev/stdout", data.join(format!("{index}.events.jsonl")))?;
+    os::link_to_standard_output(&data.join(format!("{index}.events.jsonl")))?;
     Ok(folder.join(format!("{index}.events.jsonl")))
 }

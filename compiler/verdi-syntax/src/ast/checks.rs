@@ -1,6 +1,6 @@
 //! Checks and tests.
 
-use super::{Doc, Expr, Name, NetworkUse, Pattern};
+use super::{Arg, Doc, Expr, Name, NetworkUse, Pattern};
 use smol_str::SmolStr;
 use verdi_diagnostics::Span;
 
@@ -71,6 +71,8 @@ pub enum ClauseKind {
     Symmetric(Vec<Name>),
     /// `reduce`.
     Reduce,
+    /// `clocks(skew: 2s)`.
+    Clocks(Vec<Arg>),
     /// `holds p, q`.
     Holds(Vec<Name>),
     /// `proves p, q`.
@@ -129,6 +131,9 @@ pub struct TestStep {
 pub enum TestStepKind {
     /// `expect e`.
     Expect(Expr),
+    /// `clocks(late: 0s)`, which is a clause of the test rather than a step. Without labels, it is read as a [`Self::Rule`], because a
+    /// network may have a rule of that name.
+    Clocks(Vec<Arg>),
     /// `input P at n`, or `input P at n from 1` with the number of the caller.
     Input {
         /// The input: a constructor call.

@@ -20,6 +20,8 @@ pub struct Expr {
 pub enum ExprKind {
     /// `12`. The lexer has reported literals beyond 64 bits.
     Int(i64),
+    /// `150ms`, in microseconds.
+    Duration(u64),
     /// `true`.
     Bool(bool),
     /// `"text"`, with escapes replaced.
@@ -62,8 +64,8 @@ pub enum ExprKind {
         quorum: Option<Box<Expr>>,
         /// The call.
         call: Box<Expr>,
-        /// The timeout, in microseconds.
-        within: Option<u64>,
+        /// The timeout.
+        within: Option<Box<Expr>>,
     },
     /// `if c { } else { }`; the condition may be `let p = e`, see [`Condition`].
     If(Box<Condition>, Block, Option<Box<ElseBranch>>),

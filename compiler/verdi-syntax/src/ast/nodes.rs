@@ -105,19 +105,20 @@ pub struct TimerDecl {
     pub schedule: Schedule,
 }
 
-/// When a timer fires. Durations are in microseconds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// When a timer fires.
+#[derive(Clone, Debug)]
 pub enum Schedule {
     /// Armed at start and always.
-    Every(u64),
-    /// Armed by `start t`. A deployed node draws the delay from a half-open range; `from == to` if one duration was
-    /// written.
+    Every(Expr),
+    /// Armed by `start t`. A deployed node draws the delay from a half-open range.
     After {
         /// The least delay.
-        from: u64,
-        /// The end of the range.
-        to: u64,
+        from: Expr,
+        /// The end of the range, if one is written.
+        to: Option<Expr>,
     },
+    /// Armed only by `start t after e`.
+    None,
 }
 
 /// A handler.

@@ -46,12 +46,14 @@ pub enum StmtKind {
     Output(Expr, Option<Expr>),
     /// `start t`.
     Start(Name),
+    /// `start t after e`.
+    StartAfter(Name, Expr),
     /// `stop t`.
     Stop(Name),
     /// `await until e`.
     AwaitUntil(Expr),
-    /// `sleep 1s`, in microseconds.
-    Sleep(u64),
+    /// `sleep 1s`.
+    Sleep(Expr),
     /// `choose p in e if c`.
     Choose(Pattern, Expr, Option<Expr>),
     /// `for p in e { }`.

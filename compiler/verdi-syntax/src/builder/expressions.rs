@@ -144,9 +144,10 @@ impl Builder<'_> {
         r: u32,
         quorum: Option<Expr>,
         call: Expr,
-        within: Option<u64>,
+        within: Option<Expr>,
     ) -> Expr {
-        let depth = call.depth.max(quorum.as_ref().map_or(0, |quorum| quorum.depth));
+        let depth = quorum.iter().chain(&within).fold(call.depth, |depth, part| depth.max(part.depth));
+        let within = within.map(Box::new);
         self.expr(l, r, depth, ExprKind::Await { quorum: quorum.map(Box::new), call: Box::new(call), within })
     }
 

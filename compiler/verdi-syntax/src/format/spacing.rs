@@ -92,7 +92,11 @@ pub(super) fn has_space_before(tokens: &[FormatToken<'_>], at: usize, spacing: &
         // `cut (a, b)` has one pair as its argument, `cut(a, b)` has two arguments. For `assert`, both forms mean the
         // same.
         Tok::LParen if matches!(before.tok, Tok::RuleName | Tok::KwAssert) => here.space_before,
-        Tok::LParen => !(called || before.tok == Tok::KwCount || is_type_close(before.tok, at - 1, spacing)),
+        Tok::LParen => {
+            !(called
+                || matches!(before.tok, Tok::KwCount | Tok::KwClocks)
+                || is_type_close(before.tok, at - 1, spacing))
+        }
         Tok::LSquare => !(called || matches!(before.tok, Tok::KwSet | Tok::KwMap)),
         Tok::DotDot | Tok::DotDotEq => !ends_operand(before.tok),
         _ => true,

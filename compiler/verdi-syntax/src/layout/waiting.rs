@@ -17,13 +17,7 @@ impl Layout<'_> {
             || matches!(next.tok, Tok::Forall | Tok::Exists | Tok::LParen | Tok::LSquare | Tok::Minus)
                 && is_apart;
         match word {
-            Tok::KwAwait if next.tok == Tok::LParen => {
-                let declares = |pair: &[Lexeme]| {
-                    matches!(self.slice(pair[0]), "fn" | "proc" | "rule" | "restrict")
-                        && self.slice(pair[1]) == "await"
-                };
-                self.is_in_statements() && !self.tokens.windows(2).any(declares)
-            }
+            Tok::KwAwait if next.tok == Tok::LParen => self.is_in_statements() && !self.declares("await"),
             // No other expression has two names in a row, and the type checker knows where none may wait.
             Tok::KwAwait
                 if last.is_some_and(|it| matches!(it, Tok::When | Tok::Colon))
@@ -47,6 +41,13 @@ impl Layout<'_> {
             }
             _ => false,
         }
+    }
+
+    /// Whether the file declares something of this name that can be called.
+    pub(super) fn declares(&self, name: &str) -> bool {
+        self.tokens.windows(2).any(|pair| {
+            matches!(self.slice(pair[0]), "fn" | "proc" | "rule" | "restrict") && self.slice(pair[1]) == name
+        })
     }
 
     fn is_in_statements(&self) -> bool {

@@ -1,12 +1,33 @@
-//! Conditions and loops of other languages.
+//! Conditions, loops and timers of other languages.
 
 use verdi_diagnostics::Diagnostic;
-use verdi_diagnostics::codes::{V0119, V0120};
+use verdi_diagnostics::codes::{V0101, V0119, V0120};
 
 use crate::explain::Failure;
 use crate::token::{Spanned, Tok};
 
 impl Failure<'_> {
+    /// `start expire(key)`.
+    pub(super) fn timer_arguments(&self) -> Option<Diagnostic> {
+        let is_timer = matches!(self.tok(-2)?, Tok::KwTimer | Tok::KwStart | Tok::KwStop | Tok::KwTimeout);
+        (is_timer && self.tok(-1)? == Tok::LowerName && self.tok(0)? == Tok::LParen).then(|| {
+            Diagnostic::error(V0101, self.span(), "a timer has no arguments")
+                .note("keep them in a field, or use `sleep` in a handler, which keeps its variables")
+        })
+    }
+
+    /// `await until c within 1s`, and `let done = await until c`.
+    pub(super) fn timed_condition(&self) -> Option<Diagnostic> {
+        let mut before = self.tokens[self.line.start..self.at].iter().rev();
+        let last = before.find(|t| matches!(t.1, Tok::KwAwait | Tok::KwUntil | Tok::LineEnd))?;
+        let is_value = last.1 == Tok::KwAwait && self.tok(0)? == Tok::KwUntil;
+        let is_timed = last.1 == Tok::KwUntil && self.word(0) == "within";
+        (is_value || is_timed).then(|| {
+            Diagnostic::error(V0101, self.span(), "`await until` has neither a result nor a timeout")
+                .note("start a timer that sets a field, and write `await until ready || expired`")
+        })
+    }
+
     /// `if c then a else b`, `IF c THEN a ELSE b`, and `a if c else b`.
     pub(super) fn choice(&self) -> Option<Diagnostic> {
         let is = |at: usize, word: &str| {

@@ -19,6 +19,14 @@ impl Failure<'_> {
         })
     }
 
+    /// `pair.0`.
+    pub(super) fn tuple_index(&self) -> Option<Diagnostic> {
+        (self.tok(-1)? == Tok::Dot && self.tok(0)? == Tok::Int).then(|| {
+            Diagnostic::error(V0101, self.span(), "the parts of a tuple have no numbers")
+                .note("name them with a pattern, as in `let (first, second) = pair`, or use a record")
+        })
+    }
+
     /// `f"n is {n}"`.
     pub(super) fn format_string(&self) -> Option<Diagnostic> {
         let before = self.token(-1).filter(|t| t.1 == Tok::LowerName)?;

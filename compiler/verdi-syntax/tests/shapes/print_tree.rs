@@ -10,9 +10,10 @@ pub(crate) fn expr(e: &Expr) -> String {
             format!(
                 "(<await> {quorum}{}{})",
                 expr(call),
-                within.map_or(String::new(), |us| format!(" <within> {us}"))
+                within.as_ref().map_or(String::new(), |it| format!(" <within> {}", expr(it)))
             )
         }
+        ExprKind::Duration(us) => us.to_string(),
         ExprKind::Bool(b) => b.to_string(),
         ExprKind::Str(s) => format!("{s:?}"),
         ExprKind::Name(n) => n.text.to_string(),
@@ -98,7 +99,8 @@ pub(crate) fn stmt(s: &Stmt) -> String {
         StmtKind::Let(p, t, e) => format!("let {}{} = {}", pattern(p), annotation(t), expr(e)),
         StmtKind::Var(n, t, e) => format!("var {}{} = {}", n.text, annotation(t), expr(e)),
         StmtKind::AwaitUntil(e) => format!("<await until> {}", expr(e)),
-        StmtKind::Sleep(us) => format!("<sleep> {us}"),
+        StmtKind::Sleep(duration) => format!("<sleep> {}", expr(duration)),
+        StmtKind::StartAfter(t, duration) => format!("<start> {} <after> {}", t.text, expr(duration)),
         StmtKind::Choose(p, e, filter) => {
             let filter = filter.as_ref().map_or(String::new(), |filter| format!(" if {}", expr(filter)));
             format!("<choose> {} in {}{filter}", pattern(p), expr(e))
@@ -184,6 +186,7 @@ pub(crate) fn pattern(p: &Pattern) -> String {
 
 pub(crate) fn step(s: &TestStep) -> String {
     match &s.kind {
+        TestStepKind::Clocks(args) => format!("<clocks> {}", args.len()),
         TestStepKind::Expect(e) => format!("<expect> {}", expr(e)),
         TestStepKind::Input { input, at, from } => {
             let from = from.as_ref().map(|f| format!(" <from> {}", expr(f))).unwrap_or_default();

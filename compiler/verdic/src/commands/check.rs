@@ -12,6 +12,7 @@ use files::Format;
 use forms::Form;
 use history::HistoryArgs;
 use std::path::PathBuf;
+use std::sync::Arc;
 use verdi_diagnostics::render::sarif;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_driver::commands::{check_all, ladder_all, problems, replay_trace};
@@ -150,10 +151,10 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     protect(&[&files, args.subject.replay.as_slice()].concat(), reports)?;
     // A trace that was replayed may be written again.
     protect(&files, out)?;
-    let session = match &args.subject.generic {
+    let session = Arc::new(match &args.subject.generic {
         Some(transformer) => generic::load(&files, transformer)?,
         None => Session::load(&Disk, &files),
-    };
+    });
     if let Some(form) = args.reports.print {
         return forms::print(&session, form, &args.options, console);
     }
@@ -196,7 +197,7 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     finish(args, console, &session, all, report)
 }
 
-fn only_types(args: &CheckArgs, console: &Console, session: &Session) -> anyhow::Result<Exit> {
+fn only_types(args: &CheckArgs, console: &Console, session: &Arc<Session>) -> anyhow::Result<Exit> {
     let found = problems(session);
     if !found.iter().any(Diagnostic::is_error) {
         console.diagnostics(&session.files, &found);
@@ -211,7 +212,7 @@ fn only_types(args: &CheckArgs, console: &Console, session: &Session) -> anyhow:
 fn finish(
     args: &CheckArgs,
     console: &Console,
-    session: &Session,
+    session: &Arc<Session>,
     diagnostics: Vec<Diagnostic>,
     report: Report,
 ) -> anyhow::Result<Exit> {
@@ -232,7 +233,7 @@ fn finish(
         }
         console.out(&format!("{}\n", summary_line(&report, &console.style)));
     }
-    files::write_trace(args, console, &report)?;
+    files::write_trace(args, console, session, &report)?;
     if let (Some(found), Some(Some(path))) = (&report.coverage, coverage) {
         write_file(path, &lcov(&session.files, found))?;
     }

@@ -28,7 +28,7 @@ pub(crate) struct TraceCheckArgs {
     /// Older files of a log, such as `LOG.1`, are found next to it.
     #[arg(required = true, value_name = "LOG")]
     logs: Vec<PathBuf>,
-    /// Network that says what packets and machines may do
+    /// Network that says what packets and nodes may do
     #[arg(long, value_name = "NETWORK", default_value = "crash")]
     under: String,
     /// Evaluate invariants after every Nth event

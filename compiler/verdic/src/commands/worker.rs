@@ -12,7 +12,7 @@ pub(crate) struct WorkerArgs {
     /// Address at which the worker can be reached
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:7411")]
     listen: String,
-    /// File with the secret that all machines share [default: the variable VERDI_SECRET]
+    /// File with the secret that all hosts share [default: the variable VERDI_SECRET]
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
     /// Folder for the checkpoints of searches [default: a temporary one for this port]

@@ -143,6 +143,13 @@ fn outputs_in_the_book_are_those_of_the_tool() {
 }
 
 #[test]
+fn every_code_can_be_looked_up() {
+    let page = fs::read_to_string(root().join("spec/src/diagnostics.md")).expect("the book has this page");
+    let listed = crate::verdic(&["explain", "--list"]).out;
+    assert!(page.contains(&format!("```text,printed\n{listed}```")), "the page does not have:\n{listed}");
+}
+
+#[test]
 fn omitted_lines_do_not_change_the_order() {
     let output = "a\nb \nc\nd\n";
     assert!(shows(output, "a\nb\n") && shows(output, "b\n…\nd\n") && shows(output, "…\nc\nd\n"));

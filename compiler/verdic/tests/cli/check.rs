@@ -221,6 +221,9 @@ fn a_bound_on_the_command_line_allows_every_input_again() {
     assert_eq!(verdic(&["check", &file]).code, 0);
     let ended = verdic(&["check", &file, "--bound", "input=1"]);
     assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
+    assert!(!ended.out.contains("has no effect"), "{}", ended.out);
+    let misspelt = verdic(&["check", &file, "--bound", "inputs=1"]);
+    assert!(misspelt.code == 0 && misspelt.out.contains("has no effect on `inputs`"), "{}", misspelt.out);
 }
 
 #[test]

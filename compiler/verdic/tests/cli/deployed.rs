@@ -50,28 +50,53 @@ fn an_operator_changes_restores_and_overloads_a_store() {
 }
 
 #[test]
+fn keys_of_a_running_store_expire() {
+    passes_as("leased", "examples/kv_raft.verdi", "LeasedStore", include_str!("deployed/leases.rs"), 1);
+}
+
+#[test]
 fn nodes_wait_choose_and_are_explained() {
     let file = format!("{RELEASE_FILES}/waits.verdi");
-    let folder = passes_as_crate(&file, "Guarded", include_str!("deployed/waits.rs"), 4);
+    let folder = passes_as_crate(&file, "Guarded", include_str!("deployed/waits.rs"), 5);
     let logs = ["Keeper", "Front"].map(|node| folder.path(&format!("kv/{node}.jsonl")));
     let ended = verdic(&["trace", "check", &file, &logs[0], &logs[1]]);
     assert!(ended.code == 0 && ended.out.contains("events of 2 nodes"), "{}{}", ended.out, ended.err);
 }
 
+#[test]
+fn nodes_read_their_clocks_and_are_explained() {
+    let file = format!("{RELEASE_FILES}/clocks.verdi");
+    let folder = passes_as_crate(&file, "Rented", include_str!("deployed/clocks.rs"), 4);
+    let log = |seed: u32, node: u32| folder.path(&format!("kv/runs/{seed}.{node}.events.jsonl"));
+    for seed in 0..8 {
+        let ended = verdic(&["trace", "check", &file, &log(seed, 0), &log(seed, 1)]);
+        assert!(ended.code == 0 && ended.out.contains("events of 2 nodes"), "{}{}", ended.out, ended.err);
+        assert!(ended.out.contains("is_not_too_long: a log has the clock"), "{}", ended.out);
+    }
+}
+
 /// Emits a system into the folder `kv`, and runs a number of tests in its crate.
 fn passes_as_crate(file: &str, system: &str, tests: &str, count: usize) -> Folder {
+    passes_as("kv", file, system, tests, count)
+}
+
+/// The same with another name. All crates share a target folder, so programs that run at the same time need different names.
+fn passes_as(name: &str, file: &str, system: &str, tests: &str, count: usize) -> Folder {
     let (folder, root) = (Folder::new(), Path::new(env!("CARGO_MANIFEST_DIR")).join("../.."));
-    let (out, runtime) = (folder.path("kv"), ["--runtime", "compiler/verdi-runtime"]);
+    let (out, runtime) = (folder.path(name), ["--runtime", "compiler/verdi-runtime"]);
     let emit = ["emit", file, "--system", system, "--out", &out];
     let ended = verdic(&[&emit[..], &runtime].concat());
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-    folder.file("kv/Cargo.toml", folder.read("kv/Cargo.toml") + MORE);
-    std::fs::copy(root.join("Cargo.lock"), folder.path("kv/Cargo.lock")).expect("the same versions as here");
-    std::fs::create_dir_all(folder.path("kv/tests")).expect("a new folder");
-    folder.file("kv/tests/operator.rs", tests);
+    let inside = |path: &str| format!("{name}/{path}");
+    folder.file(&inside("Cargo.toml"), folder.read(&inside("Cargo.toml")) + MORE);
+    std::fs::copy(root.join("Cargo.lock"), folder.path(&inside("Cargo.lock")))
+        .expect("the same versions as here");
+    std::fs::create_dir_all(folder.path(&inside("tests/store"))).expect("a new folder");
+    folder.file(&inside("tests/store/mod.rs"), include_str!("deployed/store.rs"));
+    folder.file(&inside("tests/operator.rs"), tests);
     let output = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
         .args(["test", "--test", "operator"])
-        .current_dir(folder.path("kv"))
+        .current_dir(&out)
         .env("CARGO_TARGET_DIR", PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("deployed"))
         .env("RELEASE_FILES", root.join(RELEASE_FILES))
         .output()

@@ -1,6 +1,6 @@
 //! Help texts: how long they are, and that the book has the same commands and options.
 
-use crate::verdic;
+use crate::{Folder, verdic};
 use std::process::Command;
 
 const PAGE: &str = include_str!("../../../../spec/src/cli.md");
@@ -26,7 +26,7 @@ fn flag_at(text: &str) -> Option<&str> {
 #[test]
 fn summaries_fit_a_screen() {
     let commands = ["", "check", "run", "emit", "simulate", "torture", "replay", "trace check", "fmt"];
-    for command in commands.into_iter().chain(["explain", "stdlib"]) {
+    for command in commands.into_iter().chain(["explain", "stdlib", "new"]) {
         let text = help(command, "-h", 80);
         assert!(text.lines().count() <= 30, "{command}:\n{text}");
         assert!(text.lines().all(|line| line.chars().count() <= 80), "{command}:\n{text}");
@@ -95,5 +95,27 @@ fn wrong_commands_lead_to_the_right_ones() {
         let ended = verdic(&args);
         assert_eq!(ended.code, 2, "{args:?}");
         assert!(ended.err.contains(tip), "{args:?}: {}", ended.err);
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn bash_completes_commands_and_options() {
+    let folder = Folder::new();
+    let script = folder.file("verdic.bash", verdic(&["completions", "bash"]).out);
+    let complete = r#"source "$1"; COMP_WORDS=(verdic check --lad); COMP_CWORD=2; _verdic verdic --lad check; echo "${COMPREPLY[@]}""#;
+    let output = Command::new("bash").args(["-c", complete, "bash", &script]).output().expect("bash runs");
+    assert_eq!(String::from_utf8_lossy(&output.stdout), "--ladder\n");
+}
+
+#[test]
+fn each_command_has_a_manual_page() {
+    let folder = Folder::new();
+    assert_eq!(verdic(&["man", &folder.path("man1")]).code, 0);
+    for (page, word) in
+        [("verdic", "verdic\\-check"), ("verdic-check", "ladder"), ("verdic-trace-check", "LOG")]
+    {
+        let text = std::fs::read_to_string(folder.path(&format!("man1/{page}.1"))).expect("it was written");
+        assert!(text.contains(word), "{page}:\n{text}");
     }
 }

@@ -200,7 +200,7 @@ fn what_the_interpreter_does_not_confirm_is_undecided() {
 
 #[test]
 fn missing_invariants_are_found_and_bugs_are_not_proved() {
-    for name in ["receipts", "versions", "tickets"] {
+    for name in ["receipts", "versions", "tickets", "leases"] {
         let path = format!("tests/inferred/{name}.verdi");
         let ended = verdic(&["prove", &path, "--solver", "builtin", "--json"]);
         assert_eq!(ended.code, 0, "{name}: {}{}", ended.out, ended.err);

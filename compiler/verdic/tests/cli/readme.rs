@@ -15,10 +15,10 @@ fn outputs_in_the_readme_are_those_of_the_tool() {
     let readme = std::fs::read_to_string(readme).expect("there is a README");
     let folder = Folder::new();
     let program = blocks(&readme, "verdi");
-    let file = folder.file("counter.verdi", program.first().expect("the README has a program"));
+    let file = folder.file("shop.verdi", program.first().expect("the README has a program"));
     let checked = verdic(&["check", &file]);
     assert_eq!(checked.code, 1, "{}{}", checked.out, checked.err);
-    let printed = checked.out.replace(&file, "counter.verdi");
+    let printed = checked.out.replace(&file, "shop.verdi");
     let shown = blocks(&readme, "text");
     assert_eq!(shown.len(), 1, "the README shows a run");
     for line in shown.iter().flat_map(|block| block.lines()) {

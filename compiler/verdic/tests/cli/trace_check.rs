@@ -190,3 +190,28 @@ fn invariants_say_if_worlds_were_left_out() {
         assert_eq!(ended.out.contains("other worlds were left out"), is_sampled, "{}", ended.out);
     }
 }
+
+#[test]
+fn handlers_read_the_clock_that_was_recorded() {
+    let folder = Folder::new();
+    let check = |woke_us: u32| {
+        let lines = [
+            r#""n":1,"event":"Start","now":5000,"sent":0,"outputs":[]"#.to_owned(),
+            r#""n":2,"event":{"Input":{"caller":1,"input":{"Nap":{"length":20}}}},"now":6000,"sent":0,"outputs":[]"#.to_owned(),
+            format!(
+                r#""n":3,"event":{{"Timeout":"sleep"}},"now":{woke_us},"chose":[0],"sent":1,"outputs":[[1,{{"Woke":{{"after":25}}}}]]"#
+            ),
+        ];
+        let log =
+            folder.file("front.jsonl", lines.map(|line| format!("{{\"node\":\"Front\",{line}}}\n")).concat());
+        verdic(&["trace", "check", "compiler/verdic/tests/cli/deployed/clocks.verdi", &log]).out
+    };
+    for (woke_us, expected) in [
+        (6025, "3 events of 1 node"),
+        (6030, "outputs of the model: Woke(after: 30us)"),
+        (5999, "the clock goes back from 6000 to 5999"),
+    ] {
+        let out = check(woke_us);
+        assert!(out.contains(expected) && out.contains("unexplained") == (woke_us != 6025), "{out}");
+    }
+}

@@ -23,6 +23,44 @@ fn a_written_trace_can_be_replayed() {
 }
 
 #[test]
+fn a_trace_with_waits_has_no_names_of_the_compiler_and_can_be_replayed() {
+    let folder = Folder::new();
+    let file = folder.file(
+        "waits.verdi",
+        r#"system S {
+          message Read
+          node Db { on call Read: int { yield; 1 } }
+          node A {
+            input Go
+            state ticket: int in [0, 1]
+            state done: bool = false
+            fair on input Go { let number = ticket + await Db.Read; sleep 1s; done := number == 2 }
+          }
+          liveness stays: always eventually !A.done
+        }
+        check "c" S { under flaky; bound input <= 1; violates stays }"#,
+    );
+    let trace = folder.path("trace.json");
+    let found = verdic(&["check", &file, "--json", "--out", &trace, "--format", "json"]);
+    assert_eq!(found.code, 0, "{}{}", found.out, found.err);
+    let text = folder.read("trace.json");
+    assert!(text.contains("(ticket)") && !text.contains('#') && !found.out.contains('#'), "{text}");
+    let earlier =
+        folder.file("earlier.json", text.replace("(ticket)", "#ticket").replace("(Ticket)", "#Ticket"));
+    for trace in [trace, earlier] {
+        let replayed = verdic(&["check", &file, "--replay", &trace]);
+        assert_eq!(replayed.code, 0, "{}{}", replayed.out, replayed.err);
+        assert!(replayed.out.contains("A.done: false → true"), "{}", replayed.out);
+    }
+}
+
+#[test]
+fn a_transformed_system_that_waits_shows_no_names_of_the_compiler() {
+    let ended = verdic(&["check", "tests/suite/lang/transformed_calls.verdi", "--json"]);
+    assert!(ended.out.contains("on timeout resume") && !ended.out.contains('#'), "{}", ended.out);
+}
+
+#[test]
 fn a_property_that_faults_is_not_reported_as_violated() {
     let folder = Folder::new();
     let system = "system Empty {\n  node A {\n    input Go\n    state xs: List<int> = [1]\n    on input Go { xs.pop() }\n  }\n  \

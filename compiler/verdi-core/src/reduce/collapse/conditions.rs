@@ -176,7 +176,10 @@ impl<'a> Conditions<'a> {
                         format!("`{name}` reads the packets otherwise than to say something of {packets}");
                     self.refuse(span, text);
                 } else if let Some(span) = facts.fault {
-                    self.refuse(span, format!("`{name}` reads the packets and may fault here"));
+                    self.refuse(
+                        span,
+                        format!("`{name}` reads the packets and may have a runtime error here"),
+                    );
                 }
             }
         }
@@ -186,7 +189,7 @@ impl<'a> Conditions<'a> {
     fn vanishing_rule(&mut self, id: RuleId, copies: bool) {
         let rule = &self.program.network.rules[id];
         if let Some(span) = rule.guard.and_then(|guard| self.facts[guard].fault) {
-            self.refuse(span, format!("the guard of `{}` may fault here", rule.name));
+            self.refuse(span, format!("the guard of `{}` may have a runtime error here", rule.name));
         }
         if self.which == Collapse::Drops || !copies {
             return;

@@ -57,6 +57,9 @@ pub(super) fn obstacles(program: &Program, facts: &SecondaryMap<FuncId, Facts>) 
     if program.depth_max.is_some() {
         found.push(Reason::new(whole, "`bound depth` counts the steps of all nodes together"));
     }
+    if let Some(clocks) = &program.clocks {
+        found.push(Reason::new(clocks.span, "a tick changes the clocks of all nodes"));
+    }
     if let Some(constraint) = program.constraint {
         let span = program.functions[constraint].span;
         found.push(Reason::new(span, "the constraint keeps worlds from being expanded"));

@@ -141,7 +141,8 @@ impl SymmetryReduction {
         if !self.used.is_empty() {
             let of = describe(program, &self.used);
             notes.push(format!("worlds that differ only by swapping {of} are counted as one"));
-            let proviso = "whether a property faults was tested in several orders of these nodes, not in all";
+            let proviso =
+                "properties were tested for runtime errors in several orders of these nodes, not in all";
             notes.extend(self.has_provisos().then(|| proviso.to_owned()));
         } else if !self.is_planned && !self.is_off && !program.symmetric.is_empty() {
             notes.push("`symmetric` has no effect on this search: every world is counted".to_owned());

@@ -1,6 +1,6 @@
 //! Trace files: a run in JSON with what is needed to replay it.
 
-use crate::options::BoundFlag;
+use crate::options::{BoundFlag, ClocksFlag};
 use crate::results::{CheckReport, Row};
 use crate::trace::steps_json;
 use anyhow::{Context, bail};
@@ -17,18 +17,22 @@ pub struct TraceFile {
     pub under: Option<String>,
     /// The bounds that `--bound` set.
     pub bounds: Vec<BoundFlag>,
+    /// The arguments that `--clocks` set.
+    pub clocks: Option<ClocksFlag>,
     /// The limit on steps that `--depth` set.
     pub depth: Option<u64>,
     /// For an infinite run: the number of steps before its cycle.
     pub(super) back: Option<usize>,
-    /// For each step, the name of the rule and what its binders drew.
+    /// What the nodes chose at the start.
+    pub(super) start: Vec<Json>,
+    /// For each later step, the name of the rule and what its binders drew.
     pub(super) steps: Vec<(String, Vec<Json>)>,
 }
 
 /// The trace file for a row of a report. It also has the texts that describe each step.
 pub fn trace_file(report: &CheckReport, row: &Row) -> Json {
     let steps = row.trace.as_ref().map_or(Json::Null, steps_json);
-    json!({
+    let mut file = json!({
         "format": FORMAT,
         "version": 1,
         "file": report.file,
@@ -46,7 +50,11 @@ pub fn trace_file(report: &CheckReport, row: &Row) -> Json {
         })),
         "loop": row.trace.as_ref().and_then(|trace| trace.back),
         "steps": steps,
-    })
+    });
+    if let Some(clocks) = report.options.clocks {
+        file["clocks"] = clocks.to_string().into();
+    }
+    file
 }
 
 impl TraceFile {
@@ -58,7 +66,7 @@ impl TraceFile {
     pub fn parse(text: &str) -> anyhow::Result<Self> {
         let json: Json = serde_json::from_str(text).context("the trace is not JSON")?;
         if json.is_array() {
-            return Ok(Self { steps: steps(&json)?, ..Self::default() });
+            return Ok(Self { start: start(&json), steps: steps(&json)?, ..Self::default() });
         }
         if let Some(rows) = json["checks"].as_array() {
             let Some(row) = rows.iter().find(|row| row["trace"].is_array()) else {
@@ -84,11 +92,17 @@ impl TraceFile {
             check: text(title),
             under: text("under"),
             bounds: bounds.collect::<anyhow::Result<_>>()?,
+            clocks: text("clocks").map(|flag| flag.parse().map_err(anyhow::Error::msg)).transpose()?,
             depth: json["depth"].as_u64(),
             back: json["loop"].as_u64().and_then(|back| usize::try_from(back).ok()),
+            start: start(list),
             steps: steps(list)?,
         })
     }
+}
+
+fn start(steps: &Json) -> Vec<Json> {
+    steps[0]["args"].as_array().filter(|_| steps[0]["rule"] == "start").cloned().unwrap_or_default()
 }
 
 fn steps(json: &Json) -> anyhow::Result<Vec<(String, Vec<Json>)>> {
@@ -98,7 +112,6 @@ fn steps(json: &Json) -> anyhow::Result<Vec<(String, Vec<Json>)>> {
         let rule = step["rule"]
             .as_str()
             .with_context(|| format!("step {number} of the trace does not name a rule"))?;
-        // The start is not a choice.
         if number == 0 && rule == "start" {
             continue;
         }

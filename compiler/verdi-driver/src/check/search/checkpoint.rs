@@ -53,6 +53,7 @@ pub(super) fn open(
         generic: _,
         under: _,
         bounds,
+        clocks: _,
         tests: _,
         engine: _,
         workers: _,

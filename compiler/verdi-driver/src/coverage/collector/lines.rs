@@ -1,7 +1,7 @@
 //! From counts of statements to counts of lines, and to code that never ran.
 
-use super::is_library;
 use crate::coverage::index::Index;
+use crate::coverage::points::Points;
 use crate::coverage::report::{Branch, FileCoverage, Function, FunctionKind, Mark};
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,13 +10,15 @@ use verdi_diagnostics::{FileId, Files, Span};
 /// The counts of the user's code in one check, by spans.
 pub(super) fn regions(
     index: &Index,
-    synthetic: &BTreeSet<Span>,
+    points: &Points,
     heads: &BTreeMap<Span, Option<Span>>,
 ) -> BTreeMap<Span, u64> {
     let mut regions = BTreeMap::new();
     for entry in index.stmts() {
         let span = entry.site.span;
-        if is_library(span.file) || synthetic.contains(&span) || is_test_of_head(heads, span) {
+        let is_left_out =
+            points.synthetic.contains(&span) || points.uncounted.iter().any(|it| covers(*it, span));
+        if !points.is_own(span) || is_left_out || is_test_of_head(heads, span) {
             continue;
         }
         let ran: &mut u64 = regions.entry(span).or_default();

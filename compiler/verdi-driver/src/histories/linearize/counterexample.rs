@@ -136,7 +136,7 @@ impl Problem<'_> {
                     let text = if texts.is_empty() { "nothing".into() } else { texts.join(", ") };
                     (text, recorded.answer.agrees(program, &applied.outputs))
                 }
-                Err(fault) => (format!("a fault: {}", fault.kind), false),
+                Err(fault) => (format!("a runtime error: {}", fault.kind), false),
             };
         Candidate {
             process: self.process(call),

@@ -1,7 +1,7 @@
 //! Values in the JSON format of emitted programs: that of `serde`, with names for nodes and lists of pairs for maps.
 
 use serde_json::{Map, Value as Json, json};
-use verdi_core::{Ctor, Data, DataStyle, Program, Ty, TyId, Value};
+use verdi_core::{Ctor, Data, DataStyle, Micros, Program, Ty, TyId, Value};
 
 /// The representation of a data type.
 enum Form {
@@ -65,6 +65,7 @@ fn plain(program: &Program, ty: TyId, value: &Value) -> Json {
         items.iter().map(|item| to_plain(program, ty, item)).collect()
     };
     match (program.types.get(ty), value) {
+        _ if program.types.is_time(ty) => Micros::of(value).us.into(),
         (_, Value::Bool(value)) => (*value).into(),
         (_, Value::Int(value)) => (*value).into(),
         (_, Value::Str(text)) => (**text).into(),
@@ -134,7 +135,9 @@ pub fn from_plain(program: &Program, ty: TyId, json: &Json, callers: Renumber<'_
             }
             Ok(Value::map(pairs))
         }
-        Ty::Data(id) => data_from(program, ty, program.types.data(*id), json, &wrong, callers),
+        Ty::Data(id) if !program.types.is_time(ty) => {
+            data_from(program, ty, program.types.data(*id), json, &wrong, callers)
+        }
         Ty::Caller => json.as_u64().map(|caller| Value::Caller(callers(caller))).ok_or_else(wrong),
         // These types have the same representation in both formats.
         _ => super::json_to_value(program, ty, json),

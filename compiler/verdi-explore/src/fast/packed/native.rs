@@ -3,7 +3,10 @@
 //! Processors of the last ten years count the set bits of a word, and find the lowest one, in one instruction. The
 //! default compilation target does not assume these instructions and needs many others instead.
 
-#![expect(unsafe_code, reason = "a function for newer processors is called only on such a processor")]
+#![cfg_attr(
+    target_arch = "x86_64",
+    expect(unsafe_code, reason = "a function for newer processors is called only on such a processor")
+)]
 
 /// Calls a function that is compiled twice. All of it has to be inlined.
 #[inline(never)]

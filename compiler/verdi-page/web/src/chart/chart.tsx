@@ -2,35 +2,40 @@
 
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { reveal } from '../reveal.ts';
-import { type Ending, continuation, headline } from '../run/ending.ts';
+import { continuation, headline, loopOf } from '../run/ending.ts';
+import { duration } from '../run/time.ts';
 import type { Frame } from '../run/walk.ts';
 import { useWidth } from '../width.ts';
 import { Drawing } from './drawing.tsx';
-import { NUMBERS_PX, type Row, layout } from './layout.ts';
+import { type Row, layout } from './layout.ts';
 
 /** The height of the names of the nodes, and of some context below them. */
 const HEAD_PX = 56;
 
-const numberOf = ({ step }: Row): number => step?.step ?? 0;
-
 interface RowProps {
   row: Row;
+  /** The number in the margin. */
+  number: number;
   width: number;
   tense: 'past' | 'present' | 'future';
   repeats: boolean;
-  visit: (at: number) => void;
+  isFair: boolean;
+  visit: () => void;
 }
 
-function ChartRow({ row, width, tense, repeats, visit }: RowProps) {
-  const { step, height, point, side, lines } = row;
+function ChartRow({ row, number, width, tense, repeats, isFair, visit }: RowProps) {
+  const { step, height, point, side, lines, labels_px, time_ms } = row;
+  const place = side === 'right' ? { left: `${point.x}px` } : { right: `${width - point.x}px` };
   return (
     <li class={`${tense} ${repeats ? 'repeats' : ''}`}>
-      <button type="button" style={{ height: `${height}px` }} title={step?.text} aria-current={tense === 'present' ? 'step' : undefined} onClick={() => visit(numberOf(row))}>
+      <button type="button" style={{ height: `${height}px`, '--labels': `${labels_px}px` }} title={step?.text} aria-current={tense === 'present' ? 'step' : undefined} onClick={visit}>
         <span class="spoken">{step ? `Step ${step.step}: ${step.text}` : 'Start of the run'}</span>
         <span class="number" aria-hidden="true">
-          {numberOf(row)}
+          {number < 0 ? '' : number}
         </span>
-        <span class={`labels ${side}`} style={side === 'right' ? { left: `${point.x}px` } : { right: `${width - point.x}px` }}>
+        {isFair ? <span class="fair">fair</span> : null}
+        {time_ms === null ? null : <span class="time">{duration(time_ms)}</span>}
+        <span class={`labels ${side}`} style={place}>
           {lines.map(({ kind, text }, at) => (
             <span key={at} class={kind}>
               {text}
@@ -50,20 +55,22 @@ function Toggle({ label, checked, set }: { label: string; checked: boolean; set:
   );
 }
 
-export function Chart({ frame: { run, at }, ending, visit }: { frame: Frame; ending: Ending | null; visit: (at: number) => void }) {
+export function Chart({ frame: { run, at }, visit }: { frame: Frame; visit: (at: number) => void }) {
   const [body, room_px] = useWidth<HTMLDivElement>();
   const [withChanges, setWithChanges] = useState(false);
   const [inner, setInner] = useState(false);
   const steps = (inner && run.inner) || run.steps;
-  const chart = useMemo(() => layout(run.nodes, steps, room_px, withChanges), [run, steps, room_px, withChanges]);
-  // The inner system has several rows for some steps, and one row for all steps in which it does nothing.
-  const reached = chart.rows.map(numberOf).find((number) => number >= at) ?? at;
-  const cursor = chart.rows.findLastIndex((row) => numberOf(row) <= reached);
-  const loop = ending?.loop ?? null;
-  const verdict = headline(run, ending);
+  const fair = run.endings[0]?.fair ?? [];
+  const chart = useMemo(() => layout(run.nodes, steps, room_px, withChanges, fair.length > 0), [run, steps, room_px, withChanges]);
+  const positionOf = ({ step }: Row): number => (step ? step.step + run.uncounted : 0);
+  // The inner system has several rows for some steps. Steps in which it does nothing share a row, and so do ticks.
+  const reached = chart.rows.map(positionOf).find((position) => position >= at) ?? at;
+  const cursor = chart.rows.findLastIndex((row) => positionOf(row) <= reached);
+  const loop = loopOf(run);
+  const verdict = headline(run);
   useLayoutEffect(() => {
     if (cursor === chart.rows.length - 1) body.current?.scrollTo({ top: chart.height });
-    reveal(body.current, '.present .labels', { top: HEAD_PX, left: NUMBERS_PX });
+    reveal(body.current, '.present .labels', { top: HEAD_PX, left: chart.margin_px });
   }, [chart, cursor, verdict]);
   return (
     <section class="chart panel" aria-label="Run">
@@ -94,16 +101,18 @@ export function Chart({ frame: { run, at }, ending, visit }: { frame: Frame; end
               <ChartRow
                 key={index}
                 row={row}
+                number={(positionOf(row) === reached ? at : positionOf(row)) - run.uncounted}
                 width={chart.width}
-                tense={numberOf(row) === reached ? 'present' : index < cursor ? 'past' : 'future'}
-                repeats={loop !== null && numberOf(row) > loop}
-                visit={visit}
+                tense={positionOf(row) === reached ? 'present' : index < cursor ? 'past' : 'future'}
+                repeats={loop !== null && positionOf(row) > loop}
+                isFair={fair.includes(positionOf(row))}
+                visit={() => visit(positionOf(row))}
               />
             ))}
           </ol>
         </div>
-        {loop === null ? null : <p class="loop">↺ From here on, {continuation(loop, run.steps.length)}.</p>}
-        {run.steps.length === 0 && loop === null ? <p class="hint quiet">Nothing has happened yet. Choose one of the next steps.</p> : null}
+        {loop === null ? null : <p class="loop">↺ From here on, {continuation(loop - run.uncounted, run.path.length - run.uncounted)}.</p>}
+        {run.steps.length === 0 && run.possible && !verdict ? <p class="hint quiet">Nothing has happened yet. Choose one of the next steps.</p> : null}
       </div>
     </section>
   );

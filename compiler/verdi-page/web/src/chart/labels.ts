@@ -24,9 +24,9 @@ function eventText(step: Step): string {
     case 'input':
       return `${step.rule} ${step.body}${step.caller ? ` from caller ${step.caller}` : ''}`;
     case 'deliver':
-      return `${step.rule === 'deliver' ? '' : `${step.rule} `}${step.packet?.body}`;
+      return `${step.rule === 'deliver' ? '' : `${step.rule} `}${step.call?.replace(/^.*? (line \d+): /, '$1: ') ?? step.packet?.body}`;
     case 'timeout':
-      return `${step.rule} ${step.timer}`;
+      return `${step.rule} ${step.timer}`.trimEnd();
     case 'crash':
     case 'reboot':
       return step.rule;
@@ -55,7 +55,11 @@ export function labels(step: Step, pending: Packet[], withChanges: boolean): Lab
   const found: Label[] = [];
   const add = (kind: Label['kind'], text: string) => found.push({ kind, text });
   const isBad = step.event === 'crash' || networkAct(step)?.act === 'lose';
-  add(isBad ? 'bad' : step.event === 'folded' ? 'note' : 'event', eventText(step));
+  const text = eventText(step);
+  // The row of a request has its arguments already.
+  if (step.call) found.push({ kind: 'event', text, brief: text.replace(/\(.*\) → /, '(…) → ') });
+  else add(isBad ? 'bad' : step.event === 'folded' ? 'note' : 'event', text);
+  if (step.choosing && step.node) add('note', step.choosing.trim().replace(/^\((.*?)\)/, '$1'));
   for (const { field, before, after } of withChanges ? step.changes : []) add('change', `${field}: ${before} → ${after}`);
   for (const { act, body, caller } of step.acts) {
     if (act === 'output') add('output', `output ${body}${caller ? ` to caller ${caller}` : ''}`);

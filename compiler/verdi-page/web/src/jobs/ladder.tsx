@@ -1,10 +1,29 @@
 // The verdicts of a check under increasingly unreliable networks.
 
-import type { Ladder } from '../api.ts';
+import type { Ladder, Run } from '../api.ts';
 import { type JobProps, JobState } from './job.tsx';
 import { count } from './numbers.ts';
 
-export function LadderPanel(state: JobProps) {
+interface RunLinkProps {
+  cell: Ladder['properties'][number]['cells'][number];
+  property: string;
+  /** Whether the program has changed since, so that the steps of the run may have other numbers. */
+  isStale: boolean;
+  show: (run: Run) => void;
+}
+
+function RunLink({ cell: { network, steps, run }, property, isStale, show }: RunLinkProps) {
+  if (steps === null) return null;
+  const text = `in ${steps} ${steps === 1 ? 'step' : 'steps'}`;
+  if (!run || isStale) return <small>{text}</small>;
+  return (
+    <button type="button" class="link" aria-label={`${text}: open the run for ${property} under ${network}`} onClick={() => show(run)}>
+      {text}
+    </button>
+  );
+}
+
+export function LadderPanel({ show, ...state }: JobProps & { show: (run: Run) => void }) {
   const ladder = state.job?.result?.found as Ladder | undefined;
   const networks = ladder?.properties[0]?.cells.map((cell) => cell.network) ?? [];
   const word = (verdict: string) => (/exhaustive|bounded/.test(verdict) ? 'holds' : verdict === 'unreached' ? 'not reached' : verdict);
@@ -12,11 +31,11 @@ export function LadderPanel(state: JobProps) {
   return (
     <main class="panel report">
       <h2>Which faults does the system tolerate?</h2>
-      <p class="quiet">Each network adds one kind of fault to the previous one.</p>
+      <p class="quiet">Each network adds one kind of fault to the previous one. Click a number of steps to open that run.</p>
       <JobState {...state} what="Run the ladder" />
       {ladder ? (
         <div class="scroll" tabIndex={0} role="group" aria-label="Verdicts by network">
-          <table class="results">
+          <table class="results ladder">
             <thead>
               <tr>
                 <th scope="col">property</th>
@@ -32,9 +51,8 @@ export function LadderPanel(state: JobProps) {
                 <tr key={row.property}>
                   <th scope="row">{row.property}</th>
                   {row.cells.map((cell) => (
-                    <td key={cell.network} class={look(cell.verdict)} title={`${count(cell.distinct)} worlds`}>
-                      {word(cell.verdict)}
-                      {cell.steps === null ? null : <small> in {cell.steps} {cell.steps === 1 ? 'step' : 'steps'}</small>}
+                    <td key={cell.network} data-network={cell.network} class={look(cell.verdict)} title={`${count(cell.distinct)} worlds`}>
+                      {word(cell.verdict)} <RunLink cell={cell} property={row.property} isStale={state.job?.version !== state.version} show={show} />
                     </td>
                   ))}
                 </tr>

@@ -2,11 +2,11 @@
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Address, Navigate } from '../address.ts';
-import { type Path, type Program, type View, ask } from '../api.ts';
+import { type Model, type Path, type Program, type View, ask } from '../api.ts';
 
 /** Everything that is shown for one position in a run. The parts always belong together, but may lag behind the address. */
 export interface Frame {
-  check: number;
+  model: Model;
   title: string;
   version: number;
   /** The number of steps before the cursor. */
@@ -19,16 +19,19 @@ export interface Frame {
   before: View | null;
 }
 
+/** Equal for equal models. */
+export const modelKey = ({ check, under, bounds }: Model): string => JSON.stringify([check, under, bounds]);
+
 /** Fetches a frame. Views of the previous frame are reused, so moving by one step needs one request. */
-async function frameOf(program: Program, check: number, path: Path, at: number, previous: Frame | null): Promise<Frame> {
-  const known = previous?.version === program.version && previous.check === check ? [previous.run, previous.now, previous.before] : [];
-  const view = (steps: Path) => known.find((view) => view?.path.join() === steps.join()) ?? ask('walk', { check, path: steps });
+async function frameOf(program: Program, model: Model, path: Path, at: number, previous: Frame | null): Promise<Frame> {
+  const known = previous?.version === program.version && modelKey(previous.model) === modelKey(model) ? [previous.run, previous.now, previous.before] : [];
+  const view = (steps: Path) => known.find((view) => view?.path.join() === steps.join()) ?? ask('walk', { ...model, path: steps });
   const [run, now, before] = await Promise.all([
     view(path),
     at < path.length ? view(path.slice(0, at)) : null,
     at > 0 ? view(path.slice(0, at - 1)) : null,
   ]);
-  return { check, title: program.checks[check]?.title ?? '', version: program.version, at, run, now: now ?? run, before };
+  return { model, title: program.checks[model.check]?.title ?? '', version: program.version, at, run, now: now ?? run, before };
 }
 
 /**
@@ -39,7 +42,7 @@ export function useWalk(program: Program | null, address: Address, replace: Navi
   const [frame, setFrame] = useState<Frame | null>(null);
   const [lost, setLost] = useState<{ step: number; steps: string } | null>(null);
   const last = useRef<Frame | null>(null);
-  const check = address.check ?? 0;
+  const model: Model = { check: address.check ?? 0, under: address.under, bounds: address.bounds };
   const path = address.path ?? [];
   const at = address.at ?? path.length;
   const steps = path.join();
@@ -50,14 +53,13 @@ export function useWalk(program: Program | null, address: Address, replace: Navi
     const show = async () => {
       const old = last.current;
       const same = program.checks.findIndex(({ title }) => title === old?.title);
-      if (old && old.version !== program.version && old.check === check && old.run.path.join() === steps && same >= 0) {
-        const now = await ask('path', { check: same, steps: old.run.steps });
+      if (old && old.version !== program.version && modelKey(old.model) === modelKey(model) && old.run.path.join() === steps && same >= 0) {
+        const now = await ask('path', { ...model, check: same, steps: old.run.steps });
         if (!current) return;
-        last.current = null;
-        setLost(now.path.length < path.length ? { step: now.path.length + 1, steps: now.path.join() } : null);
-        if (same !== check || now.path.join() !== steps) return replace({ check: same, path: now.path });
+        setLost(now.path.length < path.length ? { step: now.path.length + 1 - old.run.uncounted, steps: now.path.join() } : null);
+        if (same !== model.check || now.path.join() !== steps) return replace({ check: same, path: now.path });
       }
-      const frame = await frameOf(program, check, path, at, old);
+      const frame = await frameOf(program, model, path, at, old);
       if (!current) return;
       last.current = frame;
       setFrame(frame);
@@ -67,7 +69,7 @@ export function useWalk(program: Program | null, address: Address, replace: Navi
     return () => {
       current = false;
     };
-  }, [program, check, steps, at]);
+  }, [program, modelKey(model), steps, at]);
 
   return { frame, lost: lost?.steps === steps ? lost.step : null };
 }

@@ -1,6 +1,6 @@
 // Finds the handler that a step ran in the text of the program.
 
-import type { Program, Step } from '../api.ts';
+import type { SourceFile, Step } from '../api.ts';
 import { tokens } from './tokens.ts';
 
 /** Lines of a file, counted from 1. */
@@ -26,18 +26,10 @@ function blockEnd(lines: string[], first: number): number {
   return first;
 }
 
-/**
- * The lines of the handler that a step ran first. The server gives a line but no file, so the line must have the words of the handler's name, such
- * as `on message Lock`. The result is `null` if no handler ran, or if it is in an imported file.
- */
-export function handlerLines(files: Program['files'], step: Step | undefined): Lines | null {
-  const [first, name] = [step?.line, step?.handlers[0]?.handler];
-  if (!first || !name) return null;
-  const words = name.split(' ').filter((word) => /^[a-z]\w*$/i.test(word));
-  for (const file of files) {
-    const lines = linesOf(file.text);
-    const found = code(lines[first - 1] ?? '');
-    if (words.every((word) => found.includes(word))) return { file: file.name, first, last: blockEnd(lines, first) };
-  }
-  return null;
+/** The lines of the handler that a step ran first. For a handler that continues after a wait, it is the line of the wait. */
+export function handlerLines(files: readonly SourceFile[], step: Step | undefined): Lines | null {
+  const [file, first] = [files.find(({ name }) => name === step?.file), step?.line];
+  if (!step || !file || !first) return null;
+  const isWait = !/\bon\b|\bevery\b/.test(step.handlers[0]?.handler ?? '');
+  return { file: file.name, first, last: isWait ? first : blockEnd(linesOf(file.text), first) };
 }

@@ -1,12 +1,13 @@
 // The text of the program. It follows the cursor to the handler of each step, and shows what ran in the last search.
 
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import type { Coverage, Program, Step } from '../api.ts';
+import { useLayoutEffect, useMemo } from 'preact/hooks';
+import type { Coverage, Program, SourceFile, Step } from '../api.ts';
+import { useWidth } from '../width.ts';
 import { Code } from './code.tsx';
 import { type Lines, handlerLines, linesOf } from './handler.ts';
 
 interface ListingProps {
-  file: Program['files'][number];
+  file: SourceFile;
   handler: Lines | null;
   coverage: Coverage | undefined;
 }
@@ -37,25 +38,26 @@ function Listing({ file, handler, coverage }: ListingProps) {
 function caption(step: Step | undefined, handler: Lines | null): string {
   if (!step) return '';
   if (handler) return `${handler.file.split(/[\\/]/).at(-1)}:${handler.first}`;
-  const name = step.handlers[0]?.handler;
-  return name ? `“${name}” is in an imported file` : 'No handler ran in this step';
+  return 'No handler ran in this step';
 }
 
 interface SourceProps {
-  files: Program['files'];
+  program: Program;
   /** The step at the cursor. */
   step: Step | undefined;
   coverage?: Coverage | undefined;
-  note?: string;
+  note?: string | null;
 }
 
-export function Source({ files, step, coverage, note }: SourceProps) {
-  const body = useRef<HTMLDivElement>(null);
-  const handler = useMemo(() => handlerLines(files, step), [files, step]);
+export function Source({ program, step, coverage, note }: SourceProps) {
+  const [body, width_px] = useWidth<HTMLDivElement>();
+  const handler = useMemo(() => handlerLines([...program.files, ...program.imported], step), [program, step]);
+  // An imported file is shown only while the cursor is in it.
+  const files = [...program.files, ...program.imported.filter(({ name }) => name === handler?.file)];
   useLayoutEffect(() => {
     const [panel, block] = [body.current, body.current?.querySelector<HTMLElement>('.handler')];
     if (panel && block) panel.scrollTo(0, block.offsetTop - Math.max(0, (panel.clientHeight - block.offsetHeight) / 2));
-  }, [handler]);
+  }, [handler, width_px]);
   return (
     <section class="source panel" aria-label="Source">
       <div class="head">

@@ -56,11 +56,13 @@ interface TreeProps extends DiffPart {
   /** The number of characters that fit on a line. */
   room: number;
   depth?: number;
+  /** Whether it is part of a value that was added or removed as a whole. Opening all of those would hide the rest of the world. */
+  isInNew?: boolean;
 }
 
-export function Tree({ label, diff, room, depth = 0 }: TreeProps) {
+export function Tree({ label, diff, room, depth = 0, isInNew = false }: TreeProps) {
   if (length({ label, diff }) <= Math.max(room, SHORT)) return <Line label={label} diff={diff} />;
-  if (diff.kind !== 'replaced') return partsOf(diff).length > 0 ? <Branch label={label} diff={diff} room={room} depth={depth} /> : <Line label={label} diff={diff} />;
+  if (diff.kind !== 'replaced') return partsOf(diff).length > 0 ? <Branch label={label} diff={diff} room={room} depth={depth} isInNew={isInNew} /> : <Line label={label} diff={diff} />;
   if (diff.old.parts.length + diff.value.parts.length === 0) return <Line label={label} diff={diff} />;
   return (
     <>
@@ -72,14 +74,14 @@ export function Tree({ label, diff, room, depth = 0 }: TreeProps) {
   );
 }
 
-function Branch({ label, diff, room, depth }: Required<TreeProps>) {
+function Branch({ label, diff, room, depth, isInNew }: Required<TreeProps>) {
   // The user's choice lasts while they step, except that it never hides a change that comes later.
   const [choice, setChoice] = useState<{ open: boolean; text: string } | null>(null);
   const [most, setMost] = useState(AT_ONCE);
   const { text, open: opening } = diff.value;
   const parts = partsOf(diff);
-  const changed = diff.kind === 'edited' || diff.kind === 'added';
-  const open = changed && choice?.text !== text ? true : (choice?.open ?? (depth < 2 && parts.length <= OPEN_PARTS_MAX));
+  const changed = diff.kind === 'edited' || (diff.kind === 'added' && (depth === 0 || room >= SHORT));
+  const open = changed && choice?.text !== text ? true : (choice?.open ?? (depth < 2 && parts.length <= OPEN_PARTS_MAX && diff.kind === 'same' && !isInNew));
   const listed = parts.map((part, at) => ({ part, at })).filter(({ part, at }) => at < most || part.diff.kind !== 'same');
   const count = diff.value.parts.length;
   return (
@@ -94,7 +96,7 @@ function Branch({ label, diff, room, depth }: Required<TreeProps>) {
         <ul class="parts">
           {listed.map(({ part, at }) => (
             <li key={part.label ?? at}>
-              <Tree {...part} room={room - INDENT} depth={depth + 1} />
+              <Tree {...part} room={room - INDENT} depth={depth + 1} isInNew={diff.kind === 'added' || diff.kind === 'removed'} />
             </li>
           ))}
           {listed.length < parts.length ? (

@@ -1,4 +1,5 @@
-// Parses values as the server prints them: `Client[0]`, `[1, 2]`, `set[1]`, `map["a": 1]`, `Data(seq: 1)`, `(1, "x")`, `caller 0`.
+// Parses values as the server prints them: `Client[0]`, `[1, 2]`, `set[1]`, `map["a": 1]`, `Data(seq: 1)`, `(1, "x")`, `caller 0`, and the
+// place of a wait, `line 12 (n: 1)`.
 
 export interface Value {
   /** The value as it was printed. */
@@ -18,7 +19,7 @@ export const closing = ({ open }: Value): string => (open.endsWith('(') ? ')' : 
 
 const atom = (text: string): Value => ({ text, open: '', parts: [] });
 
-const OPENING = /(?:set|map)?\[|[\w.]*\(/y;
+const OPENING = /(?:set|map)?\[|[\w.]*\(|line \d+ \(/y;
 const ATOM = /"(?:[^"\\]|\\.)*"|[^,:()[\]]+(?:\[\d+\])?/y;
 
 /** Parses a value. Text of an unknown form is kept as a value without parts. */

@@ -100,7 +100,7 @@ export function WorldPanel({ frame, wanted }: { frame: Frame; wanted: (text: str
   return (
     <section class="world panel" aria-label="World">
       <div class="head">
-        <h2>{at === 0 ? 'Initial world' : `World after step ${at}`}</h2>
+        <h2>{at < run.uncounted ? 'World before the start' : at === run.uncounted ? 'Initial world' : `World after step ${at - run.uncounted}`}</h2>
         {at > 0 ? (
           <p class="legend" aria-hidden="true">
             <del>before</del> <ins>after</ins>

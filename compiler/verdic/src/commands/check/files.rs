@@ -4,9 +4,10 @@ use super::CheckArgs;
 use crate::console::{Console, write_file};
 use clap::ValueEnum;
 use std::path::Path;
+use std::sync::Arc;
 use verdi_diagnostics::render::{Style, printable};
-use verdi_driver::report::{CheckReport, Report, Row};
-use verdi_driver::{render, replay};
+use verdi_driver::report::{CheckReport, Report, Row, Verdict};
+use verdi_driver::{Session, render, replay};
 
 /// The formats of `--out`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -19,6 +20,8 @@ pub(super) enum Format {
     Itf,
     /// A diagram for Markdown
     Mermaid,
+    /// A page that steps through the run, and needs no server
+    Html,
 }
 
 impl Format {
@@ -29,6 +32,7 @@ impl Format {
             Some("mmd" | "mermaid" | "md") => Self::Mermaid,
             Some("txt" | "text") => Self::Text,
             Some("json") if name.ends_with(".itf.json") => Self::Itf,
+            Some("html" | "htm") => Self::Html,
             Some("itf") => Self::Itf,
             _ => Self::Json,
         }
@@ -36,11 +40,18 @@ impl Format {
 }
 
 /// Writes a trace to the files that the command line names.
-pub(super) fn write_trace(args: &CheckArgs, console: &Console, report: &Report) -> anyhow::Result<()> {
+pub(super) fn write_trace(
+    args: &CheckArgs,
+    console: &Console,
+    session: &Arc<Session>,
+    report: &Report,
+) -> anyhow::Result<()> {
     if args.reports.out.is_none() && args.trace.chart.is_none() {
         return Ok(());
     }
-    let Some((check, row)) = main_trace(report) else {
+    let out =
+        args.reports.out.as_ref().map(|path| (path, args.reports.format.unwrap_or_else(|| Format::of(path))));
+    let Some((check, row)) = main_trace(report, matches!(out, Some((_, Format::Html)))) else {
         console.err("note: there is no trace to write\n");
         return Ok(());
     };
@@ -49,8 +60,8 @@ pub(super) fn write_trace(args: &CheckArgs, console: &Console, report: &Report) 
     if let Some(path) = &args.trace.chart {
         write_file(path, &render::svg(trace, &title))?;
     }
-    if let Some(path) = &args.reports.out {
-        let text = match args.reports.format.unwrap_or_else(|| Format::of(path)) {
+    if let Some((path, format)) = out {
+        let text = match format {
             Format::Text => {
                 let plain = &Style::PLAIN;
                 let title = printable(&title);
@@ -59,16 +70,18 @@ pub(super) fn write_trace(args: &CheckArgs, console: &Console, report: &Report) 
             Format::Json => format!("{:#}\n", replay::trace_file(check, row)),
             Format::Itf => format!("{:#}\n", render::trace_itf(trace, &title)),
             Format::Mermaid => render::mermaid(trace),
+            Format::Html => verdi_page::saved_run(session, check, row)?,
         };
         write_file(path, &text)?;
     }
     Ok(())
 }
 
-/// The first trace that shows an unexpected result, or else the first trace.
-fn main_trace(report: &Report) -> Option<(&CheckReport, &Row)> {
+/// The first trace that shows an unexpected result, or else the first trace. A page `prefers_violations` to the runs of
+/// `reaches` claims, as `verdic explore` does.
+fn main_trace(report: &Report, prefers_violations: bool) -> Option<(&CheckReport, &Row)> {
     let checks = report.checks.iter().chain(report.ladders.iter().flat_map(|ladder| &ladder.runs));
-    let mut rows = checks.flat_map(|check| check.rows.iter().map(move |row| (check, row)));
-    let has_trace = |&(_, row): &(&CheckReport, &Row)| row.trace.is_some();
-    rows.clone().filter(has_trace).find(|(_, row)| !row.expected).or_else(|| rows.find(has_trace))
+    let rows = checks.flat_map(|check| check.rows.iter().map(move |row| (check, row)));
+    let traced = rows.filter(|(_, row)| row.trace.is_some());
+    traced.min_by_key(|(_, row)| (row.expected, prefers_violations && row.verdict != Verdict::Violated))
 }

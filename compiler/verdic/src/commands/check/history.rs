@@ -24,7 +24,7 @@ pub(super) struct HistoryArgs {
         value_name = "LOG",
         requires = "machine",
         conflicts_with_all = [
-            "check", "under", "bounds", "depth", "worlds_max", "simulate", "swarm", "hosts", "disk", "checkpoint", "resume",
+            "check", "under", "bounds", "clocks", "depth", "worlds_max", "simulate", "swarm", "hosts", "disk", "checkpoint", "resume",
             "ladder", "replay", "print", "coverage", "chart", "out", "junit", "sarif"
         ],
         hide_short_help = true

@@ -1,108 +1,19 @@
 //! Runs a cluster of this store on this machine, and does what operators and loads do to it.
 
+mod store;
+
 use futures_util::future::join_all;
 use kv::{Input, Member, Node, Output};
-use std::net::TcpListener;
 use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
+use std::process::Command;
 use std::time::{Duration, Instant};
-use tempfile::TempDir;
+use store::{PATIENCE, Store};
 use verdi_runtime::client::{Client, Options};
 use verdi_runtime::cluster::Cluster;
 
-/// How long a busy machine may take for something.
-const PATIENCE: Duration = Duration::from_secs(60);
-
-/// Three nodes, which are killed in the end.
-struct Store {
-    folder: TempDir,
-    nodes: [Option<Child>; 3],
-}
-
-impl Drop for Store {
-    fn drop(&mut self) {
-        (0..3).for_each(|node| self.kill(node));
-    }
-}
-
 impl Store {
-    fn start() -> Self {
-        let mut store = Self::new();
-        (0..3).for_each(|node| store.serve(node));
-        store.wait("takes part", 3);
-        store
-    }
-
-    /// A cluster file, and no nodes yet.
-    fn new() -> Self {
-        // Each node uses three ports that follow one another. The tests run at the same time.
-        let is_free = |port| TcpListener::bind(("127.0.0.1", port)).is_ok();
-        let first = (0..).map(|step| 10_000 + (std::process::id() * 97 + step * 11) as u16 % 20_000);
-        static TAKEN: std::sync::Mutex<Vec<u16>> = std::sync::Mutex::new(Vec::new());
-        let port = {
-            let mut taken = TAKEN.lock().unwrap();
-            let is_new = |port: &u16| taken.iter().all(|other| other.abs_diff(*port) >= 9);
-            let port = first.filter(is_new).find(|port| (*port..port + 9).all(is_free)).unwrap();
-            taken.push(port);
-            port
-        };
-        let store = Self { folder: TempDir::new().unwrap(), nodes: [None, None, None] };
-        store.succeeds(&["init", "--port", &port.to_string()]);
-        store
-    }
-
     fn file(&self) -> PathBuf {
         self.folder.path().join("cluster.toml")
-    }
-
-    fn command(&self, args: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_kv"));
-        command.args(args).current_dir(self.folder.path()).stdin(Stdio::null());
-        command
-    }
-
-    fn serve(&mut self, node: usize) {
-        let log = std::fs::File::create(self.folder.path().join(format!("{node}.log"))).unwrap();
-        let node_name = node.to_string();
-        self.nodes[node] = Some(self.command(&["serve", &node_name]).stderr(log).spawn().unwrap());
-    }
-
-    fn kill(&mut self, node: usize) {
-        if let Some(mut process) = self.nodes[node].take() {
-            process.kill().unwrap();
-            process.wait().unwrap();
-        }
-    }
-
-    /// What a command prints, and whether it succeeds.
-    fn run(&self, args: &[&str]) -> (String, bool) {
-        let output = self.command(args).output().unwrap();
-        (String::from_utf8([output.stdout, output.stderr].concat()).unwrap(), output.status.success())
-    }
-
-    fn succeeds(&self, args: &[&str]) -> String {
-        let (text, is_right) = self.run(args);
-        assert!(is_right, "{args:?}: {text}");
-        text
-    }
-
-    /// Waits until `status` has a text so many times, and returns all of it.
-    fn wait(&self, text: &str, times: usize) -> String {
-        let since = Instant::now();
-        loop {
-            // It fails as long as no node answers.
-            let (status, _) = self.run(&["status"]);
-            if status.matches(text).count() >= times {
-                return status;
-            }
-            assert!(since.elapsed() < PATIENCE, "{text} is not {times} times in\n{status}");
-            std::thread::sleep(Duration::from_millis(50));
-        }
-    }
-
-    /// Repeats a command until it succeeds, or the time is up.
-    fn eventually(&self, args: &[&str]) -> String {
-        self.succeeds(&[args, &["--timeout", "60"]].concat())
     }
 
     fn data(&self, node: usize) -> PathBuf {

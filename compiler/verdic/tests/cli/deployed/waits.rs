@@ -93,6 +93,11 @@ fn each_wait_ends_its_own_duration_after_it_began() {
 }
 
 #[test]
+fn the_folders_of_earlier_programs_are_its_own() {
+    assert_eq!(<Member as verdi_runtime::Process>::PROTOCOL, 0xe437_4ece_b542_f8cf);
+}
+
+#[test]
 fn requests_wait_for_their_guard_in_order() {
     let mut pair = Pair::new(0);
     (1..=3).for_each(|id| pair.input(Input::Work { id }));

@@ -1,0 +1,260 @@
+//! Time in Core. Instants and durations are data, a clock is a field of its node, and the machine lets time pass.
+
+use crate::{
+    Ambient, DataStyle, Field, FieldId, Kind, ObserverKind, Program, RuleId, Rvalue, Span, StmtKind, Timer,
+    Ty, TyId, Types, Value,
+};
+use serde::{Deserialize, Serialize};
+use std::fmt::{self, Display, Formatter};
+
+/// The rule in which all clocks advance.
+pub const TICK: &str = "tick";
+
+/// The rule in which one clock stands still or jumps.
+pub const SLIP: &str = "slip";
+
+/// The field of a node that holds its clock.
+pub const NOW: &str = "#now";
+
+/// The field that maps the declared timers of a node to their [countdowns](Countdown).
+pub const COUNTDOWNS: &str = "#countdowns";
+
+/// The field that maps the tickets of `within` and `sleep` to theirs.
+pub const DEADLINES: &str = "#deadlines";
+
+/// The same for `yield` and `await until`, if lateness is limited.
+pub const PAUSES: &str = "#pauses";
+
+/// The reason of the `assert` that fails if a result depends on an instant that was forgotten.
+pub const UNDECIDED: &str = "#undecided";
+
+/// What a check assumes about time. Durations are in microseconds, and all are multiples of `step`.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct Clocks {
+    /// The clause.
+    pub span: Span,
+    /// The time that passes in a tick.
+    pub step: i64,
+    /// How far the clocks may be apart at first.
+    pub skew: i64,
+    /// The greatest age at which a packet is delivered. If it is given, packets have their age as a fourth field.
+    pub delay: Option<i64>,
+    /// How long after it is due a timer fires at the latest.
+    pub late: Option<i64>,
+    /// The longest duration that can limit the age of an instant.
+    pub longest: i64,
+    /// The rule in which all clocks advance by a step. Its body is empty.
+    pub tick: RuleId,
+    /// The rule in which the clock of the node that it draws advances by the number of steps that it draws.
+    pub slip: Option<RuleId>,
+    /// If it is given, instants count from the slowest clock, and those that are more than this before it are forgotten. Otherwise they
+    /// count from the start of the run.
+    pub memory: Option<i64>,
+    /// Why no instant may be forgotten, if that is so.
+    pub needs_all_instants: Option<(Span, String)>,
+}
+
+impl Clocks {
+    /// Whether time passes in the steps of a rule.
+    pub fn passes_in(&self, rule: RuleId) -> bool {
+        rule == self.tick || Some(rule) == self.slip
+    }
+
+    /// The countdown of a timer that has just been armed.
+    pub fn countdown(&self, timer: &Timer) -> Countdown {
+        let us = |us: u64| i64::try_from(us).unwrap_or(i64::MAX);
+        let slack = if self.late.is_some() { us(timer.to_us - timer.from_us) } else { 0 };
+        Countdown { left: us(timer.from_us), slack, over: 0 }
+    }
+}
+
+/// The clause that has these assumptions.
+impl Display for Clocks {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let all = [
+            ("tick", Some(self.step)),
+            ("skew", Some(self.skew)),
+            ("delay", self.delay),
+            ("late", self.late),
+        ];
+        let given = all.into_iter().filter_map(|(name, us)| Some(format!("{name}: {}", Micros::exact(us?))));
+        write!(f, "clocks({})", given.collect::<Vec<_>>().join(", "))
+    }
+}
+
+/// An instant or a duration. One that was computed from a forgotten instant is only a bound.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Micros {
+    /// The microseconds.
+    pub us: i64,
+    /// Whether it may be less.
+    pub or_less: bool,
+    /// Whether it may be more.
+    pub or_more: bool,
+}
+
+impl Micros {
+    /// The labels of its fields in Core, which are ints.
+    pub const FIELDS: [&str; 3] = ["#us", "#or_less", "#or_more"];
+
+    /// One that is known.
+    pub fn exact(us: i64) -> Self {
+        Self { us, or_less: false, or_more: false }
+    }
+
+    /// Reads a value of a type with the style [`DataStyle::Time`] or [`DataStyle::Duration`].
+    pub fn of(value: &Value) -> Self {
+        let [us, or_less, or_more] = [0, 1, 2].map(|at| value.fields()[at].as_int());
+        Self { us, or_less: or_less != 0, or_more: or_more != 0 }
+    }
+
+    /// Whether it is known.
+    pub fn is_exact(self) -> bool {
+        !self.or_less && !self.or_more
+    }
+
+    /// Whether it may be so many microseconds.
+    pub fn covers(self, us: i64) -> bool {
+        (us >= self.us || self.or_less) && (us <= self.us || self.or_more)
+    }
+}
+
+impl From<Micros> for Value {
+    fn from(Micros { us, or_less, or_more }: Micros) -> Self {
+        Self::tuple([us, or_less.into(), or_more.into()].map(Self::Int).into())
+    }
+}
+
+/// Writes the largest unit that leaves no fraction: `90s`, `1500ms`, `2h`.
+impl Display for Micros {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        const UNITS: [(i64, &str); 5] = [
+            (86_400_000_000, "d"),
+            (3_600_000_000, "h"),
+            (60_000_000, "min"),
+            (1_000_000, "s"),
+            (1_000, "ms"),
+        ];
+        let fits = |(scale, unit): &(i64, &str)| self.us % scale == 0 && (self.us != 0 || *unit == "s");
+        let (scale, unit) = UNITS.into_iter().find(fits).unwrap_or((1, "us"));
+        match (self.or_less, self.or_more) {
+            (false, false) => write!(f, "{}{unit}", self.us / scale),
+            (true, false) => write!(f, "at most {}{unit}", self.us / scale),
+            (false, true) => write!(f, "at least {}{unit}", self.us / scale),
+            (true, true) => f.write_str("unknown"),
+        }
+    }
+}
+
+/// How far a timer or a wait is from its end. In Core, it is a tuple.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Countdown {
+    /// The time until it may fire, by the clock of its node.
+    pub left: i64,
+    /// The time from then to the end of its range.
+    pub slack: i64,
+    /// The time since then, up to [`Clocks::late`].
+    pub over: i64,
+}
+
+impl Countdown {
+    /// Reads the tuple.
+    pub fn of(value: &Value) -> Self {
+        let [left, slack, over] = [0, 1, 2].map(|at| value.fields()[at].as_int());
+        Self { left, slack, over }
+    }
+
+    /// Whether the end of its range has come.
+    pub fn is_over(self) -> bool {
+        self.left == 0 && self.slack == 0
+    }
+}
+
+impl From<Countdown> for Value {
+    fn from(Countdown { left, slack, over }: Countdown) -> Self {
+        Self::tuple([left, slack, over].map(Self::Int).into())
+    }
+}
+
+impl Kind {
+    /// The field of this name.
+    pub fn field_named(&self, name: &str) -> Option<FieldId> {
+        self.fields.iter().find(|(_, field)| field.name == name).map(|(id, _)| id)
+    }
+}
+
+impl Types {
+    /// How the values of a data type are written. `None` for other types.
+    pub fn style(&self, ty: TyId) -> Option<DataStyle> {
+        self.as_data(ty).map(|(_, data)| data.style)
+    }
+
+    /// Whether this is the type of instants or that of durations.
+    pub fn is_time(&self, ty: TyId) -> bool {
+        matches!(self.style(ty), Some(DataStyle::Time | DataStyle::Duration))
+    }
+
+    /// The types directly inside one.
+    pub fn parts(&self, ty: TyId) -> Vec<TyId> {
+        match *self.get(ty) {
+            Ty::Bool | Ty::Int | Ty::Str | Ty::Node | Ty::Caller => Vec::new(),
+            Ty::List(item) | Ty::Set(item) => vec![item],
+            Ty::Map(key, value) => vec![key, value],
+            Ty::Data(id) => self.data(id).ctors.iter().flat_map(|ctor| &ctor.fields).map(|it| it.1).collect(),
+        }
+    }
+
+    /// Whether a type, or one at any depth inside it, is wanted.
+    pub fn contains(&self, ty: TyId, is_wanted: impl Fn(TyId) -> bool) -> bool {
+        let (mut todo, mut seen) = (vec![ty], std::collections::BTreeSet::from([ty]));
+        while let Some(ty) = todo.pop() {
+            if is_wanted(ty) {
+                return true;
+            }
+            todo.extend(self.parts(ty).into_iter().filter(|part| seen.insert(*part)));
+        }
+        false
+    }
+
+    /// Whether the values of a type may contain instants.
+    pub fn has_instants(&self, ty: TyId) -> bool {
+        self.contains(ty, |part| self.style(part) == Some(DataStyle::Time))
+    }
+}
+
+impl Program {
+    /// A packet that has just been sent.
+    pub fn new_packet(&self, src: u32, dst: u32, body: Value) -> Value {
+        let age = self.has_packet_ages().then_some(Value::Int(0));
+        Value::data(0, [Value::Node(src), Value::Node(dst), body].into_iter().chain(age).collect())
+    }
+
+    /// Whether packets have an age; see [`Clocks::delay`].
+    pub fn has_packet_ages(&self) -> bool {
+        self.clocks.as_ref().is_some_and(|clocks| clocks.delay.is_some())
+    }
+
+    /// Whether a world may have other instants than its clocks.
+    pub fn keeps_instants(&self) -> bool {
+        let fields =
+            self.kinds.values().flat_map(|kind| kind.fields.values()).filter(|field| field.name != NOW);
+        let monitors = self.observers.values().filter_map(|observer| match &observer.kind {
+            ObserverKind::Monitor(monitor) => Some(monitor.state),
+            ObserverKind::Linearizable(_) => None,
+        });
+        let kept =
+            fields.map(|field| field.ty).chain(self.network.vars.values().map(|var| var.ty)).chain(monitors);
+        kept.chain([self.special.message, self.special.event]).any(|ty| self.types.has_instants(ty))
+    }
+
+    /// Whether the initial value of a field reads the clock. If it is volatile, it is computed again when its node reboots.
+    pub fn starts_from_clock(&self, field: &Field) -> bool {
+        let mut stmts = self.functions[field.init].body.walk();
+        stmts.any(|stmt| matches!(stmt.kind, StmtKind::Assign(_, Rvalue::Read(Ambient::Field(_)))))
+    }
+
+    /// Whether this is the rule `tick` or `slip` of the clocks.
+    pub fn passes_time(&self, rule: RuleId) -> bool {
+        self.clocks.as_ref().is_some_and(|clocks| clocks.passes_in(rule))
+    }
+}

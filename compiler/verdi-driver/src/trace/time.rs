@@ -1,0 +1,111 @@
+//! Time in a run: how much has passed, what the clocks say, and which timers are late.
+
+use std::collections::BTreeMap;
+use verdi_core::{COUNTDOWNS, Countdown, DEADLINES, Micros, Value};
+use verdi_machine::{Choice, Event, Machine, Model, NodeEvent, World};
+
+/// The time of a step, in a run with clocks. All durations are in microseconds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Moment {
+    /// The time from the start to the end of the step.
+    pub at: i64,
+    /// The clock of each node after it.
+    pub clocks: Vec<i64>,
+    /// The time that passes in it.
+    pub passes: i64,
+    /// Of a slip: the node, and how far its clock advances.
+    pub slip: Option<(usize, i64)>,
+    /// Of a timeout: how long it has been due.
+    pub late: i64,
+}
+
+/// Follows a run.
+#[derive(Default)]
+pub(super) struct Stopwatch {
+    at: i64,
+    /// Since when each countdown has been over, by node and by timer or ticket.
+    over_since: BTreeMap<(u32, Value), i64>,
+}
+
+impl Stopwatch {
+    /// The moment of the next step. `world` is the one after it or, if it faults, before it.
+    pub(super) fn moment(
+        &mut self,
+        machine: &Machine,
+        choice: Option<&Choice>,
+        ran: &[NodeEvent],
+        world: &World,
+    ) -> Option<Moment> {
+        let (program, clocks) = (machine.program(), machine.program().clocks.as_ref()?);
+        let passing = choice.filter(|choice| clocks.passes_in(choice.rule));
+        let passes = if passing.is_some() { clocks.step } else { 0 };
+        self.at += passes;
+        let fired = ran.first().and_then(|ran| {
+            let Event::Timeout(timer) = ran.event else { return None };
+            let info = &program.timers[timer as usize];
+            let ticket = choice?.chosen(program).find(|(ty, _)| info.ends_waits && program.is_ticket(*ty));
+            let since =
+                self.over_since.remove(&(ran.node, ticket.map_or(Value::unit(timer), |it| it.1.clone())))?;
+            // Without a limit on lateness, a countdown is over where its range begins.
+            Some(since + if clocks.late.is_none() { (info.to_us - info.from_us) as i64 } else { 0 })
+        });
+        let over = (0..world.node_count()).flat_map(|node| {
+            let fields = [COUNTDOWNS, DEADLINES]
+                .into_iter()
+                .filter_map(move |it| program.kind_of(node).field_named(it));
+            let entries = fields.flat_map(move |field| world.node(node).field(field).as_map().iter());
+            entries.filter(|(_, it)| Countdown::of(it).is_over()).map(move |(key, _)| (node, key.clone()))
+        });
+        self.over_since =
+            over.map(|key| (key.clone(), self.over_since.get(&key).copied().unwrap_or(self.at))).collect();
+        Some(Moment {
+            at: self.at,
+            clocks: (0..world.node_count()).filter_map(|node| machine.clock(world, node)).collect(),
+            passes,
+            slip: passing.and_then(|it| {
+                Some((it.args.first()?.as_node() as usize, it.args.get(1)?.as_int() * passes))
+            }),
+            late: fired.map_or(0, |since| (self.at - since).max(0)),
+        })
+    }
+}
+
+/// For a run without clocks: a remark if a long timer fires before a short one of its node that was armed no later.
+pub(crate) fn ignored_durations(machine: &Machine, choices: &[Choice]) -> Option<String> {
+    let program = Some(machine.program()).filter(|program| program.clocks.is_none())?;
+    let mut world = machine.initial().ok()?;
+    let mut armed_in: BTreeMap<(u32, u32), usize> = BTreeMap::new();
+    for (choice, at) in choices.iter().zip(0..) {
+        let armed = (0..world.node_count())
+            .flat_map(|node| world.node(node).armed().iter().map(move |it| (node, *it)));
+        armed_in = armed.map(|key| (key, armed_in.get(&key).copied().unwrap_or(at))).collect();
+        let step = machine.step(&world, choice);
+        for ran in &step.ran {
+            if let Event::Timeout(timer) = ran.event
+                && let Some(since) = armed_in.remove(&(ran.node, timer))
+            {
+                let long = &program.timers[timer as usize];
+                let earlier =
+                    armed_in.iter().filter(|((node, _), armed)| *node == ran.node && **armed <= since);
+                let mut others = earlier.map(|((_, other), _)| &program.timers[*other as usize]);
+                if let Some(short) = others.find(|it| (1..long.from_us).contains(&it.to_us) && !it.ends_waits)
+                {
+                    let [first, second] = [long.from_us, short.to_us].map(|us| Micros::exact(us as i64));
+                    return Some(format!(
+                        "durations were ignored: in step {}, `{}` ({first}) fires before `{}` ({second}). With the clause `clocks`, they count",
+                        at + 1 - program.uncounted_steps(),
+                        long.name,
+                        short.name,
+                    ));
+                }
+            }
+            for effect in &ran.effects {
+                if let verdi_machine::Effect::StopTimer(timer) = effect {
+                    armed_in.remove(&(ran.node, *timer));
+                }
+            }
+        }
+        world = step.after.ok()?;
+    }
+    None
+}

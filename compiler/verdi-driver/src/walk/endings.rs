@@ -1,0 +1,67 @@
+//! What is wrong with a run as a whole: it ends in a fault, or it is a fair loop that violates a liveness property.
+
+use super::{Followed, Walkable};
+use crate::check::evidence::{one_line, trace_for};
+use crate::check::lasso::replay_lasso;
+use crate::check::replay::fault_in;
+use crate::trace::Layer;
+use serde_json::{Value as Json, json};
+use verdi_core::{Fairness, PropertyId, PropertyKind};
+use verdi_explore::{FaultSite, Run};
+use verdi_machine::Model;
+
+impl Walkable {
+    /// The fault at the end of a run, or else the liveness properties that its shortest loop violates.
+    pub(super) fn endings(&self, run: &Followed) -> Vec<Json> {
+        if let Some(fault) = self.fault_ending(run) {
+            return vec![fault];
+        }
+        let Some(last) = run.last_world().map(|world| self.machine.key(world)) else { return Vec::new() };
+        let program = self.machine.program();
+        let returns =
+            |back: &usize| run.worlds[*back].as_ref().is_some_and(|it| self.machine.key(it) == last);
+        let violated = |back: usize| -> Vec<Json> {
+            program.properties.keys().filter_map(|property| self.loop_ending(run, property, back)).collect()
+        };
+        let backs = (program.uncounted_steps()..run.worlds.len()).rev().filter(returns);
+        backs.map(violated).find(|found| !found.is_empty()).unwrap_or_default()
+    }
+
+    fn fault_ending(&self, run: &Followed) -> Option<Json> {
+        let fault = match (run.worlds.as_slice(), run.choices.last()) {
+            ([.., Some(last)], _) if self.machine.has_started(last) => fault_in(&self.machine, last)?,
+            ([.., Some(before), None], Some(choice)) => {
+                (self.machine.step(before, choice).after.err()?, FaultSite::Step)
+            }
+            _ => (self.machine.initial().err()?, FaultSite::Step),
+        };
+        let mut properties = self.machine.program().properties.iter();
+        let (no_fault, _) = properties.find(|(_, property)| property.kind == PropertyKind::NoFault)?;
+        let run = Run { choices: run.choices.clone(), fault: Some(fault) };
+        let ending = trace_for(&self.machine, &self.session.files, no_fault, &run, Layer::All).ending;
+        Some(
+            json!({ "headline": ending.headline, "details": ending.details, "loop": null, "fair": [], "parts": [] }),
+        )
+    }
+
+    /// How a run violates a property if it repeats its steps after the first `back` ones. `loop` and `fair` count the
+    /// steps of the path. `parts` has the truth of both sides of `~>`, or of what has to be true eventually.
+    fn loop_ending(&self, run: &Followed, property: PropertyId, back: usize) -> Option<Json> {
+        let (program, files) = (self.machine.program(), &self.session.files);
+        let (case, trace) = replay_lasso(&self.machine, files, property, &run.choices, back, Layer::All)?;
+        let info = &program.properties[property];
+        let count = info.kind.case_parts()?;
+        let parts = (case * count..(case + 1) * count).map(|part| {
+            let truth = run.worlds.iter().map(|world| self.machine.part_holds(property, part, world.as_ref()?).ok());
+            json!({ "text": one_line(files.slice(info.parts[part].span)), "truth": truth.collect::<Vec<_>>() })
+        });
+        let is_fair = |at: &usize| run.choices[at - 1].fairness(program) != Fairness::None;
+        Some(json!({
+            "headline": trace.ending.headline,
+            "details": trace.ending.details,
+            "loop": back,
+            "fair": (back + 1..run.worlds.len()).filter(is_fair).collect::<Vec<_>>(),
+            "parts": parts.collect::<Vec<_>>(),
+        }))
+    }
+}

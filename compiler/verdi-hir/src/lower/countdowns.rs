@@ -1,0 +1,131 @@
+//! When timers and waits are due. With `clocks`, each has a [countdown](core::Countdown) in a field of its node.
+
+use super::Lowering;
+use super::function::FunctionBuilder;
+use crate::hir::{Countdown, Delay, Expr, ExprKind};
+use verdi_core::{
+    self as core, Ambient, Block, Context, Durability, FieldId, KindId, Label, NodeAction, Op, Operand,
+    Rvalue, Span, StmtKind, Ty, TyId, Value,
+};
+use verdi_diagnostics::{Diagnostic, codes};
+
+impl Lowering<'_> {
+    /// Adds the timers, with the values of their durations.
+    pub(super) fn define_timers(&mut self) {
+        for timer in &self.members().timers {
+            let delays = timer.delays.unwrap_or([Delay::Fixed(0); 2]);
+            let mut place = None;
+            let mut value = |delay: Delay| match delay {
+                Delay::Fixed(us) => us,
+                Delay::Computed(constant) => {
+                    let code = &self.hir.fns[constant].code;
+                    place = Some(code.body.span);
+                    self.constant_duration(code, "the duration of a timer", 0).map_or(0, i64::unsigned_abs)
+                }
+            };
+            let from_us = value(delays[0]);
+            let to_us = if delays[0] == delays[1] { from_us } else { value(delays[1]) };
+            if let Some(place) = place.filter(|_| from_us > to_us) {
+                let message = format!("the range of the timer `{}` ends before it begins", timer.name);
+                self.diagnostics.push(Diagnostic::error(codes::V0324, place, message));
+            }
+            let (name, every, ends_waits) = (timer.name.clone(), timer.every, timer.ends_waits);
+            self.core.timers.push(core::Timer {
+                name,
+                every,
+                from_us,
+                to_us: to_us.max(from_us),
+                ends_waits,
+            });
+        }
+    }
+
+    fn countdown_ty(&mut self) -> TyId {
+        self.tuple(vec![self.core.special.int; 3])
+    }
+
+    fn countdowns_ty(&mut self, key: TyId) -> TyId {
+        let countdown = self.countdown_ty();
+        self.core.types.intern(Ty::Map(key, countdown))
+    }
+
+    /// A field that maps keys to countdowns. It is added if it is new.
+    pub(super) fn countdown_field(&mut self, kind: KindId, name: &str, key: TyId) -> FieldId {
+        let (known, ty) = (self.core.kinds[kind].field_named(name), self.countdowns_ty(key));
+        known.unwrap_or_else(|| {
+            self.hidden_field(kind, (name, Durability::Volatile), ty, Value::map(Vec::new()))
+        })
+    }
+}
+
+impl<'a> FunctionBuilder<'_, 'a> {
+    pub(super) fn countdown(&mut self, span: Span, timer: u32, change: &'a Countdown) {
+        let mut operands = change.operands();
+        // Without clocks, a literal must not add the type of durations: deployed nodes know each other by their types.
+        operands.retain(|it| self.lowering.has_clocks() || !matches!(it.kind, ExprKind::Duration(_)));
+        let operands: Vec<Operand> = operands.into_iter().map(|it: &'a Expr| self.expr(it)).collect();
+        let (Some(clocks), Context::Node(kind)) = (&self.lowering.core.clocks, self.context) else { return };
+        let info = &self.lowering.core.timers[timer as usize];
+        let (own, is_pause) = (clocks.countdown(info), core::is_hidden(&info.name));
+        let (name, key) = match change {
+            Countdown::Set(_) | Countdown::Begin | Countdown::Clear if info.ends_waits => return,
+            Countdown::Set(_) | Countdown::Begin | Countdown::Clear => (core::COUNTDOWNS, self.timer(timer)),
+            Countdown::Require(_) if is_pause => return,
+            _ if is_pause && clocks.late.is_none() => return,
+            _ => (if is_pause { core::PAUSES } else { core::DEADLINES }, operands[0]),
+        };
+        let field = self.lowering.countdown_field(kind, name, self.operand_ty(key));
+        let (ty, countdown) = (self.lowering.core.kinds[kind].fields[field].ty, self.lowering.countdown_ty());
+        let all = self.assign(span, ty, Rvalue::Read(Ambient::Field(field)));
+        let own = self.constant(countdown, own.into());
+        let changed = match change {
+            Countdown::Set(_) | Countdown::BeginWait(..) => {
+                let (left, zero) = (self.time_to_wait(span, operands[operands.len() - 1]), self.int(0));
+                Rvalue::Op(
+                    Op::MapInsert,
+                    vec![all, key, self.assign(span, countdown, Rvalue::Make(0, vec![left, zero, zero]))],
+                )
+            }
+            Countdown::Begin => {
+                let running = self.assign(span, countdown, Rvalue::Op(Op::MapGetOr, vec![all, key, own]));
+                Rvalue::Op(Op::MapInsert, vec![all, key, running])
+            }
+            Countdown::Clear | Countdown::EndWait(_) => Rvalue::Op(Op::MapRemove, vec![all, key]),
+            Countdown::Require(_) => {
+                let is_due = self.is_due(span, all, key);
+                let otherwise = self.block(|builder| builder.disable_step(span));
+                return self.emit(span, StmtKind::If(is_due, Block::default(), otherwise));
+            }
+        };
+        let changed = self.assign(span, ty, changed);
+        self.emit(span, StmtKind::Node(NodeAction::StoreField(field, changed)));
+    }
+
+    /// Whether no time is left of the countdown of a key, or it has none.
+    fn is_due(&mut self, span: Span, countdowns: Operand, key: Operand) -> Operand {
+        let ty = self.lowering.countdown_ty();
+        let over = self.constant(ty, core::Countdown { left: 0, slack: 0, over: 0 }.into());
+        let countdown = self.assign(span, ty, Rvalue::Op(Op::MapGetOr, vec![countdowns, key, over]));
+        let (left, zero) = (self.get(span, countdown, 0, 0), self.int(0));
+        self.test(span, Op::Eq, vec![left, zero])
+    }
+
+    /// Chooses from nothing.
+    fn disable_step(&mut self, span: Span) {
+        let bool = self.lowering.core.special.bool;
+        let list = self.lowering.list_of(bool);
+        let nothing = self.constant(list, Value::list(Vec::new()));
+        self.assign(span, bool, Rvalue::Choose(nothing));
+    }
+
+    /// In the guard of a rule: leaves a scope if a timer of a node is not due.
+    pub(super) fn leave_unless_due(&mut self, span: Span, (node, timer): (Operand, Operand), fails: Label) {
+        let ty = self.lowering.countdowns_ty(self.lowering.core.special.timer);
+        self.by_kind(span, node, |builder, kind| {
+            let field = builder.lowering.field_after_declared(kind, 1);
+            let all = builder.assign(span, ty, Rvalue::Read(Ambient::NodeField(node, kind, field)));
+            let is_due = builder.is_due(span, all, timer);
+            builder.leave_unless(span, is_due, fails);
+        });
+    }
+}

@@ -1,0 +1,75 @@
+//! The response to each request.
+
+use crate::api::Api;
+use crate::{BUG, HTML, SCRIPT, STYLE, guard};
+use http_body_util::{BodyExt, Full, Limited};
+use hyper::body::{Bytes, Incoming};
+use hyper::header::{self, HeaderValue};
+use hyper::{Method, Request, Response, StatusCode};
+use std::net::SocketAddr;
+use std::sync::Arc;
+use verdi_driver::internal::on_large_stack;
+
+/// The most bytes of a request.
+const BODY_MAX: usize = 4 << 20;
+
+/// Only this server can be asked by the page, and nothing else can run in it.
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
+                      img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+type Reply = Response<Full<Bytes>>;
+
+pub(crate) async fn respond(request: Request<Incoming>, api: Arc<Api>, address: SocketAddr) -> Reply {
+    if let Some(reason) = guard::refusal(&request, address) {
+        return error(StatusCode::FORBIDDEN, reason);
+    }
+    let (head, body) = request.into_parts();
+    match (&head.method, head.uri.path()) {
+        (&Method::GET, "/") => reply("text/html; charset=utf-8", HTML),
+        (&Method::GET, "/app.js") => reply("text/javascript; charset=utf-8", SCRIPT),
+        (&Method::GET, "/style.css") => reply("text/css; charset=utf-8", STYLE),
+        (&Method::POST, path) => match path.strip_prefix("/api/") {
+            Some(name) => answer(api, name.to_owned(), body).await,
+            None => missing(),
+        },
+        _ => missing(),
+    }
+}
+
+/// Answers a question on another thread, because that can take seconds.
+async fn answer(api: Arc<Api>, name: String, body: Incoming) -> Reply {
+    let question = match Limited::new(body, BODY_MAX).collect().await {
+        Ok(body) => body.to_bytes(),
+        Err(reason) => return error(StatusCode::BAD_REQUEST, reason.to_string()),
+    };
+    let work = move || on_large_stack(|| api.answer(&name, &String::from_utf8_lossy(&question)));
+    match tokio::task::spawn_blocking(work).await.ok().flatten() {
+        Some(Ok(Some(value))) => reply("application/json; charset=utf-8", value.to_string()),
+        Some(Ok(None)) => missing(),
+        Some(Err(reason)) => error(StatusCode::BAD_REQUEST, format!("{reason:#}")),
+        None => error(StatusCode::INTERNAL_SERVER_ERROR, BUG),
+    }
+}
+
+fn reply(content_type: &'static str, content: impl Into<Bytes>) -> Reply {
+    let mut response = Response::new(Full::new(content.into()));
+    let headers = [
+        (header::CONTENT_TYPE, content_type),
+        (header::CONTENT_SECURITY_POLICY, POLICY),
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+        (header::REFERRER_POLICY, "no-referrer"),
+        (header::CACHE_CONTROL, "no-store"),
+    ];
+    response.headers_mut().extend(headers.map(|(name, value)| (name, HeaderValue::from_static(value))));
+    response
+}
+
+fn error(status: StatusCode, reason: impl Into<Bytes>) -> Reply {
+    let mut response = reply("text/plain; charset=utf-8", reason);
+    *response.status_mut() = status;
+    response
+}
+
+fn missing() -> Reply {
+    error(StatusCode::NOT_FOUND, "there is nothing here")
+}

@@ -1,0 +1,164 @@
+// Evaluates expressions in a saved page, which has printed worlds but no compiler. It knows no types and no functions, and refuses whatever
+// would need them. The browser tests compare its results with those of the server.
+
+import type { Evaluation, Part, Program, World } from '../api.ts';
+import { type Value, parseValue } from '../world/value.ts';
+import { type Expr, Unsupported, parseExpression } from './syntax.ts';
+
+const NOTE = 'a saved page evaluates fields, indexes, comparisons, logic, +, -, *, len, is_empty, quantifiers, count and sum; verdic explore evaluates any expression';
+
+/** The expression has no value in this world. */
+class Fault extends Error {}
+
+interface Scope {
+  world: World;
+  variables: ReadonlyMap<string, Value>;
+  /** Whether the program has a word, so that it may be a constructor. */
+  isWord: (word: string) => boolean;
+}
+
+function refuse(message: string): never {
+  throw new Unsupported(message);
+}
+
+const atom = (value: string | boolean | bigint): Value => ({ text: String(value), open: '', parts: [] });
+const list = (items: Value[]): Value => parseValue(`[${items.map(({ text }) => text).join(', ')}]`);
+
+function sortOf({ text, open }: Value): string {
+  if (open.endsWith('[')) return open.slice(0, -1) || 'list';
+  return /^-?\d+$/.test(text) ? 'int' : /^(?:true|false)$/.test(text) ? 'bool' : text.startsWith('"') ? 'string' : 'data';
+}
+
+const int = (value: Value): bigint => (sortOf(value) === 'int' ? BigInt(value.text) : refuse(`\`${value.text}\` is not a number`));
+const bool = (value: Value): boolean => (sortOf(value) === 'bool' ? value.text === 'true' : refuse(`\`${value.text}\` is not a condition`));
+
+function number(result: bigint): Value {
+  if (BigInt.asIntN(64, result) !== result) throw new Fault('overflow');
+  return atom(result);
+}
+
+function elements(value: Value): Value[] {
+  return ['list', 'set'].includes(sortOf(value)) ? value.parts.map((part) => part.value) : refuse(`\`${value.text}\` is not a list or a set`);
+}
+
+/** Labels of fields are ignored, because the user need not write them. */
+function equal(a: Value, b: Value): boolean {
+  if (sortOf(a) !== sortOf(b)) refuse(`\`${a.text}\` and \`${b.text}\` have different types`);
+  if (a.open === '' || sortOf(a) === 'map') return a.text === b.text;
+  return a.open === b.open && a.parts.length === b.parts.length && a.parts.every(({ value }, at) => equal(value, b.parts[at]?.value ?? value));
+}
+
+const entry = (map: Value, key: Value): Value | undefined => map.parts.find(({ label }) => equal(parseValue(label ?? ''), key))?.value;
+
+function named(name: string, { world, variables, isWord }: Scope): Value {
+  const printed = world.nodes.find((node) => node.name === name)?.name ?? world.network.find((variable) => variable.name === name)?.value;
+  const known = variables.get(name) ?? (printed === undefined ? undefined : parseValue(printed));
+  if (known) return known;
+  const nodes = world.nodes.filter((node) => name === 'Node' || node.name.startsWith(`${name}[`));
+  if (nodes.length > 0) return list(nodes.map((node) => atom(node.name)));
+  return /^[A-Z]/.test(name) && isWord(name) ? atom(name) : refuse(`\`${name}\` is not known here`);
+}
+
+function field(of: Value, name: string, { nodes }: World): Value {
+  const node = nodes.find((node) => node.name === of.text);
+  // Properties read the fields of a system that a transformer wraps as if they were the node's own.
+  const fields = node?.fields.filter((field) => field.name.replace(/^(?:inner\.)+/, '') === name) ?? [];
+  if (fields.length === 1 && fields[0]) return parseValue(fields[0].value);
+  return (sortOf(of) === 'data' && of.parts.find(({ label }) => label === name)?.value) || refuse(`\`${of.text}\` has no field \`${name}\` here`);
+}
+
+function indexed(of: Value, index: Value): Value {
+  const found = sortOf(of) === 'map' ? entry(of, index) : sortOf(of) === 'list' ? elements(of)[Number(int(index))] : refuse(`\`${of.text}\` has no index`);
+  if (!found) throw new Fault(`there is no element ${index.text}`);
+  return found;
+}
+
+function call(callee: Expr, args: Value[], scope: Scope): Value {
+  if (callee.kind === 'name' && /^[A-Z]/.test(callee.text)) return parseValue(`${named(callee.text, scope).text}${list(args).text.replace(/^\[(.*)]$/s, '($1)')}`);
+  if (callee.kind !== 'field' || args.length > 0 || !['len', 'is_empty'].includes(callee.name)) refuse('this function is not known here');
+  const of = evaluate(callee.of, scope);
+  const { length } = sortOf(of) === 'map' ? of.parts : elements(of);
+  return atom(callee.name === 'len' ? BigInt(length) : length === 0);
+}
+
+const contains = (all: Value, one: Value): boolean => (sortOf(all) === 'map' ? entry(all, one) !== undefined : elements(all).some((other) => equal(other, one)));
+
+/** The right operand is a function, because `&&`, `||` and `==>` may not need it. */
+const OPERATORS: Record<string, (left: Value, right: () => Value) => Value> = {
+  '==>': (left, right) => atom(!bool(left) || bool(right())),
+  '||': (left, right) => atom(bool(left) || bool(right())),
+  '&&': (left, right) => atom(bool(left) && bool(right())),
+  '==': (left, right) => atom(equal(left, right())),
+  '!=': (left, right) => atom(!equal(left, right())),
+  '<': (left, right) => atom(int(left) < int(right())),
+  '<=': (left, right) => atom(int(left) <= int(right())),
+  '>': (left, right) => atom(int(left) > int(right())),
+  '>=': (left, right) => atom(int(left) >= int(right())),
+  in: (left, right) => atom(contains(right(), left)),
+  'not in': (left, right) => atom(!contains(right(), left)),
+  '+': (left, right) => number(int(left) + int(right())),
+  '-': (left, right) => number(int(left) - int(right())),
+  '*': (left, right) => number(int(left) * int(right())),
+};
+
+type Loop = Extract<Expr, { kind: 'loop' }>;
+
+/** The values of the body of a loop. They are computed on demand, because a quantifier stops at the first one that settles it. */
+function* bodies(loop: Loop, scope: Scope, depth = 0): Generator<Value> {
+  const binder = loop.binders[depth];
+  if (binder) {
+    for (const value of elements(evaluate(binder[1], scope))) yield* bodies(loop, { ...scope, variables: new Map(scope.variables).set(binder[0], value) }, depth + 1);
+  } else if (!loop.filter || bool(evaluate(loop.filter, scope))) yield evaluate(loop.body, scope);
+}
+
+function looped(loop: Loop, scope: Scope): Value {
+  if (loop.form === 'list') return list([...bodies(loop, scope)]);
+  if (loop.form === 'count' || loop.form === 'sum') return [...bodies(loop, scope)].reduce((sum, term) => number(int(sum) + int(term)), atom(0n));
+  const decisive = loop.form === 'exists';
+  for (const value of bodies(loop, scope)) if (bool(value) === decisive) return atom(decisive);
+  return atom(!decisive);
+}
+
+function evaluate(expr: Expr, scope: Scope): Value {
+  const of = (operand: Expr) => evaluate(operand, scope);
+  switch (expr.kind) {
+    case 'literal':
+      return atom(expr.text);
+    case 'name':
+      return named(expr.text, scope);
+    case 'list':
+      return list(expr.items.map(of));
+    case 'unary':
+      return expr.operator === '!' ? atom(!bool(of(expr.operand))) : number(-int(of(expr.operand)));
+    case 'binary':
+      return OPERATORS[expr.operator]?.(of(expr.left), () => of(expr.right)) ?? refuse(`\`${expr.operator}\` is not supported here`);
+    case 'field':
+      return field(of(expr.of), expr.name, scope.world);
+    case 'index':
+      return indexed(of(expr.of), of(expr.index));
+    case 'call':
+      return call(expr.callee, expr.args.map(of), scope);
+    case 'loop':
+      return looped(expr, scope);
+  }
+}
+
+export function evaluateAlong(text: string, worlds: readonly (World | null)[], { files, imported }: Pick<Program, 'files' | 'imported'>): Evaluation {
+  const printed = worlds.flatMap((world) => world?.nodes.flatMap(({ fields }) => fields.map(({ value }) => value)) ?? []);
+  const words = new Set(['Some None', ...[...files, ...imported].map((file) => file.text), ...printed].flatMap((text) => text.match(/\b[A-Z]\w*/g) ?? []));
+  const partOf = (expr: Expr, world: World): Part => {
+    try {
+      return { text, value: evaluate(expr, { world, variables: new Map(), isWord: (word) => words.has(word) }).text, parts: [] };
+    } catch (error) {
+      if (error instanceof Fault) return { text, fault: error.message, parts: [] };
+      throw error;
+    }
+  };
+  try {
+    const expr = parseExpression(text);
+    return { worlds: worlds.map((world) => world && partOf(expr, world)) };
+  } catch (error) {
+    if (error instanceof Unsupported) return { error: { message: error.message, notes: [NOTE] } };
+    throw error;
+  }
+}

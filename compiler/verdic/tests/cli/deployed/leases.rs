@@ -1,0 +1,33 @@
+//! Runs a cluster of the store with leases on this machine.
+
+mod store;
+
+use std::time::{Duration, Instant};
+use store::Store;
+
+const TTL: Duration = Duration::from_secs(2);
+
+#[test]
+fn a_key_expires_once_and_never_early_though_its_leader_is_killed() {
+    let mut store = Store::start();
+    store.eventually(&["put", "other", "1"]);
+    store.eventually(&["transfer", "Replica[0]"]);
+    let asked = Instant::now();
+    assert_eq!(store.eventually(&["put-for", "a", "1", "2s"]), "Stored\n");
+    store.kill(0);
+
+    // No other request comes, so the new leader has to append an entry by itself.
+    let expired = "Changed(revision: 3, value: null)\n";
+    assert_eq!(store.eventually(&["watch", "a", "\"1\"", "--node", "1"]), expired);
+    assert!(asked.elapsed() >= TTL, "it expired after {:?}", asked.elapsed());
+
+    // The old leader replays its log, and must not expire the key's next value.
+    store.serve(0);
+    store.eventually(&["put", "a", "2"]);
+    store.eventually(&["transfer", "Replica[0]"]);
+    std::thread::sleep(TTL);
+    for node in ["0", "1", "2"] {
+        let found = store.eventually(&["watch", "a", "null", "--node", node]);
+        assert_eq!(found, "Changed(revision: 4, value: \"2\")\n");
+    }
+}

@@ -1,0 +1,42 @@
+//! `verdic new`.
+
+use crate::{Folder, verdic};
+
+#[test]
+fn the_first_model_shows_a_counterexample() {
+    let folder = Folder::new();
+    let written = verdic(&["new", &folder.path("models/orders.v2")]);
+    let path = folder.path("models/orders.v2.verdi");
+    assert!(written.code == 0 && written.out.contains(&format!("verdic check {path}")), "{}", written.err);
+    let checked = verdic(&["check", &path]);
+    assert!(checked.code == 1 && checked.out.contains("nothing_is_lost"), "{}{}", checked.out, checked.err);
+    assert_eq!(verdic(&["fmt", "--check", &path]).code, 0);
+}
+
+#[test]
+fn every_template_has_a_bug_that_its_check_finds() {
+    let folder = Folder::new();
+    let refused = verdic(&["new", &folder.path("a"), "--template", "none"]).err;
+    let names = refused.split_once("[possible values: ").and_then(|(_, rest)| rest.split_once(']'));
+    let (names, _) = names.expect("the error lists the templates");
+    for name in names.split(',').map(str::trim) {
+        let path = folder.path(&format!("{name}.verdi"));
+        assert_eq!(verdic(&["new", &path, "--template", name]).code, 0, "{name}");
+        let checked = verdic(&["check", &path]);
+        assert!(checked.code == 1 && !checked.err.contains("warning"), "{name}: {}", checked.err);
+        assert_eq!(verdic(&["fmt", "--check", &path]).code, 0, "{name}");
+    }
+}
+
+#[test]
+fn no_file_is_replaced() {
+    let folder = Folder::new();
+    let path = folder.file("mine.verdi", "// mine\n");
+    for (name, why) in
+        [("mine.verdi", "exists already"), ("mine", "exists already"), ("mine/", "is a folder")]
+    {
+        let ended = verdic(&["new", &folder.path(name)]);
+        assert!(ended.code == 2 && ended.err.contains(why), "{name}: {}", ended.err);
+    }
+    assert_eq!(std::fs::read_to_string(path).expect("it is there"), "// mine\n");
+}

@@ -1,0 +1,324 @@
+//! The library's transformers are proved around any system, and no change that makes one wrong is.
+
+use super::{load, prove_text, with_verdict};
+use std::path::PathBuf;
+use verdi_core::Expect;
+use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, prove_generic};
+use verdi_driver::{SilentReporter, generic};
+use verdi_hir::hir::{ClaimKind, PropertyRef};
+use verdi_tests::{programs, shown};
+
+/// What is proved of a transformer around any system.
+fn prove_transformer(files: &[PathBuf], name: &str) -> ProofReport {
+    let session = generic::load(files, name).unwrap();
+    prove_generic(&session, name, &ProveOptions::default(), &mut SilentReporter).unwrap()
+}
+
+fn refines(report: &ProofReport) -> bool {
+    // It comes after the invariants.
+    report.properties.last().is_some_and(|row| matches!(row.verdict, ProofVerdict::Proved))
+}
+
+#[test]
+fn transformers_are_proved_around_any_system() {
+    // `reliable` differs from `reliable_durable` in little more than its networks.
+    for name in ["seq_num", "reliable_durable"] {
+        let report = prove_transformer(&[], name);
+        assert_eq!(with_verdict(&report, "proved").len(), report.properties.len(), "{name}: {report:?}");
+    }
+    let report = prove_transformer(&[], "ghost");
+    let proved = ["received_was_sent", "in_flight_was_sent", "refines S under crash"];
+    assert_eq!(with_verdict(&report, "proved"), proved, "{report:?}");
+    assert_eq!(with_verdict(&report, "refused"), ["histories_are_the_trace"]);
+}
+
+#[test]
+fn transformers_are_proved_around_any_machine() {
+    for name in ["sessions", "primary_backup", "primary_backup_durable"] {
+        assert!(refines(&prove_transformer(&[], name)), "{name}");
+    }
+}
+
+#[test]
+fn a_machine_that_has_nodes_is_not_proved_by_itself() {
+    for (input, owner) in [("who: Node", "who"), ("who: Option<Node>", "who.or(first)")] {
+        for applied in ["primary_backup(Owner)", "primary_backup_durable(Owner)"] {
+            let reports = prove_text(&format!(
+                "
+system Owner {{
+  node Cell {{
+    input Give(first: Node, {input})
+    state is_same: bool = true
+    on input Give(first, who) {{ is_same := first == {owner} }}
+  }}
+  invariant same: Cell.is_same
+}}
+check \"c\" {applied} {{ under async; holds same }}"
+            ));
+            assert!(with_verdict(&reports[0], "proved").is_empty(), "{applied}: {reports:?}");
+        }
+    }
+}
+
+#[test]
+fn invariants_of_a_machine_hold_where_it_is_replicated() {
+    let reports = prove_text(
+        "
+system Counter {
+  node Cell {
+    input Add(by: int)
+    state total: int = 0
+    state adds: int = 0
+    on input Add(by) when by > 0 {
+      total := total + by
+      adds := adds + 1
+    }
+  }
+  invariant grows: Cell.total >= Cell.adds
+  invariant stays: Cell.total == 0
+}
+check \"raft\" raft(Counter) {
+  under crash
+  domain Add.by = [1]
+  holds grows, stays
+}
+check \"two\" primary_backup(Counter) {
+  under async
+  domain Add.by = [1]
+  holds grows, stays, backup_is_level
+}",
+    );
+    for (report, proved) in reports.iter().zip([&["grows"][..], &["backup_is_level", "grows"]]) {
+        assert_eq!(with_verdict(report, "proved"), proved, "{report:?}");
+    }
+    // What is said of the machine is not said of states that it never had.
+    let given: Change = (
+        "sessions",
+        &[
+            ("input Register", "input Restore(state: S.State) | Register"),
+            ("on input Register", "on input Restore(state) { machine := state }\non input Register"),
+        ],
+    );
+    let report = prove_changed(given);
+    assert!(report.notes.is_empty() && !refines(&report), "{report:?}");
+}
+
+#[test]
+fn an_invariant_about_the_history_is_not_carried_over() {
+    for applied in ["primary_backup(Counter)", "seq_num(Counter)"] {
+        let reports = prove_text(&format!(
+            "
+system Counter {{
+  node A {{
+    input Go
+    output Done
+    state k: int = 0
+    on input Go {{ k := k + 1; output Done }}
+  }}
+  invariant answered: trace.len() == 2 * A.k
+  invariant natural: A.k >= 0
+}}
+check \"c\" {applied} {{ under async; holds answered, natural }}"
+        ));
+        assert_eq!(with_verdict(&reports[0], "proved"), ["natural"], "{applied}");
+    }
+}
+
+#[test]
+fn a_rule_that_reads_timers_limits_a_transformer_to_systems_without_them() {
+    let report = prove_changed(("ghost", &[("from crash to crash", "from async to jittery")]));
+    assert!(report.notes.iter().all(|it| !it.contains("of a system under")), "{report:?}");
+}
+
+#[test]
+fn what_is_inductive_needs_no_other_invariant() {
+    let mark: Change = ("seq_num", &[("invariant had_is_given", "inductive invariant had_is_given")]);
+    assert_eq!(with_verdict(&prove_changed(mark), "inconclusive"), ["had_is_given"]);
+    let reports = prove_text(
+        "
+system Once {
+  message Ping
+  node A {
+    input Go
+    on input Go { send Ping to B }
+  }
+  node B {
+    state pinged: bool = false
+    on message Ping { pinged := true }
+  }
+  inductive invariant inductive: !B.pinged || B.pinged
+  invariant plain: !B.pinged || B.pinged
+}
+check \"numbered\" seq_num(Once) { under async }",
+    );
+    assert_eq!(with_verdict(&reports[0], "refused"), ["inductive"], "{reports:?}");
+    assert!(with_verdict(&reports[0], "proved").contains(&"plain"), "{reports:?}");
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn what_a_bug_of_a_transformer_violates_is_not_proved() {
+    let files = programs("tests/suite/transformers/bugs");
+    assert!(!files.is_empty());
+    for file in files {
+        let session = load(&file);
+        let mut transformers = session.program.transformers.values();
+        let transformer = transformers.find(|it| session.roots.contains(&it.span.file)).unwrap();
+        let report = prove_transformer(std::slice::from_ref(&file), &transformer.name);
+        let proved = with_verdict(&report, "proved");
+        for claim in session.checks().flat_map(|check| &check.claims) {
+            let is_proved = match claim.kind {
+                ClaimKind::Refines(_, _, Expect::Violates) => refines(&report),
+                // The transformer's properties come first, then those of the subject.
+                ClaimKind::Violates(PropertyRef::Property(position)) => {
+                    let own = transformer.members.properties.get(position as usize);
+                    own.is_some_and(|property| proved.contains(&property.name.as_str()))
+                }
+                _ => false,
+            };
+            assert!(!is_proved, "{}: {report:?}", shown(&file));
+        }
+    }
+}
+
+/// A transformer of the library, and what is written in it instead of something else.
+type Change = (&'static str, &'static [(&'static str, &'static str)]);
+
+/// Changes that make a transformer wrong.
+const MISTAKES: [Change; 28] = [
+    (
+        "ghost",
+        &[
+            (
+                "node for S.Node",
+                "fn sends_of(e: S.Effects): List<(S.Message, Node)> {\nvar all: List<(S.Message, Node)> = []\nfor x in e.sends { all.push(x)\nall.push(x) }\nall }\nnode for S.Node",
+            ),
+            ("in effects.sends", "in sends_of(effects)"),
+        ],
+    ),
+    (
+        "seq_num",
+        &[("emit(inner.message(body, src))", "let e = inner.message(body, src)\nif number < 5 { emit(e) }")],
+    ),
+    ("seq_num", &[("emit(inner.message(body, src))", "emit(inner.message(body, self))")]),
+    (
+        "seq_num",
+        &[(
+            "emit(inner.message(body, src))",
+            "emit(inner.message(body, src))\nemit(inner.message(body, src))",
+        )],
+    ),
+    ("seq_num", &[("on start { emit(inner.start()) }", "")]),
+    ("seq_num", &[("emit(inner.input(i, c))", "emit(inner.start())")]),
+    ("seq_num", &[("send Numbered(number, body) to dst", "send Numbered(number, body) to self")]),
+    ("seq_num", &[("next[dst] := number + 1", "next[dst] := number")]),
+    ("seq_num", &[("for o in effects.outputs { output o }", "next := map[]")]),
+    (
+        "seq_num",
+        &[(
+            "let before = had_from(had, src)",
+            "let before = had_from(had, src)\nif has(before, number) { had[src] := Had(0, set[]) }",
+        )],
+    ),
+    ("reliable", &[("unacked.remove((src, number))", "unacked := map[]")]),
+    ("reliable_durable", &[("on reboot { emit(inner.reboot()) }", "")]),
+    ("reliable_durable", &[("emit(inner.reboot())", "emit(inner.start())")]),
+    ("reliable_durable", &[("durable state had", "state had")]),
+    (
+        "seq_num",
+        &[
+            (
+                "message Numbered(number: int, body: S.Message)",
+                "message Numbered(number: int, body: S.Message) | Lend(input: S.Input)",
+            ),
+            (
+                "on input i from c { emit(inner.input(i, c)) }",
+                "state lent: Option<S.Input> = None\non message Lend(i) { lent := Some(i) }\non input i from c {\nbroadcast Lend(i) to Node\nemit(inner.input(lent.or(i), c))\n}",
+            ),
+            ("p.body is Numbered(number, _) && number", "p.body is Numbered(number, _) ==> number"),
+        ],
+    ),
+    (
+        "seq_num",
+        &[
+            ("to duplicating", "to upset"),
+            ("state next", "durable state next"),
+            ("state had", "durable state had"),
+            ("on start", "timer tick every 1s\non start"),
+        ],
+    ),
+    ("ghost", &[("send Carried(body) to dst", "send Carried(body) to dst\nsend Carried(body) to dst")]),
+    ("ghost", &[("received.push((src, body))", "send Carried(body) to src")]),
+    ("ghost", &[("emit(inner.message(body, src))", "if src != self { emit(inner.message(body, src)) }")]),
+    ("ghost", &[("if p.body is Carried(body)]", "if p.body is Carried(body) && p.src != p.dst]")]),
+    (
+        "ghost",
+        &[(
+            "if p.body is Carried(body)]",
+            "if p.body is Carried(body) && (p.src, body) not in p.dst.received]",
+        )],
+    ),
+    ("ghost", &[("from crash to crash", "from async to flaky")]),
+    ("ghost", &[("from crash to crash", "from flaky to busy")]),
+    ("sessions", &[("machine := after", "machine := S.init")]),
+    ("sessions", &[("S.apply(machine, input, c)", "S.apply(S.init, input, c)")]),
+    (
+        "sessions",
+        &[
+            (
+                "state machine: S.State = S.init",
+                "state machine: S.State = S.init\nstate before: S.State = S.init",
+            ),
+            ("machine := after", "machine := before\nbefore := after"),
+        ],
+    ),
+    ("primary_backup", &[("async to async", "async to crash")]),
+    ("primary_backup", &[("from async", "from restarts")]),
+];
+
+/// One crashes nodes whose timers expire, and the other repeats the packets of nodes with a timer.
+const UPSET: &str = "
+network upset extends async {
+  var late: bool = false
+  rule upset(n in nodes, t in timers(n)) { if late { timeout t at n } else { crash n } }
+}
+network jittery extends async {
+  rule duplicate(p in packets, _t in timers(p.src)) { packets.add(p) }
+}
+";
+
+/// What is proved of a changed transformer, which is called `changed`.
+fn prove_changed((name, changes): Change) -> ProofReport {
+    let files = verdi_tests::programs("stdlib/transformers");
+    let mut texts = files.iter().map(|path| std::fs::read_to_string(path).unwrap());
+    let start = format!("\ntransformer {name}(");
+    let (text, start) = texts.find_map(|text| text.find(&start).map(|start| (text, start))).unwrap();
+    let end = start + text[start..].find("\n}\n").unwrap() + 3;
+    let mut declared = text[start..end].replacen(name, "changed", 1);
+    for (right, wrong) in changes {
+        assert!(declared.contains(right), "{name} has no `{right}`");
+        declared = declared.replacen(right, wrong, 1);
+    }
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("changed.verdi");
+    std::fs::write(&path, format!("{UPSET}{declared}")).unwrap();
+    prove_transformer(&[path], "changed")
+}
+
+fn none_is_proved(changes: impl Iterator<Item = Change>) {
+    for change in changes {
+        let report = prove_changed(change);
+        assert!(!refines(&report), "{change:?}: {report:?}");
+    }
+}
+
+#[test]
+fn some_changes_that_make_a_transformer_wrong_are_not_proved() {
+    none_is_proved(MISTAKES.into_iter().step_by(4));
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn no_change_that_makes_a_transformer_wrong_is_proved() {
+    none_is_proved(MISTAKES.into_iter());
+}
