@@ -108,15 +108,10 @@ impl Calls {
         Value::data(0, parts)
     }
 
-    /// Whether a packet is an answer for a silent place, and the only one that this wait can still get from the others.
-    pub fn is_only_silent_answer(&self, packet: &Value, others: &[Value]) -> bool {
-        let [src, dst, body, ..] = packet.fields() else { return false };
-        let Some(ticket) = self.ticket(body).filter(|_| self.is_answer(body)) else { return false };
-        let is_of_wait = |other: &Value| {
-            self.released(other, (dst.as_node(), src.as_node()), Some(ticket)).as_ref() != Some(other)
-        };
-        self.silent.contains(&ticket.fields()[1].tag())
-            && !others.iter().any(|other| other != packet && is_of_wait(other))
+    /// The ticket of a message, if it is an answer for a silent place.
+    pub fn silent_ticket<'v>(&self, message: &'v Value) -> Option<&'v Value> {
+        self.ticket(message)
+            .filter(|it| self.is_answer(message) && self.silent.contains(&it.fields()[1].tag()))
     }
 
     fn ticket<'v>(&self, message: &'v Value) -> Option<&'v Value> {

@@ -26,7 +26,6 @@ mod liveness;
 mod memory;
 mod options;
 mod outcome;
-mod packets;
 mod peers;
 mod plan;
 mod progress;

@@ -28,6 +28,11 @@ pub trait Engine: Send + Sync {
 
     /// An engine of the same kind for another program, such as the machine of a specification.
     fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine>;
+
+    /// Whether it counts its calls, and so has to be told which ones are [trials](Env::is_trial).
+    fn counts_calls(&self) -> bool {
+        false
+    }
 }
 
 impl<E: Engine + ?Sized> Engine for Arc<E> {
@@ -41,6 +46,10 @@ impl<E: Engine + ?Sized> Engine for Arc<E> {
 
     fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine> {
         (**self).another(program)
+    }
+
+    fn counts_calls(&self) -> bool {
+        (**self).counts_calls()
     }
 }
 

@@ -7,7 +7,8 @@
 //!
 //! A firing at a node depends on the network's variables, on its own arguments and on the state of that node.
 //! If only the guard of a rule reads more, its firings are listed all the same, each with a [`Guard`] that is asked in each world.
-//! Rules whose domains or bodies read more are *world rules*: the model evaluates them for one whole world at a time.
+//! Rules whose domains or bodies read more, or whose steps are not one [`Update`], are *world rules*: the model takes their steps for one
+//! whole world at a time.
 //!
 //! A caller with an open operation cannot start another one. Therefore a firing lists the operations that it
 //! *waits for*, and the trace of a world determines which operations are open.
@@ -22,6 +23,7 @@ mod firings;
 mod footprint;
 mod machine;
 mod machine_ids;
+mod moves;
 mod portable;
 mod predicates;
 mod renaming;
@@ -235,6 +237,34 @@ pub enum PacketOp {
     Remove(u32),
 }
 
+impl PacketOp {
+    /// Applies it to the [packets of a world](IndexedWorld::packets). `ends` returns the source and the destination of a packet.
+    #[inline]
+    pub fn apply(self, packets: &mut Vec<u32>, store: PacketStore, mut ends: impl FnMut(u32) -> (u32, u32)) {
+        match (self, store) {
+            (Self::Add(packet), PacketStore::Fifo) => {
+                let queue = ends(packet);
+                let at = packets.partition_point(|other| ends(*other) <= queue);
+                packets.insert(at, packet);
+            }
+            (Self::Remove(packet), PacketStore::Fifo) => {
+                if let Some(at) = packets.iter().position(|known| *known == packet) {
+                    packets.remove(at);
+                }
+            }
+            (Self::Add(packet), _) => match packets.binary_search(&packet) {
+                Ok(_) if store == PacketStore::Set => {}
+                Ok(at) | Err(at) => packets.insert(at, packet),
+            },
+            (Self::Remove(packet), _) => {
+                if let Ok(at) = packets.binary_search(&packet) {
+                    packets.remove(at);
+                }
+            }
+        }
+    }
+}
+
 /// A part of a world.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WorldPart {
@@ -267,7 +297,7 @@ pub struct Mentions {
 }
 
 /// The firings of world rules in a world.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WorldMoves {
     /// The choices that are enabled and within the bounds, and their successors.
     pub moves: Vec<(u32, Result<IndexedWorld, Fault>)>,

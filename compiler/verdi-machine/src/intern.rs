@@ -31,10 +31,6 @@ impl Interner {
         Self { tables: None }
     }
 
-    pub(crate) fn has_ids(&self) -> bool {
-        self.tables.is_some()
-    }
-
     fn with<T>(&self, use_tables: impl FnOnce(&mut Tables) -> T) -> Option<T> {
         // No panic can interrupt a change of the tables.
         self.tables

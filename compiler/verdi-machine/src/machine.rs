@@ -8,7 +8,7 @@ pub(crate) mod event;
 mod initial;
 mod model;
 mod observers;
-mod order;
+pub(crate) mod order;
 mod releases;
 mod time;
 
@@ -46,7 +46,7 @@ pub(crate) struct Tables {
     /// The checkers of linearizability, by observer.
     pub(crate) linearizable_observers: LinearizableObservers,
     /// What the passing of time needs, if the program has clocks.
-    pub(crate) aging: Option<aging::Aging>,
+    pub(crate) time: Option<time::TimeTables>,
     /// The fault of an initial value or of the inputs; then there is no initial world.
     initial_fault: Option<Fault>,
 }
@@ -81,7 +81,7 @@ impl Machine {
             chooses: program.chooses() || program.ordered.is_some(),
             initial_states: Vec::new(),
             linearizable_observers: linearizable_observers(&*engine),
-            aging: aging::Aging::of(program),
+            time: time::TimeTables::of(program),
             initial_fault: None,
         };
         tables.initial_fault = tables.prepare(&*engine).err();
@@ -168,7 +168,10 @@ impl Machine {
         match &self.program().ordered {
             None => world.packets.add(packet, id),
             Some(ordered) => {
-                let place = order::place_in(world.packets.queue(&packet), &packet, ordered);
+                let place = world
+                    .packets
+                    .queue(&packet)
+                    .partition_point(|it| order::stays_ahead(it, &packet, ordered));
                 world.packets.insert(place, packet, id);
             }
         }

@@ -120,6 +120,10 @@ impl Engine for RecordingEngine {
         result
     }
 
+    fn counts_calls(&self) -> bool {
+        true
+    }
+
     fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine> {
         self.interp.another(program)
     }

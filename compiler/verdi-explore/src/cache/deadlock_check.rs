@@ -1,6 +1,5 @@
 use super::view::{IndexedView, WorldView};
 use crate::conditions::Conditions;
-use crate::packets::move_packet;
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use verdi_core::PacketStore;
@@ -129,7 +128,7 @@ impl DeadlockCheck {
 fn packets_after(model: &dyn IndexedModel, world: &IndexedWorld, ops: &[PacketOp]) -> Vec<u32> {
     let mut packets = world.packets.clone();
     for op in ops {
-        move_packet(&mut packets, *op, model.shape().packets, |packet| model.ends(packet));
+        op.apply(&mut packets, model.shape().packets, |packet| model.ends(packet));
     }
     packets
 }

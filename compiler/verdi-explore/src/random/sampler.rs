@@ -2,7 +2,6 @@ use super::candidates::{Candidate, CandidateCache, NONE};
 use crate::cache::IndexedView;
 use crate::cache::ObserverCache;
 use crate::conditions::Conditions;
-use crate::packets::move_packet;
 use verdi_core::{PacketStore, RuleId};
 use verdi_machine::{Fault, IndexedModel, IndexedWorld, Update, WorldMoves};
 
@@ -286,7 +285,7 @@ impl<'p> Sampler<'p> {
             store => {
                 let model = self.model;
                 for op in packets {
-                    move_packet(&mut self.world.packets, *op, store, |packet| model.ends(packet));
+                    op.apply(&mut self.world.packets, store, |packet| model.ends(packet));
                 }
             }
         }
@@ -298,7 +297,7 @@ impl<'p> Sampler<'p> {
         let ops = self.cache.updated(update).as_ref().map_or(Vec::new(), |update| update.packets.clone());
         let Self { cache, model, world, .. } = self;
         for op in ops {
-            move_packet(&mut world.packets, op, PacketStore::Fifo, |packet| cache.ends(*model, packet));
+            op.apply(&mut world.packets, PacketStore::Fifo, |packet| cache.ends(*model, packet));
         }
     }
 

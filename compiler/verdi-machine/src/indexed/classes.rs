@@ -22,6 +22,8 @@ pub(super) enum Class {
 pub(super) struct ClassifiedRule {
     pub(super) id: RuleId,
     pub(super) class: Class,
+    /// What its domains and its guard read together. `None` if its body reads more than the variables.
+    pub(super) listed_by: Option<Class>,
     /// Whether the effect of its body depends on the variables.
     pub(super) vars: bool,
     /// Whether its firings wait for operations: the last binder draws all inputs of a node, and those of
@@ -55,33 +57,32 @@ impl ClassifiedRule {
     pub(super) fn of(program: &Program, id: RuleId, waits: bool) -> Self {
         let rule = &program.network.rules[id];
         let body = Footprint::of(program, rule.body);
-        let is_prompt = program.calls.as_ref().is_some_and(|calls| calls.prompt.is_some());
-        if is_prompt
-            || program.start == Some(id)
-            || program.start.is_some() && program.chooses()
-            || program.passes_time(id)
-            || program.ordered.is_some()
-            || !body.fires.is_empty() && program.chooses_or_releases()
-        {
-            return Self { id, class: Class::World, vars: true, waits: false, guard: None };
-        }
         let may_wait = waits && program.limits_operations() && draws_inputs(program, rule);
         let vars = body.reads_vars || body.writes_vars;
         // A guard that is not deferred is also evaluated for inputs that are not available, so it must not fault.
         let waits = may_wait && rule.guard.is_none_or(|guard| is_total(program, guard));
-        let (with_guard, without) =
-            (class(program, rule, rule.guard, &body, waits), class(program, rule, None, &body, may_wait));
-        match rule.guard.filter(|_| with_guard == Class::World && without != Class::World) {
-            None => Self { id, class: with_guard, vars, waits, guard: None },
-            Some(guard) => Self {
-                id,
-                class: without,
-                vars,
-                waits: may_wait,
-                guard: Some(DeferredGuard::of(program, guard)),
-            },
+        let with_guard = class(program, rule, rule.guard, &body, waits);
+        let listed_by = body.reads_vars_only().then_some(with_guard);
+        let found = Self { id, class: with_guard, listed_by, vars, waits, guard: None };
+        if has_wide_steps(program, id, &body) {
+            return Self { class: Class::World, ..found };
+        }
+        let Some(guard) = rule.guard.filter(|_| with_guard == Class::World) else { return found };
+        match class(program, rule, None, &body, may_wait) {
+            Class::World => found,
+            class => Self { class, waits: may_wait, guard: Some(DeferredGuard::of(program, guard)), ..found },
         }
     }
+}
+
+/// Whether a firing of a rule may be anything but one [`super::Update`], or may have to give way to another.
+fn has_wide_steps(program: &Program, id: RuleId, body: &Footprint) -> bool {
+    program.calls.as_ref().is_some_and(|calls| calls.prompt.is_some())
+        || program.start == Some(id)
+        || program.start.is_some() && program.chooses()
+        || program.passes_time(id)
+        || program.ordered.is_some()
+        || !body.fires.is_empty() && program.chooses_or_releases()
 }
 
 fn class(program: &Program, rule: &Rule, guard: Option<FuncId>, body: &Footprint, waits: bool) -> Class {

@@ -212,7 +212,7 @@ impl IndexedMachine<'_> {
     }
 
     /// Runs the body of a firing.
-    fn script(&self, choice: &Choice, vars: u32, values: &[Value]) -> Script {
+    pub(super) fn script(&self, choice: &Choice, vars: u32, values: &[Value]) -> Script {
         let packet_id = |packet: &Value| self.packets.id(packet.clone());
         let mut env = ScriptEnv {
             tables: &self.machine.tables,

@@ -1,6 +1,7 @@
 use super::classes::{Class, ClassifiedRule};
 use super::firings::{Script, VarsFirings};
 use super::machine_ids::MachineIds;
+use super::moves::MoveCaches;
 use super::predicates::{Evaluator, IndexedPredicate, predicates};
 use super::states::{States, Values};
 use super::table::{Memo, Scripts, Table};
@@ -27,6 +28,7 @@ pub struct IndexedMachine<'m> {
     pub(super) scripts: Scripts<Script>,
     pub(super) vars_firings: Memo<Arc<VarsFirings>>,
     pub(super) machine_ids: MachineIds,
+    pub(super) move_caches: MoveCaches,
 }
 
 impl<'m> IndexedMachine<'m> {
@@ -72,6 +74,7 @@ impl<'m> IndexedMachine<'m> {
             scripts: Scripts::default(),
             vars_firings: Memo::default(),
             machine_ids: MachineIds::new(program.kinds.len()),
+            move_caches: MoveCaches::default(),
         }
     }
 
@@ -256,6 +259,11 @@ impl IndexedModel for IndexedMachine<'_> {
             + self.guard_instances.bytes()
             + self.scripts.bytes()
             + self.vars_firings.bytes();
-        self.states.bytes() + predicates + values + firings + self.machine_ids.bytes()
+        self.states.bytes()
+            + predicates
+            + values
+            + firings
+            + self.machine_ids.bytes()
+            + self.move_caches.bytes()
     }
 }

@@ -1,8 +1,6 @@
 //! Conversion between worlds of the machine and worlds of ids.
 
-use super::classes::Class;
-use super::{IndexedMachine, IndexedWorld, WorldMoves};
-use crate::machine::event::sends_output;
+use super::{IndexedMachine, IndexedWorld};
 use crate::packets::Packets;
 use crate::world::Interned;
 use crate::{Choice, World};
@@ -64,24 +62,5 @@ impl IndexedMachine<'_> {
             packets.sort_unstable();
         }
         packets
-    }
-
-    pub(super) fn find_world_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        let rules = self.rules.iter().filter(|rule| rule.class == Class::World).map(|rule| rule.id);
-        let world = self.ids_to_world(world);
-        let choices = self.machine.choices_of(&world, rules);
-        let mut found = WorldMoves {
-            moves: Vec::with_capacity(choices.enabled.len()),
-            outputs: false,
-            held_back: choices.held_back.into_iter().map(|bound| bound as u32).collect(),
-            faults: choices.faults,
-        };
-        for choice in choices.enabled {
-            let mut after = world.clone();
-            let (_, ran, result) = self.machine.run_rule(&mut after, &choice);
-            found.outputs |= sends_output(&ran);
-            found.moves.push((self.choices.id(choice), result.map(|()| self.world_to_ids(&after))));
-        }
-        found
     }
 }

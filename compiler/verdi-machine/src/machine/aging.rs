@@ -3,124 +3,102 @@
 use super::Machine;
 use crate::packets::Packets;
 use crate::world::Interned;
-use crate::{Fault, NodeState, World};
-use rustc_hash::FxHashMap;
-use std::hash::Hash;
-use std::sync::{Arc, PoisonError, RwLock};
+use crate::{Choice, Fault, NodeState, World};
+use std::sync::Arc;
 use verdi_core::{
     COUNTDOWNS, Clocks, Countdown, DEADLINES, DataStyle, FaultKind, Micros, NOW, ObserverKind, Program, Ty,
     TyId, UNDECIDED, Value,
 };
 
-/// The tables for the passing of time.
-#[derive(Debug)]
-pub(crate) struct Aging {
-    /// By type: whether its values may contain instants.
-    has_instants: Vec<bool>,
-    /// By the kind and the id of a state, the advance of its clock, and the shift.
-    states: Cache<(u32, u32, i64, i64), Interned<NodeState>>,
-    /// By the id of a packet, and the shift.
-    packets: Cache<(u32, i64), (Value, u32)>,
-}
-
-#[derive(Debug)]
-struct Cache<K, V>(RwLock<FxHashMap<K, V>>);
-
-impl<K: Hash + Eq, V: Clone> Cache<K, V> {
-    /// Without a key, nothing is kept.
-    fn get_or(&self, key: Option<K>, find: impl FnOnce() -> Result<V, Fault>) -> Result<V, Fault> {
-        let Some(key) = key else { return find() };
-        if let Some(known) = self.0.read().unwrap_or_else(PoisonError::into_inner).get(&key) {
-            return Ok(known.clone());
-        }
-        let found = find()?;
-        self.0.write().unwrap_or_else(PoisonError::into_inner).insert(key, found.clone());
-        Ok(found)
-    }
-}
-
-/// Makes instants count from a later one.
-struct Shift<'a> {
+/// One tick or slip. It advances the clock of each node, and then lets all instants count from a later one.
+pub(crate) struct Aging<'a> {
+    machine: &'a Machine,
     program: &'a Program,
     clocks: &'a Clocks,
     has_instants: &'a [bool],
-    by: i64,
+    choice: &'a Choice,
+    /// The instant from which all count afterwards.
+    pub(crate) shift: i64,
 }
 
-impl Aging {
-    pub(super) fn of(program: &Program) -> Option<Self> {
-        program.clocks.as_ref()?;
-        let has_instants = program.types.all().map(|ty| program.types.has_instants(ty)).collect();
-        Some(Self { has_instants, states: Cache(RwLock::default()), packets: Cache(RwLock::default()) })
+impl Machine {
+    /// The step of `tick` or `slip`, given the clock of each node. `None` for a program without clocks.
+    pub(crate) fn aging<'a>(
+        &'a self,
+        choice: &'a Choice,
+        mut clock: impl FnMut(u32) -> Option<i64>,
+    ) -> Option<Aging<'a>> {
+        let (program, has_instants) = (self.program(), &self.tables.time.as_ref()?.has_instants);
+        let clocks = program.clocks.as_ref()?;
+        let aging = Aging { machine: self, program, clocks, has_instants, choice, shift: 0 };
+        let after =
+            (0..program.nodes.len() as u32).filter_map(|node| Some(clock(node)? + aging.advance(node)));
+        Some(Aging { shift: clocks.memory.and(after.min()).unwrap_or(0), ..aging })
+    }
+}
+
+impl Aging<'_> {
+    /// How far the clock of a node advances.
+    pub(crate) fn advance(&self, node: u32) -> i64 {
+        match &self.choice.args[..] {
+            [slips, steps] if slips.as_node() == node => steps.as_int() * self.clocks.step,
+            _ => self.clocks.step,
+        }
     }
 
-    /// Advances the clock of each node, and then lets all instants count from `by`.
-    pub(super) fn age(
-        &self,
-        machine: &Machine,
-        world: &mut World,
-        advance: impl Fn(u32) -> i64,
-        by: i64,
-    ) -> Result<(), Fault> {
-        let (program, interner) = (machine.program(), &machine.tables.interner);
-        let Some(clocks) = &program.clocks else { return Ok(()) };
-        let shift = Shift { program, clocks, has_instants: &self.has_instants, by };
-        for ((slot, info), node) in world.nodes.iter_mut().zip(program.nodes.values()).zip(0..) {
-            let key = interner.has_ids().then_some((info.kind.as_u32(), slot.id, advance(node), by));
-            *slot = self
-                .states
-                .get_or(key, || Ok(interner.state(shift.state(node, &slot.value, advance(node))?)))?;
+    pub(super) fn world(&self, world: &mut World) -> Result<(), Fault> {
+        for (slot, node) in world.nodes.iter_mut().zip(0..) {
+            *slot = self.machine.tables.interner.state(self.state(node, &slot.value)?);
         }
-        if clocks.delay.is_some() || shift.changes(program.special.packet) {
-            let mut older = Vec::with_capacity(world.packet_count() as usize);
-            world.packets.each(&mut |packet, id| {
-                let key = interner.has_ids().then_some((id, by));
-                older.push(self.packets.get_or(key, || Ok(interner.packet(shift.packet(packet)?))));
-            });
-            world.packets = Packets::new(program.network.packets);
-            for packet in older {
-                let (packet, id) = packet?;
-                if program.ordered.is_some() {
-                    machine.put(world, packet)
-                } else {
-                    world.packets.add(packet, id)
-                }
+        if self.changes_packets() {
+            let before = std::mem::replace(&mut world.packets, Packets::new(self.program.network.packets));
+            for packet in before.all().iter() {
+                self.machine.put(world, self.packet(packet)?);
             }
         }
-        if program.network.vars.values().any(|var| shift.changes(var.ty)) {
+        self.records(world)
+    }
+
+    pub(crate) fn changes_packets(&self) -> bool {
+        self.clocks.delay.is_some() || self.changes(self.program.special.packet)
+    }
+
+    /// Ages the network's variables, the history and the monitors.
+    pub(crate) fn records(&self, world: &mut World) -> Result<(), Fault> {
+        let (program, interner) = (self.program, &self.machine.tables.interner);
+        if program.network.vars.values().any(|var| self.changes(var.ty)) {
             let vars = program.network.vars.values().zip(world.vars.value.iter());
             world.vars =
-                interner.vars(vars.map(|(var, value)| shift.value(var.ty, value)).collect::<Result<_, _>>()?);
+                interner.vars(vars.map(|(var, value)| self.value(var.ty, value)).collect::<Result<_, _>>()?);
         }
-        if shift.changes(program.special.event) {
+        if self.changes(program.special.event) {
             for event in
                 std::mem::replace(&mut world.trace, Interned { id: 0, value: Arc::default() }).value.iter()
             {
-                interner.trace(&mut world.trace, shift.value(program.special.event, event)?);
+                interner.trace(&mut world.trace, self.value(program.special.event, event)?);
             }
         }
-        if by != 0 && !program.observers.is_empty() {
+        if self.shift != 0 && !program.observers.is_empty() {
             let mut states = world.observers.value.to_vec();
             for (observer, state) in program.observers.values().zip(&mut states) {
                 if let (ObserverKind::Monitor(monitor), Ok(state)) = (&observer.kind, state) {
-                    *state = shift.value(monitor.state, state)?;
+                    *state = self.value(monitor.state, state)?;
                 }
             }
             world.observers = interner.observers(states);
         }
         Ok(())
     }
-}
 
-impl Shift<'_> {
     fn changes(&self, ty: TyId) -> bool {
-        self.by != 0 && self.has_instants[ty.as_u32() as usize]
+        self.shift != 0 && self.has_instants[ty.as_u32() as usize]
     }
 
-    fn state(&self, node: u32, state: &NodeState, advance: i64) -> Result<NodeState, Fault> {
+    pub(crate) fn state(&self, node: u32, state: &NodeState) -> Result<NodeState, Fault> {
+        let advance = self.advance(node);
         let fields = self.program.kind_of(node).fields.values().zip(&state.fields).map(|(field, value)| {
             let value = match &*field.name {
-                NOW => return Ok(Micros::exact(Micros::of(value).us + advance - self.by).into()),
+                NOW => return Ok(Micros::exact(Micros::of(value).us + advance - self.shift).into()),
                 COUNTDOWNS | DEADLINES => {
                     let run = |(key, countdown): &(Value, Value)| {
                         (key.clone(), self.run(Countdown::of(countdown), advance).into())
@@ -145,7 +123,7 @@ impl Shift<'_> {
         }
     }
 
-    fn packet(&self, packet: &Value) -> Result<Value, Fault> {
+    pub(crate) fn packet(&self, packet: &Value) -> Result<Value, Fault> {
         let mut fields = self.value(self.program.special.packet, packet)?.fields().to_vec();
         if let (Some(age), Some(delay)) = (fields.get_mut(3), self.clocks.delay) {
             *age = Value::Int(delay.min(age.as_int() + self.clocks.step));
@@ -183,7 +161,7 @@ impl Shift<'_> {
     /// An element of a set or a key of a map. None of its instants may be forgotten, because they tell it from the others.
     fn key(&self, ty: TyId, key: &Value) -> Result<Value, Fault> {
         let exact =
-            Shift { clocks: &Clocks { memory: None, needs_all_instants: None, ..*self.clocks }, ..*self }
+            Aging { clocks: &Clocks { memory: None, needs_all_instants: None, ..*self.clocks }, ..*self }
                 .value(ty, key)?;
         match self.value(ty, key)? == exact {
             true => Ok(exact),
@@ -192,7 +170,7 @@ impl Shift<'_> {
     }
 
     fn instant(&self, instant: Micros) -> Micros {
-        let us = instant.us.saturating_sub(self.by);
+        let us = instant.us.saturating_sub(self.shift);
         match self.clocks.memory {
             Some(memory) if us < -memory => {
                 Micros { us: -memory - self.clocks.step, or_less: true, ..instant }

@@ -92,7 +92,7 @@ impl Machine {
         let kind = self.program().kind_of(node);
         let caller = if let Event::Input { caller, .. } = event { *caller } else { 0 };
         self.on_event(kind, node, event, &mut state);
-        if self.tables.aging.is_some() {
+        if self.tables.time.is_some() {
             self.on_timed_event(node, event, &mut state)?;
         } else if matches!(event, Event::Crash) && kind.field_named(verdi_core::NOW).is_some() {
             self.read_clock_anew(node, &mut state, |field| field.durability == Durability::Volatile)?;

@@ -8,16 +8,22 @@ use verdi_core::{Fire, Ordered, PacketStore, Value};
 impl Machine {
     /// Whether a firing delivers a packet that is behind another one.
     pub(super) fn overtakes(&self, world: &World, firing: &Choice) -> bool {
-        let (program, rule) = (self.program(), &self.program().network.rules[firing.rule]);
-        let Some(ordered) = program.ordered.as_ref().filter(|_| self.delivers(firing)) else { return false };
-        let drawn = rule.binders.iter().zip(&firing.args).filter(|(it, _)| it.ty == program.special.packet);
-        drawn.map(|(_, packet)| packet).filter(|packet| ordered.has(packet)).any(|packet| {
+        let Some(ordered) = &self.program().ordered else { return false };
+        self.delivered_in_order(firing).any(|packet| {
             let queue = world.packets.queue(packet);
             queue.contains(packet) && queue.iter().find(|it| ordered.has(it)) != Some(packet)
         })
     }
 
-    pub(super) fn delivers(&self, firing: &Choice) -> bool {
+    /// The packets that a firing draws and that keep their order, if it delivers.
+    pub(crate) fn delivered_in_order<'a>(&'a self, firing: &'a Choice) -> impl Iterator<Item = &'a Value> {
+        let (program, rule) = (self.program(), &self.program().network.rules[firing.rule]);
+        let ordered = program.ordered.as_ref().filter(|_| self.delivers(firing));
+        let drawn = rule.binders.iter().zip(&firing.args).filter(|(it, _)| it.ty == program.special.packet);
+        drawn.map(|(_, packet)| packet).filter(move |packet| ordered.is_some_and(|it| it.has(packet)))
+    }
+
+    pub(crate) fn delivers(&self, firing: &Choice) -> bool {
         let body = &self.program().functions[self.program().network.rules[firing.rule].body].body;
         body.fires().any(|fire| matches!(fire, Fire::Deliver(_)))
     }
@@ -44,10 +50,8 @@ impl Machine {
     }
 }
 
-/// Where a new packet joins its queue. Those that keep no order come last and are sorted, as if they were not in a queue.
-pub(super) fn place_in(queue: &[Value], packet: &Value, ordered: &Ordered) -> usize {
-    if ordered.declared == PacketStore::Fifo {
-        return queue.len();
-    }
-    queue.partition_point(|it| ordered.has(it) || !ordered.has(packet) && it < packet)
+/// Whether a packet is ahead of a new one that joins its queue. Those that keep no order come last and are sorted, as if they were not in a
+/// queue.
+pub(crate) fn stays_ahead(packet: &Value, new: &Value, ordered: &Ordered) -> bool {
+    ordered.declared == PacketStore::Fifo || ordered.has(packet) || !ordered.has(new) && packet < new
 }

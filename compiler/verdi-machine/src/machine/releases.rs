@@ -35,6 +35,14 @@ impl Machine {
         })
     }
 
+    /// The ticket of an answer that arrives at once, if no other packet belongs to its wait.
+    pub(crate) fn prompt_ticket<'p>(&self, packet: &'p Value) -> Option<&'p Value> {
+        let calls = self.program().calls.as_ref()?;
+        let kind = self.program().nodes[NodeId::from_u32(packet.fields()[0].as_node())].kind;
+        let may_be_prompt = calls.prompt?.of_holders || !calls.holders.contains(&kind);
+        calls.silent_ticket(&packet.fields()[2]).filter(|_| may_be_prompt)
+    }
+
     /// The deliveries that come before all other steps; see [`verdi_core::reduce::with_prompt_answers`].
     pub(super) fn prompt_answers(&self, world: &World) -> Vec<Choice> {
         let program = self.program();
@@ -43,9 +51,12 @@ impl Machine {
         };
         let packets = world.packets.distinct();
         let is_prompt = |packet: &Value| {
-            let kind = program.nodes[NodeId::from_u32(packet.fields()[0].as_node())].kind;
-            calls.is_only_silent_answer(packet, &packets)
-                && (prompt.of_holders || !calls.holders.contains(&kind))
+            let ends = (packet.fields()[1].as_node(), packet.fields()[0].as_node());
+            self.prompt_ticket(packet).is_some_and(|ticket| {
+                packets
+                    .iter()
+                    .all(|it| it == packet || calls.released(it, ends, Some(ticket)).as_ref() == Some(it))
+            })
         };
         if !packets.iter().any(is_prompt) {
             return Vec::new();

@@ -7,9 +7,36 @@ use crate::env::NodeEnv;
 use crate::{Choice, Event, Fault, NodeState, World};
 use std::sync::Arc;
 use verdi_core::{
-    ActsOn, COUNTDOWNS, Countdown, DEADLINES, Durability, FaultKind, Field, Fire, Kind, Micros, NOW, PAUSES,
-    Program, Value,
+    ActsOn, COUNTDOWNS, Countdown, DEADLINES, Durability, FaultKind, Field, Fire, Kind, Micros, NOW, Operand,
+    PAUSES, Program, Rule, RuleId, Value,
 };
+
+/// The tables for the passing of time.
+#[derive(Debug)]
+pub(crate) struct TimeTables {
+    /// By type: whether its values may contain instants.
+    pub(super) has_instants: Vec<bool>,
+    /// By rule: the packet that it delivers or the node whose timer it fires, if that can keep time from passing.
+    subjects: Vec<Option<ActsOn>>,
+}
+
+impl TimeTables {
+    pub(super) fn of(program: &Program) -> Option<Self> {
+        program.clocks.as_ref()?;
+        let subject = |rule: &Rule| {
+            let subject = program.functions[rule.body].body.fires().find_map(|fire| match fire {
+                Fire::Deliver(Operand::Local(packet)) => Some(ActsOn::PacketDst(packet.as_u32() as usize)),
+                Fire::Timeout { at: Operand::Local(node), .. } => Some(ActsOn::Node(node.as_u32() as usize)),
+                _ => None,
+            });
+            subject.filter(|it| matches!(it, ActsOn::Node(_)) || program.has_packet_ages())
+        };
+        Some(Self {
+            has_instants: program.types.all().map(|ty| program.types.has_instants(ty)).collect(),
+            subjects: program.network.rules.values().map(subject).collect(),
+        })
+    }
+}
 
 /// The countdowns in a field of a node, if it has that field.
 fn countdowns<'s>(kind: &Kind, state: &'s NodeState, name: &str) -> &'s [(Value, Value)] {
@@ -39,10 +66,10 @@ pub(super) fn begin_countdown(program: &Program, kind: &Kind, state: &mut NodeSt
 }
 
 /// A delivery, timeout or `resume` that is enabled, whatever the bounds are.
-struct Pending {
+pub(crate) struct Pending {
     node: u32,
-    /// The age of its packet.
-    age: Option<i64>,
+    /// Whether it delivers a packet that is as old as it may be.
+    is_old: bool,
     /// Its timer, or the ticket of the wait that it ends.
     key: Option<Value>,
 }
@@ -50,7 +77,11 @@ struct Pending {
 impl Machine {
     /// The clock of a node, if it has one.
     pub fn clock(&self, world: &World, node: u32) -> Option<i64> {
-        Some(Micros::of(world.node(node).field(self.program().kind_of(node).field_named(NOW)?)).us)
+        self.clock_in(node, world.node(node))
+    }
+
+    pub(crate) fn clock_in(&self, node: u32, state: &NodeState) -> Option<i64> {
+        Some(Micros::of(state.field(self.program().kind_of(node).field_named(NOW)?)).us)
     }
 
     /// Sets the clock of a node to what a deployed one has read, if it has one.
@@ -150,31 +181,49 @@ impl Machine {
         Ok(())
     }
 
+    /// Whether a packet is as old as it may be.
+    pub(crate) fn is_old(&self, packet: &Value) -> bool {
+        let delay = self.program().clocks.as_ref().and_then(|clocks| clocks.delay);
+        delay.is_some_and(|delay| packet.fields()[3].as_int() >= delay)
+    }
+
+    /// The timers and the tickets of waits that are as late as they may be.
+    fn at_limit<'a>(&'a self, node: u32, state: &'a NodeState) -> impl Iterator<Item = &'a Value> {
+        let late = self.program().clocks.as_ref().and_then(|clocks| clocks.late);
+        let fields = [COUNTDOWNS, DEADLINES, PAUSES].into_iter().filter(move |_| late.is_some());
+        let entries = fields.flat_map(move |name| countdowns(self.program().kind_of(node), state, name));
+        let is_at_limit = move |countdown: Countdown| countdown.is_over() && Some(countdown.over) == late;
+        entries.filter(move |(_, countdown)| is_at_limit(Countdown::of(countdown))).map(|(key, _)| key)
+    }
+
+    /// Whether a timer or a wait of a node is as late as it may be.
+    pub(crate) fn is_pressed(&self, node: u32, state: &NodeState) -> bool {
+        self.at_limit(node, state).next().is_some()
+    }
+
+    fn timed_subject(&self, rule: RuleId) -> Option<ActsOn> {
+        self.tables.time.as_ref()?.subjects[rule.as_u32() as usize]
+    }
+
+    /// Whether a firing of a rule can keep time from passing.
+    pub(crate) fn may_hold_time(&self, rule: RuleId) -> bool {
+        self.timed_subject(rule).is_some()
+    }
+
+    /// Whether a step does, given the state of its node.
+    pub(crate) fn holds_time(&self, step: &Pending, state: &NodeState) -> bool {
+        step.is_old || self.at_limit(step.node, state).any(|key| Some(key) == step.key.as_ref())
+    }
+
     /// Whether an enabled delivery, timeout or `resume` is at its limit, so that no time may pass.
     pub(super) fn is_time_held(&self, world: &World) -> bool {
-        let Some(clocks) = &self.program().clocks else { return false };
-        let is_old = |packet: &Value| {
-            packet.fields().get(3).map(Value::as_int) >= clocks.delay && clocks.delay.is_some()
-        };
-        let at_limit = |node: u32| {
-            let (kind, state) = (self.program().kind_of(node), world.node(node));
-            let fields = [COUNTDOWNS, DEADLINES, PAUSES].into_iter().filter(|_| clocks.late.is_some());
-            let entries = fields.flat_map(move |name| countdowns(kind, state, name));
-            let is_at_limit =
-                |countdown: Countdown| countdown.is_over() && Some(countdown.over) == clocks.late;
-            entries.filter(move |(_, countdown)| is_at_limit(Countdown::of(countdown))).map(|(key, _)| key)
-        };
         let mut has_old_packet = false;
-        world.packets.each(&mut |packet, _| has_old_packet |= is_old(packet));
-        let is_pressed = |node: u32| at_limit(node).next().is_some();
-        if !has_old_packet && !(0..world.node_count()).any(is_pressed) {
-            return false;
-        }
-        let holds = |it: Pending| {
-            it.age.is_some() && it.age >= clocks.delay
-                || at_limit(it.node).any(|key| Some(key) == it.key.as_ref())
-        };
-        self.pending(world, &is_old, &is_pressed).any(holds)
+        world.packets.each(&mut |packet, _| has_old_packet |= self.is_old(packet));
+        let is_pressed = |node: u32| self.is_pressed(node, world.node(node));
+        (has_old_packet || (0..world.node_count()).any(is_pressed))
+            && self
+                .pending(world, &|packet| self.is_old(packet), &is_pressed)
+                .any(|it| self.holds_time(&it, world.node(it.node)))
     }
 
     /// The enabled deliveries of some packets, and the timeouts at some nodes.
@@ -184,67 +233,62 @@ impl Machine {
         is_packet_meant: &'a dyn Fn(&Value) -> bool,
         is_node_meant: &'a dyn Fn(u32) -> bool,
     ) -> impl Iterator<Item = Pending> + 'a {
-        let program = self.program();
-        let firings = program.network.rules.iter().flat_map(move |(id, rule)| {
-            let mut fires = program.functions[rule.body].body.fires();
-            let subject = fires.find_map(|fire| match fire {
-                Fire::Deliver(verdi_core::Operand::Local(packet)) => {
-                    Some(ActsOn::PacketDst(packet.as_u32() as usize))
-                }
-                Fire::Timeout { at: verdi_core::Operand::Local(node), .. } => {
-                    Some(ActsOn::Node(node.as_u32() as usize))
-                }
-                _ => None,
+        let rules = self.program().network.rules.iter();
+        let rules = rules.filter_map(|(id, rule)| Some((id, rule, self.timed_subject(id)?)));
+        let firings = rules.flat_map(move |(id, rule, subject)| {
+            let drawn = draw(rule, &[], &|func, args| self.evaluate(world, func, args)).enabled;
+            let meant = drawn.into_iter().filter(move |args| match subject {
+                ActsOn::PacketDst(at) => is_packet_meant(&args[at]),
+                ActsOn::Node(at) => is_node_meant(args[at].as_node()),
             });
-            let subject = subject.filter(|it| matches!(it, ActsOn::Node(_)) || program.has_packet_ages());
-            let drawn =
-                subject.map(|_| draw(rule, &[], &|func, args| self.evaluate(world, func, args)).enabled);
-            drawn.into_iter().flatten().filter_map(move |args| {
-                let (is_meant, age) = match subject? {
-                    ActsOn::PacketDst(at) => {
-                        (is_packet_meant(&args[at]), Some(args[at].fields()[3].as_int()))
-                    }
-                    ActsOn::Node(at) => (is_node_meant(args[at].as_node()), None),
-                };
-                Some((Choice { rule: id, args }, age))
-                    .filter(|(firing, _)| is_meant && !self.overtakes(world, firing))
-            })
+            meant.map(move |args| Choice { rule: id, args })
         });
-        firings.flat_map(move |(firing, age)| {
+        firings.filter(|firing| !self.overtakes(world, firing)).flat_map(move |firing| {
             let found = outcomes(|chooser| self.run_body(&mut world.clone(), &firing, chooser).1);
             found.into_iter().flatten().filter_map(move |(chosen, ran)| {
-                let ran = ran.first()?;
-                let mut tickets = chosen.iter().map(Choice::untyped).filter(|(ty, _)| program.is_ticket(*ty));
-                let key = match ran.event {
-                    Event::Timeout(timer) if program.timers[timer as usize].ends_waits => {
-                        tickets.next().map(|(_, ticket)| ticket.clone())
-                    }
-                    Event::Timeout(timer) => Some(Value::unit(timer)),
-                    _ => None,
-                };
-                Some(Pending { node: ran.node, age, key })
+                ran.first().and_then(|ran| self.as_pending(&firing, &chosen, ran.node, &ran.event))
             })
         })
     }
 
+    /// The step of a firing with this event and these chosen values, if its rule can keep time from passing.
+    pub(crate) fn as_pending(
+        &self,
+        firing: &Choice,
+        chosen: &[Value],
+        node: u32,
+        event: &Event,
+    ) -> Option<Pending> {
+        let (program, subject) = (self.program(), self.timed_subject(firing.rule)?);
+        let mut tickets = chosen.iter().map(Choice::untyped).filter(|(ty, _)| program.is_ticket(*ty));
+        let key = match *event {
+            Event::Timeout(timer) if program.timers[timer as usize].ends_waits => {
+                tickets.next().map(|(_, ticket)| ticket.clone())
+            }
+            Event::Timeout(timer) => Some(Value::unit(timer)),
+            _ => None,
+        };
+        let is_old = matches!(subject, ActsOn::PacketDst(at) if self.is_old(&firing.args[at]));
+        Some(Pending { node, is_old, key })
+    }
+
     /// A step of `tick` or `slip`. Unless it `may_shift`, instants keep their values whatever the memory is.
     pub(super) fn pass_time(&self, world: &mut World, choice: &Choice, may_shift: bool) -> Result<(), Fault> {
-        let (Some(clocks), Some(aging)) = (&self.program().clocks, &self.tables.aging) else { return Ok(()) };
+        let aging = self.aging(choice, |node| self.clock(world, node).filter(|_| may_shift));
+        let (Some(clocks), Some(aging)) = (&self.program().clocks, aging) else { return Ok(()) };
         self.count_pauses(world, clocks.step, clocks.late.unwrap_or(0));
-        let advance = |node: u32| match &choice.args[..] {
-            [slips, steps] if slips.as_node() == node => steps.as_int() * clocks.step,
-            _ => clocks.step,
-        };
-        let after = (0..world.node_count()).filter_map(|node| Some(self.clock(world, node)? + advance(node)));
-        let shift = clocks.memory.and(after.min()).filter(|_| may_shift).unwrap_or(0);
-        aging.age(self, world, advance, shift)
+        aging.world(world)
+    }
+
+    /// Whether a node counts how late an `await until` is.
+    pub(crate) fn has_pauses(&self, node: u32, state: &NodeState) -> bool {
+        !countdowns(self.program().kind_of(node), state, PAUSES).is_empty()
     }
 
     /// An `await until` is late for as long as it has been able to go on.
     fn count_pauses(&self, world: &mut World, step: i64, late: i64) {
-        let pauses =
-            |node: u32| !countdowns(self.program().kind_of(node), world.node(node), PAUSES).is_empty();
-        let paused: Vec<u32> = (0..world.node_count()).filter(|node| pauses(*node)).collect();
+        let paused: Vec<u32> =
+            (0..world.node_count()).filter(|node| self.has_pauses(*node, world.node(*node))).collect();
         if paused.is_empty() {
             return;
         }

@@ -117,6 +117,8 @@ impl<'m> Walk<'m> {
         let held_back = choices.held_back.into_iter().map(|bound| bound as u32).collect();
         let expected = Successors { moves, held_back, faults: choices.faults }.sorted();
         assert_eq!(successors(&self.indexed, indexed_world).sorted(), expected, "{}", self.place);
+        let by_values = self.indexed.world_moves_by_values(indexed_world);
+        assert_eq!(self.indexed.world_moves(indexed_world), by_values, "{}: their order", self.place);
         nexts
     }
 
