@@ -77,7 +77,8 @@ fn collect(model: &Model, setup: &Setup, more: &[&str]) -> Result<(u64, String)>
     let check = Tool::Verdic.prepare(model, 1, setup)?.context("verdic has every model")?;
     let mut valgrind = Command::new("valgrind");
     valgrind.args(["--tool=callgrind", "--callgrind-out-file=/dev/null"]);
-    valgrind.arg(check.get_program()).args(check.get_args()).args(more);
+    // Advice comes after some seconds, so its trial searches would count only on a slow or busy host.
+    valgrind.arg(check.get_program()).args(check.get_args()).arg("--no-progress").args(more);
     // A search that is cut short does not end well, so its exit code says nothing.
     let output = run(&mut valgrind, Duration::from_secs(600))?.output;
     let collected = output.lines().find_map(|line| line.split_once("Collected : ")?.1.trim().parse().ok());

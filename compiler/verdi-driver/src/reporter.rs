@@ -12,6 +12,11 @@ pub trait Reporter {
         let _ = (check, stats);
     }
 
+    /// Whether advice is worth its measurements.
+    fn takes_advice(&self) -> bool {
+        true
+    }
+
     /// Something that the user should know while a search runs.
     fn advise(&mut self, text: &str) {
         let _ = text;

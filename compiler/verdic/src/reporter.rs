@@ -36,6 +36,8 @@ pub(crate) struct ConsoleReporter<'a> {
     console: &'a Console,
     /// Whether results are printed.
     prints_results: bool,
+    /// Whether progress and advice are left out.
+    is_quiet: bool,
     /// When progress was last shown.
     shown_at: Option<Instant>,
     /// How many of the last lines of the terminal show progress.
@@ -46,7 +48,11 @@ pub(crate) struct ConsoleReporter<'a> {
 
 impl<'a> ConsoleReporter<'a> {
     pub(crate) fn new(console: &'a Console, prints_results: bool) -> Self {
-        Self { console, prints_results, shown_at: None, lines: 0, warnings: Vec::new() }
+        Self { console, prints_results, is_quiet: false, shown_at: None, lines: 0, warnings: Vec::new() }
+    }
+
+    pub(crate) fn quiet(self, is_quiet: bool) -> Self {
+        Self { is_quiet, ..self }
     }
 
     fn clear_line(&mut self) {
@@ -63,13 +69,14 @@ impl<'a> ConsoleReporter<'a> {
 impl Reporter for ConsoleReporter<'_> {
     fn still_working(&mut self, progress: &str) {
         match self.console.err_is_terminal {
+            _ if self.is_quiet => {}
             true => self.working(progress),
             false => self.console.err(&format!("{progress}\n")),
         }
     }
 
     fn working(&mut self, on: &str) {
-        if self.console.err_is_terminal {
+        if self.console.err_is_terminal && !self.is_quiet {
             self.show(&[format!("{on}…")]);
         }
     }
@@ -77,7 +84,7 @@ impl Reporter for ConsoleReporter<'_> {
     fn progress(&mut self, check: &str, stats: &Stats) {
         let interval = if self.console.err_is_terminal { Duration::from_millis(150) } else { QUIET };
         let is_due = self.shown_at.map_or(stats.elapsed >= QUIET, |at| at.elapsed() >= interval);
-        if !is_due {
+        if self.is_quiet || !is_due {
             return;
         }
         self.shown_at = Some(Instant::now());
@@ -88,6 +95,10 @@ impl Reporter for ConsoleReporter<'_> {
         } else {
             self.console.err(&format!("{}\n", progress_text(check, stats)));
         }
+    }
+
+    fn takes_advice(&self) -> bool {
+        !self.is_quiet
     }
 
     fn advise(&mut self, text: &str) {

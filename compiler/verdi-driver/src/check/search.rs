@@ -85,8 +85,10 @@ pub(crate) fn run(
     let mut adviser = Adviser::new((&program, reductions), (options, &explore_with), target.check.span);
     let mut progress = |stats: &Stats| {
         reporter.progress(&phase_title(target.title, &properties, stats.phase), stats);
-        for text in adviser.while_running(stats, &|| reporter.stop()) {
-            reporter.advise(&text);
+        if reporter.takes_advice() {
+            for text in adviser.while_running(stats, &|| reporter.stop()) {
+                reporter.advise(&text);
+            }
         }
         if reporter.stop() { Go::Stop } else { Go::On }
     };

@@ -107,6 +107,9 @@ struct ReportArgs {
     /// Print one JSON object instead of text
     #[arg(long)]
     json: bool,
+    /// Show no progress or advice while a search runs
+    #[arg(long, hide_short_help = true)]
+    no_progress: bool,
     /// Write the results as JUnit XML
     #[arg(long, value_name = "FILE", hide_short_help = true)]
     junit: Option<PathBuf>,
@@ -165,7 +168,7 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         return finish(args, console, &session, session.diagnostics.clone(), Report::default());
     }
     console.diagnostics(&session.files, &session.diagnostics);
-    let mut reporter = ConsoleReporter::new(console, !args.reports.json);
+    let mut reporter = ConsoleReporter::new(console, !args.reports.json).quiet(args.reports.no_progress);
     let options = CheckOptions {
         generic: args.subject.generic.clone().map(|name| (name, files)),
         coverage: args.reports.coverage.is_some(),
@@ -217,8 +220,16 @@ fn finish(
     report: Report,
 ) -> anyhow::Result<Exit> {
     // `files::write_trace` writes `out`. `print` checks nothing, and so has no report.
-    let ReportArgs { out: _, format: _, coverage, json, junit: junit_file, sarif: sarif_file, print: _ } =
-        &args.reports;
+    let ReportArgs {
+        out: _,
+        format: _,
+        coverage,
+        json,
+        junit: junit_file,
+        sarif: sarif_file,
+        print: _,
+        no_progress: _,
+    } = &args.reports;
     let has_errors = diagnostics.iter().any(Diagnostic::is_error);
     let exit = if has_errors { Exit::BadInput } else { report.exit() };
     if has_errors && !json {

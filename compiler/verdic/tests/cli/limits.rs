@@ -170,6 +170,14 @@ fn the_first_interrupt_ends_a_search_or_a_run() {
 }
 
 #[test]
+fn a_search_without_progress_only_reports_its_result() {
+    let ended = start(Some("slow"), &Folder::new(), &["--time", "2", "--no-progress"])
+        .end_within(Duration::from_secs(2) + DELAY_MAX);
+    assert_eq!((ended.code, &*ended.err), (3, ""));
+    assert!(ended.out.contains("there is no bound on `input`"), "{}", ended.out);
+}
+
+#[test]
 fn a_long_search_suggests_bounds_while_it_runs_and_its_counts_move() {
     let ended =
         start(Some("slow"), &Folder::new(), &["--time", "3"]).end_within(Duration::from_secs(3) + DELAY_MAX);

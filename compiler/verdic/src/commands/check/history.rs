@@ -46,7 +46,8 @@ pub(super) struct HistoryArgs {
 
 pub(super) fn run(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     // `--history` conflicts with all others.
-    let ReportArgs { json, out: _, format: _, coverage: _, junit: _, sarif: _, print: _ } = &args.reports;
+    let ReportArgs { json, out: _, format: _, coverage: _, junit: _, sarif: _, print: _, no_progress: _ } =
+        &args.reports;
     let options = HistoryOptions {
         files: args.histories.history.clone(),
         format: args.histories.history_format,
