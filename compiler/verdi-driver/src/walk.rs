@@ -18,7 +18,7 @@ pub use growth::growth;
 pub use opening::{Opening, opening, path_of_row, run_of_row};
 
 use crate::check::prepare::{Prepared, lowering_options, prepare};
-use crate::options::{BoundFlag, CheckOptions};
+use crate::options::{BoundFlag, CheckOptions, ClocksFlag};
 use crate::session::Session;
 use crate::trace::choice_from;
 use anyhow::Context;
@@ -33,7 +33,7 @@ use verdi_machine::{Choice, Machine, Model, World};
 /// For each step, its position among the steps that were possible.
 pub type Path = [usize];
 
-/// A check, and what replaces its network and its bounds, as `--under` and `--bound` do.
+/// A check, and what replaces its network, bounds and clocks, as `--under`, `--bound` and `--clocks` do.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Variant {
     /// The position of the check among those of the session.
@@ -42,6 +42,8 @@ pub struct Variant {
     pub under: Option<String>,
     /// Other bounds.
     pub bounds: Vec<BoundFlag>,
+    /// Other arguments of `clocks`.
+    pub clocks: Option<ClocksFlag>,
 }
 
 impl From<usize> for Variant {
@@ -84,8 +86,8 @@ impl Walkable {
         session: Arc<Session>,
         variant: impl Into<Variant>,
     ) -> anyhow::Result<Result<Self, Vec<Diagnostic>>> {
-        let Variant { check, under, bounds } = variant.into();
-        let options = CheckOptions { under, bounds, ..CheckOptions::default() };
+        let Variant { check, under, bounds, clocks } = variant.into();
+        let options = CheckOptions { under, bounds, clocks, ..CheckOptions::default() };
         let lowering = lowering_options(&session, &options).map_err(anyhow::Error::msg)?;
         let found = session.checks().nth(check).context("there is no such check")?;
         let Prepared { lowered, network } = match prepare(&session, found, &lowering) {

@@ -130,11 +130,11 @@ pub(crate) fn variant_from(question: &Json) -> anyhow::Result<Variant> {
         bound.as_str().context("`bounds` must be a list of strings")?.parse().map_err(anyhow::Error::msg)
     });
     let under = question["under"].as_str().map(str::to_owned);
-    Ok(Variant { check, under, bounds: bounds.collect::<anyhow::Result<_>>()? })
+    Ok(Variant { check, under, bounds: bounds.collect::<anyhow::Result<_>>()?, clocks: None })
 }
 
 /// A run in the form in which questions name it.
-pub(crate) fn run_json(Variant { check, under, bounds }: &Variant, path: &[usize]) -> Json {
+pub(crate) fn run_json(Variant { check, under, bounds, .. }: &Variant, path: &[usize]) -> Json {
     let bounds: Vec<String> = bounds.iter().map(ToString::to_string).collect();
     json!({ "check": check, "under": under, "bounds": bounds, "path": path })
 }

@@ -8,6 +8,18 @@ use verdi_driver::options::CheckOptions;
 use verdi_driver::{Session, SilentReporter};
 use verdi_page::saved_run;
 
+/// The file for the first run in the report of a program.
+fn saved(text: &str, options: &CheckOptions) -> Option<String> {
+    let session = Arc::new(Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]));
+    let report = check_all(&session, options, &mut SilentReporter).ok()?.report;
+    let check = report.checks.first()?;
+    saved_run(&session, check, check.rows.iter().find(|row| row.trace.is_some())?).ok()
+}
+
+fn data_of(html: &str) -> Option<Value> {
+    serde_json::from_str(html.split_once(r#"id="saved">"#)?.1.split_once("</script>")?.0).ok()
+}
+
 #[test]
 fn the_file_needs_no_other_and_keeps_the_text_of_the_program_inert() {
     let text = r#"system S {
@@ -15,14 +27,24 @@ fn the_file_needs_no_other_and_keeps_the_text_of_the_program_inert() {
       invariant silent: A.said == ""
     }
     check "c" S { under async }"#;
-    let session = Arc::new(Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]));
-    let report = check_all(&session, &CheckOptions::default(), &mut SilentReporter).unwrap().report;
-    let html = saved_run(&session, &report.checks[0], &report.checks[0].rows[0]).unwrap();
+    let html = saved(text, &CheckOptions::default()).unwrap();
     assert!(!html.contains("/style.css") && !html.contains("/app.js") && !html.contains("<!--"));
     assert_eq!(html.matches("</script").count(), 2);
-    let data = html.split_once(r#"id="saved">"#).unwrap().1.split_once("</script>").unwrap().0;
-    let data: Value = serde_json::from_str(data).unwrap();
+    let data = data_of(&html).unwrap();
     assert_eq!(data["moments"][1]["world"]["nodes"][0]["fields"][0]["value"], "\"</script><!--\"");
     assert_eq!(data["moments"][1]["why"]["silent"]["headline"], "silent fails");
     assert_eq!(data["formulas"]["silent"]["worlds"][0]["value"], "true");
+}
+
+#[test]
+fn the_run_has_the_clocks_of_the_command_line() {
+    let text = r#"system S {
+      node A { state began: Time = now }
+      invariant early: A.now <= A.began
+    }
+    check "c" S { under async; clocks(tick: 2s) }"#;
+    let options = CheckOptions { clocks: Some("tick=1s".parse().unwrap()), ..CheckOptions::default() };
+    let data = data_of(&saved(text, &options).unwrap()).unwrap();
+    assert_eq!(data["view"]["steps"][0]["at_ms"], 1000.0);
+    assert_eq!(data["clocks"], "tick=1s");
 }

@@ -60,12 +60,12 @@ pub fn path_of_row(session: &Arc<Session>, report: &CheckReport, row: &Row) -> O
     run_of_row(session, report, row).map(|(_, path)| path)
 }
 
-/// The same, with the network and the bounds under which the run was found.
+/// The same, with the network, bounds and clocks under which the run was found.
 pub fn run_of_row(session: &Arc<Session>, report: &CheckReport, row: &Row) -> Option<(Variant, Vec<usize>)> {
     let steps = steps_json(row.trace.as_ref()?);
     let check = session.checks().position(|check| check.span == report.span && check.title == report.name)?;
-    let variant =
-        Variant { check, under: report.options.under.clone(), bounds: report.options.bounds.clone() };
+    let CheckOptions { under, bounds, clocks, .. } = &report.options;
+    let variant = Variant { check, under: under.clone(), bounds: bounds.clone(), clocks: *clocks };
     let model = Walkable::new(Arc::clone(session), variant.clone()).ok()?.ok()?;
     let steps = steps.as_array()?;
     Some((variant, model.path_of(steps))).filter(|(_, path)| path.len() == steps.len())
