@@ -48,3 +48,18 @@ fn the_run_has_the_clocks_of_the_command_line() {
     assert_eq!(data["view"]["steps"][0]["at_ms"], 1000.0);
     assert_eq!(data["clocks"], "tick=1s");
 }
+
+#[test]
+fn a_loop_closes_although_time_passes() {
+    let text = r#"system S {
+      message Ping
+      node A { timer t every 1s; on timeout t { send Ping to B } }
+      node B { state got: bool = false; on message Ping { got := true } }
+      liveness arrives: eventually B.got
+    }
+    check "c" S { under flaky; clocks(delay: 1s, late: 0s) }"#;
+    let data = data_of(&saved(text, &CheckOptions::default()).unwrap()).unwrap();
+    let ending = &data["view"]["endings"][0];
+    assert_eq!(ending["headline"], "arrives fails");
+    assert!(!ending["fair"].as_array().unwrap().is_empty());
+}

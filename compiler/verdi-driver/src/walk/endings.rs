@@ -4,11 +4,14 @@ use super::{Followed, Walkable};
 use crate::check::evidence::{one_line, trace_for};
 use crate::check::lasso::replay_lasso;
 use crate::check::replay::fault_in;
+use crate::check::time;
 use crate::trace::Layer;
 use serde_json::{Value as Json, json};
+use std::collections::BTreeSet;
 use verdi_core::{Fairness, PropertyId, PropertyKind};
 use verdi_explore::{FaultSite, Run};
-use verdi_machine::Model;
+use verdi_interp::Interp;
+use verdi_machine::{Choice, Machine, Model};
 
 impl Walkable {
     /// The fault at the end of a run, or else the liveness properties that its shortest loop violates.
@@ -16,15 +19,28 @@ impl Walkable {
         if let Some(fault) = self.fault_ending(run) {
             return vec![fault];
         }
-        let Some(last) = run.last_world().map(|world| self.machine.key(world)) else { return Vec::new() };
         let program = self.machine.program();
-        let returns =
-            |back: &usize| run.worlds[*back].as_ref().is_some_and(|it| self.machine.key(it) == last);
+        if program.properties.iter().all(|(_, property)| property.kind.case_parts().is_none()) {
+            return Vec::new();
+        }
         let violated = |back: usize| -> Vec<Json> {
             program.properties.keys().filter_map(|property| self.loop_ending(run, property, back)).collect()
         };
-        let backs = (program.uncounted_steps()..run.worlds.len()).rev().filter(returns);
+        let backs = self.loop_starts(&run.choices).into_iter().rev();
         backs.map(violated).find(|found| !found.is_empty()).unwrap_or_default()
+    }
+
+    /// The numbers of steps after which a loop may begin. If time has no bound, a loop closes only up to a shift of all
+    /// clocks, so the worlds are compared as a search has them.
+    fn loop_starts(&self, choices: &[Choice]) -> BTreeSet<usize> {
+        let mut starts = visits_of_last_world(&self.machine, choices);
+        for program in time::forgetting(self.machine.program()) {
+            let forgetful = Machine::new(Interp::new(program));
+            if let Some(own) = time::translate((&self.machine, choices), &forgetful, &|_| true) {
+                starts.extend(visits_of_last_world(&forgetful, &own));
+            }
+        }
+        starts
     }
 
     fn fault_ending(&self, run: &Followed) -> Option<Json> {
@@ -64,4 +80,11 @@ impl Walkable {
             "parts": parts.collect::<Vec<_>>(),
         }))
     }
+}
+
+/// The numbers of steps after which a run is in the world in which it ends.
+fn visits_of_last_world(machine: &Machine, choices: &[Choice]) -> BTreeSet<usize> {
+    let worlds = verdi_explore::replay(machine, choices).unwrap_or_default();
+    let keys: Vec<_> = worlds.iter().map(|world| machine.key(world)).collect();
+    (machine.program().uncounted_steps()..keys.len()).filter(|&at| keys.get(at) == keys.last()).collect()
 }
