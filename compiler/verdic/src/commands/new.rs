@@ -7,6 +7,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser};
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write};
 use std::path::PathBuf;
+use verdi_driver::options::quote;
 use verdi_driver::report::Exit;
 
 /// A model to start from.
@@ -80,9 +81,10 @@ pub(crate) fn run(args: &NewArgs, console: &Console) -> anyhow::Result<Exit> {
         }
     }
     console.out(&format!(
-        "wrote {0}: {1}\ncheck it with `verdic check {0}`\n",
+        "wrote {}: {}\ncheck it with `verdic check {}`\n",
         path.display(),
-        template.about
+        template.about,
+        quote(&path.display().to_string())
     ));
     Ok(Exit::AsExpected)
 }

@@ -40,3 +40,11 @@ fn no_file_is_replaced() {
     }
     assert_eq!(std::fs::read_to_string(path).expect("it is there"), "// mine\n");
 }
+
+#[test]
+fn the_suggested_command_quotes_the_file() {
+    let folder = Folder::new();
+    let path = folder.path("my model.verdi");
+    let written = verdic(&["new", &path]);
+    assert!(written.out.contains(&format!("verdic check \"{path}\"")), "{}", written.out);
+}
