@@ -252,6 +252,7 @@ const EXPRESSIONS = {
     '-Server.queue.len() * 2 - 1 - 1',
   ],
   kv_raft_bug: ['sum(r.term for r in Replica if r.role != Follower)', 'exists r in Replica: r.role == Leader && !r.log.is_empty()', 'Replica[0].log[0].term', '1 in Replica[0].led'],
+  leader_lease_bug: ['[(n.index, n.now + 500ms) for n in Node]', 'forall a in Node, b in Node: a.now - b.now < 1s'],
   bank_layers_bug: ['[b.balance for b in Branch]'],
 };
 

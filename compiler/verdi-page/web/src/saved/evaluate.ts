@@ -2,7 +2,9 @@
 // would need them. The browser tests compare its results with those of the server.
 
 import type { Evaluation, Part, Program, World } from '../api.ts';
-import { type Value, parseValue } from '../world/value.ts';
+import { tokens } from '../source/tokens.ts';
+import { type Part as Field, type Value, parseValue } from '../world/value.ts';
+import { formatDuration, parseDuration } from './duration.ts';
 import { type Expr, Unsupported, parseExpression } from './syntax.ts';
 
 const NOTE = 'a saved page evaluates fields, indexes, comparisons, logic, +, -, *, len, is_empty, quantifiers, count and sum; verdic explore evaluates any expression';
@@ -24,8 +26,16 @@ function refuse(message: string): never {
 const atom = (value: string | boolean | bigint): Value => ({ text: String(value), open: '', parts: [] });
 const list = (items: Value[]): Value => parseValue(`[${items.map(({ text }) => text).join(', ')}]`);
 
+/** A constructor with its fields. A tuple has no name. */
+function data(name: string, fields: Field[]): Value {
+  const texts = fields.map(({ label, value }) => (label === null ? value.text : `${label}: ${value.text}`));
+  return fields.length === 0 ? atom(name) : { text: `${name}(${texts.join(', ')})`, open: `${name}(`, parts: fields };
+}
+
 function sortOf({ text, open }: Value): string {
   if (open.endsWith('[')) return open.slice(0, -1) || 'list';
+  if (open === 'Some(' || text === 'None') return 'option';
+  if (parseDuration(text) !== null) return 'time';
   return /^-?\d+$/.test(text) ? 'int' : /^(?:true|false)$/.test(text) ? 'bool' : text.startsWith('"') ? 'string' : 'data';
 }
 
@@ -37,13 +47,52 @@ function number(result: bigint): Value {
   return atom(result);
 }
 
+function literal(text: string): Value {
+  if (!/^\d/.test(text)) return atom(text);
+  const plain = text.replaceAll('_', '');
+  const length_us = parseDuration(plain);
+  const amount = length_us ?? int(atom(plain));
+  if (BigInt.asIntN(64, amount) !== amount) refuse(`\`${text}\` is too large`);
+  return atom(length_us === null ? amount : formatDuration(amount));
+}
+
+function requireSameSort(a: Value, b: Value) {
+  if (sortOf(a) !== sortOf(b)) refuse(`\`${a.text}\` and \`${b.text}\` have different types`);
+}
+
+/** A number, or the microseconds of a time. */
+const amountOf = (value: Value): bigint => parseDuration(value.text) ?? int(value);
+
+/** The result of arithmetic on numbers or times, with the sort of one operand. */
+function like(operand: Value, amount: bigint): Value {
+  const checked = number(amount);
+  return sortOf(operand) === 'time' ? atom(formatDuration(amount)) : checked;
+}
+
+/** An operator for two numbers or two times. */
+const onAmounts = (operate: (a: bigint, b: bigint) => bigint | boolean) => (left: Value, later: () => Value) => {
+  const right = later();
+  requireSameSort(left, right);
+  const result = operate(amountOf(left), amountOf(right));
+  return typeof result === 'boolean' ? atom(result) : like(left, result);
+};
+
 function elements(value: Value): Value[] {
   return ['list', 'set'].includes(sortOf(value)) ? value.parts.map((part) => part.value) : refuse(`\`${value.text}\` is not a list or a set`);
 }
 
-/** Labels of fields are ignored, because the user need not write them. */
+const constructorOf = ({ text, open }: Value): string => (open === '' ? text : open.slice(0, -1));
+
+/** The user need not write the labels of fields. */
+function haveSameFields(a: Value, b: Value): boolean {
+  return a.parts.length === b.parts.length && a.parts.every(({ label }, at) => label === null || label === (b.parts[at]?.label ?? label));
+}
+
 function equal(a: Value, b: Value): boolean {
-  if (sortOf(a) !== sortOf(b)) refuse(`\`${a.text}\` and \`${b.text}\` have different types`);
+  requireSameSort(a, b);
+  if (!a.open.endsWith('[') && constructorOf(a) === constructorOf(b) && !haveSameFields(a, b)) {
+    refuse(`\`${a.text}\` and \`${b.text}\` need the same fields, in the same order`);
+  }
   if (a.open === '' || sortOf(a) === 'map') return a.text === b.text;
   return a.open === b.open && a.parts.length === b.parts.length && a.parts.every(({ value }, at) => equal(value, b.parts[at]?.value ?? value));
 }
@@ -61,9 +110,10 @@ function named(name: string, { world, variables, isWord }: Scope): Value {
 
 function field(of: Value, name: string, { nodes }: World): Value {
   const node = nodes.find((node) => node.name === of.text);
-  // Properties read the fields of a system that a transformer wraps as if they were the node's own.
-  const fields = node?.fields.filter((field) => field.name.replace(/^(?:inner\.)+/, '') === name) ?? [];
-  if (fields.length === 1 && fields[0]) return parseValue(fields[0].value);
+  // Properties read the fields of a system that a transformer wraps as if they were the node's own. Those of the wrapper come first, and hide them.
+  const found = node?.fields.find((field) => field.name.replace(/^(?:inner\.)+/, '') === name);
+  if (found) return parseValue(found.value);
+  if (node && name === 'index') return atom(/\[(\d+)]$/.exec(node.name)?.[1] ?? '0');
   return (sortOf(of) === 'data' && of.parts.find(({ label }) => label === name)?.value) || refuse(`\`${of.text}\` has no field \`${name}\` here`);
 }
 
@@ -73,8 +123,8 @@ function indexed(of: Value, index: Value): Value {
   return found;
 }
 
-function call(callee: Expr, args: Value[], scope: Scope): Value {
-  if (callee.kind === 'name' && /^[A-Z]/.test(callee.text)) return parseValue(`${named(callee.text, scope).text}${list(args).text.replace(/^\[(.*)]$/s, '($1)')}`);
+function call(callee: Expr, args: Field[], scope: Scope): Value {
+  if (callee.kind === 'name' && /^[A-Z]/.test(callee.text)) return data(named(callee.text, scope).text, args);
   if (callee.kind !== 'field' || args.length > 0 || !['len', 'is_empty'].includes(callee.name)) refuse('this function is not known here');
   const of = evaluate(callee.of, scope);
   const { length } = sortOf(of) === 'map' ? of.parts : elements(of);
@@ -90,14 +140,14 @@ const OPERATORS: Record<string, (left: Value, right: () => Value) => Value> = {
   '&&': (left, right) => atom(bool(left) && bool(right())),
   '==': (left, right) => atom(equal(left, right())),
   '!=': (left, right) => atom(!equal(left, right())),
-  '<': (left, right) => atom(int(left) < int(right())),
-  '<=': (left, right) => atom(int(left) <= int(right())),
-  '>': (left, right) => atom(int(left) > int(right())),
-  '>=': (left, right) => atom(int(left) >= int(right())),
+  '<': onAmounts((a, b) => a < b),
+  '<=': onAmounts((a, b) => a <= b),
+  '>': onAmounts((a, b) => a > b),
+  '>=': onAmounts((a, b) => a >= b),
   in: (left, right) => atom(contains(right(), left)),
   'not in': (left, right) => atom(!contains(right(), left)),
-  '+': (left, right) => number(int(left) + int(right())),
-  '-': (left, right) => number(int(left) - int(right())),
+  '+': onAmounts((a, b) => a + b),
+  '-': onAmounts((a, b) => a - b),
   '*': (left, right) => number(int(left) * int(right())),
 };
 
@@ -123,13 +173,17 @@ function evaluate(expr: Expr, scope: Scope): Value {
   const of = (operand: Expr) => evaluate(operand, scope);
   switch (expr.kind) {
     case 'literal':
-      return atom(expr.text);
+      return literal(expr.text);
     case 'name':
       return named(expr.text, scope);
     case 'list':
       return list(expr.items.map(of));
-    case 'unary':
-      return expr.operator === '!' ? atom(!bool(of(expr.operand))) : number(-int(of(expr.operand)));
+    case 'tuple':
+      return data('', expr.items.map((item) => ({ label: null, value: of(item) })));
+    case 'unary': {
+      const operand = of(expr.operand);
+      return expr.operator === '!' ? atom(!bool(operand)) : like(operand, -amountOf(operand));
+    }
     case 'binary':
       return OPERATORS[expr.operator]?.(of(expr.left), () => of(expr.right)) ?? refuse(`\`${expr.operator}\` is not supported here`);
     case 'field':
@@ -137,15 +191,18 @@ function evaluate(expr: Expr, scope: Scope): Value {
     case 'index':
       return indexed(of(expr.of), of(expr.index));
     case 'call':
-      return call(expr.callee, expr.args.map(of), scope);
+      return call(expr.callee, expr.args.map(({ label, value }) => ({ label, value: of(value) })), scope);
     case 'loop':
       return looped(expr, scope);
   }
 }
 
+/** The capitalized words of a text, outside its comments and strings. */
+const capitalized = (text: string): string[] => text.split('\n').flatMap(tokens).flatMap(({ kind, text }) => (kind === 'type' ? [text] : []));
+
 export function evaluateAlong(text: string, worlds: readonly (World | null)[], { files, imported }: Pick<Program, 'files' | 'imported'>): Evaluation {
   const printed = worlds.flatMap((world) => world?.nodes.flatMap(({ fields }) => fields.map(({ value }) => value)) ?? []);
-  const words = new Set(['Some None', ...[...files, ...imported].map((file) => file.text), ...printed].flatMap((text) => text.match(/\b[A-Z]\w*/g) ?? []));
+  const words = new Set(['Some None', ...[...files, ...imported].map((file) => file.text), ...printed].flatMap(capitalized));
   const partOf = (expr: Expr, world: World): Part => {
     try {
       return { text, value: evaluate(expr, { world, variables: new Map(), isWord: (word) => words.has(word) }).text, parts: [] };

@@ -2,14 +2,19 @@
 
 export type Expr =
   | { kind: 'literal' | 'name'; text: string }
-  | { kind: 'list'; items: Expr[] }
+  | { kind: 'list' | 'tuple'; items: Expr[] }
   | { kind: 'unary'; operator: string; operand: Expr }
   | { kind: 'binary'; operator: string; left: Expr; right: Expr }
   | { kind: 'field'; of: Expr; name: string }
   | { kind: 'index'; of: Expr; index: Expr }
-  | { kind: 'call'; callee: Expr; args: Expr[] }
+  | { kind: 'call'; callee: Expr; args: Argument[] }
   /** `forall`, `exists`, `count`, `sum`, or `list` for a comprehension. */
   | { kind: 'loop'; form: string; binders: [string, Expr][]; filter: Expr | null; body: Expr };
+
+export interface Argument {
+  label: string | null;
+  value: Expr;
+}
 
 /** The expression is wrong, or uses more of the language than a saved page knows. */
 export class Unsupported extends Error {}
@@ -77,15 +82,18 @@ class Parser {
     for (let token; (token = this.accept('.', '[', '(')); ) {
       if (token === '.') expr = { kind: 'field', of: expr, name: this.name() };
       else if (token === '[') expr = { kind: 'index', of: expr, index: this.before(']', this.expr()) };
-      else expr = { kind: 'call', callee: expr, args: this.accept(')') ? [] : this.items(this.expr(), ')') };
+      else expr = { kind: 'call', callee: expr, args: this.accept(')') ? [] : this.args() };
     }
     return expr;
   }
 
   private primary(): Expr {
-    const literal = this.matching(/^(?:\d+|true|false|"[^\\]*")$/);
-    if (literal) return { kind: 'literal', text: literal.replace(/^0+(?=\d)/, '') };
-    if (this.accept('(')) return this.before(')', this.expr());
+    const literal = this.matching(/^(?:\d\w*|true|false|"[^\\]*")$/);
+    if (literal) return { kind: 'literal', text: literal };
+    if (this.accept('(')) {
+      const first = this.expr();
+      return this.accept(')') ? first : { kind: 'tuple', items: this.items(first, ')') };
+    }
     if (this.accept('[')) {
       if (this.accept(']')) return { kind: 'list', items: [] };
       const first = this.expr();
@@ -95,6 +103,13 @@ class Parser {
     if (text === 'count' && this.accept('(')) return { kind: 'loop', form: text, body: ONE, ...this.clauses(')') };
     if (text === 'sum' && this.accept('(')) return { kind: 'loop', form: text, body: this.before('for', this.expr()), ...this.clauses(')') };
     return { kind: 'name', text };
+  }
+
+  private args(): Argument[] {
+    const args: Argument[] = [];
+    do args.push({ label: this.tokens[this.at + 1] === ':' ? this.before(':', this.name()) : null, value: this.expr() });
+    while (this.accept(','));
+    return this.before(')', args);
   }
 
   private items(first: Expr, end: string): Expr[] {
