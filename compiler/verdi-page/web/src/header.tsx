@@ -14,6 +14,8 @@ export function Header({ checks, address, push }: { checks: Check[]; address: Ad
   const chosen = checks[check];
   // Searches and proofs are about the check as it is written.
   const { under, bounds } = address.tab === 'explore' || address.tab === 'source' ? address : { under: null, bounds: [] };
+  const overrides = bounds.map((bound) => bound.replace('=', ' <= ').replace('/node', ' per node'));
+  if (saved?.clocks) overrides.push(`clocks(${saved.clocks.replaceAll('=', ': ').replaceAll(',', ', ')})`);
   return (
     <header>
       <h1>
@@ -35,10 +37,10 @@ export function Header({ checks, address, push }: { checks: Check[]; address: Ad
       {chosen ? (
         <p class="subject">
           <code>{chosen.system}</code> under <code>{under ?? chosen.network}</code>
-          {bounds.length > 0 ? (
+          {overrides.length > 0 ? (
             <>
               {' '}
-              with <code>{bounds.map((bound) => bound.replace('=', ' <= ').replace('/node', ' per node')).join(', ')}</code>
+              with <code>{overrides.join(', ')}</code>
             </>
           ) : null}{' '}
           {under === null || saved ? null : <a href={format({ ...address, path: null })}>Back to the check</a>}

@@ -66,3 +66,8 @@ test('a text is cut only after its last line', () => {
   assert.deepEqual(wrap('Put(key: 1, value: 2)', 20, 2), ['Put(key: 1,', '  value: 2)']);
   assert.deepEqual(wrap('x'.repeat(30), 8, 2), ['xxxxxxxx', '  xxxxx…']);
 });
+
+test('two packets to one node are no broadcast', () => {
+  const sent = labels(step(1, { event: 'input', node: 'A', body: 'Go' }), [first, packet(1, 'A', 'B', 1)], false);
+  assert.equal(sent[1]?.text, 'send Hello to B (2 packets)');
+});

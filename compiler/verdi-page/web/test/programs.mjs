@@ -110,3 +110,17 @@ check "reads see writes" Hasty {
   linearizable as Register
 }
 `;
+
+/** A string that looks like the markup of the page and of its explanations. */
+export const ODD_STRING = '"a   `b` step 1 </script><b>c</b>"';
+
+export const SAYS_ODD_STRING = `system Says {
+  node A {
+    input Go
+    state said: string = ""
+    on input Go { said := ${ODD_STRING} }
+  }
+  invariant silent: A.said == ""
+}
+check "it is silent" Says { under async }
+`;

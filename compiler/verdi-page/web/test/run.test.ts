@@ -75,3 +75,8 @@ test('a panel scrolls no further than needed', () => {
 test('sizes have units', () => {
   assert.deepEqual([0, 1023, 1536, 10 * 2 ** 30].map(size), ['0 B', '1023 B', '1.5 KiB', '10 GiB']);
 });
+
+test('the squares of a long run follow the cursor', () => {
+  const marks = Array.from({ length: 200 }, (_, at) => truthMark(at % 2 === 0));
+  assert.deepEqual([0, 100, 199].map((cursor) => stretches(marks, cursor)[0]?.first), [0, 70, 140]);
+});

@@ -58,5 +58,5 @@ test('without clocks, a rule named tick is a step like any other', () => {
 
 test('times have units', () => {
   assert.deepEqual([0, 1, 3, 6].map((count) => timeAfter(RUN, count)), [0, 0, 2000, 4000]);
-  assert.deepEqual([0, 0.5, 250, 1500, 90_000].map(duration), ['0s', '0.5ms', '250ms', '1.5s', '90s']);
+  assert.deepEqual([0, 0.5, 250, 1000.25, 1500, 90_000].map(duration), ['0s', '0.5ms', '250ms', '1.00025s', '1.5s', '90s']);
 });

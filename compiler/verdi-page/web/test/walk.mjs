@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { explored, launch, saved, verdic } from './explored.mjs';
 import { along, assertFits, backAndForth, button, cursor, evaluate, example, marked, panel, partsOf } from './page.mjs';
-import { CALLS, LARGE, MAP, STALE_READ } from './programs.mjs';
+import { CALLS, LARGE, MAP, ODD_STRING, SAYS_ODD_STRING, STALE_READ } from './programs.mjs';
 
 const shots = process.argv[2];
 const browser = await launch();
@@ -111,6 +111,15 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
       await page.goto(url);
       await panel(page, 'Source').locator('.head').getByText(/^(?!program)\w+\.verdi:\d+$/).waitFor();
       assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*on message /);
+    }));
+
+  test(`${form}: a string is shown as it is`, () =>
+    opened(browser, SAYS_ODD_STRING, async (page, url) => {
+      await page.goto(url);
+      await cursor(page, 1, 1);
+      assert.deepEqual((await marked(page)).added, [ODD_STRING]);
+      assert.equal(await page.locator('.formula .result').innerText(), ODD_STRING);
+      assert.equal(await page.getByText('it read').innerText(), `it read A.said = ${ODD_STRING}`);
     }));
 
   test(`${form}: a stale read is explained with its values`, () =>

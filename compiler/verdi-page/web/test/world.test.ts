@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Node, World } from '../src/api.ts';
 import { type Diff, diff } from '../src/world/diff.ts';
+import { packetChanges } from '../src/world/packets.tsx';
 import { tables } from '../src/world/tables.ts';
 import { type Value, closing, parseValue } from '../src/world/value.ts';
 
@@ -21,6 +22,7 @@ const changes = (old: string, now: string) => shown(diff(parseValue(old), parseV
 test('values are parsed as they are printed', () => {
   const cases = {
     '[Client[0], Server]': '<[Client[0]|Server>',
+    '[answer Get: Some(1), packet(body: answer Get: 2)]': '<[answer Get: Some(1)|<packet(body=answer Get: 2>>',
     'set[]': '<set[>',
     '[line 3, line 12 (n: 1)]': '<[line 3|<line 12 (n=1>>',
     'map[(1, -2): [caller 0], (3, 4): []]': '<map[(1, -2)=<[caller 0>|(3, 4)=<[>>',
@@ -69,4 +71,10 @@ test('nodes of one kind share a table', () => {
       ],
     ],
   );
+});
+
+test('packets that look the same are counted together, and those that are gone stay listed', () => {
+  const packets = (...bodies: string[]) => bodies.map((body) => ({ src: 'A', dst: 'B', body, copies: 1 }));
+  const found = packetChanges(packets('Put', 'Get'), packets('Get', 'Get'));
+  assert.deepEqual(found.map(({ body, before, copies }) => `${body} ${before} ${copies}`), ['Get 1 2', 'Put 1 0']);
 });

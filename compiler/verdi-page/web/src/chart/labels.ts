@@ -41,7 +41,8 @@ function eventText(step: Step): string {
 function byMessage(kind: Label['kind'], verb: string, packets: Packet[]): Label[] {
   return [...new Set(packets.map(({ body }) => body))].map((body) => {
     const receivers = packets.filter((packet) => packet.body === body).map(({ dst }) => dst);
-    const to = receivers.length > 1 ? `${receivers.length} nodes` : receivers.join();
+    const { size } = new Set(receivers);
+    const to = `${size > 1 ? `${size} nodes` : receivers[0]}${receivers.length > size ? ` (${receivers.length} packets)` : ''}`;
     const brief = body.length > BODY_MAX ? body.replace(/\(.*/, '(…)') : body;
     return { kind, text: `${verb} ${body} to ${to}`, brief: `${verb} ${brief} to ${to}` };
   });

@@ -24,14 +24,17 @@ export const UNKNOWN: Mark = { word: 'unknown', look: 'unknown' };
 /** The mark of a condition that may well be false. */
 export const truthMark = (truth: boolean | null): Mark => (truth === null ? UNKNOWN : { word: String(truth), look: truth ? 'good' : 'open' });
 
-export function stretches(marks: readonly Mark[]): Stretch[] {
+/** If there are too many stretches, returns those around the world at the `cursor`. */
+export function stretches(marks: readonly Mark[], cursor = marks.length - 1): Stretch[] {
   const found: Stretch[] = [];
   marks.forEach((mark, at) => {
     const before = found.at(-1);
     if (marks.length > WORLDS_MAX && before?.word === mark.word) before.last = at;
     else found.push({ ...mark, first: at, last: at });
   });
-  return found.slice(-WORLDS_MAX);
+  const current = found.findIndex(({ last }) => last >= cursor);
+  const start = Math.max(0, Math.min(current - WORLDS_MAX / 2, found.length - WORLDS_MAX));
+  return found.slice(start, start + WORLDS_MAX);
 }
 
 const when = (first: number, last: number): string => (first < last ? `after steps ${first} to ${last}` : first === 0 ? 'at the start' : `after step ${first}`);
@@ -39,7 +42,7 @@ const when = (first: number, last: number): string => (first < last ? `after ste
 export function History({ name, marks, frame: { at, run }, visit }: { name: string; marks: Mark[]; frame: Frame; visit: Visit }) {
   return (
     <div class="history" role="group" aria-label={`${name} in each world`}>
-      {stretches(marks.slice(run.uncounted)).map(({ word, look, first, last }) => {
+      {stretches(marks.slice(run.uncounted), at - run.uncounted).map(({ word, look, first, last }) => {
         const text = `${when(first, last)}: ${word}`;
         const isCurrent = first <= at - run.uncounted && at - run.uncounted <= last;
         return <button type="button" key={first} class={first === last ? look : `${look} many`} aria-current={isCurrent} aria-label={text} title={text} onClick={() => visit(first + run.uncounted)} />;

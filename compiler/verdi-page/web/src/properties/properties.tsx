@@ -44,7 +44,7 @@ interface PropertyProps {
 function PropertyRow({ property, frame, isPinned, togglePin, visit }: PropertyProps) {
   const { name, source, truth } = property;
   const [choice, setChoice] = useState<boolean | null>(null);
-  const hasParts = source !== null && (!saved || name in saved.formulas);
+  const hasParts = source !== null && (!saved || Object.hasOwn(saved.formulas, name));
   const isOpen = choice ?? isNotable(property);
   const marks = truth.map((value) => markOf(property, value));
   const why = frame.now.properties.find((other) => other.name === name)?.why;

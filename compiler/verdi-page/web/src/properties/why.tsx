@@ -11,10 +11,10 @@ interface WhyProps {
   visit: Visit;
 }
 
-/** A line of an explanation. Code is highlighted, and the steps that it mentions are links. */
+/** A line of an explanation. Code is highlighted, and the steps that it mentions are links. Strings stay as they are. */
 function Detail({ text, frame, visit }: Omit<WhyProps, 'why'> & { text: string }) {
-  const parts = text.split(/(`[^`]*`|\bstep \d+)/).map((part, at) => {
-    if (at % 2 === 0) return part;
+  const parts = text.split(/("(?:[^"\\]|\\.)*"|`(?:"(?:[^"\\]|\\.)*"|[^`"])*`|\bstep \d+)/).map((part, at) => {
+    if (at % 2 === 0 || part.startsWith('"')) return part;
     if (part.startsWith('`')) return <Code key={at} text={part.slice(1, -1)} />;
     return (
       <button key={at} type="button" class="link" onClick={() => visit(Number(part.slice('step '.length)) + frame.run.uncounted)}>

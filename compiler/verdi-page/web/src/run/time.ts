@@ -11,5 +11,5 @@ export function timeAfter(steps: readonly Step[], count: number): number | null 
 /** A duration in the units of the language: `250ms`, `1.5s`. */
 export function duration(length_ms: number): string {
   const [amount, unit] = length_ms === 0 || length_ms >= 1000 ? [length_ms / 1000, 's'] : [length_ms, 'ms'];
-  return `${Number(amount.toFixed(3))}${unit}`;
+  return `${Number(amount.toFixed(6))}${unit}`;
 }

@@ -45,7 +45,7 @@ function nodeTable(kind: string, nodes: Node[], worlds: Worlds): Table {
     }),
   );
   if (all.some((node) => node.timers.length > 0)) {
-    rows.push({ name: 'timers', modifier: null, cells: nodes.map((node, at) => cell(timers(before[at]), timers(node) ?? '')), initial: false });
+    rows.push({ name: rows.some(({ name }) => name === 'timers') ? 'armed timers' : 'timers', modifier: null, cells: nodes.map((node, at) => cell(timers(before[at]), timers(node) ?? '')), initial: false });
   }
   return { kind, columns: nodes.map((node) => node.name), rows };
 }

@@ -20,6 +20,8 @@ export const closing = ({ open }: Value): string => (open.endsWith('(') ? ')' : 
 const atom = (text: string): Value => ({ text, open: '', parts: [] });
 
 const OPENING = /(?:set|map)?\[|[\w.]*\(|line \d+ \(/y;
+/** The colon in the answer to a call does not end a label. */
+const ANSWER = /answer \w+: /y;
 const ATOM = /"(?:[^"\\]|\\.)*"|[^,:()[\]]+(?:\[\d+\])?/y;
 
 /** Parses a value. Text of an unknown form is kept as a value without parts. */
@@ -44,6 +46,7 @@ export function parseValue(text: string): Value {
   };
   const value = (): Value | null => {
     const start = at;
+    if (match(ANSWER) !== null) return value() && atom(text.slice(start, at));
     const open = match(OPENING);
     if (open === null) return match(ATOM) === null ? null : atom(text.slice(start, at));
     const whole: Value = { text: '', open, parts: [] };
