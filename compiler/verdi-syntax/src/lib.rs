@@ -94,6 +94,19 @@ pub fn tokens(file: FileId, text: &str) -> Vec<(&'static str, Span)> {
     lexer::raw(text).map(|(tok, start, end)| (tok.text(), Span::new(file, start, end))).collect()
 }
 
+/// Source text on one line, without its comments. Strings stay as they are.
+pub fn one_line(text: &str) -> String {
+    let (mut line, mut last) = (String::new(), None);
+    for (tok, start, end) in lexer::raw(text) {
+        let word = text[start as usize..end as usize].trim();
+        if !word.is_empty() && !matches!(tok, token::Tok::Comment | token::Tok::Doc) {
+            line.extend(last.replace(end).filter(|last| *last < start).map(|_| ' '));
+            line.push_str(word);
+        }
+    }
+    line
+}
+
 /// All names in a text, with repetitions. Soft keywords count as names.
 pub fn names(text: &str) -> impl Iterator<Item = &str> {
     let is_name = |tok| matches!(tok, token::Tok::LowerName | token::Tok::UpperName);

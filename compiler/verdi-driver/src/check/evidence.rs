@@ -8,6 +8,7 @@ use verdi_core::{Program, PropertyId, PropertyKind, Span, Ty, show};
 use verdi_diagnostics::Files;
 use verdi_explore::{FaultSite, Run};
 use verdi_machine::{Explanation, Machine, Model, Source, World};
+use verdi_syntax::one_line;
 
 /// The most values that are listed.
 const READS_MAX: usize = 12;
@@ -163,9 +164,4 @@ fn read_value(machine: &Machine, read: &verdi_machine::Read) -> String {
 pub(crate) fn place(files: &Files, span: Span) -> String {
     let (line, column) = files.position(span.file, span.start);
     format!("at {}:{line}:{column}", files.name(span.file))
-}
-
-/// Source text on one line.
-pub(crate) fn one_line(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }

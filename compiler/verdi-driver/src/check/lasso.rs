@@ -3,7 +3,7 @@
 //! A lasso that a search found is replayed with the reference engine, checked against the definition of fairness, and
 //! explained.
 
-use super::evidence::{one_line, place};
+use super::evidence::place;
 use super::time;
 use super::verdict::bound_text;
 use crate::trace::{Ending, Layer, Trace, describe, is_ignored, trace_of};
@@ -13,6 +13,7 @@ use verdi_diagnostics::Files;
 use verdi_explore::Lasso;
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model, World};
+use verdi_syntax::one_line;
 
 /// The most fair firings that are listed.
 const FIRINGS_MAX: usize = 16;

@@ -196,5 +196,5 @@ pub fn check_warnings(check: &hir::Check, report: &CheckReport) -> Vec<Diagnosti
 
 /// Source text on one line.
 fn one_line(session: &Session, span: verdi_diagnostics::Span) -> String {
-    session.files.slice(span).split_whitespace().collect::<Vec<_>>().join(" ")
+    verdi_syntax::one_line(session.files.slice(span))
 }

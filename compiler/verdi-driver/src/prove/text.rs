@@ -118,5 +118,5 @@ fn value_text(session: &Session, expr: &Expr) -> String {
 
 /// A piece of the source, on one line.
 pub(super) fn one_line(session: &Session, span: Span) -> String {
-    session.files.slice(span).split_whitespace().collect::<Vec<_>>().join(" ")
+    verdi_syntax::one_line(session.files.slice(span))
 }

@@ -3,7 +3,7 @@
 use super::chart::{chart, labelled, step_chart};
 use super::report_json::add_run;
 use super::trace_text::{ascii_symbols, trace_text};
-use crate::check::evidence::{one_line, place};
+use crate::check::evidence::place;
 use crate::options::Layer;
 use crate::prove::{Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict, listed};
 use crate::report::Exit;
@@ -14,6 +14,7 @@ use verdi_diagnostics::Files;
 use verdi_diagnostics::render::{Paint, Style, width, wrap};
 use verdi_explore::StopReason;
 use verdi_prove::{Failure, Obstacle, SearchEnd, ShownEvent, ShownWorld, Violation};
+use verdi_syntax::one_line;
 
 /// The most invariants that were found which the text lists.
 const FOUND_MAX: usize = 12;

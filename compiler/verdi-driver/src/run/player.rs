@@ -1,7 +1,7 @@
 //! Plays the steps of tests and scripts. A step selects one firing of a rule; an expectation is evaluated in the world
 //! that the steps before it have reached.
 
-use crate::check::evidence::{explain_world, one_line};
+use crate::check::evidence::explain_world;
 use crate::check::prepare::assert_verified;
 use crate::check::time::differ_only_in_time;
 use crate::results::TestOutcome;
@@ -11,6 +11,7 @@ use verdi_core::{Expect, FuncId, Property, PropertyId, PropertyKind, PropertyPar
 use verdi_hir::lower::{LoweredTest, StepKind};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Fault, Machine, Model, World};
+use verdi_syntax::one_line;
 
 /// Plays lowered steps until one fails. The trace has the steps that were taken.
 pub(crate) fn play(session: &Session, lowered: LoweredTest, layer: Layer) -> (TestOutcome, Trace) {

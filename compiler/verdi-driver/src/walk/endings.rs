@@ -1,7 +1,7 @@
 //! What is wrong with a run as a whole: it ends in a fault, or it is a fair loop that violates a liveness property.
 
 use super::{Followed, Walkable};
-use crate::check::evidence::{one_line, trace_for};
+use crate::check::evidence::trace_for;
 use crate::check::lasso::replay_lasso;
 use crate::check::replay::fault_in;
 use crate::check::time;
@@ -12,6 +12,7 @@ use verdi_core::{Fairness, PropertyId, PropertyKind};
 use verdi_explore::{FaultSite, Run};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model};
+use verdi_syntax::one_line;
 
 impl Walkable {
     /// The fault at the end of a run, or else the liveness properties that its shortest loop violates.

@@ -6,7 +6,6 @@
 
 use super::formula::{Cases, Child, Part, split};
 use super::{Path, Walkable, follow};
-use crate::check::evidence::one_line;
 use crate::check::prepare::prepare;
 use crate::trace::fault_text;
 use anyhow::Context;
@@ -18,6 +17,7 @@ use verdi_hir::lower;
 use verdi_interp::Interp;
 use verdi_machine::{Fault, Machine, World};
 use verdi_syntax::ast::{TestStep, TestStepKind};
+use verdi_syntax::one_line;
 
 /// The most cases of a quantifier or sum that are listed.
 const CASES_MAX: usize = 9;

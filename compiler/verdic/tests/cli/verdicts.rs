@@ -289,3 +289,16 @@ check \"c\" Lock {
     let out = ended.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(out.contains("fairness is about firings, not about handlers that run"), "{}", ended.out);
 }
+
+#[test]
+fn a_quoted_formula_loses_its_comments_and_keeps_its_strings() {
+    let folder = Folder::new();
+    let program = "system S {
+      node A { state name: string = \"\"; state done: bool = false }
+      liveness named: eventually (A.done // or else
+        || A.name == \"a  // b\")
+    }
+    check \"c\" S { under async; holds named }";
+    let ended = verdic(&["check", &folder.file("names.verdi", program), "--json"]);
+    assert!(ended.out.contains(r#"A.done || A.name == \"a  // b\""#), "{}{}", ended.out, ended.err);
+}
