@@ -181,18 +181,18 @@ fn ending(out: &mut String, trace: &Trace, style: &Style) {
     }
 }
 
-/// The packets in flight, with the number of equal ones.
+/// The packets in flight, with the number of equal ones. Those between two nodes keep their order.
 fn grouped(trace: &Trace) -> Vec<String> {
-    let mut out: Vec<(String, usize)> = Vec::new();
+    let mut out: Vec<((usize, usize), String, usize)> = Vec::new();
     for packet in &trace.in_flight {
-        let shown = trace.packet(packet);
-        match out.iter_mut().find(|(known, _)| *known == shown) {
-            Some((_, count)) => *count += 1,
-            None => out.push((shown, 1)),
+        let (ends, shown) = ((packet.src, packet.dst), trace.packet(packet));
+        match out.iter_mut().rfind(|(known, ..)| *known == ends) {
+            Some((_, last, count)) if *last == shown => *count += 1,
+            _ => out.push((ends, shown, 1)),
         }
     }
     out.into_iter()
-        .map(|(shown, count)| if count > 1 { format!("{count} × {shown}") } else { shown })
+        .map(|(_, shown, count)| if count > 1 { format!("{count} × {shown}") } else { shown })
         .collect()
 }
 

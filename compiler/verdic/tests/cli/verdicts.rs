@@ -302,3 +302,16 @@ fn a_quoted_formula_loses_its_comments_and_keeps_its_strings() {
     let ended = verdic(&["check", &folder.file("names.verdi", program), "--json"]);
     assert!(ended.out.contains(r#"A.done || A.name == \"a  // b\""#), "{}{}", ended.out, ended.err);
 }
+
+#[test]
+fn packets_in_flight_are_listed_in_the_order_of_their_queue() {
+    let folder = Folder::new();
+    let program = "system S {
+      message M | N
+      node A { on start { for m in [M, M, N, M] { send m to self } }; on message _ { } }
+      invariant quiet: packets.len() == 0
+    }
+    check \"c\" S { under sync }";
+    let ended = verdic(&["check", &folder.file("queue.verdi", program)]);
+    assert!(ended.out.contains("2 × M  A → A; N  A → A; M  A → A"), "{}{}", ended.out, ended.err);
+}
