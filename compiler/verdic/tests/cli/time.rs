@@ -228,3 +228,23 @@ fn no_slip_or_bounded_tick_hides_a_deadlock() {
         assert!(ended.code != 0 && ended.out.contains(verdict), "{bound}: {}{}", ended.out, ended.err);
     }
 }
+
+#[test]
+fn a_bound_that_can_stop_time_is_named() {
+    let folder = Folder::new();
+    for (clauses, is_named) in [
+        ("clocks(late: 0s); bound timeout <= 0", true),
+        ("clocks(delay: 1s); bound deliver <= 1", true),
+        ("clocks; bound timeout <= 0", false),
+        ("clocks(delay: 1s, late: 0s); bound timeout <= 0", false),
+    ] {
+        let check = format!("check \"c\" Ping {{ under async; bound input <= 1; holds trusts; {clauses} }}");
+        let ended = verdic(&["check", &folder.file("ping.verdi", format!("{PING}{check}"))]);
+        assert_eq!(
+            (ended.code, ended.out.contains("can stop time")),
+            (0, is_named),
+            "{clauses}: {}",
+            ended.out
+        );
+    }
+}
