@@ -315,3 +315,17 @@ fn packets_in_flight_are_listed_in_the_order_of_their_queue() {
     let ended = verdic(&["check", &folder.file("queue.verdi", program)]);
     assert!(ended.out.contains("2 × M  A → A; N  A → A; M  A → A"), "{}{}", ended.out, ended.err);
 }
+
+#[test]
+fn an_endless_search_says_how_to_find_a_violation_of_liveness() {
+    let folder = Folder::new();
+    let program = "system S {
+      node A { input Go; state count: int = 0; unfair on input Go { count += 1 } }
+      liveness counts: eventually A.count == 1
+    }
+    check \"c\" S { under async; holds counts }";
+    let file = folder.file("counts.verdi", program);
+    let ended = verdic(&["check", &file, "--time=0.2"]);
+    assert!(ended.code == 3 && ended.out.contains("`--max-worlds 100000`"), "{}{}", ended.out, ended.err);
+    assert_eq!(verdic(&["check", &file, "--max-worlds=100000"]).code, 1);
+}

@@ -29,7 +29,8 @@ pub(super) fn check(
         for id in live {
             outcome.answers[id.as_u32() as usize] = Answer::Unknown(Unknown::Stopped(reason));
         }
-        return Vec::new();
+        let note = "liveness is decided after the search: with `--max-worlds 100000`, a violation is looked for in the first worlds";
+        return vec![note.to_owned()];
     }
     let assumed: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
     let fairness = FairRules { assumed: &assumed, less: &fairness_without_inputs(program) };
