@@ -73,11 +73,15 @@ impl BodyChecker<'_, '_> {
 
     /// The clock of the node, if a name that the program does not declare is `now`.
     pub(super) fn now(&mut self, name: &ast::Name) -> Option<Expr> {
-        let is_field = !self.is_at_node() && self.foreign_field("now").is_some();
+        let has_clock = self.is_at_node() || self.env.context == Context::Const && self.env.kind.is_some();
+        let is_field = match self.env.kind.filter(|_| has_clock) {
+            Some(kind) => self.checker.field_named(self.env.owner, kind, "now").is_some(),
+            None => self.foreign_field("now").is_some(),
+        };
         if name.text != "now" || is_field || self.find_fn("now").is_some() {
             return None;
         }
-        if self.is_at_node() || self.env.context == Context::Const && self.env.kind.is_some() {
+        if has_clock {
             let source = self.checker.sources.iter().find(|source| source.file == name.span.file);
             if source.is_some_and(|source| source.role != super::Role::User) {
                 self.checker.program.library_clocks.push(name.span);
