@@ -5,7 +5,7 @@ mod forms;
 mod history;
 
 use crate::console::{Console, write_file};
-use crate::files::{programs, protect, read_trace};
+use crate::files::{programs, read_trace};
 use crate::options::{EXIT_CODES, OUTPUT, TraceArgs};
 use crate::reporter::ConsoleReporter;
 use files::Format;
@@ -149,11 +149,7 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         return history::run(args, console);
     }
     let files = programs(&args.files)?;
-    let ReportArgs { out, coverage, junit, sarif, .. } = &args.reports;
-    let reports = [junit, sarif, &args.trace.chart].into_iter().chain(coverage).flatten();
-    protect(&[&files, args.subject.replay.as_slice()].concat(), reports)?;
-    // A trace that was replayed may be written again.
-    protect(&files, out)?;
+    files::check_names(args, &files)?;
     let session = Arc::new(match &args.subject.generic {
         Some(transformer) => generic::load(&files, transformer)?,
         None => Session::load(&Disk, &files),
@@ -244,7 +240,8 @@ fn finish(
         }
         console.out(&format!("{}\n", summary_line(&report, &console.style)));
     }
-    files::write_trace(args, console, session, &report)?;
+    // The reports are written even if the trace cannot be.
+    let trace = files::write_trace(args, console, session, &report);
     if let (Some(found), Some(Some(path))) = (&report.coverage, coverage) {
         write_file(path, &lcov(&session.files, found))?;
     }
@@ -256,5 +253,5 @@ fn finish(
         let log = sarif(&session.files, &diagnostics, &findings(&report), env!("CARGO_PKG_VERSION"), &root);
         write_file(path, &format!("{log:#}\n"))?;
     }
-    Ok(exit)
+    trace.map(|()| exit)
 }

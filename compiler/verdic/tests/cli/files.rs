@@ -125,6 +125,23 @@ fn reports_replace_no_program_and_no_input() {
 }
 
 #[test]
+fn no_report_is_lost_to_another() {
+    let folder = Folder::new();
+    let program =
+        "system S { node A { state x: int = 0 }; invariant one: A.x == 1 }\ncheck \"c\" S { under async }";
+    let (file, trace) = (folder.file("s.verdi", program), folder.file("run.json", ""));
+    assert_eq!(verdic(&["check", &file, "--out", &trace]).code, 1);
+    let written = folder.read("run.json");
+    for flags in [&["--junit", &trace][..], &["--replay", &trace, "--format", "html"]] {
+        assert_eq!(verdic(&[&["check", &file, "--out", &trace], flags].concat()).code, 2, "{flags:?}");
+        assert_eq!(folder.read("run.json"), written);
+    }
+    let (junit, nowhere) = (folder.file("junit.xml", ""), format!("{trace}/run.json"));
+    assert_eq!(verdic(&["check", &file, "--out", &nowhere, "--junit", &junit]).code, 2);
+    assert!(folder.read("junit.xml").contains("<failure"));
+}
+
+#[test]
 fn emit_replaces_only_what_it_wrote() {
     let folder = Folder::new();
     let (file, out) = (folder.file("door.verdi", DOOR), folder.path("door"));

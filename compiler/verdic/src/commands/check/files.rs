@@ -1,9 +1,12 @@
 //! `--out` and `--chart`: a trace as a file.
 
-use super::CheckArgs;
+use super::{CheckArgs, ReportArgs};
 use crate::console::{Console, write_file};
+use crate::files::protect;
+use anyhow::ensure;
 use clap::ValueEnum;
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use verdi_diagnostics::render::{Style, printable};
 use verdi_driver::report::{CheckReport, Report, Row, Verdict};
@@ -37,6 +40,24 @@ impl Format {
             _ => Self::Json,
         }
     }
+}
+
+/// Refuses a report that would replace an input, or another report.
+pub(super) fn check_names(args: &CheckArgs, programs: &[PathBuf]) -> anyhow::Result<()> {
+    let ReportArgs { out, format, coverage, junit, sarif, .. } = &args.reports;
+    let reports = || [junit, sarif, &args.trace.chart].into_iter().chain(coverage).flatten();
+    let inputs = [programs, args.subject.replay.as_slice()].concat();
+    protect(&inputs, reports())?;
+    // A trace that was replayed may be written again.
+    let is_trace = format.or(out.as_deref().map(Format::of)) == Some(Format::Json);
+    protect(if is_trace { programs } else { &inputs }, out)?;
+    let mut taken = BTreeSet::new();
+    // A pipe or a terminal loses nothing.
+    for path in reports().chain(out).filter(|path| path.is_file() || !path.exists()) {
+        let is_new = taken.insert(std::path::absolute(path).unwrap_or_else(|_| path.clone()));
+        ensure!(is_new, "two reports would be written to `{}`: give one another name", path.display());
+    }
+    Ok(())
 }
 
 /// Writes a trace to the files that the command line names.
