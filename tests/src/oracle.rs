@@ -12,7 +12,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use verdi_core::{
     ActsOn, Durability, Field, FieldId, FuncId, Kind, KindId, NodeId, PacketStore, Program, PropertyKind,
-    Rule, RuleId, TyId, VarId,
+    Rule, RuleAction, RuleId, Stmt, StmtKind, TyId, VarId,
 };
 use verdi_machine::{Effect, Engine, Env, Fault};
 use verdi_values::Value;
@@ -178,7 +178,8 @@ fn successors(engine: &dyn Engine, world: &World) -> (Vec<World>, bool) {
                 let after = &scene.world;
                 let same = (&after.nodes, &after.packets, &after.vars)
                     == (&world.nodes, &world.packets, &world.vars);
-                stuck &= taken && !scene.answers && same;
+                stuck &=
+                    taken && !scene.answers && same || has_ended && !taken && is_no_way_out(program, rule);
                 if taken {
                     let fits =
                         is_start || program.packets_max.is_none_or(|most| after.packets.len() as u64 <= most);
@@ -189,6 +190,13 @@ fn successors(engine: &dyn Engine, world: &World) -> (Vec<World>, bool) {
         }
     }
     (found, stuck)
+}
+
+/// Whether a world can be a deadlock although a bound prevents this rule: it only moves packets, which handlers may refuse to take.
+fn is_no_way_out(program: &verdi_core::Program, rule: &Rule) -> bool {
+    let acts =
+        |stmt: &Stmt| matches!(stmt.kind, StmtKind::Rule(RuleAction::Fire(_) | RuleAction::StoreVar(..)));
+    !program.functions[rule.body].body.walk().any(acts) && (program.ordered.is_some() || program.chooses())
 }
 
 /// Runs the body of a rule for each way in which its handlers can choose. Returns the scenes, and whether each ended without a fault.

@@ -152,6 +152,10 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
         self.model.open(trace)
     }
 
+    fn is_stuck(&self, world: &IndexedWorld) -> bool {
+        self.model.is_stuck(world)
+    }
+
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
         self.model.world_moves(world)
     }

@@ -193,6 +193,10 @@ impl IndexedModel for CompiledMachine<'_> {
         self.indexed.open(trace)
     }
 
+    fn is_stuck(&self, world: &IndexedWorld) -> bool {
+        self.indexed.is_stuck(world)
+    }
+
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
         self.indexed.world_moves(world)
     }

@@ -369,6 +369,9 @@ pub trait IndexedModel: Sync {
     /// The firings of world rules in a world. Their successors may exceed `packets_max`.
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves;
 
+    /// See [`crate::Model::is_stuck`]. Only models with world rules have such worlds.
+    fn is_stuck(&self, world: &IndexedWorld) -> bool;
+
     /// The part of a node's state that a predicate reads, as an id. States with equal ids are
     /// indistinguishable for the predicate. For each predicate and kind of node, the ids count up from 0.
     fn projection(&self, predicate: u32, node: u32, state: u32) -> u32;

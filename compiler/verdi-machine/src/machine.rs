@@ -3,6 +3,7 @@
 mod aging;
 mod choices;
 pub(crate) mod chooser;
+mod deadlock;
 pub(crate) mod draw;
 pub(crate) mod event;
 mod initial;

@@ -125,6 +125,13 @@ pub trait Model {
         choices.held_back.is_empty()
             && choices.faults.is_empty()
             && choices.enabled.iter().all(|choice| self.is_idle(world, choice))
+            || self.is_stuck(world)
+    }
+
+    /// Whether a world is a deadlock although a timer counts down, or a bound keeps a packet from being lost or copied. Only programs
+    /// that choose or have clocks have such worlds.
+    fn is_stuck(&self, _world: &Self::World) -> bool {
+        false
     }
 
     /// Whether the successors of a world are explored: the check's `constraint`.

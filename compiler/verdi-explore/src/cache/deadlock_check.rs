@@ -7,7 +7,7 @@ use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, PacketOp, Shape
 
 /// Decides which worlds are dead: nothing is enabled there, or only steps without effect. The remaining
 /// firings of bounds are no effect. A firing that a bound holds back might have one, so its world is not
-/// dead.
+/// dead, unless the model finds it [stuck](IndexedModel::is_stuck).
 #[derive(Debug)]
 pub(crate) struct DeadlockCheck {
     /// By variables, node and state: whether some firing at the node, which no packet drives, is sure to have
@@ -36,6 +36,10 @@ impl DeadlockCheck {
     }
 
     pub(crate) fn is_dead(&mut self, model: &dyn IndexedModel, view: &impl WorldView) -> bool {
+        self.all_are_idle(model, view) || model.shape().has_world_rules && model.is_stuck(&view.indexed())
+    }
+
+    fn all_are_idle(&mut self, model: &dyn IndexedModel, view: &impl WorldView) -> bool {
         let (vars, nodes) = (view.vars(), model.shape().kinds.len() as u32);
         if (0..nodes).any(|node| self.acts(model, (vars, node, view.state(node)))) {
             return false;

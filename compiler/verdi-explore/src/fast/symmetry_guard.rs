@@ -161,6 +161,10 @@ impl IndexedModel for SymmetryGuard<'_> {
         after
     }
 
+    fn is_stuck(&self, world: &IndexedWorld) -> bool {
+        self.model.is_stuck(world)
+    }
+
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
         let moves = self.model.world_moves(world);
         self.under(self.sample(&self.world_moves), |renamed| renamed.world_moves(world, &moves));

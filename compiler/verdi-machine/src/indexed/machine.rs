@@ -162,6 +162,15 @@ impl IndexedModel for IndexedMachine<'_> {
         self.find_world_moves(world)
     }
 
+    fn is_stuck(&self, world: &IndexedWorld) -> bool {
+        // Most worlds are ruled out by their ids.
+        let keeps_packets =
+            |after: Result<IndexedWorld, Fault>| after.is_ok_and(|it| it.packets == world.packets);
+        self.machine.may_get_stuck()
+            && self.find_world_moves(world).moves.into_iter().all(|(_, after)| keeps_packets(after))
+            && self.machine.is_stuck(&self.ids_to_world(world))
+    }
+
     fn projection(&self, predicate: u32, node: u32, state: u32) -> u32 {
         self.find_projection(predicate, node, state)
     }

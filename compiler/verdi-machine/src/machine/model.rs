@@ -73,6 +73,10 @@ impl Model for Machine {
         result.is_ok() && !sends_output(&ran) && after.has_same_system_state(world)
     }
 
+    fn is_stuck(&self, world: &World) -> bool {
+        self.may_get_stuck() && self.only_counts_down(world)
+    }
+
     fn expandable(&self, world: &World) -> Result<bool, Fault> {
         let constraint = self.program().constraint;
         constraint.map_or(Ok(true), |func| Ok(self.evaluate(world, func, &[])?.as_bool()))
