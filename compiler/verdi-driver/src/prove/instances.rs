@@ -46,6 +46,8 @@ pub(super) fn find_violations(
         program.system_of(&check.subject) == Some(target.system)
             && check.network == Some(target.network)
             && Arguments::of(program, &check.subject) == arguments
+            // No run need lead to a world whose packets were taken out.
+            && check.from.as_ref().is_none_or(|from| !from.is_quiet)
             && (expects_violation(check) || lacks_nodes(session, check))
             && Timing::of(program, check, target.network)
                 .is_some_and(|it| it.assumed == target.timing.assumed)
@@ -64,6 +66,10 @@ pub(super) fn find_violations(
     report.faults |= !faults.is_empty();
     if let Some(first) = violations.into_iter().chain(faults).next() {
         report.counterexample = Some(first);
+        let note = "A proof lets messages arrive in any order that the network allows: it does not assume `ordered`.";
+        if !target.check.ordered.is_empty() && report.notes.iter().all(|known| known != note) {
+            report.notes.push(note.to_owned());
+        }
     }
     violated
 }

@@ -391,3 +391,37 @@ fn a_file_whose_checks_all_expect_a_violation_shows_it() {
     assert!(verdicts(&ended.json()).contains(&"mutual_exclusion violated".to_owned()), "{}", ended.out);
     assert_eq!(ended.code, 1);
 }
+
+/// Proves an invariant of two messages that are sent at the start.
+fn prove_of_two_messages(invariant: &str, checks: &str) -> Ended {
+    let program = format!(
+        "system S {{
+  message X | Y
+  node A {{ on start {{ send X to B; send Y to B }} }}
+  node B {{
+    state x: bool = false
+    state y: bool = false
+    on message X {{ x := true }}
+    on message Y {{ y := true }}
+  }}
+  invariant it: {invariant}
+}}
+test \"t\" for S under async {{ expect !B.x }}
+{checks}"
+    );
+    verdic(&["prove", &Folder::new().file("two.verdi", program)])
+}
+
+#[test]
+fn a_world_whose_packets_were_taken_out_refutes_nothing() {
+    let checks =
+        "check \"a\" S { under async }\ncheck \"b\" S { under async; from \"t\" quiet; violates it }";
+    let ended = prove_of_two_messages("B.x || exists p in packets: p.body is X", checks);
+    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+}
+
+#[test]
+fn a_violation_says_that_no_order_was_assumed() {
+    let ended = prove_of_two_messages("B.y ==> B.x", "check \"a\" S { under async; ordered X, Y }");
+    assert!(ended.code == 1 && ended.out.contains("`ordered`"), "{}{}", ended.out, ended.err);
+}
