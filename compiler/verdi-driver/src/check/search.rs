@@ -107,7 +107,7 @@ pub(crate) fn run(
     let is_stopped = matches!(outcome.coverage, Coverage::Stopped(_));
     let mut notes = reductions.notes(&program, &outcome.stats);
     notes.extend(idle_bounds(&program, options));
-    notes.extend(super::time::bounds_that_stop_time(&program, &outcome.coverage));
+    notes.extend(super::time::standstill::notes(&machine, &outcome.coverage));
     notes.extend(symbolic_note(options.symbolic, &outcome.stats));
     notes.extend(swarm_notes);
     notes.extend(liveness_notes);

@@ -4,18 +4,17 @@
 //! memory. What it finds is then run again with all instants, which checks it and gives the times that reports show.
 
 mod runs;
+pub(super) mod standstill;
 
 pub(crate) use runs::{differ_only_in_time, translate};
 
 use super::reductions::Reductions;
-use super::rules::fires;
 use super::search::{SearchResult, SearchTarget};
 use super::second_opinion;
-use super::verdict::bound_text;
 use crate::options::{CheckOptions, SearchOrder};
 use crate::reporter::Reporter;
 use std::sync::Arc;
-use verdi_core::{Clocks, Fire, Micros, Program, PropertyId, PropertyKind, Span, UNDECIDED};
+use verdi_core::{Clocks, Micros, Program, PropertyId, PropertyKind, Span, UNDECIDED};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Coverage, Outcome, Run};
 use verdi_interp::Interp;
@@ -163,23 +162,6 @@ pub(crate) fn ends_in_deadlock(machine: &Machine, run: &[Choice], last: &World) 
             let worlds = own.and_then(|own| verdi_explore::replay(&forgetful, &own).ok()).unwrap_or_default();
             worlds.last().is_some_and(|world| is_dead(&forgetful, world))
         })
-}
-
-/// A note for each bound that has held back a step which time waits for.
-pub(super) fn bounds_that_stop_time(program: &Program, coverage: &Coverage) -> Vec<String> {
-    let (Some(clocks), Coverage::Complete(limits)) = (&program.clocks, coverage) else { return Vec::new() };
-    let notes = limits.held_back.iter().map(|at| &program.bounds[*at]).filter_map(|bound| {
-        let late =
-            clocks.late.is_some() && fires(program, bound.rule, |it| matches!(it, Fire::Timeout { .. }));
-        let delay = clocks.delay.is_some() && fires(program, bound.rule, |it| matches!(it, Fire::Deliver(_)));
-        let (limit, bound) =
-            (late.then_some("late").or(delay.then_some("delay"))?, bound_text(program, bound));
-        Some(format!(
-            "`bound {bound}` can stop time, because `{limit}` waits for the step that it forbids: \
-             use `reaches` to confirm that the check gets far enough"
-        ))
-    });
-    notes.collect()
 }
 
 /// What the verdicts of a program assume about time.

@@ -32,7 +32,7 @@ pub(super) struct TimeInLowering<'a> {
     /// The greatest number by which a duration is multiplied, as far as that is known.
     pub(super) factor: i64,
     /// The first place at which a clock is read although there are none.
-    without_clocks: Option<Span>,
+    pub(super) without_clocks: Option<Span>,
     pub(super) packet_uses: super::forgetting::PacketUses,
     /// The functions that test values of a type for forgotten instants.
     pub(super) tests: FxHashMap<(super::time::Test, TyId), FuncId>,

@@ -38,6 +38,10 @@ pub fn lower_machine(
     }
     let inputs = Inputs::new(vec![Vec::new(); lowering.members().inputs.len()], 0);
     lowering.define_kinds(&inputs);
+    if let Some(place) = lowering.time.without_clocks {
+        let report = not_a_machine_error(span, name).label("its answers depend on the time");
+        return Err(vec![report.also(place, "this reads a clock")]);
+    }
     let core = lowering.finish()?;
     let reasons = not_a_machine(&core);
     if reasons.is_empty() {

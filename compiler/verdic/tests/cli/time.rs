@@ -248,3 +248,38 @@ fn a_bound_that_can_stop_time_is_named() {
         );
     }
 }
+
+#[test]
+fn a_timer_that_is_always_due_is_named() {
+    let folder = Folder::new();
+    for (comparison, is_named) in [("<=", true), ("<", false)] {
+        let program = format!(
+            "system S {{
+              node N {{
+                state end: Time = now + 1s
+                timer wake
+                on start {{ start wake after 0s }}
+                on timeout wake when now {comparison} end {{ start wake after end - now }}
+              }}
+              invariant near: N.end <= N.now + 1s
+            }}
+            check \"c\" S {{ under async; clocks(late: 0s) }}"
+        );
+        let ended = verdic(&["check", &folder.file("wake.verdi", program)]);
+        assert_eq!(
+            (ended.code, ended.out.contains("time stops")),
+            (0, is_named),
+            "{}{}",
+            ended.out,
+            ended.err
+        );
+    }
+}
+
+#[test]
+fn a_specification_reads_no_clock() {
+    let program = "system S { node N { input Get; output At(t: Time); on input Get { output At(now) } } }
+        check \"c\" S { under async; clocks; bound input <= 1; linearizable as S }";
+    let ended = verdic(&["check", &Folder::new().file("clock.verdi", program)]);
+    assert!(ended.code == 2 && ended.err.contains("`S` is not a machine"), "{}", ended.err);
+}
