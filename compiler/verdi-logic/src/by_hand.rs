@@ -45,11 +45,16 @@ pub enum Gap {
     RestsOn(usize),
 }
 
-/// Checks the proof of a system. The findings for its claims come first, in their order.
+/// Checks the proof of a system. The findings for its claims come first, in their order. `progress` is told the number of a
+/// finding that is begun, from 1, and how many there are.
 ///
 /// # Errors
 /// As [`prove`](crate::prove).
-pub fn prove_by_hand(problem: Problem<'_>, with_conditions: bool) -> Result<Vec<Finding>, &'static str> {
+pub fn prove_by_hand(
+    problem: Problem<'_>,
+    with_conditions: bool,
+    progress: &dyn Fn(usize, usize),
+) -> Result<Vec<Finding>, &'static str> {
     let proof = problem.system.members.proof.as_deref().ok_or("a system without a proof")?;
     let Problem { program, system, network, arguments, time, work, external } = problem;
     let (solvers, next, is_over) = (external.chosen(), AtomicUsize::new(0), AtomicBool::new(false));
@@ -58,7 +63,8 @@ pub fn prove_by_hand(problem: Problem<'_>, with_conditions: bool) -> Result<Vec<
         let (stop, external) = (|| is_over.load(Relaxed), &ExternalSolvers::new(&solvers));
         let problem =
             Problem { program, system, network, arguments, time, work: &Work::new(&stop), external };
-        let checked = with_store(|| Checker::new(problem, proof, with_conditions).take_turns(&next));
+        let checked =
+            with_store(|| Checker::new(problem, proof, with_conditions).take_turns(&next, &|_, _| {}));
         (checked.unwrap_or_default(), external.trusted())
     };
     thread::scope(|scope| {
@@ -67,7 +73,7 @@ pub fn prove_by_hand(problem: Problem<'_>, with_conditions: bool) -> Result<Vec<
         let helpers: Vec<_> = (1..threads).filter_map(spawn).collect();
         let findings = with_store(|| {
             let checker = Checker::new(problem, proof, with_conditions);
-            let mut checked = checker.take_turns(&next);
+            let mut checked = checker.take_turns(&next, progress);
             for helper in helpers {
                 while !helper.is_finished() {
                     is_over.store(work.is_stopped(), Relaxed);
@@ -192,9 +198,11 @@ impl<'c> Checker<'c> {
     }
 
     /// Checks those that no other thread has taken, as if all claims were true.
-    fn take_turns(&self, next: &AtomicUsize) -> BTreeMap<usize, Checked> {
+    fn take_turns(&self, next: &AtomicUsize, progress: &dyn Fn(usize, usize)) -> BTreeMap<usize, Checked> {
         let turns = std::iter::repeat_with(|| next.fetch_add(1, Relaxed));
-        let turns = turns.take_while(|at| *at < self.goals.of.len());
+        let turns = turns
+            .take_while(|at| *at < self.goals.of.len())
+            .inspect(|at| progress(at + 1, self.goals.of.len()));
         turns.map(|at| (at, self.check(at, &self.usable(at).collect()))).collect()
     }
 

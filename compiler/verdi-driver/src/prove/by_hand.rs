@@ -332,8 +332,12 @@ impl Attempt<'_, '_> {
             self.external.trust(&known.solvers);
             return Ok(known.findings.clone());
         }
-        let prove = || self.with_problem(self.system, arguments, |it| prove_by_hand(it, with_conditions));
-        let findings = self.watch.during(format!("checking the proof of {}", self.system.name), prove)?;
+        let task = format!("checking the proof of {}", self.system.name);
+        let progress =
+            |at: usize, count: usize| self.watch.go_on_with(format!("{task}, claim {at} of {count}"));
+        let prove =
+            || self.with_problem(self.system, arguments, |it| prove_by_hand(it, with_conditions, &progress));
+        let findings = self.watch.during(task.clone(), prove)?;
         let checked =
             is_general.then(|| Checked { of, findings: findings.clone(), solvers: self.external.trusted() });
         self.watch.checked.borrow_mut().extend(checked);

@@ -56,6 +56,11 @@ impl<'r> Watch<'r> {
         result
     }
 
+    /// Changes what the next reports of progress say.
+    pub(super) fn go_on_with(&self, task: String) {
+        self.task.replace(task);
+    }
+
     /// Whether to stop. It is cheap, and shows progress when that is due.
     pub(super) fn poll(&self) -> bool {
         let now = Instant::now();
