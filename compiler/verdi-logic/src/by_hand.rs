@@ -317,14 +317,17 @@ impl<'c> Checker<'c> {
         let built_in =
             || self.problem.work.afresh().with_at_most(WORK_OF_CONDITION, |work| refutes(formulas, work));
         let fewer = focused(formulas);
+        let mut attempts = Attempt::thorough(formulas[formulas.len() - 1]).into_iter();
+        let with_fewer = |attempt| fewer.len() < formulas.len() && self.asks(&fewer, attempt);
         !self.problem.work.is_stopped()
-            && (fewer.len() < formulas.len() && self.asks(&fewer, Attempt::FOCUSED)
-                || Attempt::thorough(formulas[formulas.len() - 1])
-                    .into_iter()
-                    .any(|it| self.asks(formulas, it))
+            && (with_fewer(Attempt::FOCUSED)
+                || attempts.by_ref().take(2).any(|it| self.asks(formulas, it))
+                || with_fewer(Attempt::FOCUSED_AGAIN)
+                || attempts.any(|it| self.asks(formulas, it))
                 || scratch(built_in) == Some(true))
     }
 }
+
 /// Leaves out what is said with quantifiers about values in loops that the last formula does not mention. That mostly distracts a solver.
 fn focused(formulas: &[Term]) -> Vec<Term> {
     let of_loops = |formula: &Term| -> BTreeSet<Family> {

@@ -31,6 +31,7 @@ pub(crate) struct Attempt {
 impl Attempt {
     pub(crate) const QUICK: Self = Self { limit: 300_000, seed: 0, totals: Totals::None };
     pub(crate) const FOCUSED: Self = Self { limit: 1_000_000, seed: 0, totals: Totals::None };
+    pub(crate) const FOCUSED_AGAIN: Self = Self { limit: 4_000_000, seed: 1, totals: Totals::None };
     pub(crate) const WITH_TOTALS: Self = Self { limit: 2_000_000, seed: 0, totals: Totals::All };
 
     /// Those for a goal that is worth some seconds, in their order.
