@@ -15,7 +15,7 @@ use verdi_driver::trace::values::emitted::to_plain;
 use verdi_driver::{Session, script};
 use verdi_interp::Interp;
 use verdi_machine::{Event, Machine, Model, NodeEvent};
-use verdi_tests::{effort, models, operations, programs, root, shown, systems};
+use verdi_tests::{effort, models, operations, programs, root, shown, systems, timed};
 
 /// The number of random runs of each check, and the greatest number of steps in a run.
 const RUNS: u64 = 8;
@@ -341,17 +341,21 @@ fn wrong(number: usize, what: &str, event: &str) {
 }
 "#;
 
-/// The programs in these folders, and the generated systems of these seeds, large and small.
-fn batch(name: &str, folders: &[&str], generated: Range<u64>, small: Range<u64>) -> Batch {
+/// A generator of systems, what it is called, and its seeds.
+type Generated = (fn(u64) -> systems::System, &'static str, Range<u64>);
+
+/// The programs in these folders, and some generated systems.
+fn batch(name: &str, folders: &[&str], generated: &[Generated]) -> Batch {
     let mut batch = Batch::new(&Path::new(env!("CARGO_TARGET_TMPDIR")).join(name));
     let paths = folders.iter().flat_map(|folder| programs(folder));
     for path in paths.filter(|path| !shown(path).contains("bug")) {
         batch.add(&Session::load(&Disk, std::slice::from_ref(&path)), &shown(&path), None);
     }
-    let large = generated.map(|seed| (format!("generated system {seed}"), systems::write(seed)));
-    let small = small.map(|seed| (format!("small generated system {seed}"), systems::write_small(seed)));
+    let generated = generated.iter().flat_map(|(write, sort, seeds)| {
+        seeds.clone().map(move |seed| (format!("{sort} generated system {seed}"), write(seed)))
+    });
     let (mut refused, mut written) = (0, 0);
-    for (name, system) in large.chain(small) {
+    for (name, system) in generated {
         let fs = Memory::new().with("generated.verdi", system.text.as_str());
         let session = Session::load(&fs, &[PathBuf::from("generated.verdi")]);
         refused += usize::from(session.has_errors());
@@ -365,7 +369,9 @@ fn batch(name: &str, folders: &[&str], generated: Range<u64>, small: Range<u64>)
 
 #[test]
 fn emitted_handlers_do_what_the_interpreter_does() {
-    let mut batch = batch("emitted", &["examples", "tests/suite/lang"], 0..effort(3, 8), 0..effort(20, 60));
+    let generated: [Generated; 2] =
+        [(systems::write, "large", 0..effort(3, 8)), (systems::write_small, "small", 0..effort(20, 60))];
+    let mut batch = batch("emitted", &["examples", "tests/suite/lang"], &generated);
     batch.add_operations();
     batch.add_order();
     batch.add_clocks();
@@ -377,5 +383,18 @@ fn emitted_handlers_do_what_the_interpreter_does() {
 #[ignore = "takes minutes to build: tests/long runs it"]
 fn many_more_emitted_handlers_do() {
     let folders = ["tests/suite/net", "tests/suite/peers", "tests/suite/transformers"];
-    batch("emitted_long", &folders, 8..100, 60..3_000).run();
+    batch(
+        "emitted_long",
+        &folders,
+        &[(systems::write, "large", 8..100), (systems::write_small, "small", 60..3_000)],
+    )
+    .run();
+}
+
+#[test]
+#[ignore = "takes minutes to build: tests/long runs it"]
+fn emitted_handlers_that_wait_or_read_clocks_do() {
+    let generated: [Generated; 2] =
+        [(systems::write_with_waits, "waiting", 0..60), (timed::write, "timed", 0..60)];
+    batch("emitted_waits", &["tests/contract", "tests/suite/applications"], &generated).run();
 }

@@ -23,7 +23,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use uses::{ReadSet, VariableUses};
 use verdi_diagnostics::Span;
-use verdi_hir::hir::{Code, Expr, ExprKind, Kind, LocalId, PlaceRoot};
+use verdi_hir::hir::{Code, Expr, ExprKind, Kind, LocalId, PlaceRoot, Ty};
 
 /// The declaration that contains the code.
 #[derive(Clone, Copy)]
@@ -250,6 +250,11 @@ impl<'e, 'a> Body<'e, 'a> {
         RustExpr::atom(format!("{}::new()", self.emitter.ty(&e.ty).replacen('<', "::<", 1)))
     }
 
+    /// The type after the pattern of a `let`, if Rust may not be able to infer it from the value.
+    fn annotation(&mut self, value: &Expr) -> String {
+        if hides_its_type(value) { format!(": {}", self.emitter.ty(&value.ty)) } else { String::new() }
+    }
+
     /// The receiver of a method that takes `&self`, whose arguments are `args`.
     fn receiver(&mut self, e: &'a Expr, args: &[Expr]) -> String {
         let expr = self.read_before(e, args);
@@ -259,5 +264,23 @@ impl<'e, 'a> Body<'e, 'a> {
             expr
         };
         expr.operand(Precedence::Atom)
+    }
+}
+
+/// Whether an expression may leave a part of its type open, as `None` and `[]` do.
+fn hides_its_type(e: &Expr) -> bool {
+    match &e.kind {
+        ExprKind::List(items) | ExprKind::Set(items) => items.iter().all(hides_its_type),
+        ExprKind::Map(pairs) => pairs.iter().all(|(key, value)| hides_its_type(key) || hides_its_type(value)),
+        ExprKind::Tuple(parts) => parts.iter().any(hides_its_type),
+        ExprKind::Make(_, fields) => {
+            let is_given = |arg: &Ty| fields.iter().any(|field| field.ty == *arg && !hides_its_type(field));
+            matches!(&e.ty, Ty::Data(_, args) if !args.iter().all(is_given))
+        }
+        ExprKind::Comprehension(last, _) | ExprKind::Block(_, Some(last)) => hides_its_type(last),
+        ExprKind::MapComprehension(key, value, _) => hides_its_type(key) || hides_its_type(value),
+        ExprKind::If(_, then, Some(otherwise)) => hides_its_type(then) && hides_its_type(otherwise),
+        ExprKind::Match(_, arms) => arms.iter().all(|arm| hides_its_type(&arm.body)),
+        _ => false,
     }
 }

@@ -370,9 +370,12 @@ impl<'a> Body<'_, 'a> {
             }
             Form::Local(_) | Form::Field(_) | Form::Value if is_empty(e) => String::new(),
             Form::Local(_) | Form::Field(_) | Form::Value => {
-                let expr = self.expr(e);
-                let ignored = e.ty != Ty::Tuple(Vec::new());
-                format!("{}{};\n", if ignored { "let _ = " } else { "" }, expr.text())
+                let (ty, expr) = (self.annotation(e), self.expr(e).text());
+                if e.ty == Ty::Tuple(Vec::new()) {
+                    format!("{expr};\n")
+                } else {
+                    format!("let _{ty} = {expr};\n")
+                }
             }
         }
     }

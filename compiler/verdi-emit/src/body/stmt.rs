@@ -50,12 +50,8 @@ impl<'a> Body<'_, 'a> {
     fn stmt(&mut self, stmt: &'a Stmt) -> String {
         match &stmt.kind {
             StmtKind::Let(pattern, value) => {
-                let value = self.owned(value);
-                let rust_pattern = self.pattern(pattern, ScrutineeKind::Value);
-                match rust_pattern.text.as_str() {
-                    "_" => format!("let _ = {};\n", value.text()),
-                    text => format!("let {text} = {};\n", value.text()),
-                }
+                let (ty, value) = (self.annotation(value), self.owned(value));
+                format!("let {}{ty} = {};\n", self.pattern(pattern, ScrutineeKind::Value).text, value.text())
             }
             StmtKind::Assign(place, value) => match self.in_place(place, value) {
                 Some((method, args)) => self.update(place, method, args),
