@@ -7,7 +7,7 @@ use std::process::Command;
 /// Snapshots are so frequent that a node which was away needs one.
 const SYSTEM: &str = "raft(sessions(KV), pre_vote: true, snapshot_every: 50, reads: true, ahead: true)";
 
-/// What the manifest of the crate needs for the tests. Without optimization, the nodes are so slow that large values cost them their leader.
+/// What the manifest of the crate needs for the tests.
 const MORE: &str = r#"
 [dev-dependencies]
 futures-util = "0.3"
@@ -16,12 +16,8 @@ tempfile = "3"
 tokio = "1"
 
 [profile.dev]
-opt-level = 1
 debug = false
 incremental = false
-
-[profile.dev.package."*"]
-opt-level = 0
 
 [profile.dev.package.verdi-runtime]
 opt-level = 1
@@ -46,7 +42,7 @@ fn event_logs_of_the_releases_are_explained() {
 
 #[test]
 fn an_operator_changes_restores_and_overloads_a_store() {
-    passes_as_crate("examples/kv_raft.verdi", SYSTEM, TESTS, 12);
+    passes_as("kv", "examples/kv_raft.verdi", SYSTEM, TESTS, 12);
 }
 
 #[test]
@@ -57,8 +53,8 @@ fn keys_of_a_running_store_expire() {
 #[test]
 fn nodes_wait_choose_and_are_explained() {
     let file = format!("{RELEASE_FILES}/waits.verdi");
-    let folder = passes_as_crate(&file, "Guarded", include_str!("deployed/waits.rs"), 5);
-    let logs = ["Keeper", "Front"].map(|node| folder.path(&format!("kv/{node}.jsonl")));
+    let folder = passes_as("guarded", &file, "Guarded", include_str!("deployed/waits.rs"), 5);
+    let logs = ["Keeper", "Front"].map(|node| folder.path(&format!("guarded/{node}.jsonl")));
     let ended = verdic(&["trace", "check", &file, &logs[0], &logs[1]]);
     assert!(ended.code == 0 && ended.out.contains("events of 2 nodes"), "{}{}", ended.out, ended.err);
 }
@@ -66,8 +62,8 @@ fn nodes_wait_choose_and_are_explained() {
 #[test]
 fn nodes_read_their_clocks_and_are_explained() {
     let file = format!("{RELEASE_FILES}/clocks.verdi");
-    let folder = passes_as_crate(&file, "Rented", include_str!("deployed/clocks.rs"), 4);
-    let log = |seed: u32, node: u32| folder.path(&format!("kv/runs/{seed}.{node}.events.jsonl"));
+    let folder = passes_as("rented", &file, "Rented", include_str!("deployed/clocks.rs"), 4);
+    let log = |seed: u32, node: u32| folder.path(&format!("rented/runs/{seed}.{node}.events.jsonl"));
     for seed in 0..8 {
         let ended = verdic(&["trace", "check", &file, &log(seed, 0), &log(seed, 1)]);
         assert!(ended.code == 0 && ended.out.contains("events of 2 nodes"), "{}{}", ended.out, ended.err);
@@ -75,20 +71,21 @@ fn nodes_read_their_clocks_and_are_explained() {
     }
 }
 
-/// Emits a system into the folder `kv`, and runs a number of tests in its crate.
-fn passes_as_crate(file: &str, system: &str, tests: &str, count: usize) -> Folder {
-    passes_as("kv", file, system, tests, count)
-}
-
-/// The same with another name. All crates share a target folder, so programs that run at the same time need different names.
+/// Emits a system as a crate with a name, and runs a number of tests in it. All crates share a target folder, so their names must differ.
 fn passes_as(name: &str, file: &str, system: &str, tests: &str, count: usize) -> Folder {
+    // Without optimization, nodes are so slow that large values cost them their leader. Only this crate is given such values.
+    let profile = if system == SYSTEM {
+        format!("\n[profile.dev.package.{name}]\nopt-level = 1\n")
+    } else {
+        String::new()
+    };
     let (folder, root) = (Folder::new(), Path::new(env!("CARGO_MANIFEST_DIR")).join("../.."));
     let (out, runtime) = (folder.path(name), ["--runtime", "compiler/verdi-runtime"]);
     let emit = ["emit", file, "--system", system, "--out", &out];
     let ended = verdic(&[&emit[..], &runtime].concat());
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     let inside = |path: &str| format!("{name}/{path}");
-    folder.file(&inside("Cargo.toml"), folder.read(&inside("Cargo.toml")) + MORE);
+    folder.file(&inside("Cargo.toml"), folder.read(&inside("Cargo.toml")) + MORE + &profile);
     std::fs::copy(root.join("Cargo.lock"), folder.path(&inside("Cargo.lock")))
         .expect("the same versions as here");
     std::fs::create_dir_all(folder.path(&inside("tests/store"))).expect("a new folder");

@@ -1,6 +1,6 @@
 //! The nodes of `clocks.verdi`, driven by hand and simulated. This is compiled as a test of its emitted crate.
 
-use kv::{Input, Member, Node as Id, Output};
+use rented::{Input, Member, Node as Id, Output};
 use std::collections::VecDeque;
 use verdi_runtime::process::Identity;
 use verdi_runtime::{Caller, Duration, Event, Node, Time};
@@ -76,7 +76,7 @@ fn only_a_duration_arms_a_timer_anew() {
 #[test]
 fn clusters_are_simulated_with_wrong_clocks() {
     let simulate = ["simulate", "--seeds", "8", "--json", "--events", "--out", "runs"];
-    let ended = std::process::Command::new(env!("CARGO_BIN_EXE_kv"))
+    let ended = std::process::Command::new(env!("CARGO_BIN_EXE_rented"))
         .args(simulate)
         .args(["--faults", "skew,slip,drift,power-cut", "rent", "nap 300ms", "alarm 1s", "chime"])
         .output()

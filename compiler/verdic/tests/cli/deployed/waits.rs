@@ -1,6 +1,6 @@
 //! The nodes of `waits.verdi`, driven by hand. This is compiled as a test of its emitted crate.
 
-use kv::{Input, Member, Message, Node as Id, Output};
+use guarded::{Input, Member, Message, Node as Id, Output};
 use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 use verdi_runtime::events::EventLog;
