@@ -4,6 +4,7 @@
 //! Everything else is borrowed if possible, and otherwise cloned, which is cheap because collections share their memory. `match` and
 //! `for` borrow their operand, unless the code inside changes it.
 
+mod annotations;
 mod branch;
 mod collect;
 mod dispatch;
@@ -23,7 +24,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use uses::{ReadSet, VariableUses};
 use verdi_diagnostics::Span;
-use verdi_hir::hir::{Code, Expr, ExprKind, Kind, LocalId, PlaceRoot, Ty};
+use verdi_hir::hir::{Code, Expr, ExprKind, Kind, LocalId, PlaceRoot};
 
 /// The declaration that contains the code.
 #[derive(Clone, Copy)]
@@ -201,9 +202,12 @@ impl<'e, 'a> Body<'e, 'a> {
         let read_set = ReadSet::of(e);
         let changed = others.iter().any(|other| read_set.is_changed_by(other, &self.emitter.procs));
         let expr = self.typed(e);
-        if changed && expr.ownership != Ownership::Owned {
+        if expr.ownership == Ownership::Owned {
+            expr
+        } else if changed {
             self.own(expr, self.emitter.is_copy(&e.ty))
         } else {
+            self.uses.keep_during(&read_set, others.iter());
             expr
         }
     }
@@ -237,24 +241,6 @@ impl<'e, 'a> Body<'e, 'a> {
         if self.references.contains(&local) { name } else { format!("&{name}") }
     }
 
-    /// An expression in a position from which Rust cannot infer its type. This matters only for empty collections.
-    fn typed(&mut self, e: &'a Expr) -> RustExpr {
-        let is_empty = match &e.kind {
-            ExprKind::List(items) | ExprKind::Set(items) => items.is_empty(),
-            ExprKind::Map(pairs) => pairs.is_empty(),
-            _ => false,
-        };
-        if !is_empty {
-            return self.expr(e);
-        }
-        RustExpr::atom(format!("{}::new()", self.emitter.ty(&e.ty).replacen('<', "::<", 1)))
-    }
-
-    /// The type after the pattern of a `let`, if Rust may not be able to infer it from the value.
-    fn annotation(&mut self, value: &Expr) -> String {
-        if hides_its_type(value) { format!(": {}", self.emitter.ty(&value.ty)) } else { String::new() }
-    }
-
     /// The receiver of a method that takes `&self`, whose arguments are `args`.
     fn receiver(&mut self, e: &'a Expr, args: &[Expr]) -> String {
         let expr = self.read_before(e, args);
@@ -264,23 +250,5 @@ impl<'e, 'a> Body<'e, 'a> {
             expr
         };
         expr.operand(Precedence::Atom)
-    }
-}
-
-/// Whether an expression may leave a part of its type open, as `None` and `[]` do.
-fn hides_its_type(e: &Expr) -> bool {
-    match &e.kind {
-        ExprKind::List(items) | ExprKind::Set(items) => items.iter().all(hides_its_type),
-        ExprKind::Map(pairs) => pairs.iter().all(|(key, value)| hides_its_type(key) || hides_its_type(value)),
-        ExprKind::Tuple(parts) => parts.iter().any(hides_its_type),
-        ExprKind::Make(_, fields) => {
-            let is_given = |arg: &Ty| fields.iter().any(|field| field.ty == *arg && !hides_its_type(field));
-            matches!(&e.ty, Ty::Data(_, args) if !args.iter().all(is_given))
-        }
-        ExprKind::Comprehension(last, _) | ExprKind::Block(_, Some(last)) => hides_its_type(last),
-        ExprKind::MapComprehension(key, value, _) => hides_its_type(key) || hides_its_type(value),
-        ExprKind::If(_, then, Some(otherwise)) => hides_its_type(then) && hides_its_type(otherwise),
-        ExprKind::Match(_, arms) => arms.iter().all(|arm| hides_its_type(&arm.body)),
-        _ => false,
     }
 }

@@ -67,11 +67,11 @@ impl<'a> Body<'_, 'a> {
             ExprKind::Op(op, args) => self.op(e, *op, args),
             ExprKind::And(..) | ExprKind::Is(..) => self.condition_value(e),
             ExprKind::Or(a, b) => {
-                let (a, b) = (self.expr(a), self.expr(b));
+                let (a, b) = (self.owned(a), self.owned(b));
                 RustExpr::infix(&a, "||", &b, Precedence::Or)
             }
             ExprKind::Implies(a, b) => self.implies(a, b),
-            ExprKind::If(..) | ExprKind::Match(..) | ExprKind::Block(..) => self.branch_value(e),
+            ExprKind::If(..) | ExprKind::Match(..) | ExprKind::Block(..) => self.typed_branch_value(e),
             ExprKind::Call(id, _, args) => {
                 let signature = self.emitter.callee(*id);
                 let args: Vec<String> = (1..)
@@ -154,6 +154,9 @@ impl<'a> Body<'_, 'a> {
                 procs.has_effects(later) && (fallible || read_set.is_changed_by(later, procs))
             });
             if !procs.has_effects(arg) && !is_before_effects {
+                // Later arguments with effects are evaluated before this one.
+                let later = args[at + 1..].iter().map(|(later, _)| *later);
+                self.uses.keep_during(&read_set, later.filter(|later| procs.has_effects(later)));
                 values.push(value);
                 continue;
             }
@@ -300,7 +303,7 @@ impl<'a> Body<'_, 'a> {
     fn implies(&mut self, a: &'a Expr, b: &'a Expr) -> RustExpr {
         self.in_pattern_scope(|body| {
             let (all, _) = body.tests(a);
-            let b = body.expr(b);
+            let b = body.owned(b);
             RustExpr::block(format!("if {} {{ {} }} else {{ true }}", join_conditions(&all), b.text()))
         })
     }

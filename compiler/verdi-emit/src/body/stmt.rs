@@ -50,8 +50,8 @@ impl<'a> Body<'_, 'a> {
     fn stmt(&mut self, stmt: &'a Stmt) -> String {
         match &stmt.kind {
             StmtKind::Let(pattern, value) => {
-                let (ty, value) = (self.annotation(value), self.owned(value));
-                format!("let {}{ty} = {};\n", self.pattern(pattern, ScrutineeKind::Value).text, value.text())
+                let initializer = self.initializer(value);
+                format!("let {}{initializer};\n", self.pattern(pattern, ScrutineeKind::Value).text)
             }
             StmtKind::Assign(place, value) => match self.in_place(place, value) {
                 Some((method, args)) => self.update(place, method, args),

@@ -74,6 +74,16 @@ impl VariableUses {
         self.total.get(&local) == Some(emitted)
     }
 
+    /// Keeps `code`, which is emitted next, from moving variables that are still needed after it.
+    pub(super) fn keep_during<'e>(&mut self, needed: &ReadSet, code: impl Iterator<Item = &'e Expr>) {
+        let inside: Vec<Self> = code.map(|e| Self::of(Some(e), &[])).collect();
+        for (local, total) in self.total.iter_mut().filter(|(local, _)| needed.locals.contains(local)) {
+            let count: usize = inside.iter().filter_map(|uses| uses.total.get(local)).sum();
+            let has_last_use = count > 0 && self.emitted.get(local).unwrap_or(&0) + count == *total;
+            *total += usize::from(has_last_use);
+        }
+    }
+
     /// Adds the uses in code that was emitted separately.
     pub(super) fn add_emitted(&mut self, other: &Self) {
         for (local, emitted) in &other.emitted {
