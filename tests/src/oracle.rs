@@ -11,8 +11,8 @@ mod watch;
 use std::collections::{BTreeSet, VecDeque};
 
 use verdi_core::{
-    ActsOn, Durability, Field, FieldId, FuncId, Kind, KindId, NodeId, PacketStore, Program, PropertyKind,
-    Rule, RuleAction, RuleId, Stmt, StmtKind, TyId, VarId,
+    ActsOn, Durability, Field, FieldId, FuncId, Kind, KindId, NodeId, Operand, PacketStore, Program,
+    PropertyKind, Rule, RuleAction, RuleId, Stmt, StmtKind, TyId, VarId,
 };
 use verdi_machine::{Effect, Engine, Env, Fault};
 use verdi_values::Value;
@@ -192,11 +192,19 @@ fn successors(engine: &dyn Engine, world: &World) -> (Vec<World>, bool) {
     (found, stuck)
 }
 
-/// Whether a world can be a deadlock although a bound prevents this rule: it only moves packets, which handlers may refuse to take.
+/// Whether a world can be a deadlock although a bound prevents this rule: it only loses or copies packets, which handlers may refuse to take.
 fn is_no_way_out(program: &verdi_core::Program, rule: &Rule) -> bool {
-    let acts =
-        |stmt: &Stmt| matches!(stmt.kind, StmtKind::Rule(RuleAction::Fire(_) | RuleAction::StoreVar(..)));
-    !program.functions[rule.body].body.walk().any(acts) && (program.ordered.is_some() || program.chooses())
+    let is_drawn =
+        |it: &Operand| matches!(it, Operand::Local(it) if (it.as_u32() as usize) < rule.binders.len());
+    let acts = |stmt: &Stmt| match &stmt.kind {
+        StmtKind::Rule(RuleAction::AddPacket(packet)) => !is_drawn(packet),
+        other => matches!(other, StmtKind::Rule(RuleAction::Fire(_) | RuleAction::StoreVar(..))),
+    };
+    !program.functions[rule.body].body.walk().any(acts)
+        && match &program.ordered {
+            Some(ordered) => ordered.declared != PacketStore::Fifo,
+            None => program.network.packets != PacketStore::Fifo && program.chooses(),
+        }
 }
 
 /// Runs the body of a rule for each way in which its handlers can choose. Returns the scenes, and whether each ended without a fault.

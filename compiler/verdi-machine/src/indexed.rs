@@ -70,6 +70,8 @@ pub struct Shape {
     pub depth_max: Option<u64>,
     /// Whether there are world rules.
     pub has_world_rules: bool,
+    /// Whether a world can be [stuck](IndexedModel::is_stuck).
+    pub may_get_stuck: bool,
     /// Whether several choices can keep the same promise of fairness; see [`IndexedModel::promised`].
     pub shares_promises: bool,
     /// The rule in which time passes, if it does so for ever. A run is fair only if that fires again and again.
@@ -369,7 +371,7 @@ pub trait IndexedModel: Sync {
     /// The firings of world rules in a world. Their successors may exceed `packets_max`.
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves;
 
-    /// See [`crate::Model::is_stuck`]. Only models with world rules have such worlds.
+    /// See [`crate::Model::is_stuck`].
     fn is_stuck(&self, world: &IndexedWorld) -> bool;
 
     /// The part of a node's state that a predicate reads, as an id. States with equal ids are

@@ -47,6 +47,9 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
                     "none of the visited worlds shows it, but not all worlds were visited".into(),
                 );
             }
+            Coverage::Sampled if property.kind == PropertyKind::NoDeadlock && program.clocks.is_some() => {
+                return undecided("with `clocks`, this needs a search of all worlds".into());
+            }
             Coverage::Sampled => Verdict::Sampled,
             Coverage::Complete(_) if is_reach => Verdict::Unreached,
             Coverage::Complete(_)

@@ -36,7 +36,7 @@ impl DeadlockCheck {
     }
 
     pub(crate) fn is_dead(&mut self, model: &dyn IndexedModel, view: &impl WorldView) -> bool {
-        self.all_are_idle(model, view) || model.shape().has_world_rules && model.is_stuck(&view.indexed())
+        self.all_are_idle(model, view) || model.shape().may_get_stuck && model.is_stuck(&view.indexed())
     }
 
     fn all_are_idle(&mut self, model: &dyn IndexedModel, view: &impl WorldView) -> bool {

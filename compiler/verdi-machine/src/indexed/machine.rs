@@ -51,6 +51,7 @@ impl<'m> IndexedMachine<'m> {
         };
         let mut shape = shape(program, machine.tables.bounds.initial.clone());
         shape.has_world_rules = rules.iter().any(|rule| rule.class == Class::World);
+        shape.may_get_stuck = machine.may_get_stuck();
         shape.guards = (shapes.len() - guards.len()) as u32..shapes.len() as u32;
         shape.predicates = shapes;
         shape.constraint = position(|evaluator| matches!(evaluator, Evaluator::Constraint(_)));
@@ -107,6 +108,7 @@ fn shape(program: &Program, counters: Vec<u32>) -> Shape {
         start: program.start,
         depth_max: program.depth_max,
         has_world_rules: false,
+        may_get_stuck: false,
         shares_promises: program.chooses_or_releases() || program.clocks.is_some(),
         endless_tick: program
             .clocks
@@ -166,8 +168,7 @@ impl IndexedModel for IndexedMachine<'_> {
         // Most worlds are ruled out by their ids.
         let keeps_packets =
             |after: Result<IndexedWorld, Fault>| after.is_ok_and(|it| it.packets == world.packets);
-        self.machine.may_get_stuck()
-            && self.find_world_moves(world).moves.into_iter().all(|(_, after)| keeps_packets(after))
+        self.find_world_moves(world).moves.into_iter().all(|(_, after)| keeps_packets(after))
             && self.machine.is_stuck(&self.ids_to_world(world))
     }
 

@@ -2,8 +2,8 @@
 
 use super::Machine;
 use super::event::sends_output;
-use crate::{Choice, Footprint, Model, World};
-use verdi_core::RuleId;
+use crate::{Choice, Model, World};
+use verdi_core::{Operand, PacketStore, RuleAction, RuleId, Stmt, StmtKind};
 
 impl Machine {
     /// Whether a program can have such deadlocks.
@@ -26,11 +26,22 @@ impl Machine {
         let choices = self.choices(&world);
         choices.faults.is_empty()
             && choices.enabled.iter().all(is_idle)
-            && choices.held_back.iter().all(|bound| self.only_moves_packets(program.bounds[*bound].rule))
+            && choices.held_back.iter().all(|bound| self.only_loses_or_copies(program.bounds[*bound].rule))
     }
 
-    fn only_moves_packets(&self, rule: RuleId) -> bool {
-        let body = Footprint::of(self.program(), self.program().network.rules[rule].body);
-        body.fires.is_empty() && !body.writes_vars && !self.program().passes_time(rule)
+    /// Whether a rule only loses packets or copies those that it draws, and no packet waits behind another.
+    fn only_loses_or_copies(&self, id: RuleId) -> bool {
+        let (program, rule) = (self.program(), &self.program().network.rules[id]);
+        let store = program.ordered.as_ref().map_or(program.network.packets, |ordered| ordered.declared);
+        let is_harmless = |stmt: &Stmt| match &stmt.kind {
+            StmtKind::Rule(RuleAction::AddPacket(Operand::Local(it))) => {
+                (it.as_u32() as usize) < rule.binders.len()
+            }
+            StmtKind::Rule(action) => matches!(action, RuleAction::RemovePacket(_)),
+            _ => true,
+        };
+        store != PacketStore::Fifo
+            && !program.passes_time(id)
+            && program.functions[rule.body].body.walk().all(is_harmless)
     }
 }

@@ -283,3 +283,12 @@ fn a_specification_reads_no_clock() {
     let ended = verdic(&["check", &Folder::new().file("clock.verdi", program)]);
     assert!(ended.code == 2 && ended.err.contains("`S` is not a machine"), "{}", ended.err);
 }
+
+#[test]
+fn random_runs_with_clocks_say_nothing_of_deadlocks() {
+    let program = "system S { node A {} }\ncheck \"c\" S { under async; clocks; deadlock free }";
+    let folder = Folder::new();
+    let file = folder.file("still.verdi", program);
+    assert_eq!(verdic(&["check", &file]).code, 1);
+    assert_eq!(verdic(&["check", &file, "--simulate", "--runs=2"]).code, 3);
+}

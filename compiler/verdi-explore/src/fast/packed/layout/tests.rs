@@ -12,6 +12,7 @@ fn shape(packets: PacketStore) -> Shape {
         start: None,
         depth_max: None,
         has_world_rules: false,
+        may_get_stuck: false,
         shares_promises: false,
         endless_tick: None,
         guards: 0..0,
