@@ -16,7 +16,7 @@ pub(in crate::check) fn notes(machine: &Machine, coverage: &Coverage) -> Vec<Str
     let program = machine.program();
     let (Some(clocks), Coverage::Complete(limits)) = (&program.clocks, coverage) else { return Vec::new() };
     let mut notes = bounds(program, clocks, limits);
-    if notes.is_empty() && clocks.late.is_some() {
+    if notes.is_empty() && clocks.late.is_some() && !limits.depth {
         notes.extend(endless_instant(machine).map(|steps| {
             let steps = list(program, &steps);
             format!("in some runs time stops for ever, because a step is due again and again: {steps}")
@@ -49,6 +49,10 @@ fn endless_instant(machine: &Machine) -> Option<Vec<Choice>> {
     let mut timeless: Vec<Option<Vec<usize>>> = Vec::new();
     while timeless.len() < worlds.len() && worlds.len() < WORLDS_MAX {
         let world = worlds[timeless.len()].clone();
+        if machine.expandable(&world) != Ok(true) {
+            timeless.push(None);
+            continue;
+        }
         let choices = machine.choices(&world);
         let held_back = choices.held_back.iter().map(|bound| program.bounds[*bound].rule);
         let may_tick =
