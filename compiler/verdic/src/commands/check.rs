@@ -240,18 +240,18 @@ fn finish(
         }
         console.out(&format!("{}\n", summary_line(&report, &console.style)));
     }
-    // The reports are written even if the trace cannot be.
-    let trace = files::write_trace(args, console, session, &report);
+    // Each file is written even if another cannot be.
+    let mut written = files::write_trace(args, console, session, &report);
     if let (Some(found), Some(Some(path))) = (&report.coverage, coverage) {
-        write_file(path, &lcov(&session.files, found))?;
+        written = written.and(write_file(path, &lcov(&session.files, found)));
     }
     if let Some(path) = junit_file {
-        write_file(path, &junit(&session.files, &diagnostics, &report))?;
+        written = written.and(write_file(path, &junit(&session.files, &diagnostics, &report)));
     }
     if let Some(path) = sarif_file {
         let root = std::env::current_dir().unwrap_or_default();
         let log = sarif(&session.files, &diagnostics, &findings(&report), env!("CARGO_PKG_VERSION"), &root);
-        write_file(path, &format!("{log:#}\n"))?;
+        written = written.and(write_file(path, &format!("{log:#}\n")));
     }
-    trace.map(|()| exit)
+    written.map(|()| exit)
 }

@@ -54,10 +54,16 @@ pub(super) fn check_names(args: &CheckArgs, programs: &[PathBuf]) -> anyhow::Res
     let mut taken = BTreeSet::new();
     // A pipe or a terminal loses nothing.
     for path in reports().chain(out).filter(|path| path.is_file() || !path.exists()) {
-        let is_new = taken.insert(std::path::absolute(path).unwrap_or_else(|_| path.clone()));
+        let is_new = taken.insert(real_path(path).unwrap_or_else(|| path.clone()));
         ensure!(is_new, "two reports would be written to `{}`: give one another name", path.display());
     }
     Ok(())
+}
+
+/// Where a file is or would be, without links.
+fn real_path(path: &Path) -> Option<PathBuf> {
+    let path = path.canonicalize().or_else(|_| std::path::absolute(path)).ok()?;
+    Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?))
 }
 
 /// Writes a trace to the files that the command line names.
@@ -78,9 +84,7 @@ pub(super) fn write_trace(
     };
     let Some(trace) = &row.trace else { return Ok(()) };
     let title = format!("{}: {} {}", check.name, row.property, row.verdict.name());
-    if let Some(path) = &args.trace.chart {
-        write_file(path, &render::svg(trace, &title))?;
-    }
+    let chart = args.trace.chart.iter().try_for_each(|path| write_file(path, &render::svg(trace, &title)));
     if let Some((path, format)) = out {
         let text = match format {
             Format::Text => {
@@ -95,7 +99,7 @@ pub(super) fn write_trace(
         };
         write_file(path, &text)?;
     }
-    Ok(())
+    chart
 }
 
 /// The first trace that shows an unexpected result, or else the first trace. A page `prefers_violations` to the runs of
