@@ -15,7 +15,7 @@ export function Header({ checks, address, push }: { checks: Check[]; address: Ad
   // Searches and proofs are about the check as it is written.
   const { under, bounds } = address.tab === 'explore' || address.tab === 'source' ? address : { under: null, bounds: [] };
   const overrides = bounds.map((bound) => bound.replace('=', ' <= ').replace('/node', ' per node'));
-  if (saved?.clocks) overrides.push(`clocks(${saved.clocks.replaceAll('=', ': ').replaceAll(',', ', ')})`);
+  if (saved?.clocks) overrides.push(`--clocks ${saved.clocks}`);
   return (
     <header>
       <h1>

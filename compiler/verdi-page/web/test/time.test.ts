@@ -32,6 +32,11 @@ test('consecutive ticks are one row, and the margin has each new time', () => {
   );
 });
 
+test('ticks before a loop are not folded into it', () => {
+  const { rows } = layout(['A', 'B'], RUN, 600, false, false, 2);
+  assert.deepEqual([rows[2]?.lines[0]?.text, rows[3]?.lines[0]?.text], ['1s passes', '2s pass']);
+});
+
 test('the chart is to scale, and arrows span the time that passes', () => {
   const { rows, arrows } = layout(['A', 'B'], RUN, 600, false);
   const [plain = 0, , three = 0, , one = 0] = rows.map(({ height }) => height);

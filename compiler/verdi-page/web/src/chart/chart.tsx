@@ -61,12 +61,13 @@ export function Chart({ frame: { run, at }, visit }: { frame: Frame; visit: (at:
   const [inner, setInner] = useState(false);
   const steps = (inner && run.inner) || run.steps;
   const fair = run.endings[0]?.fair ?? [];
-  const chart = useMemo(() => layout(run.nodes, steps, room_px, withChanges, fair.length > 0), [run, steps, room_px, withChanges]);
+  const loop = loopOf(run);
+  const beforeLoop = loop === null ? null : loop - run.uncounted;
+  const chart = useMemo(() => layout(run.nodes, steps, room_px, withChanges, fair.length > 0, beforeLoop), [run, steps, room_px, withChanges]);
   const positionOf = ({ step }: Row): number => (step ? step.step + run.uncounted : 0);
   // The inner system has several rows for some steps. Steps in which it does nothing share a row, and so do ticks.
   const reached = chart.rows.map(positionOf).find((position) => position >= at) ?? at;
   const cursor = chart.rows.findLastIndex((row) => positionOf(row) <= reached);
-  const loop = loopOf(run);
   const verdict = headline(run);
   useLayoutEffect(() => {
     if (cursor === chart.rows.length - 1) body.current?.scrollTo({ top: chart.height });

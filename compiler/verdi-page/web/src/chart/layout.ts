@@ -107,8 +107,8 @@ function arrow(flight: Flight, rows: Row[], lane: LaneOf): Arrow {
 }
 
 /** Lays out a chart for a panel that is `room_px` wide. The chart is wider if there are too many nodes. */
-export function layout(nodes: readonly string[], run: readonly Step[], room_px: number, withChanges: boolean, hasFairSteps = false): Layout {
-  const steps = withoutTicks(run);
+export function layout(nodes: readonly string[], run: readonly Step[], room_px: number, withChanges: boolean, hasFairSteps = false, loop: number | null = null): Layout {
+  const steps = withoutTicks(run, loop);
   const start_ms = timeAfter(steps, 0);
   const margin_px = NUMBERS_PX + (start_ms === null ? 0 : TIMES_PX) + (hasFairSteps ? FAIR_PX : 0);
   const share_px = Math.floor((room_px - margin_px) / Math.max(1, nodes.length));

@@ -9,12 +9,12 @@ const GAP_MAX_PX = 160;
 
 const isTick = (step: Step | undefined): boolean => step?.rule === 'tick' && step.at_ms !== undefined;
 
-/** Replaces consecutive ticks by one step, which has the number and the time of the last of them. */
-export function withoutTicks(steps: readonly Step[]): Step[] {
+/** Replaces consecutive ticks by one step, which has the number and the time of the last of them. A loop begins after the step `loop`. */
+export function withoutTicks(steps: readonly Step[], loop: number | null): Step[] {
   const found: Step[] = [];
   let [since_ms, first] = [0, 0];
   steps.forEach((step, at) => {
-    if (isTick(step) && isTick(steps[at + 1])) return;
+    if (isTick(step) && isTick(steps[at + 1]) && step.step !== loop) return;
     if (isTick(step)) {
       const ticks = steps.slice(first, at + 1);
       const passed = duration((step.at_ms ?? since_ms) - since_ms);
