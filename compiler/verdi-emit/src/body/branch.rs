@@ -33,8 +33,7 @@ impl<'a> Body<'_, 'a> {
         let read_set = ReadSet::of(value);
         let expr = self.expr(value);
         let changed = inner.iter().any(|inner| read_set.is_changed_by(inner, &self.emitter.procs));
-        let scrutinee =
-            |expr: &RustExpr, kind| Scrutinee { text: expr.before_block(Precedence::Compare), kind };
+        let scrutinee = |expr: &RustExpr, kind| Scrutinee { text: expr.scrutinee(), kind };
         if expr.ownership == Ownership::OptionalReference && !changed && !whole {
             return scrutinee(&expr, ScrutineeKind::OptionalReference);
         }

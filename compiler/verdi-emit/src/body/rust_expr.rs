@@ -123,6 +123,16 @@ impl RustExpr {
         }
     }
 
+    /// The text as the operand of a `match` or `if let`. Rust warns of parentheses around a block there.
+    pub(super) fn scrutinee(&self) -> String {
+        let is_block = ["{", "if ", "match "].iter().any(|start| self.text.starts_with(start));
+        if self.precedence == Precedence::Block && is_block {
+            self.text()
+        } else {
+            self.before_block(Precedence::Compare)
+        }
+    }
+
     /// The `Result` of an expression that can fault: its text without the `?`.
     pub(super) fn as_result(&self) -> Option<&str> {
         self.text.strip_suffix('?').filter(|_| self.precedence == Precedence::Atom)
