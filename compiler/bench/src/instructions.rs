@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::measure::run;
 use crate::models::{MODELS, Model, Scale};
-use crate::tools::{Build, Setup, Tool};
+use crate::tools::{Setup, Tool};
 
 /// What a model costs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -33,25 +33,23 @@ pub fn recorded_at() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("instructions.json")
 }
 
-/// The recorded figures of each build.
-pub fn recorded() -> Result<BTreeMap<Build, Costs>> {
+/// The recorded figures.
+pub fn recorded() -> Result<Costs> {
     let path = recorded_at();
     let text = fs::read_to_string(&path).with_context(|| path.display().to_string())?;
     serde_json::from_str(&text).with_context(|| path.display().to_string())
 }
 
-/// Records the figures of a build.
-pub fn record(build: Build, costs: &Costs) -> Result<()> {
+/// Records the figures.
+pub fn record(costs: &Costs) -> Result<()> {
     let path = recorded_at();
-    let rounded = costs
+    let rounded: Costs = costs
         .iter()
         .map(|(name, cost)| {
             (name.clone(), Cost { transition: (cost.transition * 10.0).round() / 10.0, ..*cost })
         })
         .collect();
-    let mut all = recorded()?;
-    all.insert(build, rounded);
-    let text = serde_json::to_string_pretty(&all)? + "\n";
+    let text = serde_json::to_string_pretty(&rounded)? + "\n";
     fs::write(&path, text).with_context(|| path.display().to_string())
 }
 
@@ -110,7 +108,7 @@ pub fn compare(now: f64, recorded: Option<f64>) -> Change {
 
 #[cfg(test)]
 mod tests {
-    use super::{Build, Change, MODELS, Scale, compare, recorded};
+    use super::{Change, MODELS, Scale, compare, recorded};
 
     #[test]
     fn five_percent_are_allowed() {
@@ -124,10 +122,8 @@ mod tests {
     #[test]
     fn every_quick_model_is_recorded() {
         let recorded = recorded().expect("the record can be read");
-        for build in [Build::Release, Build::Assertions] {
-            for model in MODELS.iter().filter(|model| model.scale == Scale::Quick) {
-                assert!(recorded[&build].contains_key(&model.name()), "{build:?}: {}", model.name());
-            }
+        for model in MODELS.iter().filter(|model| model.scale == Scale::Quick) {
+            assert!(recorded.contains_key(&model.name()), "{}", model.name());
         }
     }
 }

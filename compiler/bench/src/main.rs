@@ -11,7 +11,7 @@ use clap::{Args, Parser, Subcommand};
 use verdi_bench::instructions::{self, Change, Cost};
 use verdi_bench::models::{MODELS, Model, Scale};
 use verdi_bench::race::{self, Clock, race};
-use verdi_bench::tools::{Build, Setup, TOOLS, Tool, build_verdic};
+use verdi_bench::tools::{Setup, TOOLS, Tool, build_verdic};
 use verdi_bench::{places, plot, slow, table};
 
 /// Races verdic against other model checkers
@@ -87,9 +87,6 @@ struct Instructions {
     /// Record the figures
     #[arg(long)]
     record: bool,
-    /// Measure a release build with assertions and overflow checks, as in CI
-    #[arg(long)]
-    assertions: bool,
     #[command(flatten)]
     places: Places,
 }
@@ -105,10 +102,10 @@ struct Places {
 }
 
 impl Places {
-    fn setup(self, build: Build) -> Result<Setup> {
+    fn setup(self) -> Result<Setup> {
         let verdic = match self.verdic {
             Some(path) => path.canonicalize().with_context(|| path.display().to_string())?,
-            None => build_verdic(build)?,
+            None => build_verdic()?,
         };
         let tla2tools = self.tla2tools.unwrap_or_else(|| places::scratch().join("tla2tools.jar"));
         Ok(Setup { verdic, tla2tools: std::path::absolute(tla2tools)? })
@@ -119,7 +116,7 @@ fn main() -> Result<ExitCode> {
     match Cli::parse().command {
         Command::Race(options) => run_race(options),
         Command::Slow(Slow { against, rounds, places }) => {
-            let verdic = places.setup(Build::Release)?.verdic;
+            let verdic = places.setup()?.verdic;
             let rows = slow::compare([&against, &verdic], rounds.max(1), &mut stderr())?;
             stdout().write_all(slow::show(&rows).as_bytes())?;
             Ok(ExitCode::SUCCESS)
@@ -160,7 +157,7 @@ fn run_race(options: Race) -> Result<ExitCode> {
             slow: Duration::from_secs(options.slow),
             limit: Duration::from_secs(options.limit),
             clock: options.clock,
-            setup: options.places.setup(Build::Release)?,
+            setup: options.places.setup()?,
         },
         &mut stderr(),
     )?;
@@ -184,12 +181,11 @@ fn count_instructions(options: Instructions) -> Result<ExitCode> {
         writeln!(stdout(), "skipped: valgrind is not installed")?;
         return Ok(ExitCode::SUCCESS);
     }
-    let build = if options.assertions { Build::Assertions } else { Build::Release };
-    let costs = instructions::measure(&options.places.setup(build)?)?;
+    let costs = instructions::measure(&options.places.setup()?)?;
     if options.record {
-        instructions::record(build, &costs)?;
+        instructions::record(&costs)?;
     }
-    let recorded = instructions::recorded()?.remove(&build).unwrap_or_default();
+    let recorded = instructions::recorded()?;
     let mut costs_more = false;
     for (model, Cost { start, transition }) in &costs {
         let before = recorded.get(model);

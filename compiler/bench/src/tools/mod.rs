@@ -16,7 +16,7 @@ use crate::models::Model;
 
 use rumur::Symmetry;
 
-pub use ours::{Build, build_verdic};
+pub use ours::build_verdic;
 
 /// Everything that takes part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

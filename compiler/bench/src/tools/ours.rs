@@ -4,7 +4,6 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use anyhow::{Context, Result};
-use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{Setup, number_before, version_in};
@@ -13,24 +12,9 @@ use crate::measure::must;
 use crate::models::Model;
 use crate::places;
 
-/// How `verdic` is built.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Build {
-    /// As users build it.
-    Release,
-    /// The same with assertions and overflow checks, as in CI.
-    Assertions,
-}
-
-/// Builds `verdic` and returns its path.
-pub fn build_verdic(build: Build) -> Result<PathBuf> {
-    let mut cargo = cargo();
-    if build == Build::Assertions {
-        cargo.env("CARGO_PROFILE_RELEASE_DEBUG_ASSERTIONS", "true");
-        cargo.env("CARGO_PROFILE_RELEASE_OVERFLOW_CHECKS", "true");
-    }
-    must(cargo.args(["build", "--release", "--quiet", "-p", "verdic"]).current_dir(places::root()))?;
+/// Builds `verdic` as users do, and returns its path.
+pub fn build_verdic() -> Result<PathBuf> {
+    must(cargo().args(["build", "--release", "--quiet", "-p", "verdic"]).current_dir(places::root()))?;
     Ok(places::target().join("release/verdic"))
 }
 
