@@ -290,7 +290,8 @@ impl<'p> Translator<'p> {
         self.in_frame(code, args, types, |this| {
             let last = this.branch(Term::TRUE, &code.body);
             match (this.frame.result.take(), last) {
-                (Some(early), Some(last)) if last != Value::unit() => {
+                // A body that always returns has no value. Only its type tells, because `()` and `None` are the same `Value`.
+                (Some(early), Some(last)) if code.body.ty != Ty::Tuple(Vec::new()) => {
                     Value::select(this.frame.returned, &early, &last)
                 }
                 (Some(only), _) | (None, Some(only)) => only,
