@@ -227,7 +227,16 @@ fn generated_systems_take_steps_that_the_translation_allows() {
 #[test]
 fn calls_waits_and_choices_are_translated_as_the_engine_runs_them() {
     let read = |path: String| (path.clone(), std::fs::read_to_string(root().join(path)).unwrap());
-    let names = ["calls", "calls_to_several", "choices", "fair_handlers", "library_nodes", "pauses", "waits"];
+    let names = [
+        "calls",
+        "calls_to_several",
+        "choices",
+        "fair_handlers",
+        "library_nodes",
+        "pauses",
+        "waits",
+        "written_order",
+    ];
     let texts = names.map(|name| read(format!("tests/suite/lang/{name}.verdi")));
     let counts = compare(&texts, (12, false));
     assert!(counts.allowed >= 120, "most steps were not compared: {counts:?}");

@@ -7,6 +7,7 @@ pub mod editor;
 mod elaborate;
 pub mod hir;
 pub mod lower;
+mod order;
 mod reads;
 mod replicated;
 pub mod visit;

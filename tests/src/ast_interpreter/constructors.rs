@@ -180,21 +180,12 @@ impl<'a> Evaluator<'a> {
             Some(arg) if arg.spread => Some(self.value(&arg.value)?),
             _ => None,
         };
+        let declared: Vec<_> = found.fields.iter().map(|field| (&field.name.text, Some(&field.ty))).collect();
+        let given = self.given(self.frame, &declared, &args[usize::from(spread.is_some())..])?;
         let mut fields = Vec::new();
-        for (at, field) in found.fields.iter().enumerate() {
-            let label = &field.name.text;
-            let labelled =
-                args.iter().find(|arg| arg.label.as_ref().is_some_and(|known| known.text == *label));
-            let given = labelled.or_else(|| args.get(at).filter(|arg| arg.label.is_none() && !arg.spread));
-            let value = match (given, &spread) {
-                (Some(arg), _) => {
-                    let types = self.constructor_types(&field.ty);
-                    self.value_as(&arg.value, &types)?
-                }
-                (None, Some(whole)) => {
-                    whole.field(label).cloned().map_or_else(|| unsupported("a copy"), Ok)?
-                }
-                (None, None) => return unsupported(format!("{name} without its {label}")),
+        for ((label, _), value) in declared.into_iter().zip(given) {
+            let Some(value) = value.or_else(|| spread.as_ref()?.field(label).cloned()) else {
+                return unsupported(format!("{name} without its {label}"));
             };
             fields.push((label.clone(), value));
         }
@@ -208,15 +199,29 @@ impl<'a> Evaluator<'a> {
             Callee::Fn(namespace, decl) => (&decl.params, Frame { namespace: *namespace, ..self.frame }),
             Callee::Proc(decl) => (&decl.params, self.frame),
         };
-        let mut values = Vec::new();
-        for (at, param) in params.iter().enumerate() {
-            let labelled =
-                args.iter().find(|arg| arg.label.as_ref().is_some_and(|label| label.text == param.name.text));
-            let Some(arg) = labelled.or_else(|| args.get(at)) else {
-                return unsupported("a missing argument");
+        let declared: Vec<_> = params.iter().map(|param| (&param.name.text, param.ty.as_ref())).collect();
+        let given = self.given(frame, &declared, args)?;
+        given.into_iter().map(|value| value.map_or_else(|| unsupported("a missing argument"), Ok)).collect()
+    }
+
+    /// Evaluates arguments in the order in which they are written. Returns the value for each declared name, whose type is resolved in
+    /// `frame`.
+    fn given(
+        &mut self,
+        frame: Frame,
+        declared: &[(&SmolStr, Option<&Type>)],
+        args: &'a [Arg],
+    ) -> Outcome<Vec<Option<Value>>> {
+        let mut values = vec![None; declared.len()];
+        let mut positions = 0..declared.len();
+        for arg in args {
+            let at = match &arg.label {
+                Some(label) => declared.iter().position(|(name, _)| **name == label.text),
+                None => positions.next(),
             };
-            let types = self.types_in_frame(frame, param.ty.as_ref());
-            values.push(self.value_as(&arg.value, &types)?);
+            let Some(at) = at else { return unsupported("an argument that is not declared") };
+            let types = self.types_in_frame(frame, declared[at].1);
+            values[at] = Some(self.value_as(&arg.value, &types)?);
         }
         Ok(values)
     }

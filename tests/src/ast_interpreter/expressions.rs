@@ -6,7 +6,7 @@ use verdi_syntax::ast::{
 };
 
 use super::constructors::is_capital;
-use super::evaluator::{Access, Evaluator};
+use super::evaluator::{Access, Callee, Evaluator};
 use super::methods::method;
 use super::value::{ConstructorType, Outcome, Value, fault, unsupported};
 use super::world::heads;
@@ -193,7 +193,7 @@ impl<'a> Evaluator<'a> {
             BinaryOp::Implies => {
                 self.scoped(|evaluator| Ok(!evaluator.test(a)? || evaluator.value(b)?.as_bool()?))?
             }
-            BinaryOp::In | BinaryOp::NotIn if self.may_wait(whole) => {
+            BinaryOp::In | BinaryOp::NotIn if self.may_have_effects(whole) => {
                 let one = self.value(a)?;
                 contains(&self.value(b)?, &one)? == (op == BinaryOp::In)
             }
@@ -212,7 +212,7 @@ impl<'a> Evaluator<'a> {
 
     /// Evaluates both operands. The value of one may determine the type of a constructor in the other.
     fn operands(&mut self, a: &'a Expr, b: &'a Expr) -> Outcome<(Value, Value)> {
-        if is_constructor(a) && !is_constructor(b) && !self.may_wait(a) && !self.may_wait(b) {
+        if is_constructor(a) && !is_constructor(b) && !self.may_have_effects(a) && !self.may_have_effects(b) {
             let b = self.value(b)?;
             return Ok((self.value_as(a, &b.constructor_types())?, b));
         }
@@ -222,8 +222,13 @@ impl<'a> Evaluator<'a> {
     }
 
     /// Whether the order of operands matters more than the type of a constructor among them.
-    fn may_wait(&self, e: &Expr) -> bool {
-        self.system.program.text(e.span).contains("await")
+    fn may_have_effects(&self, e: &Expr) -> bool {
+        let text = self.system.program.text(e.span);
+        let has_effect = |word: &str| {
+            ["await", "return", "inner"].contains(&word) || matches!(self.callee(word), Some(Callee::Proc(_)))
+        };
+        [":=", "+=", "-=", ";"].iter().any(|sign| text.contains(sign))
+            || text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').any(has_effect)
     }
 
     // ---- fields and calls ----

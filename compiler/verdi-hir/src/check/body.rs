@@ -13,6 +13,7 @@ use crate::hir::{
     Annotations, Code, Condition, Expr, ExprKind, Keeps, KindId, Local, LocalId, NetworkId, Pattern, ProcId,
     Stmt, StmtKind, Ty, TyParamId,
 };
+use crate::order::WrittenOrder;
 use crate::visit::{Visitor, VisitorMut};
 use cranelift_entity::{PrimaryMap, SecondaryMap};
 use indexmap::IndexMap;
@@ -316,6 +317,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         self.settle(&mut [&mut body], &mut []);
         self.unused();
         self.known_locals();
+        self.complete([&mut body]);
         let code = Code { params, locals: self.locals, body };
         (code, self.effects)
     }
@@ -337,8 +339,21 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         }
         self.unused();
         self.known_locals();
+        self.complete(std::iter::once(&mut body).chain(&mut guard));
         let code = Code { params, locals: self.locals, body };
         (code, guard, self.effects)
+    }
+
+    /// Makes the operands in the code and its ghost code run as they are written, and hands the ghost code to its proof.
+    fn complete<'e>(&mut self, exprs: impl IntoIterator<Item = &'e mut Expr>) {
+        let kind = self.env.kind.and_then(|kind| self.checker.members(self.env.owner)?.kinds.get(kind));
+        let no_procs = PrimaryMap::new();
+        let procs = kind.map_or(&no_procs, |kind| &kind.procs);
+        let mut order = WrittenOrder { locals: &mut self.locals, procs };
+        exprs.into_iter().for_each(|expr| order.visit_expr(expr));
+        let ghost_code = self.ghost.annotations.statements.values_mut().flatten();
+        ghost_code.for_each(|(_, stmt)| order.visit_stmt(stmt));
+        self.hand_over_ghost_code();
     }
 
     fn known_locals(&mut self) {
@@ -378,7 +393,6 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         let Annotations { statements, loops } = &self.ghost.annotations;
         statements.values().flatten().for_each(|(_, stmt)| matches.visit_stmt(stmt));
         loops.values().flat_map(|it| &it.conditions).for_each(|it| matches.visit_expr(it));
-        self.hand_over_ghost_code();
     }
 
     fn check_deferred(&mut self) {

@@ -112,7 +112,7 @@ impl BodyChecker<'_, '_> {
         make(span, Ty::Bool, ExprKind::Op(row, vec![a, b]))
     }
 
-    /// `x in xs` is `xs.contains(x)`.
+    /// `x in xs` is `xs.contains(x)`. Where it matters, [`crate::order`] makes `x` run first.
     fn membership(&mut self, span: Span, op: BinaryOp, a: &ast::Expr, b: &ast::Expr) -> Expr {
         let xs = self.expr(b, None);
         let contains = match self.infer.shallow(&xs.ty) {
