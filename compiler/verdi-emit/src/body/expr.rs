@@ -263,17 +263,32 @@ impl<'a> Body<'_, 'a> {
     /// `C(..base, f: e)`.
     fn copy(&mut self, ctor: CtorRef, base: &'a Expr, changes: &'a [(u32, Expr)]) -> RustExpr {
         let Shape::Struct(name, variant) = self.emitter.shape(ctor) else { return self.owned(base) };
+        // Rust evaluates the base last.
+        let procs = &self.emitter.procs;
+        let conflicts = |(_, value): &(u32, Expr)| {
+            ReadSet::of(base).is_changed_by(value, procs) || ReadSet::of(value).is_changed_by(base, procs)
+        };
+        let copies_fields = changes.len() < variant.fields.len();
+        let early_base = (procs.has_effects(base) || changes.iter().any(conflicts))
+            .then(|| (self.fresh(if copies_fields { "base" } else { "_base" }), self.owned(base).text()));
         let (mut fields, labels) = (Vec::new(), labels(&variant.fields));
         for (at, value) in changes {
             let label = &labels[*at as usize];
             let value = self.owned(value).text();
             fields.push(if *label == value { value } else { format!("{label}: {value}") });
         }
-        let base = self.owned(base);
-        if changes.len() < variant.fields.len() {
-            fields.push(format!("..{}", base.text()));
+        let base = match &early_base {
+            Some((variable, _)) => variable.clone(),
+            None => self.owned(base).text(),
+        };
+        if copies_fields {
+            fields.push(format!("..{base}"));
         }
-        RustExpr::literal(format!("{name} {{ {} }}", fields.join(", ")))
+        let copy = format!("{name} {{ {} }}", fields.join(", "));
+        match early_base {
+            Some((variable, value)) => RustExpr::block(format!("{{ let {variable} = {value}; {copy} }}")),
+            None => RustExpr::literal(copy),
+        }
     }
 
     /// `record.field`.
