@@ -1,12 +1,14 @@
 //! Mapping of code from the transformer or its subject to the new system. Ids, types and constructors are replaced,
 //! and what only a transformer can write becomes ordinary code.
 
+use super::machine::machine_kind;
 use super::{Elaboration, Origin};
-use crate::build::variable;
+use crate::build::{block_with, define, read, variable};
 use crate::hir::{
     Code, CtorRef, Expr, ExprKind, KindId, Local, LocalId, MachineOp, Pattern, Place, PlaceRoot, ProcId,
     Stmt, StmtKind, Ty,
 };
+use crate::order::changes_node;
 use crate::visit::VisitorMut;
 use cranelift_entity::PrimaryMap;
 use verdi_core::{FieldId, Span};
@@ -163,9 +165,21 @@ impl VisitorMut for Mapper<'_, '_> {
 
     /// The type is mapped last: a call of a proc is mapped by its original type.
     fn visit_expr(&mut self, e: &mut Expr) {
+        let names_arguments = self.arguments_change_machine(e);
         self.walk_expr_kind(e.span, &mut e.kind);
+        let mut stmts = Vec::new();
+        if names_arguments && let ExprKind::CallProc(_, args) = &mut e.kind {
+            for arg in args {
+                let local = self.fresh("argument", arg.span, arg.ty.clone());
+                let value = std::mem::replace(arg, read(arg.span, local, arg.ty.clone()));
+                stmts.push(define(value.span, local, value));
+            }
+        }
         self.map_expr(e);
         self.visit_ty(e.span, &mut e.ty);
+        if !stmts.is_empty() {
+            *e = block_with(e.span, stmts, e.clone());
+        }
     }
 
     fn visit_stmt(&mut self, stmt: &mut Stmt) {
@@ -187,6 +201,16 @@ impl VisitorMut for Mapper<'_, '_> {
 }
 
 impl Mapper<'_, '_> {
+    /// Whether this calls a proc of a machine with arguments that change the state. They have to run before the state is read, which the
+    /// proc gets as its first argument.
+    fn arguments_change_machine(&self, e: &Expr) -> bool {
+        let (Context::Machine(_), ExprKind::CallProc(_, args)) = (&self.context, &e.kind) else {
+            return false;
+        };
+        let procs = &self.elaboration.subject.members.kinds[machine_kind()].procs;
+        args.iter().any(|arg| changes_node(arg, procs))
+    }
+
     /// Maps what decides whether a handler takes an event.
     pub(super) fn map_event(&mut self, pattern: Option<&mut Pattern>, guard: Option<&mut Expr>) {
         if let Some(pattern) = pattern {
