@@ -40,5 +40,5 @@ pub use time::{COUNTDOWNS, Clocks, Countdown, DEADLINES, Micros, NOW, PAUSES, SL
 pub use transformed::{InnerHandler, TransformedSystem};
 pub use types::*;
 pub use verdi_diagnostics::{FileId, Span};
-pub use verdi_values::{FaultKind, Value};
+pub use verdi_values::{COLLECTION_MAX, FaultKind, Value};
 pub use verify::{VerifyError, verify};

@@ -345,6 +345,11 @@ impl<'a> Lowering<'a> {
 
     /// The value of code without parameters. Reports an error if it faults.
     fn constant_value(&mut self, code: &'a hir::Code, ty: TyId) -> Option<Value> {
+        self.limited_value(code, ty, &format!("a collection has at most {} elements", core::COLLECTION_MAX))
+    }
+
+    /// The value of code without parameters. If a collection in it is too large, the error has `limit` as its note.
+    fn limited_value(&mut self, code: &'a hir::Code, ty: TyId, limit: &str) -> Option<Value> {
         let function = self.function("const", core::Context::Pure, code, Some(ty));
         if let [core::Stmt { kind: core::StmtKind::Return(Some(core::Operand::Const(id))), .. }] =
             function.body.stmts.as_slice()
@@ -362,6 +367,7 @@ impl<'a> Lowering<'a> {
                 let detail = if detail.is_empty() { String::new() } else { format!(": {detail}") };
                 let error = Diagnostic::error(codes::V0720, code.body.span, "this has no value")
                     .label(format!("{kind}{detail}"));
+                let error = if kind == FaultKind::TooLarge { error.note(limit) } else { error };
                 self.diagnostics.push(if span == code.body.span { error } else { error.also(span, "here") });
                 None
             }

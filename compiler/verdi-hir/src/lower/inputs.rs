@@ -4,7 +4,7 @@ use super::{Lowering, subject};
 use crate::hir::{self, Ty};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeSet;
-use verdi_core::{Const, ConstId, KindId, Value};
+use verdi_core::{COLLECTION_MAX, Const, ConstId, KindId, Value};
 use verdi_diagnostics::{Diagnostic, codes};
 
 /// The most inputs of one constructor.
@@ -56,9 +56,8 @@ impl<'a> Lowering<'a> {
         }
         let mut domains = FxHashMap::default();
         for domain in &check.domains {
-            if let Some(values) = self.domain(domain) {
-                domains.insert((domain.input, domain.field), values);
-            }
+            // A domain that cannot be computed has been reported, and is not missing.
+            domains.insert((domain.input, domain.field), self.domain(domain).unwrap_or_default());
         }
         let mut values = Vec::new();
         for (index, input) in self.members().inputs.iter().enumerate() {
@@ -123,7 +122,11 @@ impl<'a> Lowering<'a> {
     /// The values of a domain, each once, in its order.
     fn domain(&mut self, domain: &'a hir::Domain) -> Option<Vec<Value>> {
         let ty = self.ty_with(&domain.values.body.ty, &FxHashMap::default());
-        let values = match self.constant_value(&domain.values, ty)? {
+        let limit = format!(
+            "a collection has at most {COLLECTION_MAX} elements, and at most {INPUTS_MAX} inputs are explored: \
+             give this field a smaller domain"
+        );
+        let values = match self.limited_value(&domain.values, ty, &limit)? {
             Value::List(values) | Value::Set(values) => values,
             _ => return None,
         };
