@@ -69,6 +69,7 @@ use crate::lower::Evaluate;
 pub(crate) use flow::{diverges, diverges_stmt};
 use indexmap::IndexMap;
 use owner::Owner;
+use rustc_hash::FxHashMap;
 use scope::{Aliases, ModuleScope, OwnerScope, UsedNames};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, FileId, Span};
@@ -234,6 +235,8 @@ struct Checker<'a> {
     row: table::Row,
     /// The durations of timers that are not literals.
     delays: Vec<time::ComputedDelay<'a>>,
+    /// The positions of the line breaks in the files that [`Self::line_of`] was asked about.
+    line_ends: FxHashMap<FileId, Vec<usize>>,
 }
 
 impl<'a> Checker<'a> {
@@ -257,6 +260,7 @@ impl<'a> Checker<'a> {
             proofs: proof::Proofs::default(),
             row: table::Row::default(),
             delays: Vec::new(),
+            line_ends: FxHashMap::default(),
         };
         checker.declare_builtins();
         checker

@@ -5,10 +5,11 @@
 //! returns. The handler of the answer or timeout takes the entry out, and calls a proc with the rest of the code.
 //!
 //! - [`prepare`] makes explicit what the rest of a handler needs: its caller, its answer, its timer.
-//! - [`rest`] finds the code that follows a wait.
+//! - [`rest`] names what has been computed when a wait begins, and [`cut`] finds the code that follows it.
 //! - [`split`] cuts handlers and procs at their waits. A proc that waits is copied for each place that awaits it.
 //! - [`dispatch`] adds the handlers that end waits.
 
+mod cut;
 mod dispatch;
 mod prepare;
 mod reach;
@@ -23,6 +24,7 @@ use crate::hir::{
 };
 use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::{SmolStr, format_smolstr};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -31,8 +33,12 @@ use verdi_core::{ANSWER, Fairness, HIDDEN, Op, TICKET, WAITS};
 pub(crate) use reach::reached;
 pub(crate) use rest::waits;
 
-/// The most places at which the handlers of a system can wait. One in a proc counts once for each way to reach it.
-pub(crate) const PLACES_MAX: usize = 2_000;
+/// The most places at which one handler can wait. One in a proc counts once for each way to reach it. The code that follows a wait is
+/// copied as far as it can run in one step, so its size can grow with the square of this number.
+pub(crate) const HANDLER_PLACES_MAX: usize = 2_000;
+
+/// The most places at which all handlers of a system can wait.
+pub(crate) const SYSTEM_PLACES_MAX: usize = 20_000;
 
 /// The timer whose firing is a step of the rule `resume`. It is never armed.
 pub(crate) const RESUME: &str = "#resume";
@@ -64,8 +70,10 @@ pub enum Tickets {
 pub(crate) enum Failure {
     /// A proc awaits itself, which is reported as any recursion.
     Recursion,
-    /// This wait is one too many.
-    TooManyPlaces(Span),
+    /// This wait is one too many for its handler.
+    TooManyInHandler(Span),
+    /// This wait is one too many for its system.
+    TooManyInSystem(Span),
 }
 
 impl System {
@@ -216,7 +224,10 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         first,
         places: Vec::new(),
         silent: Vec::new(),
+        lines: FxHashSet::default(),
+        timeless_places: FxHashMap::default(),
         count: 0,
+        has_proof: members.proof.is_some(),
         timed_types: timed_types(program),
     };
     let Members { kinds, timers, messages, .. } = &mut members;
@@ -228,6 +239,9 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
             procs: PrimaryMap::new(),
             sites: Vec::new(),
             open: Vec::new(),
+            handler_places: 0,
+            proc_names: FxHashMap::default(),
+            arming_procs: FxHashMap::default(),
         }
         .run(id)?;
     }
@@ -264,8 +278,14 @@ struct Shared {
     places: Vec<Variant>,
     /// Those that are [silent](verdi_core::Calls::silent).
     silent: Vec<u32>,
+    /// The lines that have a place.
+    lines: FxHashSet<u32>,
+    /// For each place with instants or durations, the one without fields that stands for it in tickets.
+    timeless_places: FxHashMap<u32, u32>,
     /// The number of places, and of copies of procs.
     count: usize,
+    /// Whether the system has a proof by hand, whose ghost code refers to variables by their numbers.
+    has_proof: bool,
     /// The data types whose values may contain instants or durations, whatever their type arguments are.
     timed_types: BTreeSet<TypeId>,
 }
@@ -275,17 +295,20 @@ impl Shared {
         self.tickets != Tickets::Numbered
     }
 
-    /// What a ticket says of its wait. It has no instants or durations: tickets that differ only in these would be equal once they are forgotten.
-    fn timeless(&mut self, ctor: u32, wait: &Expr) -> Expr {
+    /// Adds the constructor that stands for a place in tickets, if it needs one.
+    fn add_timeless_place(&mut self, ctor: u32) {
         let Variant { span, fields, .. } = &self.places[ctor as usize];
-        if !self.releases() || !fields.iter().any(|(_, ty)| has_time(ty, &self.timed_types)) {
-            return wait.clone();
+        if self.releases() && fields.iter().any(|(_, ty)| has_time(ty, &self.timed_types)) {
+            let place = Variant { name: format_smolstr!("{HIDDEN}{ctor}"), span: *span, fields: Vec::new() };
+            self.timeless_places.insert(ctor, self.places.len() as u32);
+            self.places.push(place);
         }
-        let place = Variant { name: format_smolstr!("{HIDDEN}{ctor}"), span: *span, fields: Vec::new() };
-        let known = self.places.iter().position(|known| known.name == place.name);
-        let at = known.unwrap_or(self.places.len()) as u32;
-        self.places.extend(known.is_none().then_some(place));
-        Expr { kind: ExprKind::Make(CtorRef::Data(self.wait, at), Vec::new()), ..wait.clone() }
+    }
+
+    /// What a ticket says of its wait. It has no instants or durations: tickets that differ only in these would be equal once they are forgotten.
+    fn timeless(&self, ctor: u32, wait: &Expr) -> Expr {
+        let Some(at) = self.timeless_places.get(&ctor) else { return wait.clone() };
+        Expr { kind: ExprKind::Make(CtorRef::Data(self.wait, *at), Vec::new()), ..wait.clone() }
     }
 
     fn ticket_ty(&self) -> Ty {
@@ -381,6 +404,12 @@ struct Rewriter<'r> {
     sites: Vec<Site>,
     /// The procs that are being copied.
     open: Vec<ProcId>,
+    /// The part of [`Shared::count`] that belongs to the handler that is being cut.
+    handler_places: usize,
+    /// The names of the procs, each with the last number that was appended to it to make another name.
+    proc_names: FxHashMap<SmolStr, u32>,
+    /// For each timer that ends very many waits, the proc that arms it if one of them is left.
+    arming_procs: FxHashMap<u32, ProcId>,
 }
 
 impl Rewriter<'_> {

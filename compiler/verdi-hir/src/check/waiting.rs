@@ -15,7 +15,7 @@ use crate::hir::{
     Stmt, StmtKind, Ty, Wait, WaitFor,
 };
 use crate::visit::{TreeNode, preorder};
-use crate::waits::{self, Failure, PLACES_MAX};
+use crate::waits::{self, Failure, HANDLER_PLACES_MAX, SYSTEM_PLACES_MAX};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
@@ -29,11 +29,14 @@ impl<'a> Checker<'a> {
         let systems: Vec<_> =
             self.declared.systems.iter().filter(|it| !it.decl.is_node).map(|it| it.id).collect();
         for system in systems {
-            if let Err(Failure::TooManyPlaces(span)) = waits::rewrite(&mut self.program, system) {
-                let message = format!("a system can wait at {PLACES_MAX} places at most");
-                let note = "a wait in a proc counts once for each way in which a handler reaches it";
-                self.report(Diagnostic::error(codes::V0419, span, message).note(note));
-            }
+            let (span, what, places_max) = match waits::rewrite(&mut self.program, system) {
+                Ok(()) | Err(Failure::Recursion) => continue,
+                Err(Failure::TooManyInHandler(span)) => (span, "a handler", HANDLER_PLACES_MAX),
+                Err(Failure::TooManyInSystem(span)) => (span, "a system", SYSTEM_PLACES_MAX),
+            };
+            let message = format!("{what} can wait at {places_max} places at most");
+            let note = "a wait in a proc counts once for each way in which a handler reaches it";
+            self.report(Diagnostic::error(codes::V0419, span, message).note(note));
         }
     }
 
@@ -61,10 +64,12 @@ impl<'a> Checker<'a> {
     }
 
     /// The number of the line in which a span begins.
-    pub(super) fn line_of(&self, span: Span) -> u32 {
-        let text =
-            self.sources.iter().find(|source| source.file == span.file).map_or("", |source| source.text);
-        1 + text.bytes().take(span.start as usize).filter(|byte| *byte == b'\n').count() as u32
+    pub(super) fn line_of(&mut self, span: Span) -> u32 {
+        let line_ends = self.line_ends.entry(span.file).or_insert_with(|| {
+            let source = self.sources.iter().find(|source| source.file == span.file);
+            source.map_or("", |source| source.text).match_indices('\n').map(|(at, _)| at).collect()
+        });
+        1 + line_ends.partition_point(|end| *end < span.start as usize) as u32
     }
 
     /// The position of a call of a kind.

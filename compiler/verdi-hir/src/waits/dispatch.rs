@@ -11,6 +11,9 @@ use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeSet;
 use verdi_core::Op;
 
+/// The end of a wait tests for all places that have the same timer. With more places than this, the ends share one proc that does so.
+const INLINED_PLACES_MAX: usize = 100;
+
 /// A wait that a pattern has taken apart.
 struct Found {
     site: usize,
@@ -56,13 +59,17 @@ impl Received {
 
 impl Rewriter<'_> {
     pub(super) fn add_ends_of_waits(&mut self) {
+        let timers: BTreeSet<u32> = self.sites.iter().filter_map(|site| site.timer).collect();
+        for timer in &timers {
+            self.add_arming_proc(*timer);
+        }
         for site in 0..self.sites.len() {
             if let WaitFor::Answer(call) | WaitFor::Answers(call, _) = self.sites[site].wait.until {
                 let handler = self.on_answer(site, call);
                 self.kind.handlers.push(handler);
             }
         }
-        for timer in self.sites.iter().filter_map(|site| site.timer).collect::<BTreeSet<u32>>() {
+        for timer in timers {
             let handler = self.on_timeout(timer);
             self.kind.handlers.push(handler);
         }
@@ -257,8 +264,24 @@ impl Rewriter<'_> {
         stmts
     }
 
+    fn add_arming_proc(&mut self, timer: u32) {
+        let mut sites = self.sites.iter().filter(|site| site.timer == Some(timer));
+        let Some(span) = sites.nth(INLINED_PLACES_MAX).map(|site| site.span) else { return };
+        if self.timers[timer as usize].name == RESUME {
+            return;
+        }
+        let mut locals = Locals::new();
+        let body = block(span, vec![self.arm_for_others(timer, span, &mut locals)]);
+        let proc =
+            self.add_proc("arm_for_other_waits", span, None, Code { params: Vec::new(), locals, body });
+        self.arming_procs.insert(timer, proc);
+    }
+
     /// Leaves a timer armed exactly if a wait needs it.
     fn arm_for_others(&mut self, timer: u32, span: Span, locals: &mut Locals) -> Stmt {
+        if let Some(proc) = self.arming_procs.get(&timer) {
+            return run(Expr { span, ty: unit(), kind: ExprKind::CallProc(*proc, Vec::new()) });
+        }
         let ty = self.system.wait_ty();
         let places = self.sites.iter().filter(|site| site.timer == Some(timer)).map(|site| {
             let fields = self.system.places[site.ctor as usize]

@@ -1,10 +1,10 @@
-//! The code that follows a wait.
+//! Changes of code around its waits: its operands, its variables, and what it cannot reach.
 
 use super::{assign, boolean, int};
 use crate::build::{self, block_with, either, named, run};
 use crate::check::{diverges, diverges_stmt};
 use crate::hir::{
-    Condition, Expr, ExprKind, Local, LocalId, Pattern, PatternKind, PlaceStepKind, Stmt, StmtKind, Ty,
+    Code, Condition, Expr, ExprKind, Local, LocalId, Pattern, PatternKind, PlaceStepKind, Stmt, StmtKind, Ty,
 };
 use crate::visit::{TreeNode, Visitor, VisitorMut, preorder};
 use cranelift_entity::PrimaryMap;
@@ -21,7 +21,7 @@ pub(crate) fn waits(expr: &Expr) -> bool {
 }
 
 /// The parts of an expression that are always evaluated, and before any others, from left to right. Comprehensions have no waits.
-fn operands(expr: &mut Expr) -> Vec<&mut Expr> {
+pub(super) fn operands(expr: &mut Expr) -> Vec<&mut Expr> {
     match &mut expr.kind {
         ExprKind::Tuple(parts)
         | ExprKind::List(parts)
@@ -49,7 +49,7 @@ fn operands(expr: &mut Expr) -> Vec<&mut Expr> {
 }
 
 /// The same for a statement.
-fn stmt_operands(stmt: &mut Stmt) -> Vec<&mut Expr> {
+pub(super) fn stmt_operands(stmt: &mut Stmt) -> Vec<&mut Expr> {
     let (place, others): (_, Vec<&mut Expr>) = match &mut stmt.kind {
         StmtKind::Assign(place, value) => (Some(place), vec![value]),
         StmtKind::Update(place, _, args) => (Some(place), args.iter_mut().collect()),
@@ -142,51 +142,9 @@ impl VisitorMut for Intermediates<'_> {
     }
 }
 
-/// Removes from an expression all that has happened when the wait of this number ends with `value`. Returns whether it has this wait.
-pub(super) fn cut(expr: &mut Expr, number: u32, value: &Expr, locals: &mut Locals) -> bool {
-    if matches!(&expr.kind, ExprKind::Wait(wait, _) if wait.number == number) {
-        *expr = value.clone();
-        return true;
-    }
-    if operands(expr).into_iter().any(|operand| cut(operand, number, value, locals)) {
-        return true;
-    }
-    let branches: Vec<&mut Expr> = match &mut expr.kind {
-        ExprKind::And(_, right) | ExprKind::Or(_, right) | ExprKind::Implies(_, right) => vec![right],
-        ExprKind::If(_, then, otherwise) => {
-            std::iter::once(then).chain(otherwise).map(|it| &mut **it).collect()
-        }
-        ExprKind::Match(_, arms) => arms.iter_mut().map(|arm| &mut arm.body).collect(),
-        ExprKind::Block(stmts, result) => {
-            if let Some(at) = stmts.iter_mut().position(|stmt| cut_stmt(stmt, number, value, locals)) {
-                stmts.drain(..at);
-                return true;
-            }
-            result.iter_mut().map(|it| &mut **it).collect()
-        }
-        _ => Vec::new(),
-    };
-    let taken = branches.into_iter().find_map(|it| cut(it, number, value, locals).then(|| it.clone()));
-    taken.map(|taken| *expr = taken).is_some()
-}
-
-fn cut_stmt(stmt: &mut Stmt, number: u32, value: &Expr, locals: &mut Locals) -> bool {
-    if stmt_operands(stmt).into_iter().any(|operand| cut(operand, number, value, locals)) {
-        return true;
-    }
-    let StmtKind::For(_, _, body) = &stmt.kind else { return false };
-    let mut round = body.clone();
-    if !cut(&mut round, number, value, locals) {
-        return false;
-    }
-    let later = with_own_variables(&build::block(stmt.span, vec![stmt.clone()]), locals);
-    *stmt = run(build::block(stmt.span, vec![run(round), run(later)]));
-    true
-}
-
 /// The variables that some code mentions, and those among them that it binds.
 #[derive(Default)]
-struct Variables {
+pub(super) struct Variables {
     all: BTreeSet<LocalId>,
     bound: BTreeSet<LocalId>,
 }
@@ -196,6 +154,17 @@ impl Variables {
         let mut found = Self::default();
         found.visit_expr(expr);
         found
+    }
+
+    pub(super) fn of_stmts(stmts: &[Stmt]) -> Self {
+        let mut found = Self::default();
+        stmts.iter().for_each(|stmt| found.visit_stmt(stmt));
+        found
+    }
+
+    /// Those that the code needs and does not bind.
+    pub(super) fn free(&self) -> BTreeSet<LocalId> {
+        &self.all - &self.bound
     }
 }
 
@@ -214,18 +183,29 @@ impl Visitor for Variables {
 
 /// The variables that an expression needs and does not bind.
 pub(super) fn free_variables(expr: &Expr) -> BTreeSet<LocalId> {
-    let found = Variables::of(expr);
-    &found.all - &found.bound
+    Variables::of(expr).free()
+}
+
+struct Rename(BTreeMap<LocalId, LocalId>);
+
+impl VisitorMut for Rename {
+    fn visit_local(&mut self, local: &mut LocalId) {
+        *local = self.0.get(local).copied().unwrap_or(*local);
+    }
+}
+
+/// Code that has only those of `locals` that it mentions, in the same order.
+pub(super) fn with_used_variables(params: Vec<LocalId>, body: Expr, locals: &Locals) -> Code {
+    let mut used = Variables::of(&body).all;
+    used.extend(&params);
+    let mut code = Code { params, locals: Locals::new(), body };
+    let renamed = used.into_iter().map(|local| (local, code.locals.push(locals[local].clone()))).collect();
+    Rename(renamed).visit_code(&mut code);
+    code
 }
 
 /// A copy of an expression that binds other variables.
 pub(super) fn with_own_variables(expr: &Expr, locals: &mut Locals) -> Expr {
-    struct Rename(BTreeMap<LocalId, LocalId>);
-    impl VisitorMut for Rename {
-        fn visit_local(&mut self, local: &mut LocalId) {
-            *local = self.0.get(local).copied().unwrap_or(*local);
-        }
-    }
     let bound = Variables::of(expr).bound.into_iter();
     let mut copy = expr.clone();
     Rename(bound.map(|local| (local, locals.push(locals[local].clone()))).collect()).visit_expr(&mut copy);

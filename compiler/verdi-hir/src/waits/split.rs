@@ -1,11 +1,13 @@
 //! Cuts handlers and procs at their waits.
 
+use super::cut::{Remainder, remainders};
 use super::rest::{
-    Locals, change_exprs, change_stmts, cut, free_variables, is_fixed, name_intermediates, prune, waits,
+    Locals, change_exprs, change_stmts, free_variables, is_fixed, name_intermediates, prune, waits,
+    with_used_variables,
 };
 use super::{
-    Failure, PLACES_MAX, REPLY, RESUME, Rest, Rewriter, Site, Tickets, assign, countdown, int, nothing, send,
-    update,
+    Failure, HANDLER_PLACES_MAX, REPLY, RESUME, Rest, Rewriter, SYSTEM_PLACES_MAX, Site, Tickets, assign,
+    countdown, int, nothing, send, update,
 };
 use crate::build::{self, block, block_with, either, fresh, named, op, run, unit, when};
 use crate::hir::{
@@ -13,6 +15,7 @@ use crate::hir::{
     Pattern, PatternKind, Proc, ProcId, Quorum, Span, Stmt, StmtKind, Timer, Ty, Variant, Wait, WaitFor,
 };
 use smol_str::{SmolStr, format_smolstr};
+use std::collections::BTreeMap;
 use verdi_core::{CONTINUATION, HIDDEN, Op, TICKETS};
 
 /// A handler, or a copy of a proc, that is being cut.
@@ -49,12 +52,13 @@ impl Rewriter<'_> {
         self.procs = self.kind.procs.clone();
         // Only their copies are called.
         for proc in self.kind.procs.values_mut().filter(|proc| waits(&proc.code.body)) {
-            proc.code =
-                Code { params: Vec::new(), locals: Locals::new(), body: block(proc.span, Vec::new()) };
+            proc.code = no_code(proc.span);
             (proc.name, proc.result) = (format_smolstr!("{HIDDEN}{}", proc.name), None);
         }
+        self.proc_names = self.kind.procs.values().map(|proc| (proc.name.clone(), 1)).collect();
         let mut handlers = std::mem::take(&mut self.kind.handlers);
         for handler in handlers.iter_mut().filter(|handler| waits(&handler.code.body)) {
+            self.handler_places = 0;
             self.split(&mut handler.code, &Level::default())?;
         }
         self.kind.handlers = handlers;
@@ -64,19 +68,18 @@ impl Rewriter<'_> {
     fn split(&mut self, code: &mut Code, level: &Level) -> Result<(), Failure> {
         name_intermediates(&mut code.body, &mut code.locals);
         prune(&mut code.body);
-        let cuts = cuts(code, level);
+        let mut cuts = number_waits(code);
+        cuts.iter().try_for_each(|found| self.count_place(found.span))?;
+        let values: Vec<Expr> = cuts.iter().map(|found| found.value.clone()).collect();
+        save_variables(code, &mut cuts, &values, level);
         let (mut rests, mut targets) = (Vec::new(), Vec::new());
         for found in &cuts {
-            self.system.count += 1;
-            if self.system.count > PLACES_MAX {
-                return Err(Failure::TooManyPlaces(found.span));
-            }
             let result = level.result.clone().map(|ty| self.system.option_of(ty));
             let proc = self.add_proc(
                 &format!("{CONTINUATION}{}", found.wait.line),
                 found.span,
                 result,
-                code.clone(),
+                no_code(found.span),
             );
             let rest = Rest {
                 proc,
@@ -92,21 +95,62 @@ impl Rewriter<'_> {
                 _ => Target::Site(self.add_site(found, &code.locals, saved, chain)),
             });
         }
-        for (found, proc) in cuts.iter().zip(rests) {
-            let mut rest = code.clone();
-            cut(&mut rest.body, found.wait.number, &found.value, &mut rest.locals);
-            take_saved(&mut rest, found);
-            self.suspend_all(&mut rest, (&cuts, &targets), level);
-            self.kind.procs[proc].code = rest;
+        let mut locals = code.locals.clone();
+        let remainders = remainders(&code.body, &values, &mut locals);
+        self.add_timeless_places(&remainders, &targets);
+        for ((found, proc), remainder) in cuts.iter().zip(rests).zip(remainders) {
+            let mut body = remainder.code;
+            let params = take_saved(&mut body, &mut locals, found);
+            self.suspend_all(&mut body, &mut locals, (&cuts, &targets), level);
+            self.kind.procs[proc].code = self.part_of_code(params, body, &locals);
         }
-        self.suspend_all(code, (&cuts, &targets), level);
+        self.suspend_all(&mut code.body, &mut code.locals, (&cuts, &targets), level);
         Ok(())
     }
 
-    pub(super) fn add_proc(&mut self, name: &str, span: Span, result: Option<Ty>, code: Code) -> ProcId {
-        let is_free = |name: &SmolStr| self.kind.procs.values().all(|proc| proc.name != *name);
-        let mut names = std::iter::once(name.into()).chain((2..).map(|nth| format_smolstr!("{name}_{nth}")));
-        let name = names.find(is_free).unwrap_or_default();
+    fn count_place(&mut self, span: Span) -> Result<(), Failure> {
+        self.handler_places += 1;
+        self.system.count += 1;
+        if self.handler_places > HANDLER_PLACES_MAX {
+            Err(Failure::TooManyInHandler(span))
+        } else if self.system.count > SYSTEM_PLACES_MAX {
+            Err(Failure::TooManyInSystem(span))
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Adds what stands for the places of a level in tickets: first for the waits that follow others, then for the rest. The order is
+    /// part of Core, by which a checkpoint identifies its program.
+    fn add_timeless_places(&mut self, remainders: &[Remainder<Expr>], targets: &[Target]) {
+        let mut left: BTreeMap<usize, &Target> = targets.iter().enumerate().collect();
+        let following = remainders.iter().flat_map(|remainder| remainder.waits.iter().cloned());
+        for numbers in following.chain(std::iter::once(0..targets.len())) {
+            for (_, target) in left.extract_if(numbers, |_, _| true) {
+                if let Target::Site(site) = target {
+                    self.system.add_timeless_place(self.sites[*site].ctor);
+                }
+            }
+        }
+    }
+
+    /// A part of some code as code of its own.
+    fn part_of_code(&self, params: Vec<LocalId>, body: Expr, locals: &Locals) -> Code {
+        if self.system.has_proof {
+            Code { params, locals: locals.clone(), body }
+        } else {
+            with_used_variables(params, body, locals)
+        }
+    }
+
+    pub(super) fn add_proc(&mut self, stem: &str, span: Span, result: Option<Ty>, code: Code) -> ProcId {
+        let mut name = SmolStr::new(stem);
+        let mut nth = self.proc_names.get(stem).copied().unwrap_or(1);
+        while self.proc_names.contains_key(&name) {
+            nth += 1;
+            name = format_smolstr!("{stem}_{nth}");
+        }
+        self.proc_names.extend([(name.clone(), 1), (stem.into(), nth)]);
         self.kind.procs.push(Proc { name, span, result, inner_handlers: None, code })
     }
 
@@ -159,13 +203,12 @@ impl Rewriter<'_> {
             }
         }
         let (ctor, mut name) = (self.system.places.len() as u32, format_smolstr!("line {}", wait.line));
-        if self.system.places.iter().any(|place| place.name == name) {
+        if !self.system.lines.insert(wait.line) {
             name = format_smolstr!("{name}{HIDDEN}{ctor}");
         }
         self.system.places.push(Variant { name, span, fields });
         let is_ready = (wait.until == WaitFor::Condition).then(|| {
-            let code =
-                Code { params: found.saved.clone(), locals: locals.clone(), body: found.operands[0].clone() };
+            let code = self.part_of_code(found.saved.clone(), found.operands[0].clone(), locals);
             self.add_proc(&format!("is_ready_at_line_{}", wait.line), span, Some(Ty::Bool), code)
         });
         let timer = match (wait.until, wait.timeout_us) {
@@ -195,8 +238,13 @@ impl Rewriter<'_> {
     }
 
     /// Replaces each wait by code that begins it and returns.
-    fn suspend_all(&mut self, code: &mut Code, (cuts, targets): (&[Cut], &[Target]), level: &Level) {
-        let Code { locals, body, .. } = code;
+    fn suspend_all(
+        &mut self,
+        body: &mut Expr,
+        locals: &mut Locals,
+        (cuts, targets): (&[Cut], &[Target]),
+        level: &Level,
+    ) {
         change_exprs(body, |expr| {
             let ExprKind::Wait(wait, operands) = &mut expr.kind else { return };
             let (span, ty, number) = (expr.span, expr.ty.clone(), wait.number as usize);
@@ -389,8 +437,12 @@ fn who_is_asked(
     (asked, named(locals, stmts, "#needed", needed))
 }
 
-/// Numbers the waits of some code, and adds to the operands of each the variables that it has to save.
-fn cuts(code: &mut Code, level: &Level) -> Vec<Cut> {
+fn no_code(span: Span) -> Code {
+    Code { params: Vec::new(), locals: Locals::new(), body: block(span, Vec::new()) }
+}
+
+/// Numbers the waits of some code in postorder. Returns them, without their saved variables.
+fn number_waits(code: &mut Code) -> Vec<Cut> {
     let Code { locals, body, .. } = code;
     let mut cuts: Vec<Cut> = Vec::new();
     change_exprs(body, |expr| {
@@ -403,9 +455,14 @@ fn cuts(code: &mut Code, level: &Level) -> Vec<Cut> {
         };
         cuts.push(Cut { span: expr.span, wait: *wait, operands: operands.clone(), value, saved: Vec::new() });
     });
-    for found in &mut cuts {
-        let mut rest = body.clone();
-        cut(&mut rest, found.wait.number, &found.value, &mut locals.clone());
+    cuts
+}
+
+/// Adds to the operands of each wait the variables that it has to save.
+fn save_variables(code: &mut Code, cuts: &mut [Cut], values: &[Expr], level: &Level) {
+    let Code { locals, body, .. } = code;
+    for (found, remainder) in cuts.iter_mut().zip(remainders(body, values, &mut locals.clone())) {
+        let mut rest = remainder.code;
         prune(&mut rest);
         let mut needed = &free_variables(&rest) - &free_variables(&found.value);
         needed.extend(
@@ -418,13 +475,11 @@ fn cuts(code: &mut Code, level: &Level) -> Vec<Cut> {
         let saved = cuts[wait.number as usize].saved.iter();
         operands.extend(saved.map(|local| build::read(expr.span, *local, locals[*local].ty.clone())));
     });
-    cuts
 }
 
-/// Makes the saved variables and the value of a wait the parameters of the code that follows it.
-fn take_saved(rest: &mut Code, found: &Cut) {
+/// Returns the parameters of the code that follows a wait: its saved variables and its value.
+fn take_saved(rest: &mut Expr, locals: &mut Locals, found: &Cut) -> Vec<LocalId> {
     let mut stmts = Vec::new();
-    let locals = &mut rest.locals;
     let params = found.saved.iter().copied().chain(free_variables(&found.value)).map(|local| {
         if !locals[local].mutable {
             return local;
@@ -437,8 +492,9 @@ fn take_saved(rest: &mut Code, found: &Cut) {
         ));
         param
     });
-    rest.params = params.collect();
+    let params = params.collect();
     if !stmts.is_empty() {
-        rest.body = block_with(found.span, stmts, rest.body.clone());
+        *rest = block_with(found.span, stmts, rest.clone());
     }
+    params
 }
