@@ -228,6 +228,16 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
         }
     }
 
+    /// The number of statements in the innermost open block, with nested ones.
+    pub(super) fn stmt_count(&self) -> usize {
+        let nested = |stmt: &Stmt| match &stmt.kind {
+            StmtKind::If(_, then, otherwise) => then.walk().count() + otherwise.walk().count(),
+            StmtKind::For { body, .. } | StmtKind::Scope(_, body) => body.walk().count(),
+            _ => 0,
+        };
+        self.blocks.last().into_iter().flatten().map(|stmt| 1 + nested(stmt)).sum()
+    }
+
     pub(super) fn finish(mut self, name: &str, span: Span, result: Option<TyId>) -> Function {
         Function {
             name: self.lowering.unique(name),

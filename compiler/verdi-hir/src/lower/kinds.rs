@@ -4,10 +4,21 @@ use super::Lowering;
 use super::function::FunctionBuilder;
 use super::inputs::Inputs;
 use super::types::Substitution;
-use crate::hir::{self, Event, EventClass, Expr};
+use crate::hir::{self, Event, EventClass, Expr, PatternKind};
+use std::collections::BTreeMap;
 use verdi_core::{
     self as core, Context, FuncId, Function, KindId, Op, Operand, Rvalue, Span, StmtKind, TyId, Value,
 };
+
+/// The most statements of one function with the handlers of a kind that waits. The compiled engine leaves larger functions to the
+/// interpreter, whose calls take time for each local.
+const DISPATCH_STMTS_MAX: usize = 20_000;
+
+/// The most handlers in each of the functions that replace a larger one.
+const GROUP_HANDLERS_MAX: usize = 32;
+
+/// Handlers of one class, each with its position in its kind.
+type Handlers<'a> = [(usize, &'a hir::Handler)];
 
 impl<'a> Lowering<'a> {
     /// Adds fields and handlers to the kinds.
@@ -65,6 +76,22 @@ impl<'a> Lowering<'a> {
         if handlers.is_empty() {
             return None;
         }
+        let name = format!("{}.{}", kind.name, class.name());
+        let mut builder = self.try_handlers(id, class, &handlers);
+        // Each place that waits for an answer has a handler, so a short program can have very many.
+        if kind.waits().is_some()
+            && builder.stmt_count() > DISPATCH_STMTS_MAX
+            && handlers.len() > 1
+            && builder.lowering.diagnostics.is_empty()
+        {
+            builder = self.try_groups(id, class, &handlers, &name);
+        }
+        let function = builder.finish_dispatch(&name, kind.span);
+        Some(self.core.functions.push(function))
+    }
+
+    /// Begins a function with the parameters for a class of events.
+    fn begin_dispatch(&mut self, id: KindId, class: EventClass) -> (FunctionBuilder<'_, 'a>, Vec<Operand>) {
         let special = self.core.special;
         let params: &[(&str, TyId)] = match class {
             EventClass::Start | EventClass::Reboot => &[],
@@ -73,16 +100,46 @@ impl<'a> Lowering<'a> {
             EventClass::Timeout => &[("timer", special.timer)],
         };
         let mut builder = FunctionBuilder::new(self, Context::Node(id));
-        let params: Vec<_> =
-            params.iter().map(|(name, ty)| Operand::Local(builder.param(name, *ty))).collect();
+        let params = params.iter().map(|(name, ty)| Operand::Local(builder.param(name, *ty))).collect();
+        (builder, params)
+    }
+
+    /// Begins a function that tries some handlers in order.
+    fn try_handlers(
+        &mut self,
+        id: KindId,
+        class: EventClass,
+        handlers: &Handlers<'a>,
+    ) -> FunctionBuilder<'_, 'a> {
+        let (mut builder, params) = self.begin_dispatch(id, class);
         for (position, handler) in handlers {
-            builder.handler(handler, position, &params);
+            builder.handler(handler, *position, &params);
         }
-        let none = builder.int(-1);
-        builder.emit(kind.span, StmtKind::Return(Some(none)));
-        let function =
-            builder.finish(&format!("{}.{}", kind.name, class.name()), kind.span, Some(special.int));
-        Some(self.core.functions.push(function))
+        builder
+    }
+
+    /// Begins a function that calls one for each group of handlers that may take the event, until one of them does.
+    fn try_groups(
+        &mut self,
+        id: KindId,
+        class: EventClass,
+        handlers: &Handlers<'a>,
+        name: &str,
+    ) -> FunctionBuilder<'_, 'a> {
+        let span = self.members().kinds[id].span;
+        let mut groups = Vec::new();
+        for (tag, same) in by_constructor(handlers) {
+            for group in same.chunks(GROUP_HANDLERS_MAX) {
+                let name = format!("{name}_{}", groups.len() + 1);
+                let function = self.try_handlers(id, class, group).finish_dispatch(&name, span);
+                groups.push((tag, self.core.functions.push(function)));
+            }
+        }
+        let (mut builder, params) = self.begin_dispatch(id, class);
+        for (tag, group) in groups {
+            builder.call_group(span, tag, group, &params);
+        }
+        builder
     }
 
     /// A function with these type arguments. It is pure, or reads the world.
@@ -115,7 +172,52 @@ impl<'a> Lowering<'a> {
     }
 }
 
+/// Sorts handlers by the constructor of the message or input that they take, if that is only one. Handlers that can take the same event
+/// keep their order.
+fn by_constructor<'a>(handlers: &Handlers<'a>) -> Vec<(Option<u32>, Vec<(usize, &'a hir::Handler)>)> {
+    let tag = |handler: &hir::Handler| match &handler.event {
+        Event::Input(pattern) | Event::Message(pattern, _) => match pattern.kind {
+            PatternKind::Ctor(ctor, _) => Some(ctor.tag()),
+            _ => None,
+        },
+        Event::Start | Event::Reboot | Event::Timeout(_) => None,
+    };
+    let mut sorted = Vec::new();
+    for run in handlers.chunk_by(|(_, first), (_, next)| tag(first).is_some() == tag(next).is_some()) {
+        let mut by_tag: BTreeMap<Option<u32>, Vec<_>> = BTreeMap::new();
+        for (position, handler) in run {
+            by_tag.entry(tag(handler)).or_default().push((*position, *handler));
+        }
+        sorted.extend(by_tag);
+    }
+    sorted
+}
+
 impl<'a> FunctionBuilder<'_, 'a> {
+    /// Ends a function that tries handlers, with the answer that none takes the event.
+    fn finish_dispatch(mut self, name: &str, span: Span) -> Function {
+        let none = self.int(-1);
+        self.emit(span, StmtKind::Return(Some(none)));
+        let int = self.lowering.core.special.int;
+        self.finish(name, span, Some(int))
+    }
+
+    /// Returns what a group of handlers does, if it takes the event. With a `tag`, it takes only events with that constructor.
+    fn call_group(&mut self, span: Span, tag: Option<u32>, group: FuncId, params: &[Operand]) {
+        let special = self.lowering.core.special;
+        self.scope(span, |builder, next| {
+            if let Some(tag) = tag {
+                let is = builder.assign(span, special.bool, Rvalue::Is(params[1], tag));
+                builder.leave_unless(span, is, next);
+            }
+            let position = builder.assign(span, special.int, Rvalue::Call(group, params.to_vec()));
+            let none = builder.int(-1);
+            let is_taken = builder.test(span, Op::Ne, vec![position, none]);
+            builder.leave_unless(span, is_taken, next);
+            builder.emit(span, StmtKind::Return(Some(position)));
+        });
+    }
+
     fn handler(&mut self, handler: &'a hir::Handler, position: usize, params: &[Operand]) {
         let span = handler.span;
         self.enter(&handler.code);
