@@ -189,7 +189,7 @@ pub enum Exit {
     AsExpected = 0,
     /// A property, an expectation or a test failed.
     Failed = 1,
-    /// The input or the command line is wrong.
+    /// The input or the command line is wrong, or output cannot be written.
     BadInput = 2,
     /// Something could not be decided.
     Inconclusive = 3,

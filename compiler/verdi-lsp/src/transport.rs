@@ -13,7 +13,7 @@ const HEADER_BYTES_MAX: u64 = 4096;
 /// Serves an editor on standard input and output until it ends the connection.
 ///
 /// # Errors
-/// The input is not a sequence of messages.
+/// The input is not a sequence of messages, or the output cannot be written.
 pub fn serve_stdio() -> anyhow::Result<Ending> {
     let ((received, receiver), (sender, to_send)) = (unbounded(), unbounded());
     let (end, ended) = unbounded();
@@ -22,7 +22,13 @@ pub fn serve_stdio() -> anyhow::Result<Ending> {
     let ending = serve(Connection { sender, receiver });
     drop(end);
     // A thread that panicked has reported it.
-    let _ = writer.join();
+    match writer.join() {
+        // If the editor is gone, the input ends too.
+        Ok(Err(error)) if error.kind() != io::ErrorKind::BrokenPipe => {
+            return Err(error).context("cannot write to standard output");
+        }
+        _ => {}
+    }
     // After `exit`, the reader may still wait for input.
     if ending == Ending::Disconnected {
         reader.join().unwrap_or(Ok(()))?;
@@ -47,16 +53,15 @@ fn read_all(input: &mut impl BufRead, received: &Sender<Message>) -> anyhow::Res
 }
 
 /// Writes messages until `ended` is closed. It does not wait for the runs in the background, which keep their senders.
-fn write_all(messages: &Receiver<Message>, ended: &Receiver<()>) {
-    // If the editor is gone, the input ends too.
-    let write = |message: Message| _ = message.write(&mut io::stdout().lock());
+fn write_all(messages: &Receiver<Message>, ended: &Receiver<()>) -> io::Result<()> {
+    let write = |message: Message| message.write(&mut io::stdout().lock());
     loop {
         select! {
             recv(messages) -> message => match message {
-                Ok(message) => write(message),
-                Err(_) => return,
+                Ok(message) => write(message)?,
+                Err(_) => return Ok(()),
             },
-            recv(ended) -> _ => return messages.try_iter().for_each(write),
+            recv(ended) -> _ => return messages.try_iter().try_for_each(write),
         }
     }
 }

@@ -18,8 +18,9 @@ use crate::commands::torture::TortureArgs;
 use crate::commands::trace_check::TraceCommand;
 use crate::commands::watch::WatchArgs;
 use crate::commands::worker::WorkerArgs;
+use crate::console::{CANNOT_WRITE, flushed};
 use crate::options::{EXIT_CODES, OUTPUT, OutputArgs};
-use clap::error::{ContextKind, ContextValue};
+use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, ArgAction, Parser, Subcommand};
 use std::path::Path;
 
@@ -46,7 +47,20 @@ pub(crate) struct Args {
 impl Args {
     /// The arguments of this process. It ends if they are wrong, or ask for help.
     pub(crate) fn of_process() -> Self {
-        Self::try_parse().unwrap_or_else(|error| with_tip(error).exit())
+        Self::try_parse().unwrap_or_else(|error| {
+            if !error.use_stderr() {
+                exit_with_help(&error);
+            }
+            with_tip(error).exit()
+        })
+    }
+}
+
+/// Prints the help or the version. Clap's own way to exit ignores errors of standard output.
+fn exit_with_help(help: &clap::Error) -> ! {
+    match flushed(help.print()) {
+        Ok(()) => std::process::exit(help.exit_code()),
+        Err(error) => clap::Error::raw(ErrorKind::Io, format!("{CANNOT_WRITE}: {error}\n")).exit(),
     }
 }
 

@@ -2,8 +2,9 @@
 
 use crate::options::{Color, OutputArgs};
 use anyhow::Context;
-use std::io::{IsTerminal, Write};
+use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::Path;
+use std::sync::OnceLock;
 use verdi_diagnostics::render::{Paint, Style, human_styled, is_formatting, summary};
 use verdi_diagnostics::{Diagnostic, Files};
 
@@ -17,11 +18,13 @@ pub(crate) struct Console {
     pub(crate) out_is_terminal: bool,
     /// Whether standard error is a terminal.
     pub(crate) err_is_terminal: bool,
+    /// Why standard output could not be written.
+    out_error: OnceLock<io::Error>,
 }
 
 impl Console {
     pub(crate) fn new(args: &OutputArgs) -> Self {
-        let (out, err) = (std::io::stdout().is_terminal(), std::io::stderr().is_terminal());
+        let (out, err) = (io::stdout().is_terminal(), io::stderr().is_terminal());
         let style = |is_terminal: bool, width: Option<usize>| Style {
             color: color(args.color, is_terminal),
             width: args.width.map(usize::from).or(width.filter(|_| is_terminal)).unwrap_or(100).max(20),
@@ -31,10 +34,11 @@ impl Console {
             size.map(|(width, _)| width.0.into())
         };
         Self {
-            style: style(out, columns(terminal_size::terminal_size_of(std::io::stdout()))),
-            err_style: style(err, columns(terminal_size::terminal_size_of(std::io::stderr()))),
+            style: style(out, columns(terminal_size::terminal_size_of(io::stdout()))),
+            err_style: style(err, columns(terminal_size::terminal_size_of(io::stderr()))),
             out_is_terminal: out,
             err_is_terminal: err,
+            out_error: OnceLock::new(),
         }
     }
 
@@ -43,16 +47,27 @@ impl Console {
         self.out_unchanged(&guarded(text, &self.style, false));
     }
 
-    /// Prints the text of a file, byte for byte. It is no error if the reader has gone away, as `head` does.
+    /// Prints the text of a file, byte for byte. After an error nothing more is printed, so that the output has no gap.
     pub(crate) fn out_unchanged(&self, text: &str) {
-        let mut stdout = std::io::stdout().lock();
-        let _ = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
+        if self.out_error.get().is_none()
+            && let Err(error) = flushed(io::stdout().write_all(text.as_bytes()))
+        {
+            self.out_error.get_or_init(|| error);
+        }
+    }
+
+    /// Fails if some output is lost.
+    pub(crate) fn check_out(&self) -> anyhow::Result<()> {
+        match self.out_error.get() {
+            Some(error) => anyhow::bail!("{CANNOT_WRITE}: {error}"),
+            None => Ok(()),
+        }
     }
 
     /// Prints something that is not a result.
     pub(crate) fn err(&self, text: &str) {
         let text = guarded(text, &self.err_style, self.err_is_terminal);
-        let _ = std::io::stderr().lock().write_all(text.as_bytes());
+        let _ = io::stderr().lock().write_all(text.as_bytes());
     }
 
     /// Prints an error of the environment or the command line.
@@ -66,6 +81,17 @@ impl Console {
             self.err(&human_styled(files, diagnostics, &self.err_style));
             self.err(&format!("{}\n\n", summary(diagnostics)));
         }
+    }
+}
+
+/// Begins the error for output that is lost.
+pub(crate) const CANNOT_WRITE: &str = "cannot write to standard output";
+
+/// Completes a write to standard output. It is no error if the reader has gone away, as `head` does.
+pub(crate) fn flushed(written: io::Result<()>) -> io::Result<()> {
+    match written.and_then(|()| io::stdout().flush()) {
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
+        result => result,
     }
 }
 

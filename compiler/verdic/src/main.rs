@@ -59,7 +59,7 @@ fn run_command(args: &Args) -> Exit {
         Command::Man(args) => man::run(args, &console),
         Command::Worker(args) => worker::run(args, &console),
     };
-    result.unwrap_or_else(|error| {
+    result.and_then(|exit| console.check_out().map(|()| exit)).unwrap_or_else(|error| {
         console.error(&error);
         Exit::BadInput
     })

@@ -11,7 +11,7 @@ pub(crate) const OUTPUT: &str = "Output";
 pub(crate) const EXIT_CODES: &str = "Exit codes:
   0  everything is as the program states
   1  a property, an expectation or a test failed
-  2  the input or the command line is wrong
+  2  the input or the command line is wrong, or output cannot be written
   3  something could not be decided
   4  internal error";
 

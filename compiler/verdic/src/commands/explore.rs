@@ -42,6 +42,7 @@ pub(crate) fn run(args: &ExploreArgs, console: &Console) -> anyhow::Result<Exit>
     };
     let page = Page::new(files, args.port)?;
     console.out(&format!("{}{first}\n", page.url()));
+    console.check_out()?;
     console.err("open this address in a browser; Ctrl-C ends\n");
     while !is_interrupted() {
         std::thread::sleep(Duration::from_millis(100));

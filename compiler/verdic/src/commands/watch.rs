@@ -55,6 +55,7 @@ pub(crate) fn run(args: &WatchArgs, console: &Console) -> anyhow::Result<Exit> {
                     console.error(&error);
                 }
             }
+            console.check_out()?;
             console.err(&console.err_style.paint(Paint::Faint, "waiting for changes; Ctrl-C ends\n"));
         }
         while !watcher.has_changed() {

@@ -27,8 +27,11 @@ mod layer;
 #[cfg(target_os = "linux")]
 mod limits;
 mod liveness;
+#[cfg(target_os = "linux")]
+mod lost_output;
 mod lsp;
 mod malformed_input;
+mod many_waits;
 mod new;
 mod prove;
 mod prove_arguments;
