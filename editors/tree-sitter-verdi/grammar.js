@@ -39,8 +39,7 @@ const commaSep1 = (rule) => seq(rule, repeat(seq(',', rule)), optional(','));
 const commaSep = (rule) => optional(commaSep1(rule));
 
 /** The same at the end of a line, which goes on after a comma. */
-const listed = ($, rule) =>
-  seq(rule, repeat(choice(seq(',', rule), prec(1, seq(',', $._newline, optional(rule))))), optional(','));
+const listed = ($, rule) => seq(rule, repeat(seq(',', optional($._newline), prec.dynamic(1, rule))), optional(','));
 
 /** `{ … }` around things that each end at a newline or `;`. */
 const lines = ($, rule) => seq('{', optional($._ends), optional(seq(rule, repeat(seq($._ends, rule)), optional($._ends))), '}');
@@ -59,7 +58,18 @@ module.exports = grammar({
 
   // The comma after an `assert` in an arm is the arm's, or stands before the reason.
   // `always` after `eventually` may be a name.
-  conflicts: ($) => [[$.assert_statement], [$._eventuality]],
+  conflicts: ($) => [
+    [$.assert_statement],
+    [$._eventuality],
+    // Only the next line tells whether a comma at the end of a line continues a list.
+    [$.without_clause],
+    [$.only_clause],
+    [$.ordered_clause],
+    [$.symmetric_clause],
+    [$.holds_clause],
+    [$.violates_clause],
+    [$.step_choices],
+  ],
 
   rules: {
     source_file: ($) => seq(optional($._ends), optional(seq($._item, repeat(seq($._ends, $._item)), optional($._ends)))),
