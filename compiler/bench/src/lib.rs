@@ -12,3 +12,4 @@ pub mod race;
 pub mod slow;
 pub mod table;
 pub mod tools;
+pub mod waiting;

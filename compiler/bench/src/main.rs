@@ -1,4 +1,4 @@
-//! `verdi-bench race`, `verdi-bench slow` and `verdi-bench instructions`.
+//! `verdi-bench race`, `verdi-bench waiting`, `verdi-bench slow` and `verdi-bench instructions`.
 
 use std::fs;
 use std::io::{Write, stderr, stdout};
@@ -12,7 +12,7 @@ use verdi_bench::instructions::{self, Change, Cost};
 use verdi_bench::models::{MODELS, Model, Scale};
 use verdi_bench::race::{self, Clock, race};
 use verdi_bench::tools::{Setup, TOOLS, Tool, build_verdic};
-use verdi_bench::{places, plot, slow, table};
+use verdi_bench::{places, plot, slow, table, waiting};
 
 /// Races verdic against other model checkers
 #[derive(Parser)]
@@ -25,6 +25,8 @@ struct Cli {
 enum Command {
     /// Run every tool in turn on the same models, compare their counts, and print ratios
     Race(Race),
+    /// Time verdic and Spin, with its C compiler, on models that call services
+    Waiting(Waiting),
     /// Run the models that are slow for their size, in turns with another build of verdic
     Slow(Slow),
     /// Count the instructions that a transition costs verdic, against the recorded figures
@@ -66,6 +68,15 @@ struct Race {
     /// Draw the ratios as SVG
     #[arg(long, value_name = "FILE.svg")]
     plot: Option<PathBuf>,
+    #[command(flatten)]
+    places: Places,
+}
+
+#[derive(Args)]
+struct Waiting {
+    /// How often each tool runs on each model
+    #[arg(long, default_value_t = 5)]
+    rounds: usize,
     #[command(flatten)]
     places: Places,
 }
@@ -115,6 +126,11 @@ impl Places {
 fn main() -> Result<ExitCode> {
     match Cli::parse().command {
         Command::Race(options) => run_race(options),
+        Command::Waiting(Waiting { rounds, places }) => {
+            let rows = waiting::compare(&places.setup()?.verdic, rounds.max(1), &mut stderr())?;
+            stdout().write_all(waiting::show(&rows).as_bytes())?;
+            Ok(ExitCode::SUCCESS)
+        }
         Command::Slow(Slow { against, rounds, places }) => {
             let verdic = places.setup()?.verdic;
             let rows = slow::compare([&against, &verdic], rounds.max(1), &mut stderr())?;

@@ -29,16 +29,30 @@ pub struct Row {
 
 /// What both builds must agree on, in the output of `verdic check --json`.
 #[derive(Debug, PartialEq, Deserialize)]
-struct Report {
-    checks: Vec<Claim>,
+pub(crate) struct Report {
+    pub(crate) checks: Vec<Claim>,
 }
 
 #[derive(Debug, PartialEq, Deserialize)]
-struct Claim {
+pub(crate) struct Claim {
     verdict: String,
     distinct: u64,
     transitions: u64,
     length: Option<u64>,
+}
+
+impl Report {
+    /// The most worlds of any check.
+    pub(crate) fn worlds(&self) -> u64 {
+        self.checks.iter().map(|claim| claim.distinct).max().unwrap_or(0)
+    }
+}
+
+impl Claim {
+    /// Whether a complete search has found no violation.
+    pub(crate) fn holds(&self) -> bool {
+        ["exhaustive", "bounded"].contains(&self.verdict.as_str())
+    }
 }
 
 /// Measures all models with one worker, telling `log` how it goes on. Fails if the builds differ in a verdict, a count or a run's length.
@@ -56,7 +70,7 @@ fn measure(file: &Path, builds: [&Path; 2], rounds: usize, log: &mut dyn Write) 
         writeln!(log, "{model}: round {round} of {rounds}")?;
         let ((first, expected), (second, report)) = (check(builds[0], file)?, check(builds[1], file)?);
         ensure!(report == expected, "{model}: the builds differ\n{expected:?}\n{report:?}");
-        worlds = report.checks.iter().map(|claim| claim.distinct).max().unwrap_or(0);
+        worlds = report.worlds();
         runs.push([first, second]);
     }
     let middle =
@@ -70,7 +84,8 @@ fn measure(file: &Path, builds: [&Path; 2], rounds: usize, log: &mut dyn Write) 
     })
 }
 
-fn check(verdic: &Path, file: &Path) -> Result<(Run, Report)> {
+/// Checks a file with one worker.
+pub(crate) fn check(verdic: &Path, file: &Path) -> Result<(Run, Report)> {
     let run = run(Command::new(verdic).args(["check", "--json", "--workers", "1"]).arg(file), LIMIT)?;
     // A model may have a violation.
     if let Some(failure) = run.failure.as_ref().filter(|it| *it != "exit code 1") {

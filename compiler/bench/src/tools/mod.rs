@@ -2,7 +2,7 @@
 
 mod ours;
 mod rumur;
-mod spin;
+pub(crate) mod spin;
 mod stateright;
 mod tlc;
 

@@ -11,7 +11,7 @@ use crate::measure::must;
 use crate::models::{Family, Model};
 use crate::places;
 
-pub(super) fn version() -> Result<String> {
+pub(crate) fn version() -> Result<String> {
     let output = must(Command::new("spin").arg("-V")).context("install it with: apt-get install spin")?;
     Ok(version_in(&output).context("spin does not say its version")?.to_owned())
 }
@@ -55,7 +55,9 @@ pub(super) fn prepare(model: &Model, threads: usize) -> Result<Command> {
     Ok(command)
 }
 
-pub(super) fn distinct(output: &str) -> Option<u64> {
-    let complete = output.contains("errors: 0") && !output.contains("max search depth too small");
+pub(crate) fn distinct(output: &str) -> Option<u64> {
+    let is_cut_short =
+        ["max search depth too small", "Search not completed"].iter().any(|it| output.contains(it));
+    let complete = output.contains("errors: 0") && !is_cut_short;
     complete.then(|| number_before(output, "states, stored"))?
 }
