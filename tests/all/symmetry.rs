@@ -174,8 +174,9 @@ fn parts(model: &impl IndexedModel, max: usize) -> Vec<(u32, WorldPart)> {
             let driven = driven.flat_map(|packet| model.driven(first.vars, *packet, true).firings);
             let firings: Vec<_> =
                 model.anchored(first.vars, node, state).firings.iter().cloned().chain(driven).collect();
-            for firing in firings.iter().filter(|firing| firing.target == Some(node)) {
-                let Ok(update) = model.update(firing.id, state) else { continue };
+            let here = firings.iter().filter(|firing| firing.target == Some(node));
+            let outcomes = here.flat_map(|firing| model.outcomes(firing.id, state).unwrap_or_default());
+            for update in outcomes.filter_map(|outcome| outcome.update.ok()) {
                 let next = (node, update.state.unwrap_or(state));
                 if !states.contains(&next) {
                     states.push(next);

@@ -62,15 +62,16 @@ pub fn depth_within(program: &Program, worlds_max: u64, most: u64) -> u64 {
 }
 
 /// Compares the fast search with the outcome of the reference search, with interpreted and compiled steps, with one and two workers, with
-/// and without recorded parents, and with worlds as records.
+/// and without recorded parents, with those up to an expected run, and with worlds as records.
 ///
 /// # Panics
 /// If they differ.
 pub fn assert_fast_search(place: &str, program: &Program, reference: &Outcome, count_all: bool) {
     let machine = Machine::new(Interp::new(program.clone()));
     let reference = result(reference, count_all);
-    for (workers, parents_max) in [(1, u64::MAX), (2, u64::MAX), (1, 0)] {
-        let options = Options { count_all, workers, parents_max, ..Options::default() };
+    for (workers, parents_max, expected) in [(1, u64::MAX, 0), (2, u64::MAX, 0), (1, 0, 0), (2, 1, 1)] {
+        let expected = program.properties.keys().rev().take(expected).collect();
+        let options = Options { count_all, workers, parents_max, expected, ..Options::default() };
         let interpreted = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
         assert_eq!(result(&interpreted, count_all), reference, "{place}: interpreted, {workers} workers");
         let compiled = || CompiledMachine::new(&machine, Jit::compiling_after(0, program.clone()));

@@ -421,7 +421,7 @@ impl Env for Scene<'_> {
             Effect::StopTimer(timer) => drop(self.timers_here().remove(&timer)),
         }
     }
-    fn choose(&mut self, _: TyId, among: &[Value]) -> Option<Value> {
+    fn choose(&mut self, _: TyId, among: &[Value], _: u64) -> Option<Value> {
         self.is_disabled = among.is_empty();
         self.picks.one_of(among).cloned()
     }

@@ -9,6 +9,9 @@ pub const HIDDEN: char = '#';
 /// The field of a node that holds its handlers that wait, by their tickets.
 pub const WAITS: &str = "#waits";
 
+/// The field of a node that holds the calls that it has not answered yet: by the ticket of its own wait, the asker and the asker's ticket.
+pub const REPLIES: &str = "#replies";
+
 /// The field of a node that counts its waits, unless tickets are used again.
 pub const TICKETS: &str = "#tickets";
 
@@ -114,12 +117,14 @@ impl Calls {
             .filter(|it| self.is_answer(message) && self.silent.contains(&it.fields()[1].tag()))
     }
 
-    fn ticket<'v>(&self, message: &'v Value) -> Option<&'v Value> {
+    /// The ticket of a request or an answer.
+    pub fn ticket<'v>(&self, message: &'v Value) -> Option<&'v Value> {
         let last = message.fields().last().filter(|_| (self.first..self.release).contains(&message.tag()))?;
         if self.is_answer(message) { Some(last) } else { last.fields().first() }
     }
 
-    fn is_answer(&self, message: &Value) -> bool {
+    /// Whether a message with a ticket is an answer, and no request.
+    pub fn is_answer(&self, message: &Value) -> bool {
         (message.tag() - self.first) % 2 == 1
     }
 }
@@ -151,7 +156,7 @@ impl Program {
         stmts.any(|stmt| matches!(stmt.kind, StmtKind::Assign(_, Rvalue::Choose(_))))
     }
 
-    /// Whether the result of an event can be anything but one new state of its node, and some more packets.
+    /// Whether the result of an event can be anything but one new state of its node, and some more packets at the end of their queues.
     pub fn chooses_or_releases(&self) -> bool {
         self.calls.is_some() || self.ordered.is_some() || self.chooses()
     }

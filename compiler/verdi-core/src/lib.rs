@@ -10,6 +10,7 @@
 
 mod build;
 mod calls;
+mod candidates;
 mod ir;
 mod observers;
 mod ops;
@@ -26,8 +27,8 @@ mod walk;
 
 pub use build::FunctionBuilder;
 pub use calls::{
-    ANSWER, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, PromptAnswers, TICKET,
-    TICKETS, WAITS, is_hidden, shown_field,
+    ANSWER, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, PromptAnswers, REPLIES,
+    TICKET, TICKETS, WAITS, is_hidden, shown_field,
 };
 pub use ir::*;
 

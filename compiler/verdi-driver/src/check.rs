@@ -5,6 +5,7 @@
 //! `evidence` and `lasso` explain counterexamples.
 
 mod beginning;
+pub(crate) mod budget;
 pub(crate) mod evidence;
 pub mod generic;
 pub(crate) mod ladder;
@@ -23,11 +24,13 @@ pub(crate) mod time;
 mod unbounded;
 pub(crate) mod verdict;
 
+use crate::numbers::grouped;
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict, Work};
 use crate::session::Session;
 use crate::trace::Layer;
+use budget::within_limits;
 use evidence::trace_for;
 use lasso::trace_of_lasso;
 use prepare::{Prepared, prepare};
@@ -40,7 +43,8 @@ use verdi_core::{Expect, Program, PropertyId, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Coverage, StopReason};
 use verdi_hir::{hir, lower};
-use verdi_machine::resident_bytes;
+use verdi_interp::Interp;
+use verdi_machine::{Machine, TooManyFirstWorlds, resident_bytes};
 use verdict::{PropertyVerdict, limits, stop_reason, verdict_of};
 
 /// The report of a check, and the program that was searched.
@@ -87,19 +91,32 @@ pub(crate) fn run(
         Ok(reductions) => reductions,
         Err(unsound) => return Ok(Err(unsound)),
     };
+    let search_limits = search::explore_options(options);
+    let machine = || Machine::new(Interp::new(Arc::clone(&program)));
+    if let Ok(Err(found)) =
+        within_limits(&search_limits, reporter.stop_flag(), || machine().limit_first_worlds())
+    {
+        return Ok(Err(vec![too_many_first_worlds(found, check)]));
+    }
     let is_at_limit = || {
         options.until.is_some_and(|until| Instant::now() > until)
             || options.memory.is_some_and(|memory| resident_bytes() > memory / 2)
             || reporter.stop()
     };
-    for rule in endless_rules(reductions.searched(&program), &is_at_limit) {
+    let endless = || endless_rules(reductions.searched(&program), &is_at_limit);
+    for rule in within_limits(&search_limits, reporter.stop_flag(), endless).unwrap_or_default() {
         reporter.warn(&session.files, unbounded_warning(&program, rule, check));
     }
     let mut memory = None;
     let refinements: Vec<_> = lowered
         .refinements
         .iter()
-        .map(|refinement| refinement::check(&program, refinement, options, reporter, &report))
+        .map(|refinement| {
+            let interrupted = reporter.stop_flag();
+            let check = || refinement::check(&program, refinement, options, reporter, &report);
+            within_limits(&search_limits, interrupted, check)
+                .unwrap_or_else(|reason| refinement::stopped(refinement, reason))
+        })
         .collect();
     let mut remaining = Arc::clone(&program);
     refinements.iter().for_each(|refinement| refinement.drop_carried(Arc::make_mut(&mut remaining)));
@@ -132,6 +149,15 @@ fn accept_one_violation(rows: &mut [Row]) {
             (row.expect, row.expected) = (Expect::Holds, true);
         }
     }
+}
+
+fn too_many_first_worlds(found: TooManyFirstWorlds, check: &hir::Check) -> Diagnostic {
+    let message = format!("this check has at least {} first worlds", grouped(found.count));
+    Diagnostic::error(codes::V0708, found.span, message)
+        .label(found.cause)
+        .also(check.span, "in this check")
+        .note(format!("there must be fewer than {}", grouped(TooManyFirstWorlds::LIMIT as u64)))
+        .note("choose among fewer values, or use fewer nodes; with `clocks`, make `tick` longer or `skew` shorter")
 }
 
 /// The warning that a check has infinitely many worlds. It comes before the search, which may take long.

@@ -1,6 +1,8 @@
 //! Callbacks for results as they come.
 
 use crate::results::{CheckReport, TestReport};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_explore::Stats;
 use verdi_hir::hir::Check;
@@ -58,6 +60,11 @@ pub trait Reporter {
     /// Whether to interrupt the search, which is then inconclusive.
     fn stop(&self) -> bool {
         false
+    }
+
+    /// A flag whose being set implies [`Self::stop`], for work that cannot ask this thread.
+    fn stop_flag(&self) -> Option<Arc<AtomicBool>> {
+        None
     }
 }
 

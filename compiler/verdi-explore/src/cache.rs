@@ -10,6 +10,7 @@ mod tally;
 mod view;
 
 pub(crate) use answers::AnswerCache;
+pub(crate) use deadlock_check::DeadlockCheck;
 pub(crate) use goal::Goal;
 pub(crate) use observers::ObserverCache;
 pub(crate) use predicates::PredicateCache;

@@ -24,7 +24,7 @@
 //! | `retrace`, `guide`, `local_steps` | finds the runs to what a search found that recorded no parents |
 //!
 //! Answers, counts and counterexamples are the same for any number of workers. A search begins sequentially and records
-//! the parent of each world. If it finds something later, a second, sequential search over a fresh model rebuilds the runs. After a large search,
+//! the parent of each world, for longer if its check claims that some run exists. If it finds something later, a second, sequential search over a fresh model rebuilds the runs. After a large search,
 //! that one leaves out most worlds that are not on the way.
 
 mod attempts;
@@ -207,8 +207,10 @@ fn with_runs<'m>(
     let is_asymmetric =
         |result: &SearchResult| matches!(result.coverage, Coverage::Stopped(StopReason::Asymmetry(_)));
     let is_answered = |tally: &Tally, property: usize| tally.answers[property].is_some();
-    let (mut findings, stopped) = match &result.parents {
-        None if result.tally.has_findings() && !is_asymmetric(&result) => {
+    let traced = result.traced.take().filter(|(found, _)| found.covers(&result.tally));
+    let (mut findings, stopped) = match (&result.parents, traced) {
+        (None, Some((_, findings))) => (findings, None),
+        (None, None) if result.tally.has_findings() && !is_asymmetric(&result) => {
             // The second search needs its memory.
             drop(model);
             let (fresh, again) = retrace(&mut result, make, shape, options, &mut progress)?;
@@ -217,7 +219,7 @@ fn with_runs<'m>(
             }
             rebuild(&*fresh, &again.tally, again.parents.as_ref())
         }
-        parents => rebuild(&*model, &result.tally, parents.as_ref()),
+        (parents, _) => rebuild(&*model, &result.tally, parents.as_ref()),
     };
     if let Some(reason) = stopped {
         result.coverage = Coverage::Stopped(reason);

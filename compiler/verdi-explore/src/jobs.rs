@@ -3,7 +3,9 @@
 use crate::progress::Progress;
 use crate::{Stats, StopReason};
 use std::ops::{ControlFlow, Range};
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::thread::ScopedJoinHandle;
 use std::time::Duration;
 
 /// How often the first thread checks whether the others are done.
@@ -65,21 +67,27 @@ impl Jobs {
         let mut workers = workers.into_iter();
         let first = workers.next()?;
         let others: Vec<W> = workers.collect();
-        let working = AtomicUsize::new(others.len());
-        let (work, working) = (&work, &working);
+        let work = &work;
         std::thread::scope(|scope| {
-            for worker in others {
+            let spawn = |worker| {
                 scope.spawn(move || {
-                    work(worker, &mut || !self.halt.load(Ordering::Relaxed));
-                    working.fetch_sub(1, Ordering::Release);
-                });
-            }
-            work(first, &mut poll);
+                    self.halt_on_panic(|| work(worker, &mut || !self.halt.load(Ordering::Relaxed)))
+                })
+            };
+            let threads: Vec<_> = others.into_iter().map(spawn).collect();
+            let own = self.halt_on_panic(|| work(first, &mut poll));
             // Only this thread checks the time.
-            while working.load(Ordering::Acquire) > 0 && poll() {
+            while !threads.iter().all(ScopedJoinHandle::is_finished) && poll() {
                 std::thread::sleep(POLL_INTERVAL);
             }
+            let ends = threads.into_iter().map(|thread| thread.join().flatten());
+            ends.fold(own, Result::and).unwrap_or_else(|panic| resume_unwind(panic));
         });
         stopped
+    }
+
+    /// Stops the other threads if one unwinds, as it does when its [`Budget`](verdi_machine::Budget) is used up.
+    fn halt_on_panic(&self, work: impl FnOnce()) -> std::thread::Result<()> {
+        catch_unwind(AssertUnwindSafe(work)).inspect_err(|_| self.halt.store(true, Ordering::Relaxed))
     }
 }

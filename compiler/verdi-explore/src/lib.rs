@@ -33,6 +33,7 @@ mod random;
 mod recent_results;
 mod reference;
 mod refinement;
+mod reorder;
 mod replay;
 mod shrink;
 mod symbolic;
@@ -59,6 +60,7 @@ pub use random::{
 };
 pub use reference::explore;
 pub use refinement::RefinementModel;
+pub use reorder::reorder;
 pub use replay::{ReplayError, ReplayFailure, replay, step};
-pub use shrink::{shrink, shrink_within};
+pub use shrink::{CachedModel, shrink, shrink_within};
 pub use tuning::{ORDERS_MIN, SHARED_FROM};

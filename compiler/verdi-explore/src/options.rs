@@ -67,7 +67,7 @@ pub struct Options {
     /// those that it leaves out.
     pub interchangeable: Vec<Vec<u32>>,
     /// Groups of interchangeable nodes that are too small for that: worlds could not be packed any more. A search that takes dead packets out of
-    /// flight packs none anyway, and uses them in the same way.
+    /// flight, or whose waits have tickets, packs none anyway, and uses them in the same way.
     pub small_groups: Vec<Vec<u32>>,
     /// The number of worlds from which on a search is large. It then begins again.
     pub large_from: u64,
@@ -76,6 +76,9 @@ pub struct Options {
     pub few_renamings: u64,
     /// The fast search records the parents of this many worlds. If there are more, another search finds the runs to what it found.
     pub parents_max: u64,
+    /// The properties that will probably be answered with a run. Until they are, the fast search may record many more parents, so that it
+    /// need not be repeated.
+    pub expected: Vec<PropertyId>,
     /// What the fast search does with packets that have no effect any more.
     pub dead_packets: DeadPacketUse,
     /// Whether the fast search leaves out steps that only use up a packet or a firing of a bounded rule. As with dead packets, the caller has to
@@ -114,6 +117,7 @@ impl Default for Options {
             large_from: LARGE_FROM,
             few_renamings: FEW_RENAMINGS,
             parents_max: PARENTS_MAX,
+            expected: Vec::new(),
             dead_packets: DeadPacketUse::Keep,
             skips_futile: false,
             symbolic: SymbolicUse::Never,
@@ -130,6 +134,11 @@ impl Options {
     /// The groups of nodes that are, or may be, treated as interchangeable.
     pub(crate) fn groups(&self) -> &[Vec<u32>] {
         if self.symmetric.is_empty() { &self.interchangeable } else { &self.symmetric }
+    }
+
+    /// The groups that a search may use without being asked, if it packs no worlds.
+    pub(crate) fn groups_for_records(&self) -> &[Vec<u32>] {
+        if self.interchangeable.is_empty() { &self.small_groups } else { &self.interchangeable }
     }
 
     /// The properties that end the search once all of them are answered, by position. None if it counts all worlds.

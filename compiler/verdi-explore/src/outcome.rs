@@ -1,6 +1,6 @@
 use std::time::Duration;
 use verdi_core::PropertyId;
-use verdi_machine::{Choice, Fault};
+use verdi_machine::{Choice, Exhausted, Fault};
 
 /// The result of a search.
 #[derive(Clone, Debug)]
@@ -17,6 +17,20 @@ pub struct Outcome {
     pub coverage: Coverage,
     /// The amount of work.
     pub stats: Stats,
+}
+
+impl Outcome {
+    /// That of a search that has found nothing about a number of properties.
+    pub fn stopped(properties: usize, reason: StopReason, stats: Stats) -> Self {
+        Self {
+            answers: vec![Answer::NotFound; properties],
+            undecided: Vec::new(),
+            untraced: Vec::new(),
+            fault: None,
+            coverage: Coverage::Stopped(reason),
+            stats,
+        }
+    }
 }
 
 /// What a search found about a property.
@@ -112,6 +126,16 @@ impl Limits {
     /// Whether no limit forbade a step.
     pub fn none(&self) -> bool {
         *self == Self::default()
+    }
+}
+
+impl From<Exhausted> for StopReason {
+    fn from(limit: Exhausted) -> Self {
+        match limit {
+            Exhausted::Time => Self::Time,
+            Exhausted::Memory => Self::Memory,
+            Exhausted::Interrupted => Self::Interrupted,
+        }
     }
 }
 

@@ -14,6 +14,8 @@ pub enum Feature {
     WorldRules,
     /// Handlers wait, choose or declare their fairness, or messages keep their order.
     Waits,
+    /// Waits have tickets, which are released when they end.
+    Tickets,
     /// Time passes.
     Clocks,
     /// It does so without a bound, so instants are forgotten.
@@ -77,6 +79,8 @@ pub enum Feature {
     Words,
     /// The search notes the steps of single nodes, which lead a second one to what it has found.
     Guide,
+    /// It records the parents of worlds until it has found the runs that are expected.
+    MoreParents,
     /// A search that runs out of memory begins again with more reductions.
     SecondTry,
 }
@@ -177,8 +181,13 @@ const EXCLUSIONS: &[Exclusion] = &[
     ),
     leave_out(
         &[Guide],
-        &[PartialOrder, PartialOrderIfSound, WorldRules, Disk],
+        &[PartialOrder, PartialOrderIfSound, WorldRules, Waits, Disk],
         "it would not see every step",
+    ),
+    leave_out(
+        &[MoreParents],
+        &[Guide, Disk, Checkpoint, Hosts, DeadPackets, DeadPacketsIfWorthwhile],
+        "a second search finds the runs, so that they do not depend on how the first one was made",
     ),
     leave_out(
         &[AutomaticSymmetry],
@@ -187,6 +196,8 @@ const EXCLUSIONS: &[Exclusion] = &[
     ),
     leave_out(&[AutomaticSymmetry], &[WorldLimit, Disk, Checkpoint], "the search cannot begin again"),
     leave_out(&[Words], &[Symmetry, PartialOrder, PartialOrderIfSound], "this reduction needs records"),
+    leave_out(&[Words], &[Tickets], "a release has to look at every packet in flight"),
+    leave_out(ALL_SYMBOLIC, &[Waits], ONE_RESULT),
     leave_out(ALL_SYMBOLIC, &[WorldRules, PacketContents], "it takes a step in many bags of packets at once"),
     leave_out(
         ALL_SYMBOLIC,

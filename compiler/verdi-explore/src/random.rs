@@ -17,6 +17,7 @@ mod walk;
 
 pub use candidates::Candidate;
 pub use nearest::nearest_worlds;
+pub(crate) use sampler::StepKey;
 pub use sampler::{Changes, Sampler, StepOutcome};
 pub(crate) use scout::scout;
 pub use walk::{Walk, WalkEnd};

@@ -2,13 +2,13 @@
 //!
 //! A search visits each world once, so this checks each step once.
 
-use crate::random::{Sampler, StepOutcome};
+use crate::random::{Sampler, StepKey, StepOutcome};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use verdi_core::PropertyId;
 use verdi_machine::{
-    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Mentions, Predicate, Shape, StepRelation,
-    Update, WorldMoves, WorldPart,
+    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Mentions, Outcome, Predicate, Shape,
+    StepRelation, Tickets, Update, WorldMoves, WorldPart,
 };
 
 /// A model with one more predicate: whether all steps from a world are allowed.
@@ -26,8 +26,8 @@ pub struct RefinementModel<'p, S> {
 /// Checks the steps of worlds, and remembers which are allowed.
 struct StepChecker<'p> {
     sampler: Sampler<'p>,
-    /// The id of the events of each step, by the number that identifies the step.
-    events: FxHashMap<u64, u32>,
+    /// The id of the events of each step.
+    events: FxHashMap<StepKey, u32>,
     allowed: FxHashSet<(u32, u32, u32)>,
 }
 
@@ -136,6 +136,10 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
         self.model.driven(vars, packet, head)
     }
 
+    fn outcomes(&self, firing: u32, state: u32) -> Result<Vec<Outcome>, Fault> {
+        self.model.outcomes(firing, state)
+    }
+
     fn update(&self, firing: u32, state: u32) -> Result<Update, Fault> {
         self.model.update(firing, state)
     }
@@ -158,6 +162,18 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
 
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
         self.model.world_moves(world)
+    }
+
+    fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves {
+        self.model.prompt_moves(world)
+    }
+
+    fn tickets(&self) -> &dyn Tickets {
+        self.model.tickets()
+    }
+
+    fn place_in_queue(&self, queue: &[u32], packet: u32) -> usize {
+        self.model.place_in_queue(queue, packet)
     }
 
     fn projection(&self, predicate: u32, node: u32, state: u32) -> u32 {

@@ -1,11 +1,13 @@
 //! Shortens a run without losing what it shows.
 
+mod cached;
 mod evidence;
 mod reduce;
 mod shortest;
 
 use crate::progress::Progress;
 use crate::{Go, Options, Run, Stats};
+pub use cached::CachedModel;
 use evidence::Evidence;
 use verdi_core::PropertyId;
 use verdi_machine::{Choice, Model};

@@ -74,5 +74,10 @@ pub(crate) const UNUSED_STEPS_BYTES: u64 = 4 << 20;
 /// The parents of so many worlds are recorded, by one thread. A larger search uses all, and leaves the runs to a second one.
 pub(crate) const PARENTS_MAX: u64 = 1 << 16;
 
+/// Until it has found the runs that its check claims to exist, a search records the parents of so many worlds, if these take no more than
+/// one in so many bytes of the memory. That one thread is faster than all of them and a second search.
+pub(crate) const EXPECTED_PARENTS_MAX: u64 = 1 << 24;
+pub(crate) const PARENTS_SHARE_OF_MEMORY: u64 = 16;
+
 /// A search with more worlds is worth the help of other machines. One machine needs about a second for them.
 pub const SHARED_FROM: u64 = 1 << 20;

@@ -28,7 +28,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::{SmolStr, format_smolstr};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
-use verdi_core::{ANSWER, Fairness, HIDDEN, Op, TICKET, WAITS};
+use verdi_core::{ANSWER, Fairness, HIDDEN, Op, REPLIES, TICKET, WAITS};
 
 pub(crate) use reach::reached;
 pub(crate) use rest::waits;
@@ -42,9 +42,6 @@ pub(crate) const SYSTEM_PLACES_MAX: usize = 20_000;
 
 /// The timer whose firing is a step of the rule `resume`. It is never armed.
 pub(crate) const RESUME: &str = "#resume";
-
-/// The field with the tickets of the calls that waiting handlers still have to answer, if tickets are used again.
-pub(crate) const REPLIES: &str = "#replies";
 
 /// The message that stands for a release.
 pub(crate) const RELEASE: &str = "#Release";

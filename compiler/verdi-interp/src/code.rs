@@ -37,6 +37,12 @@ pub(crate) enum Instr {
         cond: Operand,
         otherwise: At,
     },
+    /// Precedes one of the [`candidate_lists`](verdi_core::Function::candidate_lists). If the environment knows what is chosen from it, assigns
+    /// that and continues after the `choose`. It costs no fuel of its own.
+    RepeatChoice {
+        chosen: LocalId,
+        end: At,
+    },
     /// Opens a loop over a list.
     LoopStart(Operand),
     /// Assigns the next element. If there is none, closes the loop and continues at `end`.

@@ -1,10 +1,11 @@
 use crate::code::{At, Code, Instr, NO_STMT};
 use crate::last;
-use verdi_core::{Block, Function, Label, Operand, Program, Rvalue, Span, Stmt, StmtKind};
+use std::collections::BTreeMap;
+use verdi_core::{Block, Function, Label, LocalId, Operand, Program, Rvalue, Span, Stmt, StmtKind};
 
 /// Turns the body of a function into instructions.
 pub(crate) fn flatten(program: &Program, function: &Function) -> Code {
-    let mut layout = Layout::default();
+    let mut layout = Layout { candidate_lists: function.candidate_lists(program), ..Layout::default() };
     layout.todo.push(Todo::Stmts(&function.body.stmts));
     while let Some(todo) = layout.todo.pop() {
         layout.resume(todo);
@@ -26,6 +27,9 @@ struct Layout<'a> {
     open: Vec<Open>,
     /// The number of statements that were begun.
     stmts: u32,
+    candidate_lists: BTreeMap<LocalId, LocalId>,
+    /// The [`Instr::RepeatChoice`] whose `choose` is the next one.
+    repeat: Option<At>,
 }
 
 /// Something that remains to be done.
@@ -102,6 +106,7 @@ impl<'a> Layout<'a> {
         let here = self.here();
         if let Instr::Jump { to, .. }
         | Instr::Branch { otherwise: to, .. }
+        | Instr::RepeatChoice { end: to, .. }
         | Instr::LoopNext { end: to, .. } = &mut self.code.instrs[from]
         {
             *to = here;
@@ -116,9 +121,17 @@ impl<'a> Layout<'a> {
     }
 
     fn stmt(&mut self, stmt: &'a Stmt) {
+        if let Some(&chosen) = stmt.empties().and_then(|list| self.candidate_lists.get(&list)) {
+            self.repeat = Some(self.add(stmt.span, NO_STMT, Instr::RepeatChoice { chosen, end: LATER }));
+        }
         let first = self.here();
         self.stmts += 1;
         self.lay_out(stmt);
+        if let Some(repeat) =
+            self.repeat.take_if(|_| matches!(stmt.kind, StmtKind::Assign(_, Rvalue::Choose(_))))
+        {
+            self.land(repeat);
+        }
         // The first instruction of a statement reads all its operands.
         let locals = stmt.operands().into_iter().filter_map(|operand| match operand {
             Operand::Local(local) => Some(local),

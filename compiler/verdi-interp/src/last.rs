@@ -14,6 +14,10 @@ pub(crate) fn find(program: &Program, function: &Function, code: &mut Code) {
     let mut after = live.nothing();
     for at in 0..code.instrs.len() {
         live.after(code, at, &mut after);
+        // What is read later is the new value of the local that an instruction assigns.
+        if let Instr::Assign(local, _) | Instr::Call(Some(local), ..) = code.instrs[at] {
+            remove(&mut after, local.as_u32());
+        }
         let is_shared = |local: LocalId| match program.types.get(function.locals[local].ty) {
             Ty::Bool | Ty::Int | Ty::Node | Ty::Caller => false,
             Ty::Str | Ty::List(_) | Ty::Set(_) | Ty::Map(..) | Ty::Data(_) => true,
@@ -97,6 +101,7 @@ impl Live {
             Instr::TakeField(..) => {}
             // `after` handles what these assign and where they lead.
             Instr::Jump { .. } | Instr::Branch { .. } | Instr::LoopNext { .. } | Instr::Return(_) => {}
+            Instr::RepeatChoice { .. } => {}
             Instr::LoopStart(_) | Instr::Assert(..) | Instr::Node(_) | Instr::Rule(_) => {}
         }
         code.last[at].iter().for_each(|local| add(bits, local.as_u32()));
@@ -106,7 +111,7 @@ impl Live {
     fn after(&self, code: &Code, at: At, bits: &mut Bits) {
         match &code.instrs[at] {
             Instr::Jump { to, .. } => bits.copy_from_slice(self.known(*to)),
-            Instr::Branch { otherwise, .. } => {
+            Instr::Branch { otherwise, .. } | Instr::RepeatChoice { end: otherwise, .. } => {
                 bits.copy_from_slice(self.known(at + 1));
                 add_all(bits, self.known(*otherwise));
             }

@@ -24,6 +24,8 @@ pub(crate) struct Run<'a, F> {
     /// The running loops of all frames, the innermost last.
     loops: Vec<Loop>,
     fuel: u64,
+    /// The fuel at the last [`Instr::RepeatChoice`].
+    fuel_before_list: u64,
 }
 
 /// A function that is running.
@@ -68,6 +70,7 @@ impl<'a, F: Tracer> Run<'a, F> {
             locals: Vec::new(),
             loops: Vec::new(),
             fuel: FUEL_MAX,
+            fuel_before_list: FUEL_MAX,
         }
     }
 
@@ -129,6 +132,7 @@ impl<'a, F: Tracer> Run<'a, F> {
             Instr::Branch { cond, otherwise } => {
                 return Ok(if self.get(*cond).as_bool() { Flow::Next } else { Flow::To(*otherwise) });
             }
+            Instr::RepeatChoice { chosen, end } => return Ok(self.repeat_choice(*chosen, *end)),
             Instr::LoopStart(list) => {
                 let list = self.get(*list).as_list().clone();
                 self.release();
@@ -144,6 +148,17 @@ impl<'a, F: Tracer> Run<'a, F> {
             Instr::Rule(action) => self.rule_action(action)?,
         }
         Ok(Flow::Next)
+    }
+
+    fn repeat_choice(&mut self, chosen: LocalId, end: At) -> Flow {
+        self.fuel += 1;
+        self.fuel_before_list = self.fuel;
+        let Some((value, fuel)) = self.env.repeat_choice(self.ty(Operand::Local(chosen))) else {
+            return Flow::Next;
+        };
+        self.fuel -= fuel;
+        self.set(chosen, value);
+        Flow::To(end)
     }
 
     fn node_action(&mut self, action: &NodeAction) {
@@ -271,7 +286,8 @@ impl<'a, F: Tracer> Run<'a, F> {
             },
             Rvalue::Choose(list) => {
                 let (ty, list) = (self.ty(Operand::Local(dest)), self.read(*list));
-                self.env.choose(ty, list.as_list()).ok_or_else(|| fault(span, FaultKind::NothingToChoose))?
+                let chosen = self.env.choose(ty, list.as_list(), self.fuel_before_list - self.fuel);
+                chosen.ok_or_else(|| fault(span, FaultKind::NothingToChoose))?
             }
             Rvalue::Op(..) | Rvalue::Call(..) => unreachable!("`Run::step` and `flatten` do these"),
         })

@@ -5,10 +5,10 @@ use std::collections::HashSet;
 use std::hint::black_box;
 use std::path::Path;
 use std::sync::Arc;
-use verdi_core::{PacketStore, Program};
+use verdi_core::Program;
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
-use verdi_machine::{IndexedMachine, IndexedModel, IndexedWorld, Machine, PacketOp};
+use verdi_machine::{IndexedMachine, IndexedModel, IndexedWorld, Machine, Mover};
 
 /// The number of worlds that steps are taken from.
 const WORLDS: usize = 300;
@@ -123,21 +123,6 @@ fn after(
 ) -> Option<IndexedWorld> {
     let update = model.update(firing, state).ok()?;
     let mut next = world.clone();
-    if let (Some(node), Some(state)) = (target, update.state) {
-        next.nodes[node as usize] = state;
-    }
-    next.vars = update.vars.unwrap_or(next.vars);
-    for op in update.packets {
-        match op {
-            PacketOp::Remove(id) => {
-                if let Some(at) = next.packets.iter().position(|known| *known == id) {
-                    next.packets.remove(at);
-                }
-            }
-            PacketOp::Add(id) if model.shape().packets == PacketStore::Set && next.packets.contains(&id) => {}
-            PacketOp::Add(id) => next.packets.push(id),
-        }
-    }
-    next.packets.sort_unstable();
+    Mover::default().apply(model, &mut next, target, &update);
     Some(next)
 }

@@ -30,8 +30,9 @@ pub(crate) struct Functions {
     entries: PrimaryMap<FuncId, OnceLock<Option<Entry>>>,
     /// The number of calls of each function before it was compiled.
     calls: PrimaryMap<FuncId, AtomicU32>,
-    /// The number of calls that a function is not compiled for.
+    /// The number of calls that a small function is not compiled for, and the same for each function that was called.
     compile_after: u32,
+    thresholds: PrimaryMap<FuncId, OnceLock<u32>>,
     /// Their addresses, for calls from compiled code.
     addresses: Box<[AtomicUsize]>,
     compiler: Mutex<Compiler>,
@@ -62,7 +63,8 @@ impl Functions {
         };
         let entries = shared.program.functions.keys().map(|_| OnceLock::new()).collect();
         let calls = shared.program.functions.keys().map(|_| AtomicU32::new(0)).collect();
-        Self { entries, calls, compile_after, addresses, compiler: Mutex::new(compiler) }
+        let thresholds = shared.program.functions.keys().map(|_| OnceLock::new()).collect();
+        Self { entries, calls, compile_after, thresholds, addresses, compiler: Mutex::new(compiler) }
     }
 
     /// The code of a function that is called now; `None` if this call is not to run natively.
@@ -72,12 +74,25 @@ impl Functions {
         uses: &PrimaryMap<FuncId, Uses>,
         func: FuncId,
     ) -> Option<Entry> {
-        if self.entries[func].get().is_none()
-            && self.calls[func].fetch_add(1, Ordering::Relaxed) < self.compile_after
-        {
+        if self.entries[func].get().is_none() && self.count_calls(func, 1) < self.threshold(uses, func) {
             return None;
         }
         self.compile(shared, uses, func)
+    }
+
+    /// Counts calls that the reference engine has run. Returns the earlier count.
+    pub(crate) fn count_calls(&self, func: FuncId, calls: u32) -> u32 {
+        self.calls[func].fetch_add(calls, Ordering::Relaxed)
+    }
+
+    /// The number of calls after which a function is compiled. Like the time for that, it grows with the code of all that it calls.
+    fn threshold(&self, uses: &PrimaryMap<FuncId, Uses>, func: FuncId) -> u32 {
+        *self.thresholds[func].get_or_init(|| {
+            let mut all = Vec::new();
+            add_after_callees(uses, func, &mut BTreeSet::new(), &mut all);
+            let stmts: usize = all.iter().map(|func| uses[*func].stmts).sum();
+            self.compile_after.saturating_mul(stmts.div_ceil(STMTS_SMALL) as u32)
+        })
     }
 
     /// A function's code, which is compiled now if it was not before; `None` if it cannot be.
@@ -147,14 +162,24 @@ impl Compiler {
             debug_assert!(false, "{error:?}\n{}", self.context.func.display());
             return None;
         }
+        // The register allocator would clear its tables at their largest size for each value of all later functions.
+        if uses[func].stmts > STMTS_REUSED_MAX {
+            self.context = Context::new();
+        }
         let deepest = uses[func].callees.iter().map(|callee| self.stacks[*callee]).max();
         self.stacks[func] = compiled.frame + deepest.unwrap_or(HELPERS);
         Some(id)
     }
 }
 
+/// A function is small if it has at most so many statements, with all that it calls.
+const STMTS_SMALL: usize = 256;
+
 /// Functions with more statements are not compiled, because the time that takes grows faster than their size.
 const STMTS_MAX: usize = 20_000;
+
+/// The memory for compiling a function of more statements is not used again.
+const STMTS_REUSED_MAX: usize = 500;
 
 /// The most bytes of the stack that helpers need. Those that follow nested values make sure of more by themselves.
 const HELPERS: usize = 16 << 10;

@@ -1,6 +1,7 @@
 //! The context that compiled code reads and writes.
 #![expect(unsafe_code, reason = "compiled code reads and writes a context by its layout")]
 
+use crate::chooser::Chooser;
 use crate::object::Object;
 use crate::scratch::Scratch;
 use crate::shared::Shared;
@@ -38,6 +39,7 @@ pub(crate) struct Context {
     effect_capacity: u64,
     shared: *const Shared,
     pub(crate) scratch: Scratch,
+    pub(crate) chooser: Chooser,
     effect_buffer: Vec<u64>,
 }
 
@@ -114,6 +116,7 @@ impl Context {
             effect_capacity: 0,
             shared: ptr::null(),
             scratch: Scratch::default(),
+            chooser: Chooser::default(),
             effect_buffer: Vec::new(),
         })
     }

@@ -24,6 +24,7 @@ use cranelift_codegen::ir::{self, Block, InstBuilder, MemFlagsData, SigRef, Stac
 use cranelift_entity::{EntitySet, PrimaryMap};
 use cranelift_frontend::FunctionBuilder;
 use place::Place;
+use std::collections::BTreeMap;
 use verdi_core::{Function, Label, LocalId, Operand, TyId};
 
 /// The words of a value.
@@ -38,6 +39,9 @@ struct Emit<'a, 'b> {
     places: PrimaryMap<LocalId, Place>,
     /// The locals whose collections may be scratch objects.
     scratchy: EntitySet<LocalId>,
+    /// See [`Function::candidate_lists`]. While the code of one is compiled, `after_choice` is the block that follows its `choose`.
+    candidate_lists: BTreeMap<LocalId, LocalId>,
+    after_choice: Option<Block>,
     ctx: ir::Value,
     result: ir::Value,
     /// The block that every failure jumps to.

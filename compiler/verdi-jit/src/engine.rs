@@ -42,8 +42,8 @@ impl Jit {
         Self::compiling_after(0, program)
     }
 
-    /// As [`Jit::new`], but the reference engine runs the first `calls` calls of each function. Compiling a function
-    /// takes as long as some hundred calls, which a short search does not make.
+    /// As [`Jit::new`], but the reference engine runs the first `calls` calls of a small function, and more of a larger one.
+    /// Compiling takes as long as hundreds of calls, which a short search does not make.
     pub fn compiling_after(calls: u32, program: impl Into<Arc<Program>>) -> Self {
         let program = program.into();
         let interp = Interp::new(Arc::clone(&program));
@@ -66,6 +66,11 @@ impl Jit {
     /// A function's code, if it can be compiled.
     pub(crate) fn entry(&self, func: FuncId) -> Option<Entry> {
         self.functions.get(&self.shared, &self.uses, func)
+    }
+
+    /// Counts runs of a function in the reference engine, which bring its compilation nearer.
+    pub(crate) fn count_calls(&self, func: FuncId, calls: usize) {
+        self.functions.count_calls(func, calls as u32);
     }
 
     /// Runs `work` with a context that is ready for a call.

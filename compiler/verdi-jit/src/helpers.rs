@@ -54,6 +54,10 @@ pub(crate) enum Helper {
     /// Puts a value in a box: the constructor at this position with the arguments as fields. Faults if it nests too
     /// deep.
     Box(u64),
+    /// Chooses an element of a list. Faults if there is none.
+    Choose,
+    /// Has the same result before the list is made, if it is known. It does not come to its end otherwise, which is no fault.
+    RepeatChoice,
 }
 
 /// The entry from compiled code; 0 if the helper came to its end.
@@ -120,6 +124,13 @@ impl<'a> Run<'a> {
             }
             Helper::List => self.list_of(),
             Helper::Box(tag) => self.boxed(tag),
+            Helper::Choose => {
+                let list = self.object(0);
+                self.ctx.chooser.choose(self.call.result, list, self.ctx.fuel, self.out)
+            }
+            Helper::RepeatChoice => {
+                self.ctx.chooser.repeat(self.call.result, &mut self.ctx.fuel, self.out).then_some(())
+            }
         }
     }
 

@@ -10,6 +10,7 @@
 mod anchored;
 mod column;
 mod id_table;
+mod kind_layout;
 mod node;
 mod observers;
 mod predicate;
@@ -28,7 +29,7 @@ use std::sync::Arc;
 use verdi_core::Value;
 use verdi_machine::{
     BadSave, Choice, Fault, Firing, Firings, Guard, IndexedMachine, IndexedModel, IndexedWorld, Machine,
-    Mentions, Shape, States, Update, WorldMoves, WorldPart,
+    Mentions, Outcome, Shape, States, Tickets, Update, WorldMoves, WorldPart,
 };
 
 /// The indexed model of a machine, accelerated by native code. Everything that has no native implementation,
@@ -44,6 +45,9 @@ pub struct CompiledMachine<'m> {
     packet_keys: Column<u64>,
     vars: IdTable,
     events: IdTable,
+    /// The choices with chosen values, and the messages that stand for releases.
+    choices: IdTable,
+    releases: IdTable,
     reactions: Column<Reaction>,
     predicates: Vec<CompiledPredicate>,
     /// The values of the binders of each choice whose guard was asked.
@@ -83,6 +87,8 @@ impl<'m> CompiledMachine<'m> {
             packet_keys: Column::default(),
             vars: IdTable::default(),
             events: IdTable::default(),
+            choices: IdTable::default(),
+            releases: IdTable::default(),
             reactions: Column::default(),
             predicates,
             guard_args: Column::default(),
@@ -168,6 +174,10 @@ impl IndexedModel for CompiledMachine<'_> {
         self.indexed.driven(vars, packet, head)
     }
 
+    fn outcomes(&self, firing: u32, state: u32) -> Result<Vec<Outcome>, Fault> {
+        self.find_outcomes(firing, state)
+    }
+
     fn update(&self, firing: u32, state: u32) -> Result<Update, Fault> {
         let mut found = None;
         self.react([(0, firing)].into_iter(), state, &mut |_, update| found = Some(update));
@@ -198,7 +208,19 @@ impl IndexedModel for CompiledMachine<'_> {
     }
 
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        self.indexed.world_moves(world)
+        self.indexed.world_moves_with(self, world)
+    }
+
+    fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves {
+        self.indexed.prompt_moves_with(self, world)
+    }
+
+    fn tickets(&self) -> &dyn Tickets {
+        &self.indexed
+    }
+
+    fn place_in_queue(&self, queue: &[u32], packet: u32) -> usize {
+        self.indexed.place_in_queue(queue, packet)
     }
 
     fn projection(&self, predicate: u32, node: u32, state: u32) -> u32 {
@@ -303,7 +325,8 @@ impl IndexedModel for CompiledMachine<'_> {
     }
 
     fn bytes(&self) -> u64 {
-        let others = self.packets.bytes() + self.vars.bytes() + self.events.bytes();
+        let tables = [&self.packets, &self.vars, &self.events, &self.choices, &self.releases];
+        let others: u64 = tables.into_iter().map(IdTable::bytes).sum();
         let predicates: u64 = self.predicates.iter().map(CompiledPredicate::bytes).sum();
         self.indexed.bytes() + self.jit.bytes() + others + predicates
     }

@@ -8,6 +8,7 @@
 //! Compiled code (`emit`, `compile`) only detects that something went wrong. The reference engine then runs the call
 //! again and reports what and where, so that the faults of both engines agree by construction.
 
+mod chooser;
 mod compile;
 mod context;
 mod convert;

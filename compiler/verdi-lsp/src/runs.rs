@@ -75,7 +75,7 @@ const PROGRESS: Duration = Duration::from_millis(250);
 
 /// Reports the progress of a search, which ends early if `stop` is set.
 struct Follower<'a> {
-    stop: &'a AtomicBool,
+    stop: &'a Arc<AtomicBool>,
     progress: &'a dyn Fn(String),
     reported: Option<Instant>,
 }
@@ -91,6 +91,10 @@ impl Reporter for Follower<'_> {
     fn stop(&self) -> bool {
         self.stop.load(Ordering::Relaxed)
     }
+
+    fn stop_flag(&self) -> Option<Arc<AtomicBool>> {
+        Some(Arc::clone(self.stop))
+    }
 }
 
 /// Runs something of a file, as it is in the editor.
@@ -98,7 +102,7 @@ pub(crate) fn run(
     documents: &Documents,
     path: &Path,
     subject: &Subject,
-    stop: &AtomicBool,
+    stop: &Arc<AtomicBool>,
     progress: &dyn Fn(String),
 ) -> RunResult {
     let version = documents.get(path).map_or(0, |document| document.version);

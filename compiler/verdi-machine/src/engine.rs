@@ -106,8 +106,13 @@ pub trait Env {
     fn store_field(&mut self, _field: FieldId, _value: Value) {}
     /// Node: a message, an output, or a change of a timer.
     fn effect(&mut self, _effect: Effect) {}
-    /// Node: one of some values of a type. `None` ends the call with a fault.
-    fn choose(&mut self, _ty: verdi_core::TyId, _among: &[Value]) -> Option<Value> {
+    /// Node: one of some values of a type. `None` ends the call with a fault. If they are one of the
+    /// [`candidate_lists`](verdi_core::Function::candidate_lists), `fuel` is what it has cost to make it and choose.
+    fn choose(&mut self, _ty: verdi_core::TyId, _among: &[Value], _fuel: u64) -> Option<Value> {
+        None
+    }
+    /// Node: the same before such a list is made, with its cost, if an earlier call has made it already.
+    fn repeat_choice(&mut self, _ty: verdi_core::TyId) -> Option<(Value, u64)> {
         None
     }
     /// Node, Rule: whether the call only finds out what a step can choose. Such a trial is no part of a run.

@@ -6,9 +6,12 @@
 //! running any function of the program.
 //!
 //! A firing at a node depends on the network's variables, on its own arguments and on the state of that node.
+//! If its handler chooses, it has an [`Outcome`] for each sequence of values. If it ends waits, its [`Update`] lists [`Release`]s, which a
+//! [`Mover`] applies to the packets and states that have their tickets.
+//!
 //! If only the guard of a rule reads more, its firings are listed all the same, each with a [`Guard`] that is asked in each world.
-//! Rules whose domains or bodies read more, or whose steps are not one [`Update`], are *world rules*: the model takes their steps for one
-//! whole world at a time.
+//! Rules whose domains or bodies read more are *world rules*, as are those that let time pass or start all nodes: the model takes their steps
+//! for one whole world at a time.
 //!
 //! A caller with an open operation cannot start another one. Therefore a firing lists the operations that it
 //! *waits for*, and the trace of a world determines which operations are open.
@@ -23,6 +26,7 @@ mod firings;
 mod footprint;
 mod machine;
 mod machine_ids;
+mod mover;
 mod moves;
 mod portable;
 mod predicates;
@@ -30,6 +34,7 @@ mod renaming;
 mod saved;
 mod states;
 mod table;
+mod tickets;
 mod traces;
 mod worlds;
 
@@ -38,8 +43,10 @@ pub use dead_packets::what_sees_dead_packets;
 pub use firings::Script;
 pub use footprint::{Footprint, NodeRef, StatePart};
 pub use machine::IndexedMachine;
+pub use mover::Mover;
 pub use saved::BadSave;
 pub use states::States;
+pub use tickets::{Release, Ticket, Tickets};
 
 use crate::{Choice, Fault};
 use std::ops::Range;
@@ -70,6 +77,20 @@ pub struct Shape {
     pub depth_max: Option<u64>,
     /// Whether there are world rules.
     pub has_world_rules: bool,
+    /// Whether there are others than [`Self::start`], which is enabled only in the initial world.
+    pub has_later_world_rules: bool,
+    /// Whether handlers choose. Then a firing has any number of [outcomes](IndexedModel::outcomes).
+    pub chooses: bool,
+    /// Whether updates may have releases.
+    pub has_tickets: bool,
+    /// The nodes whose states may hold the tickets of others.
+    pub holders: Vec<u32>,
+    /// Whether some answers come before all other steps; see [`IndexedModel::prompt_moves`].
+    pub has_prompt_answers: bool,
+    /// Whether a packet may join its queue elsewhere than at the end; see [`IndexedModel::place_in_queue`].
+    pub sorts_queues: bool,
+    /// Whether time passes. Then the states of nodes have countdowns.
+    pub has_clocks: bool,
     /// Whether a world can be [stuck](IndexedModel::is_stuck).
     pub may_get_stuck: bool,
     /// Whether several choices can keep the same promise of fairness; see [`IndexedModel::promised`].
@@ -216,7 +237,7 @@ pub struct Firings {
 }
 
 /// The effect of a firing on a world, apart from its counters.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Update {
     /// The new variables, if they change.
     pub vars: Option<u32>,
@@ -228,43 +249,28 @@ pub struct Update {
     pub events: Vec<u32>,
     /// Whether a client receives an output.
     pub outputs: bool,
+    /// The waits that end. They do so after the change of the state, and after `before_releases` of the changes of packets.
+    pub releases: Vec<Release>,
+    /// It is 0 if there are no releases.
+    pub before_releases: u32,
+}
+
+/// One of the ways in which a firing can happen.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Outcome {
+    /// The id of the firing's choice with the values that its handler has chosen.
+    pub choice: u32,
+    /// The effect, or the fault of the rule or of a handler.
+    pub update: Result<Update, Fault>,
 }
 
 /// A change of the packets in flight.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum PacketOp {
-    /// Adds a copy, at the end of its queue. A set that contains the packet does not change.
+    /// Adds a copy, usually at the end of its queue. A set that contains the packet does not change.
     Add(u32),
     /// Removes a copy, the first of its queue, if there is one.
     Remove(u32),
-}
-
-impl PacketOp {
-    /// Applies it to the [packets of a world](IndexedWorld::packets). `ends` returns the source and the destination of a packet.
-    #[inline]
-    pub fn apply(self, packets: &mut Vec<u32>, store: PacketStore, mut ends: impl FnMut(u32) -> (u32, u32)) {
-        match (self, store) {
-            (Self::Add(packet), PacketStore::Fifo) => {
-                let queue = ends(packet);
-                let at = packets.partition_point(|other| ends(*other) <= queue);
-                packets.insert(at, packet);
-            }
-            (Self::Remove(packet), PacketStore::Fifo) => {
-                if let Some(at) = packets.iter().position(|known| *known == packet) {
-                    packets.remove(at);
-                }
-            }
-            (Self::Add(packet), _) => match packets.binary_search(&packet) {
-                Ok(_) if store == PacketStore::Set => {}
-                Ok(at) | Err(at) => packets.insert(at, packet),
-            },
-            (Self::Remove(packet), _) => {
-                if let Ok(at) = packets.binary_search(&packet) {
-                    packets.remove(at);
-                }
-            }
-        }
-    }
 }
 
 /// A part of a world.
@@ -343,7 +349,14 @@ pub trait IndexedModel: Sync {
     /// of its queue; always true for bags and sets.
     fn driven(&self, vars: u32, packet: u32, head: bool) -> Firings;
 
-    /// The effect of a firing if its target has this state. The state is ignored if the firing has no target.
+    /// The outcomes of a firing if its target has this state, in the order of the chosen values. There are none if its handler has nothing to
+    /// choose from: then it is not enabled, and no bound holds it back. The state is ignored if the firing has no target.
+    ///
+    /// # Errors
+    /// There are too many. That is a fault of the rule, like one of its guard.
+    fn outcomes(&self, firing: u32, state: u32) -> Result<Vec<Outcome>, Fault>;
+
+    /// The effect of the only outcome of a firing, for a model that does not [choose](Shape::chooses).
     ///
     /// # Errors
     /// The fault of the rule or of a handler.
@@ -371,7 +384,17 @@ pub trait IndexedModel: Sync {
     /// The firings of world rules in a world. Their successors may exceed `packets_max`.
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves;
 
-    /// See [`crate::Model::is_stuck`].
+    /// The deliveries that come before all other steps of a world; see [`verdi_core::reduce::with_prompt_answers`]. If there are any, the world
+    /// has no other steps.
+    fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves;
+
+    /// Which parts of worlds have which tickets.
+    fn tickets(&self) -> &dyn Tickets;
+
+    /// How many of the packets of a queue stay ahead of a new one.
+    fn place_in_queue(&self, queue: &[u32], packet: u32) -> usize;
+
+    /// See [`crate::Model::is_stuck`]. It is slow, so rule out worlds first in which a step changes the packets.
     fn is_stuck(&self, world: &IndexedWorld) -> bool;
 
     /// The part of a node's state that a predicate reads, as an id. States with equal ids are

@@ -11,7 +11,9 @@
 //! Steps are firings of the rules of the program's network. Nothing here treats a rule specially because of
 //! its name.
 
+mod alternatives;
 mod bounds;
+mod budget;
 mod conformance;
 mod diff;
 mod engine;
@@ -30,6 +32,8 @@ mod replay;
 mod sequential;
 mod world;
 
+pub use alternatives::{Alternatives, TooManyAlternatives};
+pub use budget::{Budget, Exhausted};
 pub use conformance::LoggedEvent;
 pub use diff::Change;
 pub use engine::{Effect, Engine, Env, Fault};
@@ -37,10 +41,10 @@ pub use explain::{Binding, Explanation, Read, Source};
 pub use hash::{Encoding, hash_words, splitmix64};
 pub use indexed::{
     BadSave, Component, Firing, Firings, Footprint, Guard, IndexedMachine, IndexedModel, IndexedWorld,
-    Mentions, Needs, NodeRef, PacketOp, Predicate, Script, Shape, StatePart, States, Update, WorldMoves,
-    WorldPart, what_sees_dead_packets,
+    Mentions, Mover, Needs, NodeRef, Outcome, PacketOp, Predicate, Release, Script, Shape, StatePart, States,
+    Ticket, Tickets, Update, WorldMoves, WorldPart, what_sees_dead_packets,
 };
-pub use machine::Machine;
+pub use machine::{Machine, TooManyFirstWorlds};
 pub use memory::resident_bytes;
 pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step};
 pub use por::{Influence, Influences};

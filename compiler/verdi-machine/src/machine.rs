@@ -1,11 +1,12 @@
 //! Transition systems of Core programs: initial world, enabled firings, and steps.
 
-mod aging;
+pub(crate) mod aging;
 mod choices;
 pub(crate) mod chooser;
 mod deadlock;
 pub(crate) mod draw;
 pub(crate) mod event;
+mod first_worlds;
 mod initial;
 mod model;
 mod observers;
@@ -16,8 +17,9 @@ mod time;
 use crate::bounds::Bounds;
 use crate::env::{PureEnv, RuleEnv, WorldEnv};
 use crate::intern::Interner;
-use crate::{Choice, Engine, Fault, NodeEvent, NodeState, PacketMove, Step, World};
+use crate::{Budget, Choice, Engine, Fault, NodeEvent, NodeState, PacketMove, Step, World};
 use chooser::Chooser;
+pub use first_worlds::TooManyFirstWorlds;
 use observers::{LinearizableObservers, linearizable_observers};
 use std::sync::Arc;
 use verdi_core::{FuncId, Program};
@@ -27,6 +29,7 @@ use verdi_values::Value;
 pub struct Machine {
     engine: Arc<dyn Engine>,
     pub(crate) tables: Tables,
+    budget: Arc<Budget>,
 }
 
 /// The values that are computed once for a program.
@@ -86,7 +89,12 @@ impl Machine {
             initial_fault: None,
         };
         tables.initial_fault = tables.prepare(&*engine).err();
-        Self { engine, tables }
+        Self { engine, tables, budget: Budget::current() }
+    }
+
+    /// The budget for lists of steps: that of the work which has made the machine.
+    pub fn budget(&self) -> &Budget {
+        &self.budget
     }
 
     /// The engine.

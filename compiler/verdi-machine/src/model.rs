@@ -203,6 +203,13 @@ pub enum Event {
     Reboot,
 }
 
+impl Event {
+    /// Whether it happens even if its handler has nothing to choose from, which is then a fault.
+    pub fn is_forced(&self) -> bool {
+        matches!(self, Self::Start | Self::Crash | Self::Reboot)
+    }
+}
+
 /// An event at a node, with the reaction of the node.
 #[derive(Clone, Debug)]
 pub struct NodeEvent {

@@ -143,7 +143,7 @@ fn ladder_with_runs(session: &Arc<Session>, ladder: &Ladder) -> Json {
 struct Follower<'a> {
     about: &'a Json,
     state: &'a Mutex<Json>,
-    stop: &'a AtomicBool,
+    stop: &'a Arc<AtomicBool>,
     notes: Vec<String>,
 }
 
@@ -172,5 +172,9 @@ impl Reporter for Follower<'_> {
 
     fn stop(&self) -> bool {
         self.stop.load(Ordering::Relaxed)
+    }
+
+    fn stop_flag(&self) -> Option<Arc<AtomicBool>> {
+        Some(Arc::clone(self.stop))
     }
 }

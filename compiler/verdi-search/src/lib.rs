@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{
-    CheckpointError, Checkpoints, FairRules, Go, LevelFiles, LivenessOutcome, Options, Outcome, Peers,
-    RefinementModel, SamplingOptions, Stats, SwarmCoverage, SwarmOptions, explore, explore_if_small,
-    explore_indexed, explore_liveness, explore_with_checkpoints, explore_with_peers, nearest_worlds,
-    sample_indexed, swarm_indexed,
+    CachedModel, CheckpointError, Checkpoints, FairRules, Go, LevelFiles, LivenessOutcome, Options, Outcome,
+    Peers, RefinementModel, Run, SamplingOptions, Stats, SwarmCoverage, SwarmOptions, explore,
+    explore_if_small, explore_indexed, explore_liveness, explore_with_checkpoints, explore_with_peers,
+    nearest_worlds, sample_indexed, shrink_within, swarm_indexed,
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
@@ -29,7 +29,7 @@ pub enum EngineKind {
 /// Is called with the statistics of a search while it runs, and says whether it goes on.
 pub type Progress<'a> = &'a mut dyn FnMut(&Stats) -> Go;
 
-/// The number of calls after which a function is compiled. Small checks end before compiling pays off.
+/// The number of calls after which a small function is compiled. Small checks end before compiling pays off.
 const CALLS_BEFORE_CODE: u32 = 64;
 
 /// The fast engine for a program.
@@ -132,6 +132,26 @@ pub fn sample(
         EngineKind::Interp => sample_indexed(&IndexedMachine::new(&machine), sampling, options, progress),
     }
 }
+
+/// Calls `shrink` with a function that shortens runs of a program; see [`shrink_within`].
+pub fn shrinking(program: &Arc<Program>, engine: EngineKind, shrink: &mut dyn FnMut(Shrink<'_>)) {
+    let machine = Machine::new(Interp::new(Arc::clone(program)));
+    match engine {
+        EngineKind::Jit => {
+            let indexed = compiled(&machine, program);
+            let model = CachedModel::new(&indexed);
+            shrink(&|property, run, limits, progress| shrink_within(&model, property, run, limits, progress));
+        }
+        EngineKind::Interp => {
+            shrink(&|property, run, limits, progress| {
+                shrink_within(&machine, property, run, limits, progress)
+            });
+        }
+    }
+}
+
+/// Shortens the run that answers a property, within some limits.
+pub type Shrink<'a> = &'a dyn Fn(PropertyId, &Run, &Options, Progress<'_>) -> Run;
 
 /// Bitstate searches.
 #[must_use]

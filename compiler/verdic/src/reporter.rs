@@ -141,4 +141,8 @@ impl Reporter for ConsoleReporter<'_> {
     fn stop(&self) -> bool {
         is_interrupted()
     }
+
+    fn stop_flag(&self) -> Option<Arc<AtomicBool>> {
+        Some(Arc::clone(&INTERRUPTED))
+    }
 }

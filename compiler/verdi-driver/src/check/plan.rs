@@ -124,5 +124,7 @@ fn name(feature: Feature) -> &'static str {
         Feature::SecondTry => "a second try",
         Feature::Words => "packed worlds",
         Feature::Guide => "a guide to its findings",
+        Feature::MoreParents => "recording the way to expected runs",
+        Feature::Tickets => "calls",
     }
 }

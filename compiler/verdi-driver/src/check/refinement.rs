@@ -13,7 +13,7 @@ use super::plan;
 use super::prepare::assert_verified;
 use super::reductions::worthwhile;
 use super::search::explore_options;
-use super::verdict::{PropertyVerdict, limits, verdict_of};
+use super::verdict::{PropertyVerdict, limits, stop_reason, verdict_of};
 use crate::numbers::grouped;
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
@@ -100,6 +100,21 @@ pub(super) fn check(
     }
     reporter.done();
     RefinementResult { row, notes, limits, work: Work::of(&outcome.stats), carried }
+}
+
+/// The result for a claim whose search was abandoned.
+pub(super) fn stopped(refinement: &Refinement, reason: StopReason) -> RefinementResult {
+    let row = Row {
+        reason: Some(stop_reason(reason)),
+        ..Row::new(&claim(refinement), Verdict::Inconclusive, false)
+    };
+    RefinementResult {
+        row,
+        notes: Vec::new(),
+        limits: Vec::new(),
+        work: Work::default(),
+        carried: Vec::new(),
+    }
 }
 
 /// The row for a refinement claim that the last step of a replayed run violates. `None` if it does not.

@@ -4,9 +4,11 @@ pub(crate) mod checkpoint;
 pub(crate) mod disk;
 pub(crate) mod hosts;
 mod liveness;
+mod order;
 mod shrinking;
 mod swarm;
 
+use super::budget::within_limits;
 use super::plan;
 use super::prepare::bound_options;
 use super::reductions::Reductions;
@@ -15,9 +17,12 @@ use crate::memory;
 use crate::numbers::grouped;
 use crate::options::{CheckOptions, SearchOrder, SymbolicChoice};
 use crate::reporter::Reporter;
+use order::answer_calls_early;
 use shrinking::shrink_runs;
+use std::cell::Cell;
 use std::sync::Arc;
-use verdi_core::{Expect, Program, PropertyId, PropertyKind};
+use std::time::Instant;
+use verdi_core::{Expect, Program, Property, PropertyId, PropertyKind};
 use verdi_explore::{
     Checkpoints, Coverage, Go, Options, Order, Outcome, Phase, SamplingOptions, Stats, SymbolicUse,
 };
@@ -67,6 +72,7 @@ pub(crate) fn run(
     let explore_with = reductions.applied_to(Options {
         // The search ends when all properties that the check names are decided.
         background: implicit.into_iter().collect(),
+        expected: program.properties.iter().filter(|(_, it)| is_expected_run(it)).map(|(id, _)| id).collect(),
         symbolic: match options.symbolic {
             SymbolicChoice::Off => SymbolicUse::Never,
             SymbolicChoice::On => SymbolicUse::Always,
@@ -83,7 +89,10 @@ pub(crate) fn run(
     let mut checkpoints = checkpoint::open(options, &explore_with, target.title, target.network, &reduced)?;
     let properties = Arc::clone(&reduced);
     let mut adviser = Adviser::new((&program, reductions), (options, &explore_with), target.check.span);
+    let (interrupted, started, reported) =
+        (reporter.stop_flag(), Instant::now(), Cell::new(Stats::default()));
     let mut progress = |stats: &Stats| {
+        reported.set(*stats);
         reporter.progress(&phase_title(target.title, &properties, stats.phase), stats);
         if reporter.takes_advice() {
             for text in adviser.while_running(stats, &|| reporter.stop()) {
@@ -92,17 +101,27 @@ pub(crate) fn run(
         }
         if reporter.stop() { Go::Stop } else { Go::On }
     };
-    let (mut outcome, swarm_notes) =
-        search(target.title, &reduced, options, &explore_with, &mut checkpoints, &mut progress)?;
+    let mut run = || search(target.title, &reduced, options, &explore_with, &mut checkpoints, &mut progress);
+    // Other hosts would wait for one that abandons its part, and a checkpoint needs all steps of a world or none.
+    let searched = match options.hosts.is_some() || options.checkpoint.is_some() {
+        true => Ok(run()),
+        false => within_limits(&explore_with, interrupted.clone(), run),
+    };
+    let (mut outcome, swarm_notes) = searched.unwrap_or_else(|reason| {
+        let stats = Stats { elapsed: started.elapsed(), ..reported.get() };
+        Ok((Outcome::stopped(program.properties.len(), reason, stats), Vec::new()))
+    })?;
     let machine = Machine::new(Interp::new(Arc::clone(&program)));
     let liveness_notes = match super::time::undecided(&machine, &outcome) {
         Some(_) => Vec::new(),
-        None => liveness::check(&reduced, options, &explore_with, &mut outcome, &mut progress),
+        None => liveness::check(&reduced, options, (&explore_with, interrupted), &mut outcome, &mut progress),
     };
     reporter.done();
     let finds_shortest = options.search == SearchOrder::Bfs && explore_with.influences.is_none();
     if reductions.restore_runs(&mut outcome) || !finds_shortest {
-        shrink_runs(&machine, &mut outcome, &explore_with, reporter);
+        shrink_runs(&program, options.engine, &mut outcome, &explore_with, reporter);
+    } else {
+        answer_calls_early(&machine, &mut outcome);
     }
     let is_stopped = matches!(outcome.coverage, Coverage::Stopped(_));
     let mut notes = reductions.notes(&program, &outcome.stats);
@@ -115,6 +134,11 @@ pub(crate) fn run(
     notes.extend(disk::note(&outcome.stats));
     notes.extend(checkpoint::note(options, &checkpoints, is_stopped));
     Ok(SearchResult { machine, forgetful: None, outcome, implicit, notes })
+}
+
+/// Whether a check claims that there is a finite run that answers a property.
+fn is_expected_run(property: &Property) -> bool {
+    !property.kind.is_live() && (property.kind == PropertyKind::Reach) == (property.expect == Expect::Holds)
 }
 
 /// A note for each `--bound` on a rule that the check lacks. It is no error, because the flag is for all checks and networks.

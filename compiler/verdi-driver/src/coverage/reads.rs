@@ -87,8 +87,8 @@ impl Env for RecordingEnv<'_> {
         self.read(self.env.field(field))
     }
 
-    fn choose(&mut self, ty: verdi_core::TyId, among: &[Value]) -> Option<Value> {
-        let chosen = self.env.choose(ty, among);
+    fn choose(&mut self, ty: verdi_core::TyId, among: &[Value], fuel: u64) -> Option<Value> {
+        let chosen = self.env.choose(ty, among, fuel);
         self.note(&chosen);
         chosen
     }

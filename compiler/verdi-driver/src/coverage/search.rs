@@ -6,6 +6,7 @@ use super::points::system_of;
 use super::recording::RecordingEngine;
 use super::tally::Exploration;
 use super::vacuity::rules_out_warnings;
+use crate::check::budget::within_limits;
 use crate::check::search::{explore_options, implicit_no_fault};
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
@@ -124,7 +125,8 @@ pub(crate) fn record_checks(
             until: time.map(|time| Instant::now() + time),
             ..explore_options(options)
         };
-        let is_interrupted = reporter.stop();
+        let is_late = !is_requested && options.time.is_some_and(|time| work.elapsed >= time);
+        let (is_skipped, stop_flag) = (is_late || reporter.stop(), reporter.stop_flag());
         let mut progress = |stats: &Stats| {
             if is_requested {
                 reporter.progress(&format!("{}: coverage", check.title), stats);
@@ -136,9 +138,12 @@ pub(crate) fn record_checks(
             true => StatementBudget::Unlimited,
             false => StatementBudget::Limited { statements: &mut statements, is_enough },
         };
-        let explored = match is_interrupted {
+        let explored = match is_skipped {
             true => None,
-            false => record(Arc::clone(&program), &search_options, budget, &mut progress),
+            false => {
+                let search = || record(Arc::clone(&program), &search_options, budget, &mut progress);
+                within_limits(&search_options, stop_flag, search).ok().flatten()
+            }
         };
         let explored = match &explored {
             Some((counts, true)) => Exploration::Whole(counts),

@@ -3,91 +3,108 @@ use crate::conditions::Conditions;
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use verdi_core::PacketStore;
-use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, PacketOp, Shape};
+use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, Mover, Outcome, PacketOp, Shape, Update};
 
 /// Decides which worlds are dead: nothing is enabled there, or only steps without effect. The remaining
 /// firings of bounds are no effect. A firing that a bound holds back might have one, so its world is not
 /// dead, unless the model finds it [stuck](IndexedModel::is_stuck).
 #[derive(Debug)]
 pub(crate) struct DeadlockCheck {
-    /// By variables, node and state: whether some firing at the node, which no packet drives, is sure to have
-    /// an effect or to be held back.
-    acts: FxHashMap<(u32, u32, u32), bool>,
+    /// By variables, node and state: the activity that the firings at the node have in every world, apart from those that packets drive.
+    at_nodes: FxHashMap<(u32, u32, u32), Activity>,
     /// By variables, packet, and whether it is the first of its queue.
     driven: FxHashMap<(u32, u32, bool), Arc<Firings>>,
-    /// By firing and the state of its target.
-    effect: FxHashMap<(u32, u32), FiringEffect>,
+    /// By firing and the state of its target. `None` if it has nothing to choose from.
+    effects: FxHashMap<(u32, u32), Option<Effect>>,
     conditions: Conditions,
+    mover: Mover,
+    /// The activity from which on a world is not dead.
+    enough: Activity,
 }
 
-/// What a firing does, besides using up its counters.
+/// What the steps of a world do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Activity {
+    /// Nothing.
+    Idle,
+    /// One is held back, or changes what may be no more than a countdown. The world may be stuck.
+    Faint,
+    /// One faults, or changes more.
+    Busy,
+}
+
+/// What the outcomes of a firing do, besides using up its counters.
 #[derive(Clone, Debug)]
-enum FiringEffect {
-    /// It has an effect in every world.
-    Changes,
-    /// At most these operations on packets.
-    Packets(Arc<[PacketOp]>),
+struct Effect {
+    /// In every world.
+    certain: Activity,
+    /// Those whose effects depend on the packets in flight and on the tickets of peers.
+    updates: Arc<[Update]>,
+    /// Whether there are too many, which is a fault whatever the bounds are.
+    are_too_many: bool,
 }
 
 impl DeadlockCheck {
     pub(crate) fn new(shape: &Shape) -> Self {
-        let (acts, driven, effect) = Default::default();
-        Self { acts, driven, effect, conditions: Conditions::new(shape) }
+        let (at_nodes, driven, effects, mover) = Default::default();
+        let enough = if shape.may_get_stuck { Activity::Busy } else { Activity::Faint };
+        Self { at_nodes, driven, effects, conditions: Conditions::new(shape), mover, enough }
     }
 
     pub(crate) fn is_dead(&mut self, model: &dyn IndexedModel, view: &impl WorldView) -> bool {
-        self.all_are_idle(model, view) || model.shape().may_get_stuck && model.is_stuck(&view.indexed())
-    }
-
-    fn all_are_idle(&mut self, model: &dyn IndexedModel, view: &impl WorldView) -> bool {
         let (vars, nodes) = (view.vars(), model.shape().kinds.len() as u32);
-        if (0..nodes).any(|node| self.acts(model, (vars, node, view.state(node)))) {
+        if (0..nodes).any(|node| self.at_node(model, (vars, node, view.state(node))) >= self.enough) {
             return false;
         }
         let world = view.indexed();
-        self.packets_are_idle(model, &world)
-            && self.are_idle(model, &world, &model.free(vars))
-            && (0..nodes).all(|node| {
-                let firings = model.anchored(vars, node, world.nodes[node as usize]);
-                self.are_idle(model, &world, &firings)
-            })
-            && !(model.shape().has_world_rules && world_rules_act(model, &world))
+        let activity = self.activity(model, &world);
+        activity == Activity::Idle || activity < self.enough && model.is_stuck(&world)
     }
 
-    fn acts(&mut self, model: &dyn IndexedModel, at: (u32, u32, u32)) -> bool {
-        if let Some(known) = self.acts.get(&at) {
+    /// The activity of a world, or one that is enough.
+    fn activity(&mut self, model: &dyn IndexedModel, world: &IndexedWorld) -> Activity {
+        let mut activity = self.of_packets(model, world);
+        for node in 0..=world.nodes.len() {
+            if activity >= self.enough {
+                return activity;
+            }
+            let firings = model.undriven(world.vars, node, world.nodes.get(node).copied().unwrap_or(0));
+            activity = activity.max(self.of_firings(model, world, &firings));
+        }
+        match activity < self.enough && model.shape().has_world_rules {
+            true => activity.max(of_world_rules(model, world)),
+            false => activity,
+        }
+    }
+
+    fn at_node(&mut self, model: &dyn IndexedModel, at: (u32, u32, u32)) -> Activity {
+        if let Some(known) = self.at_nodes.get(&at) {
             return *known;
         }
         let (vars, node, state) = at;
         let firings = model.anchored(vars, node, state);
-        let effect = |firing: &Firing| match self.effect(model, firing, state) {
-            FiringEffect::Changes => true,
-            // Another copy of a packet makes another world, except in a set.
-            FiringEffect::Packets(ops) => {
-                model.shape().packets != PacketStore::Set
-                    && !ops.is_empty()
-                    && ops.iter().all(|op| matches!(op, PacketOp::Add(_)))
-            }
+        let of_firing = |firing: &Firing| {
+            let certain = self.effect(model, firing, state).map_or(Activity::Idle, |effect| effect.certain);
+            if firing.counters.is_empty() { certain } else { certain.min(Activity::Faint) }
         };
-        let mut at_once = firings.firings.iter().filter(|firing| firing.needs.are_none());
-        let acts = !firings.faults.is_empty() || at_once.any(effect);
-        self.acts.insert(at, acts);
-        acts
+        let at_once = firings.firings.iter().filter(|firing| firing.needs.are_none()).map(of_firing);
+        let activity =
+            at_once.fold(if firings.faults.is_empty() { Activity::Idle } else { Activity::Busy }, Ord::max);
+        self.at_nodes.insert(at, activity);
+        activity
     }
 
-    fn effect(&mut self, model: &dyn IndexedModel, firing: &Firing, state: u32) -> FiringEffect {
-        let effect = || match model.update(firing.id, state) {
-            Ok(update) if !update.outputs && update.vars.is_none() && update.state.is_none() => {
-                FiringEffect::Packets(update.packets.into())
-            }
-            _ => FiringEffect::Changes,
+    fn effect(&mut self, model: &dyn IndexedModel, firing: &Firing, state: u32) -> Option<Effect> {
+        let find = || match model.outcomes(firing.id, state) {
+            Ok(outcomes) => Effect::of(model.shape(), outcomes),
+            Err(_) => Some(Effect { certain: Activity::Busy, updates: Arc::default(), are_too_many: true }),
         };
-        self.effect.entry((firing.id, state)).or_insert_with(effect).clone()
+        self.effects.entry((firing.id, state)).or_insert_with(find).clone()
     }
 
-    fn packets_are_idle(&mut self, model: &dyn IndexedModel, world: &IndexedWorld) -> bool {
+    fn of_packets(&mut self, model: &dyn IndexedModel, world: &IndexedWorld) -> Activity {
         let is_queues = model.shape().packets == PacketStore::Fifo;
-        let mut queue = 0;
+        let (mut queue, mut activity) = (0, Activity::Idle);
         for (at, packet) in world.packets.iter().enumerate() {
             if is_queues && at > 0 && model.ends(world.packets[at - 1]) != model.ends(*packet) {
                 queue = at;
@@ -96,55 +113,111 @@ impl DeadlockCheck {
             let firings =
                 self.driven.entry(key).or_insert_with(|| Arc::new(model.driven(key.0, key.1, key.2)));
             let firings = Arc::clone(firings);
-            if !self.are_idle(model, world, &firings) {
-                return false;
+            activity = activity.max(self.of_firings(model, world, &firings));
+            if activity >= self.enough {
+                break;
             }
         }
-        true
+        activity
     }
 
-    /// Whether each of these firings is disabled or without effect, and none is held back.
-    fn are_idle(&mut self, model: &dyn IndexedModel, world: &IndexedWorld, firings: &Firings) -> bool {
-        let is_idle = |firing: &Firing| {
-            match self.conditions.are_met(model, &firing.needs, &IndexedView(world)) {
-                Ok(true) => {}
-                unmet => return unmet.is_ok(),
+    fn of_firings(&mut self, model: &dyn IndexedModel, world: &IndexedWorld, firings: &Firings) -> Activity {
+        let mut activity = if firings.faults.is_empty() { Activity::Idle } else { Activity::Busy };
+        for firing in &firings.firings {
+            if activity >= self.enough {
+                break;
             }
-            let state = firing.target.map_or(0, |node| world.nodes[node as usize]);
-            firing.counters.iter().all(|(_, counter)| world.remaining[*counter as usize] > 0)
-                && match self.effect(model, firing, state) {
-                    FiringEffect::Changes => false,
-                    FiringEffect::Packets(ops) => {
-                        ops.is_empty() || packets_after(model, world, &ops) == world.packets
-                    }
-                }
+            activity = activity.max(self.of_firing(model, world, firing));
+        }
+        activity
+    }
+
+    fn of_firing(&mut self, model: &dyn IndexedModel, world: &IndexedWorld, firing: &Firing) -> Activity {
+        match self.conditions.are_met(model, &firing.needs, &IndexedView(world)) {
+            Ok(true) => {}
+            Ok(false) => return Activity::Idle,
+            Err(_) => return Activity::Busy,
+        }
+        let is_held_back = firing.counters.iter().any(|(_, counter)| world.remaining[*counter as usize] == 0);
+        if is_held_back && !model.shape().chooses {
+            return Activity::Faint;
+        }
+        let state = firing.target.map_or(0, |node| world.nodes[node as usize]);
+        let Some(effect) = self.effect(model, firing, state) else { return Activity::Idle };
+        if is_held_back && !effect.are_too_many {
+            return Activity::Faint;
+        }
+        let of_update = |update: &Update| {
+            let mut after = world.clone();
+            self.mover.apply(model, &mut after, firing.target, update);
+            difference(world, &after)
         };
-        firings.faults.is_empty() && firings.firings.iter().all(is_idle)
+        match effect.certain >= self.enough {
+            true => effect.certain,
+            false => effect.updates.iter().map(of_update).fold(effect.certain, Ord::max),
+        }
     }
 
     /// The approximate size in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        (self.acts.capacity() * 18 + self.driven.capacity() * 128 + self.effect.capacity() * 34) as u64
+        (self.at_nodes.capacity() * 18 + self.driven.capacity() * 128 + self.effects.capacity() * 34) as u64
             + self.conditions.bytes()
+            + self.mover.bytes()
     }
 }
 
-fn packets_after(model: &dyn IndexedModel, world: &IndexedWorld, ops: &[PacketOp]) -> Vec<u32> {
-    let mut packets = world.packets.clone();
-    for op in ops {
-        op.apply(&mut packets, model.shape().packets, |packet| model.ends(packet));
+impl Effect {
+    fn of(shape: &Shape, outcomes: Vec<Outcome>) -> Option<Self> {
+        let certain = outcomes
+            .iter()
+            .map(|it| it.update.as_ref().map_or(Activity::Busy, |it| certain(shape, it)))
+            .max()?;
+        let is_open =
+            |it: &Update| certain < Activity::Busy && !(it.packets.is_empty() && it.releases.is_empty());
+        let updates =
+            outcomes.into_iter().filter_map(|outcome| outcome.update.ok()).filter(is_open).collect();
+        Some(Self { certain, updates, are_too_many: false })
     }
-    packets
 }
 
-/// Whether a rule that reads whole worlds has an effect, or is held back.
-fn world_rules_act(model: &dyn IndexedModel, world: &IndexedWorld) -> bool {
+/// What an update does in every world.
+fn certain(shape: &Shape, update: &Update) -> Activity {
+    // Another copy of a packet makes another world, except in a set.
+    let adds_copies = shape.packets != PacketStore::Set
+        && update.releases.is_empty()
+        && !update.packets.is_empty()
+        && update.packets.iter().all(|op| matches!(op, PacketOp::Add(_)));
+    if update.outputs || update.vars.is_some() || adds_copies {
+        return Activity::Busy;
+    }
+    match update.state {
+        None => Activity::Idle,
+        Some(_) if shape.has_clocks => Activity::Faint,
+        Some(_) => Activity::Busy,
+    }
+}
+
+fn difference(before: &IndexedWorld, after: &IndexedWorld) -> Activity {
+    if before.packets != after.packets {
+        Activity::Busy
+    } else if (&before.nodes, before.vars) != (&after.nodes, after.vars) {
+        Activity::Faint
+    } else {
+        Activity::Idle
+    }
+}
+
+/// The activity of the rules that read whole worlds.
+fn of_world_rules(model: &dyn IndexedModel, world: &IndexedWorld) -> Activity {
     let moves = model.world_moves(world);
-    let is_same = |after: &IndexedWorld| {
-        (&after.nodes, after.vars, &after.packets) == (&world.nodes, world.vars, &world.packets)
+    let besides = match moves.outputs || !moves.held_back.is_empty() || !moves.faults.is_empty() {
+        true => Activity::Faint,
+        false => Activity::Idle,
     };
-    moves.outputs
-        || !moves.held_back.is_empty()
-        || !moves.faults.is_empty()
-        || !moves.moves.iter().all(|(_, after)| after.as_ref().is_ok_and(is_same))
+    let of_move = |after: &IndexedWorld| difference(world, after);
+    moves
+        .moves
+        .iter()
+        .map(|(_, after)| after.as_ref().map_or(Activity::Busy, of_move))
+        .fold(besides, Ord::max)
 }

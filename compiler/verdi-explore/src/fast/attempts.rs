@@ -21,10 +21,12 @@ pub(super) enum Storage {
 /// The plan of a fast search.
 pub(super) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
     let is_symbolic = options.symbolic != SymbolicUse::Never;
-    let uses_small_groups = options.dead_packets != DeadPacketUse::Keep && !options.small_groups.is_empty();
+    let packs_no_worlds = options.dead_packets != DeadPacketUse::Keep || shape.has_tickets;
+    let uses_small_groups = packs_no_worlds && !options.small_groups.is_empty();
     Plan::new([
         (Feature::WorldRules, shape.has_rules_that_read_worlds()),
         (Feature::Waits, shape.shares_promises),
+        (Feature::Tickets, shape.has_tickets),
         (Feature::PacketContents, depends_on_packet_contents(shape)),
         (Feature::Disk, options.disk.is_some()),
         (Feature::Checkpoint, storage == Storage::Saved),
@@ -41,6 +43,7 @@ pub(super) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
         (Feature::Columns, true),
         (Feature::Words, true),
         (Feature::Guide, true),
+        (Feature::MoreParents, true),
     ])
 }
 
@@ -59,6 +62,7 @@ pub(super) fn within(plan: &Plan, options: &Options) -> Options {
         dead_packets: if takes_out_dead { options.dead_packets } else { DeadPacketUse::Keep },
         skips_futile: plan.uses(Feature::FutileSteps),
         influences: options.influences.clone().filter(|_| plan.uses(Feature::PartialOrder)),
+        expected: if plan.uses(Feature::MoreParents) { options.expected.clone() } else { Vec::new() },
         disk: options.disk.clone().filter(|_| plan.uses(Feature::Disk)),
         ..options.clone()
     }
@@ -120,10 +124,7 @@ pub(super) fn attempts(plan: &Plan, options: &Options) -> Vec<Attempt> {
     };
     let mut attempts = Vec::new();
     if options.dead_packets != DeadPacketUse::Keep {
-        // It packs no worlds anyway, so even small groups pay.
-        let groups =
-            if options.interchangeable.is_empty() { &options.small_groups } else { &options.interchangeable };
-        let symmetry = symmetry(plan, options, groups);
+        let symmetry = symmetry(plan, options, options.groups_for_records());
         let encodings = all_records(plan, options, &symmetry);
         attempts.push(Attempt { takes_out_dead: true, ..attempt(symmetry, encodings) });
     }
@@ -131,7 +132,9 @@ pub(super) fn attempts(plan: &Plan, options: &Options) -> Vec<Attempt> {
     let words = plan.uses(Feature::Words).then_some(Encoding::Words);
     let encodings = words.into_iter().chain(all_records(plan, options, &requested)).collect();
     let requested = attempt(requested, encodings);
-    let automatic = symmetry(plan, options, &options.interchangeable);
+    let groups =
+        if plan.uses(Feature::Tickets) { options.groups_for_records() } else { &options.interchangeable };
+    let automatic = symmetry(plan, options, groups);
     if automatic.counts_all {
         let encodings = symmetric_records(plan, options, &automatic);
         attempts.push(Attempt { gives_way_at: Some(options.large_from), ..requested.clone() });

@@ -11,6 +11,7 @@
 //! | `steps` | steps as precomputed deltas |
 //! | `listing` | finds the steps of several worlds at once |
 //! | `expand`, `take`, `view` | takes the steps of the worlds of a chunk |
+//! | `releases` | steps that end waits |
 //! | `dead` | takes packets out of flight that have no effect any more |
 //! | `share` | the part of the worlds that this process has, if several share the search |
 //! | `observed` | takes slow steps as deltas where observers do not change |
@@ -26,6 +27,7 @@ mod listing;
 mod observed;
 mod por;
 mod record;
+mod releases;
 mod share;
 mod sink;
 mod steps;
@@ -54,14 +56,15 @@ pub(crate) use deltas::{Deltas, ListedWorlds, WorldSteps};
 use expand::Batch;
 use por::StepSummaries;
 pub(crate) use record::RecordLayout;
+use releases::Releaser;
 use share::{Outgoing, Share};
-use sink::{BuiltWorld, Successor};
+use sink::{BuiltWorld, Staged, Successor};
 use std::convert::Infallible;
 use std::io;
 pub(crate) use steps::{Delta, NONE};
 use steps::{StepBuilder, StepTable};
 use symmetry::{ClassFingerprinter, Classes, Columns, Renamings, Symmetry, SymmetrySums};
-use verdi_machine::{IndexedWorld, Influences, Shape};
+use verdi_machine::{IndexedWorld, Influences, Mover, Shape};
 
 /// The expected number of pairs among `worlds` distinct worlds that share a fingerprint. Each pair does with
 /// probability `2^-64`.
@@ -308,6 +311,7 @@ pub(crate) struct Worker {
     symmetry: SymmetrySums,
     dead: DeadCache,
     pending: Vec<Successor>,
+    staged: Staged,
     recent: RecentKeys<u64>,
     /// Successors that found the table full.
     unplaced: Vec<BuiltWorld>,
@@ -328,6 +332,7 @@ impl Worker {
             symmetry: SymmetrySums::default(),
             dead: DeadCache::default(),
             pending: Vec::new(),
+            staged: Staged::default(),
             recent: RecentKeys::default(),
             unplaced: Vec::new(),
             new_worlds: Vec::new(),
@@ -386,6 +391,11 @@ impl ExpansionContext<'_> {
             lists_self_loops: false,
             only_counts,
         }
+    }
+
+    #[inline(always)]
+    fn releaser<'r>(&'r self, steps: &'r StepTable, mover: &'r mut Mover) -> Releaser<'r> {
+        Releaser { model: self.memo.model, holders: &self.shape.holders, layout: self.layout, steps, mover }
     }
 
     fn class_fingerprinter(&self) -> ClassFingerprinter<'_> {

@@ -4,8 +4,9 @@
 pub(super) mod link;
 
 use super::checkpoint::{Checkpoints, RestoredSearch, SearchState, save_large_counts};
+use super::counterexamples::rebuild;
 use super::crew::{Crew, wait_until};
-use super::disk::Disk;
+use super::disk::{Disk, ParentLog};
 use super::futile::FutileSteps;
 use super::guide::{Compass, Guide};
 use super::local_steps::LocalSteps;
@@ -17,13 +18,15 @@ use super::visited::VisitedSet;
 use super::work_queue::WorkQueue;
 use super::worker::SharedState;
 use crate::cache::{Finding, Tally};
+use crate::findings::Findings;
 use crate::progress::Progress;
+use crate::tuning::{EXPECTED_PARENTS_MAX, PARENTS_SHARE_OF_MEMORY};
 use crate::{Coverage, FaultSite, Options, Stats, StopReason};
 use link::Link;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
-use verdi_machine::{Fault, Shape};
+use verdi_machine::{Budget, Fault, Shape};
 
 /// Fewer worlds are not worth a thread.
 const SHARE_MIN: usize = 256;
@@ -77,6 +80,9 @@ pub(super) struct Levels<'a, 'w, S: StateSpace> {
     /// What was left of a level that could not be expanded.
     rest: Vec<S::Chunk>,
     pub(super) records_parents: bool,
+    /// Whether it has recorded more than usual, because a run was expected. Afterwards, `traced` is what it had found by then, with the runs.
+    has_more_parents: bool,
+    traced: Option<(Tally, Findings)>,
     /// The number of visited worlds when the last level began.
     begun_with: u64,
     /// Given if the search may continue on the disk.
@@ -130,6 +136,8 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             frontier_bytes: 0,
             rest: Vec::new(),
             records_parents,
+            has_more_parents: false,
+            traced: None,
             begun_with: 0,
             disk: None,
             link: None,
@@ -188,11 +196,28 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         let parents = self.workers[0].local().parents.take().map(|recent| log.with_recent(recent));
         let guide = if parents.is_some() { None } else { Guide::new(self.space.memo(), &self.tally) };
         let is_large = self.begun_with > self.settings.options.parents_max;
-        SearchResult { tally: self.tally, coverage, stats, worlds: self.worlds, is_large, parents, guide }
+        SearchResult {
+            tally: self.tally,
+            coverage,
+            stats,
+            worlds: self.worlds,
+            is_large,
+            parents,
+            traced: self.traced,
+            guide,
+        }
     }
 
     /// Explores level by level, from the initial world or from a saved level. Returns what ended the search early, if anything did.
     pub(super) fn search(
+        &mut self,
+        restored: Option<RestoredSearch<S::Chunk>>,
+    ) -> Result<Option<Coverage>, RestartReason> {
+        Budget::unless_exhausted(|| self.search_levels(restored))
+            .unwrap_or_else(|limit| Ok(Some(Coverage::Stopped(limit.into()))))
+    }
+
+    fn search_levels(
         &mut self,
         restored: Option<RestoredSearch<S::Chunk>>,
     ) -> Result<Option<Coverage>, RestartReason> {
@@ -340,12 +365,26 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         Ok(level)
     }
 
-    /// Stops recording parents once there are too many worlds.
+    /// Stops recording parents once there are too many worlds, and no run is expected any more.
     fn limit_parents(&mut self) {
-        if self.records_parents && self.begun_with > self.settings.parents_max {
-            self.records_parents = false;
-            self.workers.iter_mut().for_each(|worker| worker.local().parents = None);
+        if !self.records_parents || self.begun_with <= self.settings.parents_max {
+            return;
         }
+        let expected = &self.settings.options.expected;
+        let most = EXPECTED_PARENTS_MAX.min(self.memory_max() / PARENTS_SHARE_OF_MEMORY / 8);
+        if self.begun_with <= most
+            && expected.iter().any(|it| self.tally.answers[it.as_u32() as usize].is_none())
+        {
+            self.has_more_parents = true;
+            return;
+        }
+        self.records_parents = false;
+        let parents = self.workers[0].local().parents.take().filter(|_| self.has_more_parents);
+        self.traced = parents.map(|parents| {
+            let log = ParentLog::default().with_recent(parents);
+            (self.tally.clone(), rebuild(self.space.memo().model, &self.tally, Some(&log)).0)
+        });
+        self.workers.iter_mut().for_each(|worker| worker.local().parents = None);
     }
 
     /// Expands all worlds of a level. If it is stopped early, it writes a checkpoint.

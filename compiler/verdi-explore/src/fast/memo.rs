@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 use std::io;
 use std::sync::{Arc, PoisonError, RwLock};
 use verdi_core::PacketStore;
-use verdi_machine::{Firings, IndexedModel};
+use verdi_machine::{Firings, IndexedModel, Shape};
 
 /// The model, with what all workers share of it: the contents of queues, and the firings that packets drive.
 ///
@@ -21,6 +21,8 @@ pub(super) struct Memo<'p> {
     /// Whether the initial world already has more packets than the bound on packets allows after a step. Then even
     /// steps that add no packet may be forbidden.
     pub(super) is_crowded: bool,
+    /// The variables of the initial world, if a rule leads from there to the first worlds.
+    unstarted: Option<u32>,
     /// The steps of single nodes, if they are noted for a [`Guide`](super::guide::Guide).
     pub(super) local_steps: Option<LocalSteps>,
     /// Given if the search leaves out futile steps.
@@ -43,6 +45,7 @@ impl<'p> Memo<'p> {
             futile,
             queues: Queues::new(nodes),
             is_crowded,
+            unstarted: shape.start.and_then(|_| Some(model.initial().ok()?.vars)),
             local_steps: None,
             guard: None,
             driven: RwLock::default(),
@@ -62,6 +65,12 @@ impl<'p> Memo<'p> {
     /// Why the search must stop, if its nodes have turned out not to be interchangeable.
     pub(super) fn asymmetry(&self) -> Option<StopReason> {
         self.guard?.asymmetry().map(StopReason::Asymmetry)
+    }
+
+    /// Whether world rules may be enabled under some variables.
+    #[inline]
+    pub(super) fn has_world_moves(&self, shape: &Shape, vars: u32) -> bool {
+        shape.has_later_world_rules || self.unstarted == Some(vars)
     }
 
     /// See [`IndexedModel::driven`].

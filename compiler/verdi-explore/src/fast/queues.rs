@@ -1,9 +1,8 @@
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
-use crate::vec_map::entry;
 use rustc_hash::FxHashMap;
 use std::io;
 use std::sync::{Arc, PoisonError, RwLock};
-use verdi_machine::{IndexedModel, PacketOp};
+use verdi_machine::{IndexedModel, Mover, PacketOp, Release};
 
 /// The contents of the queues between nodes. Each queue numbers its own; 0 is the empty one.
 #[derive(Debug)]
@@ -18,13 +17,14 @@ struct Contents {
     ids: FxHashMap<Arc<[u32]>, u32>,
 }
 
-/// What a worker remembers of queues, so that it takes no lock.
+/// What a worker remembers of packets and queues, so that it takes no lock.
 #[derive(Debug, Default)]
 pub(super) struct QueueCache {
-    /// The queue of each packet.
-    queues: Vec<Option<u32>>,
     /// By the id of a content and an operation: the id after it.
     moves: FxHashMap<u64, u32>,
+    /// The same by a queue, the id of its content, and a release.
+    released: FxHashMap<(u32, u32, Release), u32>,
+    pub(super) mover: Mover,
 }
 
 impl QueueCache {
@@ -32,24 +32,48 @@ impl QueueCache {
     #[inline]
     pub(super) fn queue_of(&mut self, queues: &Queues, model: &dyn IndexedModel, op: PacketOp) -> usize {
         let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = op;
-        let find = || queues.between(model.ends(packet)) as u32;
-        *entry(&mut self.queues, packet as usize).get_or_insert_with(find) as usize
+        queues.between(self.mover.ends(model, packet))
     }
 
-    /// See [`Queues::after`].
+    /// The id of the content of a queue after an operation.
     #[inline(always)]
-    pub(super) fn after(&mut self, queues: &Queues, queue: usize, id: u32, op: PacketOp) -> u32 {
+    pub(super) fn after(
+        &mut self,
+        queues: &Queues,
+        model: &dyn IndexedModel,
+        (queue, id): (usize, u32),
+        op: PacketOp,
+    ) -> u32 {
         let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = op;
         // There is no memory for 2^31 contents.
         let key = u64::from(id) << 33 | u64::from(packet) << 1 | u64::from(op == PacketOp::Add(packet));
-        self.moves
-            .get(&key)
-            .copied()
-            .unwrap_or_else(|| *self.moves.entry(key).or_insert(queues.after(queue, id, op)))
+        self.moves.get(&key).copied().unwrap_or_else(|| {
+            let after = queues.changed(queue, id, &mut |content| self.mover.move_packet(model, content, op));
+            *self.moves.entry(key).or_insert(after)
+        })
+    }
+
+    /// The id of the content of a queue after a release.
+    pub(super) fn after_release(
+        &mut self,
+        queues: &Queues,
+        model: &dyn IndexedModel,
+        (queue, id): (u32, u32),
+        release: Release,
+    ) -> u32 {
+        if ![queue as usize / queues.nodes, queue as usize % queues.nodes].contains(&(release.asker as usize))
+        {
+            return id;
+        }
+        let mut change = |content: &mut Vec<u32>| self.mover.release_packets(model, &[release], content, 0);
+        *self
+            .released
+            .entry((queue, id, release))
+            .or_insert_with(|| queues.changed(queue as usize, id, &mut change))
     }
 
     pub(super) fn bytes(&self) -> u64 {
-        (self.queues.capacity() * 8 + self.moves.capacity() * 17) as u64
+        self.mover.bytes() + (self.moves.capacity() * 17 + self.released.capacity() * 33) as u64
     }
 }
 
@@ -91,23 +115,12 @@ impl Queues {
         id
     }
 
-    /// The id of a content after a packet was appended, or after the first copy of it was removed.
-    fn after(&self, queue: usize, id: u32, op: PacketOp) -> u32 {
-        let content = self.content(queue, id);
-        match op {
-            PacketOp::Add(packet) => {
-                let longer: Vec<u32> = content.iter().copied().chain([packet]).collect();
-                self.id(queue, &longer)
-            }
-            PacketOp::Remove(packet) => match content.iter().position(|known| *known == packet) {
-                None => id,
-                Some(at) => {
-                    let mut shorter = content.to_vec();
-                    shorter.remove(at);
-                    self.id(queue, &shorter)
-                }
-            },
-        }
+    /// The id of a content after a change.
+    #[cold]
+    fn changed(&self, queue: usize, id: u32, change: &mut dyn FnMut(&mut Vec<u32>)) -> u32 {
+        let mut content = self.content(queue, id).to_vec();
+        change(&mut content);
+        self.id(queue, &content)
     }
 
     /// Splits packets, which are ordered by queue, into the contents of the queues.

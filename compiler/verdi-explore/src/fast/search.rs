@@ -78,7 +78,9 @@ fn with_all_packets(
         memo.load_queues(&mut saved.body)?;
     }
     let (options, memory) = (settings.options, memory_of(settings.options));
-    for encoding in &attempt.encodings {
+    let is_in_words =
+        !may_begin_in::<Flat<'_>>(saved.as_ref()) && !attempt.encodings.contains(&Encoding::Words);
+    for encoding in is_in_words.then_some(&Encoding::Words).into_iter().chain(&attempt.encodings) {
         let result = match *encoding {
             Encoding::Words => in_words(memo, settings, progress, checkpoints, &mut saved)?,
             Encoding::Records(strategy) => {

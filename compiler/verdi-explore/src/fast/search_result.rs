@@ -3,6 +3,7 @@
 use super::disk::ParentLog;
 use super::guide::Guide;
 use crate::cache::Tally;
+use crate::findings::Findings;
 use crate::progress::Progress;
 use crate::{Coverage, Stats, StopReason};
 use verdi_machine::Shape;
@@ -19,6 +20,8 @@ pub(super) struct SearchResult {
     pub(super) is_large: bool,
     /// The parents of all worlds; `None` if there were too many worlds to record them.
     pub(super) parents: Option<ParentLog>,
+    /// What was found while parents were still recorded, and its runs, if these were kept.
+    pub(super) traced: Option<(Tally, Findings)>,
     /// The way to what was found, if parents were not recorded but the search noted enough.
     pub(super) guide: Option<Guide>,
 }
@@ -43,6 +46,7 @@ impl SearchResult {
             worlds: Vec::new(),
             is_large: false,
             parents: None,
+            traced: None,
             guide: None,
         }
     }
@@ -79,6 +83,7 @@ mod tests {
             worlds: Vec::new(),
             is_large: false,
             parents: None,
+            traced: None,
             guide: None,
         };
         result.recall(tally([true, false]));

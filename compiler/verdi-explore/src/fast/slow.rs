@@ -4,11 +4,12 @@
 //! The rules are the same for every representation of worlds, so they stand here, over the few operations of
 //! [`SlowPath`].
 
+use super::steps::Step;
 use super::worker::{SharedState, WorkerState};
 use crate::cache::WorldView;
 use std::sync::Arc;
 use verdi_core::RuleId;
-use verdi_machine::{Fault, Firing, IndexedModel, IndexedWorld, Shape, Update};
+use verdi_machine::{Fault, Firing, IndexedModel, IndexedWorld, Needs, Shape, Update, WorldMoves};
 
 /// What a firing does, or why it faults.
 pub(super) type Reaction = Arc<Result<Update, Fault>>;
@@ -17,8 +18,23 @@ pub(super) type Reaction = Arc<Result<Update, Fault>>;
 #[derive(Clone, Debug)]
 pub(super) enum SlowStep {
     Firing(Firing, Reaction),
-    /// A guard or a domain of this rule faults.
-    Fault(RuleId, Fault),
+    /// This rule faults while its steps are listed, in the worlds that meet some needs.
+    Fault(Needs, RuleId, Fault),
+}
+
+impl SlowStep {
+    /// The slow form of the step of a firing.
+    pub(super) fn of(model: &dyn IndexedModel, firing: &Firing, step: Step) -> Self {
+        let reaction = match step {
+            Step::SelfLoop | Step::Disabled | Step::Futile(_) => Ok(Update::default()),
+            Step::Change(update) => Ok(update),
+            Step::Fault(fault) => Err(fault),
+            Step::TooMany(fault) => {
+                return Self::Fault(firing.needs, model.choice(firing.choice).rule, fault);
+            }
+        };
+        Self::Firing(firing.clone(), Arc::new(reaction))
+    }
 }
 
 /// What the slow path needs from a representation of worlds.
@@ -71,8 +87,10 @@ pub(super) trait SlowPath {
         let kinds = &self.shared().properties;
         let local = Self::local(sink);
         let (firing, reaction) = match step {
-            SlowStep::Fault(rule, fault) => {
-                local.rule_fault(kinds, *rule, fault.clone());
+            SlowStep::Fault(needs, rule, fault) => {
+                if local.meets(self.shared(), self.model(), needs, &self.view(current)) {
+                    local.rule_fault(kinds, *rule, fault.clone());
+                }
                 return Ok(());
             }
             SlowStep::Firing(firing, reaction) => (firing, reaction),
@@ -134,8 +152,27 @@ pub(super) trait SlowPath {
         sink: &mut Self::Sink,
         current: Self::Current<'v>,
     ) -> Result<(), Self::Halt> {
+        self.take_moves(sink, current, self.model().world_moves(&self.view(current).indexed()))
+    }
+
+    /// Delivers the answers that come before all other steps. Returns whether there are any.
+    fn take_prompt_answers<'v>(
+        &'v self,
+        sink: &mut Self::Sink,
+        current: Self::Current<'v>,
+    ) -> Result<bool, Self::Halt> {
+        let moves = self.model().prompt_moves(&self.view(current).indexed());
+        let are_any = !moves.moves.is_empty();
+        self.take_moves(sink, current, moves).map(|()| are_any)
+    }
+
+    fn take_moves<'v>(
+        &'v self,
+        sink: &mut Self::Sink,
+        current: Self::Current<'v>,
+        moves: WorldMoves,
+    ) -> Result<(), Self::Halt> {
         let kinds = &self.shared().properties;
-        let moves = self.model().world_moves(&self.view(current).indexed());
         let local = Self::local(sink);
         local.enabled |= !moves.held_back.is_empty() || !moves.moves.is_empty();
         for bound in moves.held_back {

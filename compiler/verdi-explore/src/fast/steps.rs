@@ -2,7 +2,7 @@
 
 use super::memo::Memo;
 use crate::tuning::{LARGE_FROM, STEPS_BYTES, UNUSED_STEPS_BYTES};
-use verdi_machine::{Fault, Firing, Update};
+use verdi_machine::{Fault, Firing, Outcome, Update};
 
 /// What a firing does in a state of its target.
 #[derive(Debug)]
@@ -16,36 +16,72 @@ pub(super) enum Step {
     /// Any other that does not fault.
     Change(Update),
     Fault(Fault),
+    /// It can choose in too many ways, which is a fault of its rule.
+    TooMany(Fault),
 }
 
 impl Memo<'_> {
-    /// The steps of some firings that happen at one node in a state, or at no node. If they are `only_counted`, no handler runs, and they
-    /// seem to change nothing but their counters.
-    pub(super) fn steps<'f>(
-        &'f self,
-        firings: &'f [Firing],
+    /// Reports the steps of some firings that happen at one node in a state, or at no node, until `take` fails. A step comes with its firing,
+    /// whose choice includes what the handler has chosen. If they are `only_counted`, handlers run only where they choose, and steps
+    /// may seem to change nothing but their counters.
+    #[inline(always)]
+    pub(super) fn steps<E>(
+        &self,
+        firings: &[Firing],
         state: u32,
         only_counted: bool,
-    ) -> impl Iterator<Item = (&'f Firing, Step)> {
+        mut take: impl FnMut(&Firing, Step) -> Result<(), E>,
+    ) -> Result<(), E> {
+        if self.model.shape().chooses {
+            return firings.iter().try_for_each(|firing| self.chosen_steps(firing, state, &mut take));
+        }
         let mut updates = Vec::new();
         if !only_counted {
             self.model.updates(firings, state, &mut updates);
         }
-        let (shape, mut updates) = (self.model.shape(), updates.into_iter().peekable());
-        // Observers may change their states at any step.
-        let has_self_loops = shape.observer_reads.is_none() && !self.is_crowded;
+        let (has_self_loops, mut updates) = (self.has_self_loops(), updates.into_iter().peekable());
         let mut next = updates.peek().map_or(usize::MAX, |(at, _)| *at);
-        firings.iter().enumerate().map(
-            #[inline(always)]
-            move |(at, firing)| {
-                if at != next && has_self_loops && firing.counters.is_empty() && firing.needs.are_none() {
-                    return (firing, Step::SelfLoop);
-                }
+        for (at, firing) in firings.iter().enumerate() {
+            let step = if at != next && has_self_loops && is_unconditional(firing) {
+                Step::SelfLoop
+            } else {
                 let update = updates.next_if(|_| at == next).map(|(_, update)| update);
                 next = updates.peek().map_or(usize::MAX, |(at, _)| *at);
-                (firing, self.classify(firing, state, update, only_counted))
-            },
-        )
+                self.classify(firing, state, update, only_counted)
+            };
+            take(firing, step)?;
+        }
+        Ok(())
+    }
+
+    /// Reports a step for each outcome of a firing.
+    #[inline(never)]
+    fn chosen_steps<E>(
+        &self,
+        firing: &Firing,
+        state: u32,
+        take: &mut dyn FnMut(&Firing, Step) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let outcomes = match self.model.outcomes(firing.id, state) {
+            Err(fault) => return take(firing, Step::TooMany(fault)),
+            Ok(outcomes) if outcomes.is_empty() => return Ok(()),
+            Ok(_) if self.model.shape().never_allows(firing) => return take(firing, Step::Disabled),
+            Ok(outcomes) => outcomes,
+        };
+        let (mut chosen, may_loop) = (firing.clone(), self.has_self_loops() && is_unconditional(firing));
+        for Outcome { choice, update } in outcomes {
+            chosen.choice = choice;
+            match may_loop && update == Ok(Update::default()) {
+                true => take(&chosen, Step::SelfLoop)?,
+                false => take(&chosen, self.classify(firing, state, Some(update), false))?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a step without an effect changes nothing in any world. Observers may change their states at any step.
+    fn has_self_loops(&self) -> bool {
+        self.model.shape().observer_reads.is_none() && !self.is_crowded
     }
 
     /// The step of a firing that is no self-loop. It has no `update` if that would be empty.
@@ -72,6 +108,12 @@ impl Memo<'_> {
         futile.keep_packets(firing, &mut update);
         futile.wasted_bound(shape, firing, &update).map_or(Step::Change(update), Step::Futile)
     }
+}
+
+/// Whether a firing is enabled in every world that lists it.
+#[inline(always)]
+fn is_unconditional(firing: &Firing) -> bool {
+    firing.counters.is_empty() && firing.needs.are_none()
 }
 
 /// Whether a step has to be looked at in each world: it needs something of it, or clients see it.

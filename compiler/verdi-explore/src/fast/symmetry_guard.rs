@@ -15,8 +15,8 @@ use renamings::{Renaming, renamings};
 use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use verdi_machine::{
-    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Mentions, Shape, Update, WorldMoves,
-    WorldPart, hash_words, splitmix64,
+    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Mentions, Outcome, Shape, Tickets, Update,
+    WorldMoves, WorldPart, hash_words, splitmix64,
 };
 
 /// Questions of a sort are repeated under all renamings until there have been this many repetitions.
@@ -86,12 +86,11 @@ impl<'m> SymmetryGuard<'m> {
         }
     }
 
-    /// The renamings for a step, if few of its kind were repeated.
-    fn for_new_kind(&self, firing: u32, state: u32, update: &Result<Update, Fault>) -> &[Renaming] {
-        let form = update.as_ref().map_or(u64::MAX, |update| {
-            let lengths = update.packets.len() << 16 | update.events.len();
-            (lengths as u64) << 2 | u64::from(update.state.is_some()) << 1 | u64::from(update.outputs)
-        });
+    /// The renamings for a step whose effect has some [`form`]: a sample, and more if few of its kind were repeated.
+    fn for_step(&self, firing: u32, state: u32, form: u64) -> &[Renaming] {
+        if let sampled @ [_, ..] = self.sample(&self.updates) {
+            return sampled;
+        }
         let kinds = self.kinds.get_or_init(|| (0..KINDS).map(|_| AtomicU8::new(0)).collect());
         let repeated = &kinds[hash_words([firing.into(), form]) as usize % KINDS];
         let next = |count: u8| (count < REPEATED_OF_KIND).then(|| count + 1);
@@ -114,6 +113,15 @@ impl<'m> SymmetryGuard<'m> {
             self.asymmetry.get_or_init(|| asymmetry);
         }
     }
+}
+
+/// What tells the kinds of steps of one firing apart.
+fn form(update: &Result<Update, Fault>) -> u64 {
+    update.as_ref().map_or(u64::MAX, |update| {
+        let lengths =
+            (update.releases.len() as u64) << 32 | (update.packets.len() << 16 | update.events.len()) as u64;
+        lengths << 2 | u64::from(update.state.is_some()) << 1 | u64::from(update.outputs)
+    })
 }
 
 impl IndexedModel for SymmetryGuard<'_> {
@@ -141,10 +149,17 @@ impl IndexedModel for SymmetryGuard<'_> {
         firings
     }
 
+    fn outcomes(&self, firing: u32, state: u32) -> Result<Vec<Outcome>, Fault> {
+        let outcomes = self.model.outcomes(firing, state);
+        let forms = outcomes.iter().flatten().map(|outcome| splitmix64(form(&outcome.update)));
+        let renamings = self.for_step(firing, state, forms.fold(0, u64::wrapping_add));
+        self.under(renamings, |renamed| renamed.outcomes(firing, state, &outcomes));
+        outcomes
+    }
+
     fn update(&self, firing: u32, state: u32) -> Result<Update, Fault> {
         let update = self.model.update(firing, state);
-        let sampled = self.sample(&self.updates);
-        let renamings = if sampled.is_empty() { self.for_new_kind(firing, state, &update) } else { sampled };
+        let renamings = self.for_step(firing, state, form(&update));
         self.under(renamings, |renamed| renamed.update(firing, state, &update));
         update
     }
@@ -167,7 +182,17 @@ impl IndexedModel for SymmetryGuard<'_> {
 
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
         let moves = self.model.world_moves(world);
-        self.under(self.sample(&self.world_moves), |renamed| renamed.world_moves(world, &moves));
+        self.under(self.sample(&self.world_moves), |renamed| {
+            renamed.moves(world, &moves, |world| self.model.world_moves(world))
+        });
+        moves
+    }
+
+    fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves {
+        let moves = self.model.prompt_moves(world);
+        self.under(self.sample(&self.world_moves), |renamed| {
+            renamed.moves(world, &moves, |world| self.model.prompt_moves(world))
+        });
         moves
     }
 
@@ -195,6 +220,14 @@ impl IndexedModel for SymmetryGuard<'_> {
 
     fn shape(&self) -> &Shape {
         self.model.shape()
+    }
+
+    fn tickets(&self) -> &dyn Tickets {
+        self.model.tickets()
+    }
+
+    fn place_in_queue(&self, queue: &[u32], packet: u32) -> usize {
+        self.model.place_in_queue(queue, packet)
     }
 
     fn open(&self, trace: u32) -> u64 {

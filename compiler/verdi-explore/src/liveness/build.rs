@@ -44,7 +44,7 @@ pub(super) fn build(
         promises: FxHashMap::default(),
         numbers: Numbers::with_room(room),
         layout: RecordLayout::new(shape),
-        deltas: Deltas::new(model, fairness.contains(&Fairness::Strong)),
+        deltas: Deltas::new(model, fairness.contains(&Fairness::Strong) || shape.shares_promises),
         simple: Vec::new(),
         next: Level::default(),
         pending: Vec::new(),
@@ -73,8 +73,8 @@ struct SimpleStep {
     /// To the fingerprint.
     change: Fingerprint,
     label: u32,
-    /// Whether the label is strongly fair. Otherwise, a self-loop needs no edge.
-    is_strong: bool,
+    /// Whether it gets an edge where it is a self-loop.
+    keeps_self_loop: bool,
 }
 
 /// Worlds, in the order of their numbers.
@@ -141,10 +141,10 @@ impl Builder<'_> {
         let Ok(mut sampler) = Sampler::new(self.model) else { return ControlFlow::Continue(()) };
         // Each node is a group of its own.
         self.predicates.set_groups(&(0..self.shape.kinds.len()).collect::<Vec<_>>());
-        let initial = Fingerprint::of(self.shape, sampler.world());
+        append(sampler.world(), &mut self.next.records);
+        let initial = Fingerprint::of(self.shape, Record::first_of(self.layout, &self.next.records));
         self.numbers.number(initial);
         self.next.worlds.push((initial, Change::ANY));
-        append(sampler.world(), &mut self.next.records);
         let (mut level, mut listed) = (Level::default(), ListedWorlds::default());
         while !self.next.worlds.is_empty() {
             self.evaluated.stats.levels += 1;
@@ -221,7 +221,13 @@ impl Builder<'_> {
             {
                 self.take_deltas(current, steps);
             }
-            _ => self.take_any(sampler, current, deep),
+            _ => {
+                self.take_any(sampler, current, deep);
+                return self.evaluated.graph.end_world();
+            }
+        }
+        if self.deltas.has_world_moves(self.shape, current.record.words) {
+            self.take_world_moves(current);
         }
         self.evaluated.graph.end_world();
     }
@@ -230,19 +236,24 @@ impl Builder<'_> {
     #[inline(never)]
     fn take_simple(&mut self, current: &Current<'_>, steps: WorldSteps<'_>) {
         let from = self.evaluated.graph.len() as u32;
-        self.evaluated.stats.transitions += u128::from(steps.transitions);
+        let mut uncounted = steps.transitions;
         for &step in steps.ids {
-            let Some(SimpleStep { change, label, is_strong }) = self.simple[step as usize] else { continue };
-            if change != Fingerprint::default() {
+            let Some(SimpleStep { change, label, keeps_self_loop }) = self.simple[step as usize] else {
+                continue;
+            };
+            if self.shape.has_tickets && self.take_releasing(current, step, label) {
+                uncounted -= 1;
+            } else if change != Fingerprint::default() {
                 self.add_pending(
                     label,
                     current.fingerprint + change,
                     Origin::Delta { at: current.at, from, step },
                 );
-            } else if is_strong {
+            } else if keeps_self_loop {
                 self.evaluated.graph.push_edge(Edge { label, to: from });
             }
         }
+        self.evaluated.stats.transitions += u128::from(uncounted);
     }
 
     /// Takes steps that are deltas, and remembers the simple ones.
@@ -254,19 +265,46 @@ impl Builder<'_> {
             }
             let delta = self.deltas.get(step);
             let (change, label) = (Fingerprint::change(self.shape, current.record, delta), delta.0.choice);
-            self.add_step(
-                current,
-                label,
-                current.fingerprint + change,
-                Origin::Delta { at: current.at, from, step },
-            );
+            if !self.take_releasing(current, step, label) {
+                let origin = Origin::Delta { at: current.at, from, step };
+                self.add_step(current, label, current.fingerprint + change, origin);
+            }
             if self.deltas.is_simple(step) {
-                let is_strong = self.evaluated.graph.promises(label) == Fairness::Strong;
-                self.simple[step as usize] = Some(SimpleStep { change, label, is_strong });
+                let keeps_self_loop = self.keeps_self_loop(label);
+                self.simple[step as usize] = Some(SimpleStep { change, label, keeps_self_loop });
                 unlisted -= 1;
             }
         }
         self.evaluated.stats.transitions += u128::from(unlisted);
+    }
+
+    /// Takes a step whose releases make it more than its delta. Returns whether it is one.
+    #[inline]
+    fn take_releasing(&mut self, current: &Current<'_>, step: u32, label: u32) -> bool {
+        let start = self.staged.len();
+        let is_staged = self.deltas.append_if_released(step, current.record.words, &mut self.staged);
+        if is_staged {
+            self.add_staged(current, label, start);
+        }
+        is_staged
+    }
+
+    /// Takes the steps of world rules.
+    fn take_world_moves(&mut self, current: &Current<'_>) {
+        let moves = self.model.world_moves(&current.record.indexed());
+        if !moves.faults.is_empty() {
+            self.evaluated.graph.push_edge(Edge { label: UNKNOWN, to: NOWHERE });
+        }
+        for (label, after) in moves.moves {
+            let max = self.shape.packets_max.filter(|_| !self.model.is_start(label));
+            match after {
+                Err(_) => self.add_edge(label, NOWHERE),
+                Ok(after) if max.is_some_and(|max| after.packets.len() as u64 > max) => {
+                    self.add_edge(label, OUTSIDE)
+                }
+                Ok(after) => self.add_step_to(current, label, &after),
+            }
+        }
     }
 
     /// Takes the steps of a world one by one.
@@ -291,35 +329,55 @@ impl Builder<'_> {
         closed: bool,
     ) {
         let label = sampler.enabled()[step].choice;
-        let to = match (!closed).then(|| sampler.take(step)) {
-            None | Some(StepOutcome::TooManyPackets) => OUTSIDE,
-            Some(StepOutcome::Fault(_)) => NOWHERE,
+        match (!closed).then(|| sampler.take(step)) {
+            None | Some(StepOutcome::TooManyPackets) => self.add_edge(label, OUTSIDE),
+            Some(StepOutcome::Fault(_)) => self.add_edge(label, NOWHERE),
             Some(StepOutcome::Moved(_)) => {
-                let after = Fingerprint::of(self.shape, sampler.world());
-                if after != current.fingerprint {
-                    append(sampler.world(), &mut self.staged);
-                }
+                self.add_step_to(current, label, sampler.world());
                 sampler.set_world(world);
-                return self.add_step(current, label, after, Origin::Staged(self.staged.len()));
             }
-        };
+        }
+    }
+
+    /// Adds a step that leads to no world of the graph.
+    fn add_edge(&mut self, label: u32, to: u32) {
         self.learn_fairness(label);
         self.evaluated.graph.push_edge(Edge { label, to });
     }
 
-    /// Adds a step that leads to a world. The number of another world is set later. Only a strongly fair self-loop
-    /// gets an edge (see [`Graph`]).
+    fn add_step_to(&mut self, current: &Current<'_>, label: u32, after: &IndexedWorld) {
+        let start = self.staged.len();
+        append(after, &mut self.staged);
+        self.add_staged(current, label, start);
+    }
+
+    /// Adds a step to the last staged world, which begins at `start`.
+    fn add_staged(&mut self, current: &Current<'_>, label: u32, start: usize) {
+        let after = Fingerprint::of(self.shape, Record::first_of(self.layout, &self.staged[start..]));
+        if after == current.fingerprint {
+            self.staged.truncate(start);
+        }
+        self.add_step(current, label, after, Origin::Staged(self.staged.len()));
+    }
+
+    /// Adds a step that leads to a world. The number of another world is set later.
     #[inline(always)]
     fn add_step(&mut self, current: &Current<'_>, label: u32, fingerprint: Fingerprint, origin: Origin) {
         self.learn_fairness(label);
-        let EvaluatedGraph { graph, stats, .. } = &mut self.evaluated;
-        stats.transitions += 1;
+        self.evaluated.stats.transitions += 1;
         if fingerprint != current.fingerprint {
             self.add_pending(label, fingerprint, origin);
-        } else if graph.promises(label) == Fairness::Strong || self.shape.shares_promises {
+        } else if self.keeps_self_loop(label) {
             // Worlds are expanded in the order of their numbers.
+            let graph = &mut self.evaluated.graph;
             graph.push_edge(Edge { label, to: graph.len() as u32 });
         }
+    }
+
+    /// Whether a self-loop gets an edge; see [`Graph`].
+    #[inline(always)]
+    fn keeps_self_loop(&self, label: u32) -> bool {
+        self.shape.shares_promises || self.evaluated.graph.promises(label) == Fairness::Strong
     }
 
     #[inline(always)]

@@ -6,7 +6,7 @@ use crate::fast::{Delta, NONE};
 use crate::hash::splitmix64;
 use std::ops::{Add, Mul, Sub};
 use verdi_core::PacketStore;
-use verdi_machine::{IndexedWorld, Shape};
+use verdi_machine::Shape;
 
 /// 128 bits, of which [`Numbers`](super::numbers::Numbers) stores 96. Among four billion worlds, two share these with a probability of 10⁻¹⁰.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -63,12 +63,12 @@ fn packets(store: PacketStore, packets: &[u32]) -> Fingerprint {
 }
 
 impl Fingerprint {
-    pub(super) fn of(shape: &Shape, world: &IndexedWorld) -> Self {
-        let nodes = world.nodes.iter().enumerate().map(|(node, state)| part(Sort::State, node, *state));
-        let counters = world.remaining.iter().enumerate();
+    pub(super) fn of(shape: &Shape, world: Record<'_>) -> Self {
+        let nodes = world.states(shape).enumerate().map(|(node, state)| part(Sort::State, node, state));
+        let counters = world.remaining().iter().enumerate();
         let counters = counters.map(|(counter, remaining)| part(Sort::Counter, counter, 0) * *remaining);
-        let rest = part(Sort::Vars, 0, world.vars) + part(Sort::Trace, 0, world.trace);
-        nodes.chain(counters).fold(rest + packets(shape.packets, &world.packets), Add::add)
+        let rest = part(Sort::Vars, 0, world.vars()) + part(Sort::Trace, 0, world.trace());
+        nodes.chain(counters).fold(rest + packets(shape.packets, world.packets()), Add::add)
     }
 
     /// By how much a step changes the fingerprint of a world. `added` are the packets that the step adds.

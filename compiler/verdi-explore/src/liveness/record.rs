@@ -18,6 +18,10 @@ impl<'a> Record<'a> {
         Self { layout, words: &words[..layout.len(words)] }
     }
 
+    pub(super) fn remaining(self) -> &'a [u32] {
+        &self.words[self.layout.counter(0)..self.layout.header_len()]
+    }
+
     pub(super) fn packets(self) -> &'a [u32] {
         &self.words[self.layout.header_len()..]
     }
@@ -56,7 +60,7 @@ impl WorldView for Record<'_> {
             nodes: words[layout.node(0)..layout.vars()].to_vec(),
             vars: self.vars(),
             trace: self.trace(),
-            remaining: words[layout.counter(0)..layout.header_len()].to_vec(),
+            remaining: self.remaining().to_vec(),
             packets: self.packets().to_vec(),
         }
     }

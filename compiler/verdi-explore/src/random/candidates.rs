@@ -2,7 +2,7 @@ use crate::hash::{splitmix64, stable_hash};
 use crate::vec_map::{entry, entry_or};
 use rustc_hash::FxHashMap;
 use verdi_core::RuleId;
-use verdi_machine::{Fault, Firing, Firings, IndexedModel, Needs, Update};
+use verdi_machine::{Fault, Firing, Firings, IndexedModel, Needs, Outcome, Update};
 
 /// The absence of an id.
 pub(super) const NONE: u32 = u32::MAX;
@@ -26,7 +26,12 @@ pub struct Candidate {
     pub(super) counters: (u32, u32),
     /// The position in [`CandidateCache::needs`]; [`NONE`] if it has none.
     pub(super) needs: u32,
+    /// The position of its update, if that has depended on what its handler chose. Otherwise [`NONE`].
+    pub(super) update: u32,
 }
+
+/// The outcomes of a firing in a state: their positions in [`CandidateCache::outcomes`], or the fault of its rule.
+pub(super) type Outcomes = Result<(u32, u32), Box<Fault>>;
 
 /// The candidates of one node, or of one packet.
 #[derive(Debug, Default)]
@@ -54,10 +59,12 @@ pub(super) struct CandidateCache {
     /// By firing: the most recent state, and the position of its update.
     last_effects: Vec<(u32, u32)>,
     updates: Vec<Result<Update, Fault>>,
+    /// By firing and state.
+    outcomes_at: FxHashMap<(u32, u32), Outcomes>,
+    /// For each outcome: its choice, the hash of its arguments, and the position of its update.
+    pub(super) outcomes: Vec<(u32, u64, u32)>,
     /// The rule and the hash of the arguments, by choice.
     choices: Vec<Option<(u32, u64)>>,
-    /// By packet.
-    ends: Vec<Option<(u32, u32)>>,
     candidates: u64,
 }
 
@@ -104,7 +111,7 @@ impl CandidateCache {
     #[cold]
     fn learn_driven(&mut self, model: &dyn IndexedModel, vars: u32, packet: u32, head: bool) -> u32 {
         let found = model.driven(vars, packet, head);
-        let (src, dst) = self.ends(model, packet);
+        let (src, dst) = model.ends(packet);
         let site = 1 << 63 | u64::from(src) << 32 | u64::from(dst);
         let row = self.row(model, site, &found);
         self.driven.insert((vars, packet, head), row);
@@ -134,6 +141,7 @@ impl CandidateCache {
             target: firing.target.unwrap_or(NONE),
             counters: (first, self.counters.len() as u32),
             needs,
+            update: NONE,
         }
     }
 
@@ -142,7 +150,17 @@ impl CandidateCache {
         let (rule, hash) = self.choice(model, choice);
         let driver = splitmix64(!u64::from(rule));
         let target = at as u32;
-        Candidate { choice, rule, hash, driver, firing: NONE, target, counters: (0, 0), needs: NONE }
+        Candidate {
+            choice,
+            rule,
+            hash,
+            driver,
+            firing: NONE,
+            target,
+            counters: (0, 0),
+            needs: NONE,
+            update: NONE,
+        }
     }
 
     /// The rule of a choice, and the hash of its arguments.
@@ -154,10 +172,21 @@ impl CandidateCache {
         })
     }
 
-    /// The source and the destination of a packet.
-    pub(super) fn ends(&mut self, model: &dyn IndexedModel, packet: u32) -> (u32, u32) {
-        let known = entry(&mut self.ends, packet as usize);
-        *known.get_or_insert_with(|| model.ends(packet))
+    /// The outcomes of a firing in a state of its target, for a model that chooses.
+    pub(super) fn outcomes(&mut self, model: &dyn IndexedModel, firing: u32, state: u32) -> Outcomes {
+        if let Some(known) = self.outcomes_at.get(&(firing, state)) {
+            return known.clone();
+        }
+        let found = model.outcomes(firing, state).map_err(Box::new).map(|outcomes| {
+            let first = self.outcomes.len() as u32;
+            for Outcome { choice, update } in outcomes {
+                let (_, hash) = self.choice(model, choice);
+                self.outcomes.push((choice, hash, self.updates.len() as u32));
+                self.updates.push(update);
+            }
+            (first, self.outcomes.len() as u32)
+        });
+        self.outcomes_at.entry((firing, state)).or_insert(found).clone()
     }
 
     /// The position of a firing's update in a state of its target. The firing runs when this is first called.
@@ -182,9 +211,10 @@ impl CandidateCache {
 
     /// The approximate size in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        let rows = self.rows.len() * (size_of::<Row>() + 2 * 24) + self.updates.len() * 160;
+        let rows = self.rows.len() * (size_of::<Row>() + 2 * 24) + self.updates.len() * 192;
         let places = (self.last_driven.len() + self.last_effects.len()) * 8
-            + self.ends.len() * 12
+            + self.outcomes_at.capacity() * 25
+            + size_of_val(self.outcomes.as_slice())
             + self.choices.len() * 24
             + size_of_val(self.needs.as_slice());
         (rows + places) as u64 + self.candidates * size_of::<Candidate>() as u64

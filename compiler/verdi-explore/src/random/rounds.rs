@@ -10,7 +10,7 @@ use crate::{Coverage, Options, Outcome, Stats, StopReason};
 use std::ops::Range;
 use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
-use verdi_machine::IndexedModel;
+use verdi_machine::{Budget, IndexedModel};
 
 /// The number of runs of the first round, and the maximum of a later one. Each round has twice as many as the one before.
 const ROUND_FIRST: u64 = 16;
@@ -62,7 +62,8 @@ impl<'a, 'w, S: Scheduler> Rounds<'a, 'w, S> {
     }
 
     pub(super) fn run(mut self) -> Outcome {
-        let coverage = self.search();
+        let coverage = Budget::unless_exhausted(|| self.search())
+            .unwrap_or_else(|limit| Coverage::Stopped(limit.into()));
         self.findings.into_outcome(coverage, Stats { elapsed: self.progress.elapsed(), ..self.stats })
     }
 

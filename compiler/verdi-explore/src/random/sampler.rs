@@ -2,13 +2,13 @@ use super::candidates::{Candidate, CandidateCache, NONE};
 use crate::cache::IndexedView;
 use crate::cache::ObserverCache;
 use crate::conditions::Conditions;
+use std::sync::Arc;
 use verdi_core::{PacketStore, RuleId};
-use verdi_machine::{Fault, IndexedModel, IndexedWorld, Update, WorldMoves};
+use verdi_machine::{Fault, IndexedModel, IndexedWorld, Mover, WorldMoves};
 
 /// A world that is changed in place, one step at a time.
 ///
-/// Enabled steps are cached by the ids they depend on. A firing runs only when it is taken for the first
-/// time.
+/// Enabled steps are cached by the ids they depend on. Unless handlers choose, a firing runs only when it is taken for the first time.
 pub struct Sampler<'p> {
     model: &'p dyn IndexedModel,
     cache: CandidateCache,
@@ -18,10 +18,17 @@ pub struct Sampler<'p> {
     previous: IndexedWorld,
     enabled: Vec<Candidate>,
     faults: Vec<(RuleId, Fault)>,
-    moves: WorldMoves,
+    moves: Arc<WorldMoves>,
+    /// Those of the initial world, which every run begins with. There may be very many first worlds.
+    first_moves: Option<Arc<WorldMoves>>,
+    mover: Mover,
     conditions: Conditions,
     observers: Option<ObserverCache>,
 }
+
+/// Identifies a step on all threads: by its firing, the state of its target, and its choice with what the handler has chosen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct StepKey(pub(super) [u32; 3]);
 
 /// The result of a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,7 +84,9 @@ impl<'p> Sampler<'p> {
             initial,
             enabled: Vec::new(),
             faults: Vec::new(),
-            moves: WorldMoves::default(),
+            moves: Arc::default(),
+            first_moves: None,
+            mover: Mover::default(),
             conditions: Conditions::new(model.shape()),
             observers,
         })
@@ -102,19 +111,29 @@ impl<'p> Sampler<'p> {
     pub fn find_enabled(&mut self) {
         self.enabled.clear();
         self.faults.clear();
-        let vars = self.world.vars;
+        let (shape, vars) = (self.model.shape(), self.world.vars);
+        if shape.has_prompt_answers {
+            self.add_moves(Arc::new(self.model.prompt_moves(&self.world)));
+            if !self.enabled.is_empty() {
+                return;
+            }
+        }
         let nodes = self.world.nodes.len();
         for node in 0..=nodes {
             let state = self.world.nodes.get(node).copied().unwrap_or(0);
             let row = self.cache.at_node(self.model, vars, node as u32, state);
             self.add_row(row);
         }
-        match self.model.shape().packets {
+        match shape.packets {
             PacketStore::Bag | PacketStore::Set => self.add_packets(vars),
             PacketStore::Fifo => self.add_queues(vars),
         }
-        if self.model.shape().has_world_rules {
-            self.add_world_moves();
+        let find = || Arc::new(self.model.world_moves(&self.world));
+        if shape.start.is_some() && self.world == self.initial {
+            let moves = Arc::clone(self.first_moves.get_or_insert_with(find));
+            self.add_moves(moves);
+        } else if shape.has_later_world_rules {
+            self.add_moves(find());
         }
     }
 
@@ -136,24 +155,52 @@ impl<'p> Sampler<'p> {
     /// Adds the enabled candidates of a row.
     #[inline]
     fn add_row(&mut self, row: usize) {
-        let row = &self.cache.rows[row];
-        for candidate in &row.candidates {
+        let chooses = self.model.shape().chooses;
+        for at in 0..self.cache.rows[row].candidates.len() {
+            let candidate = self.cache.rows[row].candidates[at];
             if let Some(needs) = self.cache.needs.get(candidate.needs as usize) {
-                let are_met = self.conditions.are_met(self.model, needs, &IndexedView(&self.world));
-                if are_met != Ok(true) {
-                    self.faults.extend(
-                        are_met.err().map(|fault| *fault).filter(|fault| !self.faults.contains(fault)),
-                    );
-                    continue;
+                match self.conditions.are_met(self.model, needs, &IndexedView(&self.world)) {
+                    Ok(true) => {}
+                    Ok(false) => continue,
+                    Err(fault) => {
+                        self.add_fault(*fault);
+                        continue;
+                    }
                 }
             }
             let (first, end) = candidate.counters;
             let counters = &self.cache.counters[first as usize..end as usize];
-            if counters.iter().all(|counter| self.world.remaining[*counter as usize] > 0) {
-                self.enabled.push(*candidate);
+            let is_allowed = counters.iter().all(|counter| self.world.remaining[*counter as usize] > 0);
+            if chooses {
+                self.add_outcomes(candidate, is_allowed);
+            } else if is_allowed {
+                self.enabled.push(candidate);
             }
         }
-        self.faults.extend_from_slice(&row.faults);
+        self.faults.extend_from_slice(&self.cache.rows[row].faults);
+    }
+
+    /// Adds a candidate for each outcome of a firing, if its bounds allow it. That it has too many is a fault even if they do not.
+    fn add_outcomes(&mut self, firing: Candidate, is_allowed: bool) {
+        match self.cache.outcomes(self.model, firing.firing, self.target_state(&firing)) {
+            Err(fault) => self.add_fault((RuleId::from_u32(firing.rule), *fault)),
+            Ok((first, end)) if is_allowed => {
+                let outcomes = self.cache.outcomes[first as usize..end as usize].iter();
+                self.enabled.extend(outcomes.map(|&(choice, hash, update)| Candidate {
+                    choice,
+                    hash,
+                    update,
+                    ..firing
+                }));
+            }
+            Ok(_) => {}
+        }
+    }
+
+    fn add_fault(&mut self, fault: (RuleId, Fault)) {
+        if !self.faults.contains(&fault) {
+            self.faults.push(fault);
+        }
     }
 
     fn add_packets(&mut self, vars: u32) {
@@ -171,10 +218,10 @@ impl<'p> Sampler<'p> {
     fn add_queues(&mut self, vars: u32) {
         let mut start = 0;
         while let Some(first) = self.world.packets.get(start) {
-            let queue = self.cache.ends(self.model, *first);
+            let queue = self.mover.ends(self.model, *first);
             let mut at = start;
             while let Some(packet) = self.world.packets.get(at).copied()
-                && self.cache.ends(self.model, packet) == queue
+                && self.mover.ends(self.model, packet) == queue
             {
                 if !self.world.packets[start..at].contains(&packet) {
                     let row = self.cache.driven(self.model, vars, packet, at == start);
@@ -186,25 +233,22 @@ impl<'p> Sampler<'p> {
         }
     }
 
-    fn add_world_moves(&mut self) {
-        self.moves = self.model.world_moves(&self.world);
-        self.faults.append(&mut self.moves.faults);
-        for (at, (choice, _)) in self.moves.moves.iter().enumerate() {
+    fn add_moves(&mut self, moves: Arc<WorldMoves>) {
+        self.faults.extend_from_slice(&moves.faults);
+        for (at, (choice, _)) in moves.moves.iter().enumerate() {
             self.enabled.push(self.cache.world_move(self.model, *choice, at));
         }
+        self.moves = moves;
     }
 
-    /// A number that identifies a step by its firing and the state of its target.
-    pub(super) fn step_key(&self, candidate: &Candidate) -> u64 {
-        match candidate.firing {
-            NONE => u64::MAX - u64::from(candidate.choice),
-            firing => u64::from(firing) << 32 | u64::from(self.target_state(candidate)),
-        }
+    /// The key of a step in the current world.
+    pub(super) fn step_key(&self, candidate: &Candidate) -> StepKey {
+        let state = if candidate.firing == NONE { 0 } else { self.target_state(candidate) };
+        StepKey([candidate.firing, state, candidate.choice])
     }
 
-    /// The number that identifies an enabled step by its firing and the state of its target. `None` for a
-    /// step of a world rule, which may depend on more.
-    pub(crate) fn local_step(&self, at: usize) -> Option<u64> {
+    /// That of an enabled step. `None` for a step of a world rule, which may depend on more.
+    pub(crate) fn local_step(&self, at: usize) -> Option<StepKey> {
         let candidate = &self.enabled[at];
         (candidate.firing != NONE).then(|| self.step_key(candidate))
     }
@@ -230,7 +274,10 @@ impl<'p> Sampler<'p> {
             if max.is_some() {
                 self.previous.clone_from(&self.world);
             }
-            let update = self.cache.update(self.model, candidate.firing, self.target_state(&candidate));
+            let update = match candidate.update {
+                NONE => self.cache.update(self.model, candidate.firing, self.target_state(&candidate)),
+                update => update as usize,
+            };
             if let Err(fault) = self.cache.updated(update) {
                 return StepOutcome::Fault(fault.clone());
             }
@@ -265,44 +312,31 @@ impl<'p> Sampler<'p> {
             *remaining = remaining.saturating_sub(1);
         }
         let mut changes = Changes { counters: first != end, ..Changes::default() };
-        let Ok(Update { vars, state, packets, .. }) = self.cache.updated(at) else { return changes };
-        if let Some(vars) = *vars {
-            changes.vars = vars != self.world.vars;
-            self.world.vars = vars;
+        let Ok(update) = self.cache.updated(at) else { return changes };
+        let (world, target) = (&mut self.world, Some(candidate.target).filter(|node| *node != NONE));
+        let (releases, moves_packets) = (!update.releases.is_empty(), !update.packets.is_empty());
+        changes.vars = update.vars.is_some_and(|vars| vars != world.vars);
+        changes.node = target.filter(|node| update.state.is_some_and(|it| it != world.nodes[*node as usize]));
+        if releases || moves_packets {
+            self.previous.packets.clone_from(&world.packets);
         }
-        if let Some(state) = *state
-            && let Some(own) = self.world.nodes.get_mut(candidate.target as usize)
-        {
-            changes.node = (*own != state).then_some(candidate.target);
-            *own = state;
+        if releases {
+            self.previous.nodes.clone_from(&world.nodes);
         }
-        if packets.is_empty() {
-            return changes;
-        }
-        self.previous.packets.clone_from(&self.world.packets);
-        match self.model.shape().packets {
-            PacketStore::Fifo => self.move_in_queues(at),
-            store => {
-                let model = self.model;
-                for op in packets {
-                    op.apply(&mut self.world.packets, store, |packet| model.ends(packet));
-                }
-            }
-        }
-        changes.packets = self.world.packets != self.previous.packets;
+        self.mover.apply(self.model, world, target, update);
+        changes.packets = (releases || moves_packets) && world.packets != self.previous.packets;
+        let is_released = |node: &u32| {
+            Some(*node) != changes.node && world.nodes[*node as usize] != self.previous.nodes[*node as usize]
+        };
+        changes.all = releases && self.model.shape().holders.iter().any(is_released);
         changes
-    }
-
-    fn move_in_queues(&mut self, update: usize) {
-        let ops = self.cache.updated(update).as_ref().map_or(Vec::new(), |update| update.packets.clone());
-        let Self { cache, model, world, .. } = self;
-        for op in ops {
-            op.apply(&mut world.packets, PacketStore::Fifo, |packet| cache.ends(*model, packet));
-        }
     }
 
     /// The approximate size in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.cache.bytes() + self.conditions.bytes() + self.observers.as_ref().map_or(0, ObserverCache::bytes)
+        self.cache.bytes()
+            + self.mover.bytes()
+            + self.conditions.bytes()
+            + self.observers.as_ref().map_or(0, ObserverCache::bytes)
     }
 }

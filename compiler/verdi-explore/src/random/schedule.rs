@@ -12,7 +12,7 @@ pub(super) use uniform::Uniform;
 
 use super::candidates::Candidate;
 use super::rng::RunRng;
-use super::sampler::Changes;
+use super::sampler::{Changes, StepKey};
 use crate::hash::splitmix64;
 use verdi_machine::IndexedWorld;
 
@@ -52,8 +52,7 @@ pub(super) trait Schedule {
 /// A step of a run.
 pub(super) struct TakenStep<'a> {
     pub(super) candidate: &'a Candidate,
-    /// Identifies its firing and the state of its target.
-    pub(super) local: u64,
+    pub(super) local: StepKey,
     pub(super) changes: Changes,
     /// The world after it.
     pub(super) world: &'a IndexedWorld,
@@ -82,7 +81,17 @@ mod tests {
     pub(super) fn candidate(rule: u32, hash: u64) -> Candidate {
         let driver = u64::from(rule);
         let (choice, target) = (hash as u32, NONE);
-        Candidate { choice, rule, hash, driver, firing: 0, target, counters: (0, 0), needs: NONE }
+        Candidate {
+            choice,
+            rule,
+            hash,
+            driver,
+            firing: 0,
+            target,
+            counters: (0, 0),
+            needs: NONE,
+            update: NONE,
+        }
     }
 
     /// Tells a schedule of a step that has changed the state of a node, or nothing.
@@ -90,7 +99,12 @@ mod tests {
         let nodes = state.into_iter().collect();
         let world = &IndexedWorld { nodes, vars: 0, trace: 0, remaining: Vec::new(), packets: Vec::new() };
         let changes = Changes { node: state.map(|_| 0), ..Changes::default() };
-        schedule.note_step(&TakenStep { candidate, local: candidate.choice.into(), changes, world });
+        schedule.note_step(&TakenStep {
+            candidate,
+            local: StepKey([0, 0, candidate.choice]),
+            changes,
+            world,
+        });
     }
 
     #[test]

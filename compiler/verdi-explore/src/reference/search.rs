@@ -10,7 +10,7 @@ use crate::{Coverage, FaultSite, Limits, Options, Outcome, Stats, StopReason};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use verdi_core::PropertyKind;
-use verdi_machine::{Choice, Choices, Fault, Fired, Model};
+use verdi_machine::{Budget, Choice, Choices, Exhausted, Fault, Fired, Model};
 
 /// What distinguishes the searches.
 pub(crate) struct Strategy<F, S> {
@@ -64,7 +64,8 @@ impl<'a, M: Model, F: Frontier<M::World>, S: VisitedSet<M>> ReferenceSearch<'a, 
 
     /// Searches to the end.
     pub(crate) fn run(mut self) -> Outcome {
-        let coverage = match self.search() {
+        let stopped = |limit: Exhausted| ControlFlow::Break(Coverage::Stopped(limit.into()));
+        let coverage = match Budget::unless_exhausted(|| self.search()).unwrap_or_else(stopped) {
             ControlFlow::Break(early) => early,
             ControlFlow::Continue(()) => Coverage::Complete(Limits {
                 held_back: std::mem::take(&mut self.held_back).into_iter().collect(),

@@ -17,8 +17,11 @@ const DISPATCH_STMTS_MAX: usize = 20_000;
 /// The most handlers in each of the functions that replace a larger one.
 const GROUP_HANDLERS_MAX: usize = 32;
 
-/// Handlers of one class, each with its position in its kind.
-type Handlers<'a> = [(usize, &'a hir::Handler)];
+/// A handler with its position in its kind.
+type Numbered<'a> = (usize, &'a hir::Handler);
+
+/// Handlers of one class.
+type Handlers<'a> = [Numbered<'a>];
 
 impl<'a> Lowering<'a> {
     /// Adds fields and handlers to the kinds.
@@ -174,7 +177,7 @@ impl<'a> Lowering<'a> {
 
 /// Sorts handlers by the constructor of the message or input that they take, if that is only one. Handlers that can take the same event
 /// keep their order.
-fn by_constructor<'a>(handlers: &Handlers<'a>) -> Vec<(Option<u32>, Vec<(usize, &'a hir::Handler)>)> {
+fn by_constructor<'a>(handlers: &Handlers<'a>) -> Vec<(Option<u32>, Vec<Numbered<'a>>)> {
     let tag = |handler: &hir::Handler| match &handler.event {
         Event::Input(pattern) | Event::Message(pattern, _) => match pattern.kind {
             PatternKind::Ctor(ctor, _) => Some(ctor.tag()),

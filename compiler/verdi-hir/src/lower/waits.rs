@@ -3,10 +3,10 @@
 use super::Lowering;
 use super::function::FunctionBuilder;
 use crate::hir::{self, Check, ClaimKind, Expr, Kind, PropertyRef, SystemId};
-use crate::waits::{RELEASE, REPLIES};
+use crate::waits::RELEASE;
 use verdi_core::{
-    self as core, Ambient, Block, Context, Fairness, FuncId, Op, Operand, PropertyKind, RuleAction, Rvalue,
-    Span, Stmt, StmtKind, TyId, Value,
+    self as core, Ambient, Block, Context, Fairness, FuncId, Op, Operand, PropertyKind, REPLIES, RuleAction,
+    Rvalue, Span, Stmt, StmtKind, TyId, Value,
 };
 use verdi_diagnostics::{Diagnostic, codes};
 

@@ -1,7 +1,7 @@
 //! The handlers that end waits: those of answers, timeouts and releases.
 
 use super::rest::Locals;
-use super::{REPLIES, RESUME, Rest, Rewriter, assign, boolean, countdown, nothing, send, update};
+use super::{RESUME, Rest, Rewriter, assign, boolean, countdown, nothing, send, update};
 use crate::build::{self, block, fresh, named, op, run, unit, when, wildcard};
 use crate::hir::{
     Arm, Clauses, Code, Countdown, CtorRef, Event, Expr, ExprKind, Handler, Pattern, PatternKind, Span, Stmt,
@@ -9,7 +9,7 @@ use crate::hir::{
 };
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeSet;
-use verdi_core::Op;
+use verdi_core::{Op, REPLIES};
 
 /// The end of a wait tests for all places that have the same timer. With more places than this, the ends share one proc that does so.
 const INLINED_PLACES_MAX: usize = 100;

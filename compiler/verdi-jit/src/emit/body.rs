@@ -22,6 +22,9 @@ impl Emit<'_, '_> {
     }
 
     fn stmt(&mut self, stmt: &Stmt) {
+        if let Some(&chosen) = stmt.empties().and_then(|list| self.candidate_lists.get(&list)) {
+            self.repeat_choice(chosen);
+        }
         if !matches!(stmt.kind, StmtKind::Scope(..)) {
             self.pending += 1;
         }

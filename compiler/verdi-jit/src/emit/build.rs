@@ -60,6 +60,8 @@ pub(crate) fn emit(
         b,
         places,
         scratchy: place::scratchy(shared, function),
+        candidate_lists: function.candidate_lists(&shared.program),
+        after_choice: None,
         ctx,
         result,
         fail,

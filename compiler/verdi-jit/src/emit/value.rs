@@ -23,11 +23,10 @@ impl Emit<'_, '_> {
             Rvalue::Get(operand, tag, field) => self.get(*operand, *tag, *field),
             Rvalue::Call(func, args) => self.call(*func, args),
             Rvalue::NodeIs(node, kind) => vec![self.node_is(*node, *kind)],
-            // The reference engine takes over, as it does after a fault.
-            Rvalue::Choose(_) => {
-                let zero = self.int(0);
-                self.require(zero);
-                std::iter::repeat_n(zero, self.shared.words(ty)).collect()
+            Rvalue::Choose(list) => {
+                let args = self.plain_args(&[*list]);
+                self.flush();
+                self.call_helper(Helper::Choose, &args, ty, false)
             }
             Rvalue::Read(ambient) => match ambient {
                 Ambient::SelfNode => vec![self.load(self.ctx, at::SELF_NODE)],
@@ -43,6 +42,25 @@ impl Emit<'_, '_> {
             },
         };
         self.write(dest, &words);
+        if let Some(after) = self.after_choice.take_if(|_| matches!(value, Rvalue::Choose(_))) {
+            self.b.ins().jump(after, &[]);
+            self.enter(after);
+        }
+    }
+
+    /// Skips the code up to the next `choose` if it is known what that assigns to a local.
+    pub(super) fn repeat_choice(&mut self, chosen: LocalId) {
+        let ty = self.function.locals[chosen].ty;
+        self.flush();
+        let (is_unknown, out) = self.try_helper(Helper::RepeatChoice, &[], ty, false);
+        let [known, unknown, after] = [(); 3].map(|()| self.b.create_block());
+        self.b.ins().brif(is_unknown, unknown, &[], known, &[]);
+        self.enter(known);
+        let words = self.load_words(out, 0, self.shared.words(ty));
+        self.write(chosen, &words);
+        self.b.ins().jump(after, &[]);
+        self.enter(unknown);
+        self.after_choice = Some(after);
     }
 
     fn make(&mut self, ty: TyId, tag: u32, fields: &[Operand]) -> Words {
@@ -117,6 +135,19 @@ impl Emit<'_, '_> {
         result: TyId,
         in_place: bool,
     ) -> Words {
+        let (status, out) = self.try_helper(helper, args, result, in_place);
+        self.forbid(status);
+        self.load_words(out, 0, self.shared.words(result))
+    }
+
+    /// Calls a helper. Returns its status, and the address of its result.
+    fn try_helper(
+        &mut self,
+        helper: Helper,
+        args: &[(TyId, Words)],
+        result: TyId,
+        in_place: bool,
+    ) -> (ir::Value, ir::Value) {
         let mut all = Words::new();
         let mut described = Vec::with_capacity(args.len());
         for (ty, words) in args {
@@ -132,8 +163,6 @@ impl Emit<'_, '_> {
         let (args, out) = (self.place_args(&all), self.place_result(result_words));
         let (helper, call) = (self.address(Address::RunHelper), self.address(call));
         let call = self.b.ins().call_indirect(self.signatures.helper, helper, &[self.ctx, call, args, out]);
-        let status = self.b.inst_results(call)[0];
-        self.forbid(status);
-        self.load_words(out, 0, result_words)
+        (self.b.inst_results(call)[0], out)
     }
 }

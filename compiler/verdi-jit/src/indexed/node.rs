@@ -2,84 +2,21 @@
 
 use super::CompiledMachine;
 use crate::compile::Entry;
-use crate::context::{Context, record};
+use crate::context::{Context, canonical, record};
 use crate::layout::Data;
 use crate::object::Object;
 use crate::shared::Shared;
 use std::cell::RefCell;
-use verdi_core::{Durability, FieldId, FuncId, KindId, TyId, Value};
-use verdi_machine::{Event, Fault, IndexedModel as _, NodeState, PacketOp, Script, Update};
-
-/// The layout of the states of a kind of node.
-pub(super) struct KindLayout {
-    id: KindId,
-    /// The number of words of the fields. After them follows a bit for each of the program's timers.
-    fields: usize,
-    timer_words: usize,
-    /// The words of the volatile fields, as pairs of offset and length.
-    volatile: Vec<(usize, usize)>,
-}
-
-impl KindLayout {
-    pub(super) fn new(shared: &Shared, id: KindId) -> Self {
-        let fields = shared.program.kinds[id].fields.iter();
-        let volatile = fields.filter(|(_, field)| field.durability == Durability::Volatile);
-        Self {
-            id,
-            fields: shared.fields_words(id),
-            timer_words: shared.program.timers.len().div_ceil(64),
-            volatile: volatile.map(|(field, _)| shared.field(id, field)).collect(),
-        }
-    }
-
-    /// The size of a state in words.
-    pub(super) fn width(&self) -> usize {
-        self.fields + self.timer_words
-    }
-
-    /// Converts a state to words.
-    pub(super) fn words(&self, shared: &Shared, state: &NodeState) -> Vec<u64> {
-        let mut words = Vec::with_capacity(self.width());
-        for (field, info) in &shared.program.kinds[self.id].fields {
-            shared.push_words(info.ty, state.field(field), &mut words);
-        }
-        words.resize(self.width(), 0);
-        state.armed().iter().for_each(|timer| self.arm(&mut words, u64::from(*timer)));
-        words
-    }
-
-    /// Converts words to a state.
-    pub(super) fn value(&self, shared: &Shared, words: &[u64]) -> NodeState {
-        let field = |(id, info): (FieldId, &verdi_core::Field)| -> Value {
-            let (from, count) = shared.field(self.id, id);
-            // SAFETY: these are the words of this field; see `indexed`.
-            unsafe { shared.to_value(info.ty, &words[from..from + count]) }
-        };
-        let fields = shared.program.kinds[self.id].fields.iter().map(field).collect();
-        NodeState::new(fields, self.armed(words).collect())
-    }
-
-    /// The armed timers, ascending.
-    pub(super) fn armed(&self, words: &[u64]) -> impl Iterator<Item = u32> {
-        let bits = words[self.fields..].iter().zip(0..);
-        bits.flat_map(|(word, at)| {
-            (0..64).filter(move |bit| word >> bit & 1 == 1).map(move |bit| at * 64 + bit)
-        })
-    }
-
-    fn arm(&self, words: &mut [u64], timer: u64) {
-        words[self.fields + timer as usize / 64] |= 1 << (timer % 64);
-    }
-
-    fn disarm(&self, words: &mut [u64], timer: u64) {
-        words[self.fields + timer as usize / 64] &= !(1 << (timer % 64));
-    }
-}
+use std::sync::Arc;
+use verdi_core::{FieldId, FuncId, KindId, TyId, Value};
+use verdi_machine::{
+    Choice, Event, Fault, IndexedModel as _, Outcome, PacketOp, Release, Script, TooManyAlternatives, Update,
+};
 
 /// The effect of a firing, prepared for execution.
 pub(super) enum Reaction {
     /// Without an event; the effect is constant.
-    NoNode(Update),
+    NoNode(Box<Update>),
     Node(Box<NodeReaction>),
     /// It always faults, or has no native implementation.
     Fallback,
@@ -89,12 +26,20 @@ pub(super) enum Reaction {
 pub(super) struct NodeReaction {
     node: u32,
     kind: u32,
+    /// The id of the firing's choice.
+    choice: u32,
     handler: Option<FuncId>,
     /// The arguments of the handler, as words.
     args: Vec<u64>,
     /// The receiver of outputs that name no caller.
     caller: u64,
     before_handler: BeforeHandler,
+    /// The fields whose values are chosen after that.
+    chosen_fields: Vec<FieldId>,
+    /// Whether it is a fault if there is nothing to choose from.
+    is_forced: bool,
+    /// Whether it ends all waits of the node.
+    releases_all: bool,
     /// The client event of an input, if the model needs it.
     input_event: Option<u32>,
     packets_before: Vec<PacketOp>,
@@ -105,14 +50,14 @@ pub(super) struct NodeReaction {
 }
 
 /// What reactions in one state of a node have in common.
-struct Batch<'a> {
-    context: &'a mut Context,
+struct Batch<'a, 'b> {
+    context: &'b mut Context,
     state: u32,
     /// The words of the state, once a reaction has said which kind it is of.
     before: Option<&'a [u64]>,
     /// A copy of them that a handler may change, and room for a value that it sends.
-    words: &'a mut Vec<u64>,
-    value_words: &'a mut Vec<u64>,
+    words: &'b mut Vec<u64>,
+    value_words: &'b mut Vec<u64>,
     /// The handler that ran last.
     entry: Option<(FuncId, Entry)>,
 }
@@ -125,6 +70,8 @@ enum BeforeHandler {
     Crash(Vec<u64>),
     /// Arms these timers.
     Arm(Vec<u64>),
+    /// Countdowns and clocks change too, which the machine does on values.
+    Timed(Event),
 }
 
 thread_local! {
@@ -143,18 +90,16 @@ impl CompiledMachine<'_> {
         state: u32,
         report: &mut dyn FnMut(usize, Result<Update, Fault>),
     ) {
-        SCRATCH.with_borrow_mut(|(words, value_words)| {
-            self.jit.with_context(|context| {
-                let mut batch = Batch { context, state, before: None, words, value_words, entry: None };
+        self.with_batch(
+            state,
+            #[inline(always)]
+            |batch| {
                 for (number, firing) in firings {
-                    let update = match self
-                        .reactions
-                        .get_or(firing, || self.reaction(&self.indexed.id_to_script(firing)))
-                    {
-                        Reaction::NoNode(update) => Some(update.clone()),
-                        Reaction::Node(at) => match self.run(at, &mut batch) {
+                    let update = match self.reaction_of(firing) {
+                        Reaction::NoNode(update) => Some(Update::clone(update)),
+                        Reaction::Node(at) => match self.run(at, batch) {
                             Some(false) => continue,
-                            Some(true) => Some(self.finish(at, &mut batch)),
+                            Some(true) => Some(self.finish(at, batch)),
                             None => {
                                 batch.before = None;
                                 None
@@ -168,8 +113,87 @@ impl CompiledMachine<'_> {
                         report(number, update);
                     }
                 }
-            });
+            },
+        );
+    }
+
+    /// See [`IndexedModel::outcomes`](verdi_machine::IndexedModel::outcomes).
+    pub(super) fn find_outcomes(&self, firing: u32, state: u32) -> Result<Vec<Outcome>, Fault> {
+        let Reaction::Node(at) = self.reaction_of(firing) else {
+            return self.indexed.outcomes(firing, state);
+        };
+        let found = self.with_batch(state, |batch| {
+            batch.context.chooser.alternatives.restart();
+            batch.context.chooser.is_enumerating = true;
+            let found = self.enumerate(at, batch);
+            batch.context.chooser.is_enumerating = false;
+            found
         });
+        match found {
+            Ok(Some(outcomes)) => Ok(outcomes),
+            Ok(None) => self.indexed.outcomes(firing, state).inspect(|outcomes| {
+                if let Some(handler) = at.handler {
+                    self.jit.count_calls(handler, outcomes.len().saturating_sub(1));
+                }
+            }),
+            Err(TooManyAlternatives) => {
+                Err(self.indexed.machine().chooses_too_much(self.choice(at.choice).rule))
+            }
+        }
+    }
+
+    /// Runs a reaction once for each sequence of values that it can choose. `None` if a run faults or has no native code.
+    fn enumerate<'a>(
+        &'a self,
+        at: &NodeReaction,
+        batch: &mut Batch<'a, '_>,
+    ) -> Result<Option<Vec<Outcome>>, TooManyAlternatives> {
+        let mut outcomes = Vec::new();
+        loop {
+            batch.context.chooser.chosen.clear();
+            batch.context.chooser.chosen.push(at.choice.into());
+            if self.run(at, batch).is_some() {
+                let choice = self.choice_id(&batch.context.chooser.chosen);
+                outcomes.push(Outcome { choice, update: Ok(self.finish(at, batch)) });
+            } else if at.is_forced || !batch.context.chooser.alternatives.is_put_off() {
+                return Ok(None);
+            } else {
+                batch.before = None;
+            }
+            if !batch.context.chooser.alternatives.advance(self.indexed.machine().budget())? {
+                return Ok(Some(outcomes));
+            }
+        }
+    }
+
+    /// The id of a choice: `words` are the id of its firing's choice, and then [what was chosen](crate::chooser::Chooser::chosen).
+    fn choice_id(&self, words: &[u64]) -> u32 {
+        let (shared, drawn, mut rest) = (&self.jit.shared, words[0] as u32, &words[1..]);
+        if rest.is_empty() {
+            return drawn;
+        }
+        self.choices.id(shared, words, || {
+            let values = std::iter::from_fn(|| {
+                let ty = TyId::from_u32(*rest.split_off_first()? as u32);
+                // SAFETY: these are the words of an element of this type; see `indexed`.
+                Some(Choice::typed(ty, unsafe { shared.to_value(ty, rest.split_off(..shared.words(ty))?) }))
+            });
+            self.indexed.choosing(drawn, &values.collect::<Vec<_>>())
+        })
+    }
+
+    #[inline(always)]
+    fn with_batch<'a, T>(&'a self, state: u32, work: impl FnOnce(&mut Batch<'a, '_>) -> T) -> T {
+        SCRATCH.with_borrow_mut(|(words, value_words)| {
+            self.jit.with_context(|context| {
+                work(&mut Batch { context, state, before: None, words, value_words, entry: None })
+            })
+        })
+    }
+
+    #[inline(always)]
+    fn reaction_of(&self, firing: u32) -> &Reaction {
+        self.reactions.get_or(firing, || self.reaction(&self.indexed.id_to_script(firing)))
     }
 
     fn reaction(&self, script: &Script) -> Reaction {
@@ -178,7 +202,7 @@ impl CompiledMachine<'_> {
         }
         let Some((node, event)) = &script.event else {
             let packets = [script.before.as_slice(), &script.after].concat();
-            return Reaction::NoNode(Update { vars: script.vars, packets, ..Update::default() });
+            return Reaction::NoNode(Box::new(Update { vars: script.vars, packets, ..Update::default() }));
         };
         self.at_node(script, *node, event).map_or(Reaction::Fallback, |at| Reaction::Node(Box::new(at)))
     }
@@ -186,10 +210,6 @@ impl CompiledMachine<'_> {
     fn at_node(&self, script: &Script, node: u32, event: &Event) -> Option<NodeReaction> {
         let shared = &self.jit.shared;
         let (program, special) = (&shared.program, &shared.program.special);
-        // These also change countdowns.
-        if program.clocks.is_some() && matches!(event, Event::Timeout(_) | Event::Crash | Event::Reboot) {
-            return None;
-        }
         let kind = program.kind_of(node);
         let kind_id = self.shape().kinds[node as usize];
         let fresh =
@@ -197,10 +217,14 @@ impl CompiledMachine<'_> {
         let mut at = NodeReaction {
             node,
             kind: kind_id,
+            choice: script.choice,
             handler: None,
             args: Vec::new(),
             caller: 0,
             before_handler: BeforeHandler::Nothing,
+            chosen_fields: self.indexed.machine().fields_chosen_at(node, event).collect(),
+            is_forced: event.is_forced(),
+            releases_all: *event == Event::Crash && self.shape().has_tickets,
             input_event: None,
             packets_before: script.before.clone(),
             packets_after: script.after.clone(),
@@ -239,7 +263,11 @@ impl CompiledMachine<'_> {
                 at.before_handler = BeforeHandler::Arm(armed);
             }
         }
+        if program.clocks.is_some() && matches!(event, Event::Timeout(_) | Event::Crash | Event::Reboot) {
+            at.before_handler = BeforeHandler::Timed(event.clone());
+        }
         at.is_only_handler = script.before.is_empty()
+            && !at.releases_all
             && script.after.is_empty()
             && at.vars.is_none()
             && at.input_event.is_none();
@@ -248,7 +276,7 @@ impl CompiledMachine<'_> {
 
     /// Runs the handler of a reaction. Returns whether the firing may have an effect; `None` if it faults or has no native code.
     #[inline(always)]
-    fn run<'a>(&'a self, at: &NodeReaction, batch: &mut Batch<'a>) -> Option<bool> {
+    fn run<'a>(&'a self, at: &NodeReaction, batch: &mut Batch<'a, '_>) -> Option<bool> {
         let Batch { context, words, .. } = batch;
         let before = match batch.before {
             Some(before) => before,
@@ -262,13 +290,12 @@ impl CompiledMachine<'_> {
         match &at.before_handler {
             BeforeHandler::Nothing => {}
             BeforeHandler::Disarm(timer) => kind.disarm(words, *timer),
-            BeforeHandler::Crash(fresh) => {
-                for (from, count) in &kind.volatile {
-                    words[*from..from + count].copy_from_slice(&fresh[*from..from + count]);
-                }
-                words[kind.fields..].fill(0);
-            }
+            BeforeHandler::Crash(fresh) => kind.crash(words, fresh),
             BeforeHandler::Arm(timers) => timers.iter().for_each(|timer| kind.arm(words, *timer)),
+            BeforeHandler::Timed(event) => self.before_timed_handler(at, event, words)?,
+        }
+        if !at.chosen_fields.is_empty() {
+            self.choose_fields(at, context, words)?;
         }
         if let Some(handler) = at.handler {
             let entry = match batch.entry {
@@ -284,21 +311,53 @@ impl CompiledMachine<'_> {
         Some(!at.is_only_handler || differences != 0 || at.handler.is_some() && !context.effects().is_empty())
     }
 
+    #[inline(never)]
+    fn before_timed_handler(&self, at: &NodeReaction, event: &Event, words: &mut Vec<u64>) -> Option<()> {
+        let (shared, kind) = (&self.jit.shared, &self.states.kinds[at.kind as usize]);
+        let mut state = Arc::new(kind.value(shared, words));
+        self.indexed.machine().before_handler(at.node, event, &mut state).ok()?;
+        *words = kind.words(shared, &state);
+        Some(())
+    }
+
+    #[inline(never)]
+    fn choose_fields(&self, at: &NodeReaction, context: &mut Context, words: &mut [u64]) -> Option<()> {
+        let (shared, kind) = (&self.jit.shared, KindId::from_u32(at.kind));
+        for &id in &at.chosen_fields {
+            let (field, (from, count)) = (&shared.program.kinds[kind].fields[id], shared.field(kind, id));
+            let (entry, mut value) = (self.jit.entry(field.init)?, vec![0; count]);
+            context.begin(shared);
+            (context.self_node, context.state) = (u64::from(at.node), words.as_mut_ptr());
+            context.run(entry.code, entry.stack, &[], &mut value)?;
+            if shared.layouts.is_collection(field.ty) {
+                // SAFETY: the call has returned this collection, and the context still has its objects.
+                unsafe { canonical(shared, &mut value[0]) };
+            }
+            words[from..from + count].copy_from_slice(&value);
+        }
+        Some(())
+    }
+
     /// The effect of the reaction that has just run.
     #[inline(never)]
-    fn finish(&self, at: &NodeReaction, batch: &mut Batch<'_>) -> Update {
+    fn finish(&self, at: &NodeReaction, batch: &mut Batch<'_, '_>) -> Update {
         let mut update = Update { vars: at.vars, ..Update::default() };
         update.packets.extend_from_slice(&at.packets_before);
         update.events.extend(at.input_event);
         if at.handler.is_some() {
             self.apply(at, batch.context, batch.words, batch.value_words, &mut update);
         }
+        if at.releases_all {
+            update.release(&self.indexed, at.packets_before.len(), Release::all_of(at.node));
+        }
         if batch.before != Some(batch.words) {
             update.state =
                 Some(self.states.id_of(at.kind, batch.words)).filter(|after| *after != batch.state);
             batch.before = None;
         }
-        update.packets.extend_from_slice(&at.packets_after);
+        if !at.packets_after.is_empty() {
+            update.extend_released(&self.indexed, &at.packets_after);
+        }
         update
     }
 
@@ -318,6 +377,15 @@ impl CompiledMachine<'_> {
         while next < effects.len() {
             let rest = &effects[next + 1..];
             next += 1 + match effects[next] {
+                record::SEND if self.is_release(&rest[1..=message]) => {
+                    let (peer, ticket) = (Some(rest[0] as u32), self.released_ticket(&rest[1..=message]));
+                    update.release(
+                        &self.indexed,
+                        at.packets_before.len(),
+                        Release { asker: at.node, peer, ticket },
+                    );
+                    1 + message
+                }
                 record::SEND => {
                     value_words.clear();
                     value_words.extend([u64::from(at.node), rest[0]]);
@@ -349,6 +417,33 @@ impl CompiledMachine<'_> {
                 }
             };
         }
+    }
+
+    /// Whether the words of a message stand for a release.
+    #[inline]
+    fn is_release(&self, message: &[u64]) -> bool {
+        let shared = &self.jit.shared;
+        shared.program.calls.as_ref().is_some_and(|calls| {
+            let tag = match shared.layouts.data(shared.program.special.message) {
+                Some((data, _)) if !data.tagged => 0,
+                // SAFETY: this is the word of a boxed message; see `indexed`.
+                Some((_, true)) => unsafe { Object::of(message[0]) }.words()[0],
+                _ => message[0],
+            };
+            tag == u64::from(calls.release)
+        })
+    }
+
+    /// The id of the ticket of such a message; `None` if it releases all.
+    fn released_ticket(&self, message: &[u64]) -> Option<u32> {
+        let shared = &self.jit.shared;
+        // 0 stands for all tickets.
+        let id = self.releases.id(shared, message, || {
+            // SAFETY: these are the words of a message; see `indexed`.
+            let release = unsafe { shared.to_value(shared.program.special.message, message) };
+            release.fields()[0].fields().first().map_or(0, |ticket| self.indexed.ticket_to_id(ticket) + 1)
+        });
+        id.checked_sub(1)
     }
 
     /// The source and the destination of a packet.

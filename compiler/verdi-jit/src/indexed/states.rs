@@ -3,13 +3,14 @@
 #![expect(unsafe_code, reason = "words are written once, under a lock, and then read without one")]
 
 use super::column::{CHUNKS, FIRST, place};
-use super::node::KindLayout;
+use super::kind_layout::KindLayout;
 use crate::heap::hash;
 use crate::own_line::OwnLine;
 use crate::shared::Shared;
 use std::fmt;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use verdi_core::{FieldId, KindId, Value};
 use verdi_machine::NodeState;
 
 /// The states of all kinds of nodes.
@@ -53,6 +54,18 @@ impl verdi_machine::States for WordStates {
 
     fn get(&self, kind: u32, id: u32) -> Arc<NodeState> {
         Arc::new(self.kinds[kind as usize].value(&self.shared, self.words(kind, id)))
+    }
+
+    fn field(&self, kind: u32, id: u32, field: FieldId) -> Value {
+        self.kinds[kind as usize].field(&self.shared, self.words(kind, id), field)
+    }
+
+    fn with_field(&self, kind: u32, id: u32, field: FieldId, value: Value) -> u32 {
+        let (shared, mut words) = (&self.shared, self.words(kind, id).to_vec());
+        let (from, count) = shared.field(KindId::from_u32(kind), field);
+        let ty = shared.program.kinds[KindId::from_u32(kind)].fields[field].ty;
+        words[from..from + count].copy_from_slice(&shared.to_words(ty, &value));
+        self.id_of(kind, &words)
     }
 
     fn count(&self, kind: u32) -> u32 {

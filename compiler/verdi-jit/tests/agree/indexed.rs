@@ -8,7 +8,8 @@ use verdi_core::*;
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{
-    Choice, Fault, Firing, IndexedMachine, IndexedModel, IndexedWorld, Machine, PacketOp, World,
+    Choice, Fault, Firing, IndexedMachine, IndexedModel, IndexedWorld, Machine, Mover, Outcome, PacketOp,
+    Update, World,
 };
 
 /// The most worlds of a check that are visited.
@@ -71,40 +72,24 @@ fn firings(model: &impl IndexedModel, world: &IndexedWorld) -> Firable {
     (firings, all.faults)
 }
 
-/// The world after a firing.
-fn after(model: &impl IndexedModel, world: &IndexedWorld, firing: &Firing) -> Result<IndexedWorld, Fault> {
+/// The ways in which a firing can happen, and the worlds that they lead to.
+fn after(
+    model: &impl IndexedModel,
+    world: &IndexedWorld,
+    firing: &Firing,
+) -> Vec<(Choice, Result<IndexedWorld, Fault>)> {
     let state = firing.target.map_or(0, |node| world.nodes[node as usize]);
-    let update = model.update(firing.id, state)?;
-    let mut next = world.clone();
-    firing.counters.iter().for_each(|(_, at)| next.remaining[*at as usize] -= 1);
-    next.vars = update.vars.unwrap_or(next.vars);
-    if let (Some(node), Some(state)) = (firing.target, update.state) {
-        next.nodes[node as usize] = state;
-    }
-    for op in update.packets {
-        move_packet(model, &mut next.packets, op);
-    }
-    for event in update.events {
-        next.trace = model.history(next.trace, event);
-    }
-    Ok(next)
-}
-
-fn move_packet(model: &impl IndexedModel, packets: &mut Vec<u32>, op: PacketOp) {
-    match (op, model.shape().packets) {
-        (PacketOp::Remove(id), _) => {
-            if let Some(at) = packets.iter().position(|known| *known == id) {
-                packets.remove(at);
-            }
-        }
-        (PacketOp::Add(id), PacketStore::Set) if packets.contains(&id) => {}
-        (PacketOp::Add(id), PacketStore::Fifo) => {
-            let ends = model.ends(id);
-            let at = packets.partition_point(|known| model.ends(*known) <= ends);
-            packets.insert(at, id);
-        }
-        (PacketOp::Add(id), _) => packets.insert(packets.partition_point(|known| *known <= id), id),
-    }
+    let outcomes = model.outcomes(firing.id, state);
+    let outcomes =
+        outcomes.unwrap_or_else(|fault| vec![Outcome { choice: firing.choice, update: Err(fault) }]);
+    let apply = |update: Update| {
+        let mut next = world.clone();
+        firing.counters.iter().for_each(|(_, at)| next.remaining[*at as usize] -= 1);
+        Mover::default().apply(model, &mut next, firing.target, &update);
+        next.trace = update.events.into_iter().fold(next.trace, |trace, event| model.history(trace, event));
+        next
+    };
+    outcomes.into_iter().map(|it| (model.choice(it.choice), it.update.map(apply))).collect()
 }
 
 /// The models of both engines.
@@ -153,9 +138,14 @@ impl<'m> Pair<'m> {
             assert_eq!((choice, firing.target), (other_choice, other.target), "{name}");
             assert_eq!(firing.counters, other.counters, "{name}: {choice:?}");
             assert_eq!(firing.needs.waits_for, other.needs.waits_for, "{name}: {choice:?}");
-            match (after(&self.naive, naive, firing), after(self.native, native, other)) {
-                (Ok(naive), Ok(native)) => next.push((naive, native)),
-                (expected, found) => assert_eq!(expected.err(), found.err(), "{name}: {choice:?}"),
+            let (expected, found) = (after(&self.naive, naive, firing), after(self.native, native, other));
+            assert_eq!(expected.len(), found.len(), "{name}: {choice:?}");
+            for ((choice, expected), (other_choice, found)) in expected.into_iter().zip(found) {
+                assert_eq!(choice, other_choice, "{name}");
+                match (expected, found) {
+                    (Ok(naive), Ok(native)) => next.push((naive, native)),
+                    (expected, found) => assert_eq!(expected.err(), found.err(), "{name}: {choice:?}"),
+                }
             }
         }
         let results = moves.0.moves.into_iter().zip(moves.1.moves);
@@ -279,9 +269,12 @@ fn packets_are_in_order() {
             several += usize::from(found.packets.len() > 2);
             let (here, there) = (firings(&pair.naive, &expected).0, firings(&native, &found).0);
             let Some(at) = here.len().checked_sub(1).map(|last| dice.below(last + 1)) else { break };
-            let next = after(&pair.naive, &expected, &here[at].1)
-                .ok()
-                .zip(after(&native, &found, &there[at].1).ok());
+            let last = |mut worlds: Vec<(Choice, Result<IndexedWorld, Fault>)>| worlds.pop()?.1.ok();
+            let next = last(after(&pair.naive, &expected, &here[at].1)).zip(last(after(
+                &native,
+                &found,
+                &there[at].1,
+            )));
             let Some(next) = next else { break };
             (expected, found) = next;
         }
@@ -362,7 +355,7 @@ fn rename(model: &impl IndexedModel, renaming: &[u32], world: &IndexedWorld) -> 
     next.packets.clear();
     for packet in &world.packets {
         let renamed = model.renamed_packet(renaming, *packet);
-        move_packet(model, &mut next.packets, PacketOp::Add(renamed));
+        Mover::default().move_packet(model, &mut next.packets, PacketOp::Add(renamed));
     }
     next
 }

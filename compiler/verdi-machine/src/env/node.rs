@@ -25,8 +25,12 @@ impl<'a, 'c> NodeEnv<'a, 'c> {
 }
 
 impl Env for NodeEnv<'_, '_> {
-    fn choose(&mut self, ty: verdi_core::TyId, among: &[Value]) -> Option<Value> {
-        self.chooser.choose(ty, among)
+    fn choose(&mut self, ty: verdi_core::TyId, among: &[Value], fuel: u64) -> Option<Value> {
+        self.chooser.choose_at_cost(ty, among, fuel)
+    }
+
+    fn repeat_choice(&mut self, ty: verdi_core::TyId) -> Option<(Value, u64)> {
+        self.chooser.repeat(ty)
     }
 
     fn is_trial(&self) -> bool {

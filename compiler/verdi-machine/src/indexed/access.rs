@@ -47,6 +47,11 @@ impl IndexedMachine<'_> {
         self.scripts.at(firing)
     }
 
+    /// The id of a choice with more chosen values, which are [typed](crate::Choice::typed).
+    pub fn choosing(&self, choice: u32, chosen: &[Value]) -> u32 {
+        self.choices.id(self.choices.get(choice).choosing(chosen))
+    }
+
     /// The function of a predicate; `None` for the state of an observer.
     pub fn predicate_function(&self, predicate: u32) -> Option<FuncId> {
         match self.predicates[predicate as usize].evaluator {

@@ -1,7 +1,10 @@
 //! Classification of rules by the parts of a world that their firings depend on.
 
 use super::footprint::Footprint;
-use verdi_core::{Ambient, FuncId, LocalId, Operand, Program, Rule, RuleId, Rvalue, StmtKind, Ty};
+use crate::machine::order::delivers;
+use verdi_core::{
+    Ambient, FuncId, LocalId, Operand, PacketStore, Program, Rule, RuleBinder, RuleId, Rvalue, StmtKind, Ty,
+};
 
 /// The parts of a world that decide which firings of a rule are enabled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,13 +20,24 @@ pub(super) enum Class {
     World,
 }
 
+/// How the steps of a world rule are found.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Listing {
+    /// Its firings are listed once for each value of the variables.
+    Cached,
+    /// They are listed in each world.
+    InEachWorld,
+    /// The machine takes its steps on a world of values.
+    OnValues,
+}
+
 /// A rule and the results of its analysis.
 #[derive(Debug)]
 pub(super) struct ClassifiedRule {
     pub(super) id: RuleId,
     pub(super) class: Class,
-    /// What its domains and its guard read together. `None` if its body reads more than the variables.
-    pub(super) listed_by: Option<Class>,
+    /// For a world rule, how its steps are found.
+    pub(super) listing: Listing,
     /// Whether the effect of its body depends on the variables.
     pub(super) vars: bool,
     /// Whether its firings wait for operations: the last binder draws all inputs of a node, and those of
@@ -62,10 +76,16 @@ impl ClassifiedRule {
         // A guard that is not deferred is also evaluated for inputs that are not available, so it must not fault.
         let waits = may_wait && rule.guard.is_none_or(|guard| is_total(program, guard));
         let with_guard = class(program, rule, rule.guard, &body, waits);
-        let listed_by = body.reads_vars_only().then_some(with_guard);
-        let found = Self { id, class: with_guard, listed_by, vars, waits, guard: None };
-        if has_wide_steps(program, id, &body) {
-            return Self { class: Class::World, ..found };
+        let found = Self { id, class: with_guard, listing: Listing::InEachWorld, vars, waits, guard: None };
+        if !body.reads_vars_only() || program.start == Some(id) || reads_order(program, rule, &body) {
+            return Self { class: Class::World, listing: Listing::OnValues, ..found };
+        }
+        if program.passes_time(id) {
+            let is_free = class(program, rule, None, &body, false) == Class::Free;
+            let guard = rule.guard.filter(|_| is_free && with_guard != Class::Free);
+            let listing = if is_free { Listing::Cached } else { Listing::InEachWorld };
+            let guard = guard.map(|guard| DeferredGuard::of(program, guard));
+            return Self { class: Class::World, listing, guard, ..found };
         }
         let Some(guard) = rule.guard.filter(|_| with_guard == Class::World) else { return found };
         match class(program, rule, None, &body, may_wait) {
@@ -75,14 +95,20 @@ impl ClassifiedRule {
     }
 }
 
-/// Whether a firing of a rule may be anything but one [`super::Update`], or may have to give way to another.
-fn has_wide_steps(program: &Program, id: RuleId, body: &Footprint) -> bool {
-    program.calls.as_ref().is_some_and(|calls| calls.prompt.is_some())
-        || program.start == Some(id)
-        || program.start.is_some() && program.chooses()
-        || program.passes_time(id)
-        || program.ordered.is_some()
-        || !body.fires.is_empty() && program.chooses_or_releases()
+/// Whether a rule needs to know more of the messages that keep their order than which is the first of its queue. One that delivers must not
+/// overtake any, and one that loses or copies them chooses among their copies.
+fn reads_order(program: &Program, rule: &Rule, body: &Footprint) -> bool {
+    let Some(ordered) = &program.ordered else { return false };
+    if !delivers(program, rule) {
+        return body.moves_packets;
+    }
+    let is_packet = |binder: &&RuleBinder| binder.ty == program.special.packet;
+    let Some(heads) = rule.binders.first().and_then(|binder| packets(program, binder.domain)) else {
+        return true;
+    };
+    rule.binders.iter().filter(is_packet).count() > 1
+        || !heads && ordered.declared == PacketStore::Fifo
+        || class(program, rule, None, body, false) == Class::World
 }
 
 fn class(program: &Program, rule: &Rule, guard: Option<FuncId>, body: &Footprint, waits: bool) -> Class {

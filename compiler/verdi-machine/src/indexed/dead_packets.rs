@@ -11,7 +11,8 @@ pub fn what_sees_dead_packets(program: &Program) -> Vec<Reason> {
     let sees = |func: FuncId| Footprint::of(program, func).reads_packets;
     for (id, rule) in &program.network.rules {
         let ClassifiedRule { class, guard, .. } = ClassifiedRule::of(program, id, false);
-        if !matches!(class, Class::Driven { .. }) || guard.is_some() {
+        let is_plain = guard.is_none() && !program.chooses_or_releases();
+        if !matches!(class, Class::Driven { .. }) || !is_plain {
             let functions =
                 rule.binders.iter().map(|binder| binder.domain).chain(rule.guard).chain([rule.body]);
             if functions.into_iter().any(sees) {

@@ -3,18 +3,21 @@
 use super::classes::{Class, ClassifiedRule};
 use super::env::{LocalEnv, ScriptEnv};
 use super::table::{FiringKey, HeapSize};
-use super::{Firing, Firings, Guard, IndexedMachine, Needs, PacketOp, Update};
+use super::{Firing, Firings, Guard, IndexedMachine, Needs, Outcome, PacketOp, Release, Update};
 use crate::machine::chooser::Chooser;
 use crate::machine::draw::{Drawn, draw};
 use crate::machine::event::{ExternalEffect, external_effect, input_event};
+use crate::machine::order::delivers;
 use crate::machine::result;
-use crate::{Choice, Event, Fault, NodeState};
+use crate::{Choice, Effect, Event, Fault, NodeState};
 use std::sync::Arc;
 use verdi_core::{FuncId, RuleId, Value};
 
 /// The effect of a firing, as far as it does not depend on the state of a node.
 #[derive(Debug)]
 pub struct Script {
+    /// The id of its choice, without what a handler chooses.
+    pub choice: u32,
     /// The changes of packets before the event.
     pub before: Vec<PacketOp>,
     /// The event of the firing, and its node.
@@ -124,10 +127,14 @@ impl IndexedMachine<'_> {
 
     pub(super) fn find_driven(&self, vars: u32, packet: u32, head: bool) -> Firings {
         let (values, packet) = (self.vars.get(vars), self.packets.get(packet));
-        let mut found = Firings::default();
+        let (program, mut found) = (self.machine.program(), Firings::default());
         for (position, classified) in self.rules.iter().enumerate() {
             let Class::Driven { heads } = classified.class else { continue };
-            if head || !heads {
+            let overtakes = || {
+                program.ordered.as_ref().is_some_and(|ordered| ordered.has(&packet))
+                    && delivers(program, &program.network.rules[classified.id])
+            };
+            if head || !heads && !overtakes() {
                 let (firings, faults) = self.draw_from(position, vars, &values, Value::clone(&packet), None);
                 found.firings.extend(firings);
                 found.faults.extend(faults);
@@ -153,7 +160,13 @@ impl IndexedMachine<'_> {
     }
 
     /// Enumerates the values of a rule's binders, given the first ones. A deferred guard counts as true.
-    fn draw(&self, position: usize, given: &[Value], vars: &[Value], state: Option<&NodeState>) -> Drawn {
+    pub(super) fn draw(
+        &self,
+        position: usize,
+        given: &[Value],
+        vars: &[Value],
+        state: Option<&NodeState>,
+    ) -> Drawn {
         let ClassifiedRule { id, guard, .. } = &self.rules[position];
         if !self.machine.has_started_with(vars) {
             return Drawn::default();
@@ -186,7 +199,7 @@ impl IndexedMachine<'_> {
 
     /// The firing of a rule whose body reads at most the variables. The body runs unless its effect is
     /// cached.
-    fn firing(&self, position: usize, vars: u32, values: &[Value], args: Vec<Value>) -> Firing {
+    pub(super) fn firing(&self, position: usize, vars: u32, values: &[Value], args: Vec<Value>) -> Firing {
         let classified = &self.rules[position];
         let counters = self.machine.tables.bounds.counters(classified.id, &args);
         let counters = counters.map(|(bound, counter)| (bound as u32, counter as u32)).collect();
@@ -198,7 +211,7 @@ impl IndexedMachine<'_> {
         let key = (classified.vars.then_some(vars), choice_id);
         let (id, script) = match self.scripts.get(&key) {
             Some(known) => known,
-            None => self.scripts.insert(key, self.script(&choice, vars, values)),
+            None => self.scripts.insert(key, self.script(choice_id, vars, values)),
         };
         let target = script.event.as_ref().map(|(node, _)| *node);
         let needs = Needs { waits_for, guard: self.guard(position, &choice, choice_id) };
@@ -208,11 +221,11 @@ impl IndexedMachine<'_> {
     /// Runs the body of the firing with this identity.
     pub(super) fn script_of(&self, (vars, choice): FiringKey) -> Script {
         let values = vars.map(|vars| self.vars.get(vars)).unwrap_or_default();
-        self.script(&self.choices.get(choice), vars.unwrap_or(0), &values)
+        self.script(choice, vars.unwrap_or(0), &values)
     }
 
     /// Runs the body of a firing.
-    pub(super) fn script(&self, choice: &Choice, vars: u32, values: &[Value]) -> Script {
+    fn script(&self, choice_id: u32, vars: u32, values: &[Value]) -> Script {
         let packet_id = |packet: &Value| self.packets.id(packet.clone());
         let mut env = ScriptEnv {
             tables: &self.machine.tables,
@@ -223,33 +236,67 @@ impl IndexedMachine<'_> {
             event: None,
             after: Vec::new(),
         };
+        let choice = self.choices.get(choice_id);
         let body = self.machine.program().network.rules[choice.rule].body;
         let result = self.machine.engine().call(body, &choice.args, &mut env).map(drop);
         let ScriptEnv { written, before, event, after, .. } = env;
         let written = written.map(|written| self.vars.id(written)).filter(|written| *written != vars);
-        Script { before, event, after, vars: written, result }
+        Script { choice: choice_id, before, event, after, vars: written, result }
+    }
+
+    pub(super) fn find_outcomes(&self, firing: u32, state: u32) -> Result<Vec<Outcome>, Fault> {
+        let script = self.scripts.at(firing);
+        let (drawn, before) = (self.choices.get(script.choice), self.state_before(&script, state));
+        let found = self.machine.outcomes(|chooser| self.run_script(&script, before.clone(), chooser));
+        let outcome = |(chosen, update): (Vec<Value>, _)| Outcome {
+            choice: if chosen.is_empty() { script.choice } else { self.choices.id(drawn.choosing(&chosen)) },
+            update,
+        };
+        Ok(found.ok_or_else(|| self.machine.chooses_too_much(drawn.rule))?.into_iter().map(outcome).collect())
     }
 
     pub(super) fn find_update(&self, firing: u32, state: u32) -> Result<Update, Fault> {
+        debug_assert!(!self.shape.chooses, "a firing that chooses has no single update");
         let script = self.scripts.at(firing);
+        self.run_script(&script, self.state_before(&script, state), &mut Chooser::default())
+    }
+
+    /// The state of the node at which a firing happens, with its id.
+    fn state_before(&self, script: &Script, state: u32) -> Option<(u32, Arc<NodeState>)> {
+        script.event.as_ref().map(|(node, _)| (state, self.state(*node, state)))
+    }
+
+    fn run_script(
+        &self,
+        script: &Script,
+        before: Option<(u32, Arc<NodeState>)>,
+        chooser: &mut Chooser<'_>,
+    ) -> Result<Update, Fault> {
         let mut update = Update { vars: script.vars, packets: script.before.clone(), ..Update::default() };
-        if let Some((node, event)) = &script.event {
-            self.react(*node, event, state, &mut update)?;
+        if let (Some((node, event)), Some((id, before))) = (&script.event, before) {
+            let reaction = self.machine.react(*node, event, Arc::clone(&before), chooser)?;
+            if !Arc::ptr_eq(&before, &reaction.state) {
+                update.state = Some(self.state_id(*node, reaction.state)).filter(|after| *after != id);
+            }
+            self.add_effects(*node, event, &reaction.effects, &mut update);
         }
         script.result.clone()?;
-        update.packets.extend_from_slice(&script.after);
+        update.extend_released(self, &script.after);
         Ok(update)
     }
 
-    /// Adds the effects of an event in a state of its node.
-    fn react(&self, node: u32, event: &Event, state: u32, update: &mut Update) -> Result<(), Fault> {
-        let before = self.state(node, state);
-        let reaction = self.machine.react(node, event, Arc::clone(&before), &mut Chooser::default())?;
-        if !Arc::ptr_eq(&before, &reaction.state) {
-            update.state = Some(self.state_id(node, reaction.state)).filter(|after| *after != state);
+    /// Adds an event at a node, and the effects of its handler.
+    fn add_effects(&self, node: u32, event: &Event, effects: &[Effect], update: &mut Update) {
+        let of_rule = update.packets.len();
+        if *event == Event::Crash && self.shape.has_tickets {
+            return update.release(self, of_rule, Release::all_of(node));
         }
         self.record_event(input_event(node, event), update);
-        for effect in &reaction.effects {
+        for effect in effects {
+            if let Effect::Release { peer, ticket } = effect {
+                let ticket = ticket.as_ref().map(|ticket| self.ticket_to_id(ticket));
+                update.release(self, of_rule, Release { asker: node, peer: Some(*peer), ticket });
+            }
             match external_effect(self.machine.program(), node, effect) {
                 Some(ExternalEffect::Packet(packet)) => {
                     update.packets.push(PacketOp::Add(self.packets.id(packet)))
@@ -261,7 +308,6 @@ impl IndexedMachine<'_> {
                 None => {}
             }
         }
-        Ok(())
     }
 
     /// Adds a client event, if the model needs them.

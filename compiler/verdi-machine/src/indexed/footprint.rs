@@ -29,6 +29,8 @@ pub struct Footprint {
     pub reads_packets: bool,
     /// Whether it may read more of them than their number.
     pub reads_packet_contents: bool,
+    /// Whether it may itself put packets in flight, or take them out.
+    pub moves_packets: bool,
     /// Whether it may read the history, or something that depends on it.
     pub reads_trace: bool,
     /// The parts of nodes' states that it may read.
@@ -70,6 +72,7 @@ impl Footprint {
         self.writes_vars |= other.writes_vars;
         self.reads_packets |= other.reads_packets;
         self.reads_packet_contents |= other.reads_packet_contents;
+        self.moves_packets |= other.moves_packets;
         self.reads_trace |= other.reads_trace;
         self.states.extend(other.states);
         self.fires.extend(other.fires);
@@ -156,7 +159,7 @@ impl Walk<'_> {
 
     fn assume_anything(&mut self) {
         let found = &mut self.found;
-        (found.reads_vars, found.writes_vars) = (true, true);
+        (found.reads_vars, found.writes_vars, found.moves_packets) = (true, true, true);
         (found.reads_packets, found.reads_packet_contents, found.reads_trace) = (true, true, true);
         found.fires.insert(None);
         for (kind, info) in &self.program.kinds {
@@ -230,7 +233,9 @@ impl FunctionPass<'_, '_> {
             StmtKind::Rule(RuleAction::Fire(fire)) => self.fire(fire),
             StmtKind::Return(None) | StmtKind::Leave(_) | StmtKind::Assert(..) => {}
             StmtKind::If(..) | StmtKind::Scope(..) | StmtKind::Node(_) => {}
-            StmtKind::Rule(RuleAction::AddPacket(_) | RuleAction::RemovePacket(_)) => {}
+            StmtKind::Rule(RuleAction::AddPacket(_) | RuleAction::RemovePacket(_)) => {
+                self.walk.found.moves_packets = true
+            }
         }
         false
     }

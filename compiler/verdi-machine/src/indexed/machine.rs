@@ -1,4 +1,4 @@
-use super::classes::{Class, ClassifiedRule};
+use super::classes::{Class, ClassifiedRule, Listing};
 use super::firings::{Script, VarsFirings};
 use super::machine_ids::MachineIds;
 use super::moves::MoveCaches;
@@ -6,10 +6,13 @@ use super::predicates::{Evaluator, IndexedPredicate, predicates};
 use super::states::{States, Values};
 use super::table::{Memo, Scripts, Table};
 use super::traces::TraceTables;
-use super::{Firings, Guard, IndexedModel, IndexedWorld, Shape, Update, WorldMoves, WorldPart};
+use super::{
+    Firings, Guard, IndexedModel, IndexedWorld, Outcome, Shape, Tickets, Update, WorldMoves, WorldPart,
+};
+use crate::machine::order::stays_ahead;
 use crate::{Choice, Fault, Machine, Model, NodeState};
 use std::sync::Arc;
-use verdi_core::{FuncId, Program, Value};
+use verdi_core::{FuncId, PacketStore, Program, Value};
 
 /// The indexed model of a [`Machine`]. Tables map ids to values, and the machine's engine runs the functions.
 pub struct IndexedMachine<'m> {
@@ -21,6 +24,7 @@ pub struct IndexedMachine<'m> {
     pub(super) packets: Table<Value>,
     pub(super) vars: Table<Vec<Value>>,
     pub(super) events: Table<Value>,
+    pub(super) tickets: Table<Value>,
     pub(super) traces: TraceTables,
     pub(super) choices: Table<Choice>,
     /// The choices of deferred guards, without the values that these do not read.
@@ -41,8 +45,14 @@ impl<'m> IndexedMachine<'m> {
     pub fn with_states(machine: &'m Machine, states: Arc<dyn States>) -> Self {
         let program = machine.program();
         let waits = machine.tables.operations() <= u64::BITS;
-        let rules: Vec<ClassifiedRule> =
+        let mut rules: Vec<ClassifiedRule> =
             program.network.rules.keys().map(|id| ClassifiedRule::of(program, id, waits)).collect();
+        // Such an engine has to see which runs of a handler are trials, and which are steps.
+        if machine.engine().counts_calls() && program.chooses_or_releases() {
+            for rule in &mut rules {
+                (rule.class, rule.listing, rule.guard) = (Class::World, Listing::OnValues, None);
+            }
+        }
         let guards: Vec<FuncId> = rules.iter().filter_map(|rule| Some(rule.guard.as_ref()?.func)).collect();
         let (shapes, predicates): (Vec<_>, Vec<IndexedPredicate>) =
             predicates(program, &guards).into_iter().unzip();
@@ -50,7 +60,9 @@ impl<'m> IndexedMachine<'m> {
             predicates.iter().position(|predicate| is(&predicate.evaluator)).map(|predicate| predicate as u32)
         };
         let mut shape = shape(program, machine.tables.bounds.initial.clone());
-        shape.has_world_rules = rules.iter().any(|rule| rule.class == Class::World);
+        let mut world_rules = rules.iter().filter(|rule| rule.class == Class::World);
+        shape.has_world_rules = world_rules.clone().next().is_some();
+        shape.has_later_world_rules = world_rules.any(|rule| program.start != Some(rule.id));
         shape.may_get_stuck = machine.may_get_stuck();
         shape.guards = (shapes.len() - guards.len()) as u32..shapes.len() as u32;
         shape.predicates = shapes;
@@ -69,6 +81,7 @@ impl<'m> IndexedMachine<'m> {
             packets: Table::default(),
             vars,
             events: Table::default(),
+            tickets: Table::default(),
             traces: TraceTables::default(),
             choices: Table::default(),
             guard_instances: Table::default(),
@@ -97,6 +110,7 @@ impl<'m> IndexedMachine<'m> {
 
 /// The shape without the results of analysing rules and predicates.
 fn shape(program: &Program, counters: Vec<u32>) -> Shape {
+    let holders = program.calls.iter().flat_map(|calls| &calls.holders);
     Shape {
         kinds: program.nodes.values().map(|info| info.kind.as_u32()).collect(),
         packets: program.network.packets,
@@ -108,6 +122,13 @@ fn shape(program: &Program, counters: Vec<u32>) -> Shape {
         start: program.start,
         depth_max: program.depth_max,
         has_world_rules: false,
+        has_later_world_rules: false,
+        chooses: program.chooses(),
+        has_tickets: program.calls.is_some(),
+        holders: holders.flat_map(|kind| &program.kinds[*kind].nodes).map(|node| node.as_u32()).collect(),
+        has_prompt_answers: program.calls.as_ref().is_some_and(|calls| calls.prompt.is_some()),
+        sorts_queues: program.ordered.as_ref().is_some_and(|ordered| ordered.declared != PacketStore::Fifo),
+        has_clocks: program.clocks.is_some(),
         may_get_stuck: false,
         shares_promises: program.chooses_or_releases() || program.clocks.is_some(),
         endless_tick: program
@@ -144,6 +165,10 @@ impl IndexedModel for IndexedMachine<'_> {
         self.find_driven(vars, packet, head)
     }
 
+    fn outcomes(&self, firing: u32, state: u32) -> Result<Vec<Outcome>, Fault> {
+        self.find_outcomes(firing, state)
+    }
+
     fn update(&self, firing: u32, state: u32) -> Result<Update, Fault> {
         self.find_update(firing, state)
     }
@@ -161,15 +186,25 @@ impl IndexedModel for IndexedMachine<'_> {
     }
 
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        self.find_world_moves(world)
+        self.world_moves_with(self, world)
+    }
+
+    fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves {
+        self.prompt_moves_with(self, world)
+    }
+
+    fn tickets(&self) -> &dyn Tickets {
+        self
+    }
+
+    fn place_in_queue(&self, queue: &[u32], packet: u32) -> usize {
+        let Some(ordered) = &self.machine.program().ordered else { return queue.len() };
+        let values = self.packets.view();
+        queue.partition_point(|other| stays_ahead(values.get(*other), values.get(packet), ordered))
     }
 
     fn is_stuck(&self, world: &IndexedWorld) -> bool {
-        // Most worlds are ruled out by their ids.
-        let keeps_packets =
-            |after: Result<IndexedWorld, Fault>| after.is_ok_and(|it| it.packets == world.packets);
-        self.find_world_moves(world).moves.into_iter().all(|(_, after)| keeps_packets(after))
-            && self.machine.is_stuck(&self.ids_to_world(world))
+        self.machine.is_stuck(&self.ids_to_world(world))
     }
 
     fn projection(&self, predicate: u32, node: u32, state: u32) -> u32 {
@@ -264,7 +299,11 @@ impl IndexedModel for IndexedMachine<'_> {
 
     fn bytes(&self) -> u64 {
         let predicates: u64 = self.predicates.iter().map(IndexedPredicate::bytes).sum();
-        let values = self.packets.bytes() + self.vars.bytes() + self.events.bytes() + self.traces.bytes();
+        let values = self.packets.bytes()
+            + self.vars.bytes()
+            + self.events.bytes()
+            + self.tickets.bytes()
+            + self.traces.bytes();
         let firings = self.choices.bytes()
             + self.guard_instances.bytes()
             + self.scripts.bytes()

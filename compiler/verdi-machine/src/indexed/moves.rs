@@ -1,26 +1,25 @@
 //! The steps of world rules.
 //!
-//! Most of them are made of local parts, although they may change much of a world: a handler that chooses has several outcomes, the end of
-//! a wait changes the packets with its ticket, and a tick ages every part. Each thread caches these parts by their ids, and puts steps
-//! together without running code. The machine takes the remaining steps on a world of values.
+//! Most of them run no code, although they depend on a whole world: a rule whose domains read the world has ordinary firings, and a tick ages
+//! each part by itself. Each thread caches these by their ids. The machine takes the remaining steps on a world of values.
 //!
 //! Both ways give the same moves in the same order.
 
 mod cache;
-mod listing;
-mod outcomes;
-mod packets;
 mod prompt;
 mod time;
 
-use super::classes::{Class, ClassifiedRule};
-use super::{IndexedMachine, IndexedWorld, WorldMoves};
+use super::classes::{Class, Listing};
+use super::env::IndexedWorldEnv;
+use super::{Firing, Firings, IndexedMachine, IndexedModel, IndexedWorld, Update, WorldMoves};
+use crate::machine::draw::{Drawn, draw};
 use crate::machine::event::sends_output;
+use crate::machine::result;
 use crate::{Fault, World};
-use cache::Cache;
 pub(super) use cache::MoveCaches;
-use listing::Listed;
-use std::cell::LazyCell;
+use cache::{Cache, Outcomes};
+use std::cell::{LazyCell, RefCell};
+use std::sync::Arc;
 use verdi_core::RuleId;
 
 /// The ids of a world do not suffice for a rule.
@@ -29,37 +28,51 @@ struct NeedsValues;
 
 /// Finds the moves of one world.
 struct Expansion<'a> {
-    model: &'a IndexedMachine<'a>,
+    indexed: &'a IndexedMachine<'a>,
+    /// Answers what `indexed` could too, and may do so faster.
+    model: &'a dyn IndexedModel,
     cache: &'a mut Cache,
     world: &'a IndexedWorld,
     found: WorldMoves,
 }
 
 impl IndexedMachine<'_> {
-    pub(super) fn find_world_moves(&self, world: &IndexedWorld) -> WorldMoves {
+    /// [`IndexedModel::world_moves`] for a model that has the same ids, and runs the handlers and guards.
+    pub fn world_moves_with(&self, model: &dyn IndexedModel, world: &IndexedWorld) -> WorldMoves {
         if self.machine.engine().counts_calls() {
             return self.world_moves_by_values(world);
         }
-        self.move_caches
-            .with(|cache| Expansion { model: self, cache, world, found: WorldMoves::default() }.finish())
+        self.expand(model, world, |expansion| expansion.add_world_rules())
     }
 
-    /// The same as [`super::IndexedModel::world_moves`], without caches.
+    /// The same as [`IndexedModel::world_moves`], without caches.
     pub fn world_moves_by_values(&self, world: &IndexedWorld) -> WorldMoves {
-        let mut found = WorldMoves::default();
-        self.add_moves(&self.ids_to_world(world), self.world_rules().map(|rule| rule.id), &mut found);
+        let (mut found, rules) = (WorldMoves::default(), self.rules.iter());
+        let rules = rules.filter(|rule| rule.class == Class::World).map(|rule| rule.id);
+        self.add_moves(&self.ids_to_world(world), rules, &mut found);
         found
     }
 
-    fn world_rules(&self) -> impl Iterator<Item = &ClassifiedRule> {
-        self.rules.iter().filter(|rule| rule.class == Class::World)
+    fn expand(
+        &self,
+        model: &dyn IndexedModel,
+        world: &IndexedWorld,
+        add: impl FnOnce(&mut Expansion<'_>),
+    ) -> WorldMoves {
+        self.move_caches.with(|cache| {
+            let mut expansion =
+                Expansion { indexed: self, model, cache, world, found: WorldMoves::default() };
+            add(&mut expansion);
+            expansion.found
+        })
     }
 
     fn add_moves(&self, world: &World, rules: impl Iterator<Item = RuleId>, found: &mut WorldMoves) {
         let choices = self.machine.choices_of(world, rules);
         found.held_back.extend(choices.held_back.into_iter().map(|bound| bound as u32));
         found.faults.extend(choices.faults);
-        for choice in choices.enabled {
+        for (done, choice) in choices.enabled.into_iter().enumerate() {
+            self.machine.budget().poll(done);
             let mut after = world.clone();
             let (_, ran, result) = self.machine.run_rule(&mut after, &choice);
             found.outputs |= sends_output(&ran) && result.is_ok();
@@ -69,84 +82,143 @@ impl IndexedMachine<'_> {
 }
 
 impl Expansion<'_> {
-    fn finish(mut self) -> WorldMoves {
-        let (model, world) = (self.model, self.world);
-        if !self.has_started() || self.add_prompt_answers().is_err() {
-            return model.world_moves_by_values(world);
+    fn add_world_rules(&mut self) {
+        let (indexed, world) = (self.indexed, self.world);
+        if !self.has_started() {
+            self.found = indexed.world_moves_by_values(world);
+            return;
         }
-        if !self.found.moves.is_empty() {
-            return self.found;
-        }
-        let values = LazyCell::new(|| model.ids_to_world(world));
-        for rule in model.world_rules().filter(|rule| model.machine.program().start != Some(rule.id)) {
-            if self.add_rule(rule).is_err() {
-                model.add_moves(&values, [rule.id].into_iter(), &mut self.found);
+        let values = LazyCell::new(|| indexed.ids_to_world(world));
+        for (position, rule) in indexed.rules.iter().enumerate() {
+            if rule.class == Class::World
+                && indexed.shape.start != Some(rule.id)
+                && self.add_rule(position).is_err()
+            {
+                indexed.add_moves(&values, [rule.id].into_iter(), &mut self.found);
             }
         }
         self.found.held_back.sort_unstable();
         self.found.held_back.dedup();
-        self.found
     }
 
     fn has_started(&mut self) -> bool {
-        let (model, vars) = (self.model, self.world.vars);
-        let find = || model.machine.has_started_with(&model.vars.get(vars));
-        *self.cache.has_started.entry(vars).or_insert_with(find)
+        let (indexed, vars) = (self.indexed, self.world.vars);
+        let find = || indexed.machine.has_started_with(&indexed.vars.get(vars));
+        indexed.shape.start.is_none() || *self.cache.has_started.entry(vars).or_insert_with(find)
     }
 
-    /// Adds all moves of a rule, or none.
-    fn add_rule(&mut self, rule: &ClassifiedRule) -> Result<(), NeedsValues> {
-        let passes_time = self.model.machine.program().passes_time(rule.id);
+    /// Adds all moves of the rule at a position, or none.
+    fn add_rule(&mut self, position: usize) -> Result<(), NeedsValues> {
+        let rule = self.indexed.rules[position].id;
+        let passes_time = self.indexed.machine.program().passes_time(rule);
         if passes_time && self.is_time_held()? {
             return Ok(());
         }
-        let listing = self.list(rule)?;
-        self.found.faults.extend(listing.faults.into_iter().map(|fault| (rule.id, fault)));
-        for firing in &listing.firings {
-            if !passes_time {
-                self.add_firing(firing);
-            } else if !self.is_held_back(firing) {
-                let after = self.after_time(firing);
-                self.found.moves.push((firing.choice_id, after));
+        let listed = self.list(position)?;
+        self.found.faults.extend_from_slice(&listed.faults);
+        for firing in &listed.firings {
+            match self.guard_holds(firing).map(|holds| (holds, passes_time)) {
+                Err(fault) => self.add_fault(rule, fault),
+                Ok((false, _)) => {}
+                Ok((true, false)) => self.add_firing(rule, firing),
+                Ok((true, true)) if self.is_held_back(firing) => {}
+                Ok((true, true)) => {
+                    let after = self.after_time(firing);
+                    self.found.moves.push((firing.choice, after));
+                }
             }
         }
         Ok(())
     }
 
-    fn add_firing(&mut self, firing: &Listed) {
+    /// The firings of the world rule at a position.
+    fn list(&mut self, position: usize) -> Result<Arc<Firings>, NeedsValues> {
+        let (indexed, world, machine) = (self.indexed, self.world, self.indexed.machine);
+        let rule = &indexed.rules[position];
+        let firings = |drawn: Drawn| {
+            let vars = indexed.vars.get(world.vars);
+            let firing = |args| indexed.firing(position, world.vars, &vars, args);
+            Arc::new(Firings {
+                firings: drawn.enabled.into_iter().map(firing).collect(),
+                faults: drawn.faults.into_iter().map(|fault| (rule.id, fault)).collect(),
+            })
+        };
+        match rule.listing {
+            Listing::OnValues => Err(NeedsValues),
+            Listing::Cached => {
+                let find = || firings(indexed.draw(position, &[], &indexed.vars.get(world.vars), None));
+                Ok(Arc::clone(self.cache.by_vars.entry((rule.id, world.vars)).or_insert_with(find)))
+            }
+            Listing::InEachWorld => {
+                let env = RefCell::new(IndexedWorldEnv::new(indexed, world));
+                Ok(firings(draw(&machine.program().network.rules[rule.id], &[], &|func, args| {
+                    result(machine.engine(), func, args, &mut *env.borrow_mut())
+                })))
+            }
+        }
+    }
+
+    fn guard_holds(&self, firing: &Firing) -> Result<bool, Fault> {
+        firing.needs.guard.map_or(Ok(true), |guard| self.model.guard_holds(guard, self.world))
+    }
+
+    fn add_fault(&mut self, rule: RuleId, fault: Fault) {
+        let fault = (rule, fault);
+        if !self.found.faults.contains(&fault) {
+            self.found.faults.push(fault);
+        }
+    }
+
+    fn add_firing(&mut self, rule: RuleId, firing: &Firing) {
         // Only a handler that chooses has to run before it is known whether its step is enabled.
-        if self.overtakes(firing) || !self.model.machine.tables.chooses && self.is_held_back(firing) {
+        if !self.indexed.shape.chooses && self.is_held_back(firing) {
             return;
         }
         match self.outcomes(firing) {
-            Err(fault) => self.found.faults.push((firing.choice.rule, Fault::clone(&fault))),
+            Err(fault) => self.found.faults.push((rule, *fault)),
             Ok(outcomes) if outcomes.is_empty() || self.is_held_back(firing) => {}
             Ok(outcomes) => {
                 for outcome in outcomes.iter() {
-                    let after = self.after(firing, outcome);
-                    self.found.outputs |= outcome.outputs && after.is_ok();
-                    self.found.moves.push((outcome.choice, after));
+                    let after = outcome.update.as_ref().map(|update| self.after(firing, update));
+                    self.found.moves.push((outcome.choice, after.map_err(Fault::clone)));
                 }
             }
         }
     }
 
+    fn target_state(&self, firing: &Firing) -> u32 {
+        firing.target.map_or(0, |node| self.world.nodes[node as usize])
+    }
+
+    fn outcomes(&mut self, firing: &Firing) -> Outcomes {
+        self.cache.outcomes(self.model, firing.id, self.target_state(firing))
+    }
+
+    /// The world after an update of a firing. Its outputs are noted.
+    fn after(&mut self, firing: &Firing, update: &Update) -> IndexedWorld {
+        let mut after = self.world.clone();
+        self.cache.mover.apply(self.model, &mut after, firing.target, update);
+        self.found.outputs |= update.outputs;
+        self.end_step(firing, after, &update.events)
+    }
+
     /// Whether bounds hold a firing back. Each of them is recorded.
-    fn is_held_back(&mut self, firing: &Listed) -> bool {
-        let known = self.found.held_back.len();
-        let used_up = firing.counters.iter().filter(|(_, counter)| self.world.remaining[*counter] == 0);
-        self.found.held_back.extend(used_up.map(|(bound, _)| *bound as u32));
+    fn is_held_back(&mut self, firing: &Firing) -> bool {
+        let (known, remaining) = (self.found.held_back.len(), &self.world.remaining);
+        let used_up = firing.counters.iter().filter(|(_, counter)| remaining[*counter as usize] == 0);
+        self.found.held_back.extend(used_up.map(|(bound, _)| *bound));
         self.found.held_back.len() > known
     }
 
     /// Ends a step: notifies the observers, and decrements the counters of its bounds.
-    fn end_step(&self, firing: &Listed, mut after: IndexedWorld, events: &[u32]) -> IndexedWorld {
-        after.trace = match self.model.shape.observer_reads {
-            Some(_) => self.model.after_step(&after, events),
-            None => events.iter().fold(after.trace, |trace, event| self.model.after_event(trace, *event)),
+    fn end_step(&self, firing: &Firing, mut after: IndexedWorld, events: &[u32]) -> IndexedWorld {
+        after.trace = match self.indexed.shape.observer_reads {
+            Some(_) => self.model.observe(&after, events),
+            None => events.iter().fold(after.trace, |trace, event| self.model.history(trace, *event)),
         };
         for (_, counter) in &firing.counters {
-            after.remaining[*counter] = after.remaining[*counter].saturating_sub(1);
+            let remaining = &mut after.remaining[*counter as usize];
+            *remaining = remaining.saturating_sub(1);
         }
         after
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use verdi_core::Value;
 
 /// The value with each node `i` replaced by `renaming[i]`; `None` if that does not change it.
-fn renamed(renaming: &[u32], value: &Value) -> Option<Value> {
+pub(super) fn renamed(renaming: &[u32], value: &Value) -> Option<Value> {
     match value {
         Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Caller(_) => None,
         Value::Node(node) => {

@@ -2,6 +2,7 @@ use super::table::Table;
 use crate::NodeState;
 use std::fmt::Debug;
 use std::sync::Arc;
+use verdi_core::{FieldId, Value};
 
 /// Interns the states of nodes. For each kind of node, ids count up from 0, and equal states have equal ids.
 pub trait States: Debug + Send + Sync {
@@ -9,6 +10,16 @@ pub trait States: Debug + Send + Sync {
     fn id(&self, kind: u32, state: Arc<NodeState>) -> u32;
     /// The state with an id.
     fn get(&self, kind: u32, id: u32) -> Arc<NodeState>;
+    /// One field of the state with an id.
+    fn field(&self, kind: u32, id: u32, field: FieldId) -> Value {
+        self.get(kind, id).field(field).clone()
+    }
+    /// The id of the state that differs from another in one field.
+    fn with_field(&self, kind: u32, id: u32, field: FieldId, value: Value) -> u32 {
+        let mut state = self.get(kind, id);
+        Arc::make_mut(&mut state).fields[field.as_u32() as usize] = value;
+        self.id(kind, state)
+    }
     /// The number of states of a kind.
     fn count(&self, kind: u32) -> u32;
     /// The approximate size in bytes.

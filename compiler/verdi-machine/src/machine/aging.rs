@@ -16,21 +16,37 @@ pub(crate) struct Aging<'a> {
     program: &'a Program,
     clocks: &'a Clocks,
     has_instants: &'a [bool],
-    choice: &'a Choice,
+    slip: Option<Slip>,
     /// The instant from which all count afterwards.
     pub(crate) shift: i64,
 }
 
+/// In a slip, the clock of one node advances by another number of steps than one.
+#[derive(Clone, Copy)]
+pub(crate) struct Slip {
+    node: u32,
+    steps: i64,
+}
+
+impl Slip {
+    /// That of a step of time. `None` for a tick.
+    pub(crate) fn of(choice: &Choice) -> Option<Self> {
+        let [node, steps] = &choice.args[..] else { return None };
+        Some(Self { node: node.as_node(), steps: steps.as_int() })
+    }
+}
+
 impl Machine {
-    /// The step of `tick` or `slip`, given the clock of each node. `None` for a program without clocks.
-    pub(crate) fn aging<'a>(
-        &'a self,
-        choice: &'a Choice,
+    /// A tick or a slip, given the clock of each node. `None` for a program without clocks.
+    #[inline]
+    pub(crate) fn aging(
+        &self,
+        slip: Option<Slip>,
         mut clock: impl FnMut(u32) -> Option<i64>,
-    ) -> Option<Aging<'a>> {
+    ) -> Option<Aging<'_>> {
         let (program, has_instants) = (self.program(), &self.tables.time.as_ref()?.has_instants);
         let clocks = program.clocks.as_ref()?;
-        let aging = Aging { machine: self, program, clocks, has_instants, choice, shift: 0 };
+        let aging = Aging { machine: self, program, clocks, has_instants, slip, shift: 0 };
         let after =
             (0..program.nodes.len() as u32).filter_map(|node| Some(clock(node)? + aging.advance(node)));
         Some(Aging { shift: clocks.memory.and(after.min()).unwrap_or(0), ..aging })
@@ -40,10 +56,7 @@ impl Machine {
 impl Aging<'_> {
     /// How far the clock of a node advances.
     pub(crate) fn advance(&self, node: u32) -> i64 {
-        match &self.choice.args[..] {
-            [slips, steps] if slips.as_node() == node => steps.as_int() * self.clocks.step,
-            _ => self.clocks.step,
-        }
+        self.slip.filter(|slip| slip.node == node).map_or(1, |slip| slip.steps) * self.clocks.step
     }
 
     pub(super) fn world(&self, world: &mut World) -> Result<(), Fault> {

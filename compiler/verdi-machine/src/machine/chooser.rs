@@ -2,17 +2,20 @@
 
 use super::Machine;
 use super::draw::FIRINGS_MAX;
-use crate::{Choice, Fault, World};
+use crate::{Alternatives, Choice, Fault, TooManyFirstWorlds, World};
 use smol_str::format_smolstr;
-use verdi_core::{FaultKind, TyId, Value};
+use verdi_core::{FaultKind, RuleId, TyId, Value};
 
 /// Answers each `choose` of a step.
 #[derive(Default)]
 pub(crate) struct Chooser<'a> {
     /// The values that are still to be given, as [`Choice::args`] has them.
     given: &'a [Value],
-    /// What the first `choose` after these could have taken, without repetitions.
-    open: Option<Vec<Value>>,
+    /// Given while all sequences are enumerated. Then `chosen` has the values of this run, in the same form.
+    alternatives: Option<&'a mut Alternatives<Value>>,
+    chosen: Vec<Value>,
+    /// Whether the event happens even if there is nothing to choose from, which is then a fault.
+    is_forced: bool,
     /// Whether it takes the first element where nothing is given.
     takes_first: bool,
     /// The positions that a log has recorded, which it takes before that.
@@ -42,6 +45,23 @@ impl<'a> Chooser<'a> {
     }
 
     pub(crate) fn choose(&mut self, ty: TyId, among: &[Value]) -> Option<Value> {
+        self.choose_at_cost(ty, among, 0)
+    }
+
+    /// See [`crate::Env::repeat_choice`].
+    pub(crate) fn repeat(&mut self, ty: TyId) -> Option<(Value, u64)> {
+        let (element, fuel) = self.alternatives.as_mut()?.repeat()?;
+        self.chosen.push(Choice::typed(ty, element[0].clone()));
+        Some((element[0].clone(), fuel))
+    }
+
+    /// See [`crate::Env::choose`].
+    pub(crate) fn choose_at_cost(&mut self, ty: TyId, among: &[Value], fuel: u64) -> Option<Value> {
+        if let Some(alternatives) = &mut self.alternatives {
+            let element = &alternatives.choose(among, among.len(), fuel)?[0];
+            self.chosen.push(Choice::typed(ty, element.clone()));
+            return Some(element.clone());
+        }
         let position = self.position(ty, among)?;
         self.positions.push(position as u32);
         among.get(position).cloned()
@@ -52,51 +72,58 @@ impl<'a> Chooser<'a> {
         let is_unsaid =
             self.takes_first && self.given.first().is_some_and(|next| Choice::untyped(next).0 != ty);
         if !is_unsaid && let Some(next) = self.given.split_off_first() {
-            return among.iter().position(|value| value == Choice::untyped(next).1);
+            // Most long lists are sorted.
+            let wanted = Choice::untyped(next).1;
+            let guess = Some(among.partition_point(|value| value < wanted));
+            let guess = guess.filter(|at| among.get(*at) == Some(wanted));
+            return guess.or_else(|| among.iter().position(|value| value == wanted));
         }
-        if self.takes_first {
-            return Some(self.logged.split_off_first().map_or(0, |position| *position as usize));
-        }
-        let distinct: indexmap::IndexSet<&Value> = among.iter().collect();
-        self.open = Some(distinct.into_iter().map(|value| Choice::typed(ty, value.clone())).collect());
-        None
+        self.takes_first.then(|| self.logged.split_off_first().map_or(0, |position| *position as usize))
     }
 
     /// Makes it a fault that there was nothing to choose from, for an event that cannot be put off.
-    pub(crate) fn insist(&mut self) {
-        self.open.take_if(|open| open.is_empty());
+    pub(crate) fn force(&mut self) {
+        self.is_forced = true;
     }
-}
-
-/// Calls `run` for each sequence of values that it can choose, the first elements first. Returns those for which it comes to an end, with
-/// their results, or `None` if it runs too often.
-pub(crate) fn outcomes<T>(mut run: impl FnMut(&mut Chooser<'_>) -> T) -> Option<Vec<(Vec<Value>, T)>> {
-    let (mut found, mut todo) = (Vec::new(), vec![Vec::new()]);
-    for _ in 0..FIRINGS_MAX {
-        let Some(given) = todo.pop() else { return Some(found) };
-        let mut chooser = Chooser::new(&given);
-        let result = run(&mut chooser);
-        match chooser.open {
-            Some(open) => todo.extend(open.into_iter().rev().map(|next| [&given[..], &[next]].concat())),
-            None => found.push((given, result)),
-        }
-    }
-    None
 }
 
 impl Machine {
+    /// Calls `run` for each sequence of values that it can choose, the first elements first. Returns those for which it comes to an end, with
+    /// their results, or `None` if there are too many.
+    pub(crate) fn outcomes<T>(
+        &self,
+        mut run: impl FnMut(&mut Chooser<'_>) -> T,
+    ) -> Option<Vec<(Vec<Value>, T)>> {
+        let (mut found, mut alternatives) = (Vec::new(), Alternatives::default());
+        loop {
+            let mut chooser = Chooser { alternatives: Some(&mut alternatives), ..Chooser::default() };
+            let result = run(&mut chooser);
+            let Chooser { chosen, is_forced, .. } = chooser;
+            if is_forced || !alternatives.is_put_off() {
+                found.push((chosen, result));
+            }
+            if !alternatives.advance(self.budget()).ok()? {
+                return Some(found);
+            }
+        }
+    }
+
     /// A firing with each sequence of values that its handler can choose. There is none if it has nothing to choose from.
     pub(super) fn variants(&self, world: &World, firing: &Choice) -> Result<Vec<Choice>, Fault> {
-        let found = outcomes(|chooser| {
+        if self.program().start == Some(firing.rule) {
+            self.limit_first_worlds().map_err(TooManyFirstWorlds::into_fault)?;
+        }
+        let found = self.outcomes(|chooser| {
             chooser.is_trial = true;
             drop(self.run_body(&mut world.clone(), firing, chooser));
         });
-        let found = found.ok_or_else(|| self.chooses_too_much(firing))?;
+        let found = found.ok_or_else(|| self.chooses_too_much(firing.rule))?;
         Ok(found.into_iter().map(|(chosen, ())| firing.choosing(&chosen)).collect())
     }
 
-    pub(crate) fn chooses_too_much(&self, firing: &Choice) -> Fault {
-        let rule = &self.program().network.rules[firing.rule];
+    /// The fault of a rule whose step can choose in too many ways.
+    pub fn chooses_too_much(&self, rule: RuleId) -> Fault {
+        let rule = &self.program().network.rules[rule];
         let detail = format_smolstr!("a step of `{}` can choose in more than {FIRINGS_MAX} ways", rule.name);
         Fault { kind: FaultKind::TooLarge, span: rule.span, detail }
     }

@@ -7,7 +7,7 @@ use verdi_values::List;
 
 /// The maximum number of firings of one rule in one world. A rule that exceeds it faults, so that it cannot
 /// exhaust the memory.
-pub(super) const FIRINGS_MAX: usize = 1 << 20;
+pub(crate) const FIRINGS_MAX: usize = 1 << 20;
 
 /// The firings of a rule.
 #[derive(Default)]

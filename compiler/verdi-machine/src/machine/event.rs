@@ -6,7 +6,7 @@ use crate::Env;
 use crate::env::NodeEnv;
 use crate::{Effect, Event, Fault, NodeEvent, NodeState, World};
 use std::sync::Arc;
-use verdi_core::{Durability, FuncId, Kind, Program, Value};
+use verdi_core::{Durability, FieldId, FuncId, Kind, Program, Value};
 
 /// The constructors of the program's event type.
 const INPUT: u32 = 0;
@@ -76,8 +76,8 @@ impl Machine {
         chooser: &mut Chooser<'_>,
     ) -> Result<Reaction, Fault> {
         let reaction = self.run_handler(node, event, state, chooser);
-        if matches!(event, Event::Start | Event::Crash | Event::Reboot) {
-            chooser.insist();
+        if event.is_forced() {
+            chooser.force();
         }
         reaction
     }
@@ -91,19 +91,12 @@ impl Machine {
     ) -> Result<Reaction, Fault> {
         let kind = self.program().kind_of(node);
         let caller = if let Event::Input { caller, .. } = event { *caller } else { 0 };
-        self.on_event(kind, node, event, &mut state);
-        if self.tables.time.is_some() {
-            self.on_timed_event(node, event, &mut state)?;
-        } else if matches!(event, Event::Crash) && kind.field_named(verdi_core::NOW).is_some() {
-            self.read_clock_anew(node, &mut state, |field| field.durability == Durability::Volatile)?;
-        }
+        self.before_handler(node, event, &mut state)?;
         let (func, args) = handler(kind, event);
         let mut env = NodeEnv::new(node, caller, state, chooser);
         if self.tables.chooses {
-            for (id, field) in
-                kind.fields.iter().filter(|(_, field)| is_chosen_at(self.program(), field, event))
-            {
-                let value = super::result(self.engine(), field.init, &[], &mut env)?;
+            for id in self.fields_chosen_at(node, event) {
+                let value = super::result(self.engine(), kind.fields[id].init, &[], &mut env)?;
                 env.store_field(id, value);
             }
         }
@@ -121,7 +114,28 @@ impl Machine {
         Ok(Reaction { state, effects, handler })
     }
 
-    /// Applies the event itself, before any handler.
+    /// Applies what an event does by itself, before fields are chosen and its handler runs.
+    ///
+    /// # Errors
+    /// The fault of an initial value that reads the clock.
+    pub fn before_handler(&self, node: u32, event: &Event, state: &mut Arc<NodeState>) -> Result<(), Fault> {
+        let kind = self.program().kind_of(node);
+        self.on_event(kind, node, event, state);
+        if self.tables.time.is_some() {
+            self.on_timed_event(node, event, state)?;
+        } else if matches!(event, Event::Crash) && kind.field_named(verdi_core::NOW).is_some() {
+            self.read_clock_anew(node, state, |field| field.durability == Durability::Volatile)?;
+        }
+        Ok(())
+    }
+
+    /// The fields whose values an event chooses anew, in order.
+    pub fn fields_chosen_at<'a>(&'a self, node: u32, event: &'a Event) -> impl Iterator<Item = FieldId> + 'a {
+        let fields = self.program().kind_of(node).fields.iter();
+        fields.filter(|(_, field)| is_chosen_at(self.program(), field, event)).map(|(id, _)| id)
+    }
+
+    /// The part of [`Self::before_handler`] that has nothing to do with time.
     fn on_event(&self, kind: &Kind, node: u32, event: &Event, state: &mut Arc<NodeState>) {
         let fresh = &self.tables.initial_states[node as usize];
         match event {

@@ -3,7 +3,7 @@
 use super::Machine;
 use super::chooser::Chooser;
 use crate::{Choice, World};
-use verdi_core::{Fire, Ordered, PacketStore, Value};
+use verdi_core::{Fire, Ordered, PacketStore, Program, Rule, Value};
 
 impl Machine {
     /// Whether a firing delivers a packet that is behind another one.
@@ -16,16 +16,15 @@ impl Machine {
     }
 
     /// The packets that a firing draws and that keep their order, if it delivers.
-    pub(crate) fn delivered_in_order<'a>(&'a self, firing: &'a Choice) -> impl Iterator<Item = &'a Value> {
+    fn delivered_in_order<'a>(&'a self, firing: &'a Choice) -> impl Iterator<Item = &'a Value> {
         let (program, rule) = (self.program(), &self.program().network.rules[firing.rule]);
         let ordered = program.ordered.as_ref().filter(|_| self.delivers(firing));
         let drawn = rule.binders.iter().zip(&firing.args).filter(|(it, _)| it.ty == program.special.packet);
         drawn.map(|(_, packet)| packet).filter(move |packet| ordered.is_some_and(|it| it.has(packet)))
     }
 
-    pub(crate) fn delivers(&self, firing: &Choice) -> bool {
-        let body = &self.program().functions[self.program().network.rules[firing.rule].body].body;
-        body.fires().any(|fire| matches!(fire, Fire::Deliver(_)))
+    pub(super) fn delivers(&self, firing: &Choice) -> bool {
+        delivers(self.program(), &self.program().network.rules[firing.rule])
     }
 
     /// The position of the copy that a rule means, if a packet keeps its order and is in flight. Where other packets stand between its
@@ -48,6 +47,11 @@ impl Machine {
         };
         Some(place.as_int() as usize - 1)
     }
+}
+
+/// Whether the body of a rule delivers a packet.
+pub(crate) fn delivers(program: &Program, rule: &Rule) -> bool {
+    program.functions[rule.body].body.fires().any(|fire| matches!(fire, Fire::Deliver(_)))
 }
 
 /// Whether a packet is ahead of a new one that joins its queue. Those that keep no order come last and are sorted, as if they were not in a

@@ -4,7 +4,7 @@ use super::Machine;
 use super::chooser::Chooser;
 use super::draw::draw;
 use crate::packets::Packets;
-use crate::{Choice, Effect, Event, Fault, NodeState, World};
+use crate::{Choice, Effect, Event, Fault, World};
 use std::sync::Arc;
 use verdi_core::{NodeId, Value};
 
@@ -88,26 +88,14 @@ impl Machine {
             world.packets = Packets::new(self.program().network.packets);
             after.into_iter().for_each(|packet| self.put(world, packet));
         }
-        let slot = &mut world.nodes[ends.1 as usize];
-        if let Some(state) = self.after_release(ends, ticket, &slot.value)? {
-            *slot = self.tables.interner.state(state);
+        let (asker, peer) = ends;
+        if calls.holders.contains(&self.program().nodes[NodeId::from_u32(peer)].kind) {
+            let ticket = ticket.map_or(Value::unit(0), |ticket| Value::data(1, vec![ticket.clone()]));
+            let event = Event::Message { src: asker, body: Value::data(calls.release, vec![ticket]) };
+            let slot = &mut world.nodes[peer as usize];
+            let reaction = self.react(peer, &event, Arc::clone(&slot.value), &mut Chooser::default())?;
+            *slot = self.tables.interner.state(reaction.state);
         }
         Ok(())
-    }
-
-    /// The state of a peer after a release, if it may have changed.
-    pub(crate) fn after_release(
-        &self,
-        (asker, peer): (u32, u32),
-        ticket: Option<&Value>,
-        state: &Arc<NodeState>,
-    ) -> Result<Option<Arc<NodeState>>, Fault> {
-        let kind = self.program().nodes[NodeId::from_u32(peer)].kind;
-        let Some(calls) = self.program().calls.as_ref().filter(|calls| calls.holders.contains(&kind)) else {
-            return Ok(None);
-        };
-        let ticket = ticket.map_or(Value::unit(0), |ticket| Value::data(1, vec![ticket.clone()]));
-        let event = Event::Message { src: asker, body: Value::data(calls.release, vec![ticket]) };
-        Ok(Some(self.react(peer, &event, Arc::clone(state), &mut Chooser::default())?.state))
     }
 }

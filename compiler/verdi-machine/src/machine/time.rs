@@ -1,11 +1,12 @@
 //! Clocks: how they are set, when time may pass, and what events do to countdowns. See [`verdi_core::Clocks`].
 
 use super::Machine;
-use super::chooser::{Chooser, outcomes};
+use super::aging::Slip;
+use super::chooser::Chooser;
 use super::draw::draw;
 use crate::env::NodeEnv;
 use crate::{Choice, Event, Fault, NodeState, World};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use verdi_core::{
     ActsOn, COUNTDOWNS, Countdown, DEADLINES, Durability, FaultKind, Field, Fire, Kind, Micros, NOW, Operand,
     PAUSES, Program, Rule, RuleId, Value,
@@ -18,6 +19,8 @@ pub(crate) struct TimeTables {
     pub(super) has_instants: Vec<bool>,
     /// By rule: the packet that it delivers or the node whose timer it fires, if that can keep time from passing.
     subjects: Vec<Option<ActsOn>>,
+    /// How far a clock may be ahead of the slowest at the start, ascending. The list is made when it is first needed.
+    offsets: OnceLock<Vec<Value>>,
 }
 
 impl TimeTables {
@@ -34,6 +37,7 @@ impl TimeTables {
         Some(Self {
             has_instants: program.types.all().map(|ty| program.types.has_instants(ty)).collect(),
             subjects: program.network.rules.values().map(subject).collect(),
+            offsets: OnceLock::new(),
         })
     }
 }
@@ -113,21 +117,40 @@ impl Machine {
         for node in 0..world.node_count() {
             let kind = self.program().kind_of(node);
             let Some(now) = kind.field_named(NOW) else { continue };
-            let most =
-                if has_slowest || node + 1 < world.node_count() { clocks.skew / clocks.step } else { 0 };
-            let among: Vec<Value> =
-                (0..=most).map(|steps| Micros::exact(steps * clocks.step).into()).collect();
-            let Some(offset) = chooser.choose(kind.fields[now].ty, &among) else {
+            let is_free = has_slowest || node + 1 < world.node_count();
+            let zero = [Micros::exact(0).into()];
+            let among = if is_free { self.clock_offsets() } else { &zero };
+            let Some(offset) = chooser.choose(kind.fields[now].ty, among) else {
                 return Err(Fault { kind: FaultKind::NothingToChoose, span: clocks.span, detail: "".into() });
             };
-            has_slowest |= offset == among[0];
-            let mut state = Arc::clone(&world.nodes[node as usize].value);
-            Arc::make_mut(&mut state).fields[now.as_u32() as usize] = offset;
-            self.read_clock_anew(node, &mut state, |_| true)?;
+            has_slowest |= offset == zero[0];
+            let state = self.with_first_clock(node, &world.nodes[node as usize].value, offset)?;
             world.nodes[node as usize] = self.tables.interner.state(state);
         }
         chooser.positions.clear();
         Ok(())
+    }
+
+    /// How far a clock may be ahead of the slowest at the start, ascending.
+    pub(super) fn clock_offsets(&self) -> &[Value] {
+        let (Some(time), Some(clocks)) = (&self.tables.time, &self.program().clocks) else { return &[] };
+        let offset = |steps: i64| Micros::exact(steps * clocks.step).into();
+        time.offsets.get_or_init(|| (0..=clocks.skew / clocks.step).map(offset).collect())
+    }
+
+    /// The state of a node that has not started, if its clock has this offset.
+    pub(super) fn with_first_clock(
+        &self,
+        node: u32,
+        state: &Arc<NodeState>,
+        offset: Value,
+    ) -> Result<Arc<NodeState>, Fault> {
+        let mut state = Arc::clone(state);
+        if let Some(now) = self.program().kind_of(node).field_named(NOW) {
+            Arc::make_mut(&mut state).fields[now.as_u32() as usize] = offset;
+            self.read_clock_anew(node, &mut state, |_| true)?;
+        }
+        Ok(state)
     }
 
     /// Computes the initial values of some fields again, if they read the clock. Those that choose are computed by their event.
@@ -217,16 +240,12 @@ impl Machine {
         self.at_limit(node, state).next().is_some()
     }
 
-    fn timed_subject(&self, rule: RuleId) -> Option<ActsOn> {
+    /// The packet that a rule delivers or the node whose timer it fires, if its firings can keep time from passing.
+    pub(crate) fn timed_subject(&self, rule: RuleId) -> Option<ActsOn> {
         self.tables.time.as_ref()?.subjects[rule.as_u32() as usize]
     }
 
-    /// Whether a firing of a rule can keep time from passing.
-    pub(crate) fn may_hold_time(&self, rule: RuleId) -> bool {
-        self.timed_subject(rule).is_some()
-    }
-
-    /// Whether a step does, given the state of its node.
+    /// Whether a step keeps time from passing, given the state of its node.
     pub(crate) fn holds_time(&self, step: &Pending, state: &NodeState) -> bool {
         step.is_old || self.at_limit(step.node, state).any(|key| Some(key) == step.key.as_ref())
     }
@@ -260,7 +279,7 @@ impl Machine {
             meant.map(move |args| Choice { rule: id, args })
         });
         firings.filter(|firing| !self.overtakes(world, firing)).flat_map(move |firing| {
-            let found = outcomes(|chooser| self.run_body(&mut world.clone(), &firing, chooser).1);
+            let found = self.outcomes(|chooser| self.run_body(&mut world.clone(), &firing, chooser).1);
             found.into_iter().flatten().filter_map(move |(chosen, ran)| {
                 ran.first().and_then(|ran| self.as_pending(&firing, &chosen, ran.node, &ran.event))
             })
@@ -290,7 +309,7 @@ impl Machine {
 
     /// A step of `tick` or `slip`. Unless it `may_shift`, instants keep their values whatever the memory is.
     pub(super) fn pass_time(&self, world: &mut World, choice: &Choice, may_shift: bool) -> Result<(), Fault> {
-        let aging = self.aging(choice, |node| self.clock(world, node).filter(|_| may_shift));
+        let aging = self.aging(Slip::of(choice), |node| self.clock(world, node).filter(|_| may_shift));
         let (Some(clocks), Some(aging)) = (&self.program().clocks, aging) else { return Ok(()) };
         self.count_pauses(world, clocks.step, clocks.late.unwrap_or(0));
         aging.world(world)

@@ -53,13 +53,13 @@ fn agrees_with_the_machine_on_models_of_other_tools() {
 }
 
 #[test]
-fn only_examples_that_wait_choose_or_have_clocks_have_world_rules() {
+fn waits_and_choices_need_no_world_rules() {
     for path in programs("examples") {
-        for (title, program) in models(&path).into_iter().filter(|(_, it)| !it.chooses_or_releases()) {
+        for (title, program) in models(&path).into_iter().filter(|(_, it)| it.ordered.is_none()) {
             let has_clocks = program.clocks.is_some();
             let machine = Machine::new(Interp::new(program));
             let indexed = IndexedMachine::new(&machine);
-            assert_eq!(indexed.shape().has_world_rules, has_clocks, "{}: {title}", path.display());
+            assert_eq!(indexed.shape().has_later_world_rules, has_clocks, "{}: {title}", path.display());
         }
     }
 }

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 use verdi_core::{PacketStore, RuleId};
-use verdi_machine::{Choice, Fault, Firing, Firings, IndexedModel, IndexedWorld, PacketOp, Shape, Update};
+use verdi_machine::{
+    Choice, Fault, Firing, Firings, IndexedModel, IndexedWorld, Mover, Outcome, Shape, Update, WorldMoves,
+};
 
 /// The enabled firings of a world.
 #[derive(Debug, Default, PartialEq)]
@@ -26,6 +28,12 @@ impl Successors {
 
 pub(crate) fn successors(indexed: &impl IndexedModel, world: &IndexedWorld) -> Successors {
     let mut found = Successors::default();
+    if indexed.shape().has_prompt_answers {
+        add_moves(indexed, indexed.prompt_moves(world), &mut found);
+        if !found.moves.is_empty() {
+            return found;
+        }
+    }
     let mut groups = vec![indexed.free(world.vars)];
     for (node, state) in world.nodes.iter().enumerate() {
         groups.push(Firings::clone(&indexed.anchored(world.vars, node as u32, *state)));
@@ -43,17 +51,19 @@ pub(crate) fn successors(indexed: &impl IndexedModel, world: &IndexedWorld) -> S
         }
     }
     if indexed.shape().has_world_rules {
-        let moves = indexed.world_moves(world);
-        found.held_back.extend(moves.held_back);
-        found.faults.extend(moves.faults);
-        for (choice, after) in moves.moves {
-            found.moves.push((
-                indexed.choice(choice),
-                after.map(|after| within(indexed.shape(), after)).transpose(),
-            ));
-        }
+        add_moves(indexed, indexed.world_moves(world), &mut found);
     }
     found
+}
+
+fn add_moves(indexed: &impl IndexedModel, moves: WorldMoves, found: &mut Successors) {
+    found.held_back.extend(moves.held_back);
+    found.faults.extend(moves.faults);
+    for (choice, after) in moves.moves {
+        found
+            .moves
+            .push((indexed.choice(choice), after.map(|after| within(indexed.shape(), after)).transpose()));
+    }
 }
 
 fn fire(indexed: &impl IndexedModel, world: &IndexedWorld, firing: &Firing, found: &mut Successors) {
@@ -65,17 +75,24 @@ fn fire(indexed: &impl IndexedModel, world: &IndexedWorld, firing: &Firing, foun
         Ok(false) => return,
         Err(fault) => return found.faults.push((indexed.choice(firing.choice).rule, fault)),
     }
+    let state = firing.target.map_or(u32::MAX, |node| world.nodes[node as usize]);
+    let outcomes = match indexed.outcomes(firing.id, state) {
+        Ok(outcomes) if outcomes.is_empty() => return,
+        Ok(outcomes) => outcomes,
+        Err(fault) => return found.faults.push((indexed.choice(firing.choice).rule, fault)),
+    };
     let exhausted = firing.counters.iter().filter(|(_, counter)| world.remaining[*counter as usize] == 0);
     let exhausted: Vec<u32> = exhausted.map(|(bound, _)| *bound).collect();
     if !exhausted.is_empty() {
         found.held_back.extend(exhausted);
         return;
     }
-    let state = firing.target.map_or(u32::MAX, |node| world.nodes[node as usize]);
-    let after = indexed.update(firing.id, state).map(|update| apply(indexed, world, firing, update));
-    found
-        .moves
-        .push((indexed.choice(firing.choice), after.map(|after| within(indexed.shape(), after)).transpose()));
+    for Outcome { choice, update } in outcomes {
+        let after = update.map(|update| apply(indexed, world, firing, update));
+        found
+            .moves
+            .push((indexed.choice(choice), after.map(|after| within(indexed.shape(), after)).transpose()));
+    }
 }
 
 fn within(shape: &Shape, world: IndexedWorld) -> Option<IndexedWorld> {
@@ -87,32 +104,13 @@ fn apply(indexed: &impl IndexedModel, world: &IndexedWorld, firing: &Firing, upd
     for (_, counter) in &firing.counters {
         after.remaining[*counter as usize] = after.remaining[*counter as usize].saturating_sub(1);
     }
-    after.vars = update.vars.unwrap_or(world.vars);
     if let (Some(node), Some(state)) = (firing.target, update.state) {
         assert_ne!(state, world.nodes[node as usize], "a state that does not change is none");
-        after.nodes[node as usize] = state;
     }
-    for op in update.packets {
-        match op {
-            PacketOp::Add(packet) => add(indexed, &mut after.packets, packet),
-            PacketOp::Remove(packet) => {
-                let at = after.packets.iter().position(|other| *other == packet);
-                at.map(|at| after.packets.remove(at));
-            }
-        }
-    }
+    Mover::default().apply(indexed, &mut after, firing.target, &update);
     after.trace = match indexed.shape().observer_reads {
         Some(_) => indexed.observe(&after, &update.events),
         None => update.events.into_iter().fold(world.trace, |trace, event| indexed.history(trace, event)),
     };
     after
-}
-
-fn add(indexed: &impl IndexedModel, packets: &mut Vec<u32>, packet: u32) {
-    let at = match indexed.shape().packets {
-        PacketStore::Set if packets.contains(&packet) => return,
-        PacketStore::Set | PacketStore::Bag => packets.partition_point(|other| *other <= packet),
-        PacketStore::Fifo => packets.partition_point(|other| indexed.ends(*other) <= indexed.ends(packet)),
-    };
-    packets.insert(at, packet);
 }

@@ -214,4 +214,8 @@ impl Reporter for Following<'_> {
     fn stop(&self) -> bool {
         self.watcher.has_changed() || self.console.stop()
     }
+
+    fn stop_flag(&self) -> Option<Arc<AtomicBool>> {
+        self.console.stop_flag()
+    }
 }

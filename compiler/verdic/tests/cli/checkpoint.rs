@@ -44,6 +44,22 @@ fn a_search_with_choices_can_be_resumed() {
 }
 
 #[test]
+fn searches_with_calls_that_a_release_saved_can_be_resumed() {
+    let folder = "compiler/verdic/tests/cli/checkpoints";
+    let program = format!("{folder}/calls.verdi");
+    for (name, flags) in
+        [("small", &["small"][..]), ("faults", &["faults"]), ("reduced", &["faults", "--reduce"])]
+    {
+        let check = [&["check", &program, "--json", "--check"], flags].concat();
+        let rest = verdic(&[&check[..], &["--resume", &format!("{folder}/{name}.saved")]].concat());
+        assert_eq!(rest.code, 0, "{name}: {}", rest.err);
+        let again = Folder::new();
+        let whole = verdic(&[&check[..], &["--checkpoint", &again.path("saved")]].concat());
+        assert_eq!(counts(&rest.json()), counts(&whole.json()), "{name}");
+    }
+}
+
+#[test]
 fn unusable_checkpoints_are_rejected() {
     let folder = Folder::new();
     let file = folder.path("search");

@@ -169,6 +169,92 @@ fn the_first_interrupt_ends_a_search_or_a_run() {
     }
 }
 
+/// A step, and a first world, with a million ways to choose, each of which takes long.
+const CHOICES: &str = "system Step {
+  node Player {
+    input Roll
+    state faces: List<int> = []
+    on input Roll { choose a in 0..1000; choose b in 0..1000; faces := [a + b * n for n in 0..3000] }
+  }
+  invariant few: Player.faces.len() <= 3000
+}
+system Start {
+  node Player[2] {
+    state face: int in 0..1000
+    state faces: List<int> = []
+    on start { faces := [face * n for n in 0..300] }
+  }
+  invariant few: Player[0].faces.len() <= 300
+}
+check \"step\" Step { under async }
+check \"start\" Start { under async }";
+
+#[test]
+fn limits_hold_while_choices_are_listed() {
+    let folder = Folder::new();
+    let file = folder.file("choices.verdi", CHOICES);
+    for search in ["step", "step --engine interp", "step --simulate", "start"] {
+        let start = |limit: &[&str]| {
+            Capped::start(
+                &[&["check", &file], limit, &["--check"], &Vec::from_iter(search.split(' '))].concat(),
+            )
+        };
+        let ended = start(&["--time", "0.1"]).end_within(DELAY_MAX);
+        assert!(ended.code == 3 && ended.out.contains("time limit"), "{search}: {}{}", ended.out, ended.err);
+        // First worlds share the states of their nodes, and need little memory.
+        if search == "start" {
+            continue;
+        }
+        let mut command = start(&["--memory", "64M"]);
+        let ended = command.end_within(Duration::from_secs(120));
+        assert!(ended.out.contains("memory limit"), "{search}: {}{}", ended.out, ended.err);
+        assert!(command.peak <= 80 << 20, "{search}: {} MiB", command.peak >> 20);
+    }
+}
+
+#[test]
+fn a_choice_among_many_is_explored() {
+    let text = "system Dice {
+      node Player {
+        input Roll
+        state face: int = 0
+        on input Roll when face == 0 { choose v in 1..=40000 if v % 2 == 0; face := v }
+      }
+      invariant even: Player.face % 2 == 0
+    }
+    check \"faces\" Dice { under async; bound input <= 1 }";
+    let folder = Folder::new();
+    let file = folder.file("dice.verdi", text);
+    assert_eq!(verdic(&["check", &file, "--json"]).json()["checks"][0]["distinct"], 20_001);
+}
+
+#[test]
+fn what_was_found_before_a_limit_is_kept() {
+    let text = "system Late {
+      node Player {
+        input Step | Roll
+        state steps: int = 0
+        state faces: List<int> = []
+        on input Step when steps < 5 { steps += 1 }
+        on input Roll when steps == 5 { choose a in 0..1000; choose b in 0..1000; faces := [a + b * n for n in 0..3000] }
+      }
+      invariant early: Player.steps < 2
+      invariant few: Player.faces.len() <= 3000
+    }
+    check \"late\" Late { under async }";
+    let folder = Folder::new();
+    let file = folder.file("late.verdi", text);
+    for engine in ["jit", "interp"] {
+        let ended = verdic(&["check", &file, "--engine", engine, "--memory", "64M", "--json"]);
+        let rows = &ended.json()["checks"];
+        assert_eq!(
+            (ended.code, &rows[0]["length"], &rows[1]["verdict"]),
+            (1, &2.into(), &"inconclusive".into()),
+            "{engine}"
+        );
+    }
+}
+
 #[test]
 fn a_search_without_progress_only_reports_its_result() {
     let ended = start(Some("slow"), &Folder::new(), &["--time", "2", "--no-progress"])

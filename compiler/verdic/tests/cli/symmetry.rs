@@ -56,7 +56,7 @@ fn a_large_search_swaps_the_nodes_that_are_not_named_and_counts_all_worlds() {
 }
 
 #[test]
-fn two_nodes_are_swapped_only_where_dead_packets_are_taken_out() {
+fn two_nodes_without_calls_are_swapped_only_where_dead_packets_are_taken_out() {
     let folder = Folder::new();
     let file = folder.file("poll.verdi", program(3, 6));
     let (report, results) = check(&file, &["--collapse", "dead"]);
@@ -64,6 +64,25 @@ fn two_nodes_are_swapped_only_where_dead_packets_are_taken_out() {
     assert_eq!(results, check(&file, &["--collapse", "dead", "--symmetry", "off"]).1);
     assert!(check(&file, &["--reduce"]).0.contains(OTHERS));
     assert!(!check(&file, &[]).0.contains("swapping"));
+}
+
+#[test]
+fn two_nodes_that_call_are_swapped() {
+    let text = "system Bank {
+      node Db { state total: int = 0; on call Add(n: int): int { total += n; total } }
+      node App[2] {
+        input Pay
+        state seen: int = 0
+        on input Pay { choose n in 1..=3; seen := (await Db.Add(n) within 1s).or(0) }
+      }
+      invariant behind: forall a in App: a.seen <= Db.total
+    }
+    check \"pairs\" Bank { under flaky; bound input <= 4; holds behind; reaches most: Db.total == 12 }";
+    let folder = Folder::new();
+    let file = folder.file("bank.verdi", text);
+    let (report, results) = check(&file, &[]);
+    assert!(report.contains("by swapping `App` nodes"), "{report}");
+    assert_eq!(results, check(&file, &["--symmetry", "off"]).1);
 }
 
 #[test]

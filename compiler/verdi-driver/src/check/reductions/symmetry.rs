@@ -37,7 +37,7 @@ fn choose(
     symmetry: Symmetry,
     options: &CheckOptions,
     plan: &Plan,
-    takes_out_dead: bool,
+    pairs_pay: bool,
 ) -> (Vec<Group>, Vec<Group>) {
     let has_declared = !program.symmetric.is_empty();
     let all = |symmetry: Symmetry| match plan.uses(Feature::WiderSymmetry) {
@@ -54,7 +54,7 @@ fn choose(
     match is_worthwhile(sizes(&whole)) {
         true if options.reduce => (whole, Vec::new()),
         _ if has_declared => (whole.into_iter().filter(is_declared).collect(), Vec::new()),
-        false if takes_out_dead || is_worthwhile(symmetry.sizes_max()) => {
+        false if pairs_pay || is_worthwhile(symmetry.sizes_max()) => {
             (Vec::new(), all(symmetry).into_iter().filter(is_safe).collect())
         }
         _ => (Vec::new(), whole),
@@ -82,12 +82,15 @@ impl SymmetryReduction {
         let none = Self { is_planned: plan.uses(Feature::Symmetry), is_off, ..Self::default() };
         let is_wanted =
             options.reduce || options.symmetry == SymmetryUse::Auto || !program.symmetric.is_empty();
-        let may_pay = takes_out_dead || is_worthwhile(program.kinds.values().map(|kind| kind.nodes.len()));
+        // Two nodes pay where worlds are not packed into words anyway.
+        let has_pair = program.kinds.values().any(|kind| kind.nodes.len() > 1);
+        let pairs_pay = takes_out_dead || has_pair && program.calls.is_some();
+        let may_pay = pairs_pay || is_worthwhile(program.kinds.values().map(|kind| kind.nodes.len()));
         if !none.is_planned || !(is_wanted || may_pay) {
             return none;
         }
         let of = |program: &Program, symmetry: Symmetry| {
-            let (used, automatic) = choose(program, symmetry, options, plan, takes_out_dead);
+            let (used, automatic) = choose(program, symmetry, options, plan, pairs_pay);
             Self { used, automatic, ..none.clone() }
         };
         let symmetry = reduce::symmetry(program);
@@ -103,7 +106,7 @@ impl SymmetryReduction {
         let strict = reduce::with_strict_properties(program, &groups);
         assert_verified(&strict);
         let wider = of(&strict, reduce::symmetry(&strict));
-        match wider.orders() > plain.orders() && (takes_out_dead || wider.orders() >= ORDERS_MIN) {
+        match wider.orders() > plain.orders() && (pairs_pay || wider.orders() >= ORDERS_MIN) {
             true => Self { strict: Some((Arc::new(strict), Box::new(plain))), ..wider },
             false => plain,
         }

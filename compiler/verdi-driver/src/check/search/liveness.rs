@@ -1,9 +1,11 @@
 //! Decides liveness properties, after the search for all others.
 
+use crate::check::budget::within_limits;
 use crate::check::rules::fires;
 use crate::options::CheckOptions;
 use crate::trace::{is_ignored, list};
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use verdi_core::{Fairness, Fire, Program, PropertyId, PropertyKind};
 use verdi_explore::{
     Answer, Coverage, FairRules, Go, Lasso, LivenessOutcome, Options, Outcome, Stats, StopReason, Unknown,
@@ -16,7 +18,7 @@ use verdi_machine::{Choice, Machine, Model};
 pub(super) fn check(
     program: &Arc<Program>,
     options: &CheckOptions,
-    explore_with: &Options,
+    (explore_with, interrupted): (&Options, Option<Arc<AtomicBool>>),
     outcome: &mut Outcome,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Vec<String> {
@@ -35,7 +37,15 @@ pub(super) fn check(
     let assumed: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
     let fairness = FairRules { assumed: &assumed, less: &fairness_without_inputs(program) };
     let worlds = outcome.stats.visited();
-    let result = verdi_search::liveness(program, options.engine, fairness, worlds, explore_with, progress);
+    let search = || verdi_search::liveness(program, options.engine, fairness, worlds, explore_with, progress);
+    let result = within_limits(explore_with, interrupted, search).unwrap_or_else(|reason| LivenessOutcome {
+        answers: live.iter().map(|id| (*id, Answer::Unknown(Unknown::Stopped(reason)))).collect(),
+        with_less_fairness: Vec::new(),
+        vacuous: Vec::new(),
+        fault: None,
+        stopped: Some(reason),
+        stats: Stats::default(),
+    });
     let of_inputs = input_fairness_notes(program, &result);
     let mut notes = merge(program, outcome, result);
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);

@@ -3,17 +3,19 @@
 use super::listing::{Listing, Totals};
 use super::por::Ample;
 use super::record::RecordLayout;
+use super::releases::Releaser;
 use super::steps::{Delta, NONE, StepBuilder, StepKind, StepTable};
 use crate::Options;
 use crate::fast::memo::Memo;
 use verdi_core::PacketStore;
-use verdi_machine::IndexedModel;
+use verdi_machine::{IndexedModel, Mover, Shape};
 
 /// Finds the steps of records whose packets are in a bag or set. Steps have small ids.
 pub(crate) struct Deltas<'m> {
     memo: Memo<'m>,
     layout: RecordLayout,
     steps: StepTable,
+    mover: Mover,
     /// Whether steps that change nothing are listed. Otherwise they are only counted.
     lists_self_loops: bool,
 }
@@ -53,7 +55,13 @@ impl ListedWorlds {
 impl<'m> Deltas<'m> {
     pub(crate) fn new(model: &'m dyn IndexedModel, lists_self_loops: bool) -> Self {
         let memo = Memo::new(model, &Options::default());
-        Self { memo, layout: RecordLayout::new(model.shape()), steps: StepTable::default(), lists_self_loops }
+        Self {
+            memo,
+            layout: RecordLayout::new(model.shape()),
+            steps: StepTable::default(),
+            mover: Mover::default(),
+            lists_self_loops,
+        }
     }
 
     /// Goes through the first few records of some words, and lists the steps of those that are wanted, where this is possible.
@@ -64,12 +72,12 @@ impl<'m> Deltas<'m> {
         listed: &mut ListedWorlds,
     ) {
         let (
-            &mut Self { ref memo, layout, ref mut steps, lists_self_loops },
+            &mut Self { ref memo, layout, ref mut steps, lists_self_loops, .. },
             ListedWorlds { listing, worlds },
         ) = (self, listed);
         let builder =
             StepBuilder { memo, shape: memo.model.shape(), layout, lists_self_loops, only_counts: false };
-        let has_deltas = layout.store != PacketStore::Fifo && !builder.shape.has_world_rules;
+        let has_deltas = layout.store != PacketStore::Fifo && !builder.shape.has_prompt_answers;
         let mut ahead = listing.begin(layout, steps, words);
         worlds.clear();
         for record in layout.records(words).take(Listing::STEPS) {
@@ -88,7 +96,7 @@ impl<'m> Deltas<'m> {
         self.steps.listed.len()
     }
 
-    /// Whether a step is an enabled delta that makes the same changes in every world which has it.
+    /// Whether a step is an enabled delta that makes the same changes in every world which has it, apart from those of its releases.
     pub(crate) fn is_simple(&self, id: u32) -> bool {
         self.steps.listed[id as usize].is_simple
     }
@@ -106,6 +114,28 @@ impl<'m> Deltas<'m> {
         (delta, self.steps.added_by(delta))
     }
 
+    /// Appends the record that a step leads to, if its releases make that another one than its delta says. Returns whether they do.
+    #[inline]
+    pub(crate) fn append_if_released(&mut self, id: u32, record: &[u32], to: &mut Vec<u32>) -> bool {
+        let Self { memo: Memo { model, .. }, layout, ref steps, ref mut mover, .. } = *self;
+        let listed = steps.listed[id as usize];
+        listed.has_releases && {
+            let delta = &steps.deltas[listed.delta as usize];
+            let mut releaser = Releaser { model, holders: &model.shape().holders, layout, steps, mover };
+            let has_effect = releaser.has_effect(record, delta);
+            if has_effect {
+                releaser.append_after(record, delta, to);
+            }
+            has_effect
+        }
+    }
+
+    /// Whether world rules may be enabled in a world. Their steps are not listed.
+    #[inline]
+    pub(crate) fn has_world_moves(&self, shape: &Shape, record: &[u32]) -> bool {
+        self.memo.has_world_moves(shape, record[self.layout.vars()])
+    }
+
     /// Prepares calls of [`Self::get`].
     #[inline]
     pub(crate) fn prefetch(&self, ids: impl Iterator<Item = u32>) {
@@ -114,6 +144,6 @@ impl<'m> Deltas<'m> {
 
     /// The approximate size in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.steps.bytes()
+        self.steps.bytes() + self.mover.bytes()
     }
 }

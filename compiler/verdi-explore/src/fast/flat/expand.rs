@@ -196,13 +196,15 @@ impl ExpansionContext<'_> {
         if let Some(dead) = self.dead {
             worker.dead.begin_world(dead, self.layout, record);
         }
-        worker.local.transitions = totals.transitions.into();
-        worker.local.enabled = totals.transitions > 0;
-        worker.local.note_all_held_back(totals.held_back);
         let current = CurrentWorld { record, offset, fingerprint, skips_successors };
-        self.take_all(worker, current, steps);
-        if self.shape.has_world_rules {
-            let Ok(()) = self.take_world_rules(worker, current);
+        if !self.shape.has_prompt_answers || self.take_prompt_answers(worker, current) == Ok(false) {
+            worker.local.transitions = totals.transitions.into();
+            worker.local.enabled = totals.transitions > 0;
+            worker.local.note_all_held_back(totals.held_back);
+            self.take_all(worker, current, steps);
+            if self.memo.has_world_moves(self.shape, record[self.layout.vars()]) {
+                let Ok(()) = self.take_world_rules(worker, current);
+            }
         }
         worker.local.end_world(self.shared, self.memo.model, &view);
     }

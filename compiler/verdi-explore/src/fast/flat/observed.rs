@@ -79,6 +79,11 @@ impl ExpansionContext<'_> {
         if local.conditions.are_met(model, &firing.needs, &before) != Ok(true) {
             return None;
         }
+        if delta.releases != NONE
+            && self.releaser(steps, &mut local.queues.mover).has_effect(current.record, delta)
+        {
+            return None;
+        }
         let is_taken = !current.skips_successors
             && (delta.counter == NONE || current.record[self.layout.counter(delta.counter as usize)] > 0);
         let view = SuccessorView { before, delta, added: steps.added_by(delta) };

@@ -117,6 +117,7 @@ impl ExpansionContext<'_> {
     /// The nodes whose steps are an ample set of a world.
     pub(super) fn ample_set(&self, worker: &mut Worker, record: &[u32], influences: &Influences) -> Ample {
         if self.shape.has_rules_that_read_worlds()
+            || self.shape.shares_promises
             || self.summarize_world(worker, record, influences).is_err()
         {
             return Ample::ALL;

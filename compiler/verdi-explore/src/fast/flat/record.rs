@@ -79,6 +79,19 @@ impl RecordLayout {
 
     pub(super) fn encode(self, world: &IndexedWorld, queues: &Queues, model: &dyn IndexedModel) -> Vec<u32> {
         let mut record = Vec::with_capacity(self.header_len() + world.packets.len());
+        self.encode_into(world, queues, model, &mut record);
+        record
+    }
+
+    /// Overwrites a record.
+    pub(super) fn encode_into(
+        self,
+        world: &IndexedWorld,
+        queues: &Queues,
+        model: &dyn IndexedModel,
+        record: &mut Vec<u32>,
+    ) {
+        record.clear();
         record.push(0);
         record.extend(&world.nodes);
         record.extend([world.vars, world.trace]);
@@ -91,7 +104,6 @@ impl RecordLayout {
             record.extend(&world.packets);
         }
         record[0] = (record.len() - self.header_len()) as u32;
-        record
     }
 
     pub(super) fn decode(self, record: &[u32], queues: &Queues) -> IndexedWorld {
@@ -136,6 +148,13 @@ impl RecordLayout {
             }
             to.pop();
         }
+        self.add_to_last(start, added, to);
+    }
+
+    /// Adds packets to the last record of some words, which begins at `start`, and sets its length.
+    #[inline(always)]
+    pub(super) fn add_to_last(self, start: usize, added: &[u32], to: &mut Vec<u32>) {
+        let head = self.header_len();
         for &packet in added {
             if self.store == PacketStore::Bag || !to[start + head..].contains(&packet) {
                 to.push(packet);

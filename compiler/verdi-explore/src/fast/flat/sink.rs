@@ -4,6 +4,7 @@
 
 use super::chunk::Chunk;
 use super::dead::DeadCache;
+use super::releases::Releaser;
 use super::steps::{ListedStep, NONE, StepTable};
 use super::view::{CurrentWorld, RecordView};
 use super::{ExpansionContext, Worker, fingerprints};
@@ -27,7 +28,16 @@ pub(super) struct Successor {
     makes_dead: bool,
 }
 
-/// A successor that is built already.
+/// Successors that had to be built, and are not looked up yet.
+#[derive(Debug, Default)]
+pub(super) struct Staged {
+    /// One after the other.
+    records: Vec<u32>,
+    /// The fingerprint of each, its parent, and the choice that leads there.
+    worlds: Vec<(u64, u32, u32)>,
+}
+
+/// A successor that found the table full.
 #[derive(Clone, Debug)]
 pub(super) struct BuiltWorld {
     fingerprint: u64,
@@ -71,19 +81,20 @@ impl ExpansionContext<'_> {
         }
     }
 
-    /// The same for the steps of a listing, as long as they are simple and known, and leave all packets live. Returns their number.
+    /// The same for the steps of a listing, as long as they are simple and known, and their deltas are all that they do. Returns their number.
     #[inline(always)]
     pub(super) fn push_simple(
         &self,
         worker: &mut Worker,
         current: CurrentWorld<'_>,
         steps: &[u32],
-        leaves_all_live: impl Fn(&DeadCache, u32) -> bool,
+        is_all: impl Fn(&DeadCache, &mut Releaser<'_>, &ListedStep) -> bool,
     ) -> usize {
         let Worker { steps: table, recent, pending, symmetry, dead, local, .. } = worker;
         let listed = steps.iter().map(|at| table.listed[*at as usize]);
-        let listed = listed.take_while(|step| step.is_simple && leaves_all_live(dead, step.delta));
         let (recent, origin) = (recent.slots(steps.len()), (current.offset, local.current));
+        let mut releaser = self.releaser(table, &mut local.queues.mover);
+        let listed = listed.take_while(|step| step.is_simple && is_all(dead, &mut releaser, step));
         if self.is_symmetric {
             let after = self.symmetry.after_known(symmetry);
             self.push_all(
@@ -121,6 +132,9 @@ impl ExpansionContext<'_> {
 
     /// Looks up all pending successors. `words` are those of the chunk that their predecessors are in.
     pub(super) fn insert_pending(&self, worker: &mut Worker, words: &[u32]) {
+        if !worker.staged.worlds.is_empty() {
+            self.insert_staged(worker);
+        }
         let mut pending = std::mem::take(&mut worker.pending);
         if self.share.is_some() {
             pending.retain(|successor| !self.leave_successor(worker, words, *successor));
@@ -130,6 +144,32 @@ impl ExpansionContext<'_> {
         pending[new..].iter().for_each(|successor| self.keep_unplaced(worker, words, *successor));
         pending.clear();
         worker.pending = pending;
+    }
+
+    /// Makes a successor pending that is built already, unless it is known or another process has it.
+    pub(super) fn stage(&self, worker: &mut Worker, record: &[u32], choice: u32) {
+        let parent = worker.local.current;
+        if self.share.is_some() {
+            return self.insert_world(worker, record, parent, choice);
+        }
+        let fingerprint = self.key(worker, record);
+        if worker.recent.slots(1).insert(fingerprint) {
+            self.slots.prefetch_if(true, fingerprint);
+            worker.staged.records.extend_from_slice(record);
+            worker.staged.worlds.push((fingerprint, parent, choice));
+        }
+    }
+
+    #[inline(never)]
+    fn insert_staged(&self, worker: &mut Worker) {
+        let mut staged = std::mem::take(&mut worker.staged);
+        for ((fingerprint, parent, choice), record) in
+            staged.worlds.drain(..).zip(self.layout.records(&staged.records))
+        {
+            self.insert_built(worker, (record, fingerprint), parent, choice);
+        }
+        staged.records.clear();
+        worker.staged = staged;
     }
 
     /// Keeps a successor that found the table full.
@@ -248,9 +288,18 @@ impl ExpansionContext<'_> {
     /// Looks up a world that is built already and that this process has.
     pub(super) fn insert_own_world(&self, worker: &mut Worker, record: &[u32], parent: u32, choice: u32) {
         let fingerprint = self.key(worker, record);
-        if !worker.recent.slots(1).insert(fingerprint) {
-            return;
+        if worker.recent.slots(1).insert(fingerprint) {
+            self.insert_built(worker, (record, fingerprint), parent, choice);
         }
+    }
+
+    fn insert_built(
+        &self,
+        worker: &mut Worker,
+        (record, fingerprint): (&[u32], u64),
+        parent: u32,
+        choice: u32,
+    ) {
         match self.slots.insert(fingerprint) {
             Inserted::Known => {}
             Inserted::New => self.add_world(worker, (record, fingerprint), parent, choice),

@@ -14,11 +14,12 @@ pub(super) use sources::Source;
 use crate::fast::prefetch::prefetch;
 use crate::fast::slow::SlowStep;
 use crate::vec_map::entry;
+use indexmap::IndexSet;
 use lists::StepLists;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 use sources::{Origin, Sources};
 use verdi_core::RuleId;
-use verdi_machine::{Fault, Predicate};
+use verdi_machine::{Fault, Needs, Predicate, Release};
 
 /// The absence of an id.
 pub(crate) const NONE: u32 = u32::MAX;
@@ -41,7 +42,10 @@ pub(crate) struct Delta {
     pub(super) added: (u32, u32),
     /// The counter that must not be 0 and goes down by one, and the bound it belongs to.
     pub(crate) counter: u32,
-    pub(super) bound: u32,
+    pub(super) bound: u16,
+    /// The position in [`StepTable::releases`] of the waits that end after `removed` has left, and before the added packets arrive. All other
+    /// fields are those of a world in which that changes nothing.
+    pub(crate) releases: u32,
     pub(super) kind: StepKind,
     /// Whether a packet drives it, and it changes nothing but the copies of this packet, and counters.
     is_idle: bool,
@@ -58,7 +62,8 @@ impl Delta {
         removed: NONE,
         added: (0, 0),
         counter: NONE,
-        bound: NONE,
+        bound: u16::MAX,
+        releases: NONE,
         kind: StepKind::SelfLoop,
         is_idle: false,
     };
@@ -106,6 +111,8 @@ pub(super) struct StepTable {
     self_loops: Vec<Option<u32>>,
     /// The packets that deltas add.
     pub(super) added: Vec<u32>,
+    /// The releases of deltas.
+    pub(super) releases: IndexSet<Box<[Release]>, FxBuildHasher>,
     pub(super) slow: Vec<SlowStep>,
     /// For each of these: the position of the delta that it would be without observers, history and open operations.
     pub(super) unobserved: Vec<Option<u32>>,
@@ -137,6 +144,12 @@ impl StepTable {
         &self.added[delta.added.0 as usize..delta.added.1 as usize]
     }
 
+    /// The position of some releases.
+    fn releases_id(&mut self, releases: &[Release]) -> u32 {
+        let known = self.releases.get_index_of(releases);
+        known.unwrap_or_else(|| self.releases.insert_full(releases.into()).0) as u32
+    }
+
     /// Adds a delta, and returns its position.
     fn add(&mut self, delta: Delta) -> u32 {
         self.deltas.push(delta);
@@ -161,14 +174,15 @@ impl StepTable {
 
     /// Adds a step that reports the fault of a guard or a domain.
     fn add_fault(&mut self, rule: RuleId, fault: Fault) -> u32 {
-        self.add_slow(SlowStep::Fault(rule, fault), None)
+        self.add_slow(SlowStep::Fault(Needs::default(), rule, fault), None)
     }
 
     /// The approximate size in bytes.
     pub(super) fn bytes(&self) -> u64 {
         let deltas = size_of_val(self.deltas.as_slice()) + size_of_val(self.slow.as_slice());
         let lists = self.lists.bytes() + size_of_val(self.listed.as_slice());
-        let sources = 4 * size_of_val(self.origins.as_slice()) + 17 * self.kept.capacity();
+        let sources =
+            4 * size_of_val(self.origins.as_slice()) + 17 * self.kept.capacity() + 64 * self.releases.len();
         (deltas + lists + sources + 4 * (self.all.len() + self.added.len())) as u64
     }
 }

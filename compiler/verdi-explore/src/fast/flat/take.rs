@@ -4,7 +4,8 @@
 //! (see `sink`).
 
 use super::dead::DeadCache;
-use super::steps::{Delta, NONE, StepKind, StepTable};
+use super::releases::Releaser;
+use super::steps::{Delta, ListedStep, NONE, StepKind, StepTable};
 use super::view::{CurrentWorld, RecordView};
 use super::{ExpansionContext, Worker, fingerprints};
 use crate::cache::WorldView;
@@ -13,7 +14,7 @@ use crate::fast::slow::SlowPath;
 use crate::fast::worker::{SharedState, WorkerState};
 use std::convert::Infallible;
 use verdi_core::PacketStore;
-use verdi_machine::{Firing, IndexedModel, IndexedWorld, PacketOp, Shape, Update};
+use verdi_machine::{Firing, IndexedModel, IndexedWorld, PacketOp, Release, Shape, Update};
 
 impl ExpansionContext<'_> {
     /// Takes the steps of a world, of which the simple ones are counted already.
@@ -23,19 +24,32 @@ impl ExpansionContext<'_> {
             return self.take_listed(worker, current, steps);
         }
         if self.dead.is_some() {
-            return self.take_without_dead(worker, current, steps);
+            return self
+                .take_most_at_once(worker, current, steps, |dead, _, step| dead.leaves_all_live(step.delta));
         }
-        let taken = self.push_simple(worker, current, steps, |_, _| true);
+        if self.shape.has_tickets {
+            return self.take_most_at_once(worker, current, steps, |_, releaser, step| {
+                !step.has_releases
+                    || !releaser.has_effect(current.record, &releaser.steps.deltas[step.delta as usize])
+            });
+        }
+        let taken = self.push_simple(worker, current, steps, |_, _, _| true);
         if taken < steps.len() {
             self.take_listed(worker, current, &steps[taken..]);
         }
     }
 
-    /// The same in a search that takes dead packets out of flight.
+    /// The same in a search in which a simple step may do more than its delta says. `is_all` says which do not.
     #[inline(never)]
-    fn take_without_dead(&self, worker: &mut Worker, current: CurrentWorld<'_>, mut steps: &[u32]) {
+    fn take_most_at_once(
+        &self,
+        worker: &mut Worker,
+        current: CurrentWorld<'_>,
+        mut steps: &[u32],
+        is_all: impl Fn(&DeadCache, &mut Releaser<'_>, &ListedStep) -> bool + Copy,
+    ) {
         while !steps.is_empty() {
-            let taken = self.push_simple(worker, current, steps, DeadCache::leaves_all_live);
+            let taken = self.push_simple(worker, current, steps, is_all);
             let Some((other, rest)) = steps[taken..].split_first() else { return };
             self.take_listed(worker, current, &[*other]);
             steps = rest;
@@ -49,7 +63,9 @@ impl ExpansionContext<'_> {
             let step = worker.steps.listed[*at as usize];
             if !step.is_simple {
                 self.take_step(worker, current, step.delta);
-            } else if !current.skips_successors {
+            } else if !(current.skips_successors
+                || step.has_releases && self.take_releasing(worker, current, step.delta))
+            {
                 self.take_simple(worker, current, step.delta, step.fingerprint);
             }
         }
@@ -68,24 +84,40 @@ impl ExpansionContext<'_> {
             }
             StepKind::HeldBack => {
                 worker.local.enabled = true;
-                return worker.local.note_held_back(delta.bound);
+                return worker.local.note_held_back(delta.bound.into());
             }
             StepKind::Plain => {}
         }
         worker.local.enabled = true;
         if delta.counter != NONE && current.record[self.layout.counter(delta.counter as usize)] == 0 {
-            let bound = delta.bound;
+            let bound = delta.bound.into();
             worker.local.note_held_back(bound);
             return;
         }
         worker.local.transitions += 1;
-        if current.skips_successors {
+        let change = delta.fingerprint;
+        if current.skips_successors || delta.releases != NONE && self.take_releasing(worker, current, at) {
             return;
         }
         match self.layout.store {
             PacketStore::Set => self.take_plain(worker, current, at),
-            PacketStore::Bag | PacketStore::Fifo => self.take_simple(worker, current, at, delta.fingerprint),
+            PacketStore::Bag | PacketStore::Fifo => self.take_simple(worker, current, at, change),
         }
+    }
+
+    /// Takes a plain step that no bound holds back, if its releases change anything. Returns whether they do.
+    #[inline(never)]
+    fn take_releasing(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) -> bool {
+        let delta = &worker.steps.deltas[at as usize];
+        let mut releaser = self.releaser(&worker.steps, &mut worker.local.queues.mover);
+        if !releaser.has_effect(current.record, delta) {
+            return false;
+        }
+        let (mut record, choice) = (std::mem::take(&mut worker.scratch), delta.choice);
+        record.clear();
+        releaser.append_after(current.record, delta, &mut record);
+        self.push(worker, current, record, choice);
+        true
     }
 
     /// Takes a plain step that no bound holds back and that adds no packets to a set. `change` is its [`Delta::fingerprint`].
@@ -156,10 +188,31 @@ impl ExpansionContext<'_> {
             (PacketStore::Fifo, _) => {
                 let queue = cache.queue_of(self.queues, self.memo.model, op);
                 let before = self.layout.queue(record, queue as u32);
-                self.layout.set_queue(record, queue as u32, cache.after(self.queues, queue, before, op));
+                self.layout.set_queue(
+                    record,
+                    queue as u32,
+                    cache.after(self.queues, self.memo.model, (queue, before), op),
+                );
             }
             (_, PacketOp::Add(_)) => self.layout.add(record, packet),
             (_, PacketOp::Remove(_)) => self.layout.remove(record, packet),
+        }
+    }
+
+    fn release(&self, cache: &mut QueueCache, record: &mut Vec<u32>, releases: &[Release]) {
+        let (model, layout, head) = (self.memo.model, self.layout, self.layout.header_len());
+        cache.mover.release_states(model, releases, &mut record[layout.node(0)..layout.vars()]);
+        if layout.store != PacketStore::Fifo {
+            cache.mover.release_packets(model, releases, record, head);
+            record[0] = (record.len() - head) as u32;
+            return;
+        }
+        // Backwards, because a queue that becomes empty leaves the record.
+        for at in (head..record.len()).step_by(2).rev() {
+            let (queue, before) = (record[at], record[at + 1]);
+            let after =
+                |id, release: &Release| cache.after_release(self.queues, model, (queue, id), *release);
+            layout.set_queue(record, queue, releases.iter().fold(before, after));
         }
     }
 }
@@ -220,9 +273,13 @@ impl SlowPath for ExpansionContext<'_> {
         if let (Some(node), Some(state)) = (firing.target, update.state) {
             record[layout.node(node as usize)] = state;
         }
-        for op in &update.packets {
-            self.move_packet(&mut worker.local.queues, &mut record, *op);
+        let (cache, (before, after)) =
+            (&mut worker.local.queues, update.packets.split_at(update.before_releases as usize));
+        before.iter().for_each(|op| self.move_packet(cache, &mut record, *op));
+        if !update.releases.is_empty() {
+            self.release(cache, &mut record, &update.releases);
         }
+        after.iter().for_each(|op| self.move_packet(cache, &mut record, *op));
         if self.shape.has_trace {
             let view = RecordView { context: self, record: &record };
             record[layout.trace()] = worker.local.trace_after(self.memo.model, &view, &update.events);
@@ -230,8 +287,10 @@ impl SlowPath for ExpansionContext<'_> {
         Ok(record)
     }
 
-    fn encode(&self, _: &mut Worker, world: &IndexedWorld) -> Result<Vec<u32>, Infallible> {
-        Ok(self.layout.encode(world, self.queues, self.memo.model))
+    fn encode(&self, worker: &mut Worker, world: &IndexedWorld) -> Result<Vec<u32>, Infallible> {
+        let mut record = std::mem::take(&mut worker.scratch);
+        self.layout.encode_into(world, self.queues, self.memo.model, &mut record);
+        Ok(record)
     }
 
     fn packet_count(&self, record: &Vec<u32>) -> u64 {
@@ -243,9 +302,8 @@ impl SlowPath for ExpansionContext<'_> {
             worker.dead.note_slow(self.layout, current.record, &record);
             worker.local.tally.dead_packets += worker.dead.strip(dead, self.layout, &mut record, 0);
         }
-        let parent = worker.local.current;
         if record != current.record {
-            self.insert_world(worker, &record, parent, choice);
+            self.stage(worker, &record, choice);
         }
         worker.scratch = record;
     }

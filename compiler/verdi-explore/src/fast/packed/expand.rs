@@ -38,7 +38,7 @@ pub(crate) struct Worker<W: Word> {
     /// By variables, queue and the id of its content.
     pub(super) driven: FxHashMap<(u32, u32, u32), QueueFirings>,
     /// The positions in [`Rows::slow`] of the steps of these firings, by firing and state.
-    pub(super) driven_steps: FxHashMap<(u32, u32), u32>,
+    pub(super) driven_steps: FxHashMap<(u32, u32), (u32, u32)>,
     usage: Usage,
 }
 
@@ -190,6 +190,10 @@ impl<W: Word> ExpansionContext<'_, W> {
             full,
             skips_successors: self.shared.skips_successors || constrained,
         };
+        if self.shape.has_prompt_answers && self.take_prompt_answers(&mut worker.sink, current)? {
+            worker.sink.local.end_world(self.shared, self.memo.model, &view);
+            return Ok(());
+        }
         let vars = self.layout.vars.get(word);
         let Worker { rows, sink, usage, .. } = worker;
         let is_only_at_nodes = rows.only_at_nodes(vars).is_some_and(|known| present & !known == W::ZERO);
@@ -209,7 +213,7 @@ impl<W: Word> ExpansionContext<'_, W> {
             self.keep_order(&worker.rows, &mut worker.sink);
             self.take_queue_steps(worker, current, vars)?;
         }
-        if self.shape.has_world_rules {
+        if self.memo.has_world_moves(self.shape, vars) {
             self.keep_order(&worker.rows, &mut worker.sink);
             self.take_world_rules(&mut worker.sink, current)?;
         }

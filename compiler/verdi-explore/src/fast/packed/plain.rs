@@ -16,6 +16,7 @@ impl<W: Word> ExpansionContext<'_, W> {
         !(self.has_observers
             || self.layout.below_packets == W::ZERO
             || self.shape.has_world_rules
+            || self.shape.has_prompt_answers
             || self.shape.packets == PacketStore::Fifo
             || self.shared.skips_successors
             || worker.sink.local.compass.is_some()

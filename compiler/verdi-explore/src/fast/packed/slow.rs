@@ -8,11 +8,10 @@ use super::sleep::SleepId;
 use crate::cache::WorldView;
 use crate::fast::overflow::Overflow;
 use crate::fast::slow::{SlowPath, SlowStep};
-use crate::fast::steps::Step;
 use crate::fast::word::Word;
 use crate::fast::worker::{SharedState, WorkerState};
+use std::convert::Infallible;
 use std::slice::from_ref;
-use std::sync::Arc;
 use verdi_core::PacketStore;
 use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, PacketOp, Shape, Update};
 
@@ -104,14 +103,20 @@ impl<W: Word> ExpansionContext<'_, W> {
             let field = self.layout.remaining[*counter as usize];
             after = field.set(after, field.get(after).saturating_sub(1));
         }
-        if let Some(vars) = update.vars {
-            after = self.layout.put_vars(after, vars)?;
-        }
-        if let (Some(node), Some(state)) = (firing.target, update.state) {
-            after = self.layout.put_state(after, node as usize, state)?;
-        }
-        for op in &update.packets {
-            after = self.move_packet(sink, after, *op)?;
+        if update.releases.is_empty() {
+            if let Some(vars) = update.vars {
+                after = self.layout.put_vars(after, vars)?;
+            }
+            if let (Some(node), Some(state)) = (firing.target, update.state) {
+                after = self.layout.put_state(after, node as usize, state)?;
+            }
+            for op in &update.packets {
+                after = self.move_packet(sink, after, *op)?;
+            }
+        } else {
+            let mut world = self.unpack(after);
+            sink.local.queues.mover.apply(self.memo.model, &mut world, firing.target, update);
+            after = self.pack(&world)?;
         }
         if self.shape.has_trace {
             let view = PackedView { context: self, word: after };
@@ -125,7 +130,12 @@ impl<W: Word> ExpansionContext<'_, W> {
         let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = op;
         if self.shape.packets == PacketStore::Fifo {
             let queue = sink.local.queues.queue_of(self.queues, self.memo.model, op);
-            let after = sink.local.queues.after(self.queues, queue, self.layout.queues[queue].get(word), op);
+            let after = sink.local.queues.after(
+                self.queues,
+                self.memo.model,
+                (queue, self.layout.queues[queue].get(word)),
+                op,
+            );
             return self.layout.put_queue(word, queue, after);
         }
         let copies = self.layout.copies(word, packet)?;
@@ -160,13 +170,15 @@ impl<W: Word> ExpansionContext<'_, W> {
                 for firing in &firings.firings {
                     let state =
                         firing.target.map_or(0, |node| self.layout.nodes[node as usize].get(current.word));
-                    let at = driven_steps.get(&(firing.id, state)).copied();
-                    let at = at.unwrap_or_else(|| {
+                    let known = driven_steps.get(&(firing.id, state)).copied();
+                    let (from, to) = known.unwrap_or_else(|| {
                         *driven_steps
                             .entry((firing.id, state))
                             .or_insert(self.learn_driven(rows, firing, state))
                     });
-                    self.take_slow(&rows.slow[at as usize].0, sink, current)?;
+                    for (step, _) in &rows.slow[from as usize..to as usize] {
+                        self.take_slow(step, sink, current)?;
+                    }
                 }
             }
         }
@@ -182,15 +194,15 @@ impl<W: Word> ExpansionContext<'_, W> {
         all.filter(|firings| **firings != Firings::default()).collect()
     }
 
-    /// Adds the step of such a firing, and returns its position in [`Rows::slow`].
+    /// Adds the steps of such a firing, and returns where they are in [`Rows::slow`].
     #[cold]
-    fn learn_driven(&self, rows: &mut Rows<W>, firing: &Firing, state: u32) -> u32 {
-        let step = self.memo.steps(from_ref(firing), state, self.shared.skips_successors).next();
-        let reaction = match step {
-            Some((_, Step::Change(update))) => Ok(update),
-            Some((_, Step::Fault(fault))) => Err(fault),
-            Some((_, Step::SelfLoop | Step::Disabled | Step::Futile(_))) | None => Ok(Update::default()),
-        };
-        rows.add_slow(SlowStep::Firing(firing.clone(), Arc::new(reaction)), None).choice
+    fn learn_driven(&self, rows: &mut Rows<W>, firing: &Firing, state: u32) -> (u32, u32) {
+        let from = rows.slow.len() as u32;
+        let Ok(()) =
+            self.memo.steps(from_ref(firing), state, self.shared.skips_successors, |firing, step| {
+                rows.add_slow(SlowStep::of(self.memo.model, firing, step), None);
+                Ok::<_, Infallible>(())
+            });
+        (from, rows.slow.len() as u32)
     }
 }

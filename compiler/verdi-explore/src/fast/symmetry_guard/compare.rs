@@ -6,10 +6,15 @@ use super::renamings::Renaming;
 use crate::Asymmetry;
 use verdi_core::{FaultKind, PacketStore, PropertyKind, RuleId};
 use verdi_machine::{
-    Fault, Firings, Guard, IndexedModel, IndexedWorld, PacketOp, Predicate, Update, WorldMoves,
+    Fault, Firings, Guard, IndexedModel, IndexedWorld, Outcome, PacketOp, Predicate, Release, Update,
+    WorldMoves,
 };
 
 type Verdict = Result<(), Asymmetry>;
+
+/// An update in a form in which those with the same effect are equal.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Effect(Update);
 
 /// Compares the answers of a model with those under a renaming. Each method takes a question and the first answer.
 #[derive(Clone, Copy)]
@@ -36,31 +41,74 @@ impl Comparison<'_> {
     }
 
     pub(super) fn update(self, firing: u32, state: u32, first: &Result<Update, Fault>) -> Verdict {
+        let (target, renamed_firing) = self.firing(firing, first.as_ref().err())?;
+        let second = self.model.update(renamed_firing, self.state_of(target, state));
+        let Some((first, second)) = both(first.as_ref(), second)? else { return Ok(()) };
+        require(self.renamed_effect(target, first) == self.effect(second))
+    }
+
+    /// Handlers may choose in the order of the nodes, so outcomes are compared as a set, and only by their effects.
+    pub(super) fn outcomes(self, firing: u32, state: u32, first: &Result<Vec<Outcome>, Fault>) -> Verdict {
+        fn fault_in(outcomes: &[Outcome]) -> Option<&Fault> {
+            outcomes.iter().find_map(|outcome| outcome.update.as_ref().err())
+        }
+        let fault = first.as_ref().map_or_else(Some, |outcomes| fault_in(outcomes));
+        let (target, renamed_firing) = self.firing(firing, fault)?;
+        let second = self.model.outcomes(renamed_firing, self.state_of(target, state));
+        let Some((first, second)) = both(first.as_ref(), second)? else { return Ok(()) };
+        let asymmetry = fault.or(fault_in(&second)).map_or(Asymmetry::Distinguished, asymmetry_of);
+        let mut renamed: Vec<Option<Effect>> =
+            first.iter().map(|it| Some(self.renamed_effect(target, it.update.as_ref().ok()?))).collect();
+        let mut others: Vec<_> = second.into_iter().map(|it| Some(self.effect(it.update.ok()?))).collect();
+        renamed.sort_unstable();
+        others.sort_unstable();
+        (renamed == others).then_some(()).ok_or(asymmetry)
+    }
+
+    /// The target of a firing, and the renamed firing. `fault` is one that the firing has.
+    fn firing(self, firing: u32, fault: Option<&Fault>) -> Result<(Option<u32>, u32), Asymmetry> {
         let (model, renaming) = (self.model, self.renaming);
-        let (target, (renamed_firing, renamed_target)) = renaming.firings.get_or(firing, || {
+        let (target, (renamed, renamed_target)) = renaming.firings.get_or(firing, || {
             let renamed = model.renamed_firing(&renaming.names, firing);
             (model.target(firing), (renamed, model.target(renamed)))
         });
-        if target.map(|node| self.node(node)) != renamed_target {
-            return Err(first.as_ref().err().map_or(Asymmetry::Distinguished, asymmetry_of));
+        match target.map(|node| self.node(node)) == renamed_target {
+            true => Ok((target, renamed)),
+            false => Err(fault.map_or(Asymmetry::Distinguished, asymmetry_of)),
         }
-        let renamed_state = |state| target.map_or(state, |node| self.state(node, state));
-        let second = model.update(renamed_firing, renamed_state(state));
-        let Some((first, mut second)) = both(first.as_ref(), second)? else { return Ok(()) };
-        let renamed_op = |op: &PacketOp| match *op {
+    }
+
+    fn state_of(self, target: Option<u32>, state: u32) -> u32 {
+        target.map_or(state, |node| self.state(node, state))
+    }
+
+    fn renamed_effect(self, target: Option<u32>, update: &Update) -> Effect {
+        let op = |op: &PacketOp| match *op {
             PacketOp::Add(packet) => PacketOp::Add(self.packet(packet)),
             PacketOp::Remove(packet) => PacketOp::Remove(self.packet(packet)),
         };
-        let ops = || first.packets.iter().map(renamed_op);
-        require(
-            first.state.map(renamed_state) == second.state
-                && first.vars.map(|vars| self.vars(vars)) == second.vars
-                && first.events.iter().map(|event| self.event(*event)).eq(second.events)
-                && self.outputs_agree(first.outputs, second.outputs)
-                && (ops().eq(second.packets.iter().copied())
-                    || self.normalized(&mut ops().collect::<Vec<_>>())
-                        == self.normalized(&mut second.packets)),
-        )
+        let release = |release: &Release| Release {
+            asker: self.node(release.asker),
+            peer: release.peer.map(|peer| self.node(peer)),
+            ticket: release.ticket.map(|id| self.model.tickets().renamed(&self.renaming.names, id)),
+        };
+        self.effect(Update {
+            vars: update.vars.map(|vars| self.vars(vars)),
+            state: update.state.map(|state| self.state_of(target, state)),
+            packets: update.packets.iter().map(op).collect(),
+            events: update.events.iter().map(|event| self.event(*event)).collect(),
+            releases: update.releases.iter().map(release).collect(),
+            ..*update
+        })
+    }
+
+    fn effect(self, mut update: Update) -> Effect {
+        let (before, after) = update.packets.split_at_mut(update.before_releases as usize);
+        self.normalize(before);
+        self.normalize(after);
+        update.releases.sort_unstable();
+        update.outputs &= self.do_outputs_matter();
+        Effect(update)
     }
 
     pub(super) fn history(self, trace: u32, event: u32, after: u32) -> Verdict {
@@ -106,8 +154,14 @@ impl Comparison<'_> {
         require(both(first.as_ref(), second)?.is_none_or(|(first, second)| *first == second))
     }
 
-    pub(super) fn world_moves(self, world: &IndexedWorld, first: &WorldMoves) -> Verdict {
-        let mut second = self.model.world_moves(&self.world(world));
+    /// `ask` asks the model for the moves of a world.
+    pub(super) fn moves(
+        self,
+        world: &IndexedWorld,
+        first: &WorldMoves,
+        ask: impl Fn(&IndexedWorld) -> WorldMoves,
+    ) -> Verdict {
+        let mut second = ask(&self.world(world));
         faults_agree(&first.faults, &second.faults)?;
         let mut moves: Vec<_> =
             first.moves.iter().map(|(choice, after)| (self.choice(*choice), after)).collect();
@@ -131,7 +185,7 @@ impl Comparison<'_> {
             require(self.model.traces_agree(after.trace, other.trace))?;
             require(IndexedWorld { trace: other.trace, ..self.world(after) } == other)?;
         }
-        require(self.outputs_agree(first.outputs, second.outputs))
+        require(first.outputs == second.outputs || !self.do_outputs_matter())
     }
 
     fn firings(self, first: &Firings, second: &Firings) -> Verdict {
@@ -144,25 +198,23 @@ impl Comparison<'_> {
     }
 
     /// Whether a step gives any output matters only to deadlocks. Observers see the outputs as events.
-    fn outputs_agree(self, first: bool, second: bool) -> bool {
-        first == second || !self.model.shape().properties.contains(&PropertyKind::NoDeadlock)
+    fn do_outputs_matter(self) -> bool {
+        self.model.shape().properties.contains(&PropertyKind::NoDeadlock)
     }
 
-    /// Changes of packets, sorted as far as their order has no effect: it has only for one packet, or for one queue.
-    fn normalized(self, ops: &mut [PacketOp]) -> &[PacketOp] {
+    /// Sorts changes of packets as far as their order has no effect: it has only for one packet, or for one queue.
+    fn normalize(self, ops: &mut [PacketOp]) {
         let packet = |op: &PacketOp| {
             let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = *op;
             packet
         };
         if self.model.shape().packets != PacketStore::Fifo {
-            ops.sort_by_key(packet);
-            return ops;
+            return ops.sort_by_key(packet);
         }
         ops.sort_by_key(|op| self.model.ends(packet(op)));
         let queue = |op: &PacketOp| matches!(op, PacketOp::Remove(_)).then(|| self.model.ends(packet(op)));
         let removals = ops.chunk_by_mut(|one, next| queue(one).is_some() && queue(one) == queue(next));
         removals.for_each(|removals| removals.sort_by_key(packet));
-        ops
     }
 
     fn world(self, world: &IndexedWorld) -> IndexedWorld {

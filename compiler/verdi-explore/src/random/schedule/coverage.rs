@@ -1,4 +1,4 @@
-use super::{Candidate, RunRng, Schedule, Scheduler, TakenStep, draw};
+use super::{Candidate, RunRng, Schedule, Scheduler, StepKey, TakenStep, draw};
 use rustc_hash::FxHashSet;
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ const FRESH_ONE_IN: usize = 8;
 /// it had covered. It is cut off after the last such step. Most new runs repeat a random prefix of one from
 /// the corpus, and then continue at random.
 pub(in crate::random) struct Coverage {
-    covered: FxHashSet<u64>,
+    covered: FxHashSet<StepKey>,
     corpus: Vec<Arc<[u32]>>,
     next: usize,
 }
@@ -61,7 +61,7 @@ impl Scheduler for Coverage {
 
     fn bytes(&self) -> u64 {
         let corpus: usize = self.corpus.iter().map(|steps| steps.len() * 4 + 32).sum();
-        (corpus + self.covered.len() * 12) as u64
+        (corpus + self.covered.len() * 16) as u64
     }
 }
 
@@ -69,8 +69,8 @@ pub(in crate::random) struct Guided {
     /// The run from the corpus, and how many of its steps are repeated.
     guide: Arc<[u32]>,
     guide_len: usize,
-    /// The choices that were taken, each with the number of its local step.
-    taken: Vec<(u32, u64)>,
+    /// The choices that were taken, each with the key of its local step.
+    taken: Vec<(u32, StepKey)>,
 }
 
 impl Schedule for Guided {
@@ -126,8 +126,8 @@ mod tests {
     #[test]
     fn the_corpus_is_bounded() {
         let mut scheduler = Coverage::new();
-        for number in 0..CORPUS_MAX as u64 + 10 {
-            let taken = vec![(number as u32, number)];
+        for number in 0..CORPUS_MAX as u32 + 10 {
+            let taken = vec![(number, StepKey([0, 0, number]))];
             scheduler.learn(1, Guided { guide: Arc::default(), guide_len: 0, taken });
         }
         assert_eq!(scheduler.corpus.len(), CORPUS_MAX);

@@ -1,21 +1,23 @@
 //! What a thread remembers of the parts of steps.
 
-use super::listing::{Listed, Listing, ListingKey};
-use super::outcomes::{Outcomes, Release};
-use super::time::NodeTime;
-use crate::indexed::table::FiringKey;
-use indexmap::IndexSet;
-use rustc_hash::{FxBuildHasher, FxHashMap};
+use super::time::{NodeTime, Source};
+use crate::Fault;
+use crate::indexed::{Firing, Firings, IndexedModel, Mover, Outcome};
+use crate::machine::aging::Slip;
+use rustc_hash::FxHashMap;
 use std::cell::RefCell;
 use std::collections::hash_map::Entry;
 use std::hash::Hash;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use thread_local::ThreadLocal;
-use verdi_core::{RuleId, Value};
+use verdi_core::RuleId;
 
 /// A larger cache is emptied.
 const BYTES_MAX: u64 = 64 << 20;
+
+/// The size of a cache is measured after so many worlds.
+const USES_PER_MEASURE: u64 = 64;
 
 /// A cache for each thread, so that none waits for a lock.
 #[derive(Default)]
@@ -27,16 +29,16 @@ pub(in crate::indexed) struct MoveCaches {
 impl MoveCaches {
     pub(super) fn with<T>(&self, use_cache: impl FnOnce(&mut Cache) -> T) -> T {
         let mut cache = self.caches.get_or_default().borrow_mut();
-        let before = cache.bytes();
-        if before > BYTES_MAX {
-            *cache = Cache::default();
+        cache.uses += 1;
+        if cache.uses.is_multiple_of(USES_PER_MEASURE) {
+            let before = cache.measured;
+            if cache.bytes() > BYTES_MAX {
+                *cache = Cache::default();
+            }
+            cache.measured = cache.bytes();
+            self.bytes.fetch_add(cache.measured.wrapping_sub(before), Relaxed);
         }
-        let result = use_cache(&mut cache);
-        let after = cache.bytes();
-        if after != before {
-            self.bytes.fetch_add(after.wrapping_sub(before), Relaxed);
-        }
-        result
+        use_cache(&mut cache)
     }
 
     pub(in crate::indexed) fn bytes(&self) -> u64 {
@@ -44,49 +46,62 @@ impl MoveCaches {
     }
 }
 
+/// See [`IndexedModel::outcomes`].
+pub(super) type Outcomes = Result<Arc<[Outcome]>, Box<Fault>>;
+
 #[derive(Default)]
 pub(super) struct Cache {
-    /// The first rows of the model's table of packets.
-    pub(super) packets: Vec<Arc<Value>>,
+    pub(super) mover: Mover,
     /// By variables.
     pub(super) has_started: FxHashMap<u32, bool>,
-    /// The open operations, by trace.
-    pub(super) open: FxHashMap<u32, u64>,
-    /// The nodes that a rule draws first, by rule and variables.
-    pub(super) anchors: FxHashMap<(RuleId, u32), Value>,
-    pub(super) listings: FxHashMap<ListingKey, Listing>,
-    pub(super) firings: FxHashMap<FiringKey, Arc<Listed>>,
+    /// The firings of a world rule, by rule and variables.
+    pub(super) by_vars: FxHashMap<(RuleId, u32), Arc<Firings>>,
     /// By firing, and the state of its node.
-    pub(super) outcomes: FxHashMap<(u32, u32), Outcomes>,
-    pub(super) releases: IndexSet<Release, FxBuildHasher>,
-    /// What is left of a packet, by release and packet.
-    pub(super) released_packets: FxHashMap<(u32, u32), Option<u32>>,
-    /// By release, and the state of its peer.
-    pub(super) released_states: FxHashMap<(u32, u32), u32>,
-    /// By packet: the release that ends its wait, if it is an answer that may arrive at once.
-    pub(super) prompt: FxHashMap<u32, Option<u32>>,
-    /// By node and state.
-    pub(super) times: FxHashMap<(u32, u32), NodeTime>,
-    /// By node, state, the advance of its clock, and the shift.
+    outcomes: FxHashMap<(u32, u32), Outcomes>,
+    /// By variables and packet: its deliveries, if it is an answer that may arrive at once.
+    pub(super) prompt: FxHashMap<(u32, u32), Option<Arc<[Firing]>>>,
+    /// By packet: whether it is as old as it may be.
+    pub(super) is_old: FxHashMap<u32, bool>,
+    /// By variables and source: the firings that may keep time from passing.
+    pub(super) timed: FxHashMap<(u32, Source), Arc<[Firing]>>,
+    /// By firing, and the state of its node: whether it does.
+    pub(super) holds_time: FxHashMap<(u32, u32), bool>,
+    /// By kind and state.
+    pub(super) times: Vec<Vec<Option<NodeTime>>>,
+    /// By the choice of a step of time.
+    pub(super) slips: FxHashMap<u32, Option<Slip>>,
+    /// By kind, state, the advance of its clock, and the shift.
     pub(super) aged_states: FxHashMap<(u32, u32, i64, i64), u32>,
     /// By packet and shift.
     pub(super) aged_packets: FxHashMap<(u32, i64), u32>,
     /// The variables and the trace, by both and the shift.
     pub(super) aged_records: FxHashMap<(u32, u32, i64), (u32, u32)>,
-    /// What the values of these tables own.
-    pub(super) owned_bytes: u64,
+    /// What the outcomes own.
+    owned_bytes: usize,
+    /// How often it was used, and its size when that was last measured.
+    uses: u64,
+    measured: u64,
 }
 
 impl Cache {
+    pub(super) fn outcomes(&mut self, model: &dyn IndexedModel, firing: u32, state: u32) -> Outcomes {
+        let known = self.outcomes.entry((firing, state)).or_insert_with(|| {
+            let outcomes = model.outcomes(firing, state).map_err(Box::new)?;
+            self.owned_bytes += outcomes.len() * (size_of::<Outcome>() + 32);
+            Ok(outcomes.into())
+        });
+        known.clone()
+    }
+
     fn bytes(&self) -> u64 {
         fn of<K, V>(map: &FxHashMap<K, V>) -> usize {
             map.capacity() * size_of::<(K, V)>()
         }
-        let listed = of(&self.has_started) + of(&self.open) + of(&self.anchors) + of(&self.listings);
-        let fired = of(&self.firings) + of(&self.outcomes) + self.releases.capacity() * size_of::<Release>();
-        let released = of(&self.released_packets) + of(&self.released_states) + of(&self.prompt);
-        let aged = of(&self.times) + of(&self.aged_states) + of(&self.aged_packets) + of(&self.aged_records);
-        self.owned_bytes + (listed + fired + released + aged) as u64
+        let listed = of(&self.has_started) + of(&self.by_vars) + of(&self.outcomes) + of(&self.prompt);
+        let timed = of(&self.is_old) + of(&self.timed) + of(&self.holds_time) + of(&self.slips);
+        let times: usize = self.times.iter().map(|by_state| size_of_val(by_state.as_slice())).sum();
+        let aged = of(&self.aged_states) + of(&self.aged_packets) + of(&self.aged_records);
+        self.mover.bytes() + (self.owned_bytes + listed + timed + times + aged) as u64
     }
 }
 

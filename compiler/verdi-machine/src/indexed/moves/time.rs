@@ -1,10 +1,21 @@
 //! Ticks and slips, which run no code: each part of a world ages by itself.
 
 use super::cache::cached;
-use super::listing::Listed;
 use super::{Expansion, NeedsValues};
 use crate::Fault;
-use crate::indexed::{IndexedWorld, PacketOp};
+use crate::indexed::classes::Class;
+use crate::indexed::mover::slot;
+use crate::indexed::{Firing, IndexedMachine, IndexedWorld};
+use crate::machine::aging::{Aging, Slip};
+use std::sync::Arc;
+use verdi_core::{ActsOn, PacketStore};
+
+/// What the firings of ordinary rules are listed for.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) enum Source {
+    Node { node: u32, state: u32 },
+    Packet { packet: u32, is_head: bool },
+}
 
 /// What the passing of time needs to know of the state of a node.
 #[derive(Clone, Copy)]
@@ -14,26 +25,36 @@ pub(super) struct NodeTime {
     is_pressed: bool,
     /// Whether it counts how late an `await until` is. That depends on which steps are enabled.
     has_pauses: bool,
+    /// The last advance of the clock and shift with which the state has aged, and its id after that. Most states age in only one way.
+    aged: Option<(i64, i64, u32)>,
+}
+
+impl NodeTime {
+    #[cold]
+    fn of(indexed: &IndexedMachine<'_>, node: u32, state: u32) -> Self {
+        let (machine, state) = (indexed.machine, indexed.state(node, state));
+        Self {
+            clock: machine.clock_in(node, &state),
+            is_pressed: machine.is_pressed(node, &state),
+            has_pauses: machine.has_pauses(node, &state),
+            aged: None,
+        }
+    }
 }
 
 impl Expansion<'_> {
-    fn time_at(&mut self, node: u32) -> NodeTime {
-        let (model, machine, state) = (self.model, self.model.machine, self.world.nodes[node as usize]);
-        *self.cache.times.entry((node, state)).or_insert_with(|| {
-            let state = model.state(node, state);
-            NodeTime {
-                clock: machine.clock_in(node, &state),
-                is_pressed: machine.is_pressed(node, &state),
-                has_pauses: machine.has_pauses(node, &state),
-            }
-        })
+    #[inline]
+    fn time_at(&mut self, node: u32) -> &mut NodeTime {
+        let (indexed, state) = (self.indexed, self.world.nodes[node as usize]);
+        let times = slot(&mut self.cache.times, indexed.shape.kinds[node as usize], Vec::new());
+        slot(times, state, None).get_or_insert_with(|| NodeTime::of(indexed, node, state))
     }
 
     /// Whether an enabled delivery, timeout or `resume` is at its limit, so that no time may pass.
     pub(super) fn is_time_held(&mut self) -> Result<bool, NeedsValues> {
-        let (model, world) = (self.model, self.world);
-        let values = self.packet_values(&world.packets);
-        let mut may_be_held = world.packets.iter().any(|it| model.machine.is_old(&values[*it as usize]));
+        let (indexed, world) = (self.indexed, self.world);
+        let mut may_be_held = indexed.machine.program().has_packet_ages()
+            && world.packets.iter().any(|packet| self.is_old(*packet));
         for node in 0..world.nodes.len() as u32 {
             let time = self.time_at(node);
             if time.has_pauses {
@@ -41,48 +62,123 @@ impl Expansion<'_> {
             }
             may_be_held |= time.is_pressed;
         }
-        for rule in model.rules.iter().filter(|rule| may_be_held && model.machine.may_hold_time(rule.id)) {
-            for firing in self.list(rule)?.firings {
-                if !self.overtakes(&firing)
-                    && self.outcomes(&firing).is_ok_and(|all| all.iter().any(|it| it.holds_time))
-                {
-                    return Ok(true);
-                }
+        Ok(may_be_held && (self.ordinary_rule_holds_time() || self.world_rule_holds_time()?))
+    }
+
+    fn is_old(&mut self, packet: u32) -> bool {
+        let indexed = self.indexed;
+        let find = || indexed.machine.is_old(&indexed.packets.get(packet));
+        *self.cache.is_old.entry(packet).or_insert_with(find)
+    }
+
+    fn ordinary_rule_holds_time(&mut self) -> bool {
+        let (model, world) = (self.model, self.world);
+        let is_queued = self.indexed.shape.packets == PacketStore::Fifo;
+        let mut last_ends = None;
+        let at_packets = world.packets.iter().any(|&packet| {
+            let ends = is_queued.then(|| self.cache.mover.ends(model, packet));
+            let is_head = !is_queued || std::mem::replace(&mut last_ends, ends) != ends;
+            self.source_holds_time(Source::Packet { packet, is_head })
+        });
+        at_packets
+            || (0..)
+                .zip(&world.nodes)
+                .any(|(node, &state)| self.source_holds_time(Source::Node { node, state }))
+    }
+
+    fn source_holds_time(&mut self, source: Source) -> bool {
+        let (indexed, model, vars) = (self.indexed, self.model, self.world.vars);
+        let may_hold_time = |firing: &Firing| {
+            let choice = indexed.choices.get(firing.choice);
+            indexed.machine.timed_subject(choice.rule).is_some_and(|subject| match subject {
+                ActsOn::PacketDst(at) => indexed.machine.is_old(&choice.args[at]),
+                ActsOn::Node(_) => true,
+            })
+        };
+        let firings = self.cache.timed.entry((vars, source)).or_insert_with(|| {
+            let all = match source {
+                Source::Node { node, state } => model.anchored(vars, node, state).firings.clone(),
+                Source::Packet { packet, is_head } => model.driven(vars, packet, is_head).firings,
+            };
+            all.into_iter().filter(may_hold_time).collect()
+        });
+        !firings.is_empty() && Arc::clone(firings).iter().any(|firing| self.holds_time(firing))
+    }
+
+    fn world_rule_holds_time(&mut self) -> Result<bool, NeedsValues> {
+        let indexed = self.indexed;
+        for (position, rule) in indexed.rules.iter().enumerate() {
+            if rule.class == Class::World
+                && indexed.machine.timed_subject(rule.id).is_some()
+                && self.list(position)?.firings.iter().any(|firing| self.holds_time(firing))
+            {
+                return Ok(true);
             }
         }
         Ok(false)
     }
 
+    /// Whether a firing is enabled and at its limit.
+    fn holds_time(&mut self, firing: &Firing) -> bool {
+        let (indexed, model, state) = (self.indexed, self.model, self.target_state(firing));
+        let find = || {
+            let (script, machine) = (indexed.id_to_script(firing.id), indexed.machine);
+            let Some((node, event)) = &script.event else { return false };
+            let (drawn, values) = (indexed.choices.get(firing.choice), indexed.state(*node, state));
+            model.outcomes(firing.id, state).into_iter().flatten().any(|outcome| {
+                let chosen = &indexed.choices.get(outcome.choice).args[drawn.args.len()..];
+                let pending = machine.as_pending(&drawn, chosen, *node, event);
+                pending.is_some_and(|pending| machine.holds_time(&pending, &values))
+            })
+        };
+        *self.cache.holds_time.entry((firing.id, state)).or_insert_with(find)
+            && self.guard_holds(firing) == Ok(true)
+    }
+
     /// The world after a tick or a slip.
-    pub(super) fn after_time(&mut self, firing: &Listed) -> Result<IndexedWorld, Fault> {
-        let (model, world) = (self.model, self.world);
-        let mut after = world.clone();
-        let Some(aging) = model.machine.aging(&firing.choice, |node| self.time_at(node).clock) else {
+    pub(super) fn after_time(&mut self, firing: &Firing) -> Result<IndexedWorld, Fault> {
+        let (indexed, world) = (self.indexed, self.world);
+        let find = || Slip::of(&indexed.choices.get(firing.choice));
+        let (slip, mut after) = (*self.cache.slips.entry(firing.choice).or_insert_with(find), world.clone());
+        let Some(aging) = indexed.machine.aging(slip, |node| self.time_at(node).clock) else {
             return Ok(after);
         };
         for (state, node) in after.nodes.iter_mut().zip(0..) {
-            *state = cached(
-                &mut self.cache.aged_states,
-                (node, *state, aging.advance(node), aging.shift),
-                || Ok(model.state_id(node, aging.state(node, &model.state(node, *state))?)),
-            )?;
+            *state = self.aged_state(&aging, node)?;
         }
         if aging.changes_packets() {
-            after.packets.clear();
-            for packet in &world.packets {
-                let older = cached(&mut self.cache.aged_packets, (*packet, aging.shift), || {
-                    Ok(model.packets.id(aging.packet(&model.packets.get(*packet))?))
+            for packet in &mut after.packets {
+                *packet = cached(&mut self.cache.aged_packets, (*packet, aging.shift), || {
+                    Ok(indexed.packets.id(aging.packet(&indexed.packets.get(*packet))?))
                 })?;
-                self.move_packet(&mut after.packets, PacketOp::Add(older));
             }
+            self.cache.mover.restore_order(self.model, &mut after.packets, 0);
         }
-        (after.vars, after.trace) =
-            cached(&mut self.cache.aged_records, (world.vars, world.trace, aging.shift), || {
-                let mut values = model.ids_to_world(world);
-                aging.records(&mut values)?;
-                let IndexedWorld { vars, trace, .. } = model.world_to_ids(&values);
-                Ok((vars, trace))
-            })?;
+        if indexed.shape.has_vars || indexed.shape.has_trace {
+            (after.vars, after.trace) =
+                cached(&mut self.cache.aged_records, (world.vars, world.trace, aging.shift), || {
+                    let mut values = indexed.ids_to_world(world);
+                    aging.records(&mut values)?;
+                    let IndexedWorld { vars, trace, .. } = indexed.world_to_ids(&values);
+                    Ok((vars, trace))
+                })?;
+        }
         Ok(self.end_step(firing, after, &[]))
+    }
+
+    #[inline]
+    fn aged_state(&mut self, aging: &Aging<'_>, node: u32) -> Result<u32, Fault> {
+        let (indexed, state, advance) = (self.indexed, self.world.nodes[node as usize], aging.advance(node));
+        if let Some((by, shift, after)) = self.time_at(node).aged
+            && (by, shift) == (advance, aging.shift)
+        {
+            return Ok(after);
+        }
+        let key = (indexed.shape.kinds[node as usize], state, advance, aging.shift);
+        let after = cached(&mut self.cache.aged_states, key, || {
+            Ok(indexed.state_id(node, aging.state(node, &indexed.state(node, state))?))
+        })?;
+        self.time_at(node).aged = Some((advance, aging.shift, after));
+        Ok(after)
     }
 }

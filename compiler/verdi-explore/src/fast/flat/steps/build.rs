@@ -7,6 +7,7 @@ use crate::fast::flat::record::RecordLayout;
 use crate::fast::memo::Memo;
 use crate::fast::slow::SlowStep;
 use crate::fast::steps::{Step, is_observed};
+use std::convert::Infallible;
 use std::sync::Arc;
 use verdi_core::PacketStore;
 use verdi_machine::{Firing, PacketOp, Shape, Update};
@@ -32,10 +33,17 @@ impl StepBuilder<'_> {
         firings: &[Firing],
         driver: Option<u32>,
     ) {
-        for (firing, step) in self.memo.steps(firings, state, self.only_counts) {
-            let at = self.step(steps, (vars, state), firing, step, driver);
-            steps.all.push(at);
-        }
+        let Ok(()) = self.memo.steps(
+            firings,
+            state,
+            self.only_counts,
+            #[inline(always)]
+            |firing, step| {
+                let at = self.step(steps, (vars, state), firing, step, driver);
+                steps.all.push(at);
+                Ok::<_, Infallible>(())
+            },
+        );
     }
 
     /// Adds a step, and returns its position.
@@ -53,7 +61,7 @@ impl StepBuilder<'_> {
             Step::Futile(bound) => {
                 return steps.add(Delta {
                     kind: StepKind::HeldBack,
-                    bound,
+                    bound: bound as u16,
                     is_idle: driver.is_some(),
                     ..Delta::NO_CHANGE
                 });
@@ -61,10 +69,11 @@ impl StepBuilder<'_> {
             Step::Disabled => Ok(Update::default()),
             Step::Change(update) => Ok(update),
             Step::Fault(fault) => Err(fault),
+            Step::TooMany(_) => return steps.add_slow(SlowStep::of(self.memo.model, firing, step), None),
         };
         let delta = reaction.as_ref().ok().and_then(|update| {
             let added = steps.added.len();
-            let delta = self.delta(&mut steps.added, vars, state, firing, update, driver);
+            let delta = self.delta(steps, vars, state, firing, update, driver);
             if delta.is_none() {
                 steps.added.truncate(added);
             }
@@ -88,7 +97,7 @@ impl StepBuilder<'_> {
     /// A step as a delta, apart from what it does to the trace; `None` if it needs the slow path.
     fn delta(
         &self,
-        added: &mut Vec<u32>,
+        steps: &mut StepTable,
         vars: u32,
         state: u32,
         firing: &Firing,
@@ -99,7 +108,7 @@ impl StepBuilder<'_> {
         match firing.counters[..] {
             [] => {}
             [(bound, counter)] => {
-                (delta.bound, delta.counter) = (bound, counter);
+                (delta.bound, delta.counter) = (bound.try_into().ok()?, counter);
                 delta.fingerprint = delta.fingerprint.wrapping_sub(fingerprints::counter(counter as usize));
             }
             _ => return None,
@@ -120,12 +129,22 @@ impl StepBuilder<'_> {
             delta.fingerprint =
                 delta.fingerprint.wrapping_add(fingerprint(after)).wrapping_sub(fingerprint(state));
         }
-        self.packets(&mut delta, added, update, driver)?;
-        let ids = [delta.node, delta.vars, delta.removed, delta.counter];
+        self.packets(&mut delta, &mut steps.added, update, driver)?;
+        if !update.releases.is_empty() {
+            delta.releases = steps.releases_id(&update.releases);
+        }
+        let ids = [delta.node, delta.vars, delta.removed, delta.counter, delta.releases];
         if ids.iter().all(|part| *part == NONE) && delta.added.0 == delta.added.1 {
             delta.kind = StepKind::SelfLoop;
         }
         Some(delta)
+    }
+
+    /// Whether packets only leave a bag before the releases of an update, and only arrive after them.
+    fn releases_between(&self, update: &Update) -> bool {
+        let (before, after) = update.packets.split_at(update.before_releases as usize);
+        let is_added = |op: &PacketOp| matches!(op, PacketOp::Add(_));
+        self.shape.packets == PacketStore::Bag && !before.iter().any(is_added) && after.iter().all(is_added)
     }
 
     /// Adds what a step does to the packets; `None` if that depends on the packets in flight, or if a bound may forbid it.
@@ -136,6 +155,9 @@ impl StepBuilder<'_> {
         update: &Update,
         driver: Option<u32>,
     ) -> Option<()> {
+        if !update.releases.is_empty() && !self.releases_between(update) {
+            return None;
+        }
         if self.shape.packets == PacketStore::Fifo {
             return update.packets.is_empty().then_some(());
         }
@@ -143,7 +165,7 @@ impl StepBuilder<'_> {
         let mut leaving = NONE;
         for op in &update.packets {
             match *op {
-                PacketOp::Add(packet) if leaving == packet => leaving = NONE,
+                PacketOp::Add(packet) if leaving == packet && update.releases.is_empty() => leaving = NONE,
                 PacketOp::Add(packet) => arriving.push(packet),
                 PacketOp::Remove(packet) => match arriving.iter().position(|known| *known == packet) {
                     Some(at) if self.shape.packets == PacketStore::Bag => drop(arriving.swap_remove(at)),

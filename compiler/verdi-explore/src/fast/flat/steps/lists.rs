@@ -46,8 +46,9 @@ pub(in crate::fast::flat) struct ListedStep {
     pub(in crate::fast::flat) fingerprint: u64,
     /// The position of its delta.
     pub(in crate::fast::flat) delta: u32,
-    /// Whether it is enabled in every world with this list, and makes the same changes there.
+    /// Whether it is enabled in every world with this list, and makes the same changes there, apart from those of its releases.
     pub(in crate::fast::flat) is_simple: bool,
+    pub(in crate::fast::flat) has_releases: bool,
 }
 
 /// Two slots, which fill a line of the processor's cache. The first one is used first.

@@ -216,7 +216,7 @@ impl StepBuilder<'_> {
                 list.held_back |= 1 << bound;
                 continue;
             }
-            let Delta { fingerprint, kind, counter, added, .. } = steps.deltas[at as usize];
+            let Delta { fingerprint, kind, counter, added, releases, .. } = steps.deltas[at as usize];
             // The packets may be in flight already.
             let adds_to_set = self.layout.store == PacketStore::Set && added.0 != added.1;
             let is_enabled = counter == NONE || counters & !key.exhausted & bit_of(counter) != 0;
@@ -224,7 +224,12 @@ impl StepBuilder<'_> {
                 matches!(kind, StepKind::Plain | StepKind::SelfLoop) && is_enabled && !adds_to_set;
             list.transitions += u32::from(is_simple);
             if kind != StepKind::SelfLoop || self.lists_self_loops {
-                steps.listed.push(ListedStep { fingerprint, delta: at, is_simple });
+                steps.listed.push(ListedStep {
+                    fingerprint,
+                    delta: at,
+                    is_simple,
+                    has_releases: releases != NONE,
+                });
                 list.len += 1;
             }
         }
@@ -237,9 +242,9 @@ impl StepBuilder<'_> {
 fn holding_back(steps: &StepTable, at: u32, is_zero: impl Fn(u32) -> bool) -> Option<u32> {
     let delta = &steps.deltas[at as usize];
     match delta.kind {
-        StepKind::HeldBack => Some(delta.bound),
+        StepKind::HeldBack => Some(delta.bound.into()),
         StepKind::Plain | StepKind::SelfLoop => {
-            (delta.counter != NONE && is_zero(delta.counter)).then_some(delta.bound)
+            (delta.counter != NONE && is_zero(delta.counter)).then_some(delta.bound.into())
         }
         StepKind::Slow => match &steps.slow[delta.choice as usize] {
             SlowStep::Firing(Firing { counters, needs, .. }, _) if needs.are_none() => match counters[..] {

@@ -12,7 +12,7 @@ use crate::fast::steps::Step;
 use crate::fast::word::Word;
 use crate::vec_map::entry;
 use compile::CompiledFiring;
-use verdi_machine::Shape;
+use verdi_machine::{Needs, Shape};
 
 /// Adds the rows of a group to a table.
 pub(in crate::fast::packed) struct RowBuilder<'a, W> {
@@ -129,19 +129,26 @@ impl<W: Word> RowBuilder<'_, W> {
         let firings = self.memo.model.undriven(vars, node, state);
         let (mut outline, first) =
             (Outline { plain: true, commutes: true, ..Outline::default() }, rows.steps.len());
-        for (firing, step) in self.memo.steps(&firings.firings, state, self.only_counts) {
-            if let Step::SelfLoop = step {
-                outline.self_loops += 1;
-                continue;
-            }
-            match self.compile(rows, (vars, state), firing, step, None)? {
-                CompiledFiring::SelfLoop => outline.self_loops += 1,
-                CompiledFiring::Step(delta) => rows.steps.push(delta),
-                CompiledFiring::HeldBack(bounds) => rows.note_held_back(&mut outline, &bounds, W::ZERO),
-            }
-        }
+        self.memo.steps(
+            &firings.firings,
+            state,
+            self.only_counts,
+            #[inline(always)]
+            |firing, step| {
+                if let Step::SelfLoop = step {
+                    outline.self_loops += 1;
+                    return Ok(());
+                }
+                match self.compile(rows, (vars, state), firing, step, None)? {
+                    CompiledFiring::SelfLoop => outline.self_loops += 1,
+                    CompiledFiring::Step(delta) => rows.steps.push(delta),
+                    CompiledFiring::HeldBack(bounds) => rows.note_held_back(&mut outline, &bounds, W::ZERO),
+                }
+                Ok(())
+            },
+        )?;
         for (rule, fault) in firings.faults.iter().cloned() {
-            let step = rows.add_slow(SlowStep::Fault(rule, fault), None);
+            let step = rows.add_slow(SlowStep::Fault(Needs::default(), rule, fault), None);
             rows.steps.push(step);
         }
         rows.steps[first..].iter().for_each(|delta| rows.note_step(&mut outline, delta));
@@ -196,21 +203,24 @@ impl<W: Word> RowBuilder<'_, W> {
         rows.id_counts.packets = rows.id_counts.packets.max(packet + 1);
         let firings = entry(entry(&mut rows.drivers, vars as usize), at).take();
         let firings = firings.unwrap_or_else(|| self.memo.driven(vars, packet, true));
-        let (target, before) = ((node < self.shape.kinds.len()).then_some(node as u32), compiled.len());
+        let target = (node < self.shape.kinds.len()).then_some(node as u32);
+        let mut is_driving = target.is_none() && !firings.faults.is_empty();
         for firing in firings.firings.iter().filter(|firing| firing.target == target) {
-            for (firing, step) in self.memo.steps(std::slice::from_ref(firing), state, self.only_counts) {
+            is_driving = true;
+            self.memo.steps(std::slice::from_ref(firing), state, self.only_counts, |firing, step| {
                 compiled.push((bit, self.compile(rows, (vars, state), firing, step, Some(packet))?));
-            }
+                Ok(())
+            })?;
         }
         if target.is_none() {
             for (rule, fault) in &firings.faults {
-                let step = rows.add_slow(SlowStep::Fault(*rule, fault.clone()), None);
+                let step = rows.add_slow(SlowStep::Fault(Needs::default(), *rule, fault.clone()), None);
                 compiled.push((bit, CompiledFiring::Step(step)));
             }
         }
         rows.drivers[vars as usize][at] = Some(firings);
-        if compiled.len() == before {
-            // Whether a packet drives anything at a node does not depend on the node's state.
+        if !is_driving {
+            // Whether a packet has firings at a node does not depend on the node's state.
             let not_driving = entry(entry(&mut rows.not_driving, vars as usize), node);
             *not_driving = *not_driving | bit;
         }

@@ -43,6 +43,10 @@ impl<W: Word> RowBuilder<'_, W> {
             Step::Disabled => Ok(Update::default()),
             Step::Change(update) => Ok(update),
             Step::Fault(fault) => Err(fault),
+            Step::TooMany(_) => {
+                let step = SlowStep::of(self.memo.model, firing, step);
+                return Ok(CompiledFiring::Step(rows.add_slow(step, None)));
+            }
         };
         let mut unobserved = None;
         if let Ok(update) = &reaction {
@@ -88,7 +92,7 @@ impl<W: Word> RowBuilder<'_, W> {
             }
             _ => return Ok(None),
         }
-        if self.memo.is_crowded {
+        if self.memo.is_crowded || !update.releases.is_empty() {
             return Ok(None);
         }
         if let Some(after) = update.vars {
