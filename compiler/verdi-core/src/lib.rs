@@ -43,3 +43,7 @@ pub use types::*;
 pub use verdi_diagnostics::{FileId, Span};
 pub use verdi_values::{COLLECTION_MAX, FaultKind, Value};
 pub use verify::{VerifyError, verify};
+
+/// The most statements of a function that is compiled to machine code, because the time for that grows faster than its size. Larger functions
+/// are interpreted, so lowering splits those that it makes itself.
+pub const COMPILED_STMTS_MAX: usize = 20_000;

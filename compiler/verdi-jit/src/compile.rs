@@ -14,7 +14,7 @@ use cranelift_module::{Module, default_libcall_names};
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 use std::sync::{Mutex, OnceLock, PoisonError};
-use verdi_core::FuncId;
+use verdi_core::{COMPILED_STMTS_MAX, FuncId};
 
 /// A compiled function, ready to be called.
 #[derive(Clone, Copy)]
@@ -143,7 +143,7 @@ impl Compiler {
         uses: &PrimaryMap<FuncId, Uses>,
         func: FuncId,
     ) -> Option<cranelift_module::FuncId> {
-        if uses[func].stmts > STMTS_MAX {
+        if uses[func].stmts > COMPILED_STMTS_MAX {
             return None;
         }
         let module = self.module.as_mut()?;
@@ -174,9 +174,6 @@ impl Compiler {
 
 /// A function is small if it has at most so many statements, with all that it calls.
 const STMTS_SMALL: usize = 256;
-
-/// Functions with more statements are not compiled, because the time that takes grows faster than their size.
-const STMTS_MAX: usize = 20_000;
 
 /// The memory for compiling a function of more statements is not used again.
 const STMTS_REUSED_MAX: usize = 500;

@@ -10,10 +10,6 @@ use verdi_core::{
     self as core, Context, FuncId, Function, KindId, Op, Operand, Rvalue, Span, StmtKind, TyId, Value,
 };
 
-/// The most statements of one function with the handlers of a kind that waits. The compiled engine leaves larger functions to the
-/// interpreter, whose calls take time for each local.
-const DISPATCH_STMTS_MAX: usize = 20_000;
-
 /// The most handlers in each of the functions that replace a larger one.
 const GROUP_HANDLERS_MAX: usize = 32;
 
@@ -83,7 +79,7 @@ impl<'a> Lowering<'a> {
         let mut builder = self.try_handlers(id, class, &handlers);
         // Each place that waits for an answer has a handler, so a short program can have very many.
         if kind.waits().is_some()
-            && builder.stmt_count() > DISPATCH_STMTS_MAX
+            && builder.stmt_count() > verdi_core::COMPILED_STMTS_MAX
             && handlers.len() > 1
             && builder.lowering.diagnostics.is_empty()
         {
