@@ -169,7 +169,7 @@ fn the_first_interrupt_ends_a_search_or_a_run() {
     }
 }
 
-/// A step, and a first world, with a million ways to choose, each of which takes long.
+/// A step with a million ways to choose, and a million first worlds.
 const CHOICES: &str = "system Step {
   node Player {
     input Roll
@@ -179,12 +179,8 @@ const CHOICES: &str = "system Step {
   invariant few: Player.faces.len() <= 3000
 }
 system Start {
-  node Player[2] {
-    state face: int in 0..1000
-    state faces: List<int> = []
-    on start { faces := [face * n for n in 0..300] }
-  }
-  invariant few: Player[0].faces.len() <= 300
+  node Player[6] { state face: int in 0..10 }
+  invariant sane: Player[0].face < 10
 }
 check \"step\" Step { under async }
 check \"start\" Start { under async }";
@@ -201,10 +197,6 @@ fn limits_hold_while_choices_are_listed() {
         };
         let ended = start(&["--time", "0.1"]).end_within(DELAY_MAX);
         assert!(ended.code == 3 && ended.out.contains("time limit"), "{search}: {}{}", ended.out, ended.err);
-        // First worlds share the states of their nodes, and need little memory.
-        if search == "start" {
-            continue;
-        }
         let mut command = start(&["--memory", "64M"]);
         let ended = command.end_within(Duration::from_secs(120));
         assert!(ended.out.contains("memory limit"), "{search}: {}{}", ended.out, ended.err);
