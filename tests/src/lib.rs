@@ -20,10 +20,13 @@ pub mod operations;
 pub mod oracle;
 pub mod provable;
 pub mod run;
+mod shard;
 pub mod shortcuts;
 pub mod systems;
 pub mod timed;
 pub mod words;
+
+pub use shard::shard;
 
 /// The root of the repository.
 pub fn root() -> &'static Path {
