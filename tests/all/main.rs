@@ -13,7 +13,6 @@ mod emitted;
 mod engines;
 mod formatting;
 mod mutations;
-mod por;
 mod proofs;
 mod random_systems;
 mod reductions;

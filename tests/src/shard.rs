@@ -10,7 +10,9 @@ const DEFAULT: &str = "1/8";
 /// The position of the first item, and the distance to the next one.
 static SHARD: LazyLock<(usize, usize)> = LazyLock::new(|| {
     let text = std::env::var("VERDI_SHARD").unwrap_or_else(|_| DEFAULT.to_owned());
-    parse(&text).unwrap_or_else(|| panic!("VERDI_SHARD is `{text}`: write `k/n` with 1 <= k <= n, such as `{DEFAULT}`"))
+    parse(&text).unwrap_or_else(|| {
+        panic!("VERDI_SHARD is `{text}`: write `k/n` with 1 <= k <= n, such as `{DEFAULT}`")
+    })
 });
 
 fn parse(text: &str) -> Option<(usize, usize)> {

@@ -10,7 +10,6 @@ mod keyed;
 mod machine;
 mod monotone;
 mod outcomes;
-pub mod por;
 pub mod symmetry;
 
 pub use answers::with_prompt_answers;
@@ -19,10 +18,6 @@ pub use facts::{may_fault, reads_packets};
 pub use keyed::{Keyed, keyed};
 pub use machine::{distinguishes_callers, not_a_machine};
 pub use outcomes::{Outcome, StateChange, outcomes};
-pub use por::{
-    ActionAtNode, EventKind, HandlerEffects, Independence, NodeSet, PendingEvent, RuleEffects, VisibleState,
-    independence,
-};
 pub use symmetry::{Group, Refused, Symmetry, symmetry, symmetry_of_refinement, with_strict_properties};
 
 use crate::Span;

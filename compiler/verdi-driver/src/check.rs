@@ -87,6 +87,12 @@ pub(crate) fn run(
     if check.reduce && !options.reduce {
         report.notes.push("the clause `reduce` gives way to `--symmetry` and `--collapse`".to_owned());
     }
+    if options.por != crate::options::PorUse::Off {
+        report.notes.push(
+            "`--por` has no effect: this was the ordinary search, and `--reduce` may make it smaller"
+                .to_owned(),
+        );
+    }
     let reductions = match Reductions::of(&program, options, check.span) {
         Ok(reductions) => reductions,
         Err(unsound) => return Ok(Err(unsound)),

@@ -85,15 +85,15 @@ pub enum SymbolicChoice {
     Auto,
 }
 
-/// Whether partial-order reduction is used.
+/// The values of `--por`. The search is the same for all of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum PorUse {
-    /// Take every step in every world.
+    /// The ordinary search.
     #[default]
     Off,
-    /// Use the reduction, and reject a check for which it is not shown to be sound.
+    /// The ordinary search, with a note that says so.
     On,
-    /// Use the reduction in the checks for which it is shown to be sound.
+    /// The same as `on`.
     Auto,
 }
 
@@ -184,7 +184,7 @@ pub struct CheckOptions {
     #[arg(
         long,
         value_name = "FILE.toml",
-        conflicts_with_all = ["worlds_max", "por"],
+        conflicts_with = "worlds_max",
         help_heading = SEARCH,
         hide_short_help = true
     )]
@@ -217,7 +217,7 @@ pub struct CheckOptions {
     /// Do not explore drops and duplicates if nothing depends on them
     #[arg(long, value_enum, default_value_t, value_name = "FAULTS", help_heading = REDUCTIONS, hide_short_help = true)]
     pub collapse: CollapseUse,
-    /// Partial-order reduction: take only the steps of a few nodes if the others can be postponed
+    /// No effect: there is no partial-order reduction; use `--reduce`
     #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
     pub por: PorUse,
     /// Explore worlds that differ only in their packets together

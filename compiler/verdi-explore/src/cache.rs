@@ -2,7 +2,6 @@
 
 mod answers;
 mod deadlock_check;
-mod goal;
 mod observers;
 mod predicates;
 mod sequences;
@@ -11,7 +10,6 @@ mod view;
 
 pub(crate) use answers::AnswerCache;
 pub(crate) use deadlock_check::DeadlockCheck;
-pub(crate) use goal::Goal;
 pub(crate) use observers::ObserverCache;
 pub(crate) use predicates::PredicateCache;
 pub(crate) use tally::*;

@@ -21,11 +21,10 @@
 //! | `disk`, `checkpoint` | searches larger than memory, and searches that are resumed |
 //! | `shared`, `levels::link` | searches that several processes share |
 //! | `counterexamples` | rebuilds runs from the parents of worlds |
-//! | `retrace`, `guide`, `local_steps` | finds the runs to what a search found that recorded no parents |
+//! | `retrace` | finds the runs to what a search found that recorded no parents |
 //!
 //! Answers, counts and counterexamples are the same for any number of workers. A search begins sequentially and records
-//! the parent of each world, for longer if its check claims that some run exists. If it finds something later, a second, sequential search over a fresh model rebuilds the runs. After a large search,
-//! that one leaves out most worlds that are not on the way.
+//! the parent of each world, for longer if its check claims that some run exists. If it finds something later, a second, sequential search over a fresh model rebuilds the runs.
 
 mod attempts;
 mod checkpoint;
@@ -34,9 +33,7 @@ mod crew;
 mod disk;
 mod flat;
 mod futile;
-mod guide;
 mod levels;
-mod local_steps;
 mod memo;
 mod outgrown;
 mod overflow;
@@ -166,12 +163,9 @@ fn settings_of<'a>(
     options: &'a Options,
     done: &'a dyn Fn(&Tally) -> bool,
 ) -> Settings<'a> {
-    // Only a sequential search visits worlds in a fixed order. A limit on worlds requires that order. So do
-    // both reductions together: the first visited world of a class determines which steps are postponed.
-    let is_ordered =
-        options.worlds_max.is_some() || options.influences.is_some() && !options.symmetric.is_empty();
-    let workers = if is_ordered { 1 } else { options.workers.max(1) };
-    Settings { shape: model.shape(), options, workers, parents_max: options.parents_max, guide: None, done }
+    // A limit on worlds requires that they are visited in a fixed order.
+    let workers = if options.worlds_max.is_some() { 1 } else { options.workers.max(1) };
+    Settings { shape: model.shape(), options, workers, parents_max: options.parents_max, done }
 }
 
 /// The outcome of a search that the symbolic one could not take over from. It has the runs of that one if that would have won, so that they do
@@ -213,7 +207,7 @@ fn with_runs<'m>(
         (None, None) if result.tally.has_findings() && !is_asymmetric(&result) => {
             // The second search needs its memory.
             drop(model);
-            let (fresh, again) = retrace(&mut result, make, shape, options, &mut progress)?;
+            let (fresh, again) = retrace(&result, make, shape, options, &mut progress)?;
             if !again.tally.covers(&result.tally) || is_asymmetric(&again) {
                 result.coverage = again.coverage;
             }

@@ -5,7 +5,7 @@ use crate::{DiskFolder, ResidentLimit};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::PropertyId;
-use verdi_machine::{Influences, Shape};
+use verdi_machine::Shape;
 
 /// In which order worlds are visited.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -86,8 +86,6 @@ pub struct Options {
     pub skips_futile: bool,
     /// When worlds that differ only in their packets are explored together.
     pub symbolic: SymbolicUse,
-    /// If given, the fast search uses partial-order reduction.
-    pub influences: Option<Arc<Influences>>,
     /// Whether to continue after every property that can be decided early has been, to count all worlds.
     pub count_all: bool,
     /// Properties that are checked as long as the search runs, but for which it does not continue: it stops once all
@@ -121,7 +119,6 @@ impl Default for Options {
             dead_packets: DeadPacketUse::Keep,
             skips_futile: false,
             symbolic: SymbolicUse::Never,
-            influences: None,
             count_all: false,
             background: Vec::new(),
             ends_at_fault: false,

@@ -189,8 +189,6 @@ pub struct Stats {
     pub on_disk: u64,
     /// Whether worlds are distinguished by 64-bit fingerprints, of which two worlds may share one.
     pub fingerprints: bool,
-    /// The number of worlds in which partial-order reduction postponed steps.
-    pub reduced: u64,
     /// How many packets were taken out of flight because they had no effect any more.
     pub dead_packets: u64,
     /// How many of the distinct worlds were not visited, because they differ from others only by swapping interchangeable nodes. 0 if the

@@ -53,10 +53,6 @@ pub enum Feature {
     Collapse,
     /// The same, as far as it is sound.
     CollapseIfSound,
-    /// Partial-order reduction, by name.
-    PartialOrder,
-    /// The same, if it is sound.
-    PartialOrderIfSound,
     /// Packets that have no effect any more are taken out of flight, by name.
     DeadPackets,
     /// The same, if it makes the search much smaller.
@@ -77,8 +73,6 @@ pub enum Feature {
     SymbolicRuns,
     /// Worlds are packed into words as long as they fit.
     Words,
-    /// The search notes the steps of single nodes, which lead a second one to what it has found.
-    Guide,
     /// It records the parents of worlds until it has found the runs that are expected.
     MoreParents,
     /// A search that runs out of memory begins again with more reductions.
@@ -113,7 +107,6 @@ const fn leave_out(
 
 /// The searches besides the fast one.
 const OTHER_SEARCHES: &[Feature] = &[Interpreter, DepthFirst, RandomRuns, Swarm];
-const PARTIAL_ORDERS: &[Feature] = &[PartialOrder, PartialOrderIfSound];
 const ALL_SYMMETRY: &[Feature] = &[Symmetry, AutomaticSymmetry];
 const FEWER_PACKETS: &[Feature] = &[DeadPacketsIfWorthwhile, FutileSteps];
 const ALL_SYMBOLIC: &[Feature] = &[Symbolic, SymbolicRuns];
@@ -129,23 +122,19 @@ const EACH_STEP: &str = "a refinement has to match every step";
 
 /// The rows apply in order: a feature that one has taken away is no obstacle in later ones.
 const EXCLUSIONS: &[Exclusion] = &[
-    refuse(
-        &[PartialOrder, PartialOrderIfSound, DeadPackets, Checkpoint, Disk, Hosts],
-        OTHER_SEARCHES,
-        ONLY_FAST,
-    ),
+    refuse(&[DeadPackets, Checkpoint, Disk, Hosts], OTHER_SEARCHES, ONLY_FAST),
     refuse(&[DeadPackets], &[Checkpoint], NOT_SAVED),
     refuse(&[DeadPackets], &[Hosts], NOT_SHARED),
     refuse(&[Checkpoint], &[EndlessTime], "the search may have to begin again, to remember more instants"),
     refuse(&[Disk], &[Checkpoint], "a checkpoint contains only what is in memory"),
-    refuse(&[RandomRuns, Swarm, Disk, Collapse, PartialOrder], &[Liveness], ALL_STEPS),
-    leave_out(&[Symmetry, AutomaticSymmetry, CollapseIfSound, PartialOrderIfSound], &[Liveness], ALL_STEPS),
+    refuse(&[RandomRuns, Swarm, Disk, Collapse], &[Liveness], ALL_STEPS),
+    leave_out(&[Symmetry, AutomaticSymmetry, CollapseIfSound], &[Liveness], ALL_STEPS),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, PromptAnswers], &[Liveness], ALL_STEPS),
-    leave_out(&[Collapse, CollapseIfSound, PartialOrder, PartialOrderIfSound], &[Clocks], ALL_AGE),
+    leave_out(&[Collapse, CollapseIfSound], &[Clocks], ALL_AGE),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, PromptAnswers], &[Clocks], ALL_AGE),
-    leave_out(&[Collapse, CollapseIfSound, PartialOrder, PartialOrderIfSound], &[Waits], ONE_RESULT),
+    leave_out(&[Collapse, CollapseIfSound], &[Waits], ONE_RESULT),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps], &[Waits], ONE_RESULT),
-    leave_out(&[Collapse, CollapseIfSound, PartialOrder, PartialOrderIfSound], &[Refinement], EACH_STEP),
+    leave_out(&[Collapse, CollapseIfSound], &[Refinement], EACH_STEP),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps], &[Refinement], EACH_STEP),
     leave_out(
         &[Symmetry, AutomaticSymmetry, DeadPacketsIfWorthwhile, FutileSteps],
@@ -154,7 +143,7 @@ const EXCLUSIONS: &[Exclusion] = &[
     ),
     leave_out(ALL_SYMMETRY, &[Ordered], "the other packets are kept in the order of their nodes"),
     leave_out(ALL_SYMMETRY, &[Beginning], "a test tells the nodes apart"),
-    leave_out(&[Collapse, CollapseIfSound, PartialOrder, PartialOrderIfSound], &[Beginning], FROM_START),
+    leave_out(&[Collapse, CollapseIfSound], &[Beginning], FROM_START),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, PromptAnswers], &[Beginning], FROM_START),
     leave_out(ALL_SYMMETRY, &[History], "the nodes in a history are not renamed"),
     leave_out(
@@ -162,48 +151,23 @@ const EXCLUSIONS: &[Exclusion] = &[
         &[Hosts],
         "each host keeps its part in memory; only the search for a run goes on disk",
     ),
-    leave_out(PARTIAL_ORDERS, &[Hosts], "no host knows which worlds the others have visited"),
     leave_out(FEWER_PACKETS, &[Checkpoint], NOT_SAVED),
     leave_out(FEWER_PACKETS, &[Hosts], NOT_SHARED),
-    leave_out(
-        &[FutileSteps],
-        PARTIAL_ORDERS,
-        "partial-order reduction relies on steps that use something up",
-    ),
     leave_out(&[WiderSymmetry, Columns], &[Checkpoint], "checkpoints keep the format of earlier releases"),
     leave_out(&[SecondTry], OTHER_SEARCHES, ONLY_FAST),
     leave_out(&[SecondTry], &[Checkpoint, Disk, Hosts], "the user has said where the search is to go on"),
-    // A search that has no guide for its symmetry has none if that is left out, so that its runs stay the same.
-    leave_out(
-        &[Guide],
-        ALL_SYMMETRY,
-        "the steps of single nodes say how far it is only if every world is visited",
-    ),
-    leave_out(
-        &[Guide],
-        &[PartialOrder, PartialOrderIfSound, WorldRules, Waits, Disk],
-        "it would not see every step",
-    ),
     leave_out(
         &[MoreParents],
-        &[Guide, Disk, Checkpoint, Hosts, DeadPackets, DeadPacketsIfWorthwhile],
+        &[Disk, Checkpoint, Hosts, DeadPackets, DeadPacketsIfWorthwhile],
         "a second search finds the runs, so that they do not depend on how the first one was made",
     ),
-    leave_out(
-        &[AutomaticSymmetry],
-        &[Symmetry, PartialOrder, PartialOrderIfSound],
-        "not all worlds are counted",
-    ),
+    leave_out(&[AutomaticSymmetry], &[Symmetry], "not all worlds are counted"),
     leave_out(&[AutomaticSymmetry], &[WorldLimit, Disk, Checkpoint], "the search cannot begin again"),
-    leave_out(&[Words], &[Symmetry, PartialOrder, PartialOrderIfSound], "this reduction needs records"),
+    leave_out(&[Words], &[Symmetry], "this reduction needs records"),
     leave_out(&[Words], &[Tickets], "a release has to look at every packet in flight"),
     leave_out(ALL_SYMBOLIC, &[Waits], ONE_RESULT),
     leave_out(ALL_SYMBOLIC, &[WorldRules, PacketContents], "it takes a step in many bags of packets at once"),
-    leave_out(
-        ALL_SYMBOLIC,
-        &[Symmetry, PartialOrder, PartialOrderIfSound, DeadPackets, WorldLimit],
-        "it counts all worlds",
-    ),
+    leave_out(ALL_SYMBOLIC, &[Symmetry, DeadPackets, WorldLimit], "it counts all worlds"),
     leave_out(&[Symbolic], &[Disk, Checkpoint, Hosts], "its sets stay in the memory of one process"),
 ];
 

@@ -26,7 +26,6 @@ mod machine;
 mod memory;
 mod model;
 mod packets;
-mod por;
 mod refinement;
 mod replay;
 mod sequential;
@@ -47,7 +46,6 @@ pub use indexed::{
 pub use machine::{Machine, TooManyFirstWorlds};
 pub use memory::resident_bytes;
 pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step};
-pub use por::{Influence, Influences};
 pub use refinement::{IndexedRefinement, Mismatch, RefinementMachine, RefinementWorld, StepRelation};
 pub use replay::{NotEnabled, Refusal};
 pub use sequential::{Applied, Sequential};

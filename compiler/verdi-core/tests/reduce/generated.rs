@@ -1,16 +1,10 @@
 //! Random programs: whatever an analysis accepts must behave as it claims.
 
-use crate::ample::Ample;
 use crate::interchangeable::difference_among;
 use crate::packets;
 use crate::programs::one;
 use crate::symmetry::{PLAIN, Text};
-use std::sync::Arc;
-use verdi_core::Program;
 use verdi_core::reduce::{Collapse, collapse};
-use verdi_explore::{Answer, Coverage, Go, Options, explore, explore_indexed};
-use verdi_interp::Interp;
-use verdi_machine::{IndexedMachine, Influences, Machine};
 use verdi_tests::on_all_cores;
 
 /// Random numbers from a seed: SplitMix64 (Steele, Lea and Flood, 2014).
@@ -187,102 +181,4 @@ fn accepted_properties_stay_true_without_packets() {
     }
     println!("{accepted} accepted, {refused} refused, {rightly} of them shown to become false");
     assert!(accepted > 20 && rightly > 10);
-}
-
-/// A random system whose nodes send to each other a few times. A node's `mode` may later be copied to `last`, which is
-/// all that the property sees.
-fn system(random: &mut Random) -> String {
-    let handler = |random: &mut Random, sender: bool| {
-        let mut body = String::new();
-        for _ in 0..1 + random.below(2) {
-            let to =
-                random.of(if sender { &["from", "A[0]", "B[0]", "C"] } else { &["A[1]", "B[0]", "C", "C"] });
-            let message = random.of(&["One", "Two"]);
-            body += &match random.below(6) {
-                0 => format!("mode := {}\n", 1 + random.below(2)),
-                1 => "mode := 1 - mode\n".into(),
-                2 => "last := mode\n".into(),
-                3 => format!("last := {}\n", 1 + random.below(2)),
-                4 => format!("if done < 1 {{ send {message} to {to} }}\n"),
-                _ => format!("if mode == {} && done < 2 {{ send {message} to {to} }}\n", random.below(2)),
-            };
-        }
-        body
-    };
-    let mut kinds = String::new();
-    for kind in ["A[2]", "B[1]", "C"] {
-        let [one, two, go] = [true, true, false].map(|sender| handler(random, sender));
-        kinds += &format!(
-            "node {kind} {{
-               input Go
-               state done: int = 0
-               state mode: int = 0
-               state last: int = 0
-               on input Go {{ {go} }}
-               on message One from from {{ {one}
-                 done := done + 1 }}
-               on message Two from from {{ {two}
-                 done := done + 1 }}
-             }}\n"
-        );
-    }
-    let is = |random: &mut Random| {
-        let value = random.below(3);
-        format!("{}.last == {value}", random.of(&["A[0]", "A[1]", "B[0]", "C"]))
-    };
-    let (one, other) = (is(random), is(random));
-    let network = random.of(&["async", "sync"]);
-    format!(
-        "system S {{
-           message One | Two
-           {kinds}
-           invariant p: !({one} && {other})
-         }}
-         check \"it\" S {{
-           under {network}
-           bound input <= 1 per node
-         }}"
-    )
-}
-
-/// The answers, the coverage and the number of worlds of the fast search with partial-order reduction.
-fn reduced_search(program: &Program) -> (Vec<bool>, Coverage, u64) {
-    let influences = Influences::of(program).ok().map(Arc::new);
-    let machine = Machine::new(Interp::new(program.clone()));
-    let options = Options { count_all: true, influences, ..Options::default() };
-    let outcome = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
-    let found = outcome.answers.iter().map(|answer| matches!(answer, Answer::Found(_)));
-    (found.collect(), outcome.coverage, outcome.stats.visited())
-}
-
-#[test]
-fn reductions_find_the_same() {
-    let seeds: Vec<u64> = (0..10 * programs()).collect();
-    let found = on_all_cores(&seeds, |seed| {
-        let text = system(&mut Random(*seed));
-        let case = one(&text);
-        let search = Ample::new(&case.program);
-        let (full, part) = (search.search(false)?, search.search(true)?);
-        assert_eq!((&full.answers, full.faults), (&part.answers, part.faults), "seed {seed}: {text}");
-        let machine = Machine::new(Interp::new(case.program.clone()));
-        let options = Options { count_all: true, ..Options::default() };
-        let whole = explore(&machine, &options, &mut |_| Go::On);
-        let (found, coverage, worlds) = reduced_search(&case.program);
-        let expected: Vec<bool> =
-            whole.answers.iter().map(|answer| matches!(answer, Answer::Found(_))).collect();
-        assert_eq!((found, coverage), (expected, whole.coverage), "seed {seed}: {text}");
-        Some((full, part, worlds))
-    });
-    let (mut compared, mut reduced, mut answered, mut all, mut fewer, mut left) = (0, 0, 0, 0, 0, 0);
-    for (full, part, worlds) in found.into_iter().flatten() {
-        left += worlds;
-        compared += 1;
-        answered += full.answers.len();
-        reduced += usize::from(part.worlds < full.worlds);
-        (all, fewer) = (all + full.worlds, fewer + part.worlds);
-    }
-    println!(
-        "{compared} compared, {answered} answers, {reduced} with fewer worlds: {fewer} of {all}; {left}"
-    );
-    assert!(compared > 20 && reduced > 5 && answered > 5 && left < all as u64);
 }

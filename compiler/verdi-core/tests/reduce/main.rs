@@ -2,10 +2,8 @@
 
 #![expect(clippy::expect_used, reason = "a test that cannot continue fails")]
 
-mod ample;
 mod collapsed;
 mod generated;
-mod independent;
 mod interchangeable;
 mod packets;
 mod programs;

@@ -65,10 +65,6 @@ check "no fault hurts" LockServ(clients: 2) {
 packet may see packets: no property, no constraint, no monitor and no other rule. It is also prevented by
 `bound packets` and by queues.
 
-`--por on` explores the steps of some nodes alone in worlds where nothing that the others do can reach these
-nodes. It is prevented by bounds that all nodes share in every world (`bound packets`, `bound depth`), a
-constraint, variables that rules change, and properties that read the packets or the history.
-
 Remove the flag, set it to `auto` to use only what is sound in each check, or remove what prevents the
 reduction.
 "#;
@@ -77,7 +73,7 @@ A liveness property (`p ~> q`, `eventually p`) is about whole infinite runs, and
 them. A search that leaves out worlds or steps preserves what happens in single worlds, but not this:
 
 - `symmetric` and `--symmetry` treat worlds as one that a run distinguishes.
-- `--collapse` and `--por` leave out steps that could continue for ever.
+- `--collapse` leaves out steps that could continue for ever.
 - Random runs and `--swarm` follow no run to its end.
 - `--disk` saves worlds without the steps between them.
 

@@ -1,13 +1,13 @@
 //! Flags as the features of a [`Plan`], and what it leaves out in words.
 
-use crate::options::{CheckOptions, CollapseUse, EngineKind, PorUse, SearchOrder, SymmetryUse};
+use crate::options::{CheckOptions, CollapseUse, EngineKind, SearchOrder, SymmetryUse};
 use anyhow::bail;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Feature, LeftOut, Plan};
 
 /// What the flags want of a search.
-pub(super) fn wanted(options: &CheckOptions) -> [(Feature, bool); 19] {
+pub(super) fn wanted(options: &CheckOptions) -> [(Feature, bool); 17] {
     let is_auto = options.reduce || options.collapse == CollapseUse::Auto;
     [
         (Feature::Interpreter, options.engine == EngineKind::Interp),
@@ -19,8 +19,6 @@ pub(super) fn wanted(options: &CheckOptions) -> [(Feature, bool); 19] {
         (Feature::Hosts, options.hosts.is_some()),
         (Feature::Collapse, matches!(options.collapse, CollapseUse::Drops | CollapseUse::Duplicates)),
         (Feature::CollapseIfSound, is_auto),
-        (Feature::PartialOrder, options.por == PorUse::On),
-        (Feature::PartialOrderIfSound, options.por == PorUse::Auto),
         (Feature::DeadPackets, options.collapse == CollapseUse::Dead),
         (Feature::DeadPacketsIfWorthwhile, is_auto),
         (Feature::FutileSteps, is_auto),
@@ -113,8 +111,6 @@ fn name(feature: Feature) -> &'static str {
         Feature::WorldLimit => "`--max-worlds`",
         Feature::Collapse => "`--collapse`",
         Feature::CollapseIfSound => "leaving out drops and duplicates",
-        Feature::PartialOrder => "`--por on`",
-        Feature::PartialOrderIfSound => "`--por auto`",
         Feature::DeadPackets => "`--collapse dead`",
         Feature::DeadPacketsIfWorthwhile => "removing dead packets",
         Feature::FutileSteps => "skipping futile steps",
@@ -123,7 +119,6 @@ fn name(feature: Feature) -> &'static str {
         Feature::Symbolic | Feature::SymbolicRuns => "`--symbolic`",
         Feature::SecondTry => "a second try",
         Feature::Words => "packed worlds",
-        Feature::Guide => "a guide to its findings",
         Feature::MoreParents => "recording the way to expected runs",
         Feature::Tickets => "calls",
     }

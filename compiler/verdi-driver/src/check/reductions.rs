@@ -1,13 +1,11 @@
 //! Reductions: worlds and steps that the search of a check may leave out without changing a verdict.
 
 mod collapse;
-mod por;
 mod symmetry;
 
 use super::plan;
 use crate::options::{CheckOptions, SymmetryUse};
 use collapse::CollapseReduction;
-use por::PartialOrderReduction;
 use std::sync::Arc;
 use symmetry::SymmetryReduction;
 pub(super) use symmetry::worthwhile;
@@ -24,7 +22,6 @@ const SUGGEST_FROM: u128 = 20_000;
 pub(crate) struct Reductions {
     collapse: CollapseReduction,
     symmetry: SymmetryReduction,
-    por: PartialOrderReduction,
     /// Notes on what was asked for, and does not go with the rest.
     left_out: Vec<String>,
 }
@@ -53,7 +50,6 @@ impl Reductions {
                 plan::plan(program, &CheckOptions { checkpoint: None, resume: None, ..options.clone() });
             SymmetryReduction::of(searched, options, &unsaved, takes_out_dead).orders() > symmetry.orders()
         };
-        let por = PartialOrderReduction::of(searched, &plan, span)?;
         let left_out = plan::notes(&plan, |feature| match feature {
             Feature::Symmetry => wants_symmetry,
             Feature::WiderSymmetry => wants_symmetry && could_be_wider(),
@@ -61,7 +57,7 @@ impl Reductions {
             Feature::SecondTry | Feature::PromptAnswers => false,
             _ => true,
         });
-        Ok(Self { collapse, symmetry, por, left_out })
+        Ok(Self { collapse, symmetry, left_out })
     }
 
     /// Those of `--reduce`, if the flags leave the choice open and it would add any.
@@ -95,7 +91,6 @@ impl Reductions {
     /// The options of a search with these reductions.
     pub(super) fn applied_to(&self, options: Options) -> Options {
         Options {
-            influences: self.por.influences(),
             dead_packets: self.collapse.dead_packets,
             skips_futile: self.collapse.skips_futile,
             ..self.symmetry.applied_to(options)
@@ -109,8 +104,8 @@ impl Reductions {
 
     /// Whether a search has left out worlds or steps, or has explored them in sets.
     pub(crate) fn were_used(&self, stats: &Stats) -> bool {
-        let counts = [stats.dead_packets, stats.reduced, stats.sets];
-        counts != [0; 3]
+        let counts = [stats.dead_packets, stats.sets];
+        counts != [0; 2]
             || stats.omitted > 0
             || stats.skipped_futile
             || self.collapse.leaves_out_rules()
@@ -127,7 +122,6 @@ impl Reductions {
     pub(crate) fn notes(&self, program: &Arc<Program>, stats: &Stats) -> Vec<String> {
         let mut notes = self.symmetry.notes(self.searched(program), stats);
         notes.extend(self.collapse.notes(program, stats));
-        notes.extend(self.por.note(stats));
         notes.extend(self.left_out.iter().cloned());
         notes.extend(collisions(stats));
         notes

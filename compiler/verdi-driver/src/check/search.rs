@@ -117,7 +117,7 @@ pub(crate) fn run(
         None => liveness::check(&reduced, options, (&explore_with, interrupted), &mut outcome, &mut progress),
     };
     reporter.done();
-    let finds_shortest = options.search == SearchOrder::Bfs && explore_with.influences.is_none();
+    let finds_shortest = options.search == SearchOrder::Bfs;
     if reductions.restore_runs(&mut outcome) || !finds_shortest {
         shrink_runs(&program, options.engine, &mut outcome, &explore_with, reporter);
     } else {

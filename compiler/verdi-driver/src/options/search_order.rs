@@ -82,7 +82,7 @@ struct SearchFlags {
         require_equals = true,
         default_missing_value = "4",
         value_parser = value_parser!(u64).range(1..),
-        conflicts_with_all = ["search", "simulate", "symmetry", "por", "worlds_max", "checkpoint", "resume"],
+        conflicts_with_all = ["search", "simulate", "symmetry", "worlds_max", "checkpoint", "resume"],
         help_heading = SEARCH,
         hide_short_help = true
     )]

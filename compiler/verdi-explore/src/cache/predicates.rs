@@ -22,9 +22,6 @@ pub(crate) struct PredicateCache {
     constraint: Option<usize>,
     /// Given as long as an unanswered property asks for deadlocks.
     deadlock_check: Option<DeadlockCheck>,
-    /// Whether the worlds that answer a property are noted, and those in which something faults.
-    pub(crate) notes_goals: bool,
-    pub(crate) notes_faults: bool,
 }
 
 /// A property that is evaluated in worlds.
@@ -68,14 +65,7 @@ impl PredicateCache {
                 .properties
                 .contains(&PropertyKind::NoDeadlock)
                 .then(|| DeadlockCheck::new(shape)),
-            notes_goals: false,
-            notes_faults: false,
         }
-    }
-
-    /// From now on, notes the worlds that answer a property.
-    pub(crate) fn note_goals(&mut self) {
-        (self.notes_goals, self.notes_faults) = (true, true);
     }
 
     /// Sets the groups of nodes: `group_of` is the group of each node. The nodes of a group follow each other.
@@ -91,7 +81,6 @@ impl PredicateCache {
         let is_open = |kind| self.kinds.iter().enumerate().any(|(at, of)| *of == kind && !answered(at));
         let seeks_faults = is_open(PropertyKind::NoFault)
             || !self.kinds.contains(&PropertyKind::NoFault) && tally.fault.is_none();
-        self.notes_faults &= tally.fault.is_none();
         if !is_open(PropertyKind::NoDeadlock) {
             self.deadlock_check = None;
         }
@@ -183,9 +172,6 @@ impl PredicateCache {
             match holds {
                 Ok(holds) if holds == violates => {}
                 Ok(_) => {
-                    if self.notes_goals && !checked.answered {
-                        tally.goals[checked.property].get_or_insert_default().add(view.states(model.shape()));
-                    }
                     tally.answer(checked.property, || Finding { world, choice: None, fault: None });
                 }
                 Err(fault) => {
@@ -193,9 +179,6 @@ impl PredicateCache {
                     tally.undecided[checked.property] = true;
                     let property = PropertyId::from_u32(checked.property as u32);
                     let fault = Some((fault, FaultSite::Property(property)));
-                    if self.notes_faults {
-                        tally.note(kinds, PropertyKind::NoFault, view.states(model.shape()));
-                    }
                     tally.fault(kinds, &Finding { world, choice: None, fault });
                 }
             }

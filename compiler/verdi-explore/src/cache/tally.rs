@@ -1,4 +1,3 @@
-use super::goal::Goal;
 use crate::{FaultSite, Limits};
 use verdi_core::PropertyKind;
 use verdi_machine::{Fault, Shape};
@@ -19,16 +18,12 @@ pub(crate) struct Finding {
 pub(crate) struct Tally {
     /// Steps that led to a world.
     pub(crate) transitions: u128,
-    /// Worlds in which partial-order reduction postponed steps.
-    pub(crate) reduced: u64,
     /// See [`Stats::dead_packets`](crate::Stats::dead_packets).
     pub(crate) dead_packets: u64,
     /// See [`Stats::omitted`](crate::Stats::omitted).
     pub(crate) omitted: u128,
     /// For each property, the first finding that answers it.
     pub(crate) answers: Vec<Option<Finding>>,
-    /// For each property, the worlds that answer it first, if they are noted.
-    pub(crate) goals: Vec<Option<Goal>>,
     /// For each property, whether its evaluation faulted somewhere.
     pub(crate) undecided: Vec<bool>,
     /// The first fault.
@@ -47,11 +42,9 @@ impl Tally {
     pub(crate) fn new(shape: &Shape) -> Self {
         Self {
             transitions: 0,
-            reduced: 0,
             dead_packets: 0,
             omitted: 0,
             answers: vec![None; shape.properties.len()],
-            goals: vec![None; shape.properties.len()],
             undecided: vec![false; shape.properties.len()],
             fault: None,
             held_back: Vec::new(),
@@ -72,17 +65,6 @@ impl Tally {
 
     pub(crate) fn answer(&mut self, property: usize, finding: impl FnOnce() -> Finding) {
         self.answers[property].get_or_insert_with(finding);
-    }
-
-    /// Notes that a world with these states answers the properties of a kind.
-    pub(crate) fn note(
-        &mut self,
-        kinds: &[PropertyKind],
-        answered: PropertyKind,
-        nodes: impl Iterator<Item = u32> + Clone,
-    ) {
-        let goals = kinds.iter().zip(&mut self.goals).filter(|(kind, _)| **kind == answered);
-        goals.for_each(|(_, goal)| goal.get_or_insert_default().add(nodes.clone()));
     }
 
     /// Records a fault. It answers every [`PropertyKind::NoFault`].
@@ -107,18 +89,11 @@ impl Tally {
     /// Adds what another worker counted and found since the last time.
     pub(crate) fn absorb(&mut self, other: &mut Self) {
         self.transitions += std::mem::take(&mut other.transitions);
-        self.reduced += std::mem::take(&mut other.reduced);
         self.dead_packets += std::mem::take(&mut other.dead_packets);
         self.omitted += std::mem::take(&mut other.omitted);
         for (mine, theirs) in self.answers.iter_mut().zip(&other.answers) {
             if mine.is_none() {
                 mine.clone_from(theirs);
-            }
-        }
-        for (mine, theirs) in self.goals.iter_mut().zip(&mut other.goals) {
-            match (mine, theirs.take()) {
-                (Some(mine), Some(theirs)) => mine.absorb(theirs),
-                (mine, theirs) => *mine = mine.take().or(theirs),
             }
         }
         for (mine, theirs) in self.undecided.iter_mut().zip(&other.undecided) {

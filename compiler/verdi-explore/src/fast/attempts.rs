@@ -32,7 +32,6 @@ pub(super) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
         (Feature::Checkpoint, storage == Storage::Saved),
         (Feature::Hosts, storage == Storage::Shared),
         (Feature::WorldLimit, options.worlds_max.is_some()),
-        (Feature::PartialOrder, options.influences.is_some()),
         (Feature::DeadPackets, options.dead_packets == DeadPacketUse::TakeOut),
         (Feature::DeadPacketsIfWorthwhile, options.dead_packets == DeadPacketUse::TakeOutIfWorthwhile),
         (Feature::FutileSteps, options.skips_futile),
@@ -42,7 +41,6 @@ pub(super) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
         (Feature::SymbolicRuns, is_symbolic),
         (Feature::Columns, true),
         (Feature::Words, true),
-        (Feature::Guide, true),
         (Feature::MoreParents, true),
     ])
 }
@@ -61,7 +59,6 @@ pub(super) fn within(plan: &Plan, options: &Options) -> Options {
     Options {
         dead_packets: if takes_out_dead { options.dead_packets } else { DeadPacketUse::Keep },
         skips_futile: plan.uses(Feature::FutileSteps),
-        influences: options.influences.clone().filter(|_| plan.uses(Feature::PartialOrder)),
         expected: if plan.uses(Feature::MoreParents) { options.expected.clone() } else { Vec::new() },
         disk: options.disk.clone().filter(|_| plan.uses(Feature::Disk)),
         ..options.clone()

@@ -1,8 +1,7 @@
 //! Worlds as records of ids: the representation for models whose worlds do not fit into a word.
 //!
 //! The visited set stores a 64-bit fingerprint of each world. Two worlds may share one, with the probability that
-//! [`expected_collisions`] gives; the report says so. Only records support symmetry reduction (`symmetry`) and
-//! partial-order reduction (`por`).
+//! [`expected_collisions`] gives; the report says so. Only records support symmetry reduction (`symmetry`).
 //!
 //! | module | job |
 //! | --- | --- |
@@ -25,7 +24,6 @@ mod expand;
 mod fingerprints;
 mod listing;
 mod observed;
-mod por;
 mod record;
 mod releases;
 mod share;
@@ -46,7 +44,6 @@ use super::space::{Arrival, HOMES, Interruption, LevelEnd, LevelWorker, RestartR
 use super::steps::Usage;
 use super::visited::{Slots, VisitedSet};
 use super::worker::{SharedState, WorkerExit, WorkerState};
-use crate::Options;
 use crate::cache::Tally;
 use crate::progress::Progress;
 use chunk::Chunk;
@@ -54,7 +51,6 @@ pub(super) use dead::DeadPackets;
 use dead::{AfterLevel, DeadCache};
 pub(crate) use deltas::{Deltas, ListedWorlds, WorldSteps};
 use expand::Batch;
-use por::StepSummaries;
 pub(crate) use record::RecordLayout;
 use releases::Releaser;
 use share::{Outgoing, Share};
@@ -64,7 +60,7 @@ use std::io;
 pub(crate) use steps::{Delta, NONE};
 use steps::{StepBuilder, StepTable};
 use symmetry::{ClassFingerprinter, Classes, Columns, Renamings, Symmetry, SymmetrySums};
-use verdi_machine::{IndexedWorld, Influences, Mover, Shape};
+use verdi_machine::{IndexedWorld, Mover, Shape};
 
 /// The expected number of pairs among `worlds` distinct worlds that share a fingerprint. Each pair does with
 /// probability `2^-64`.
@@ -95,7 +91,6 @@ pub(super) struct Flat<'a> {
     shape: &'a Shape,
     symmetry: Symmetry,
     table: VisitedSet<u64>,
-    influences: Option<&'a Influences>,
     /// Given if the search takes dead packets out of flight.
     dead: Option<&'a DeadPackets<'a>>,
     /// Given if other processes have a part of the worlds.
@@ -109,7 +104,6 @@ impl<'a> Flat<'a> {
     /// There is no address space for the visited set.
     pub(super) fn new(
         memo: &'a Memo<'a>,
-        options: &'a Options,
         (symmetry, strategy): (&attempts::Symmetry, SymmetryStrategy),
         memory_max: u64,
     ) -> io::Result<Self> {
@@ -120,8 +114,8 @@ impl<'a> Flat<'a> {
             SymmetryStrategy::Columns(links) => Classes::Columns(Columns::new(model, groups, links)),
         };
         let symmetry = Symmetry::new(classes, symmetry.counts_all && strategy != SymmetryStrategy::None);
-        let (table, influences) = (VisitedSet::new(HOMES, memory_max)?, options.influences.as_deref());
-        Ok(Self { memo, shape: model.shape(), symmetry, table, influences, dead: None, share: None })
+        let table = VisitedSet::new(HOMES, memory_max)?;
+        Ok(Self { memo, shape: model.shape(), symmetry, table, dead: None, share: None })
     }
 
     /// The same search without dead packets.
@@ -146,9 +140,8 @@ impl<'a> Flat<'a> {
             symmetry: &self.symmetry,
             slots: self.table.slots(),
             shared,
-            influences: self.influences,
             dead,
-            keeps_steps: self.dead.is_some() || self.influences.is_some(),
+            keeps_steps: self.dead.is_some(),
             is_symmetric: !self.symmetry.is_trivial(),
             share: self.share.as_ref(),
         }
@@ -307,7 +300,6 @@ pub(crate) struct Worker {
     pub(in crate::fast) local: WorkerState,
     steps: StepTable,
     usage: Usage,
-    summaries: StepSummaries,
     symmetry: SymmetrySums,
     dead: DeadCache,
     pending: Vec<Successor>,
@@ -328,7 +320,6 @@ impl Worker {
             local: WorkerState::new(shape, records_parents),
             steps: StepTable::default(),
             usage: Usage::default(),
-            summaries: StepSummaries::default(),
             symmetry: SymmetrySums::default(),
             dead: DeadCache::default(),
             pending: Vec::new(),
@@ -368,11 +359,9 @@ struct ExpansionContext<'a> {
     symmetry: &'a Symmetry,
     slots: Slots<'a, u64>,
     shared: &'a SharedState,
-    /// Given if the search uses partial-order reduction.
-    influences: Option<&'a Influences>,
     /// Given if the search takes dead packets out of flight.
     dead: Option<&'a DeadPackets<'a>>,
-    /// Whether one of these two is planned, even if it does nothing so far.
+    /// Whether that is planned, even if it does nothing so far.
     keeps_steps: bool,
     /// Whether it uses symmetry reduction.
     is_symmetric: bool,
@@ -382,7 +371,7 @@ struct ExpansionContext<'a> {
 
 impl ExpansionContext<'_> {
     fn step_builder(&self) -> StepBuilder<'_> {
-        // Reductions look at the effects of steps, and keep what they have learned.
+        // The search for dead packets looks at the effects of steps, and keeps what it has learned.
         let only_counts = self.shared.skips_successors && !self.keeps_steps;
         StepBuilder {
             memo: self.memo,

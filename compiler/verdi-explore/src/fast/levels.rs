@@ -8,8 +8,6 @@ use super::counterexamples::rebuild;
 use super::crew::{Crew, wait_until};
 use super::disk::{Disk, ParentLog};
 use super::futile::FutileSteps;
-use super::guide::{Compass, Guide};
-use super::local_steps::LocalSteps;
 use super::overflow::Overflow;
 use super::pace::LevelProgress;
 use super::search_result::SearchResult;
@@ -43,8 +41,6 @@ pub(super) struct Settings<'a> {
     /// Parents are recorded up to this many worlds. While they are, the search is sequential, so that
     /// counterexamples do not depend on the number of workers.
     pub(super) parents_max: u64,
-    /// Leads the search to what another one has found.
-    pub(super) guide: Option<&'a Arc<Guide>>,
     /// Whether the search can end.
     pub(super) done: &'a dyn Fn(&Tally) -> bool,
 }
@@ -107,22 +103,12 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             is_stopped: AtomicBool::new(false),
             properties: settings.shape.properties.clone(),
             workers: settings.workers,
-            distance: 0,
             worlds_per_worker: u64::MAX,
             skips_successors: false,
             level: LevelProgress::default().into(),
         };
-        let worker = |_| {
-            let mut worker = space.worker(records_parents);
-            let local = worker.local();
-            local.compass = settings.guide.cloned().map(Compass::new);
-            if space.memo().local_steps.is_some() {
-                local.predicates.note_goals();
-            }
-            worker
-        };
         Self {
-            workers: (0..settings.workers).map(worker).collect(),
+            workers: (0..settings.workers).map(|_| space.worker(records_parents)).collect(),
             crew: Crew::new(settings.workers),
             space,
             settings,
@@ -194,18 +180,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         }
         let log = self.disk.map(Disk::into_parents).unwrap_or_default();
         let parents = self.workers[0].local().parents.take().map(|recent| log.with_recent(recent));
-        let guide = if parents.is_some() { None } else { Guide::new(self.space.memo(), &self.tally) };
-        let is_large = self.begun_with > self.settings.options.parents_max;
-        SearchResult {
-            tally: self.tally,
-            coverage,
-            stats,
-            worlds: self.worlds,
-            is_large,
-            parents,
-            traced: self.traced,
-            guide,
-        }
+        SearchResult { tally: self.tally, coverage, stats, worlds: self.worlds, parents, traced: self.traced }
     }
 
     /// Explores level by level, from the initial world or from a saved level. Returns what ended the search early, if anything did.
@@ -316,9 +291,8 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         level
     }
 
-    /// Tells the workers how far the new worlds are. Those at the bound on depth are checked, but their steps are not taken.
+    /// Worlds at the bound on depth are checked, but their steps are not taken.
     fn begin_level(&mut self) {
-        self.shared.distance = self.levels;
         let new: u64 = self.workers[0].new_worlds().iter().map(LevelChunk::unexpanded).sum();
         let elsewhere = self.link.as_ref().map_or(0, |link| link.elsewhere.visited);
         self.begun_with = self.shared.visited.load(Ordering::Relaxed) + elsewhere - new;
@@ -352,10 +326,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             self.shared.add_visited(local);
             tally.absorb(&mut local.tally);
         }
-        // A search that is led to something may leave out all worlds of a chunk.
         level.retain(|chunk| chunk.unexpanded() > 0);
-        let known = || self.space.memo().local_steps.as_ref().map(LocalSteps::counts).unwrap_or_default();
-        tally.goals.iter_mut().flatten().for_each(|goal| goal.end(self.levels, known()));
         level.append(&mut self.next_portion()?);
         self.measure(&level);
         self.merge(tally, interruption)?;
@@ -668,7 +639,6 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             distinct: u128::from(self.settings.options.worlds_max.map_or(visited, |max| visited.min(max)))
                 + self.tally.omitted,
             transitions: self.tally.transitions,
-            reduced: self.tally.reduced,
             dead_packets: self.tally.dead_packets,
             omitted: self.tally.omitted,
             skipped_futile: self.space.memo().futile.as_ref().is_some_and(FutileSteps::has_met_any),

@@ -1,6 +1,5 @@
 use super::checkpoint::{CheckpointError, WordReader, WordWriter};
 use super::futile::FutileSteps;
-use super::local_steps::LocalSteps;
 use super::queues::Queues;
 use super::symmetry_guard::SymmetryGuard;
 use crate::{Options, StopReason};
@@ -23,8 +22,6 @@ pub(super) struct Memo<'p> {
     pub(super) is_crowded: bool,
     /// The variables of the initial world, if a rule leads from there to the first worlds.
     unstarted: Option<u32>,
-    /// The steps of single nodes, if they are noted for a [`Guide`](super::guide::Guide).
-    pub(super) local_steps: Option<LocalSteps>,
     /// Given if the search leaves out futile steps.
     pub(super) futile: Option<FutileSteps>,
     /// Given if the search may use symmetry. `model` is then that of the guard.
@@ -46,15 +43,9 @@ impl<'p> Memo<'p> {
             queues: Queues::new(nodes),
             is_crowded,
             unstarted: shape.start.and_then(|_| Some(model.initial().ok()?.vars)),
-            local_steps: None,
             guard: None,
             driven: RwLock::default(),
         }
-    }
-
-    /// The same, but the steps of single nodes are noted.
-    pub(super) fn with_local_steps(model: &'p dyn IndexedModel, options: &Options) -> Self {
-        Self { local_steps: Some(LocalSteps::new(model.shape())), ..Self::new(model, options) }
     }
 
     /// The same for a search that uses symmetry.
@@ -88,8 +79,7 @@ impl<'p> Memo<'p> {
     /// The approximate size of the model and of all that is remembered, in bytes.
     pub(super) fn bytes(&self) -> u64 {
         let driven = self.driven.read().unwrap_or_else(PoisonError::into_inner).len();
-        let local_steps = self.local_steps.as_ref().map_or(0, LocalSteps::bytes);
-        driven as u64 * 128 + self.model.bytes() + self.queues.bytes() + local_steps
+        driven as u64 * 128 + self.model.bytes() + self.queues.bytes()
     }
 
     /// Writes everything that has an id: the tables of the model, then the contents of queues.

@@ -7,8 +7,8 @@ use super::memo::Memo;
 use super::packed::{Census, Packed, widen_chunk};
 use super::space::StateSpace;
 use super::word::Word;
+use crate::Stats;
 use crate::progress::Progress;
-use crate::{Options, Stats};
 
 /// After so many keys were moved, the clock is read.
 const KEYS_PER_CHECK: usize = 1 << 14;
@@ -32,12 +32,10 @@ pub(super) fn widen<'a>(
 pub(super) fn into_records<'a>(
     search: PausedSearch<Packed<'_, u128>>,
     memo: &'a Memo<'a>,
-    options: &'a Options,
     memory_max: u64,
     progress: &mut Progress<'_>,
 ) -> Option<PausedSearch<Flat<'a>>> {
-    let records =
-        Flat::new(memo, options, (&Symmetry::default(), SymmetryStrategy::None), memory_max).ok()?;
+    let records = Flat::new(memo, (&Symmetry::default(), SymmetryStrategy::None), memory_max).ok()?;
     let key = |packed: &Packed<'_, u128>, key| flat::key_of(memo, &packed.world_of(key));
     let chunk = |packed: &Packed<'_, u128>, chunk| flat::chunk_of(memo, packed.worlds_of(chunk));
     convert(search, records, key, chunk, memory_max, progress)

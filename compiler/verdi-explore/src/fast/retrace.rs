@@ -1,25 +1,19 @@
 //! Finds the runs to what a search found that recorded no parents.
 
-use super::attempts::{Storage, plan};
 use super::checkpoint::{CheckpointError, Checkpoints};
 use super::levels::Settings;
 use super::search::search;
 use super::search_result::SearchResult;
 use crate::cache::Tally;
-use crate::plan::Feature;
 use crate::progress::Progress;
 use crate::{Coverage, DeadPacketUse, Options, Phase, StopReason};
-use std::sync::Arc;
 use verdi_core::PropertyId;
 use verdi_machine::{IndexedModel, Shape};
 
 /// Searches again, sequentially, and records parents. `make` returns the model without ids; the runs are those of the
 /// model that is returned.
-///
-/// Runs do not depend on how the first search was done. So if that one was small, this one repeats it. If it was large but noted no way to what
-/// it found, because others shared it or it was resumed, another one does first.
 pub(super) fn retrace<'m>(
-    first: &mut SearchResult,
+    first: &SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     shape: &Shape,
     options: &Options,
@@ -32,7 +26,7 @@ pub(super) fn retrace<'m>(
         _ => DeadPacketUse::TakeOut,
     };
     let options = Options { dead_packets, ..options.clone() };
-    // A search on the disk can neither be led nor leave out interchangeable nodes, so it may come upon another run first.
+    // A search on the disk cannot leave out interchangeable nodes, so it may come upon another run first.
     let in_memory = search_again(first, make, shape, &Options { disk: None, ..options.clone() }, progress)?;
     if options.disk.is_none()
         || in_memory.1.coverage != Coverage::Stopped(StopReason::Memory)
@@ -45,7 +39,7 @@ pub(super) fn retrace<'m>(
 }
 
 fn search_again<'m>(
-    first: &mut SearchResult,
+    first: &SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     shape: &Shape,
     options: &Options,
@@ -53,29 +47,8 @@ fn search_again<'m>(
 ) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
     let found = &first.tally;
     let done = |tally: &Tally| tally.covers(found);
-    let sequential = Settings { shape, options, workers: 1, parents_max: u64::MAX, guide: None, done: &done };
-    let mut again = |settings: &Settings<'_>| {
-        let model = make();
-        let result = search(&*model, settings, progress, &mut Checkpoints::new(Vec::new()), None)?;
-        Ok::<_, CheckpointError>((model, result))
-    };
-    if first.is_large
-        && options.dead_packets == DeadPacketUse::Keep
-        && plan(shape, options, Storage::Memory).uses(Feature::Guide)
-    {
-        let guide = match first.guide.take() {
-            Some(guide) => Some(guide),
-            None => {
-                let parallel = Settings { workers: options.workers.max(1), parents_max: 0, ..sequential };
-                again(&parallel)?.1.guide
-            }
-        };
-        if let Some(guide) = guide {
-            let led = again(&Settings { guide: Some(&Arc::new(guide)), ..sequential })?;
-            if led.1.tally.covers(found) {
-                return Ok(led);
-            }
-        }
-    }
-    again(&sequential)
+    let sequential = Settings { shape, options, workers: 1, parents_max: u64::MAX, done: &done };
+    let model = make();
+    let result = search(&*model, &sequential, progress, &mut Checkpoints::new(Vec::new()), None)?;
+    Ok((model, result))
 }

@@ -112,9 +112,6 @@ fn begin<'a, 'w, S: StateSpace>(
     let disk = settings.options.disk.clone().map(Disk::new);
     #[expect(clippy::redundant_closure, reason = "it adapts the lifetime of the trait object")]
     let link = peers.map(|peers| Link::new(peers));
-    if let Some(steps) = &space.memo().local_steps {
-        steps.begin(restored.is_none());
-    }
     let mut levels = Levels::new(space, settings, progress, checkpoints, records_parents);
     levels.link = link;
     disk.into_iter().for_each(|disk| levels.use_disk(disk));

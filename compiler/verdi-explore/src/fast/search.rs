@@ -11,7 +11,6 @@ use super::run;
 use super::search_result::SearchResult;
 use super::space::{RestartReason, StateSpace};
 use super::symmetry_guard::SymmetryGuard;
-use crate::plan::Feature;
 use crate::progress::Progress;
 use crate::tuning::WORTHWHILE_FROM;
 use crate::{Coverage, DeadPacketUse, Options, StopReason};
@@ -38,10 +37,7 @@ pub(super) fn search(
     for attempt in attempts(&plan, &options) {
         let options = &Options { worlds_max: attempt.gives_way_at.or(options.worlds_max), ..options.clone() };
         let guard = SymmetryGuard::new(model, &attempt.symmetry.groups, options);
-        let memo = match plan.uses(Feature::Guide) && !attempt.takes_out_dead {
-            true => Memo::with_local_steps(model, options),
-            false => Memo::guarded(&guard, options),
-        };
+        let memo = Memo::guarded(&guard, options);
         let settings = &Settings { options, ..*settings };
         let ended = match attempt.takes_out_dead {
             true => without_dead_packets(model, &memo, &attempt, settings, progress, checkpoints)?,
@@ -77,21 +73,18 @@ fn with_all_packets(
     if let Some(saved) = &mut saved {
         memo.load_queues(&mut saved.body)?;
     }
-    let (options, memory) = (settings.options, memory_of(settings.options));
+    let memory = memory_of(settings.options);
     let is_in_words =
         !may_begin_in::<Flat<'_>>(saved.as_ref()) && !attempt.encodings.contains(&Encoding::Words);
     for encoding in is_in_words.then_some(&Encoding::Words).into_iter().chain(&attempt.encodings) {
         let result = match *encoding {
             Encoding::Words => in_words(memo, settings, progress, checkpoints, &mut saved)?,
-            Encoding::Records(strategy) => {
-                match Flat::new(memo, options, (&attempt.symmetry, strategy), memory) {
-                    Ok(space) if may_begin_in::<Flat<'_>>(saved.as_ref()) => {
-                        run::to_end(space, settings, progress, checkpoints, saved.take().map(|it| it.body))?
-                            .ok()
-                    }
-                    _ => None,
+            Encoding::Records(strategy) => match Flat::new(memo, (&attempt.symmetry, strategy), memory) {
+                Ok(space) if may_begin_in::<Flat<'_>>(saved.as_ref()) => {
+                    run::to_end(space, settings, progress, checkpoints, saved.take().map(|it| it.body))?.ok()
                 }
-            }
+                _ => None,
+            },
         };
         if result.is_some() {
             return Ok(result);
@@ -125,7 +118,7 @@ fn without_dead_packets(
     let mut encodings = encodings.iter().peekable();
     while let Some(Encoding::Records(strategy)) = encodings.peek()
         && !dead.is_hopeless()
-        && let Ok(space) = Flat::new(memo, options, (symmetry, *strategy), memory)
+        && let Ok(space) = Flat::new(memo, (symmetry, *strategy), memory)
     {
         match run::to_end(space.without(&dead), settings, progress, checkpoints, None)? {
             Ok(mut result) => {
@@ -157,7 +150,6 @@ fn is_worthwhile(
         options: &few,
         workers: 1,
         parents_max: few.parents_max,
-        guide: None,
         done: &|_| false,
     };
     let all = search(model, &settings, progress, &mut Checkpoints::new(Vec::new()), None);
@@ -209,8 +201,7 @@ fn in_words(
         Some(Err(outgrown)) => outgrown,
         None => None,
     };
-    let in_records =
-        outgrown.and_then(|it| outgrown::into_records(*it, memo, settings.options, memory, progress));
+    let in_records = outgrown.and_then(|it| outgrown::into_records(*it, memo, memory, progress));
     Ok(in_records.and_then(|search| run::continued(search, settings, progress, checkpoints).ok()))
 }
 

@@ -1,7 +1,6 @@
 //! What a search has found, and how far it came.
 
 use super::disk::ParentLog;
-use super::guide::Guide;
 use crate::cache::Tally;
 use crate::findings::Findings;
 use crate::progress::Progress;
@@ -16,14 +15,10 @@ pub(super) struct SearchResult {
     pub(super) stats: Stats,
     /// The number of worlds after each level that was completed.
     pub(super) worlds: Vec<u64>,
-    /// Whether there were too many worlds to record parents, whether it did or not.
-    pub(super) is_large: bool,
     /// The parents of all worlds; `None` if there were too many worlds to record them.
     pub(super) parents: Option<ParentLog>,
     /// What was found while parents were still recorded, and its runs, if these were kept.
     pub(super) traced: Option<(Tally, Findings)>,
-    /// The way to what was found, if parents were not recorded but the search noted enough.
-    pub(super) guide: Option<Guide>,
 }
 
 impl SearchResult {
@@ -32,7 +27,7 @@ impl SearchResult {
     pub(super) fn recall(&mut self, mut begun: Tally) {
         if matches!(self.coverage, Coverage::Stopped(_)) && !self.tally.covers(&begun) {
             self.tally.absorb(&mut begun);
-            (self.parents, self.guide) = (None, None);
+            self.parents = None;
         }
     }
 
@@ -44,10 +39,8 @@ impl SearchResult {
             coverage: Coverage::Stopped(reason),
             stats,
             worlds: Vec::new(),
-            is_large: false,
             parents: None,
             traced: None,
-            guide: None,
         }
     }
 }
@@ -61,13 +54,11 @@ mod tests {
     fn a_search_that_begins_again_forgets_nothing() {
         let tally = |found: [bool; 2]| Tally {
             transitions: 0,
-            reduced: 0,
             dead_packets: 0,
             omitted: 0,
             answers: found
                 .map(|found| found.then_some(Finding { world: 7, choice: None, fault: None }))
                 .into(),
-            goals: vec![None; 2],
             undecided: vec![false; 2],
             fault: None,
             held_back: Vec::new(),
@@ -81,10 +72,8 @@ mod tests {
             coverage: stopped,
             stats: Stats::default(),
             worlds: Vec::new(),
-            is_large: false,
             parents: None,
             traced: None,
-            guide: None,
         };
         result.recall(tally([true, false]));
         assert!(result.tally.answers.iter().all(Option::is_some));

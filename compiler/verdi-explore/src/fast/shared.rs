@@ -174,7 +174,7 @@ fn search(
     }
     // Processes tell each other if an encoding does not work, so all of them take the same.
     while let Some(Encoding::Records(strategy)) = encodings.pop()
-        && let Ok(space) = Flat::new(&memo, options, (&symmetry, strategy), memory_of(options))
+        && let Ok(space) = Flat::new(&memo, (&symmetry, strategy), memory_of(options))
     {
         let space = space.shared(place, anchors, &symmetry.groups);
         let mut checkpoints = files.checkpoints(encodings.len() as u8);

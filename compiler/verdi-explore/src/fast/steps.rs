@@ -47,7 +47,7 @@ impl Memo<'_> {
             } else {
                 let update = updates.next_if(|_| at == next).map(|(_, update)| update);
                 next = updates.peek().map_or(usize::MAX, |(at, _)| *at);
-                self.classify(firing, state, update, only_counted)
+                self.classify(firing, update, only_counted)
             };
             take(firing, step)?;
         }
@@ -73,7 +73,7 @@ impl Memo<'_> {
             chosen.choice = choice;
             match may_loop && update == Ok(Update::default()) {
                 true => take(&chosen, Step::SelfLoop)?,
-                false => take(&chosen, self.classify(firing, state, Some(update), false))?,
+                false => take(&chosen, self.classify(firing, Some(update), false))?,
             }
         }
         Ok(())
@@ -86,13 +86,7 @@ impl Memo<'_> {
 
     /// The step of a firing that is no self-loop. It has no `update` if that would be empty.
     #[inline(never)]
-    fn classify(
-        &self,
-        firing: &Firing,
-        state: u32,
-        update: Option<Result<Update, Fault>>,
-        only_counted: bool,
-    ) -> Step {
+    fn classify(&self, firing: &Firing, update: Option<Result<Update, Fault>>, only_counted: bool) -> Step {
         let shape = self.model.shape();
         let mut update = match update {
             None if shape.never_allows(firing) => return Step::Disabled,
@@ -101,9 +95,6 @@ impl Memo<'_> {
             Some(Ok(update)) => update,
             Some(Err(fault)) => return Step::Fault(fault),
         };
-        if let (Some(steps), Some(node), Some(after)) = (&self.local_steps, firing.target, update.state) {
-            steps.add(shape.kinds[node as usize], state, after);
-        }
         let Some(futile) = &self.futile else { return Step::Change(update) };
         futile.keep_packets(firing, &mut update);
         futile.wasted_bound(shape, firing, &update).map_or(Step::Change(update), Step::Futile)

@@ -1,6 +1,5 @@
 //! What a worker keeps whatever its worlds look like, and what workers share while they expand a level.
 
-use super::guide::Compass;
 use super::overflow::Overflow;
 use super::pace::{LevelProgress, Pace};
 use super::queues::QueueCache;
@@ -40,8 +39,6 @@ pub(super) struct WorkerState {
     weight: u64,
     /// Whether anything is enabled in the current world.
     pub(super) enabled: bool,
-    /// Whether anything faults in the current world.
-    faulted: bool,
     /// Whether the check's constraint keeps the current world from being expanded.
     pub(super) constrained: bool,
     /// Whether the constraint has forbidden a step in an earlier level.
@@ -50,8 +47,6 @@ pub(super) struct WorkerState {
     held_back: u64,
     pub(super) conditions: Conditions,
     pub(super) queues: QueueCache,
-    /// Given if the search is led to what another one has found.
-    pub(super) compass: Option<Compass>,
     pub(super) pace: Pace,
 }
 
@@ -69,13 +64,11 @@ impl WorkerState {
             transitions: 0,
             weight: 1,
             enabled: false,
-            faulted: false,
             constrained: false,
             is_constraint_felt: false,
             held_back: 0,
             conditions: Conditions::new(shape),
             queues: QueueCache::default(),
-            compass: None,
             pace: Pace::new(),
         }
     }
@@ -108,20 +101,6 @@ impl WorkerState {
             + self.conditions.bytes()
             + self.queues.bytes()
             + self.observers.as_ref().map_or(0, ObserverCache::bytes)
-    }
-
-    /// Whether a new world may lead to what is looked for. One that does not is only counted.
-    #[inline]
-    pub(super) fn leads_on(
-        &mut self,
-        shared: &SharedState,
-        model: &dyn IndexedModel,
-        view: &impl WorldView,
-    ) -> bool {
-        let Some(compass) = &mut self.compass else { return true };
-        let leads_on = compass.leads_on(shared.distance, model, view);
-        self.uncounted += u64::from(!leads_on);
-        leads_on
     }
 
     /// The number of the next new world.
@@ -216,7 +195,6 @@ impl WorkerState {
     pub(super) fn rule_fault(&mut self, kinds: &[PropertyKind], rule: RuleId, fault: Fault) {
         self.enabled = true;
         if !self.constrained {
-            self.faulted = true;
             let finding = Finding { fault: Some((fault, FaultSite::Rule(rule))), ..self.finding(None) };
             self.tally.fault(kinds, &finding);
         }
@@ -224,7 +202,6 @@ impl WorkerState {
 
     /// Records that a step from the current world faults.
     pub(super) fn step_fault(&mut self, kinds: &[PropertyKind], choice: u32, fault: Fault) {
-        self.faulted = true;
         let finding = Finding { fault: Some((fault, FaultSite::Step)), ..self.finding(Some(choice)) };
         self.tally.fault(kinds, &finding);
     }
@@ -255,7 +232,6 @@ impl WorkerState {
         model: &dyn IndexedModel,
         view: &impl WorldView,
     ) -> bool {
-        self.faulted = false;
         let constrained = !is_allowed && self.is_excluded(shared, model, view);
         (self.transitions, self.enabled, self.constrained) = (0, false, constrained);
         constrained
@@ -268,7 +244,6 @@ impl WorkerState {
             Err(fault) => {
                 let finding = Finding { fault: Some((fault, FaultSite::Constraint)), ..self.finding(None) };
                 self.tally.fault(&shared.properties, &finding);
-                self.faulted = true;
                 true
             }
         }
@@ -288,9 +263,6 @@ impl WorkerState {
         model: &dyn IndexedModel,
         view: &impl WorldView,
     ) {
-        if self.faulted && self.predicates.notes_faults {
-            self.tally.note(&shared.properties, PropertyKind::NoFault, view.states(model.shape()));
-        }
         if self.constrained {
             self.tally.constraint |= self.enabled;
             return;
@@ -301,15 +273,12 @@ impl WorkerState {
             self.tally.transitions += u128::from(self.transitions) * u128::from(self.weight);
         }
         if self.predicates.is_dead(model, view) {
-            self.report_deadlock(shared, view.states(model.shape()));
+            self.report_deadlock(shared);
         }
     }
 
     #[cold]
-    fn report_deadlock(&mut self, shared: &SharedState, nodes: impl Iterator<Item = u32> + Clone) {
-        if self.predicates.notes_goals {
-            self.tally.note(&shared.properties, PropertyKind::NoDeadlock, nodes);
-        }
+    fn report_deadlock(&mut self, shared: &SharedState) {
         let finding = self.finding(None);
         self.tally.deadlock(&shared.properties, &finding);
     }
@@ -337,8 +306,6 @@ pub(super) struct SharedState {
     pub(super) workers: usize,
     /// How many worlds of this level there are for each worker; `u64::MAX` if one expands all.
     pub(super) worlds_per_worker: u64,
-    /// How many steps the new worlds are from the initial one.
-    pub(super) distance: u64,
     /// Whether steps are counted but not taken, because the level is at the bound on depth.
     pub(super) skips_successors: bool,
     /// For progress reports.

@@ -105,7 +105,6 @@ fn wrong_options_exit_with_2() {
         vec!["check", "examples/lock_server.verdi", "--under", "nowhere"],
         vec!["check", "examples/lock_server.verdi", "--check", "no such check"],
         vec!["check", "examples/lock_server.verdi", "--search", "sideways"],
-        vec!["check", "examples/lock_server.verdi", "--por", "on", "--engine", "interp"],
         vec!["check", "examples/lock_server.verdi", "--collapse", "drops", "--replay", "trace.json"],
         vec!["explain", "V9999"],
         vec!["stdlib", "nowhere"],
@@ -117,11 +116,28 @@ fn wrong_options_exit_with_2() {
 }
 
 #[test]
+fn por_runs_the_ordinary_search_and_says_so() {
+    let check = |flags: &[&str]| {
+        let ended =
+            verdic(&[&["check", "examples/two_phase_commit.verdi", "--no-tests", "--json"], flags].concat());
+        assert_eq!(ended.code, 0, "{flags:?}: {}{}", ended.out, ended.err);
+        ended.json()["checks"][0].clone()
+    };
+    let ordinary = check(&[]);
+    for flags in [&["--por", "on"][..], &["--por", "auto"], &["--por", "on", "--engine", "interp"]] {
+        let row = check(flags);
+        assert_eq!((&row["verdict"], &row["distinct"]), (&ordinary["verdict"], &ordinary["distinct"]));
+        assert!(row["notes"].to_string().contains("`--por` has no effect"), "{row}");
+    }
+    assert!(!ordinary["notes"].to_string().contains("--por"), "{ordinary}");
+}
+
+#[test]
 fn reductions_are_applied_or_rejected() {
     let file = "examples/two_phase_commit.verdi";
-    let ended = verdic(&["check", file, "--no-tests", "--collapse", "auto", "--por", "auto"]);
+    let ended = verdic(&["check", file, "--no-tests", "--collapse", "auto"]);
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-    assert!(ended.out.contains("the steps of some nodes were postponed"), "{}", ended.out);
+    assert!(ended.out.contains("were not explored"), "{}", ended.out);
     let check = "a lost decision blocks a participant";
     let ended = verdic(&["check", file, "--check", check, "--collapse", "drops"]);
     assert_eq!(ended.code, 2, "{}{}", ended.out, ended.err);

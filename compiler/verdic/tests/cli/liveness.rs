@@ -103,13 +103,9 @@ fn stopped_searches_are_inconclusive() {
 fn options_that_leave_out_steps_are_rejected() {
     let folder = Folder::new();
     let disk = folder.path("disk");
-    for flags in [
-        &["--simulate"][..],
-        &["--swarm"],
-        &["--collapse", "drops"],
-        &["--por", "on"],
-        &["--disk", &disk, "--memory", "2GiB"],
-    ] {
+    for flags in
+        [&["--simulate"][..], &["--swarm"], &["--collapse", "drops"], &["--disk", &disk, "--memory", "2GiB"]]
+    {
         let ended = verdic(&[&["check", LIVE], flags].concat());
         assert_eq!(ended.code, 2, "{flags:?}: {}{}", ended.out, ended.err);
         assert!(ended.err.contains("V0706"), "{flags:?}: {}", ended.err);

@@ -72,7 +72,6 @@ fn unsupported_options_are_rejected() {
         &["--search", "dfs"][..],
         &["--simulate"],
         &["--symmetry", "auto"],
-        &["--por", "on"],
         &["--max-worlds", "5"],
         &["--checkpoint", &kept],
         &["--resume", &kept],

@@ -90,7 +90,8 @@ pub(super) fn open(
         ("depth", depth),
         ("program", digest(&program.to_string())),
         ("symmetry", format!("{:?}", explore_with.symmetric)),
-        ("--por", if explore_with.influences.is_some() { "on" } else { "off" }.to_owned()),
+        // Version 0.1.0 had partial-order reduction. A search that used it cannot go on.
+        ("--por", "off".to_owned()),
         ("--count-all", if *count_all { "on" } else { "off" }.to_owned()),
     ];
     let mut checkpoints = Checkpoints::new(marks.map(|(what, value)| (what.to_owned(), value)).to_vec());

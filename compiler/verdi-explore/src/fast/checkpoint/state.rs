@@ -85,7 +85,8 @@ pub(in crate::fast) fn restore<S: StateSpace>(
 fn save_tally(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
     // The upper half is left to `save_large_counts`.
     out.word(tally.transitions as u64)?;
-    out.word(tally.reduced)?;
+    // The format has a word here that is not used.
+    out.word(0)?;
     out.flags(&tally.answers.iter().map(Option::is_some).collect::<Vec<_>>())?;
     out.flags(&tally.undecided)?;
     out.word(tally.held_back.len() as u64)?;
@@ -96,7 +97,8 @@ fn save_tally(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
 fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointError> {
     let found = |saved: bool| saved.then_some(Finding { world: 0, choice: None, fault: None });
     let properties = shape.properties.len();
-    let (transitions, reduced) = (from.word()?.into(), from.word()?);
+    let transitions = from.word()?.into();
+    let _unused = from.word()?;
     let answers = from.flags(properties)?.into_iter().map(found).collect();
     let undecided = from.flags(properties)?;
     let bounds = from.count(2)?;
@@ -104,12 +106,10 @@ fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointE
     let rest = from.flags(4)?;
     Ok(Tally {
         transitions,
-        reduced,
         // A search with a checkpoint visits all worlds that it counts, with all packets.
         omitted: 0,
         dead_packets: 0,
         answers,
-        goals: vec![None; properties],
         undecided,
         fault: found(rest[0]),
         held_back,

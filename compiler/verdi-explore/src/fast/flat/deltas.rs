@@ -1,7 +1,6 @@
 //! The steps of worlds as deltas, for a search that needs every step and has a visited set of its own.
 
 use super::listing::{Listing, Totals};
-use super::por::Ample;
 use super::record::RecordLayout;
 use super::releases::Releaser;
 use super::steps::{Delta, NONE, StepBuilder, StepKind, StepTable};
@@ -82,9 +81,7 @@ impl<'m> Deltas<'m> {
         worlds.clear();
         for record in layout.records(words).take(Listing::STEPS) {
             ahead.prefetch(&builder, steps);
-            worlds.push(
-                (has_deltas && is_wanted(record)).then(|| listing.add(&builder, steps, record, Ample::ALL)),
-            );
+            worlds.push((has_deltas && is_wanted(record)).then(|| listing.add(&builder, steps, record)));
             if listing.is_full() {
                 break;
             }

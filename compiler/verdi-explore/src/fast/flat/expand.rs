@@ -2,7 +2,6 @@
 
 use super::chunk::Chunk;
 use super::listing::{Listing, Totals};
-use super::por::Ample;
 use super::steps::StepTable;
 use super::symmetry::Depth;
 use super::view::{CurrentWorld, RecordView};
@@ -93,10 +92,7 @@ impl ExpansionContext<'_> {
                 worlds.push((admission, Totals::default()));
                 continue;
             }
-            let ample =
-                self.influences.map_or(Ample::ALL, |influences| self.ample_set(worker, record, influences));
-            worker.local.tally.reduced += u64::from(ample != Ample::ALL);
-            worlds.push((admission, listing.add(&builder, &mut worker.steps, record, ample)));
+            worlds.push((admission, listing.add(&builder, &mut worker.steps, record)));
             if listing.is_full() || self.shared.cuts_batch(&mut worker.local, done + worlds.len(), poll) {
                 break;
             }
@@ -108,9 +104,7 @@ impl ExpansionContext<'_> {
     fn needs_steps(&self, worker: &Worker, admission: Admission) -> bool {
         match admission {
             Admission::Allowed => true,
-            Admission::Excluded => {
-                !worker.local.is_constraint_felt || self.symmetry.counts_all || self.influences.is_some()
-            }
+            Admission::Excluded => !worker.local.is_constraint_felt || self.symmetry.counts_all,
             Admission::Skipped => false,
         }
     }

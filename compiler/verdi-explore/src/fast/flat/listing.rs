@@ -1,6 +1,5 @@
 //! Lists the steps of some worlds, which are then taken in one loop.
 
-use super::por::Ample;
 use super::record::RecordLayout;
 use super::steps::{ListKey, Source, StepBuilder, StepList, StepTable};
 use std::array::from_fn;
@@ -97,32 +96,20 @@ impl Listing {
         &self.steps[..self.len]
     }
 
-    /// Adds the steps of a world at some of its nodes.
+    /// Adds the steps of a world.
     #[inline(always)]
-    pub(super) fn add(
-        &mut self,
-        builder: &StepBuilder<'_>,
-        steps: &mut StepTable,
-        record: &[u32],
-        ample: Ample,
-    ) -> Totals {
-        let is_usual = ample == Ample::ALL && builder.layout.store != PacketStore::Fifo;
+    pub(super) fn add(&mut self, builder: &StepBuilder<'_>, steps: &mut StepTable, record: &[u32]) -> Totals {
+        let is_usual = builder.layout.store != PacketStore::Fifo;
         let known =
             if is_usual { write_known(builder, steps, record, &mut self.steps[self.len..]) } else { None };
-        let totals = known.unwrap_or_else(|| self.write_any(builder, steps, record, ample));
+        let totals = known.unwrap_or_else(|| self.write_any(builder, steps, record));
         self.len += totals.len as usize;
         totals
     }
 
     /// Writes the steps of any world after the others.
     #[inline(never)]
-    fn write_any(
-        &mut self,
-        builder: &StepBuilder<'_>,
-        steps: &mut StepTable,
-        record: &[u32],
-        ample: Ample,
-    ) -> Totals {
+    fn write_any(&mut self, builder: &StepBuilder<'_>, steps: &mut StepTable, record: &[u32]) -> Totals {
         let (layout, mut totals) = (builder.layout, Totals::default());
         let (vars, packets) = (record[layout.vars()], &record[layout.header_len()..]);
         let exhausted = layout.exhausted(record);
@@ -133,13 +120,12 @@ impl Listing {
                 self.steps.resize(2 * self.steps.len() + 1024, 0);
             }
         };
-        for node in (0..builder.sources(steps, vars).nodes.len()).filter(|node| ample.has(*node as u32)) {
+        for node in 0..builder.sources(steps, vars).nodes.len() {
             let source = builder.sources(steps, vars).nodes[node];
             add(steps, source);
         }
         let mut add_packet = |packet: u32, is_head: bool| {
-            let is_taken = ample == Ample::ALL || ample.has(builder.memo.model.ends(packet).1);
-            let mut next = is_taken.then(|| builder.packet_source(steps, (vars, packet), is_head));
+            let mut next = Some(builder.packet_source(steps, (vars, packet), is_head));
             while let Some(source) = next {
                 add(steps, source);
                 next = steps.source_after(source);

@@ -235,10 +235,6 @@ impl ExpansionContext<'_> {
             let (delta, start) = (&steps.deltas[successor.delta as usize], chunk.words.len());
             self.append_successor((steps, dead), words, *successor, &mut chunk.words);
             let view = RecordView { context: self, record: &chunk.words[start..] };
-            if !local.leads_on(self.shared, self.memo.model, &view) {
-                chunk.words.truncate(start);
-                continue;
-            }
             let number = local.add_world(successor.parent, delta.choice);
             chunk.fingerprints.push(successor.fingerprint);
             chunk.worlds += 1;
@@ -253,9 +249,6 @@ impl ExpansionContext<'_> {
     /// Adds a new world that is built already, and evaluates the properties.
     fn add_world(&self, worker: &mut Worker, (record, fingerprint): (&[u32], u64), parent: u32, choice: u32) {
         let view = RecordView { context: self, record };
-        if !worker.local.leads_on(self.shared, self.memo.model, &view) {
-            return;
-        }
         let chunk = open_chunk(&mut worker.new_worlds, self.shared, &worker.local);
         let number = worker.local.add_world(parent, choice);
         chunk.words.extend_from_slice(record);

@@ -103,11 +103,9 @@ impl Results {
     fn to_bytes(&self) -> Vec<u8> {
         let Tally {
             transitions,
-            reduced,
             dead_packets,
             omitted,
             answers,
-            goals: _,
             undecided,
             fault,
             held_back,
@@ -117,7 +115,7 @@ impl Results {
         } = &self.tally;
         let Elsewhere { visited, queue, bytes } = self.elsewhere;
         let interruption = self.interruption.map_or(0, |interruption| u64::from(number(interruption)) + 1);
-        let small = [*reduced, *dead_packets, visited, queue, bytes, interruption].map(u64::to_le_bytes);
+        let small = [*dead_packets, visited, queue, bytes, interruption].map(u64::to_le_bytes);
         let large = [*transitions, *omitted].map(u128::to_le_bytes);
         let flags = answers.iter().map(Option::is_some).chain(undecided.iter().copied());
         let flags = flags.chain([fault.is_some(), *packets, *depth, *constraint, self.saves]);
@@ -128,7 +126,7 @@ impl Results {
     /// Reads what [`Self::to_bytes`] wrote and the kind of the message. Only the existence of findings is known.
     fn from_bytes(shape: &Shape, message: &[u8]) -> Option<Self> {
         let (&RESULTS, message) = message.split_last()? else { return None };
-        let (numbers, rest) = message.split_at_checked(6 * size_of::<u64>())?;
+        let (numbers, rest) = message.split_at_checked(5 * size_of::<u64>())?;
         let (transitions, rest) = rest.split_first_chunk()?;
         let (omitted, flags) = rest.split_first_chunk()?;
         let mut numbers = numbers.as_chunks().0.iter().map(|number| u64::from_le_bytes(*number));
@@ -136,7 +134,7 @@ impl Results {
         let mut tally = Tally::new(shape);
         (tally.transitions, tally.omitted) =
             (u128::from_le_bytes(*transitions), u128::from_le_bytes(*omitted));
-        (tally.reduced, tally.dead_packets) = (next()?, next()?);
+        tally.dead_packets = next()?;
         let elsewhere = Elsewhere { visited: next()?, queue: next()?, bytes: next()? };
         let interruption = next()?.checked_sub(1).map(|number| interruption(number as u8));
         let mut flags = flags.iter().map(|flag| *flag != 0);

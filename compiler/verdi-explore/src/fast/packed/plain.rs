@@ -19,7 +19,6 @@ impl<W: Word> ExpansionContext<'_, W> {
             || self.shape.has_prompt_answers
             || self.shape.packets == PacketStore::Fifo
             || self.shared.skips_successors
-            || worker.sink.local.compass.is_some()
             || worker.sink.local.predicates.asks_when_expanded())
     }
 

@@ -204,16 +204,7 @@ impl<W: Word> ExpansionContext<'_, W> {
     pub(super) fn insert_pending(&self, sink: &mut Sink<W>) -> Result<(), Halted> {
         let mut pending = std::mem::take(&mut sink.pending);
         let new = self.slots.retain_new(&mut pending, |successor| successor.key);
-        if sink.local.compass.is_none() {
-            self.add_successors(sink, &pending[..new]);
-        } else {
-            for successor in &pending[..new] {
-                let view = PackedView { context: self, word: successor.word };
-                if sink.local.leads_on(self.shared, self.memo.model, &view) {
-                    self.add_successors(sink, std::slice::from_ref(successor));
-                }
-            }
-        }
+        self.add_successors(sink, &pending[..new]);
         pending.drain(..new);
         sink.pending = pending;
         if sink.pending.is_empty() {

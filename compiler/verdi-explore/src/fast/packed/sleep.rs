@@ -12,7 +12,7 @@
 //! are the same as without sleep sets.
 //!
 //! Two plain steps of different nodes commute if neither changes the variables or takes packets out of a set, and `a` neither sends nor
-//! needs the packet that drives `b`. All of this assumes that `b(p)` is expanded, so nothing sleeps if there is a constraint or a guide.
+//! needs the packet that drives `b`. All of this assumes that `b(p)` is expanded, so nothing sleeps if there is a constraint.
 
 use crate::fast::word::Word;
 use indexmap::IndexSet;
