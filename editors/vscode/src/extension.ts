@@ -22,7 +22,9 @@ export async function activate(context: ExtensionContext): Promise<void> {
   };
   context.subscriptions.push(
     commands.registerCommand('verdi.restart', restart),
-    workspace.onDidChangeConfiguration((change) => (change.affectsConfiguration('verdi.path') ? restart() : undefined)),
+    workspace.onDidChangeConfiguration((change) =>
+      change.affectsConfiguration('verdi.path') ? restart() : undefined,
+    ),
   );
   await start();
 }
@@ -71,7 +73,10 @@ function announce(report: Report): void {
 }
 
 function show(report: Report): void {
-  panel ??= window.createWebviewPanel('verdi.report', 'Verdi', { viewColumn: ViewColumn.Beside, preserveFocus: true });
+  panel ??= window.createWebviewPanel('verdi.report', 'Verdi', {
+    viewColumn: ViewColumn.Beside,
+    preserveFocus: true,
+  });
   panel.onDidDispose(() => {
     panel = undefined;
   });
@@ -84,7 +89,10 @@ const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceA
 
 /** The report as a page without scripts. The chart is an image, so nothing in it can run either. */
 function page({ text, chart }: Report): string {
-  const image = chart === null ? '' : `<img alt="" src="data:image/svg+xml;base64,${Buffer.from(chart).toString('base64')}">`;
+  const image =
+    chart === null
+      ? ''
+      : `<img alt="" src="data:image/svg+xml;base64,${Buffer.from(chart).toString('base64')}">`;
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

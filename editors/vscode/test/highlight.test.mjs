@@ -21,15 +21,24 @@ function programs(folder) {
     .map((name) => join(path, name));
 }
 
-const PROGRAMS = ['examples', 'stdlib', 'tests/contract', 'tests/suite/lang', 'tests/suite/net'].flatMap(programs);
+const PROGRAMS = ['examples', 'stdlib', 'tests/contract', 'tests/suite/lang', 'tests/suite/net'].flatMap(
+  programs,
+);
 
 /** The comments, strings, numbers, words and marks of a line, as far as its characters tell. */
-const WORDS = /(?<doc>\/\/\/(?!\/).*)|(?<comment>\/\/.*)|(?<string>"(?:\\.|[^"\\])*")|(?<number>\b\d\w*)|(?<upper>\b[A-Z]\w*)|(?<lower>\b[a-z_]\w*)|(?<mark>[^\s\w])/g;
+const WORDS =
+  /(?<doc>\/\/\/(?!\/).*)|(?<comment>\/\/.*)|(?<string>"(?:\\.|[^"\\])*")|(?<number>\b\d\w*)|(?<upper>\b[A-Z]\w*)|(?<lower>\b[a-z_]\w*)|(?<mark>[^\s\w])/g;
 
 function words(line) {
   return [...line.matchAll(WORDS)].map((found) => {
     const [kind, text] = Object.entries(found.groups).find(([, group]) => group !== undefined);
-    return { kind, text, column: found.index, before: line.slice(0, found.index), after: line.slice(found.index + text.length) };
+    return {
+      kind,
+      text,
+      column: found.index,
+      before: line.slice(0, found.index),
+      after: line.slice(found.index + text.length),
+    };
   });
 }
 
@@ -55,7 +64,8 @@ const RIGHT = {
     if (scope === undefined) return false;
     if (text === 'true' || text === 'false') return scope === 'constant.language.boolean.verdi';
     if (text === 'self') return scope === 'variable.language.verdi';
-    if (KEYWORDS.hard.includes(text) || (KEYWORDS.soft.includes(text) && mustBeKeyword(word))) return isKeyword(scope);
+    if (KEYWORDS.hard.includes(text) || (KEYWORDS.soft.includes(text) && mustBeKeyword(word)))
+      return isKeyword(scope);
     return !isKeyword(scope) || KEYWORDS.soft.includes(text);
   },
 };
@@ -87,9 +97,30 @@ test('a wrong escape is invalid', () => {
 
 test('soft keywords are names elsewhere', () => {
   const ofProofs = ['proof', 'lemma', 'uses', 'without', 'before', 'keeps', 'ghost'];
-  const ofWaits = ['call', 'await', 'of', 'within', 'until', 'sleep', 'yield', 'choose', 'choosing', 'answer'];
+  const ofWaits = [
+    'call',
+    'await',
+    'of',
+    'within',
+    'until',
+    'sleep',
+    'yield',
+    'choose',
+    'choosing',
+    'answer',
+  ];
   for (const name of [...ofProofs, ...ofWaits, 'ordered', 'quiet', 'clocks', 'fair', 'unfair']) {
-    for (const form of ['@ := 1', '@[0] := @', '@(x)', '@ - 1', '@ != x', '@ in xs', 'x.@', 'send @ to n', '[@ for x in @ if p]']) {
+    for (const form of [
+      '@ := 1',
+      '@[0] := @',
+      '@(x)',
+      '@ - 1',
+      '@ != x',
+      '@ in xs',
+      'x.@',
+      'send @ to n',
+      '[@ for x in @ if p]',
+    ]) {
       const text = form.replaceAll('@', name);
       const [line] = scopes(grammar, text);
       for (const { column } of words(text).filter((word) => word.text === name)) {
@@ -101,31 +132,31 @@ test('soft keywords are names elsewhere', () => {
 
 /** What a capture of the tree-sitter grammar is called here. */
 const SCOPES = {
-  'comment': /^comment\.line\.double-slash/,
+  comment: /^comment\.line\.double-slash/,
   'comment.documentation': /^comment\.line\.documentation/,
-  'keyword': /^(keyword|storage)\./,
+  keyword: /^(keyword|storage)\./,
   'keyword.conditional': /^keyword\.control/,
   'keyword.coroutine': /^keyword\.control/,
   'keyword.repeat': /^keyword\.control/,
   'keyword.return': /^keyword\.control/,
   'keyword.function': /^storage\.type\.function/,
   'keyword.operator': /^keyword\.operator\.word/,
-  'type': /^entity\.name\.type/,
+  type: /^entity\.name\.type/,
   'type.builtin': /^support\.type/,
-  'constructor': /^(entity\.name\.type|support\.function)/,
-  'function': /^entity\.name\.function/,
+  constructor: /^(entity\.name\.type|support\.function)/,
+  function: /^entity\.name\.function/,
   'function.call': /^entity\.name\.function/,
   'function.method': /^entity\.name\.function\.member/,
-  'module': /^entity\.name\.namespace/,
-  'label': /^entity\.name\.label/,
-  'number': /^constant\.numeric/,
-  'boolean': /^constant\.language\.boolean/,
+  module: /^entity\.name\.namespace/,
+  label: /^entity\.name\.label/,
+  number: /^constant\.numeric/,
+  boolean: /^constant\.language\.boolean/,
   'constant.builtin': /^constant\.language/,
-  'string': /^string\./,
+  string: /^string\./,
   'string.escape': /^constant\.character\.escape/,
   'character.special': /^variable\.language\.wildcard/,
-  'operator': /^keyword\.operator/,
-  'property': /^variable\.(parameter|other\.property)/,
+  operator: /^keyword\.operator/,
+  property: /^variable\.(parameter|other\.property)/,
   'variable.member': /^variable\.other\.member/,
   'variable.parameter': /^variable\./,
   'variable.builtin': /^variable\.language/,
@@ -155,7 +186,11 @@ test('the assertions about colours hold', () => {
     const text = readFileSync(path, 'utf8');
     const lines = scopes(grammar, text);
     for (const { line, column, name } of assertions(text.split('\n'))) {
-      assert.match(lines[line](column) ?? 'none', SCOPES[name], `${relative(ROOT, path)}:${line + 1}:${column + 1}`);
+      assert.match(
+        lines[line](column) ?? 'none',
+        SCOPES[name],
+        `${relative(ROOT, path)}:${line + 1}:${column + 1}`,
+      );
       checked += 1;
     }
   }

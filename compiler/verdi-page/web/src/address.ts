@@ -20,7 +20,8 @@ export interface Address {
   tab: Tab;
 }
 
-const number = (text: string | null): number | null => (text !== null && /^\d{1,9}$/.test(text) ? Number(text) : null);
+const number = (text: string | null): number | null =>
+  text !== null && /^\d{1,9}$/.test(text) ? Number(text) : null;
 
 function parsePath(text: string): Path {
   const steps = text.split('.').filter(Boolean).map(number);
@@ -68,12 +69,18 @@ export function useAddress(): { address: Address; push: Navigate; replace: Navig
     addEventListener('hashchange', follow);
     return () => removeEventListener('hashchange', follow);
   }, []);
-  const navigate = (method: 'pushState' | 'replaceState'): Navigate => (change) => {
-    const before = latest.current;
-    const hash = format({ ...before, ...(typeof change === 'function' ? change(before) : change) });
-    if (hash === format(before)) return;
-    setAddress((latest.current = parse(hash)));
-    history[method](null, '', hash);
+  const navigate =
+    (method: 'pushState' | 'replaceState'): Navigate =>
+    (change) => {
+      const before = latest.current;
+      const hash = format({ ...before, ...(typeof change === 'function' ? change(before) : change) });
+      if (hash === format(before)) return;
+      setAddress((latest.current = parse(hash)));
+      history[method](null, '', hash);
+    };
+  return {
+    address,
+    push: useCallback(navigate('pushState'), []),
+    replace: useCallback(navigate('replaceState'), []),
   };
-  return { address, push: useCallback(navigate('pushState'), []), replace: useCallback(navigate('replaceState'), []) };
 }

@@ -254,7 +254,8 @@ export interface Job {
 }
 
 /** The verdicts of a finished check, one for each property. */
-export const rowsOf = (job: Job | null): Row[] => (job?.result?.found as { checks: Row[] } | undefined)?.checks ?? [];
+export const rowsOf = (job: Job | null): Row[] =>
+  (job?.result?.found as { checks: Row[] } | undefined)?.checks ?? [];
 
 export interface Questions {
   program: [Record<string, never>, Program];
@@ -272,7 +273,10 @@ export interface Questions {
 }
 
 /** Asks the server, or the file that the page was saved in. An error has the message that it answered. */
-export async function ask<Q extends keyof Questions>(name: Q, question: Questions[Q][0]): Promise<Questions[Q][1]> {
+export async function ask<Q extends keyof Questions>(
+  name: Q,
+  question: Questions[Q][0],
+): Promise<Questions[Q][1]> {
   if (saved) return answerFromFile(saved, name, question);
   let response: Response;
   try {

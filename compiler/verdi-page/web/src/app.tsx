@@ -35,11 +35,13 @@ export function App() {
   });
   const show = (run: Run) => push({ ...run, at: null, tab: 'explore' });
   const own: Model = { check, under: null, bounds: [] };
-  const open = (steps: Step[]) => ask('path', { ...own, steps }).then(({ path }) => show({ ...own, path }), setError);
+  const open = (steps: Step[]) =>
+    ask('path', { ...own, steps }).then(({ path }) => show({ ...own, path }), setError);
 
   const view = () => {
     if (program.errors) return <Message text={program.errors} />;
-    if (program.checks.length === 0) return <Message text="This program has no checks. Add one to explore its worlds." />;
+    if (program.checks.length === 0)
+      return <Message text="This program has no checks. Add one to explore its worlds." />;
     if (address.tab === 'results') return <Results {...jobProps('check')} check={check} open={open} />;
     if (address.tab === 'ladder') return <LadderPanel {...jobProps('ladder')} show={show} />;
     if (address.tab === 'proofs') return <ProofsPanel {...jobProps('prove')} />;
@@ -47,9 +49,14 @@ export function App() {
     const { job } = jobProps('check');
     const controls = <Controls frame={frame} push={push} replace={replace} />;
     if (address.tab === 'source') {
-      const coverage = job?.version === program.version ? (job.result?.found as { coverage?: Coverage } | undefined)?.coverage : undefined;
+      const coverage =
+        job?.version === program.version
+          ? (job.result?.found as { coverage?: Coverage } | undefined)?.coverage
+          : undefined;
       const hint = saved ? null : 'Run the check under “Results” to see which lines run.';
-      const note = coverage ? 'Numbers show how often a line ran in the last search. Red lines never ran.' : hint;
+      const note = coverage
+        ? 'Numbers show how often a line ran in the last search. Red lines never ran.'
+        : hint;
       return (
         <main class="reader">
           <div class="tools">{controls}</div>
@@ -62,10 +69,22 @@ export function App() {
       if (frame.version !== program.version) return;
       push({ ...frame.model, ...taken(frame.run.path, frame.at, step) });
     };
-    return <Debugger program={program} frame={frame} controls={controls} visit={(at) => push({ at })} take={take} fail={setError} />;
+    return (
+      <Debugger
+        program={program}
+        frame={frame}
+        controls={controls}
+        visit={(at) => push({ at })}
+        take={take}
+        fail={setError}
+      />
+    );
   };
 
-  const notice = lost === null || program.errors ? opening : `The program has changed, and step ${lost} is no longer possible. The run now ends before it.`;
+  const notice =
+    lost === null || program.errors
+      ? opening
+      : `The program has changed, and step ${lost} is no longer possible. The run now ends before it.`;
   return (
     <>
       <Header checks={program.checks} address={address} push={push} />
@@ -97,7 +116,10 @@ function Failure({ error: { message }, push }: { error: Error; push: Navigate })
     <div class="error" role="alert">
       <pre>{message}</pre>
       {step === undefined ? null : (
-        <button type="button" onClick={() => push(({ path }) => ({ path: path?.slice(0, Number(step) - 1) ?? [] }))}>
+        <button
+          type="button"
+          onClick={() => push(({ path }) => ({ path: path?.slice(0, Number(step) - 1) ?? [] }))}
+        >
           Keep the steps before it
         </button>
       )}

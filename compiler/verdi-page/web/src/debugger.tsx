@@ -42,7 +42,14 @@ export function Debugger({ program, frame, controls, visit, take, fail }: Debugg
           onInput={(event) => setFilter(event.currentTarget.value)}
           onKeyDown={(event) => event.key === 'Escape' && event.currentTarget.blur()}
         />
-        {saved ? null : <Exports run={{ ...frame.model, path: frame.run.path }} properties={frame.run.properties} isStale={frame.version !== program.version} fail={fail} />}
+        {saved ? null : (
+          <Exports
+            run={{ ...frame.model, path: frame.run.path }}
+            properties={frame.run.properties}
+            isStale={frame.version !== program.version}
+            fail={fail}
+          />
+        )}
       </div>
       <Chart frame={frame} visit={visit} />
       <div class="inspector">

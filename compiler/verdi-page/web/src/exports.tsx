@@ -30,13 +30,24 @@ export function Exports({ run, properties, isStale, fail }: ExportsProps) {
   useEffect(() => {
     if (test !== null && !dialog.current?.open) dialog.current?.showModal();
   }, [test]);
-  const interesting = properties.find((property) => (property.truth.at(-1) ?? property.reach) === property.reach)?.name ?? '';
+  const interesting =
+    properties.find((property) => (property.truth.at(-1) ?? property.reach) === property.reach)?.name ?? '';
   return (
     <div class="exports">
-      <button type="button" disabled={isStale} onClick={() => ask('chart', run).then(({ text }) => download('run.svg', text, 'image/svg+xml'), fail)}>
+      <button
+        type="button"
+        disabled={isStale}
+        onClick={() => ask('chart', run).then(({ text }) => download('run.svg', text, 'image/svg+xml'), fail)}
+      >
         Save chart
       </button>
-      <button type="button" disabled={isStale} onClick={() => ask('itf', run).then(({ text }) => download('run.itf.json', text, 'application/json'), fail)}>
+      <button
+        type="button"
+        disabled={isStale}
+        onClick={() =>
+          ask('itf', run).then(({ text }) => download('run.itf.json', text, 'application/json'), fail)
+        }
+      >
         Save as ITF
       </button>
       <button type="button" disabled={isStale} onClick={() => write(interesting)}>
@@ -58,7 +69,13 @@ export function Exports({ run, properties, isStale, fail }: ExportsProps) {
         </label>
         <pre tabIndex={0}>{test}</pre>
         <form method="dialog">
-          <button type="button" class="main" onClick={() => navigator.clipboard.writeText(test ?? '').then(() => dialog.current?.close(), fail)}>
+          <button
+            type="button"
+            class="main"
+            onClick={() =>
+              navigator.clipboard.writeText(test ?? '').then(() => dialog.current?.close(), fail)
+            }
+          >
             Copy
           </button>
           <button>Close</button>

@@ -4,7 +4,13 @@ import { type Address, type Navigate, TABS, type Tab, format } from './address.t
 import type { Check } from './api.ts';
 import { saved } from './saved/file.ts';
 
-const TITLES: Record<Tab, string> = { explore: 'Explore', results: 'Results', source: 'Source', ladder: 'Fault ladder', proofs: 'Proofs' };
+const TITLES: Record<Tab, string> = {
+  explore: 'Explore',
+  results: 'Results',
+  source: 'Source',
+  ladder: 'Fault ladder',
+  proofs: 'Proofs',
+};
 
 /** The other views need the server. */
 const SAVED_TABS: readonly Tab[] = ['explore', 'source'];
@@ -13,7 +19,8 @@ export function Header({ checks, address, push }: { checks: Check[]; address: Ad
   const check = address.check ?? 0;
   const chosen = checks[check];
   // Searches and proofs are about the check as it is written.
-  const { under, bounds } = address.tab === 'explore' || address.tab === 'source' ? address : { under: null, bounds: [] };
+  const { under, bounds } =
+    address.tab === 'explore' || address.tab === 'source' ? address : { under: null, bounds: [] };
   const overrides = bounds.map((bound) => bound.replace('=', ' <= ').replace('/node', ' per node'));
   if (saved?.clocks) overrides.push(`--clocks ${saved.clocks}`);
   return (
@@ -25,7 +32,11 @@ export function Header({ checks, address, push }: { checks: Check[]; address: Ad
         {saved ? (
           <b>{chosen?.title}</b>
         ) : (
-          <select aria-label="Check" value={check} onChange={(event) => push({ check: Number(event.currentTarget.value), path: null })}>
+          <select
+            aria-label="Check"
+            value={check}
+            onChange={(event) => push({ check: Number(event.currentTarget.value), path: null })}
+          >
             {checks.map(({ title }, at) => (
               <option key={at} value={at}>
                 {title}
@@ -43,12 +54,18 @@ export function Header({ checks, address, push }: { checks: Check[]; address: Ad
               with <code>{overrides.join(', ')}</code>
             </>
           ) : null}{' '}
-          {under === null || saved ? null : <a href={format({ ...address, path: null })}>Back to the check</a>}
+          {under === null || saved ? null : (
+            <a href={format({ ...address, path: null })}>Back to the check</a>
+          )}
         </p>
       ) : null}
       <nav aria-label="Views">
         {(saved ? SAVED_TABS : TABS).map((tab) => (
-          <a key={tab} href={format({ ...address, tab })} aria-current={tab === address.tab ? 'page' : undefined}>
+          <a
+            key={tab}
+            href={format({ ...address, tab })}
+            aria-current={tab === address.tab ? 'page' : undefined}
+          >
             {TITLES[tab]}
           </a>
         ))}

@@ -6,7 +6,9 @@ import { useLayoutEffect } from 'preact/hooks';
 export function useKeys(actions: Record<string, (event: KeyboardEvent) => void>) {
   useLayoutEffect(() => {
     const press = (event: KeyboardEvent) => {
-      const typing = event.target instanceof HTMLElement && event.target.matches('input:not([type=checkbox]), select, dialog, dialog *');
+      const typing =
+        event.target instanceof HTMLElement &&
+        event.target.matches('input:not([type=checkbox]), select, dialog, dialog *');
       const action = actions[event.key];
       if (!action || typing || event.ctrlKey || event.metaKey || event.altKey) return;
       event.preventDefault();

@@ -6,7 +6,11 @@ import { saved } from './saved/file.ts';
 if (saved) {
   // The address may be from an earlier file of the same name, which had another run.
   const { path, at } = parse(location.hash);
-  history.replaceState(null, '', format({ ...saved.run, at: path?.join() === saved.run.path.join() ? at : null, tab: 'explore' }));
+  history.replaceState(
+    null,
+    '',
+    format({ ...saved.run, at: path?.join() === saved.run.path.join() ? at : null, tab: 'explore' }),
+  );
   document.title = saved.program.checks[saved.run.check]?.title ?? document.title;
 }
 

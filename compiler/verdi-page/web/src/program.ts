@@ -21,7 +21,10 @@ export function useProgram(fail: (error: Error | null) => void) {
       }
       const { job } = state;
       running.current = job?.running ?? false;
-      if (job) setJobs((jobs) => (JSON.stringify(jobs[job.kind]) === JSON.stringify(job) ? jobs : { ...jobs, [job.kind]: job }));
+      if (job)
+        setJobs((jobs) =>
+          JSON.stringify(jobs[job.kind]) === JSON.stringify(job) ? jobs : { ...jobs, [job.kind]: job },
+        );
     } catch (error) {
       fail(error as Error);
     }

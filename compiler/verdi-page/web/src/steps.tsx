@@ -24,13 +24,24 @@ type Take = (index: number) => void;
 function choices({ at, run, now }: Frame, wanted: (text: string) => boolean, withIdle: boolean): Choice[] {
   return (now.possible?.steps ?? [])
     .map((step, index) => ({ step, index, isNext: run.path[at] === index }))
-    .filter(({ step, isNext }) => isNext || ((withIdle || step.outcome !== 'idle') && wanted(`${step.text} ${step.nodes.join(' ')}`)))
-    .map((choice, at) => ({ ...choice, key: at < 9 && choice.step.outcome !== 'held back' ? String(at + 1) : null }));
+    .filter(
+      ({ step, isNext }) =>
+        isNext || ((withIdle || step.outcome !== 'idle') && wanted(`${step.text} ${step.nodes.join(' ')}`)),
+    )
+    .map((choice, at) => ({
+      ...choice,
+      key: at < 9 && choice.step.outcome !== 'held back' ? String(at + 1) : null,
+    }));
 }
 
 function StepButton({ choice: { step, index, isNext, key }, take }: { choice: Choice; take: Take }) {
   return (
-    <button type="button" class={`step ${step.outcome === 'idle' ? 'idle' : ''} ${isNext ? 'next' : ''}`} disabled={step.outcome === 'held back'} onClick={() => take(index)}>
+    <button
+      type="button"
+      class={`step ${step.outcome === 'idle' ? 'idle' : ''} ${isNext ? 'next' : ''}`}
+      disabled={step.outcome === 'held back'}
+      onClick={() => take(index)}
+    >
       {key === null ? null : <kbd aria-hidden="true">{key}</kbd>}
       <span>
         {step.text} {isNext ? <em>next in this run</em> : null}
@@ -46,7 +57,8 @@ function StepButton({ choice: { step, index, isNext, key }, take }: { choice: Ch
 
 function Rule({ rule, choices, take }: { rule: string; choices: Choice[]; take: Take }) {
   const [most, setMost] = useState(AT_ONCE);
-  const matters = ({ step, isNext }: Choice) => isNext || step.breaks.length > 0 || step.reaches.length > 0 || step.outcome === 'fault';
+  const matters = ({ step, isNext }: Choice) =>
+    isNext || step.breaks.length > 0 || step.reaches.length > 0 || step.outcome === 'fault';
   const listed = [...choices.slice(0, most), ...choices.slice(most).filter(matters).slice(0, AT_ONCE)];
   return (
     <div class="rule" role="group" aria-label={rule}>
@@ -62,7 +74,15 @@ function Rule({ rule, choices, take }: { rule: string; choices: Choice[]; take: 
   );
 }
 
-export function Steps({ frame, wanted, take }: { frame: Frame; wanted: (text: string) => boolean; take: Take }) {
+export function Steps({
+  frame,
+  wanted,
+  take,
+}: {
+  frame: Frame;
+  wanted: (text: string) => boolean;
+  take: Take;
+}) {
   const [withIdle, setWithIdle] = useState(false);
   const { steps, heldBack } = frame.now.possible ?? { steps: [], heldBack: [] };
   const listed = choices(frame, wanted, withIdle);
@@ -72,21 +92,37 @@ export function Steps({ frame, wanted, take }: { frame: Frame; wanted: (text: st
     body.current?.scrollTo(0, 0);
     reveal(body.current, '.next', { top: 0, left: 0 });
   }, [frame]);
-  useKeys(Object.fromEntries(listed.flatMap(({ key, index }) => (key === null ? [] : [[key, () => take(index)]]))));
+  useKeys(
+    Object.fromEntries(listed.flatMap(({ key, index }) => (key === null ? [] : [[key, () => take(index)]]))),
+  );
   return (
     <section class="steps panel" aria-label="Next steps">
       <div class="head">
         <h2>Next steps</h2>
         {steps.some(({ outcome }) => outcome === 'idle') ? (
           <label class="options" title="Also list the steps that change nothing">
-            <input type="checkbox" checked={withIdle} onChange={(event) => setWithIdle(event.currentTarget.checked)} /> Idle steps
+            <input
+              type="checkbox"
+              checked={withIdle}
+              onChange={(event) => setWithIdle(event.currentTarget.checked)}
+            />{' '}
+            Idle steps
           </label>
         ) : null}
       </div>
       <div ref={body} class="body" tabIndex={0} role="group" aria-label="Steps by rule">
-        {listed.length === 0 ? <p class="quiet">{steps.length === 0 ? 'No step is possible here.' : 'All possible steps are filtered out.'}</p> : null}
+        {listed.length === 0 ? (
+          <p class="quiet">
+            {steps.length === 0 ? 'No step is possible here.' : 'All possible steps are filtered out.'}
+          </p>
+        ) : null}
         {rules.map((rule) => (
-          <Rule key={rule} rule={rule} choices={listed.filter(({ step }) => step.rule === rule)} take={take} />
+          <Rule
+            key={rule}
+            rule={rule}
+            choices={listed.filter(({ step }) => step.rule === rule)}
+            take={take}
+          />
         ))}
         {heldBack.map((bound) => (
           <p key={bound} class="quiet">

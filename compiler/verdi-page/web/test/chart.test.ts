@@ -9,9 +9,19 @@ import { packet, step } from './steps.ts';
 const [first, second, copy] = [packet(0, 'A', 'B', 1), packet(1, 'A', 'C', 1), packet(2, 'A', 'B', 2)];
 
 const RUN = [
-  step(1, { event: 'input', node: 'A', body: 'Go', acts: [first, second].map((packet) => ({ act: 'send', packet })) }),
+  step(1, {
+    event: 'input',
+    node: 'A',
+    body: 'Go',
+    acts: [first, second].map((packet) => ({ act: 'send', packet })),
+  }),
   step(2, { rule: 'duplicate', acts: [{ act: 'add', packet: copy }] }),
-  step(3, { event: 'deliver', node: 'B', packet: first, acts: [{ act: 'output', node: 'B', body: 'Done', caller: 1 }] }),
+  step(3, {
+    event: 'deliver',
+    node: 'B',
+    packet: first,
+    acts: [{ act: 'output', node: 'B', body: 'Done', caller: 1 }],
+  }),
   step(4, { rule: 'drop', acts: [{ act: 'lose', packet: copy }] }),
 ];
 
@@ -37,14 +47,28 @@ test('an arrow joins the events of two steps', () => {
 });
 
 test('labels name the event, the outputs, and the packets that never arrive', () => {
-  const texts = RUN.map((step) => labels(step, step.step === 1 ? [second] : [], false).map(({ text }) => text));
-  assert.deepEqual(texts, [['input Go', 'send Hello to C'], ['duplicate Hello'], ['Hello', 'output Done to caller 1'], ['drop Hello']]);
+  const texts = RUN.map((step) =>
+    labels(step, step.step === 1 ? [second] : [], false).map(({ text }) => text),
+  );
+  assert.deepEqual(texts, [
+    ['input Go', 'send Hello to C'],
+    ['duplicate Hello'],
+    ['Hello', 'output Done to caller 1'],
+    ['drop Hello'],
+  ]);
 });
 
 test('an answer is named by its call, without the arguments if they do not fit', () => {
   const call = 'A line 9: B.Put("a long key that takes room", 1) → Some(2)';
-  const answer = step(1, { event: 'deliver', node: 'A', packet: packet(0, 'B', 'A', 0), call, choosing: ' choosing 3' });
-  const lines = (room_px: number) => layout(['A', 'B'], [answer], room_px, false).rows[1]?.lines.map(({ text }) => text);
+  const answer = step(1, {
+    event: 'deliver',
+    node: 'A',
+    packet: packet(0, 'B', 'A', 0),
+    call,
+    choosing: ' choosing 3',
+  });
+  const lines = (room_px: number) =>
+    layout(['A', 'B'], [answer], room_px, false).rows[1]?.lines.map(({ text }) => text);
   assert.deepEqual(lines(1200), [call.slice(2), 'choosing 3']);
   assert.deepEqual(lines(500), ['line 9: B.Put(…) → Some(2)', 'choosing 3']);
 });
@@ -53,11 +77,17 @@ test('a long label is wrapped within the chart, and not cut', () => {
   const body = 'RequestVote(term: 1, last: Position(index: 0, term: 0), pre: false)';
   for (const room_px of [360, 600, 1200]) {
     for (const node of ['A', 'B', 'C']) {
-      const { rows, width } = layout(['A', 'B', 'C'], [step(1, { event: 'deliver', node, packet: packet(0, 'A', node, 0, body) })], room_px, false);
+      const { rows, width } = layout(
+        ['A', 'B', 'C'],
+        [step(1, { event: 'deliver', node, packet: packet(0, 'A', node, 0, body) })],
+        room_px,
+        false,
+      );
       const { lines, point, side } = rows[1] ?? assert.fail();
       assert.equal(width, room_px);
       assert.equal(lines.map(({ text }) => text.trim()).join(' '), body);
-      for (const { text } of lines) assert.ok(text.length * CHARACTER_PX <= (side === 'left' ? point.x - NUMBERS_PX : width - point.x));
+      for (const { text } of lines)
+        assert.ok(text.length * CHARACTER_PX <= (side === 'left' ? point.x - NUMBERS_PX : width - point.x));
     }
   }
 });
@@ -68,6 +98,10 @@ test('a text is cut only after its last line', () => {
 });
 
 test('two packets to one node are no broadcast', () => {
-  const sent = labels(step(1, { event: 'input', node: 'A', body: 'Go' }), [first, packet(1, 'A', 'B', 1)], false);
+  const sent = labels(
+    step(1, { event: 'input', node: 'A', body: 'Go' }),
+    [first, packet(1, 'A', 'B', 1)],
+    false,
+  );
   assert.equal(sent[1]?.text, 'send Hello to B (2 packets)');
 });

@@ -10,7 +10,8 @@ import { chromium } from 'playwright-core';
 
 export const root = new URL('../../../../', import.meta.url).pathname;
 export const verdic = process.env.VERDIC ?? join(root, 'target/checked/verdic');
-const executablePath = process.env.CHROMIUM ?? execFileSync('which', ['chromium'], { encoding: 'utf8' }).trim();
+const executablePath =
+  process.env.CHROMIUM ?? execFileSync('which', ['chromium'], { encoding: 'utf8' }).trim();
 
 export const launch = () => chromium.launch({ executablePath });
 
@@ -47,7 +48,9 @@ export const explored = (browser, program, visit, options = {}) =>
     try {
       const url = await new Promise((found, failed) => {
         server.stdout.once('data', (text) => found(String(text).trim()));
-        server.once('error', failed).once('exit', (code) => failed(new Error(`verdic explore exited with code ${code}`)));
+        server
+          .once('error', failed)
+          .once('exit', (code) => failed(new Error(`verdic explore exited with code ${code}`)));
       });
       await page.context().route(/\/(app\.js|style\.css)$/, serveDist);
       await visit(page, url, file);
@@ -62,7 +65,9 @@ export const explored = (browser, program, visit, options = {}) =>
 export const saved = (browser, program, visit, { flags = [], ...options } = {}) =>
   withPage(browser, program, { offline: true, ...options }, async (page, file) => {
     const html = file.replace(/verdi$/, 'html');
-    const { status, stderr } = spawnSync(verdic, ['check', file, '--out', html, ...flags], { encoding: 'utf8' });
+    const { status, stderr } = spawnSync(verdic, ['check', file, '--out', html, ...flags], {
+      encoding: 'utf8',
+    });
     assert.ok(status === 0 || status === 1, stderr);
     rmSync(file);
     const [url, loaded] = [pathToFileURL(html).href, new Set()];

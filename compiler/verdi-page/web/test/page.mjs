@@ -12,7 +12,8 @@ export const panel = (page, name) => page.getByRole('region', { name, exact: tru
 export const button = (within, name) => within.getByRole('button', { name, exact: typeof name === 'string' });
 
 /** Waits until the cursor is after step `at` of a run with `length` steps. */
-export const cursor = (page, at, length) => page.getByText(`Step ${at} of ${length}`, { exact: true }).waitFor();
+export const cursor = (page, at, length) =>
+  page.getByText(`Step ${at} of ${length}`, { exact: true }).waitFor();
 
 /** The texts that are marked as removed and as added in the tables of the world. */
 export async function marked(page) {
@@ -45,7 +46,10 @@ export async function backAndForth(page, length) {
 export async function assertFits(page) {
   const [run, world] = [await panel(page, 'Run').boundingBox(), await panel(page, 'World').boundingBox()];
   assert.ok(run.x + run.width <= world.x && run.y === world.y && run.height > 400);
-  const overflow = await page.evaluate(() => [document.documentElement.scrollWidth - innerWidth, document.documentElement.scrollHeight - innerHeight]);
+  const overflow = await page.evaluate(() => [
+    document.documentElement.scrollWidth - innerWidth,
+    document.documentElement.scrollHeight - innerHeight,
+  ]);
   assert.deepEqual(overflow, [0, 0]);
 }
 
@@ -67,7 +71,11 @@ export async function along(page, text) {
 
 /** The parts of a formula that are shown, each as `text = value`. */
 export async function partsOf(page, name) {
-  const equations = panel(page, 'Properties').getByRole('group', { name: `Parts of ${name}` }).locator('.equation');
+  const equations = panel(page, 'Properties')
+    .getByRole('group', { name: `Parts of ${name}` })
+    .locator('.equation');
   await equations.first().waitFor();
-  return equations.evaluateAll((all) => all.map(({ children: [text, value] }) => `${text.textContent} = ${value.textContent}`));
+  return equations.evaluateAll((all) =>
+    all.map(({ children: [text, value] }) => `${text.textContent} = ${value.textContent}`),
+  );
 }

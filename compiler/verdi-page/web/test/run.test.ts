@@ -20,7 +20,8 @@ test('an address names a check, a run, a cursor and a view', () => {
   ];
   for (const tab of TABS) {
     for (const place of places) {
-      for (const check of [null, 0, 2]) assert.deepEqual(parse(format({ check, ...place, tab })), { check, ...place, tab });
+      for (const check of [null, 0, 2])
+        assert.deepEqual(parse(format({ check, ...place, tab })), { check, ...place, tab });
     }
   }
 });
@@ -34,9 +35,18 @@ test('malformed parts of an address are ignored', () => {
 });
 
 test('the cursor stays within the run, and follows a loop', () => {
-  assert.deepEqual([moved('previous', 0, 5, null), moved('previous', 3, 5, null), moved('first', 3, 5, null)], [0, 2, 0]);
-  assert.deepEqual([moved('next', 3, 5, null), moved('next', 5, 5, null), moved('last', 3, 5, null)], [4, 5, 5]);
-  assert.deepEqual([moved('next', 4, 5, 2), moved('next', 5, 5, 2), moved('next', 5, 5, 0), moved('next', 5, 5, 5)], [5, 3, 1, 5]);
+  assert.deepEqual(
+    [moved('previous', 0, 5, null), moved('previous', 3, 5, null), moved('first', 3, 5, null)],
+    [0, 2, 0],
+  );
+  assert.deepEqual(
+    [moved('next', 3, 5, null), moved('next', 5, 5, null), moved('last', 3, 5, null)],
+    [4, 5, 5],
+  );
+  assert.deepEqual(
+    [moved('next', 4, 5, 2), moved('next', 5, 5, 2), moved('next', 5, 5, 0), moved('next', 5, 5, 5)],
+    [5, 3, 1, 5],
+  );
 });
 
 test('only a step that the run does not take starts a branch', () => {
@@ -46,10 +56,26 @@ test('only a step that the run does not take starts a branch', () => {
 });
 
 test('the headline of a run is its loop, unless it has only come to rest where a property is false', () => {
-  const ending = (loop: number): Ending => ({ headline: 'granted fails', details: [], loop, fair: [], parts: [] });
-  const failing: Property = { name: 'safe', reach: false, source: null, truth: [], why: { headline: 'safe fails', details: [] } };
-  const of = (endings: Ending[], properties: Property[]) => headline({ path: [0, 0], endings, properties } as View);
-  assert.deepEqual([of([], []), of([ending(1)], [failing]), of([ending(2)], [failing]), of([ending(2)], [])], [null, 'granted fails', 'safe fails', 'granted fails']);
+  const ending = (loop: number): Ending => ({
+    headline: 'granted fails',
+    details: [],
+    loop,
+    fair: [],
+    parts: [],
+  });
+  const failing: Property = {
+    name: 'safe',
+    reach: false,
+    source: null,
+    truth: [],
+    why: { headline: 'safe fails', details: [] },
+  };
+  const of = (endings: Ending[], properties: Property[]) =>
+    headline({ path: [0, 0], endings, properties } as View);
+  assert.deepEqual(
+    [of([], []), of([ending(1)], [failing]), of([ending(2)], [failing]), of([ending(2)], [])],
+    [null, 'granted fails', 'safe fails', 'granted fails'],
+  );
   assert.deepEqual(
     [4, 8, 9].map((loop) => continuation(loop, 9)),
     ['steps 5 to 9 repeat forever', 'step 9 repeats forever', 'nothing more happens'],
@@ -59,17 +85,31 @@ test('the headline of a run is its loop, unless it has only come to rest where a
 test('worlds of a long run share squares', () => {
   assert.equal(stretches([true, true, false].map(truthMark)).length, 3);
   const long = stretches([...Array(99).fill(true), false, null].map(truthMark));
-  assert.deepEqual(long.map(({ word, first, last }) => `${word} ${first} ${last}`), ['true 0 98', 'false 99 99', 'unknown 100 100']);
+  assert.deepEqual(
+    long.map(({ word, first, last }) => `${word} ${first} ${last}`),
+    ['true 0 98', 'false 99 99', 'unknown 100 100'],
+  );
 });
 
 test('an expression is marked where it is true, changes or faults', () => {
-  const looks = (values: string[]) => marksOf(values.map((value) => ({ text: '', parts: [], ...(value === '' ? { fault: 'overflow' } : { value }) }))).map(({ look }) => look);
+  const looks = (values: string[]) =>
+    marksOf(
+      values.map((value) => ({ text: '', parts: [], ...(value === '' ? { fault: 'overflow' } : { value }) })),
+    ).map(({ look }) => look);
   assert.deepEqual(looks(['1', '1', '2', '']), ['same', 'same', 'changes', 'bad']);
   assert.deepEqual(looks(['false', 'true']), ['open', 'good']);
 });
 
 test('a panel scrolls no further than needed', () => {
-  assert.deepEqual([distance(20, 30, 0, 100), distance(-20, -10, 0, 100), distance(110, 130, 0, 100), distance(50, 400, 0, 100)], [0, -20, 30, 50]);
+  assert.deepEqual(
+    [
+      distance(20, 30, 0, 100),
+      distance(-20, -10, 0, 100),
+      distance(110, 130, 0, 100),
+      distance(50, 400, 0, 100),
+    ],
+    [0, -20, 30, 50],
+  );
 });
 
 test('sizes have units', () => {
@@ -78,5 +118,8 @@ test('sizes have units', () => {
 
 test('the squares of a long run follow the cursor', () => {
   const marks = Array.from({ length: 200 }, (_, at) => truthMark(at % 2 === 0));
-  assert.deepEqual([0, 100, 199].map((cursor) => stretches(marks, cursor)[0]?.first), [0, 70, 140]);
+  assert.deepEqual(
+    [0, 100, 199].map((cursor) => stretches(marks, cursor)[0]?.first),
+    [0, 70, 140],
+  );
 });

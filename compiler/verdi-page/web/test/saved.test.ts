@@ -6,12 +6,23 @@ import { evaluateAlong } from '../src/saved/evaluate.ts';
 const node = (name: string, fields: Record<string, string>): Node => ({
   name,
   timers: [],
-  fields: Object.entries(fields).map(([name, value]) => ({ name, value, durability: 'volatile', first: false })),
+  fields: Object.entries(fields).map(([name, value]) => ({
+    name,
+    value,
+    durability: 'volatile',
+    first: false,
+  })),
 });
 
 const WORLD: World = {
   nodes: [
-    node('Db', { rows: 'map["a": 1, "b": 2]', log: '[Entry(term: 1, by: Peer[1])]', until: '1500ms', 'inner.until': '7', now: '1min' }),
+    node('Db', {
+      rows: 'map["a": 1, "b": 2]',
+      log: '[Entry(term: 1, by: Peer[1])]',
+      until: '1500ms',
+      'inner.until': '7',
+      now: '1min',
+    }),
     node('Peer[0]', { role: 'Leader', 'inner.n': '2', vote: 'Some(Peer[0])' }),
     node('Peer[1]', { role: 'Follower', 'inner.n': '3', vote: 'None' }),
   ],
@@ -20,7 +31,10 @@ const WORLD: World = {
 };
 
 function result(text: string): string | undefined {
-  const evaluation = evaluateAlong(text, [WORLD], { files: [{ name: 'a', text: 'type Role = Leader | Candidate | Follower // No Observer.' }], imported: [] });
+  const evaluation = evaluateAlong(text, [WORLD], {
+    files: [{ name: 'a', text: 'type Role = Leader | Candidate | Follower // No Observer.' }],
+    imported: [],
+  });
   return 'error' in evaluation ? 'refused' : (evaluation.worlds[0]?.value ?? 'fault');
 }
 
@@ -58,12 +72,33 @@ test('quantifiers and sums range over nodes and collections', () =>
   }));
 
 test('what needs the compiler, or is wrong, is refused', () => {
-  const texts = ['', '1 +', '1 < 2 < 3', '1 == true', 'Peer[0].role == Leadr', 'Peer[0].rol', 'quorum', 'f(1)', '7 / 2', '"a" < "b"', 'Db.log ++ []', '[1] + [2]', 'Peer[0].vote is Some(_)'];
+  const texts = [
+    '',
+    '1 +',
+    '1 < 2 < 3',
+    '1 == true',
+    'Peer[0].role == Leadr',
+    'Peer[0].rol',
+    'quorum',
+    'f(1)',
+    '7 / 2',
+    '"a" < "b"',
+    'Db.log ++ []',
+    '[1] + [2]',
+    'Peer[0].vote is Some(_)',
+  ];
   assertResults(Object.fromEntries(texts.map((text) => [text, 'refused'])));
 });
 
 test('a comparison that lacks `Some` or a field is refused, and not just false', () => {
-  const texts = ['Peer[0].vote == Peer[0]', 'Peer[0].vote != Some', 'Db.log[0] == Entry', 'Db.log[0] == Entry(1)', 'Entry(a: 1, b: 2) == Entry(b: 2, a: 1)', 'Peer[0].role == Observer'];
+  const texts = [
+    'Peer[0].vote == Peer[0]',
+    'Peer[0].vote != Some',
+    'Db.log[0] == Entry',
+    'Db.log[0] == Entry(1)',
+    'Entry(a: 1, b: 2) == Entry(b: 2, a: 1)',
+    'Peer[0].role == Observer',
+  ];
   assertResults(Object.fromEntries(texts.map((text) => [text, 'refused'])));
 });
 

@@ -4,11 +4,17 @@ import { handlerLines } from '../src/source/handler.ts';
 import { tokens } from '../src/source/tokens.ts';
 import { step } from './steps.ts';
 
-const coloured = (line: string) => tokens(line).flatMap(({ kind, text }) => (kind === 'plain' ? [] : [`${kind} ${text}`]));
+const coloured = (line: string) =>
+  tokens(line).flatMap(({ kind, text }) => (kind === 'plain' ? [] : [`${kind} ${text}`]));
 
 test('tokens cover a line, and get their colours', () => {
   const line = 'if n / 2 > 1 { send Said("a // \\"b") to c } // it is "odd';
-  assert.equal(tokens(line).map(({ text }) => text).join(''), line);
+  assert.equal(
+    tokens(line)
+      .map(({ text }) => text)
+      .join(''),
+    line,
+  );
   assert.deepEqual(coloured(line), [
     'keyword if',
     'literal 2',
@@ -31,7 +37,8 @@ test('a handler ends with its block, and a wait is one line', () => {
     { name: 'a', text: '\n// on message Lock\n' },
     { name: 'b', text: 'node A {\r\n  on message Lock {\r\n    if x { say("}") } // }\r\n  }\r\n}' },
   ];
-  const ran = (file: string, line: number, handler: string) => handlerLines(files, step(1, { file, line, handlers: [{ node: 'A', handler }] }));
+  const ran = (file: string, line: number, handler: string) =>
+    handlerLines(files, step(1, { file, line, handlers: [{ node: 'A', handler }] }));
   assert.deepEqual(ran('b', 2, 'on message Lock'), { file: 'b', first: 2, last: 4 });
   assert.deepEqual(ran('b', 1, 'line 1'), { file: 'b', first: 1, last: 1 });
   assert.equal(ran('c', 2, 'on message Lock'), null);

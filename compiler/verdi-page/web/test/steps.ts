@@ -2,7 +2,13 @@
 
 import type { Packet, Step } from '../src/api.ts';
 
-export const packet = (copy: number, src: string, dst: string, sent_in: number, body = 'Hello'): Packet => ({ copy, src, dst, body, sent_in });
+export const packet = (copy: number, src: string, dst: string, sent_in: number, body = 'Hello'): Packet => ({
+  copy,
+  src,
+  dst,
+  body,
+  sent_in,
+});
 
 export const step = (number: number, fields: Partial<Step>): Step => ({
   step: number,

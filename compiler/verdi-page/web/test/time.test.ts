@@ -46,8 +46,16 @@ test('the chart is to scale, and arrows span the time that passes', () => {
 });
 
 test('an event that takes time is drawn after its gap', () => {
-  const { rows } = layout(['A'], [step(1, { event: 'timeout', node: 'A', timer: 'lease', at_ms: 500 })], 600, false);
-  const [start, late] = rows.map(({ top, height, point }) => ({ above: point.y - top, below: top + height - point.y }));
+  const { rows } = layout(
+    ['A'],
+    [step(1, { event: 'timeout', node: 'A', timer: 'lease', at_ms: 500 })],
+    600,
+    false,
+  );
+  const [start, late] = rows.map(({ top, height, point }) => ({
+    above: point.y - top,
+    below: top + height - point.y,
+  }));
   assert.ok(start && late && late.above > start.above && late.below === start.below);
 });
 
@@ -58,10 +66,23 @@ test('a long wait does not make the chart long, and a short one is still marked'
 test('without clocks, a rule named tick is a step like any other', () => {
   const steps = [1, 2].map((number) => step(number, { rule: 'tick', text: 'tick' }));
   const { rows, margin_px } = layout(['A'], steps, 600, false);
-  assert.deepEqual([rows.map(({ time_ms }) => time_ms), margin_px, timeAfter(steps, 2)], [[null, null, null], NUMBERS_PX, null]);
+  assert.deepEqual(
+    [rows.map(({ time_ms }) => time_ms), margin_px, timeAfter(steps, 2)],
+    [[null, null, null], NUMBERS_PX, null],
+  );
 });
 
 test('times have units', () => {
-  assert.deepEqual([0, 1, 3, 6].map((count) => timeAfter(RUN, count)), [0, 0, 2000, 4000]);
-  assert.deepEqual([0, 0.5, 250, 1000.25, 1500, 90_000].map(duration), ['0s', '0.5ms', '250ms', '1.00025s', '1.5s', '90s']);
+  assert.deepEqual(
+    [0, 1, 3, 6].map((count) => timeAfter(RUN, count)),
+    [0, 0, 2000, 4000],
+  );
+  assert.deepEqual([0, 0.5, 250, 1000.25, 1500, 90_000].map(duration), [
+    '0s',
+    '0.5ms',
+    '250ms',
+    '1.00025s',
+    '1.5s',
+    '90s',
+  ]);
 });

@@ -10,7 +10,18 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { explored, launch, saved, verdic } from './explored.mjs';
-import { along, assertFits, backAndForth, button, cursor, evaluate, example, marked, panel, partsOf } from './page.mjs';
+import {
+  along,
+  assertFits,
+  backAndForth,
+  button,
+  cursor,
+  evaluate,
+  example,
+  marked,
+  panel,
+  partsOf,
+} from './page.mjs';
 import { CALLS, LARGE, MAP, ODD_STRING, SAYS_ODD_STRING, STALE_READ } from './programs.mjs';
 
 const shots = process.argv[2];
@@ -55,10 +66,16 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
       await button(panel(page, 'Run'), /^Step 4:/).click();
       await cursor(page, 4, 10);
       assert.deepEqual(await marked(page), { removed: [], added: ['Client[1]'] });
-      assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*on message Lock [^]*queue\.push\(c\)\s*}$/);
+      assert.match(
+        await panel(page, 'Source').locator('.handler').innerText(),
+        /^\s*on message Lock [^]*queue\.push\(c\)\s*}$/,
+      );
       await page.reload();
       await cursor(page, 4, 10);
-      assert.equal(await (await evaluate(page, 'Server.queue')).locator('.result').innerText(), '[Client[0], Client[1]]');
+      assert.equal(
+        await (await evaluate(page, 'Server.queue')).locator('.result').innerText(),
+        '[Client[0], Client[1]]',
+      );
     }));
 
   test(`${form}: a counterexample of Raft has whole labels, and its replicas share a table`, () =>
@@ -68,10 +85,19 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
       await assertFits(page);
       await backAndForth(page, 8);
       const table = panel(page, 'World').getByRole('table').first();
-      assert.deepEqual(await table.getByRole('columnheader').allInnerTexts(), ['Replica[0]', 'Replica[1]', 'Replica[2]']);
+      assert.deepEqual(await table.getByRole('columnheader').allInnerTexts(), [
+        'Replica[0]',
+        'Replica[1]',
+        'Replica[2]',
+      ]);
       assert.match(await table.getByRole('row', { name: /^role/ }).innerText(), /Candidate Leader/);
-      const label = await button(panel(page, 'Run'), /^Step 3:/).locator('.labels').innerText();
-      assert.equal(label.replace(/\s+/g, ' '), 'RequestVote(term: 1, last: Position(index: 0, term: 0), pre: false)');
+      const label = await button(panel(page, 'Run'), /^Step 3:/)
+        .locator('.labels')
+        .innerText();
+      assert.equal(
+        label.replace(/\s+/g, ' '),
+        'RequestVote(term: 1, last: Position(index: 0, term: 0), pre: false)',
+      );
       assert.equal(await panel(page, 'Run').locator('.flight.delivered').count(), 4);
       assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*on message Vote/);
       assert.deepEqual((await along(page, 'count(r in Replica if 1 in r.led)')).slice(-2), ['1', '2']);
@@ -81,13 +107,30 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
     opened(browser, example('lock_server_live_bug'), async (page, url) => {
       await page.goto(url);
       await page.getByText('steps 5 to 9 repeat forever').waitFor();
-      assert.deepEqual(await panel(page, 'Run').locator('.repeats .number').allInnerTexts(), ['5', '6', '7', '8', '9']);
-      assert.deepEqual(await panel(page, 'Run').locator('li:has(.fair) .number').allInnerTexts(), ['5', '6', '8', '9']);
-      assert.match(await panel(page, 'Properties').locator('.why').innerText(), /c\.waits\s+true\s+c\.held\s+false/);
+      assert.deepEqual(await panel(page, 'Run').locator('.repeats .number').allInnerTexts(), [
+        '5',
+        '6',
+        '7',
+        '8',
+        '9',
+      ]);
+      assert.deepEqual(await panel(page, 'Run').locator('li:has(.fair) .number').allInnerTexts(), [
+        '5',
+        '6',
+        '8',
+        '9',
+      ]);
+      assert.match(
+        await panel(page, 'Properties').locator('.why').innerText(),
+        /c\.waits\s+true\s+c\.held\s+false/,
+      );
       await backAndForth(page, 9);
       await button(page, 'Next').click();
       await cursor(page, 5, 9);
-      await button(panel(page, 'Properties').getByRole('listitem').filter({ hasText: 'fair: timeout' }), 'step 6').click();
+      await button(
+        panel(page, 'Properties').getByRole('listitem').filter({ hasText: 'fair: timeout' }),
+        'step 6',
+      ).click();
       await cursor(page, 6, 9);
       assert.equal((await along(page, 'exists c in Client: c.waits')).at(-1), 'true');
     }));
@@ -97,8 +140,14 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
       await page.goto(url);
       await cursor(page, 8, 8);
       assert.equal(await panel(page, 'Run').locator('[aria-current] .number').innerText(), '8');
-      assert.match(await panel(page, 'Run').locator('[aria-current] .labels').innerText(), /^line 13:\s+Db\.Write\(1\)\s+→\s+done$/);
-      assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*await Db\.Write\(value \+ 1\)$/);
+      assert.match(
+        await panel(page, 'Run').locator('[aria-current] .labels').innerText(),
+        /^line 13:\s+Db\.Write\(1\)\s+→\s+done$/,
+      );
+      assert.match(
+        await panel(page, 'Source').locator('.handler').innerText(),
+        /^\s*await Db\.Write\(value \+ 1\)$/,
+      );
       assert.equal((await along(page, 'Db.value')).length, 9);
       await button(panel(page, 'Run'), /^Step 0: start with Db.value = 0/).click();
       await cursor(page, 0, 8);
@@ -109,7 +158,10 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
   test(`${form}: the source follows the cursor into the library`, () =>
     opened(browser, example('bank_layers_bug'), async (page, url) => {
       await page.goto(url);
-      await panel(page, 'Source').locator('.head').getByText(/^(?!program)\w+\.verdi:\d+$/).waitFor();
+      await panel(page, 'Source')
+        .locator('.head')
+        .getByText(/^(?!program)\w+\.verdi:\d+$/)
+        .waitFor();
       assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*on message /);
     }));
 
@@ -126,8 +178,14 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
     opened(browser, STALE_READ, async (page, url) => {
       await page.goto(url);
       await cursor(page, 2, 2);
-      assert.match(await panel(page, 'Run').innerText(), /input Write\(value: 1\)[^]*output Value\(value: 0\)/);
-      assert.match(await panel(page, 'Properties').locator('.why').innerText(), /Write\(value: 1\)[^]*Value\(value: 0\)/);
+      assert.match(
+        await panel(page, 'Run').innerText(),
+        /input Write\(value: 1\)[^]*output Value\(value: 0\)/,
+      );
+      assert.match(
+        await panel(page, 'Properties').locator('.why').innerText(),
+        /Write\(value: 1\)[^]*Value\(value: 0\)/,
+      );
     }));
 }
 
@@ -135,7 +193,10 @@ test('another step branches the run, and the history of the browser undoes that'
   explored(browser, LOCK_SERVER, async (page, url) => {
     await page.goto(url);
     await fails(page).waitFor();
-    assert.equal(await page.getByLabel('Check', { exact: true }).locator(':checked').innerText(), 'a duplicated Locked breaks it');
+    assert.equal(
+      await page.getByLabel('Check', { exact: true }).locator(':checked').innerText(),
+      'a duplicated Locked breaks it',
+    );
     await button(panel(page, 'Run'), /^Step 4:/).click();
     await cursor(page, 4, 10);
 
@@ -152,7 +213,8 @@ test('another step branches the run, and the history of the browser undoes that'
     await cursor(page, 4, 10);
 
     // Keys that come before the answer to the last one are not lost.
-    for (const key of ['Home', 'ArrowLeft', 'ArrowRight', 'ArrowRight', 'ArrowRight']) await page.keyboard.press(key);
+    for (const key of ['Home', 'ArrowLeft', 'ArrowRight', 'ArrowRight', 'ArrowRight'])
+      await page.keyboard.press(key);
     await cursor(page, 3, 10);
   }));
 
@@ -188,7 +250,10 @@ test('a run can be built by hand, survives a change of the program, and becomes 
     const text = await page.getByRole('dialog').locator('pre').innerText();
     assert.match(text, /expect !\(forall a in Client/);
     appendFileSync(file, `\n${text}`);
-    assert.match(execFileSync(verdic, ['check', file], { encoding: 'utf8' }), /test {2}"mutual_exclusion fails" {2}✓ passed/);
+    assert.match(
+      execFileSync(verdic, ['check', file], { encoding: 'utf8' }),
+      /test {2}"mutual_exclusion fails" {2}✓ passed/,
+    );
     await button(page, 'Close').click();
     await panel(page, 'Source').getByText('test "mutual_exclusion fails"').waitFor();
     await page.locator('.exports > button:enabled').first().waitFor();
@@ -260,8 +325,16 @@ const EXPRESSIONS = {
     '[c for c in Client if !c.held]',
     '-Server.queue.len() * 2 - 1 - 1',
   ],
-  kv_raft_bug: ['sum(r.term for r in Replica if r.role != Follower)', 'exists r in Replica: r.role == Leader && !r.log.is_empty()', 'Replica[0].log[0].term', '1 in Replica[0].led'],
-  leader_lease_bug: ['[(n.index, n.now + 500ms) for n in Node]', 'forall a in Node, b in Node: a.now - b.now < 1s'],
+  kv_raft_bug: [
+    'sum(r.term for r in Replica if r.role != Follower)',
+    'exists r in Replica: r.role == Leader && !r.log.is_empty()',
+    'Replica[0].log[0].term',
+    '1 in Replica[0].led',
+  ],
+  leader_lease_bug: [
+    '[(n.index, n.now + 500ms) for n in Node]',
+    'forall a in Node, b in Node: a.now - b.now < 1s',
+  ],
   bank_layers_bug: ['[b.balance for b in Branch]'],
 };
 
@@ -277,7 +350,9 @@ test('a saved page and the server agree on the values of expressions', async () 
     let expected;
     await explored(browser, example(name), async (page, url) => (expected = await values(page, url)));
     assert.ok(expected.every((worlds) => worlds.length > 1));
-    await saved(browser, example(name), async (page, url) => assert.deepEqual(await values(page, url), expected));
+    await saved(browser, example(name), async (page, url) =>
+      assert.deepEqual(await values(page, url), expected),
+    );
   }
 });
 
@@ -289,7 +364,10 @@ test('a run of the ladder can be saved, and a saved page refuses what it cannot 
       await page.goto(url);
       await fails(page).waitFor();
       assert.match(await page.getByRole('banner').innerText(), /under busy with/);
-      assert.match(await (await evaluate(page, 'trace.len()')).innerText(), /verdic explore evaluates any expression/);
+      assert.match(
+        await (await evaluate(page, 'trace.len()')).innerText(),
+        /verdic explore evaluates any expression/,
+      );
     },
     { flags: ['--ladder', '--check', LOCK_SERVER.match(/^check "(.*?)"/m)[1]] },
   ));

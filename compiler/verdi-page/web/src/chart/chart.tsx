@@ -28,7 +28,13 @@ function ChartRow({ row, number, width, tense, repeats, isFair, visit }: RowProp
   const place = side === 'right' ? { left: `${point.x}px` } : { right: `${width - point.x}px` };
   return (
     <li class={`${tense} ${repeats ? 'repeats' : ''}`}>
-      <button type="button" style={{ height: `${height}px`, '--labels': `${labels_px}px` }} title={step?.text} aria-current={tense === 'present' ? 'step' : undefined} onClick={visit}>
+      <button
+        type="button"
+        style={{ height: `${height}px`, '--labels': `${labels_px}px` }}
+        title={step?.text}
+        aria-current={tense === 'present' ? 'step' : undefined}
+        onClick={visit}
+      >
         <span class="spoken">{step ? `Step ${step.step}: ${step.text}` : 'Start of the run'}</span>
         <span class="number" aria-hidden="true">
           {number < 0 ? '' : number}
@@ -47,10 +53,19 @@ function ChartRow({ row, number, width, tense, repeats, isFair, visit }: RowProp
   );
 }
 
-function Toggle({ label, checked, set }: { label: string; checked: boolean; set: (checked: boolean) => void }) {
+function Toggle({
+  label,
+  checked,
+  set,
+}: {
+  label: string;
+  checked: boolean;
+  set: (checked: boolean) => void;
+}) {
   return (
     <label>
-      <input type="checkbox" checked={checked} onChange={(event) => set(event.currentTarget.checked)} /> {label}
+      <input type="checkbox" checked={checked} onChange={(event) => set(event.currentTarget.checked)} />{' '}
+      {label}
     </label>
   );
 }
@@ -63,7 +78,10 @@ export function Chart({ frame: { run, at }, visit }: { frame: Frame; visit: (at:
   const fair = run.endings[0]?.fair ?? [];
   const loop = loopOf(run);
   const beforeLoop = loop === null ? null : loop - run.uncounted;
-  const chart = useMemo(() => layout(run.nodes, steps, room_px, withChanges, fair.length > 0, beforeLoop), [run, steps, room_px, withChanges]);
+  const chart = useMemo(
+    () => layout(run.nodes, steps, room_px, withChanges, fair.length > 0, beforeLoop),
+    [run, steps, room_px, withChanges],
+  );
   const positionOf = ({ step }: Row): number => (step ? step.step + run.uncounted : 0);
   // The inner system has several rows for some steps. Steps in which it does nothing share a row, and so do ticks.
   const reached = chart.rows.map(positionOf).find((position) => position >= at) ?? at;
@@ -88,7 +106,11 @@ export function Chart({ frame: { run, at }, visit }: { frame: Frame; visit: (at:
         </p>
       </div>
       <div ref={body} class="body">
-        <div class="names" style={{ width: `${chart.width}px`, paddingLeft: `${chart.left}px` }} aria-hidden="true">
+        <div
+          class="names"
+          style={{ width: `${chart.width}px`, paddingLeft: `${chart.left}px` }}
+          aria-hidden="true"
+        >
           {run.nodes.map((node) => (
             <span key={node} title={node} style={{ width: `${chart.lane_px}px` }}>
               {node}
@@ -112,8 +134,14 @@ export function Chart({ frame: { run, at }, visit }: { frame: Frame; visit: (at:
             ))}
           </ol>
         </div>
-        {loop === null ? null : <p class="loop">↺ From here on, {continuation(loop - run.uncounted, run.path.length - run.uncounted)}.</p>}
-        {run.steps.length === 0 && run.possible && !verdict ? <p class="hint quiet">Nothing has happened yet. Choose one of the next steps.</p> : null}
+        {loop === null ? null : (
+          <p class="loop">
+            ↺ From here on, {continuation(loop - run.uncounted, run.path.length - run.uncounted)}.
+          </p>
+        )}
+        {run.steps.length === 0 && run.possible && !verdict ? (
+          <p class="hint quiet">Nothing has happened yet. Choose one of the next steps.</p>
+        ) : null}
       </div>
     </section>
   );

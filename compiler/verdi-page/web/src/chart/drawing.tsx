@@ -12,8 +12,15 @@ const BEND_PX = 24;
 /** The direction in which an arrow leaves its start, and the one in which it reaches its end. Their lengths are those of Bézier handles. */
 function handles({ from, to }: Arrow): [Point, Point] {
   const [x, y] = [to.x - from.x, to.y - from.y];
-  if (x === 0) return [{ x: -BULGE_PX, y: y / 3 }, { x: BULGE_PX, y: y / 3 }];
-  const handle = y > 0 && y < Math.abs(x) * SLOPE_MIN ? { x: Math.sign(x) * BEND_PX * 0.7, y: BEND_PX } : { x: x / 3, y: y / 3 };
+  if (x === 0)
+    return [
+      { x: -BULGE_PX, y: y / 3 },
+      { x: BULGE_PX, y: y / 3 },
+    ];
+  const handle =
+    y > 0 && y < Math.abs(x) * SLOPE_MIN
+      ? { x: Math.sign(x) * BEND_PX * 0.7, y: BEND_PX }
+      : { x: x / 3, y: y / 3 };
   return [handle, handle];
 }
 
@@ -22,32 +29,50 @@ function outline(arrow: Arrow): { shaft: string; head: string } {
   const { from, to, fate } = arrow;
   const [leaving, arriving] = handles(arrow);
   const angle = Math.atan2(arriving.y, arriving.x);
-  const back = ({ x, y }: Point, length: number, turn = 0): Point => ({ x: x - length * Math.cos(angle + turn), y: y - length * Math.sin(angle + turn) });
+  const back = ({ x, y }: Point, length: number, turn = 0): Point => ({
+    x: x - length * Math.cos(angle + turn),
+    y: y - length * Math.sin(angle + turn),
+  });
   const at = ({ x, y }: Point) => `${x.toFixed(1)},${y.toFixed(1)}`;
   const tip = fate === 'delivered' ? back(to, DOT_PX + 1) : to;
   return {
     shaft: `M${at(from)}C${at({ x: from.x + leaving.x, y: from.y + leaving.y })} ${at({ x: to.x - arriving.x, y: to.y - arriving.y })} ${at(tip)}`,
-    head: fate === 'lost' ? `M${at(to)}m-4,-4l8,8m0,-8l-8,8` : `M${at(back(tip, 7, 0.45))}L${at(tip)}L${at(back(tip, 7, -0.45))}`,
+    head:
+      fate === 'lost'
+        ? `M${at(to)}m-4,-4l8,8m0,-8l-8,8`
+        : `M${at(back(tip, 7, 0.45))}L${at(tip)}L${at(back(tip, 7, -0.45))}`,
   };
 }
 
 /** `cursor` is the last row that has happened. Later parts are faint, and the arrows that begin or end there are bold. */
-export function Drawing({ layout: { width, height, lanes, rows, arrows }, cursor }: { layout: Layout; cursor: number }) {
-  const tense = (first: number, last: number) => (first === cursor || last === cursor ? 'present' : first > cursor ? 'future' : '');
+export function Drawing({
+  layout: { width, height, lanes, rows, arrows },
+  cursor,
+}: {
+  layout: Layout;
+  cursor: number;
+}) {
+  const tense = (first: number, last: number) =>
+    first === cursor || last === cursor ? 'present' : first > cursor ? 'future' : '';
   return (
     <>
       <svg width={width} height={height} aria-hidden="true">
         {arrows.map((arrow, at) => {
           const { shaft, head } = outline(arrow);
           return (
-            <g key={at} class={`flight ${arrow.fate} ${arrow.isCopy ? 'copy' : ''} ${tense(arrow.sent, arrow.ended)}`}>
+            <g
+              key={at}
+              class={`flight ${arrow.fate} ${arrow.isCopy ? 'copy' : ''} ${tense(arrow.sent, arrow.ended)}`}
+            >
               <path class="shaft" d={shaft} />
               <path d={head} />
             </g>
           );
         })}
         {rows.map(({ step, point, hasDot }, at) =>
-          hasDot ? <circle key={at} class={`${step?.event} ${tense(at, at)}`} cx={point.x} cy={point.y} r={DOT_PX} /> : null,
+          hasDot ? (
+            <circle key={at} class={`${step?.event} ${tense(at, at)}`} cx={point.x} cy={point.y} r={DOT_PX} />
+          ) : null,
         )}
       </svg>
       <svg class="lifelines" width={width} height={height} aria-hidden="true">

@@ -18,7 +18,10 @@ export function flights(steps: readonly Step[]): Flight[] {
   const found: Flight[] = [];
   const end = (packet: Packet, fate: Flight['fate'], ended: number) => {
     // Without an origin, a packet was sent at the start, or the network made it up.
-    const { sent, isCopy } = origins.get(packet.copy) ?? { sent: packet.sent_in === 0 ? 0 : ended, isCopy: false };
+    const { sent, isCopy } = origins.get(packet.copy) ?? {
+      sent: packet.sent_in === 0 ? 0 : ended,
+      isCopy: false,
+    };
     found.push({ packet, fate, isCopy, sent, ended });
   };
   steps.forEach((step, at) => {

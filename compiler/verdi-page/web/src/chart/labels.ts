@@ -61,7 +61,8 @@ export function labels(step: Step, pending: Packet[], withChanges: boolean): Lab
   if (step.call) found.push({ kind: 'event', text, brief: text.replace(/\(.*\) → /, '(…) → ') });
   else add(isBad ? 'bad' : step.event === 'folded' ? 'note' : 'event', text);
   if (step.choosing && step.node) add('note', step.choosing.trim().replace(/^\((.*?)\)/, '$1'));
-  for (const { field, before, after } of withChanges ? step.changes : []) add('change', `${field}: ${before} → ${after}`);
+  for (const { field, before, after } of withChanges ? step.changes : [])
+    add('change', `${field}: ${before} → ${after}`);
   for (const { act, body, caller } of step.acts) {
     if (act === 'output') add('output', `output ${body}${caller ? ` to caller ${caller}` : ''}`);
   }

@@ -70,27 +70,44 @@ export interface Layout {
 
 type LaneOf = (node: string) => number;
 
-const lostAt = (src: number, dst: number): number => (src === dst ? src - 2 * STUB.x : src + (dst - src) * LOST_AT);
+const lostAt = (src: number, dst: number): number =>
+  src === dst ? src - 2 * STUB.x : src + (dst - src) * LOST_AT;
 
 /** Where the event of a step is, and the side of it that no arrow comes from. */
-function place(step: Step, lane: LaneOf, margin_px: number): { x: number; hasDot: boolean; free: Row['side'] } {
+function place(
+  step: Step,
+  lane: LaneOf,
+  margin_px: number,
+): { x: number; hasDot: boolean; free: Row['side'] } {
   const act = networkAct(step);
   const packet = step.packet ?? act?.packet ?? step.acts.find(({ act }) => act === 'send')?.packet;
   const [src, dst] = packet ? [lane(packet.src), lane(packet.dst)] : [0, 0];
   if (step.packet) return { x: dst, hasDot: true, free: src > dst ? 'left' : 'right' };
   if (act?.act === 'lose') return { x: lostAt(src, dst), hasDot: false, free: src > dst ? 'left' : 'right' };
   const node = step.node ?? packet?.src;
-  return { x: node === undefined ? margin_px : lane(node), hasDot: node !== undefined, free: dst > src ? 'left' : 'right' };
+  return {
+    x: node === undefined ? margin_px : lane(node),
+    hasDot: node !== undefined,
+    free: dst > src ? 'left' : 'right',
+  };
 }
 
 /** Puts labels on the free side of an event if they fit there, and otherwise on the side with more room. */
-function fitted(all: Label[], free: Row['side'], room_px: Record<Row['side'], number>): Pick<Row, 'side' | 'lines'> {
+function fitted(
+  all: Label[],
+  free: Row['side'],
+  room_px: Record<Row['side'], number>,
+): Pick<Row, 'side' | 'lines'> {
   const room = (side: Row['side']) => Math.floor((room_px[side] - GAP_PX) / CHARACTER_PX);
   // A note may take a second line rather than push the event's label to the side of its arrow.
-  const fits = all.every(({ kind, text, brief }) => (brief && kind !== 'event' ? brief.length / 1.5 : text.length) <= room(free));
-  const side = fits || room_px.left === room_px.right ? free : room_px.left > room_px.right ? 'left' : 'right';
+  const fits = all.every(
+    ({ kind, text, brief }) => (brief && kind !== 'event' ? brief.length / 1.5 : text.length) <= room(free),
+  );
+  const side =
+    fits || room_px.left === room_px.right ? free : room_px.left > room_px.right ? 'left' : 'right';
   const most = Math.max(8, room(side));
-  const lines = ({ kind, text, brief }: Label) => wrap(text.length > most ? (brief ?? text) : text, most, LINES_MAX).map((text) => ({ kind, text }));
+  const lines = ({ kind, text, brief }: Label) =>
+    wrap(text.length > most ? (brief ?? text) : text, most, LINES_MAX).map((text) => ({ kind, text }));
   return { side, lines: all.flatMap(lines) };
 }
 
@@ -107,7 +124,14 @@ function arrow(flight: Flight, rows: Row[], lane: LaneOf): Arrow {
 }
 
 /** Lays out a chart for a panel that is `room_px` wide. The chart is wider if there are too many nodes. */
-export function layout(nodes: readonly string[], run: readonly Step[], room_px: number, withChanges: boolean, hasFairSteps = false, loop: number | null = null): Layout {
+export function layout(
+  nodes: readonly string[],
+  run: readonly Step[],
+  room_px: number,
+  withChanges: boolean,
+  hasFairSteps = false,
+  loop: number | null = null,
+): Layout {
   const steps = withoutTicks(run, loop);
   const start_ms = timeAfter(steps, 0);
   const margin_px = NUMBERS_PX + (start_ms === null ? 0 : TIMES_PX) + (hasFairSteps ? FAIR_PX : 0);
@@ -119,22 +143,53 @@ export function layout(nodes: readonly string[], run: readonly Step[], room_px: 
   const all = flights(steps);
   const rows: Row[] = [];
   let height = 0;
-  const add = (step: Step | null, x: number, gap_px: number, row: Pick<Row, 'side' | 'lines' | 'hasDot' | 'time_ms'>) => {
+  const add = (
+    step: Step | null,
+    x: number,
+    gap_px: number,
+    row: Pick<Row, 'side' | 'lines' | 'hasDot' | 'time_ms'>,
+  ) => {
     // An event happens after the time that passes before it. A row that only says so is centred in its gap.
     const labels_px = ROW_PADDING_PX + (step?.event === 'folded' ? gap_px / 2 : gap_px);
     const own_px = row.lines.length * LINE_PX + 2 * ROW_PADDING_PX + gap_px;
-    rows.push({ ...row, step, top: height, height: own_px, labels_px, point: { x, y: height + labels_px + LINE_PX / 2 } });
+    rows.push({
+      ...row,
+      step,
+      top: height,
+      height: own_px,
+      labels_px,
+      point: { x, y: height + labels_px + LINE_PX / 2 },
+    });
     height += own_px;
   };
-  add(null, margin_px, 0, { side: 'right', lines: [{ kind: 'note', text: steps[0]?.event === 'start' ? 'before the start' : 'start' }], hasDot: false, time_ms: start_ms });
+  add(null, margin_px, 0, {
+    side: 'right',
+    lines: [{ kind: 'note', text: steps[0]?.event === 'start' ? 'before the start' : 'start' }],
+    hasDot: false,
+    time_ms: start_ms,
+  });
   const gaps_px = gaps(steps);
   steps.forEach((step, at) => {
     const { x, hasDot, free } = place(step, lane, margin_px);
-    const pending = all.filter(({ fate, sent }) => fate === 'pending' && sent === rows.length).map(({ packet }) => packet);
+    const pending = all
+      .filter(({ fate, sent }) => fate === 'pending' && sent === rows.length)
+      .map(({ packet }) => packet);
     const visible = (room: number) => Math.min(room, room_px - margin_px);
-    const text = fitted(labels(step, pending, withChanges), free, { left: visible(x - margin_px), right: visible(width - x) });
+    const text = fitted(labels(step, pending, withChanges), free, {
+      left: visible(x - margin_px),
+      right: visible(width - x),
+    });
     const gap_px = gaps_px[at] ?? 0;
     add(step, x, gap_px, { ...text, hasDot, time_ms: gap_px > 0 ? (step.at_ms ?? null) : null });
   });
-  return { width, height, margin_px, lane_px, left, lanes: nodes.map(lane), rows, arrows: all.map((flight) => arrow(flight, rows, lane)) };
+  return {
+    width,
+    height,
+    margin_px,
+    lane_px,
+    left,
+    lanes: nodes.map(lane),
+    rows,
+    arrows: all.map((flight) => arrow(flight, rows, lane)),
+  };
 }

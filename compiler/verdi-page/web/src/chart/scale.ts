@@ -19,7 +19,13 @@ export function withoutTicks(steps: readonly Step[], loop: number | null): Step[
       const ticks = steps.slice(first, at + 1);
       const passed = duration((step.at_ms ?? since_ms) - since_ms);
       const text = `${passed} ${/^1[a-z]/.test(passed) ? 'passes' : 'pass'}`;
-      found.push({ ...step, event: 'folded', text, acts: ticks.flatMap(({ acts }) => acts), changes: ticks.flatMap(({ changes }) => changes) });
+      found.push({
+        ...step,
+        event: 'folded',
+        text,
+        acts: ticks.flatMap(({ acts }) => acts),
+        changes: ticks.flatMap(({ changes }) => changes),
+      });
     } else found.push(step);
     [since_ms, first] = [step.at_ms ?? since_ms, at + 1];
   });

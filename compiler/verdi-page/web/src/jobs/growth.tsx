@@ -8,7 +8,10 @@ export function Causes({ check }: { check: number }) {
   const [growth, setGrowth] = useState<Growth | null>(null);
   useEffect(() => {
     let current = true;
-    ask('growth', { check }).then((found) => current && setGrowth(found), () => {});
+    ask('growth', { check }).then(
+      (found) => current && setGrowth(found),
+      () => {},
+    );
     return () => {
       current = false;
     };
@@ -19,8 +22,10 @@ export function Causes({ check }: { check: number }) {
     <section aria-label="What makes the search large">
       <h3>What makes the search large</h3>
       <p class="quiet">
-        {growth.complete ? `In all ${count(growth.worlds)} worlds` : `In the first ${count(growth.worlds)} worlds`}: how many values each part takes, and how many new
-        worlds each rule leads to.
+        {growth.complete
+          ? `In all ${count(growth.worlds)} worlds`
+          : `In the first ${count(growth.worlds)} worlds`}
+        : how many values each part takes, and how many new worlds each rule leads to.
       </p>
       <table class="bars">
         <tbody>

@@ -54,7 +54,11 @@ export function JobState({ job, version, start, stop, what }: JobProps & { what:
         </p>
       ) : null}
       {job?.running ? <Live progress={job.progress} /> : null}
-      {job?.error ? <pre class="bad" role="alert">{job.error}</pre> : null}
+      {job?.error ? (
+        <pre class="bad" role="alert">
+          {job.error}
+        </pre>
+      ) : null}
       {job?.result?.notes.map((note) => (
         <p class="quiet" key={note}>
           {note}

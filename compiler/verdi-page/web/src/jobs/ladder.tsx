@@ -17,7 +17,12 @@ function RunLink({ cell: { network, steps, run }, property, isStale, show }: Run
   const text = `in ${steps} ${steps === 1 ? 'step' : 'steps'}`;
   if (!run || isStale) return <small>{text}</small>;
   return (
-    <button type="button" class="link" aria-label={`${text}: open the run for ${property} under ${network}`} onClick={() => show(run)}>
+    <button
+      type="button"
+      class="link"
+      aria-label={`${text}: open the run for ${property} under ${network}`}
+      onClick={() => show(run)}
+    >
       {text}
     </button>
   );
@@ -26,12 +31,16 @@ function RunLink({ cell: { network, steps, run }, property, isStale, show }: Run
 export function LadderPanel({ show, ...state }: JobProps & { show: (run: Run) => void }) {
   const ladder = state.job?.result?.found as Ladder | undefined;
   const networks = ladder?.properties[0]?.cells.map((cell) => cell.network) ?? [];
-  const word = (verdict: string) => (/exhaustive|bounded/.test(verdict) ? 'holds' : verdict === 'unreached' ? 'not reached' : verdict);
-  const look = (verdict: string) => (/violated|unreached/.test(verdict) ? 'bad' : /inconclusive|sampled/.test(verdict) ? 'open' : 'good');
+  const word = (verdict: string) =>
+    /exhaustive|bounded/.test(verdict) ? 'holds' : verdict === 'unreached' ? 'not reached' : verdict;
+  const look = (verdict: string) =>
+    /violated|unreached/.test(verdict) ? 'bad' : /inconclusive|sampled/.test(verdict) ? 'open' : 'good';
   return (
     <main class="panel report">
       <h2>Which faults does the system tolerate?</h2>
-      <p class="quiet">Each network adds one kind of fault to the previous one. Click a number of steps to open that run.</p>
+      <p class="quiet">
+        Each network adds one kind of fault to the previous one. Click a number of steps to open that run.
+      </p>
       <JobState {...state} what="Run the ladder" />
       {ladder ? (
         <div class="scroll" tabIndex={0} role="group" aria-label="Verdicts by network">
@@ -51,8 +60,19 @@ export function LadderPanel({ show, ...state }: JobProps & { show: (run: Run) =>
                 <tr key={row.property}>
                   <th scope="row">{row.property}</th>
                   {row.cells.map((cell) => (
-                    <td key={cell.network} data-network={cell.network} class={look(cell.verdict)} title={`${count(cell.distinct)} worlds`}>
-                      {word(cell.verdict)} <RunLink cell={cell} property={row.property} isStale={state.job?.version !== state.version} show={show} />
+                    <td
+                      key={cell.network}
+                      data-network={cell.network}
+                      class={look(cell.verdict)}
+                      title={`${count(cell.distinct)} worlds`}
+                    >
+                      {word(cell.verdict)}{' '}
+                      <RunLink
+                        cell={cell}
+                        property={row.property}
+                        isStale={state.job?.version !== state.version}
+                        show={show}
+                      />
                     </td>
                   ))}
                 </tr>

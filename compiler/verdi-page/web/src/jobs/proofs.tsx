@@ -19,16 +19,29 @@ export function ProofsPanel(state: JobProps) {
             {proof.properties.map((property) => (
               <li key={property.name}>
                 <b>{property.name}</b>{' '}
-                <span class={`verdict ${property.verdict === 'proved' ? 'good' : property.verdict === 'violated' ? 'bad' : 'open'}`}>{property.verdict}</span>
+                <span
+                  class={`verdict ${property.verdict === 'proved' ? 'good' : property.verdict === 'violated' ? 'bad' : 'open'}`}
+                >
+                  {property.verdict}
+                </span>
                 {property.refused ? <Refused {...property.refused} /> : null}
                 {property.violation ? (
                   <div class="induction">
                     <p class="quiet">
-                      This step breaks the induction. The world before it may be unreachable; if so, add an invariant that excludes it.
+                      This step breaks the induction. The world before it may be unreachable; if so, add an
+                      invariant that excludes it.
                     </p>
-                    <WorldLines title="Before" lines={property.violation.before} other={property.violation.after} />
+                    <WorldLines
+                      title="Before"
+                      lines={property.violation.before}
+                      other={property.violation.after}
+                    />
                     <p class="arrow">{property.violation.step}</p>
-                    <WorldLines title="After" lines={property.violation.after} other={property.violation.before} />
+                    <WorldLines
+                      title="After"
+                      lines={property.violation.after}
+                      other={property.violation.before}
+                    />
                   </div>
                 ) : null}
               </li>
@@ -36,7 +49,12 @@ export function ProofsPanel(state: JobProps) {
           </ul>
           {proof.found.length > 0 ? (
             <details>
-              <summary>{proof.found.length === 1 ? '1 supporting invariant was' : `${proof.found.length} supporting invariants were`} found</summary>
+              <summary>
+                {proof.found.length === 1
+                  ? '1 supporting invariant was'
+                  : `${proof.found.length} supporting invariants were`}{' '}
+                found
+              </summary>
               <pre>{proof.found.join('\n')}</pre>
             </details>
           ) : null}

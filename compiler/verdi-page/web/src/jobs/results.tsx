@@ -6,7 +6,11 @@ import { Causes } from './growth.tsx';
 import { type JobProps, JobState } from './job.tsx';
 import { count } from './numbers.ts';
 
-export function Results({ check, open, ...state }: JobProps & { check: number; open: (steps: Step[]) => void }) {
+export function Results({
+  check,
+  open,
+  ...state
+}: JobProps & { check: number; open: (steps: Step[]) => void }) {
   const rows = rowsOf(state.job);
   const first = rows[0];
   return (
@@ -38,7 +42,9 @@ export function Results({ check, open, ...state }: JobProps & { check: number; o
                         Open the run ({count(row.length ?? 0)} {row.length === 1 ? 'step' : 'steps'})
                       </button>
                     ) : null}
-                    {row.loop === undefined ? null : <p class="quiet">After that, {continuation(row.loop, row.length ?? 0)}.</p>}
+                    {row.loop === undefined ? null : (
+                      <p class="quiet">After that, {continuation(row.loop, row.length ?? 0)}.</p>
+                    )}
                   </td>
                 </tr>
               ))}

@@ -85,7 +85,9 @@ export function Expression({ text, frame, visit, edit, remove }: ExpressionProps
           <Code text={text} />
         )}
         {part ? <Result part={part} before={worlds[frame.at - 1]} /> : null}
-        {worlds.length > 0 ? <History name={text} marks={marksOf(worlds)} frame={frame} visit={visit} /> : null}
+        {worlds.length > 0 ? (
+          <History name={text} marks={marksOf(worlds)} frame={frame} visit={visit} />
+        ) : null}
       </div>
       {evaluation && 'error' in evaluation ? <Mistake {...evaluation} /> : null}
       {part && isOpen ? (

@@ -22,7 +22,8 @@ interface Stretch extends Mark {
 export const UNKNOWN: Mark = { word: 'unknown', look: 'unknown' };
 
 /** The mark of a condition that may well be false. */
-export const truthMark = (truth: boolean | null): Mark => (truth === null ? UNKNOWN : { word: String(truth), look: truth ? 'good' : 'open' });
+export const truthMark = (truth: boolean | null): Mark =>
+  truth === null ? UNKNOWN : { word: String(truth), look: truth ? 'good' : 'open' };
 
 /** If there are too many stretches, returns those around the world at the `cursor`. */
 export function stretches(marks: readonly Mark[], cursor = marks.length - 1): Stretch[] {
@@ -37,15 +38,36 @@ export function stretches(marks: readonly Mark[], cursor = marks.length - 1): St
   return found.slice(start, start + WORLDS_MAX);
 }
 
-const when = (first: number, last: number): string => (first < last ? `after steps ${first} to ${last}` : first === 0 ? 'at the start' : `after step ${first}`);
+const when = (first: number, last: number): string =>
+  first < last ? `after steps ${first} to ${last}` : first === 0 ? 'at the start' : `after step ${first}`;
 
-export function History({ name, marks, frame: { at, run }, visit }: { name: string; marks: Mark[]; frame: Frame; visit: Visit }) {
+export function History({
+  name,
+  marks,
+  frame: { at, run },
+  visit,
+}: {
+  name: string;
+  marks: Mark[];
+  frame: Frame;
+  visit: Visit;
+}) {
   return (
     <div class="history" role="group" aria-label={`${name} in each world`}>
       {stretches(marks.slice(run.uncounted), at - run.uncounted).map(({ word, look, first, last }) => {
         const text = `${when(first, last)}: ${word}`;
         const isCurrent = first <= at - run.uncounted && at - run.uncounted <= last;
-        return <button type="button" key={first} class={first === last ? look : `${look} many`} aria-current={isCurrent} aria-label={text} title={text} onClick={() => visit(first + run.uncounted)} />;
+        return (
+          <button
+            type="button"
+            key={first}
+            class={first === last ? look : `${look} many`}
+            aria-current={isCurrent}
+            aria-label={text}
+            title={text}
+            onClick={() => visit(first + run.uncounted)}
+          />
+        );
       })}
     </div>
   );

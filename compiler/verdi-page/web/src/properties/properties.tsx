@@ -51,7 +51,14 @@ function PropertyRow({ property, frame, isPinned, togglePin, visit }: PropertyPr
   return (
     <div>
       <div class="property">
-        <button type="button" class="pin" aria-pressed={isPinned} aria-label={`Pin ${name}`} title="Pin to the top" onClick={togglePin}>
+        <button
+          type="button"
+          class="pin"
+          aria-pressed={isPinned}
+          aria-label={`Pin ${name}`}
+          title="Pin to the top"
+          onClick={togglePin}
+        >
           {isPinned ? '★' : '☆'}
         </button>
         {hasParts ? (
@@ -88,24 +95,45 @@ export function Properties({ frame, system, visit }: { frame: Frame; system: str
     panel.current?.querySelector('input')?.focus();
   };
   // The order depends on the run and not on the cursor, so that nothing jumps while the user steps.
-  const rank = (property: Property) => (pinned.includes(property.name) ? 0 : !property.reach && isNotable(property) ? 1 : 2);
+  const rank = (property: Property) =>
+    pinned.includes(property.name) ? 0 : !property.reach && isNotable(property) ? 1 : 2;
   const rows = (ranks: number[]) =>
     ranks
       .flatMap((wanted) => properties.filter((property) => rank(property) === wanted))
       .map((property) => {
         const { name } = property;
         const togglePin = () => setPinned(pinned.includes(name) ? without(pinned, name) : [...pinned, name]);
-        return <PropertyRow key={name} property={property} frame={frame} isPinned={pinned.includes(name)} togglePin={togglePin} visit={visit} />;
+        return (
+          <PropertyRow
+            key={name}
+            property={property}
+            frame={frame}
+            isPinned={pinned.includes(name)}
+            togglePin={togglePin}
+            visit={visit}
+          />
+        );
       });
   return (
     <section ref={panel} class="properties panel" aria-label="Properties">
       <div class="head">
         <h2>Properties</h2>
-        <ExpressionInput text={typed} setText={setTyped} add={(text) => setExpressions([text, ...without(expressions, text)])} />
+        <ExpressionInput
+          text={typed}
+          setText={setTyped}
+          add={(text) => setExpressions([text, ...without(expressions, text)])}
+        />
       </div>
       <div class="body" tabIndex={0} role="group" aria-label="Values and explanations">
         {expressions.map((text) => (
-          <Expression key={text} text={text} frame={frame} visit={visit} edit={() => edit(text)} remove={() => remove(text)} />
+          <Expression
+            key={text}
+            text={text}
+            frame={frame}
+            visit={visit}
+            edit={() => edit(text)}
+            remove={() => remove(text)}
+          />
         ))}
         {rows([0, 1])}
         {endings.map((ending) => (

@@ -13,15 +13,22 @@ interface WhyProps {
 
 /** A line of an explanation. Code is highlighted, and the steps that it mentions are links. Strings stay as they are. */
 function Detail({ text, frame, visit }: Omit<WhyProps, 'why'> & { text: string }) {
-  const parts = text.split(/("(?:[^"\\]|\\.)*"|`(?:"(?:[^"\\]|\\.)*"|[^`"])*`|\bstep \d+)/).map((part, at) => {
-    if (at % 2 === 0 || part.startsWith('"')) return part;
-    if (part.startsWith('`')) return <Code key={at} text={part.slice(1, -1)} />;
-    return (
-      <button key={at} type="button" class="link" onClick={() => visit(Number(part.slice('step '.length)) + frame.run.uncounted)}>
-        {part}
-      </button>
-    );
-  });
+  const parts = text
+    .split(/("(?:[^"\\]|\\.)*"|`(?:"(?:[^"\\]|\\.)*"|[^`"])*`|\bstep \d+)/)
+    .map((part, at) => {
+      if (at % 2 === 0 || part.startsWith('"')) return part;
+      if (part.startsWith('`')) return <Code key={at} text={part.slice(1, -1)} />;
+      return (
+        <button
+          key={at}
+          type="button"
+          class="link"
+          onClick={() => visit(Number(part.slice('step '.length)) + frame.run.uncounted)}
+        >
+          {part}
+        </button>
+      );
+    });
   return <li>{parts}</li>;
 }
 
@@ -45,7 +52,9 @@ export function Why({ why, frame, visit }: WhyProps) {
         );
       })}
       <ul>
-        {why.details.map((detail, at) => (isBindings(detail) ? null : <Detail key={at} text={detail} frame={frame} visit={visit} />))}
+        {why.details.map((detail, at) =>
+          isBindings(detail) ? null : <Detail key={at} text={detail} frame={frame} visit={visit} />,
+        )}
       </ul>
     </div>
   );

@@ -14,5 +14,7 @@ export function headline(run: View): string | null {
 /** How an infinite run continues after its last step. */
 export function continuation(loop: number, length: number): string {
   if (loop === length) return 'nothing more happens';
-  return loop + 1 === length ? `step ${length} repeats forever` : `steps ${loop + 1} to ${length} repeat forever`;
+  return loop + 1 === length
+    ? `step ${length} repeats forever`
+    : `steps ${loop + 1} to ${length} repeat forever`;
 }

@@ -8,7 +8,12 @@ import { ask } from '../api.ts';
  * Navigates to a counterexample if the address names no run. The first world is shown during the search, and a user who takes a step from there
  * keeps their own run. Until then, each `version` of the program is searched again. Returns a notice about the search.
  */
-export function useOpening({ check, path }: Address, version: number | undefined, replace: Navigate, fail: (error: Error) => void): string | null {
+export function useOpening(
+  { check, path }: Address,
+  version: number | undefined,
+  replace: Navigate,
+  fail: (error: Error) => void,
+): string | null {
   const [notice, setNotice] = useState<string | null>(null);
   const searches = path === null;
 
@@ -19,7 +24,11 @@ export function useOpening({ check, path }: Address, version: number | undefined
     const open = async () => {
       const { found, decided } = await ask('opening', { check });
       if (!current) return;
-      setNotice(decided ? null : 'A short search found no counterexample. You can run the full search under “Results”.');
+      setNotice(
+        decided
+          ? null
+          : 'A short search found no counterexample. You can run the full search under “Results”.',
+      );
       if (found) replace((address) => (address.path === null && address.check === check ? found : {}));
     };
     open().catch((error: Error) => {

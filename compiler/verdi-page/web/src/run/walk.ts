@@ -23,22 +23,45 @@ export interface Frame {
 export const modelKey = ({ check, under, bounds }: Model): string => JSON.stringify([check, under, bounds]);
 
 /** Fetches a frame. Views of the previous frame are reused, so moving by one step needs one request. */
-async function frameOf(program: Program, model: Model, path: Path, at: number, previous: Frame | null): Promise<Frame> {
-  const known = previous?.version === program.version && modelKey(previous.model) === modelKey(model) ? [previous.run, previous.now, previous.before] : [];
-  const view = (steps: Path) => known.find((view) => view?.path.join() === steps.join()) ?? ask('walk', { ...model, path: steps });
+async function frameOf(
+  program: Program,
+  model: Model,
+  path: Path,
+  at: number,
+  previous: Frame | null,
+): Promise<Frame> {
+  const known =
+    previous?.version === program.version && modelKey(previous.model) === modelKey(model)
+      ? [previous.run, previous.now, previous.before]
+      : [];
+  const view = (steps: Path) =>
+    known.find((view) => view?.path.join() === steps.join()) ?? ask('walk', { ...model, path: steps });
   const [run, now, before] = await Promise.all([
     view(path),
     at < path.length ? view(path.slice(0, at)) : null,
     at > 0 ? view(path.slice(0, at - 1)) : null,
   ]);
-  return { model, title: program.checks[model.check]?.title ?? '', version: program.version, at, run, now: now ?? run, before };
+  return {
+    model,
+    title: program.checks[model.check]?.title ?? '',
+    version: program.version,
+    at,
+    run,
+    now: now ?? run,
+    before,
+  };
 }
 
 /**
  * The frame for an address. When the program changes, the same steps may get other numbers, and the address is rewritten. `lost` is then the
  * number of the first step that is no longer possible.
  */
-export function useWalk(program: Program | null, address: Address, replace: Navigate, fail: (error: Error | null) => void) {
+export function useWalk(
+  program: Program | null,
+  address: Address,
+  replace: Navigate,
+  fail: (error: Error | null) => void,
+) {
   const [frame, setFrame] = useState<Frame | null>(null);
   const [lost, setLost] = useState<{ step: number; steps: string } | null>(null);
   const last = useRef<Frame | null>(null);
@@ -53,11 +76,22 @@ export function useWalk(program: Program | null, address: Address, replace: Navi
     const show = async () => {
       const old = last.current;
       const same = program.checks.findIndex(({ title }) => title === old?.title);
-      if (old && old.version !== program.version && modelKey(old.model) === modelKey(model) && old.run.path.join() === steps && same >= 0) {
+      if (
+        old &&
+        old.version !== program.version &&
+        modelKey(old.model) === modelKey(model) &&
+        old.run.path.join() === steps &&
+        same >= 0
+      ) {
         const now = await ask('path', { ...model, check: same, steps: old.run.steps });
         if (!current) return;
-        setLost(now.path.length < path.length ? { step: now.path.length + 1 - old.run.uncounted, steps: now.path.join() } : null);
-        if (same !== model.check || now.path.join() !== steps) return replace({ check: same, path: now.path });
+        setLost(
+          now.path.length < path.length
+            ? { step: now.path.length + 1 - old.run.uncounted, steps: now.path.join() }
+            : null,
+        );
+        if (same !== model.check || now.path.join() !== steps)
+          return replace({ check: same, path: now.path });
       }
       const frame = await frameOf(program, model, path, at, old);
       if (!current) return;

@@ -1,6 +1,13 @@
 // Durations as programs write them and as the server prints them. An instant is printed as the duration since the start.
 
-const UNITS_US = Object.entries({ d: 86_400_000_000n, h: 3_600_000_000n, min: 60_000_000n, s: 1_000_000n, ms: 1_000n, us: 1n });
+const UNITS_US = Object.entries({
+  d: 86_400_000_000n,
+  h: 3_600_000_000n,
+  min: 60_000_000n,
+  s: 1_000_000n,
+  ms: 1_000n,
+  us: 1n,
+});
 
 /** The length of a duration in microseconds, or `null` for any other text. */
 export function parseDuration(text: string): bigint | null {

@@ -7,7 +7,8 @@ import { type Part as Field, type Value, parseValue } from '../world/value.ts';
 import { formatDuration, parseDuration } from './duration.ts';
 import { type Expr, Unsupported, parseExpression } from './syntax.ts';
 
-const NOTE = 'a saved page evaluates fields, indexes, comparisons, logic, +, -, *, len, is_empty, quantifiers, count and sum; verdic explore evaluates any expression';
+const NOTE =
+  'a saved page evaluates fields, indexes, comparisons, logic, +, -, *, len, is_empty, quantifiers, count and sum; verdic explore evaluates any expression';
 
 /** The expression has no value in this world. */
 class Fault extends Error {}
@@ -29,18 +30,28 @@ const list = (items: Value[]): Value => parseValue(`[${items.map(({ text }) => t
 /** A constructor with its fields. A tuple has no name. */
 function data(name: string, fields: Field[]): Value {
   const texts = fields.map(({ label, value }) => (label === null ? value.text : `${label}: ${value.text}`));
-  return fields.length === 0 ? atom(name) : { text: `${name}(${texts.join(', ')})`, open: `${name}(`, parts: fields };
+  return fields.length === 0
+    ? atom(name)
+    : { text: `${name}(${texts.join(', ')})`, open: `${name}(`, parts: fields };
 }
 
 function sortOf({ text, open }: Value): string {
   if (open.endsWith('[')) return open.slice(0, -1) || 'list';
   if (open === 'Some(' || text === 'None') return 'option';
   if (parseDuration(text) !== null) return 'time';
-  return /^-?\d+$/.test(text) ? 'int' : /^(?:true|false)$/.test(text) ? 'bool' : text.startsWith('"') ? 'string' : 'data';
+  return /^-?\d+$/.test(text)
+    ? 'int'
+    : /^(?:true|false)$/.test(text)
+      ? 'bool'
+      : text.startsWith('"')
+        ? 'string'
+        : 'data';
 }
 
-const int = (value: Value): bigint => (sortOf(value) === 'int' ? BigInt(value.text) : refuse(`\`${value.text}\` is not a number`));
-const bool = (value: Value): boolean => (sortOf(value) === 'bool' ? value.text === 'true' : refuse(`\`${value.text}\` is not a condition`));
+const int = (value: Value): bigint =>
+  sortOf(value) === 'int' ? BigInt(value.text) : refuse(`\`${value.text}\` is not a number`);
+const bool = (value: Value): boolean =>
+  sortOf(value) === 'bool' ? value.text === 'true' : refuse(`\`${value.text}\` is not a condition`);
 
 function number(result: bigint): Value {
   if (BigInt.asIntN(64, result) !== result) throw new Fault('overflow');
@@ -70,22 +81,28 @@ function like(operand: Value, amount: bigint): Value {
 }
 
 /** An operator for two numbers or two times. */
-const onAmounts = (operate: (a: bigint, b: bigint) => bigint | boolean) => (left: Value, later: () => Value) => {
-  const right = later();
-  requireSameSort(left, right);
-  const result = operate(amountOf(left), amountOf(right));
-  return typeof result === 'boolean' ? atom(result) : like(left, result);
-};
+const onAmounts =
+  (operate: (a: bigint, b: bigint) => bigint | boolean) => (left: Value, later: () => Value) => {
+    const right = later();
+    requireSameSort(left, right);
+    const result = operate(amountOf(left), amountOf(right));
+    return typeof result === 'boolean' ? atom(result) : like(left, result);
+  };
 
 function elements(value: Value): Value[] {
-  return ['list', 'set'].includes(sortOf(value)) ? value.parts.map((part) => part.value) : refuse(`\`${value.text}\` is not a list or a set`);
+  return ['list', 'set'].includes(sortOf(value))
+    ? value.parts.map((part) => part.value)
+    : refuse(`\`${value.text}\` is not a list or a set`);
 }
 
 const constructorOf = ({ text, open }: Value): string => (open === '' ? text : open.slice(0, -1));
 
 /** The user need not write the labels of fields. */
 function haveSameFields(a: Value, b: Value): boolean {
-  return a.parts.length === b.parts.length && a.parts.every(({ label }, at) => label === null || label === (b.parts[at]?.label ?? label));
+  return (
+    a.parts.length === b.parts.length &&
+    a.parts.every(({ label }, at) => label === null || label === (b.parts[at]?.label ?? label))
+  );
 }
 
 function equal(a: Value, b: Value): boolean {
@@ -94,13 +111,20 @@ function equal(a: Value, b: Value): boolean {
     refuse(`\`${a.text}\` and \`${b.text}\` need the same fields, in the same order`);
   }
   if (a.open === '' || sortOf(a) === 'map') return a.text === b.text;
-  return a.open === b.open && a.parts.length === b.parts.length && a.parts.every(({ value }, at) => equal(value, b.parts[at]?.value ?? value));
+  return (
+    a.open === b.open &&
+    a.parts.length === b.parts.length &&
+    a.parts.every(({ value }, at) => equal(value, b.parts[at]?.value ?? value))
+  );
 }
 
-const entry = (map: Value, key: Value): Value | undefined => map.parts.find(({ label }) => equal(parseValue(label ?? ''), key))?.value;
+const entry = (map: Value, key: Value): Value | undefined =>
+  map.parts.find(({ label }) => equal(parseValue(label ?? ''), key))?.value;
 
 function named(name: string, { world, variables, isWord }: Scope): Value {
-  const printed = world.nodes.find((node) => node.name === name)?.name ?? world.network.find((variable) => variable.name === name)?.value;
+  const printed =
+    world.nodes.find((node) => node.name === name)?.name ??
+    world.network.find((variable) => variable.name === name)?.value;
   const known = variables.get(name) ?? (printed === undefined ? undefined : parseValue(printed));
   if (known) return known;
   const nodes = world.nodes.filter((node) => name === 'Node' || node.name.startsWith(`${name}[`));
@@ -114,24 +138,34 @@ function field(of: Value, name: string, { nodes }: World): Value {
   const found = node?.fields.find((field) => field.name.replace(/^(?:inner\.)+/, '') === name);
   if (found) return parseValue(found.value);
   if (node && name === 'index') return atom(/\[(\d+)]$/.exec(node.name)?.[1] ?? '0');
-  return (sortOf(of) === 'data' && of.parts.find(({ label }) => label === name)?.value) || refuse(`\`${of.text}\` has no field \`${name}\` here`);
+  return (
+    (sortOf(of) === 'data' && of.parts.find(({ label }) => label === name)?.value) ||
+    refuse(`\`${of.text}\` has no field \`${name}\` here`)
+  );
 }
 
 function indexed(of: Value, index: Value): Value {
-  const found = sortOf(of) === 'map' ? entry(of, index) : sortOf(of) === 'list' ? elements(of)[Number(int(index))] : refuse(`\`${of.text}\` has no index`);
+  const found =
+    sortOf(of) === 'map'
+      ? entry(of, index)
+      : sortOf(of) === 'list'
+        ? elements(of)[Number(int(index))]
+        : refuse(`\`${of.text}\` has no index`);
   if (!found) throw new Fault(`there is no element ${index.text}`);
   return found;
 }
 
 function call(callee: Expr, args: Field[], scope: Scope): Value {
   if (callee.kind === 'name' && /^[A-Z]/.test(callee.text)) return data(named(callee.text, scope).text, args);
-  if (callee.kind !== 'field' || args.length > 0 || !['len', 'is_empty'].includes(callee.name)) refuse('this function is not known here');
+  if (callee.kind !== 'field' || args.length > 0 || !['len', 'is_empty'].includes(callee.name))
+    refuse('this function is not known here');
   const of = evaluate(callee.of, scope);
   const { length } = sortOf(of) === 'map' ? of.parts : elements(of);
   return atom(callee.name === 'len' ? BigInt(length) : length === 0);
 }
 
-const contains = (all: Value, one: Value): boolean => (sortOf(all) === 'map' ? entry(all, one) !== undefined : elements(all).some((other) => equal(other, one)));
+const contains = (all: Value, one: Value): boolean =>
+  sortOf(all) === 'map' ? entry(all, one) !== undefined : elements(all).some((other) => equal(other, one));
 
 /** The right operand is a function, because `&&`, `||` and `==>` may not need it. */
 const OPERATORS: Record<string, (left: Value, right: () => Value) => Value> = {
@@ -157,13 +191,15 @@ type Loop = Extract<Expr, { kind: 'loop' }>;
 function* bodies(loop: Loop, scope: Scope, depth = 0): Generator<Value> {
   const binder = loop.binders[depth];
   if (binder) {
-    for (const value of elements(evaluate(binder[1], scope))) yield* bodies(loop, { ...scope, variables: new Map(scope.variables).set(binder[0], value) }, depth + 1);
+    for (const value of elements(evaluate(binder[1], scope)))
+      yield* bodies(loop, { ...scope, variables: new Map(scope.variables).set(binder[0], value) }, depth + 1);
   } else if (!loop.filter || bool(evaluate(loop.filter, scope))) yield evaluate(loop.body, scope);
 }
 
 function looped(loop: Loop, scope: Scope): Value {
   if (loop.form === 'list') return list([...bodies(loop, scope)]);
-  if (loop.form === 'count' || loop.form === 'sum') return [...bodies(loop, scope)].reduce((sum, term) => number(int(sum) + int(term)), atom(0n));
+  if (loop.form === 'count' || loop.form === 'sum')
+    return [...bodies(loop, scope)].reduce((sum, term) => number(int(sum) + int(term)), atom(0n));
   const decisive = loop.form === 'exists';
   for (const value of bodies(loop, scope)) if (bool(value) === decisive) return atom(decisive);
   return atom(!decisive);
@@ -179,33 +215,59 @@ function evaluate(expr: Expr, scope: Scope): Value {
     case 'list':
       return list(expr.items.map(of));
     case 'tuple':
-      return data('', expr.items.map((item) => ({ label: null, value: of(item) })));
+      return data(
+        '',
+        expr.items.map((item) => ({ label: null, value: of(item) })),
+      );
     case 'unary': {
       const operand = of(expr.operand);
       return expr.operator === '!' ? atom(!bool(operand)) : like(operand, -amountOf(operand));
     }
     case 'binary':
-      return OPERATORS[expr.operator]?.(of(expr.left), () => of(expr.right)) ?? refuse(`\`${expr.operator}\` is not supported here`);
+      return (
+        OPERATORS[expr.operator]?.(of(expr.left), () => of(expr.right)) ??
+        refuse(`\`${expr.operator}\` is not supported here`)
+      );
     case 'field':
       return field(of(expr.of), expr.name, scope.world);
     case 'index':
       return indexed(of(expr.of), of(expr.index));
     case 'call':
-      return call(expr.callee, expr.args.map(({ label, value }) => ({ label, value: of(value) })), scope);
+      return call(
+        expr.callee,
+        expr.args.map(({ label, value }) => ({ label, value: of(value) })),
+        scope,
+      );
     case 'loop':
       return looped(expr, scope);
   }
 }
 
 /** The capitalized words of a text, outside its comments and strings. */
-const capitalized = (text: string): string[] => text.split('\n').flatMap(tokens).flatMap(({ kind, text }) => (kind === 'type' ? [text] : []));
+const capitalized = (text: string): string[] =>
+  text
+    .split('\n')
+    .flatMap(tokens)
+    .flatMap(({ kind, text }) => (kind === 'type' ? [text] : []));
 
-export function evaluateAlong(text: string, worlds: readonly (World | null)[], { files, imported }: Pick<Program, 'files' | 'imported'>): Evaluation {
-  const printed = worlds.flatMap((world) => world?.nodes.flatMap(({ fields }) => fields.map(({ value }) => value)) ?? []);
-  const words = new Set(['Some None', ...[...files, ...imported].map((file) => file.text), ...printed].flatMap(capitalized));
+export function evaluateAlong(
+  text: string,
+  worlds: readonly (World | null)[],
+  { files, imported }: Pick<Program, 'files' | 'imported'>,
+): Evaluation {
+  const printed = worlds.flatMap(
+    (world) => world?.nodes.flatMap(({ fields }) => fields.map(({ value }) => value)) ?? [],
+  );
+  const words = new Set(
+    ['Some None', ...[...files, ...imported].map((file) => file.text), ...printed].flatMap(capitalized),
+  );
   const partOf = (expr: Expr, world: World): Part => {
     try {
-      return { text, value: evaluate(expr, { world, variables: new Map(), isWord: (word) => words.has(word) }).text, parts: [] };
+      return {
+        text,
+        value: evaluate(expr, { world, variables: new Map(), isWord: (word) => words.has(word) }).text,
+        parts: [],
+      };
     } catch (error) {
       if (error instanceof Fault) return { text, fault: error.message, parts: [] };
       throw error;

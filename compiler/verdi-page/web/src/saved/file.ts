@@ -25,7 +25,8 @@ export const saved: Saved | null = text ? (JSON.parse(text) as Saved) : null;
 function viewOf({ view, moments }: Saved, path: Path): View {
   const { length } = path;
   const moment = moments[length];
-  if (!moment || path.some((step, at) => step !== view.path[at])) throw new Error('This file has a different run. Reload the page to see it.');
+  if (!moment || path.some((step, at) => step !== view.path[at]))
+    throw new Error('This file has a different run. Reload the page to see it.');
   if (length === view.path.length) return view;
   const why = new Map(Object.entries(moment.why));
   return {
@@ -37,7 +38,11 @@ function viewOf({ view, moments }: Saved, path: Path): View {
     endings: [],
     world: moment.world,
     subjects: moment.subjects,
-    properties: view.properties.map((property) => ({ ...property, truth: property.truth.slice(0, length + 1), why: why.get(property.name) ?? null })),
+    properties: view.properties.map((property) => ({
+      ...property,
+      truth: property.truth.slice(0, length + 1),
+      why: why.get(property.name) ?? null,
+    })),
   };
 }
 
@@ -47,8 +52,17 @@ function evaluationOf({ program, view, moments, formulas }: Saved, formula: Form
   return evaluateAlong(formula.expression, worlds, program);
 }
 
-export function answerFromFile<Q extends keyof Questions>(file: Saved, name: Q, question: Questions[Q][0]): Questions[Q][1] {
-  const answer = name === 'walk' ? viewOf(file, (question as Run).path) : name === 'evaluate' ? evaluationOf(file, question as Formula) : undefined;
+export function answerFromFile<Q extends keyof Questions>(
+  file: Saved,
+  name: Q,
+  question: Questions[Q][0],
+): Questions[Q][1] {
+  const answer =
+    name === 'walk'
+      ? viewOf(file, (question as Run).path)
+      : name === 'evaluate'
+        ? evaluationOf(file, question as Formula)
+        : undefined;
   if (!answer) throw new Error('This file has one run. Use verdic explore to see more.');
   return answer as Questions[Q][1];
 }

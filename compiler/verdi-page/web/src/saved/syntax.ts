@@ -22,7 +22,14 @@ export class Unsupported extends Error {}
 const TOKEN = /"(?:[^"\\]|\\.)*"|not\s+in\b|\w+|==>|[=!<>]=|&&|\|\||\+\+|\.\.|\S/g;
 
 /** Binary operators, from the lowest precedence to the highest. */
-const LEVELS = [['==>'], ['||'], ['&&'], ['==', '!=', '<', '<=', '>', '>=', 'in', 'not in'], ['+', '-'], ['*']];
+const LEVELS = [
+  ['==>'],
+  ['||'],
+  ['&&'],
+  ['==', '!=', '<', '<=', '>', '>=', 'in', 'not in'],
+  ['+', '-'],
+  ['*'],
+];
 const [IMPLICATION, COMPARISON] = [0, 3];
 
 const ONE: Expr = { kind: 'literal', text: '1' };
@@ -42,7 +49,9 @@ class Parser {
 
   private unexpected(): never {
     const token = this.tokens[this.at];
-    throw new Unsupported(token === undefined ? 'the expression is incomplete' : `\`${token}\` is not supported here`);
+    throw new Unsupported(
+      token === undefined ? 'the expression is incomplete' : `\`${token}\` is not supported here`,
+    );
   }
 
   /** Consumes the next token if it is one of these. */
@@ -66,7 +75,7 @@ class Parser {
     const operators = LEVELS[level];
     if (!operators) return this.unary();
     let left = this.expr(level + 1);
-    for (let operator; (operator = this.accept(...operators)); ) {
+    for (let operator; (operator = this.accept(...operators));) {
       left = { kind: 'binary', operator, left, right: this.expr(level === IMPLICATION ? level : level + 1) };
       if (level === COMPARISON) break;
     }
@@ -79,7 +88,7 @@ class Parser {
     const form = this.accept('forall', 'exists');
     if (form) return { kind: 'loop', form, ...this.clauses(':'), body: this.expr() };
     let expr = this.primary();
-    for (let token; (token = this.accept('.', '[', '(')); ) {
+    for (let token; (token = this.accept('.', '[', '('));) {
       if (token === '.') expr = { kind: 'field', of: expr, name: this.name() };
       else if (token === '[') expr = { kind: 'index', of: expr, index: this.before(']', this.expr()) };
       else expr = { kind: 'call', callee: expr, args: this.accept(')') ? [] : this.args() };
@@ -97,17 +106,25 @@ class Parser {
     if (this.accept('[')) {
       if (this.accept(']')) return { kind: 'list', items: [] };
       const first = this.expr();
-      return this.accept('for') ? { kind: 'loop', form: 'list', body: first, ...this.clauses(']') } : { kind: 'list', items: this.items(first, ']') };
+      return this.accept('for')
+        ? { kind: 'loop', form: 'list', body: first, ...this.clauses(']') }
+        : { kind: 'list', items: this.items(first, ']') };
     }
     const text = this.name();
-    if (text === 'count' && this.accept('(')) return { kind: 'loop', form: text, body: ONE, ...this.clauses(')') };
-    if (text === 'sum' && this.accept('(')) return { kind: 'loop', form: text, body: this.before('for', this.expr()), ...this.clauses(')') };
+    if (text === 'count' && this.accept('('))
+      return { kind: 'loop', form: text, body: ONE, ...this.clauses(')') };
+    if (text === 'sum' && this.accept('('))
+      return { kind: 'loop', form: text, body: this.before('for', this.expr()), ...this.clauses(')') };
     return { kind: 'name', text };
   }
 
   private args(): Argument[] {
     const args: Argument[] = [];
-    do args.push({ label: this.tokens[this.at + 1] === ':' ? this.before(':', this.name()) : null, value: this.expr() });
+    do
+      args.push({
+        label: this.tokens[this.at + 1] === ':' ? this.before(':', this.name()) : null,
+        value: this.expr(),
+      });
     while (this.accept(','));
     return this.before(')', args);
   }

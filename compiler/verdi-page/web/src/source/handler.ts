@@ -12,7 +12,8 @@ export interface Lines {
 
 export const linesOf = (text: string): string[] => text.split(/\r\n?|\n/);
 
-const code = (line: string): string[] => tokens(line).flatMap(({ kind, text }) => (kind === 'comment' || kind === 'string' ? [] : [text]));
+const code = (line: string): string[] =>
+  tokens(line).flatMap(({ kind, text }) => (kind === 'comment' || kind === 'string' ? [] : [text]));
 
 /** The last line of the block that begins on a line or after it. */
 function blockEnd(lines: string[], first: number): number {

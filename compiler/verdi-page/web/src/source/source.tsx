@@ -56,7 +56,8 @@ export function Source({ program, step, coverage, note }: SourceProps) {
   const files = [...program.files, ...program.imported.filter(({ name }) => name === handler?.file)];
   useLayoutEffect(() => {
     const [panel, block] = [body.current, body.current?.querySelector<HTMLElement>('.handler')];
-    if (panel && block) panel.scrollTo(0, block.offsetTop - Math.max(0, (panel.clientHeight - block.offsetHeight) / 2));
+    if (panel && block)
+      panel.scrollTo(0, block.offsetTop - Math.max(0, (panel.clientHeight - block.offsetHeight) / 2));
   }, [handler, width_px]);
   return (
     <section class="source panel" aria-label="Source">

@@ -20,9 +20,14 @@ function kindOf(text: string, before: string, after: string): Token['kind'] {
   if (/^(?:\d|true$|false$)/.test(text)) return 'literal';
   if (/^[A-Z]/.test(text)) return 'type';
   if (HARD.has(text)) return 'keyword';
-  return SOFT.has(text) && !/(?:\.|\b(?:state|let|var|rule|fn) +)$/.test(before) && !USED_AS_NAME.test(after) ? 'keyword' : 'plain';
+  return SOFT.has(text) && !/(?:\.|\b(?:state|let|var|rule|fn) +)$/.test(before) && !USED_AS_NAME.test(after)
+    ? 'keyword'
+    : 'plain';
 }
 
 export function tokens(line: string): Token[] {
-  return [...line.matchAll(TOKEN)].map(({ 0: text, index }) => ({ kind: kindOf(text, line.slice(0, index), line.slice(index + text.length)), text }));
+  return [...line.matchAll(TOKEN)].map(({ 0: text, index }) => ({
+    kind: kindOf(text, line.slice(0, index), line.slice(index + text.length)),
+    text,
+  }));
 }

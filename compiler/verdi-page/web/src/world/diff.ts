@@ -13,9 +13,12 @@ export interface DiffPart {
   diff: Diff;
 }
 
-const whole = (kind: 'same' | 'added' | 'removed') => (part: Part): DiffPart => ({ label: part.label, diff: { kind, value: part.value } });
+const whole =
+  (kind: 'same' | 'added' | 'removed') =>
+  (part: Part): DiffPart => ({ label: part.label, diff: { kind, value: part.value } });
 
-const compared = (old: Part | undefined, part: Part): DiffPart => (old ? { label: part.label, diff: diff(old.value, part.value) } : whole('added')(part));
+const compared = (old: Part | undefined, part: Part): DiffPart =>
+  old ? { label: part.label, diff: diff(old.value, part.value) } : whole('added')(part);
 
 /** Matches parts by a unique key. Both lists are in the same order, so removed parts keep their places. */
 function byKey(old: Part[], now: Part[], key: (part: Part) => string | null): DiffPart[] {
@@ -24,7 +27,8 @@ function byKey(old: Part[], now: Part[], key: (part: Part) => string | null): Di
   const found: DiffPart[] = [];
   let next = 0;
   const addRemoved = () => {
-    for (let part = old[next]; part && !kept.has(key(part)); part = old[++next]) found.push(whole('removed')(part));
+    for (let part = old[next]; part && !kept.has(key(part)); part = old[++next])
+      found.push(whole('removed')(part));
   };
   addRemoved();
   for (const part of now) {
@@ -47,8 +51,15 @@ function byPosition(old: Part[], now: Part[]): DiffPart[] {
   const start = commonStart(old, now);
   const end = commonStart(old.slice(start).reverse(), now.slice(start).reverse());
   const [gone, come] = [old.slice(start, old.length - end), now.slice(start, now.length - end)];
-  const middle = gone.length === come.length ? come.map((part, at) => compared(gone[at], part)) : [...gone.map(whole('removed')), ...come.map(whole('added'))];
-  return [...now.slice(0, start).map(whole('same')), ...middle, ...now.slice(now.length - end).map(whole('same'))];
+  const middle =
+    gone.length === come.length
+      ? come.map((part, at) => compared(gone[at], part))
+      : [...gone.map(whole('removed')), ...come.map(whole('added'))];
+  return [
+    ...now.slice(0, start).map(whole('same')),
+    ...middle,
+    ...now.slice(now.length - end).map(whole('same')),
+  ];
 }
 
 function matched(old: Value, now: Value): DiffPart[] {
@@ -64,4 +75,5 @@ export function diff(old: Value, value: Value): Diff {
 }
 
 /** The parts of a value, with what happened to each. */
-export const partsOf = (diff: Diff): DiffPart[] => (diff.kind === 'edited' ? diff.parts : diff.value.parts.map(whole('same')));
+export const partsOf = (diff: Diff): DiffPart[] =>
+  diff.kind === 'edited' ? diff.parts : diff.value.parts.map(whole('same'));

@@ -14,8 +14,13 @@ type PacketChange = InFlight & { before: number };
 
 /** The packets of both worlds. Those that differ only in what is not shown, such as their age or the wait that they belong to, count as copies. */
 export function packetChanges(before: InFlight[], now: InFlight[]): PacketChange[] {
-  const found = new Map([...now, ...before].map((packet) => [key(packet), { ...packet, copies: 0, before: 0 }]));
-  for (const [packets, count] of [[now, 'copies'], [before, 'before']] as const) {
+  const found = new Map(
+    [...now, ...before].map((packet) => [key(packet), { ...packet, copies: 0, before: 0 }]),
+  );
+  for (const [packets, count] of [
+    [now, 'copies'],
+    [before, 'before'],
+  ] as const) {
     for (const packet of packets) {
       const change = found.get(key(packet));
       if (change) change[count] += packet.copies;
@@ -29,7 +34,15 @@ function Body({ body, copies, before }: PacketChange) {
   return copies > before ? <ins>{body}</ins> : <>{body}</>;
 }
 
-export function Packets({ now, before, wanted }: { now: World; before: World | null; wanted: (text: string) => boolean }) {
+export function Packets({
+  now,
+  before,
+  wanted,
+}: {
+  now: World;
+  before: World | null;
+  wanted: (text: string) => boolean;
+}) {
   const all = packetChanges((before ?? now).packets, now.packets);
   const packets = all.filter((packet) => wanted(key(packet)));
   const unlisted = all.length - Math.min(packets.length, PACKETS_MAX);
@@ -47,10 +60,14 @@ export function Packets({ now, before, wanted }: { now: World; before: World | n
               <Body {...packet} />
             </code>{' '}
             {packet.before > Math.max(1, packet.copies) ? <del>×{packet.before}</del> : null}
-            {packet.copies > 0 && Math.max(packet.before, packet.copies) > 1 ? <b> ×{packet.copies}</b> : null}
+            {packet.copies > 0 && Math.max(packet.before, packet.copies) > 1 ? (
+              <b> ×{packet.copies}</b>
+            ) : null}
           </li>
         ))}
-        {unlisted > 0 ? <li class="quiet">{unlisted} more are not listed. Use the filter to choose which are.</li> : null}
+        {unlisted > 0 ? (
+          <li class="quiet">{unlisted} more are not listed. Use the filter to choose which are.</li>
+        ) : null}
       </ul>
     </div>
   );

@@ -33,25 +33,34 @@ const cell = (old: string | undefined, text: string): Diff => diff(parseValue(ol
 const timers = (node: Node | undefined): string | undefined => node && `set[${node.timers.join(', ')}]`;
 
 function nodeTable(kind: string, nodes: Node[], worlds: Worlds): Table {
-  const within = (world: World | null) => nodes.map(({ name }) => world?.nodes.find((node) => node.name === name));
+  const within = (world: World | null) =>
+    nodes.map(({ name }) => world?.nodes.find((node) => node.name === name));
   const before = within(worlds.before);
   const all = [...nodes, ...before, ...within(worlds.last)].filter((node) => node !== undefined);
-  const rows = (nodes[0]?.fields ?? []).map(
-    ({ name, durability }, field): TableRow => ({
-      name,
-      modifier: durability === 'volatile' ? null : durability,
-      cells: nodes.map((node, at) => cell(before[at]?.fields[field]?.value, node.fields[field]?.value ?? '')),
-      initial: all.every((node) => node.fields[field]?.first),
-    }),
-  );
+  const rows = (nodes[0]?.fields ?? []).map(({ name, durability }, field): TableRow => ({
+    name,
+    modifier: durability === 'volatile' ? null : durability,
+    cells: nodes.map((node, at) => cell(before[at]?.fields[field]?.value, node.fields[field]?.value ?? '')),
+    initial: all.every((node) => node.fields[field]?.first),
+  }));
   if (all.some((node) => node.timers.length > 0)) {
-    rows.push({ name: rows.some(({ name }) => name === 'timers') ? 'armed timers' : 'timers', modifier: null, cells: nodes.map((node, at) => cell(timers(before[at]), timers(node) ?? '')), initial: false });
+    rows.push({
+      name: rows.some(({ name }) => name === 'timers') ? 'armed timers' : 'timers',
+      modifier: null,
+      cells: nodes.map((node, at) => cell(timers(before[at]), timers(node) ?? '')),
+      initial: false,
+    });
   }
   return { kind, columns: nodes.map((node) => node.name), rows };
 }
 
 function networkTable({ now, before }: Worlds): Table {
-  const rows = now.network.map(({ name, value }, at) => ({ name, modifier: null, cells: [cell(before?.network[at]?.value, value)], initial: false }));
+  const rows = now.network.map(({ name, value }, at) => ({
+    name,
+    modifier: null,
+    cells: [cell(before?.network[at]?.value, value)],
+    initial: false,
+  }));
   return { kind: 'network', columns: ['Network'], rows };
 }
 
@@ -59,5 +68,7 @@ function networkTable({ now, before }: Worlds): Table {
 export function tables(worlds: Worlds, nodes: Node[]): Table[] {
   const kinds = [...new Set(nodes.map(kindOf))];
   const ofKind = (kind: string) => nodes.filter((node) => kindOf(node) === kind);
-  return [...kinds.map((kind) => nodeTable(kind, ofKind(kind), worlds)), networkTable(worlds)].filter(({ rows }) => rows.length > 0);
+  return [...kinds.map((kind) => nodeTable(kind, ofKind(kind), worlds)), networkTable(worlds)].filter(
+    ({ rows }) => rows.length > 0,
+  );
 }

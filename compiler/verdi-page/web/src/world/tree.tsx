@@ -29,7 +29,8 @@ function Marked({ diff, children }: { diff: Diff; children: ComponentChildren })
   return diff.kind === 'removed' ? <del>{children}</del> : <>{children}</>;
 }
 
-const Label = ({ label }: { label: string | null }) => (label === null ? null : <span class="quiet">{prefix(label)}</span>);
+const Label = ({ label }: { label: string | null }) =>
+  label === null ? null : <span class="quiet">{prefix(label)}</span>;
 
 function Line({ label, diff }: DiffPart) {
   return (
@@ -62,7 +63,12 @@ interface TreeProps extends DiffPart {
 
 export function Tree({ label, diff, room, depth = 0, isInNew = false }: TreeProps) {
   if (length({ label, diff }) <= Math.max(room, SHORT)) return <Line label={label} diff={diff} />;
-  if (diff.kind !== 'replaced') return partsOf(diff).length > 0 ? <Branch label={label} diff={diff} room={room} depth={depth} isInNew={isInNew} /> : <Line label={label} diff={diff} />;
+  if (diff.kind !== 'replaced')
+    return partsOf(diff).length > 0 ? (
+      <Branch label={label} diff={diff} room={room} depth={depth} isInNew={isInNew} />
+    ) : (
+      <Line label={label} diff={diff} />
+    );
   if (diff.old.parts.length + diff.value.parts.length === 0) return <Line label={label} diff={diff} />;
   return (
     <>
@@ -81,22 +87,40 @@ function Branch({ label, diff, room, depth, isInNew }: Required<TreeProps>) {
   const { text, open: opening } = diff.value;
   const parts = partsOf(diff);
   const changed = diff.kind === 'edited' || (diff.kind === 'added' && (depth === 0 || room >= SHORT));
-  const open = changed && choice?.text !== text ? true : (choice?.open ?? (depth < 2 && parts.length <= OPEN_PARTS_MAX && diff.kind === 'same' && !isInNew));
-  const listed = parts.map((part, at) => ({ part, at })).filter(({ part, at }) => at < most || part.diff.kind !== 'same');
+  const open =
+    changed && choice?.text !== text
+      ? true
+      : (choice?.open ?? (depth < 2 && parts.length <= OPEN_PARTS_MAX && diff.kind === 'same' && !isInNew));
+  const listed = parts
+    .map((part, at) => ({ part, at }))
+    .filter(({ part, at }) => at < most || part.diff.kind !== 'same');
   const count = diff.value.parts.length;
   return (
     <Marked diff={diff}>
-      <button type="button" class="twisty" aria-expanded={open} title={open ? undefined : text} onClick={() => setChoice({ open: !open, text })}>
+      <button
+        type="button"
+        class="twisty"
+        aria-expanded={open}
+        title={open ? undefined : text}
+        onClick={() => setChoice({ open: !open, text })}
+      >
         <Label label={label} />
         {opening}
-        <span class={!open && diff.kind === 'edited' ? 'changed' : 'quiet'}>{opening.endsWith('(') ? '…' : `${count} ${count === 1 ? 'item' : 'items'}`}</span>
+        <span class={!open && diff.kind === 'edited' ? 'changed' : 'quiet'}>
+          {opening.endsWith('(') ? '…' : `${count} ${count === 1 ? 'item' : 'items'}`}
+        </span>
         {closing(diff.value)}
       </button>
       {open ? (
         <ul class="parts">
           {listed.map(({ part, at }) => (
             <li key={part.label ?? at}>
-              <Tree {...part} room={room - INDENT} depth={depth + 1} isInNew={diff.kind === 'added' || diff.kind === 'removed'} />
+              <Tree
+                {...part}
+                room={room - INDENT}
+                depth={depth + 1}
+                isInNew={diff.kind === 'added' || diff.kind === 'removed'}
+              />
             </li>
           ))}
           {listed.length < parts.length ? (

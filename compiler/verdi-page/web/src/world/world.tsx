@@ -59,7 +59,10 @@ function StateTable({ table: { columns, rows }, active, names_px, width_px }: Ta
       </table>
       {hidden.length > 0 ? (
         <button type="button" class="link" aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>
-          {showsAll ? 'Hide' : 'Show'} {hidden.length === 1 ? '1 field with its initial value' : `${hidden.length} fields with their initial values`}
+          {showsAll ? 'Hide' : 'Show'}{' '}
+          {hidden.length === 1
+            ? '1 field with its initial value'
+            : `${hidden.length} fields with their initial values`}
         </button>
       ) : null}
     </div>
@@ -77,7 +80,10 @@ function Contents({ worlds, active, width_px, wanted }: ContentsProps) {
   // A filter that matches no node is meant for messages.
   const nodes = worlds.now.nodes.filter((node) => wanted(node.name));
   const all = tables(worlds, nodes.length > 0 ? nodes : worlds.now.nodes);
-  const longest = Math.max(0, ...all.flatMap(({ rows }) => rows.map(({ name, modifier }) => `${name} ${modifier ?? ''}`.length)));
+  const longest = Math.max(
+    0,
+    ...all.flatMap(({ rows }) => rows.map(({ name, modifier }) => `${name} ${modifier ?? ''}`.length)),
+  );
   const names_px = Math.floor(Math.min(width_px / 4, longest * CHARACTER_PX + CELL_PADDING_PX));
   return (
     <>
@@ -100,7 +106,13 @@ export function WorldPanel({ frame, wanted }: { frame: Frame; wanted: (text: str
   return (
     <section class="world panel" aria-label="World">
       <div class="head">
-        <h2>{at < run.uncounted ? 'World before the start' : at === run.uncounted ? 'Initial world' : `World after step ${at - run.uncounted}`}</h2>
+        <h2>
+          {at < run.uncounted
+            ? 'World before the start'
+            : at === run.uncounted
+              ? 'Initial world'
+              : `World after step ${at - run.uncounted}`}
+        </h2>
         {at > 0 ? (
           <p class="legend" aria-hidden="true">
             <del>before</del> <ins>after</ins>
@@ -117,7 +129,14 @@ export function WorldPanel({ frame, wanted }: { frame: Frame; wanted: (text: str
           subject ? (
             <section key={subject.title} aria-label={subject.title}>
               <h2>The same world in {subject.title}</h2>
-              <Contents worlds={{ now: subject.world, before: before?.subjects[at]?.world ?? null, last: run.subjects[at]?.world ?? null }} {...common} />
+              <Contents
+                worlds={{
+                  now: subject.world,
+                  before: before?.subjects[at]?.world ?? null,
+                  last: run.subjects[at]?.world ?? null,
+                }}
+                {...common}
+              />
             </section>
           ) : null,
         )}
