@@ -24,6 +24,7 @@ use crate::trace::choice_from;
 use anyhow::Context;
 use refinement::Claim;
 use serde_json::Value as Json;
+use std::fmt;
 use std::sync::Arc;
 use verdi_diagnostics::Diagnostic;
 use verdi_hir::{hir, lower};
@@ -32,6 +33,21 @@ use verdi_machine::{Choice, Machine, Model, World};
 
 /// For each step, its position among the steps that were possible.
 pub type Path = [usize];
+
+/// The error for a path with a step that cannot be taken, because it is from another version of the program.
+#[derive(Clone, Copy, Debug)]
+pub struct ImpossibleStep {
+    /// The position of the step in the path, from 0. The steps before it are possible.
+    pub position: usize,
+}
+
+impl fmt::Display for ImpossibleStep {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "step {} is not possible any more", self.position + 1)
+    }
+}
+
+impl std::error::Error for ImpossibleStep {}
 
 /// A check, and what replaces its network, bounds and clocks, as `--under`, `--bound` and `--clocks` do.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -107,7 +123,7 @@ impl Walkable {
     /// Takes the steps of a path.
     ///
     /// # Errors
-    /// A step is not possible, because the path is from another version of the program.
+    /// [`ImpossibleStep`].
     fn follow(&self, path: &Path) -> anyhow::Result<Followed> {
         follow(&self.machine, path)
     }
@@ -133,13 +149,12 @@ impl Walkable {
 
 fn follow(machine: &Machine, path: &Path) -> anyhow::Result<Followed> {
     let mut run = Followed { choices: Vec::new(), worlds: vec![machine.initial().ok()] };
-    for (number, &at) in path.iter().enumerate() {
+    for (position, &at) in path.iter().enumerate() {
         let taken = run.last_world().and_then(|world| {
             let choice = machine.choices(world).enabled.into_iter().nth(at)?;
             Some((machine.step(world, &choice).after.ok(), choice))
         });
-        let (after, choice) =
-            taken.with_context(|| format!("step {} is not possible any more", number + 1))?;
+        let (after, choice) = taken.ok_or(ImpossibleStep { position })?;
         run.choices.push(choice);
         run.worlds.push(after);
     }

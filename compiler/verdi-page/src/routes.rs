@@ -6,9 +6,11 @@ use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::{Bytes, Incoming};
 use hyper::header::{self, HeaderValue};
 use hyper::{Method, Request, Response, StatusCode};
+use serde_json::json;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use verdi_driver::internal::on_large_stack;
+use verdi_driver::walk::ImpossibleStep;
 
 /// The most bytes of a request.
 const BODY_MAX: usize = 4 << 20;
@@ -17,6 +19,8 @@ const BODY_MAX: usize = 4 << 20;
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
                       img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
+const JSON: &str = "application/json; charset=utf-8";
+
 type Reply = Response<Full<Bytes>>;
 
 pub(crate) async fn respond(request: Request<Incoming>, api: Arc<Api>, address: SocketAddr) -> Reply {
@@ -24,28 +28,31 @@ pub(crate) async fn respond(request: Request<Incoming>, api: Arc<Api>, address: 
         return error(StatusCode::FORBIDDEN, reason);
     }
     let (head, body) = request.into_parts();
+    let accepts_json = head.headers.get(header::ACCEPT).is_some_and(|kind| kind == "application/json");
     match (&head.method, head.uri.path()) {
         (&Method::GET, "/") => reply("text/html; charset=utf-8", HTML),
         (&Method::GET, "/app.js") => reply("text/javascript; charset=utf-8", SCRIPT),
         (&Method::GET, "/style.css") => reply("text/css; charset=utf-8", STYLE),
         (&Method::POST, path) => match path.strip_prefix("/api/") {
-            Some(name) => answer(api, name.to_owned(), body).await,
+            Some(name) => answer(api, name.to_owned(), body, accepts_json).await,
             None => missing(),
         },
         _ => missing(),
     }
 }
 
-/// Answers a question on another thread, because that can take seconds.
-async fn answer(api: Arc<Api>, name: String, body: Incoming) -> Reply {
+/// Answers a question on another thread, because that can take seconds. If it cannot be answered, the
+/// reason is plain text, unless the client `accepts_json`.
+async fn answer(api: Arc<Api>, name: String, body: Incoming, accepts_json: bool) -> Reply {
     let question = match Limited::new(body, BODY_MAX).collect().await {
         Ok(body) => body.to_bytes(),
         Err(reason) => return error(StatusCode::BAD_REQUEST, reason.to_string()),
     };
     let work = move || on_large_stack(|| api.answer(&name, &String::from_utf8_lossy(&question)));
     match tokio::task::spawn_blocking(work).await.ok().flatten() {
-        Some(Ok(Some(value))) => reply("application/json; charset=utf-8", value.to_string()),
+        Some(Ok(Some(value))) => reply(JSON, value.to_string()),
         Some(Ok(None)) => missing(),
+        Some(Err(reason)) if accepts_json => json_error(&reason),
         Some(Err(reason)) => error(StatusCode::BAD_REQUEST, format!("{reason:#}")),
         None => error(StatusCode::INTERNAL_SERVER_ERROR, BUG),
     }
@@ -67,6 +74,17 @@ fn reply(content_type: &'static str, content: impl Into<Bytes>) -> Reply {
 fn error(status: StatusCode, reason: impl Into<Bytes>) -> Reply {
     let mut response = reply("text/plain; charset=utf-8", reason);
     *response.status_mut() = status;
+    response
+}
+
+/// Why a question cannot be answered: the `message` for people, and for a path with an impossible step, the
+/// number of `possible_steps` before it.
+fn json_error(reason: &anyhow::Error) -> Reply {
+    let message = format!("{reason:#}");
+    let possible_steps = reason.downcast_ref::<ImpossibleStep>().map(|step| step.position);
+    let content = json!({ "message": message, "possible_steps": possible_steps });
+    let mut response = reply(JSON, content.to_string());
+    *response.status_mut() = StatusCode::BAD_REQUEST;
     response
 }
 

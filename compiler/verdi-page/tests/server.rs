@@ -158,6 +158,14 @@ fn wrong_questions_get_a_reason() {
     for (name, question, reason) in wrong {
         assert_eq!(ask(&page, name, &question), Err(reason.to_owned()));
     }
+    // The page accepts JSON, so that it need not read the message.
+    let headers = "Content-Type: application/json\r\nAccept: application/json\r\n";
+    let (status, text) = send(&page, "POST", "/api/walk", headers, r#"{ "check": 0, "path": [0, 999] }"#);
+    assert_eq!(status, 400);
+    assert_eq!(
+        serde_json::from_str::<Value>(&text).expect("it is JSON"),
+        json!({ "message": "step 2 is not possible any more", "possible_steps": 1 })
+    );
 }
 
 #[test]

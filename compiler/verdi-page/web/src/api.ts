@@ -272,6 +272,28 @@ export interface Questions {
   test: [Run & { property?: string }, { text: string }];
 }
 
+/** A path has a step that cannot be taken, because it is from another version of the program. */
+export class ImpossibleStep extends Error {
+  /** The number of steps of the path before that one. */
+  readonly possibleSteps: number;
+
+  constructor(message: string, possibleSteps: number) {
+    super(message);
+    this.possibleSteps = possibleSteps;
+  }
+}
+
+/** The error that a response reports. It is JSON if the question was read, and text if the request was refused. */
+async function errorOf(response: Response): Promise<Error> {
+  if (!response.headers.get('Content-Type')?.startsWith('application/json'))
+    return new Error(await response.text());
+  const { message, possible_steps } = (await response.json()) as {
+    message: string;
+    possible_steps: number | null;
+  };
+  return possible_steps === null ? new Error(message) : new ImpossibleStep(message, possible_steps);
+}
+
 /** Asks the server, or the file that the page was saved in. An error has the message that it answered. */
 export async function ask<Q extends keyof Questions>(
   name: Q,
@@ -282,12 +304,12 @@ export async function ask<Q extends keyof Questions>(
   try {
     response = await fetch(`/api/${name}`, {
       method: 'POST',
-      headers: { 'Content-Type': 'application/json' },
+      headers: { 'Content-Type': 'application/json', Accept: 'application/json' },
       body: JSON.stringify(question),
     });
   } catch {
     throw new Error('verdic explore has stopped. Start it again and reload this page.');
   }
-  if (!response.ok) throw new Error(await response.text());
+  if (!response.ok) throw await errorOf(response);
   return (await response.json()) as Questions[Q][1];
 }

@@ -2,7 +2,7 @@
 
 import { useState } from 'preact/hooks';
 import { type Navigate, useAddress } from './address.ts';
-import { type Coverage, type JobKind, type Model, type Run, type Step, ask } from './api.ts';
+import { type Coverage, type JobKind, type Model, type Run, type Step, ImpossibleStep, ask } from './api.ts';
 import { Controls } from './controls.tsx';
 import { Debugger } from './debugger.tsx';
 import { Header } from './header.tsx';
@@ -110,19 +110,18 @@ function Message({ text }: { text: string }) {
 }
 
 /** An error of the server. If the address is from another version of the program, offers the part of its run that is still possible. */
-function Failure({ error: { message }, push }: { error: Error; push: Navigate }) {
-  const step = /^step (\d+) is not possible/.exec(message)?.[1];
+function Failure({ error, push }: { error: Error; push: Navigate }) {
   return (
     <div class="error" role="alert">
-      <pre>{message}</pre>
-      {step === undefined ? null : (
+      <pre>{error.message}</pre>
+      {error instanceof ImpossibleStep ? (
         <button
           type="button"
-          onClick={() => push(({ path }) => ({ path: path?.slice(0, Number(step) - 1) ?? [] }))}
+          onClick={() => push(({ path }) => ({ path: path?.slice(0, error.possibleSteps) ?? [] }))}
         >
           Keep the steps before it
         </button>
-      )}
+      ) : null}
     </div>
   );
 }
