@@ -37,10 +37,9 @@ test('a handler ends with its block, and a wait is one line', () => {
     { name: 'a', text: '\n// on message Lock\n' },
     { name: 'b', text: 'node A {\r\n  on message Lock {\r\n    if x { say("}") } // }\r\n  }\r\n}' },
   ];
-  const ran = (file: string, line: number, handler: string) =>
-    handlerLines(files, step(1, { file, line, handlers: [{ node: 'A', handler }] }));
-  assert.deepEqual(ran('b', 2, 'on message Lock'), { file: 'b', first: 2, last: 4 });
-  assert.deepEqual(ran('b', 1, 'line 1'), { file: 'b', first: 1, last: 1 });
-  assert.equal(ran('c', 2, 'on message Lock'), null);
+  const ran = (file: string, line: number) => handlerLines(files, step(1, { file, line }));
+  assert.deepEqual(ran('b', 2), { file: 'b', first: 2, last: 4 });
+  assert.deepEqual(ran('b', 1), { file: 'b', first: 1, last: 1 });
+  assert.equal(ran('c', 2), null);
   assert.equal(handlerLines(files, step(1, { file: null, line: null })), null);
 });

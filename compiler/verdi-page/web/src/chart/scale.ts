@@ -1,7 +1,7 @@
 // Time in a sequence chart: ticks are folded, and the gaps between rows are proportional to the time that passes.
 
 import type { Step } from '../api.ts';
-import { duration } from '../run/time.ts';
+import { passing } from '../run/time.ts';
 
 /** The gap for the shortest time that passes in a run, unless that would make the longest one too large. */
 const GAP_MIN_PX = 16;
@@ -17,8 +17,7 @@ export function withoutTicks(steps: readonly Step[], loop: number | null): Step[
     if (isTick(step) && isTick(steps[at + 1]) && step.step !== loop) return;
     if (isTick(step)) {
       const ticks = steps.slice(first, at + 1);
-      const passed = duration((step.at_ms ?? since_ms) - since_ms);
-      const text = `${passed} ${/^1[a-z]/.test(passed) ? 'passes' : 'pass'}`;
+      const text = passing((step.at_ms ?? since_ms) - since_ms);
       found.push({
         ...step,
         event: 'folded',

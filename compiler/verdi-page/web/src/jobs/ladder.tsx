@@ -32,9 +32,13 @@ export function LadderPanel({ show, ...state }: JobProps & { show: (run: Run) =>
   const ladder = state.job?.result?.found as Ladder | undefined;
   const networks = ladder?.properties[0]?.cells.map((cell) => cell.network) ?? [];
   const word = (verdict: string) =>
-    /exhaustive|bounded/.test(verdict) ? 'holds' : verdict === 'unreached' ? 'not reached' : verdict;
+    ['exhaustive', 'bounded'].includes(verdict) ? 'holds' : verdict === 'unreached' ? 'not reached' : verdict;
   const look = (verdict: string) =>
-    /violated|unreached/.test(verdict) ? 'bad' : /inconclusive|sampled/.test(verdict) ? 'open' : 'good';
+    ['violated', 'unreached'].includes(verdict)
+      ? 'bad'
+      : ['inconclusive', 'sampled'].includes(verdict)
+        ? 'open'
+        : 'good';
   return (
     <main class="panel report">
       <h2>Which faults does the system tolerate?</h2>

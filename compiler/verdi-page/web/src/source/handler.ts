@@ -30,7 +30,8 @@ function blockEnd(lines: string[], first: number): number {
 /** The lines of the handler that a step ran first. For a handler that continues after a wait, it is the line of the wait. */
 export function handlerLines(files: readonly SourceFile[], step: Step | undefined): Lines | null {
   const [file, first] = [files.find(({ name }) => name === step?.file), step?.line];
-  if (!step || !file || !first) return null;
-  const isWait = !/\bon\b|\bevery\b/.test(step.handlers[0]?.handler ?? '');
-  return { file: file.name, first, last: isWait ? first : blockEnd(linesOf(file.text), first) };
+  if (!file || !first) return null;
+  const lines = linesOf(file.text);
+  const beginsHandler = code(lines[first - 1] ?? '').includes('on');
+  return { file: file.name, first, last: beginsHandler ? blockEnd(lines, first) : first };
 }
