@@ -12,7 +12,8 @@ export interface Lines {
 
 export const linesOf = (text: string): string[] => text.split(/\r\n?|\n/);
 
-const code = (line: string): string[] => tokens(line).flatMap(({ kind, text }) => (kind === 'comment' || kind === 'string' ? [] : [text]));
+const code = (line: string): string[] =>
+  tokens(line).flatMap(({ kind, text }) => (kind === 'comment' || kind === 'string' ? [] : [text]));
 
 /** The last line of the block that begins on a line or after it. */
 function blockEnd(lines: string[], first: number): number {
@@ -29,7 +30,8 @@ function blockEnd(lines: string[], first: number): number {
 /** The lines of the handler that a step ran first. For a handler that continues after a wait, it is the line of the wait. */
 export function handlerLines(files: readonly SourceFile[], step: Step | undefined): Lines | null {
   const [file, first] = [files.find(({ name }) => name === step?.file), step?.line];
-  if (!step || !file || !first) return null;
-  const isWait = !/\bon\b|\bevery\b/.test(step.handlers[0]?.handler ?? '');
-  return { file: file.name, first, last: isWait ? first : blockEnd(linesOf(file.text), first) };
+  if (!file || !first) return null;
+  const lines = linesOf(file.text);
+  const beginsHandler = code(lines[first - 1] ?? '').includes('on');
+  return { file: file.name, first, last: beginsHandler ? blockEnd(lines, first) : first };
 }
