@@ -1,13 +1,13 @@
 use crate::exchange::Connected;
 use crate::message::{Job, Reply, Request, SearchId, SharedOptions, prepare, receive, send, version};
-use crate::watch::Watch;
+use crate::reports::Reports;
 use crate::{Hosts, Saves, Secret};
 use anyhow::{Context, anyhow};
 use std::net::{TcpStream, ToSocketAddrs};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::Program;
-use verdi_explore::{Answer, Coverage, Go, Options, Outcome, Phase, SavedLevel, Stats, StopReason};
+use verdi_explore::{Coverage, Go, Options, Outcome, Phase, SavedLevel, Stats, StopReason};
 
 /// How long it may take to connect to a worker.
 const CONNECT: Duration = Duration::from_secs(5);
@@ -26,10 +26,23 @@ const STABLE: Duration = Duration::from_secs(600);
 pub struct Searched {
     /// The outcome.
     pub outcome: Outcome,
-    /// Notes for the user.
-    pub notes: Vec<String>,
+    /// What the user should know.
+    pub incidents: Vec<Incident>,
     /// Whether the search was stopped, and can continue from its files.
     pub is_saved: bool,
+}
+
+/// Something that has happened to a search with workers.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Incident {
+    /// A checkpoint could not be written, for this reason.
+    NotSaved(String),
+    /// A worker was lost, and came back.
+    WorkerReturned,
+    /// Workers were lost so often that the search ended.
+    WorkerLostRepeatedly,
+    /// A worker was lost and did not come back, for this reason.
+    WorkerUnreachable(String),
 }
 
 /// Searches a program together with the workers, unless it is small. If a worker is lost, the search waits until it is back, and continues after
@@ -45,8 +58,8 @@ pub fn search(
     (saves, every): (Saves<'_>, Duration),
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> anyhow::Result<Searched> {
-    let watch = Watch::new(options.until, progress);
-    let (progress, gives_up) = (&mut |stats: &Stats| watch.report(stats), &|| watch.gives_up());
+    let reports = Reports::new(&options.budget, progress);
+    let (progress, gives_up) = (&mut |stats: &Stats| reports.report(stats), &|| reports.gives_up());
     let anchors = match verdi_search::fast_if_small(program, options, progress) {
         // A small search is never saved, so below, the files turn out to be missing or those of another one.
         Ok(outcome)
@@ -54,7 +67,7 @@ pub fn search(
         {
             Vec::new()
         }
-        Ok(outcome) => return Ok(Searched { outcome, notes: Vec::new(), is_saved: false }),
+        Ok(outcome) => return Ok(Searched { outcome, incidents: Vec::new(), is_saved: false }),
         Err(anchors) => anchors,
     };
     let temporary = tempfile::tempdir().context("cannot create a temporary folder")?;
@@ -76,56 +89,46 @@ pub fn search(
     };
     let files = job.files(base);
     let levels = saves.open(&files)?;
-    let ended = |outcome: Outcome, notes: Vec<String>| {
+    let ended = |outcome: Outcome, incidents: Vec<Incident>| {
         let is_saved = job.is_kept && matches!(outcome.coverage, Coverage::Stopped(_)) && files.exist();
-        Ok(Searched { outcome, notes, is_saved })
+        Ok(Searched { outcome, incidents, is_saved })
     };
-    let (mut losses, mut notes) = (0, Vec::new());
-    let mut sockets = match watch.wait_for(Phase::Search, connection(hosts, &job, Duration::ZERO)) {
-        Ok(connected) => {
-            let (sockets, saved) = connected?;
-            saves.check_workers(levels, &hosts.workers, &saved)?;
-            sockets
-        }
-        Err(reason) => return ended(without_answers(program, reason, watch.stats()), notes),
+    let (mut losses, mut incidents) = (0, Vec::new());
+    let without_answers =
+        |reason: StopReason| Outcome::stopped(program.properties.len(), reason, reports.stats());
+    let Some((mut sockets, saved)) =
+        reports.wait_for(Phase::Search, connection(hosts, &job, Duration::ZERO))?
+    else {
+        return ended(without_answers(reports.stop_reason()), incidents);
     };
+    saves.check_workers(levels, &hosts.workers, &saved)?;
     loop {
         let begun = Instant::now();
         let outcome = match Connected::new(0, sockets, gives_up) {
             Ok(peers) => {
                 verdi_search::fast_with_peers(program, options, &job.anchors, peers, &files, progress)
             }
-            Err(_) => without_answers(program, StopReason::PeerLost, watch.stats()),
+            Err(_) => without_answers(StopReason::PeerLost),
         };
         if outcome.coverage != Coverage::Stopped(StopReason::PeerLost) {
-            notes.extend(files.failure().map(|why| format!("a checkpoint could not be written: {why}")));
-            return ended(outcome, notes);
+            incidents.extend(files.failure().map(|why| Incident::NotSaved(why.to_string())));
+            return ended(outcome, incidents);
         }
-        notes = vec!["a worker was lost, and the search continued when it was back".to_owned()];
+        incidents = vec![Incident::WorkerReturned];
         losses = if begun.elapsed() < STABLE { losses + 1 } else { 1 };
         if losses == LOSSES_MAX {
-            let note = "a worker was lost again and again: it may have too little memory";
-            return ended(outcome, vec![note.to_owned()]);
+            return ended(outcome, vec![Incident::WorkerLostRepeatedly]);
         }
-        sockets = match reconnect(hosts, &job, &watch) {
-            Ok(sockets) => sockets,
-            Err((reason, note)) => {
-                let outcome = Outcome { coverage: Coverage::Stopped(reason), ..outcome };
-                return ended(outcome, note.into_iter().collect());
+        sockets = match reconnect(hosts, &job, &reports) {
+            Ok(Some(sockets)) => sockets,
+            Ok(None) => {
+                return ended(
+                    Outcome { coverage: Coverage::Stopped(reports.stop_reason()), ..outcome },
+                    Vec::new(),
+                );
             }
+            Err(error) => return ended(outcome, vec![Incident::WorkerUnreachable(format!("{error:#}"))]),
         };
-    }
-}
-
-/// The outcome of a search that ends before the workers take part.
-fn without_answers(program: &Program, reason: StopReason, stats: Stats) -> Outcome {
-    Outcome {
-        answers: vec![Answer::NotFound; program.properties.len()],
-        undecided: Vec::new(),
-        untraced: Vec::new(),
-        fault: None,
-        coverage: Coverage::Stopped(reason),
-        stats,
     }
 }
 
@@ -135,17 +138,17 @@ type Sockets = Vec<Option<TcpStream>>;
 /// These connections, and the levels that each worker has saved.
 type Connection = (Sockets, Vec<Vec<SavedLevel>>);
 
-/// Connects to the workers after one of them was lost. An error says why the search ends instead, and has a note for the user.
-fn reconnect(hosts: &Hosts, job: &Job, watch: &Watch<'_>) -> Result<Sockets, (StopReason, Option<String>)> {
+/// Connects to the workers after one of them was lost. `None` if the search is stopped first.
+///
+/// # Errors
+/// Why they have not come back in time.
+fn reconnect(hosts: &Hosts, job: &Job, reports: &Reports<'_>) -> anyhow::Result<Option<Sockets>> {
     let since = Instant::now();
     loop {
-        match watch.wait_for(Phase::Reconnect, connection(hosts, job, Duration::from_secs(1))) {
-            Ok(Ok((sockets, _))) => return Ok(sockets),
-            Ok(Err(error)) if since.elapsed() > RETURN => {
-                return Err((StopReason::PeerLost, Some(format!("{error:#}"))));
-            }
-            Ok(Err(_)) => {}
-            Err(reason) => return Err((reason, None)),
+        match reports.wait_for(Phase::Reconnect, connection(hosts, job, Duration::from_secs(1))) {
+            Ok(connection) => return Ok(connection.map(|(sockets, _)| sockets)),
+            Err(error) if since.elapsed() > RETURN => return Err(error),
+            Err(_) => {}
         }
     }
 }

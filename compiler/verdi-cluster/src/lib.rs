@@ -10,7 +10,7 @@
 //! | `message` | what processes tell each other before a search |
 //! | `coordinator` | begins searches, and again if a worker is lost |
 //! | `saves` | which files it may save to and resume from |
-//! | `watch` | keeps to its time while it waits for workers |
+//! | `reports` | keeps to its budget and reports progress while it waits for workers |
 //! | `worker` | takes part in searches |
 //! | `exchange` | the messages of a search, as a dataflow |
 
@@ -18,12 +18,12 @@ mod coordinator;
 mod exchange;
 mod hosts;
 mod message;
+mod reports;
 mod saves;
 mod secret;
-mod watch;
 mod worker;
 
-pub use coordinator::{Searched, search};
+pub use coordinator::{Incident, Searched, search};
 pub use exchange::reports_lost_connection;
 pub use hosts::Hosts;
 pub use saves::Saves;

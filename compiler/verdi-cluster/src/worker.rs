@@ -9,7 +9,8 @@ use std::path::PathBuf;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
-use verdi_explore::{Coverage, Go, LevelFiles, Options, ResidentLimit, StopReason, digest};
+use verdi_explore::{Coverage, Go, LevelFiles, Options, StopReason, digest};
+use verdi_machine::{Budget, MemoryLimit};
 
 /// How long a worker waits for the connections of the others.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -31,7 +32,7 @@ pub struct Limits {
     /// The memory of a search in bytes.
     pub memory: u64,
     /// The memory of the whole process.
-    pub resident: Option<ResidentLimit>,
+    pub resident: Option<MemoryLimit>,
     /// The folder in which a search is saved. No other worker may use it. Default: a temporary one for its address.
     pub folder: Option<PathBuf>,
 }
@@ -160,7 +161,7 @@ impl Worker {
         let limits = Options {
             workers: self.limits.threads,
             memory_max: Some(self.limits.memory),
-            resident: self.limits.resident,
+            budget: Budget { memory: self.limits.resident, ..Budget::default() },
             ..Options::default()
         };
         let (program, options) = (Arc::new(job.program), job.options.with(limits));

@@ -1,21 +1,21 @@
 //! Decides the properties of a check.
 //!
-//! `prepare` lowers a check to a closed program. `plan` says which flags go with it, and `reductions` what its search may leave out. `search` runs
-//! that, `size` says why it is large, and `second_opinion` repeats it with other reductions if need be, as `time` does with a longer memory. `verdict` turns the outcome into verdicts;
-//! `evidence` and `lasso` explain counterexamples.
+//! `prepare` lowers a check to a closed program, and `request` says what the flags ask of its search. `decide` makes one `attempt` after the
+//! other: `plan` and `reductions` say what it may leave out, `search` runs it, and `second_opinion` and `time` say whether it has to begin again.
+//! `verdict` turns the outcome into verdicts; `evidence` and `lasso` explain counterexamples, and `size` says why a search is large.
 
+mod attempt;
 mod beginning;
-pub(crate) mod budget;
+pub(crate) mod decide;
 pub(crate) mod evidence;
 pub mod generic;
-pub(crate) mod ladder;
 pub(crate) mod lasso;
-pub(crate) mod plan;
+mod plan;
 pub(crate) mod prepare;
-mod proofs;
 pub(crate) mod reductions;
 pub(crate) mod refinement;
 pub mod replay;
+pub(crate) mod request;
 pub(crate) mod rules;
 pub(crate) mod search;
 mod second_opinion;
@@ -24,123 +24,93 @@ pub(crate) mod time;
 mod unbounded;
 pub(crate) mod verdict;
 
+use crate::Error;
+use crate::notes::stop_reason;
 use crate::numbers::grouped;
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict, Work};
 use crate::session::Session;
 use crate::trace::Layer;
-use budget::within_limits;
+use decide::decide_properties;
 use evidence::trace_for;
 use lasso::trace_of_lasso;
 use prepare::{Prepared, prepare};
 use reductions::Reductions;
-use search::{SearchResult, SearchTarget};
+use request::Request;
+use search::{Search, SearchResult, implicit_no_fault};
 use std::sync::Arc;
-use std::time::Instant;
 use unbounded::endless_rules;
 use verdi_core::{Expect, Program, PropertyId, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Coverage, StopReason};
 use verdi_hir::{hir, lower};
 use verdi_interp::Interp;
-use verdi_machine::{Machine, TooManyFirstWorlds, resident_bytes};
-use verdict::{PropertyVerdict, limits, stop_reason, verdict_of};
+use verdi_machine::{Budget, Machine, MemoryLimit, Meter, TooManyFirstWorlds};
+use verdict::{PropertyVerdict, limits, verdict_of};
 
-/// The report of a check, and the program that was searched.
-pub(crate) type Checked = (CheckReport, Arc<Program>);
-
-/// Runs one check, and also returns what was searched. The inner error is what lowering reports about its arguments, bounds and
-/// domains, or a reduction that is not sound here.
+/// Runs one check, apart from its proofs, and also returns the program that was searched. `options` are only repeated in the report.
 ///
 /// # Errors
-/// A checkpoint or a folder of `--disk` cannot be used.
+/// See [`Error`].
 pub(crate) fn run(
     session: &Session,
     check: &hir::Check,
-    options: &CheckOptions,
     lowering: &lower::Options,
+    request: &Request,
+    options: &CheckOptions,
     reporter: &mut dyn Reporter,
-) -> anyhow::Result<Result<Checked, Vec<Diagnostic>>> {
-    let options = &options.begin();
-    let Prepared { lowered, network } = match prepare(session, check, lowering) {
-        Ok(prepared) => prepared,
-        Err(diagnostics) => return Ok(Err(diagnostics)),
-    };
-    let file = session.file_of(check.span).to_owned();
-    let mut report = CheckReport {
-        again: options.command(&file, &check.title),
-        file,
-        span: check.span,
-        name: check.title.to_string(),
-        system: check.subject_text.to_string(),
-        network,
-        rows: Vec::new(),
-        limits: Vec::new(),
-        assumptions: time::assumptions(&lowered.program),
-        work: Work::default(),
-        seed: options.seed,
-        notes: lowered.notes,
-        options: options.clone(),
-    };
-    let (mut program, options) = (Arc::new(lowered.program), &options.for_check(check));
-    if check.reduce && !options.reduce {
-        report.notes.push("the clause `reduce` gives way to `--symmetry` and `--collapse`".to_owned());
-    }
-    if options.por != crate::options::PorUse::Off {
-        report.notes.push(
-            "`--por` has no effect: this was the ordinary search, and `--reduce` may make it smaller"
-                .to_owned(),
-        );
-    }
-    let reductions = match Reductions::of(&program, options, check.span) {
-        Ok(reductions) => reductions,
-        Err(unsound) => return Ok(Err(unsound)),
-    };
-    let search_limits = search::explore_options(options);
-    let machine = || Machine::new(Interp::new(Arc::clone(&program)));
+) -> Result<(CheckReport, Arc<Program>), Error> {
+    let Prepared { lowered, network, notes } = prepare(session, check, lowering)?;
+    let mut report = CheckReport::new(check, session.file_of(check.span), &network, options);
+    report.assumptions = time::assumptions(&lowered.program);
+    report.notes = [notes, request.notes.clone()].concat();
+    let mut program = Arc::new(lowered.program);
+    let reductions = Reductions::of(&program, request, request.reductions, check.span)?;
+    let budget = &request.base.budget;
     if let Ok(Err(found)) =
-        within_limits(&search_limits, reporter.stop_flag(), || machine().limit_first_worlds())
+        budget.spend(|| Machine::new(Interp::new(Arc::clone(&program))).limit_first_worlds())
     {
-        return Ok(Err(vec![too_many_first_worlds(found, check)]));
+        return Err(too_many_first_worlds(found, check).into());
     }
-    let is_at_limit = || {
-        options.until.is_some_and(|until| Instant::now() > until)
-            || options.memory.is_some_and(|memory| resident_bytes() > memory / 2)
-            || reporter.stop()
-    };
-    let endless = || endless_rules(reductions.searched(&program), &is_at_limit);
-    for rule in within_limits(&search_limits, reporter.stop_flag(), endless).unwrap_or_default() {
+    for rule in rules_without_end(reductions.searched(&program), budget) {
         reporter.warn(&session.files, unbounded_warning(&program, rule, check));
     }
-    let mut memory = None;
-    let refinements: Vec<_> = lowered
-        .refinements
-        .iter()
-        .map(|refinement| {
-            let interrupted = reporter.stop_flag();
-            let check = || refinement::check(&program, refinement, options, reporter, &report);
-            within_limits(&search_limits, interrupted, check)
-                .unwrap_or_else(|reason| refinement::stopped(refinement, reason))
-        })
-        .collect();
+    let decide = |claim| {
+        let result = budget.spend(|| refinement::decide(&program, claim, request, reporter, &report));
+        result.unwrap_or_else(|limit| refinement::stopped(claim, limit.into()))
+    };
+    let refinements: Vec<_> = lowered.refinements.iter().map(decide).collect();
     let mut remaining = Arc::clone(&program);
     refinements.iter().for_each(|refinement| refinement.drop_carried(Arc::make_mut(&mut remaining)));
-    let implicit = search::implicit_no_fault(&remaining, check);
-    match refinements.iter().find(|refinement| refinement.decides_all(&remaining, implicit)) {
-        Some(refinement) => refinement.report_carried(&remaining, &mut report),
-        None => match search(session, check, options, (remaining, &reductions), reporter, &mut report)? {
-            Ok(used) => memory = used,
-            Err(errors) => return Ok(Err(errors)),
-        },
+    let implicit = implicit_no_fault(&remaining, check);
+    let mut clocks = None;
+    if let Some(refinement) = refinements.iter().find(|it| it.decides_all(&remaining, implicit)) {
+        refinement.report_carried(&remaining, &mut report);
+    } else if budget.is_interrupted() {
+        report.rows.extend(remaining.properties.values().map(|property| Row {
+            reason: Some(stop_reason(StopReason::Interrupted)),
+            ..Row::new(property, Verdict::Inconclusive, false)
+        }));
+    } else {
+        let search = Search { request, check, title: &check.title, network: &network };
+        let result = decide_properties(search, &remaining, &reductions, reporter)?;
+        add_results(session, &result, implicit, request.layer, &mut report);
+        clocks = result.forgetful.and_then(|machine| machine.program().clocks.clone());
     }
     refinements.into_iter().for_each(|refinement| refinement.add_to_report(&program, &mut report));
     accept_one_violation(&mut report.rows);
-    proofs::prove_claims(session, check, (lowering.network, &program), &mut report, reporter)?;
-    if memory.is_some() {
-        Arc::make_mut(&mut program).clocks.iter_mut().for_each(|clocks| clocks.memory = memory);
+    if clocks.is_some() {
+        Arc::make_mut(&mut program).clocks = clocks;
     }
-    Ok(Ok((report, program)))
+    Ok((report, program))
+}
+
+/// The rules that are known to make the number of worlds infinite. Looking for them may take half of the memory.
+fn rules_without_end(program: &Arc<Program>, budget: &Budget) -> Vec<RuleId> {
+    let memory = budget.memory.map(|limit| MemoryLimit { bytes: limit.bytes / 2, ..limit });
+    let meter = Meter::new(Budget { memory, ..budget.clone() });
+    budget.spend(|| endless_rules(program, &|| meter.poll().is_err())).unwrap_or_default()
 }
 
 /// `violates p` claims that some property named `p` is false. If the transformer and its subject both have one, a
@@ -182,49 +152,37 @@ fn unbounded_warning(program: &Program, rule: RuleId, check: &hir::Check) -> Dia
         )
 }
 
-/// Searches the worlds of a program and adds the results to the report. Returns the memory of instants, if the search had one.
-fn search(
+/// Adds the results of a search to a report. `implicit` is the `no_fault` that the check does not name.
+fn add_results(
     session: &Session,
-    check: &hir::Check,
-    options: &CheckOptions,
-    (program, reductions): (Arc<Program>, &Reductions),
-    reporter: &mut dyn Reporter,
+    result: &SearchResult,
+    implicit: Option<PropertyId>,
+    layer: Layer,
     report: &mut CheckReport,
-) -> anyhow::Result<Result<Option<i64>, Vec<Diagnostic>>> {
-    if reporter.stop() {
-        report.rows.extend(program.properties.values().map(|property| Row {
-            reason: Some(stop_reason(StopReason::Interrupted)),
-            ..Row::new(property, Verdict::Inconclusive, false)
-        }));
-        return Ok(Ok(None));
-    }
-    let target = SearchTarget { check, title: &report.name, network: &report.network, worlds_max: None };
-    let result = match time::search(program, reductions, &target, options, reporter)? {
-        Ok(result) => result,
-        Err(errors) => return Ok(Err(errors)),
-    };
-    let (program, outcome) = (result.machine.program(), &result.outcome);
+) {
+    let SearchResult { machine, outcome, notes, .. } = result;
+    let program = machine.program();
     report.limits = limits(program, &outcome.coverage);
     report.work = Work::of(&outcome.stats).without_start(program);
-    report.notes.extend(result.notes.iter().cloned());
+    report.notes.extend(notes.iter().cloned());
     if let (Coverage::Stopped(reason), false) = (&outcome.coverage, outcome.untraced.is_empty()) {
-        report.again = options.without(*reason).command(&report.file, &check.title);
+        report.again = report.options.without(*reason).command(&report.file, &report.name);
     }
     for id in program.properties.keys() {
-        let row = row(session, &result, id, options.layer);
+        let row = row(session, result, id, layer);
         // The implicit `no_fault` gets a row only if it is violated or is the only property.
-        if Some(id) != result.implicit || row.verdict == Verdict::Violated || program.properties.len() == 1 {
+        if Some(id) != implicit || row.verdict == Verdict::Violated || program.properties.len() == 1 {
             report.rows.push(row);
         }
     }
-    Ok(Ok(result.forgetful.as_ref().and_then(|machine| machine.program().clocks.as_ref()?.memory)))
 }
 
 /// The result for one property.
-fn row(session: &Session, result: &SearchResult, id: PropertyId, layer: Layer) -> Row {
+pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, layer: Layer) -> Row {
     let SearchResult { machine, outcome, .. } = result;
     let PropertyVerdict { verdict, expected, reason } = verdict_of(machine.program(), outcome, id);
-    let reason = time::doubt(result).filter(|_| verdict == Verdict::Inconclusive).or(reason);
+    let doubt = result.forgetful.as_ref().and_then(|forgetful| time::doubt(forgetful.program(), outcome));
+    let reason = doubt.filter(|_| verdict == Verdict::Inconclusive).or(reason);
     let trace = match &outcome.answers[id.as_u32() as usize] {
         Answer::Found(run) => Some(trace_for(machine, &session.files, id, run, layer)),
         Answer::Lasso(lasso) => {

@@ -2,15 +2,17 @@
 
 use crate::check::prepare::{lowering_options, prepare};
 use crate::check::replay::{TracedCheck, find_traced_check, replay};
-use crate::check::search::{checkpoint, disk, hosts};
-use crate::check::{self, ladder, plan};
+use crate::check::request::Request;
+use crate::check::{self, search};
 use crate::coverage::{check_warnings, record_checks, warnings};
 use crate::options::CheckOptions;
+use crate::prove::prove_claims;
 use crate::report::Report;
 use crate::reporter::Reporter;
 use crate::run::run_test;
 use crate::session::{Session, select_checks};
 use crate::trace::Layer;
+use crate::{Error, ladder};
 use verdi_diagnostics::Diagnostic;
 use verdi_hir::lower;
 
@@ -33,23 +35,24 @@ pub fn check_all(
     options: &CheckOptions,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<CommandResult> {
-    plan::validate(options)?;
-    let lowering = lowering_options(session, options).map_err(anyhow::Error::msg)?;
+    let lowering = lowering_options(session, options)?;
     let mut result = CommandResult::default();
     let mut runs = Vec::new();
     let checks = select_checks(session, options.check.as_deref())?;
-    checkpoint::validate(options, checks.len())?;
-    disk::validate(options)?;
-    hosts::validate(options)?;
+    let general = Request::new(options, reporter);
+    search::validate(&general, checks.len())?;
     for rows in checks.chunk_by(|a, b| a.span == b.span) {
         let mut ended = Vec::new();
         for check in rows {
-            match check::run(session, check, options, &lowering, reporter)? {
-                Ok((report, program)) => {
+            let request = Request::new(options, reporter).for_check(check);
+            match check::run(session, check, &lowering, &request, options, reporter) {
+                Ok((mut report, program)) => {
+                    let budget = &request.base.budget;
+                    prove_claims(session, check, lowering.network, &program, budget, &mut report, reporter)?;
                     runs.push((*check, program, report.work));
                     ended.push((*check, report));
                 }
-                Err(diagnostics) => result.diagnostics.extend(diagnostics),
+                Err(error) => result.diagnostics.extend(error.into_diagnostics()?),
             }
         }
         match ended.as_slice() {
@@ -71,7 +74,7 @@ pub fn check_all(
     if options.coverage {
         result.report.coverage = Some(collector.finish(session));
     }
-    if options.tests && options.check.is_none() && !reporter.stop() {
+    if options.tests && options.check.is_none() && !general.base.budget.is_interrupted() {
         run_tests(session, options.layer, &mut result, reporter);
     }
     Ok(result)
@@ -111,23 +114,17 @@ fn run_tests(session: &Session, layer: Layer, result: &mut CommandResult, report
 /// A lowered check with its title.
 pub type TitledProgram = (String, verdi_core::Program);
 
-/// Lowers the selected checks. The inner error is what lowering reports.
+/// Lowers the selected checks.
 ///
 /// # Errors
-/// An option names a check or network that does not exist.
-pub fn core_of(
-    session: &Session,
-    options: &CheckOptions,
-) -> anyhow::Result<Result<Vec<TitledProgram>, Vec<Diagnostic>>> {
-    let lowering = lowering_options(session, options).map_err(anyhow::Error::msg)?;
+/// An option names a check or network that does not exist, or lowering reports errors.
+pub fn core_of(session: &Session, options: &CheckOptions) -> Result<Vec<TitledProgram>, Error> {
+    let lowering = lowering_options(session, options)?;
     let mut programs = Vec::new();
     for check in select_checks(session, options.check.as_deref())? {
-        match prepare(session, check, &lowering) {
-            Ok(prepared) => programs.push((check.title.to_string(), prepared.lowered.program)),
-            Err(diagnostics) => return Ok(Err(diagnostics)),
-        }
+        programs.push((check.title.to_string(), prepare(session, check, &lowering)?.lowered.program));
     }
-    Ok(Ok(programs))
+    Ok(programs)
 }
 
 /// Runs the selected checks on the fault ladder, with at most `faults` firings of each rule that a check does not
@@ -141,12 +138,13 @@ pub fn ladder_all(
     faults: u64,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<CommandResult> {
-    plan::validate(options)?;
     let mut result = CommandResult::default();
-    for check in select_checks(session, options.check.as_deref())? {
-        match ladder::climb(session, check, options, faults, reporter)? {
+    let checks = select_checks(session, options.check.as_deref())?;
+    search::validate(&Request::new(options, reporter), checks.len())?;
+    for check in checks {
+        match ladder::climb(session, check, options, faults, reporter) {
             Ok(ladder) => result.report.ladders.push(ladder),
-            Err(diagnostics) => result.diagnostics.extend(diagnostics),
+            Err(error) => result.diagnostics.extend(error.into_diagnostics()?),
         }
     }
     Ok(result)
@@ -164,12 +162,12 @@ pub fn replay_trace(
 ) -> anyhow::Result<CommandResult> {
     let TracedCheck { file, check, options } = find_traced_check(session, text, options)?;
     let mut result = CommandResult::default();
-    match replay(session, check, &file, &options, reporter)? {
+    match replay(session, check, &file, &options, reporter) {
         Ok(report) => {
             reporter.checked(&report);
             result.report.checks.push(report);
         }
-        Err(diagnostics) => result.diagnostics.extend(diagnostics),
+        Err(error) => result.diagnostics.extend(error.into_diagnostics()?),
     }
     Ok(result)
 }

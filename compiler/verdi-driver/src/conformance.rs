@@ -15,23 +15,25 @@ mod log;
 mod model_run;
 mod survey;
 
+use crate::Error;
 use crate::check::prepare::{lowering_options, prepare};
+use crate::limits::{budget, stopped_by};
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::results::Exit;
 use crate::session::Session;
 use crate::trace::Ending;
-use anyhow::bail;
+use anyhow::anyhow;
 use cursor::Cursor;
 use log::{Reader, files_of};
 use model_run::ModelRun;
 use std::path::PathBuf;
+use std::time::Duration;
 use survey::Survey;
 use verdi_core::Program;
-use verdi_diagnostics::Diagnostic;
 use verdi_hir::hir;
 use verdi_interp::Interp;
-use verdi_machine::Machine;
+use verdi_machine::{Machine, Meter};
 
 /// Options for checking logs.
 #[derive(Clone, Debug)]
@@ -41,12 +43,16 @@ pub struct ConformanceOptions {
     /// The number of events between two checks of the invariants. By default, invariants are checked after each of the
     /// first events, and then less and less often.
     pub every: Option<u64>,
+    /// The limit on time.
+    pub time: Option<Duration>,
+    /// The limit on the memory of the process in bytes, if it is not the default.
+    pub memory: Option<u64>,
 }
 
 /// The network `crash` allows every fault.
 impl Default for ConformanceOptions {
     fn default() -> Self {
-        Self { under: "crash".to_owned(), every: None }
+        Self { under: "crash".to_owned(), every: None, time: None, memory: None }
     }
 }
 
@@ -133,9 +139,10 @@ pub fn check_logs(
     logs: &[PathBuf],
     options: &ConformanceOptions,
     reporter: &mut dyn Reporter,
-) -> anyhow::Result<Result<ConformanceReport, Vec<Diagnostic>>> {
+) -> Result<ConformanceReport, Error> {
+    let meter = Meter::new(budget(options.time, options.memory, 1, reporter));
     let under = CheckOptions { under: Some(options.under.clone()), ..CheckOptions::default() };
-    let lowering = lowering_options(session, &under).map_err(anyhow::Error::msg)?;
+    let lowering = lowering_options(session, &under)?;
     // A check that names no property checks all.
     let check = &hir::Check {
         claims: Vec::new(),
@@ -151,36 +158,36 @@ pub fn check_logs(
         recorded_clocks: true,
         ..lowering
     };
-    let prepared = match prepare(session, check, &lowering) {
-        Ok(prepared) => prepared,
-        Err(diagnostics) => return Ok(Err(diagnostics)),
-    };
+    let prepared = prepare(session, check, &lowering)?;
     let machine = Machine::without_keys(Interp::new(unbounded(prepared.lowered.program)));
     let program = machine.program();
+    let mut report = ConformanceReport {
+        system: program.name.to_string(),
+        network: prepared.network,
+        ..ConformanceReport::default()
+    };
     let mut survey = Survey::default();
     let mut cursors = Vec::new();
     for files in logs.iter().filter_map(|log| files_of(log, logs)) {
-        let summary = survey.read(Reader::new(program, &files), reporter)?;
+        let summary = survey.read(Reader::new(program, &files), &meter)?;
+        // With half a survey, right events could look wrong.
+        if let Err(limit) = meter.check() {
+            report.undecided.push(format!("the check {} while the logs were read", stopped_by(limit)));
+            return Ok(report);
+        }
         let Some(node) = summary.node else {
-            bail!(
-                "`{}` contains no events",
-                files.last().map_or(String::new(), |file| file.display().to_string())
-            )
+            let file = files.last().map_or(String::new(), |file| file.display().to_string());
+            return Err(anyhow!("`{file}` contains no events").into());
         };
         if cursors.iter().any(|cursor: &Cursor<'_>| cursor.node == node) {
-            bail!("there are two logs of {}", program.node_name(node));
+            return Err(anyhow!("there are two logs of {}", program.node_name(node)).into());
         }
         cursors.push(Cursor::new(Reader::new(program, &files), node, summary));
     }
-    let report = ConformanceReport {
-        system: program.name.to_string(),
-        network: prepared.network,
-        nodes: cursors.len(),
-        unlogged: program.nodes.len() - cursors.len(),
-        torn: survey.torn,
-        ..ConformanceReport::default()
-    };
-    ModelRun::new(session, &machine, survey, options.every, report)?.follow(cursors, reporter).map(Ok)
+    report.nodes = cursors.len();
+    report.unlogged = program.nodes.len() - cursors.len();
+    report.torn = survey.torn;
+    Ok(ModelRun::new(session, &machine, survey, options.every, report)?.follow(cursors, &meter, reporter)?)
 }
 
 /// Removes the bounds, which only make searches smaller, and the history, which would grow with every event.

@@ -5,7 +5,7 @@ pub mod script;
 
 pub use regressions::{Regression, regressions};
 
-use crate::check::prepare::evaluate;
+use crate::session::constants::evaluate;
 use crate::session::{Session, stdlib};
 use smol_str::SmolStr;
 use verdi_diagnostics::Diagnostic;

@@ -1,7 +1,8 @@
 //! `verdic check --history`: checks recorded histories of clients against a machine.
 //!
 //! A file is read into `entry`s, which become `calls` of the machine. `linearize` searches for an order of the calls,
-//! for each of the `readings` that the history allows. The `watchdog` keeps all of this within the limits.
+//! for each of the `readings` that the history allows. All of this runs on a thread of its own, so that
+//! the limits also hold while it waits for a pipe.
 //!
 //! Nothing is passed on a guess: whatever an entry says is compared with the machine, or is an error.
 
@@ -14,7 +15,6 @@ mod load;
 mod readings;
 mod report;
 mod term;
-mod watchdog;
 
 pub use calls::Fail;
 pub use entry::HistoryFormat;
@@ -22,6 +22,7 @@ pub use load::{file_of, load_machine};
 pub use report::{Candidate, Counterexample, HistoryReport, HistoryVerdict, Lane, OrderedOperation};
 
 use crate::decoded::Decoded;
+use crate::limits::budget;
 use crate::reporter::Reporter;
 use crate::session::Session;
 use anyhow::{Context, anyhow};
@@ -34,8 +35,7 @@ use std::time::Duration;
 use verdi_core::Program;
 use verdi_diagnostics::Diagnostic;
 use verdi_interp::Interp;
-use verdi_machine::Sequential;
-use watchdog::{Budget, Limit, Stopped, watch};
+use verdi_machine::{Exhausted, Meter, Sequential};
 
 /// Options for checking histories.
 #[derive(Clone, Debug)]
@@ -46,14 +46,17 @@ pub struct HistoryOptions {
     pub format: Option<HistoryFormat>,
     /// The meaning of `fail` without a reason. By default, it depends on the format and the operation.
     pub fail: Option<Fail>,
-    /// The limit on the memory of the process, in bytes.
-    pub memory: u64,
+    /// The limit on the memory of the process, in bytes, if it is not the default.
+    pub memory: Option<u64>,
     /// The limit on the time for each history.
     pub time: Option<Duration>,
 }
 
 /// The maximum size of a file. Positions of diagnostics cannot represent more.
 const BYTES_MAX: usize = 1 << 30;
+
+/// The time that a check has to end after it was stopped. Then it is left behind.
+const GRACE: Duration = Duration::from_millis(300);
 
 /// What is known about a history. Each finding replaces the one before.
 enum Finding {
@@ -73,8 +76,8 @@ enum Failure {
     Stopped,
 }
 
-impl From<Stopped> for Failure {
-    fn from(_: Stopped) -> Self {
+impl From<Exhausted> for Failure {
+    fn from(_: Exhausted) -> Self {
         Self::Stopped
     }
 }
@@ -108,8 +111,10 @@ pub fn check_histories(
             fail: options.fail,
             unread: unread.clone(),
         };
-        let work = move |budget: &Budget, publish: &dyn Fn(Finding)| check.run(budget, publish);
-        let (finding, limit) = watch(options, reporter, work).context("cannot start a thread")?;
+        let work = move |meter: &Meter, publish: &dyn Fn(Finding)| check.run(meter, publish);
+        let meter = Arc::new(Meter::new(budget(options.time, options.memory, 1, reporter)));
+        let finding = meter.supervise(GRACE, work, &|| ()).context("cannot start a thread")?;
+        let limit = meter.check().err();
         match finding {
             None => all.push(stopped(unread, limit, false)),
             Some(Finding::Read(report)) => all.push(stopped(report, limit, true)),
@@ -129,13 +134,15 @@ pub fn check_histories(
 }
 
 /// The report of a history whose check has reached a limit.
-fn stopped(report: HistoryReport, limit: Option<Limit>, is_read: bool) -> HistoryReport {
+fn stopped(report: HistoryReport, limit: Option<Exhausted>, is_read: bool) -> HistoryReport {
     let when = if is_read { "" } else { " while the history was read" };
     let reason = match limit {
-        Some(Limit::Memory) if is_read => "there are more orders than fit into memory; see `--memory`".into(),
-        Some(Limit::Memory) => format!("the memory limit was reached{when}; see `--memory`"),
-        Some(Limit::Time) => format!("the time limit was reached{when}; see `--time`"),
-        Some(Limit::Interrupt) | None => format!("the check was interrupted{when}"),
+        Some(Exhausted::Memory) if is_read => {
+            "there are more orders than fit into memory; see `--memory`".into()
+        }
+        Some(Exhausted::Memory) => format!("the memory limit was reached{when}; see `--memory`"),
+        Some(Exhausted::Time) => format!("the time limit was reached{when}; see `--time`"),
+        Some(Exhausted::Interrupted) | None => format!("the check was interrupted{when}"),
     };
     HistoryReport { verdict: HistoryVerdict::Inconclusive(reason), ..report }
 }
@@ -150,12 +157,12 @@ struct HistoryCheck {
 }
 
 impl HistoryCheck {
-    fn run(self, budget: &Budget, publish: &dyn Fn(Finding)) {
+    fn run(self, meter: &Meter, publish: &dyn Fn(Finding)) {
         let mut text = String::new();
-        let checked = read(&self.path, budget).and_then(|read| {
+        let checked = read(&self.path, meter).and_then(|read| {
             text = read;
-            let calls = calls::calls(self.machine.program(), &text, self.format, self.fail, budget)?;
-            Readings::new(&self.machine, calls, &text, budget).decide(self.unread, publish)
+            let calls = calls::calls(self.machine.program(), &text, self.format, self.fail, meter)?;
+            Readings::new(&self.machine, calls, &text, meter).decide(self.unread, publish)
         });
         match checked {
             Ok(()) | Err(Failure::Stopped) => {}
@@ -165,7 +172,7 @@ impl HistoryCheck {
                     diagnostics.iter().flat_map(|found| found.secondary.iter().chain([&found.primary]));
                 let last = labels.map(|label| label.span.end as usize).max().unwrap_or(0);
                 let end = text[last..].find('\n').map_or(text.len(), |rest| last + rest);
-                if budget.reserve(end).is_ok() {
+                if meter.reserve(end).is_ok() {
                     publish(Finding::Wrong(diagnostics, text[..end].into()));
                 }
             }
@@ -174,7 +181,7 @@ impl HistoryCheck {
 }
 
 /// The text of a file, which may be a pipe.
-fn read(path: &Path, budget: &Budget) -> Result<String, Failure> {
+fn read(path: &Path, meter: &Meter) -> Result<String, Failure> {
     let name = path.display();
     let cannot = || format!("cannot read `{name}`");
     let not_text = |bytes: &[u8], at: usize| {
@@ -187,7 +194,7 @@ fn read(path: &Path, budget: &Budget) -> Result<String, Failure> {
     if size > BYTES_MAX {
         return Err(too_large());
     }
-    budget.reserve(size)?;
+    meter.reserve(size)?;
     let (mut from, mut bytes) = (Decoded::new(file), Vec::with_capacity(size));
     loop {
         let chunk = from.fill_buf().with_context(cannot)?;
@@ -201,7 +208,7 @@ fn read(path: &Path, budget: &Budget) -> Result<String, Failure> {
         if before + more > BYTES_MAX {
             return Err(too_large());
         }
-        budget.reserve(if before + more > bytes.capacity() { before } else { 0 })?;
+        meter.reserve(if before + more > bytes.capacity() { before } else { 0 })?;
         bytes.extend_from_slice(chunk);
         // Lines of UTF-16 in a log of UTF-8 would be skipped as noise.
         if chunk.contains(&0) {

@@ -7,14 +7,14 @@ mod clocks;
 mod command;
 mod search_order;
 
-use crate::memory::parse_size;
+use crate::numbers::parse_size;
 use clap::builder::TypedValueParser;
 use clap::{ArgAction, Args, Command, FromArgMatches, ValueEnum, value_parser};
 use smol_str::SmolStr;
 use std::fmt::{self, Display};
 use std::path::PathBuf;
 use std::sync::LazyLock;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use verdi_explore::StopReason;
 
 pub use crate::trace::Layer;
@@ -106,6 +106,16 @@ pub struct BoundFlag {
     pub limit: u64,
     /// Whether each node has a count of its own.
     pub per_node: bool,
+}
+
+impl BoundFlag {
+    pub(crate) const DEPTH: &str = "depth";
+    pub(crate) const PACKETS: &str = "packets";
+
+    /// Whether it bounds a rule, and not the depth or the packets.
+    pub(crate) fn is_on_rule(&self) -> bool {
+        self.rule != Self::DEPTH && self.rule != Self::PACKETS
+    }
 }
 
 impl std::str::FromStr for BoundFlag {
@@ -246,9 +256,6 @@ pub struct CheckOptions {
     /// This includes the time that it takes to find the counterexamples.
     #[arg(long, value_name = "SECONDS", value_parser = seconds, help_heading = LIMITS)]
     pub time: Option<Duration>,
-    /// The end of that time, for a check that has begun.
-    #[arg(skip)]
-    pub until: Option<Instant>,
 
     /// Save the search to this file from time to time, and when it is stopped early
     #[arg(long, value_name = "FILE", help_heading = CHECKPOINTS, hide_short_help = true)]
@@ -311,23 +318,6 @@ impl Default for CheckOptions {
 }
 
 impl CheckOptions {
-    /// The options of a check that begins now, with the end of its time.
-    #[must_use]
-    pub(crate) fn begin(&self) -> Self {
-        Self { until: self.until.or_else(|| Some(Instant::now() + self.time?)), ..self.clone() }
-    }
-
-    /// Whether the flags leave it open which worlds and steps are left out.
-    pub(crate) fn has_default_reductions(&self) -> bool {
-        !self.reduce && self.symmetry == SymmetryUse::default() && self.collapse == CollapseUse::default()
-    }
-
-    /// The options with what the clauses of a check add. Flags come first.
-    #[must_use]
-    pub(crate) fn for_check(&self, check: &verdi_hir::hir::Check) -> Self {
-        Self { reduce: self.reduce || check.reduce && self.has_default_reductions(), ..self.clone() }
-    }
-
     /// The options without the limit that stopped a search early.
     #[must_use]
     pub(crate) fn without(&self, reason: StopReason) -> Self {

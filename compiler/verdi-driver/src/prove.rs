@@ -3,6 +3,7 @@
 mod by_hand;
 mod cache;
 mod certificates;
+mod claims;
 mod clocks;
 mod instances;
 mod report;
@@ -12,7 +13,6 @@ mod text;
 mod transformed;
 mod watch;
 
-use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::results::Exit;
 use crate::session::Session;
@@ -23,16 +23,17 @@ use smol_str::SmolStr;
 use solvers::with_solvers;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use subject::{Goal, Target, goal_of, goals};
 use text::{SystemText, arguments_text, one_line};
-use transformed::prove_transformed;
+use transformed::{Carried, prove_transformed};
 use verdi_core::PacketStore;
 use verdi_hir::hir::{Check, Domain, ExprKind, Members, NetworkId};
 use verdi_prove::{ExternalSolvers, SearchOptions, Subject, Timing, Work, is_within, sizes};
 use watch::Watch;
 
 pub use certificates::Certified;
+pub(crate) use claims::prove_claims;
 pub(crate) use report::listed;
 pub use report::{Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict};
 pub use solvers::SolverChoice;
@@ -73,7 +74,7 @@ pub fn prove_all(
     options: &ProveOptions,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<Vec<ProofReport>> {
-    let (networks, watch) = (&session.program.networks, Watch::new(options, reporter));
+    let (networks, watch) = (&session.program.networks, Watch::of(options, reporter));
     let mut done: Vec<(Target<'_>, Vec<ProofReport>)> = Vec::new();
     for goal in goals(session, options)? {
         let Target { system, network, .. } = goal.general;
@@ -182,18 +183,18 @@ pub fn with_found(session: &Session, reports: &[ProofReport]) -> anyhow::Result<
 ///
 /// # Errors
 /// None: only certificates can fail, and there are none.
-pub(crate) fn prove_claims(
+fn prove_for_check(
     session: &Session,
-    (check, limits): (&Check, &CheckOptions),
-    (network, timing): (NetworkId, Timing<'_>),
+    check: &Check,
+    network: NetworkId,
+    timing: Timing<'_>,
     wanted: &dyn Fn(&str) -> bool,
-    reporter: &mut dyn Reporter,
+    watch: &Watch<'_>,
 ) -> anyhow::Result<Option<ProofReport>> {
-    let time = limits.until.map(|until| until.saturating_duration_since(Instant::now())).or(limits.time);
     // The check has searched already.
-    let options = ProveOptions { skips_search: true, time, memory: limits.memory, ..ProveOptions::default() };
+    let options = ProveOptions { skips_search: true, ..ProveOptions::default() };
     let Some(goal) = goal_of(session, (check, timing), network, wanted) else { return Ok(None) };
-    let mut report = prove_goal(session, &goal, Vec::new(), &options, &Watch::new(&options, reporter))?.pop();
+    let mut report = prove_goal(session, &goal, Vec::new(), &options, watch)?.pop();
     let inputs = &session.program.systems[goal.general.system].members.inputs;
     let is_excluded = |name: &SmolStr| {
         let domains = check.domains.iter().filter(|it| inputs[it.input as usize].name == *name);
@@ -222,8 +223,10 @@ fn prove(
         return Ok(described(session, target, watch, report));
     }
     let report = match prove_transformed(session, target, options, external, watch)? {
-        Ok(report) => report,
-        Err(why) => prove_directly(session, target, options, external, why.into_iter().collect(), watch)?,
+        Carried::Proofs(report) => *report,
+        Carried::Nothing(why) => {
+            prove_directly(session, target, options, external, why.into_iter().collect(), watch)?
+        }
     };
     Ok(described(session, target, watch, report))
 }

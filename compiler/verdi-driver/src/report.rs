@@ -2,8 +2,8 @@
 
 use crate::coverage::CoverageReport;
 
-pub use crate::check::ladder::{Breach, Cell, Ladder, LadderRow, Strain, Tolerance};
-pub use crate::results::{CheckReport, Exit, Row, TestOutcome, TestReport, Verdict, Work};
+pub use crate::ladder::{Breach, Cell, Ladder, LadderRow, Strain, Tolerance};
+pub use crate::results::{CheckReport, Exit, Limit, Row, TestOutcome, TestReport, Verdict, Work};
 
 /// The results of a command.
 #[derive(Clone, Debug, Default)]

@@ -57,14 +57,9 @@ pub trait Reporter {
         let _ = (files, diagnostic);
     }
 
-    /// Whether to interrupt the search, which is then inconclusive.
-    fn stop(&self) -> bool {
-        false
-    }
-
-    /// A flag whose being set implies [`Self::stop`], for work that cannot ask this thread.
-    fn stop_flag(&self) -> Option<Arc<AtomicBool>> {
-        None
+    /// A flag that is set when the user asks to stop. What is undecided by then is inconclusive.
+    fn interrupt(&self) -> Arc<AtomicBool> {
+        Arc::default()
     }
 }
 

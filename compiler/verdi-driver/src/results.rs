@@ -1,11 +1,15 @@
 //! The results of one check and of one test.
 
+use crate::notes::Note;
 use crate::options::CheckOptions;
 use crate::trace::Trace;
+use smol_str::SmolStr;
+use std::fmt::{self, Display};
 use std::time::Duration;
 use verdi_core::{Expect, Property, PropertyKind};
 use verdi_diagnostics::Span;
 use verdi_explore::Stats;
+use verdi_hir::hir::Check;
 
 /// What a check found about a property. A search that a limit stopped early never reports that a property holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,6 +118,48 @@ impl Work {
     }
 }
 
+/// A limit of a check that has prevented steps.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Limit {
+    /// A bound on a rule.
+    Bound {
+        /// The bound as it is written in a check, without the word `bound`.
+        text: String,
+        /// Whether it is the one on all slips of clocks.
+        is_on_slips: bool,
+    },
+    /// `bound packets`.
+    Packets(u64),
+    /// `bound depth`.
+    Depth(u64),
+    /// `constraint`.
+    Constraint,
+    /// `domain`.
+    Domain,
+    /// `only`, with these inputs.
+    Only(Vec<SmolStr>),
+}
+
+impl Limit {
+    /// Several limits in one line.
+    pub(crate) fn list<'a>(limits: impl IntoIterator<Item = &'a Self>) -> String {
+        limits.into_iter().map(Self::to_string).collect::<Vec<_>>().join(", ")
+    }
+}
+
+impl Display for Limit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Bound { text, .. } => f.write_str(text),
+            Self::Packets(most) => write!(f, "packets <= {most}"),
+            Self::Depth(most) => write!(f, "depth <= {most}"),
+            Self::Constraint => f.write_str("constraint"),
+            Self::Domain => f.write_str("domain"),
+            Self::Only(inputs) => write!(f, "only {}", inputs.join(" and ")),
+        }
+    }
+}
+
 /// The result of a check.
 #[derive(Clone, Debug)]
 pub struct CheckReport {
@@ -130,7 +176,7 @@ pub struct CheckReport {
     /// One row for each property that the check names, and one for `no_fault` if it has something to report.
     pub rows: Vec<Row>,
     /// The bounds and other limits of the check that prevented steps.
-    pub limits: Vec<String>,
+    pub limits: Vec<Limit>,
     /// What the verdicts assume about time, such as `clocks at most 2s apart`.
     pub assumptions: Vec<String>,
     /// The amount of work.
@@ -138,11 +184,32 @@ pub struct CheckReport {
     /// The seed.
     pub seed: u64,
     /// Notes for the reader of the verdicts.
-    pub notes: Vec<String>,
+    pub notes: Vec<Note>,
     /// The command that repeats the check.
     pub again: String,
     /// The options of the run.
     pub options: CheckOptions,
+}
+
+impl CheckReport {
+    /// The report of a check in a file under a network, before anything is known.
+    pub(crate) fn new(check: &Check, file: &str, network: &str, options: &CheckOptions) -> Self {
+        Self {
+            file: file.to_owned(),
+            span: check.span,
+            name: check.title.to_string(),
+            system: check.subject_text.to_string(),
+            network: network.to_owned(),
+            rows: Vec::new(),
+            limits: Vec::new(),
+            assumptions: Vec::new(),
+            work: Work::default(),
+            seed: options.seed,
+            notes: Vec::new(),
+            again: options.command(file, &check.title),
+            options: options.clone(),
+        }
+    }
 }
 
 /// The result of a test.

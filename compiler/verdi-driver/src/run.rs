@@ -1,16 +1,16 @@
 //! `verdic run`: a random run, a script, or the tests of a file.
 
-mod limits;
-mod player;
 mod random;
 
-pub(crate) use player::play;
 pub use random::run_random;
 
-use crate::check::prepare::{evaluate, lowering_options};
+use crate::Error;
+use crate::check::prepare::lowering_options;
 use crate::options::CheckOptions;
+use crate::player::play;
 use crate::results::{TestOutcome, TestReport};
 use crate::session::Session;
+use crate::session::constants::evaluate;
 use crate::trace::{Layer, Trace};
 use std::time::Instant;
 use verdi_diagnostics::Diagnostic;
@@ -66,37 +66,30 @@ pub(crate) fn run_test(
     })
 }
 
-/// Runs a script on the system of a check. `name` is the file that `script` is from. The inner error is what is wrong
-/// with the script.
+/// Runs a script on the system of a check. `name` is the file that `script` is from.
 ///
 /// # Errors
-/// The options name a network that does not exist.
+/// The options name a network that does not exist, or the script is wrong.
 pub fn run_script(
     session: &mut Session,
     check: &hir::Check,
     options: &CheckOptions,
     name: &str,
     script: impl AsRef<[u8]>,
-) -> anyhow::Result<Result<RunReport, Vec<Diagnostic>>> {
-    let other_network = lowering_options(session, options).map_err(anyhow::Error::msg)?.network;
+) -> Result<RunReport, Error> {
+    let other_network = lowering_options(session, options)?.network;
     let network = other_network.or(check.network);
-    let file = match session.add_text(name, script.as_ref()) {
-        Ok(file) => file,
-        Err(error) => return Ok(Err(vec![*error])),
-    };
+    let file = session.add_text(name, script.as_ref()).map_err(|error| *error)?;
     let (steps, mut diagnostics) = verdi_syntax::parse_steps(file, session.files.text(file));
     let (steps, more) =
         verdi_hir::check_steps(&session.program, &check.subject, (network, check.clocks.as_ref()), &steps);
     diagnostics.extend(more);
     if diagnostics.iter().any(Diagnostic::is_error) {
-        return Ok(Err(diagnostics));
+        return Err(diagnostics.into());
     }
-    let lowered = match lower::lower_script(&session.program, check, other_network, &steps, &evaluate) {
-        Ok(lowered) => lowered,
-        Err(diagnostics) => return Ok(Err(diagnostics)),
-    };
+    let lowered = lower::lower_script(&session.program, check, other_network, &steps, &evaluate)?;
     let (outcome, trace) = play(session, lowered, options.layer);
-    Ok(Ok(RunReport {
+    Ok(RunReport {
         check: check.title.to_string(),
         system: check.subject_text.to_string(),
         network: network_name(session, network),
@@ -106,7 +99,7 @@ pub fn run_script(
         stop_reason: String::new(),
         is_cut_short: false,
         script: Some(outcome),
-    }))
+    })
 }
 
 fn network_name(session: &Session, network: Option<hir::NetworkId>) -> String {

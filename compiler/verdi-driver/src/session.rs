@@ -1,6 +1,7 @@
 //! Loads files and checks them: from paths to a typed program.
 
 pub mod appended;
+pub mod constants;
 pub mod formatting;
 pub mod fs;
 mod select;
@@ -9,7 +10,7 @@ pub mod stdlib;
 
 pub use select::select_checks;
 
-use crate::check::prepare::evaluate;
+use constants::evaluate;
 use fs::{FileSystem, Memory};
 use smol_str::SmolStr;
 use std::io::ErrorKind;

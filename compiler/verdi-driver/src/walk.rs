@@ -17,6 +17,7 @@ mod world;
 pub use growth::growth;
 pub use opening::{Opening, opening, path_of_row, run_of_row};
 
+use crate::Error;
 use crate::check::prepare::{Prepared, lowering_options, prepare};
 use crate::options::{BoundFlag, CheckOptions, ClocksFlag};
 use crate::session::Session;
@@ -26,7 +27,6 @@ use refinement::Claim;
 use serde_json::Value as Json;
 use std::fmt;
 use std::sync::Arc;
-use verdi_diagnostics::Diagnostic;
 use verdi_hir::{hir, lower};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model, World};
@@ -94,25 +94,19 @@ pub struct Walkable {
 }
 
 impl Walkable {
-    /// The model of a check. The inner error is what lowering reports.
+    /// The model of a check.
     ///
     /// # Errors
     /// There is no such check or network.
-    pub fn new(
-        session: Arc<Session>,
-        variant: impl Into<Variant>,
-    ) -> anyhow::Result<Result<Self, Vec<Diagnostic>>> {
+    pub fn new(session: Arc<Session>, variant: impl Into<Variant>) -> Result<Self, Error> {
         let Variant { check, under, bounds, clocks } = variant.into();
         let options = CheckOptions { under, bounds, clocks, ..CheckOptions::default() };
-        let lowering = lowering_options(&session, &options).map_err(anyhow::Error::msg)?;
+        let lowering = lowering_options(&session, &options)?;
         let found = session.checks().nth(check).context("there is no such check")?;
-        let Prepared { lowered, network } = match prepare(&session, found, &lowering) {
-            Ok(prepared) => prepared,
-            Err(diagnostics) => return Ok(Err(diagnostics)),
-        };
+        let Prepared { lowered, network, .. } = prepare(&session, found, &lowering)?;
         let claims = lowered.refinements.into_iter().map(Claim::new).collect();
         let machine = Machine::new(Interp::new(lowered.program));
-        Ok(Ok(Self { session, check, lowering, machine, claims, network }))
+        Ok(Self { session, check, lowering, machine, claims, network })
     }
 
     fn check(&self) -> &hir::Check {

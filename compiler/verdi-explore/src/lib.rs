@@ -48,7 +48,6 @@ pub use fast::{
 };
 pub use linearize::{Call, DeadEnd, Effect, GivenUp, LinearizeBudget, Linearized, Specification, linearize};
 pub use liveness::{FairRules, LivenessOutcome, explore_liveness};
-pub use memory::ResidentLimit;
 pub use options::{DeadPacketUse, Options, Order, SymbolicUse};
 pub use outcome::*;
 pub use peers::{PeerLost, Peers, Received};

@@ -4,7 +4,7 @@
 //! other searches, and what the allocator keeps. The resident size includes all of that.
 
 use std::time::{Duration, Instant};
-use verdi_machine::resident_bytes;
+use verdi_machine::{MemoryLimit, resident_bytes};
 
 /// The resident size is read again before a search that grows by so many bytes a microsecond has used up its room.
 const BYTES_PER_MICROSECOND: u64 = 4096;
@@ -16,19 +16,10 @@ const INTERVAL_MAX: Duration = Duration::from_millis(100);
 /// The least room that is kept free: a batch of worlds, and the huge pages that it touches, may take so much between two readings.
 const RESERVE_MIN: u64 = 18 << 20;
 
-/// A limit on the resident size of a process that runs one search at a time.
-#[derive(Clone, Copy, Debug)]
-pub struct ResidentLimit {
-    /// The size that it must not exceed. A search stops earlier, while its tables can still double.
-    pub bytes: u64,
-    /// Makes the allocator return its free memory to the system.
-    pub release: fn(),
-}
-
 /// Measures how much more memory a search may take.
 #[derive(Debug)]
 pub(crate) struct MemoryGauge {
-    limit: ResidentLimit,
+    limit: MemoryLimit,
     /// The resident size before the search, once it was read.
     base: Option<u64>,
     /// The bytes of the search that grow in place or in small pieces. All others may be in tables that double.
@@ -41,7 +32,7 @@ pub(crate) struct MemoryGauge {
 }
 
 impl MemoryGauge {
-    pub(crate) fn new(limit: ResidentLimit) -> Self {
+    pub(crate) fn new(limit: MemoryLimit) -> Self {
         Self { limit, base: None, steady: 0, is_saved: false, resident: 0, next_read: Instant::now() }
     }
 
@@ -66,7 +57,7 @@ impl MemoryGauge {
     /// How many more bytes the search may take. If that is less than it wants, free memory is returned to the system first.
     pub(crate) fn room(&mut self, wanted: u64) -> u64 {
         // Free memory must not count as a part of the base: tables that double would reuse it unnoticed.
-        let wanted = if self.base.is_none() { wanted.max(self.limit.bytes / 2) } else { wanted };
+        let wanted = if self.base.is_none() { wanted.max(self.limit.ceiling / 2) } else { wanted };
         self.next_read = Instant::now();
         let room = self.read();
         if room >= wanted {
@@ -82,6 +73,8 @@ impl MemoryGauge {
         // A hash table that doubles needs twice its size in addition, and hardly any has more than a third of the bytes that are not steady.
         let growing = (self.resident - base).saturating_sub(self.steady);
         let reserve = if self.is_saved { growing / 2 * 3 } else { growing / 3 * 2 };
-        self.limit.bytes.saturating_sub(self.resident + reserve.max(self.limit.bytes / 10).max(RESERVE_MIN))
+        self.limit
+            .ceiling
+            .saturating_sub(self.resident + reserve.max(self.limit.ceiling / 10).max(RESERVE_MIN))
     }
 }

@@ -1,11 +1,11 @@
+use crate::DiskFolder;
 use crate::cache::Tally;
 use crate::progress::REPORT_INTERVAL;
 use crate::tuning::{FEW_RENAMINGS, LARGE_FROM, PARENTS_MAX};
-use crate::{DiskFolder, ResidentLimit};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use verdi_core::PropertyId;
-use verdi_machine::Shape;
+use verdi_machine::{Budget, Shape};
 
 /// In which order worlds are visited.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,10 +50,8 @@ pub struct Options {
     pub worlds_max: Option<u64>,
     /// The maximum size of the visited set, the frontier and the caches together, in bytes, as estimated.
     pub memory_max: Option<u64>,
-    /// The limit on the memory that the whole process really uses.
-    pub resident: Option<ResidentLimit>,
     /// When to stop. Searches that answer one question together share it.
-    pub until: Option<Instant>,
+    pub budget: Budget,
     /// The least time between two reports of the reference search's progress.
     pub report_interval: Duration,
     /// The number of threads, if the search can be divided.
@@ -104,8 +102,7 @@ impl Default for Options {
             seed: 0,
             worlds_max: None,
             memory_max: None,
-            resident: None,
-            until: None,
+            budget: Budget::default(),
             report_interval: REPORT_INTERVAL,
             workers: 1,
             symmetric: Vec::new(),

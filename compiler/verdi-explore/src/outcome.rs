@@ -1,5 +1,5 @@
 use std::time::Duration;
-use verdi_core::PropertyId;
+use verdi_core::{Program, PropertyId, PropertyKind};
 use verdi_machine::{Choice, Exhausted, Fault};
 
 /// The result of a search.
@@ -30,6 +30,22 @@ impl Outcome {
             coverage: Coverage::Stopped(reason),
             stats,
         }
+    }
+
+    /// Whether a limit has stopped the search.
+    pub fn is_stopped(&self) -> bool {
+        matches!(self.coverage, Coverage::Stopped(_))
+    }
+
+    /// Whether anything has faulted in the search of a program.
+    pub fn has_fault(&self, program: &Program) -> bool {
+        let mut no_fault =
+            program.properties.iter().filter(|(_, property)| property.kind == PropertyKind::NoFault);
+        self.fault.is_some()
+            || !self.undecided.is_empty()
+            || no_fault.any(|(id, _)| {
+                self.answers[id.as_u32() as usize] != Answer::NotFound || self.untraced.contains(&id)
+            })
     }
 }
 
@@ -144,11 +160,11 @@ impl From<Exhausted> for StopReason {
 pub enum StopReason {
     /// [`worlds_max`](crate::Options::worlds_max).
     Worlds,
-    /// [`memory_max`](crate::Options::memory_max) or [`resident`](crate::Options::resident).
+    /// [`memory_max`](crate::Options::memory_max) or the memory of the [`budget`](crate::Options::budget).
     Memory,
-    /// [`until`](crate::Options::until).
+    /// The time of the budget.
     Time,
-    /// The progress callback requested it.
+    /// The user or the progress callback requested it.
     Interrupted,
     /// Another process of a shared search cannot be reached any more.
     PeerLost,

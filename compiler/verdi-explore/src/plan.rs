@@ -211,11 +211,6 @@ impl Plan {
         self.used.contains(&feature)
     }
 
-    /// Whether the search is the fast one.
-    pub fn is_fast(&self) -> bool {
-        !OTHER_SEARCHES.iter().any(|search| self.uses(*search))
-    }
-
     /// The first two features that must not be asked for together.
     pub fn conflict(&self) -> Option<LeftOut> {
         self.left_out.iter().copied().find(|left_out| left_out.is_error)

@@ -4,6 +4,7 @@ use crate::memory::MemoryGauge;
 use crate::{Options, Phase, Stats, StopReason};
 use std::ops::ControlFlow;
 use std::time::{Duration, Instant};
+use verdi_machine::Budget;
 
 /// The answer of a progress callback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,9 +44,9 @@ pub(crate) struct Progress<'a> {
     last_report: Instant,
     /// The least time between two reports.
     pub(crate) interval: Duration,
-    until: Option<Instant>,
+    budget: Budget,
     memory: Option<MemoryGauge>,
-    /// Whether the callback has asked to stop.
+    /// Whether the user or the callback had asked to stop at the last report.
     is_interrupted: bool,
     phase: Phase,
     /// The last report, and whether later ones repeat it.
@@ -66,8 +67,8 @@ impl<'a> Progress<'a> {
             earlier: Duration::ZERO,
             last_report: now,
             interval: REPORT_INTERVAL,
-            until: options.until,
-            memory: options.resident.map(MemoryGauge::new),
+            budget: options.budget.clone(),
+            memory: options.budget.memory.map(MemoryGauge::new),
             is_interrupted: false,
             reported: Stats::default(),
             is_aside: false,
@@ -96,7 +97,8 @@ impl<'a> Progress<'a> {
     /// Gives work that follows a search its [`GRACE`], if the search was out of time or interrupted.
     pub(crate) fn grant_grace(&mut self, stopped: Option<StopReason>) {
         if matches!(stopped, Some(StopReason::Time | StopReason::Interrupted)) {
-            (self.until, self.interval) = (Some(Instant::now() + GRACE), Duration::MAX);
+            self.budget.until = Some(Instant::now() + GRACE);
+            self.interval = Duration::MAX;
         }
         self.begin_phase(self.phase);
     }
@@ -172,14 +174,14 @@ impl<'a> Progress<'a> {
     }
 
     fn check_at(&mut self, now: Instant) -> Option<StopReason> {
-        if self.until.is_some_and(|until| now > until) {
+        if self.budget.is_late(now) {
             return Some(StopReason::Time);
         }
         if now - self.last_report >= self.interval && !self.is_interrupted {
             self.last_report = now;
             let bytes = self.reported.bytes.max(self.memory.as_ref().map_or(0, |memory| memory.resident));
             let stats = Stats { elapsed: self.elapsed(), phase: self.phase, bytes, ..self.reported };
-            self.is_interrupted = (self.callback)(&stats) == Go::Stop;
+            self.is_interrupted = (self.callback)(&stats) == Go::Stop || self.budget.is_interrupted();
         }
         self.is_interrupted.then_some(StopReason::Interrupted)
     }

@@ -5,7 +5,7 @@ use lsp_types::Uri;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use verdi_diagnostics::Diagnostic;
@@ -88,12 +88,8 @@ impl Reporter for Follower<'_> {
         }
     }
 
-    fn stop(&self) -> bool {
-        self.stop.load(Ordering::Relaxed)
-    }
-
-    fn stop_flag(&self) -> Option<Arc<AtomicBool>> {
-        Some(Arc::clone(self.stop))
+    fn interrupt(&self) -> Arc<AtomicBool> {
+        Arc::clone(self.stop)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Enumerates what a step can choose, by running it again for each sequence of elements. Both engines use it.
 
-use crate::Budget;
+use crate::Spending;
 use crate::machine::draw::FIRINGS_MAX;
 use rustc_hash::FxHashSet;
 use std::hash::Hash;
@@ -86,7 +86,7 @@ impl<T: Clone + Hash + Eq> Alternatives<T> {
     ///
     /// # Errors
     /// There are too many.
-    pub fn advance(&mut self, budget: &Budget) -> Result<bool, TooManyAlternatives> {
+    pub fn advance(&mut self, budget: &Spending) -> Result<bool, TooManyAlternatives> {
         if self.runs + 1 >= FIRINGS_MAX {
             return Err(TooManyAlternatives);
         }
@@ -113,7 +113,7 @@ mod tests {
         let (mut alternatives, mut found) = (Alternatives::default(), Vec::new());
         loop {
             found.extend(run(&mut alternatives));
-            if !alternatives.advance(&Budget::default())? {
+            if !alternatives.advance(&Spending::default())? {
                 return Ok(found);
             }
         }

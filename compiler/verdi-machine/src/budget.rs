@@ -1,34 +1,46 @@
-//! The limits that hold while the steps of one world are listed.
+//! The limits on time and memory, and Ctrl-C, for all work that can take long.
 //!
-//! A search checks its limits between worlds. But one world can have a million steps, and a list that lacks some of them would prove false
-//! things, such as a deadlock. So the work is not cut short but abandoned: the stack unwinds up to the search, which keeps what it has found
-//! ([`Budget::unless_exhausted`]), or else up to [`Budget::spend`].
+//! A [`Budget`] only states them. Work keeps to it in one of three ways:
+//!
+//! | work | how |
+//! | --- | --- |
+//! | a search, between two worlds | it reads the budget itself, and leaves room for its tables to grow |
+//! | the steps of one world | [`Budget::spend`] abandons them |
+//! | proofs, histories, logs, random runs, and waiting for other hosts | they poll a [`Meter`] |
 
-use crate::resident_bytes;
-use std::any::Any;
-use std::cell::RefCell;
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+mod meter;
+mod spending;
+
+pub use meter::Meter;
+pub use spending::Spending;
+
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, OnceLock};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-/// The limits are read after every so many steps of a list, but not more often than the interval allows.
-const STEPS_PER_READING: usize = 8;
-const INTERVAL: Duration = Duration::from_millis(2);
-
-/// For how long steps may still be listed when the time is over or the user has interrupted. A search that stops by itself meanwhile can
-/// still find its runs. A pause between two readings counts only up to a maximum, because a checkpoint may have been written in it.
-const PATIENCE: Duration = Duration::from_millis(700);
-const PAUSE_MAX: Duration = Duration::from_millis(200);
-
-/// The growth of the memory is measured from when a list has so many steps.
-const SHORT_LIST: usize = 2 * STEPS_PER_READING;
-
-thread_local! {
-    static CURRENT: RefCell<Arc<Budget>> = RefCell::default();
+/// When work has to stop. The default has no limits.
+#[derive(Clone, Debug, Default)]
+pub struct Budget {
+    /// The end of the time.
+    pub until: Option<Instant>,
+    /// The limit on the resident size of the process.
+    pub memory: Option<MemoryLimit>,
+    /// Is set when the user asks to stop.
+    pub interrupt: Arc<AtomicBool>,
 }
 
-/// The limit that made work be abandoned.
+/// A limit on the resident size of a process that does one thing at a time.
+#[derive(Clone, Copy, Debug)]
+pub struct MemoryLimit {
+    /// The size at which work stops, in bytes.
+    pub bytes: u64,
+    /// The size that the process must not exceed until the work has stopped.
+    pub ceiling: u64,
+    /// Makes the allocator return its free memory to the system.
+    pub release: fn(),
+}
+
+/// The limit that has stopped some work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exhausted {
     /// The time is over.
@@ -39,147 +51,22 @@ pub enum Exhausted {
     Interrupted,
 }
 
-/// Limits on time and memory. The default has none.
-#[derive(Debug, Default)]
-pub struct Budget {
-    until: Option<Instant>,
-    resident_max: Option<u64>,
-    interrupted: Option<Arc<AtomicBool>>,
-    /// Whether there is a [`Self::spend`] to unwind to.
-    is_active: AtomicBool,
-    reading: Mutex<Reading>,
-    exhausted: OnceLock<Exhausted>,
-}
-
-/// The last reading of the limits.
-#[derive(Debug, Default)]
-struct Reading {
-    at: Option<Instant>,
-    /// For how long the work has been overdue.
-    overdue: Duration,
-    /// The resident size when a list was last seen that was still short.
-    resident_before: Option<u64>,
-}
-
-impl Reading {
-    /// Whether the list is about to overfill the memory. If something else fills it, the search notices that by itself.
-    fn is_full(&mut self, done: usize, resident: u64, max: u64) -> bool {
-        let before = self.resident_before.filter(|_| done > SHORT_LIST).unwrap_or(resident);
-        self.resident_before = Some(before);
-        // A list that grows needs room to be moved.
-        let growth = resident.saturating_sub(before);
-        growth > max / 16 && resident + growth / 2 > max || resident > max + max / 5
-    }
-}
-
 impl Budget {
-    /// A budget that ends at a time, at a resident size of the process in bytes, or when a flag is set.
-    pub fn new(
-        until: Option<Instant>,
-        resident_max: Option<u64>,
-        interrupted: Option<Arc<AtomicBool>>,
-    ) -> Self {
-        Self { until, resident_max, interrupted, ..Self::default() }
+    /// Whether the user has asked to stop.
+    pub fn is_interrupted(&self) -> bool {
+        self.interrupt.load(Ordering::Relaxed)
     }
 
-    /// Runs some work. The machines that it makes on this thread obey the budget until it ends, on whichever thread they are used.
-    ///
-    /// # Errors
-    /// The work was abandoned.
-    pub fn spend<T>(self, work: impl FnOnce() -> T) -> Result<T, Exhausted> {
-        let budget = Arc::new(Self { is_active: true.into(), ..self });
-        let outer = CURRENT.replace(Arc::clone(&budget));
-        let result = catch_unwind(AssertUnwindSafe(work));
-        CURRENT.set(outer);
-        budget.is_active.store(false, Ordering::Relaxed);
-        result.map_err(limit_of)
+    /// Whether the time is over at some instant.
+    pub fn is_late(&self, at: Instant) -> bool {
+        self.until.is_some_and(|until| at > until)
     }
 
-    /// Runs a part of the work that a budget is spent on.
-    ///
-    /// # Errors
-    /// It was abandoned.
-    pub fn unless_exhausted<T>(part: impl FnOnce() -> T) -> Result<T, Exhausted> {
-        catch_unwind(AssertUnwindSafe(part)).map_err(limit_of)
-    }
-
-    /// The budget that this thread spends.
-    pub(crate) fn current() -> Arc<Self> {
-        CURRENT.with_borrow(Arc::clone)
-    }
-
-    /// Abandons the work if the budget is used up. `done` is the number of steps that a list has so far.
-    #[inline]
-    pub(crate) fn poll(&self, done: usize) {
-        if done % STEPS_PER_READING == STEPS_PER_READING - 1
-            && self.is_active.load(Ordering::Relaxed)
-            && let Some(limit) = self.exhausted.get().copied().or_else(|| self.read(done))
-        {
-            resume_unwind(Box::new(*self.exhausted.get_or_init(|| limit)));
+    /// Why work has to stop at some instant, whatever its memory.
+    fn overdue(&self, at: Instant) -> Option<Exhausted> {
+        if self.is_interrupted() {
+            return Some(Exhausted::Interrupted);
         }
-    }
-
-    fn read(&self, done: usize) -> Option<Exhausted> {
-        let (now, mut reading) = (Instant::now(), self.reading.try_lock().ok()?);
-        let pause =
-            Some(reading.at.map_or(INTERVAL, |last| now - last)).filter(|pause| *pause >= INTERVAL)?;
-        reading.at = Some(now);
-        if self.resident_max.is_some_and(|max| reading.is_full(done, resident_bytes(), max)) {
-            return Some(Exhausted::Memory);
-        }
-        let limit = if self.until.is_some_and(|until| now > until) {
-            Exhausted::Time
-        } else if self.interrupted.as_ref()?.load(Ordering::Relaxed) {
-            Exhausted::Interrupted
-        } else {
-            return None;
-        };
-        reading.overdue += pause.min(PAUSE_MAX);
-        (reading.overdue > PATIENCE).then_some(limit)
-    }
-}
-
-/// The limit that has unwound the stack. Any other panic goes on.
-fn limit_of(panic: Box<dyn Any + Send>) -> Exhausted {
-    panic.downcast().map_or_else(|panic| resume_unwind(panic), |limit| *limit)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn list_for_ever(budget: Budget) -> Result<(), Exhausted> {
-        budget.spend(|| (0..usize::MAX).for_each(|done| Budget::current().poll(done)))
-    }
-
-    #[test]
-    fn each_limit_abandons_the_work() {
-        let interrupted = Some(Arc::new(AtomicBool::new(true)));
-        assert_eq!(list_for_ever(Budget::new(Some(Instant::now()), None, None)), Err(Exhausted::Time));
-        assert_eq!(list_for_ever(Budget::new(None, Some(1), None)), Err(Exhausted::Memory));
-        assert_eq!(list_for_ever(Budget::new(None, None, interrupted)), Err(Exhausted::Interrupted));
-    }
-
-    #[test]
-    fn a_budget_ends_with_its_work() {
-        let budget = Budget::new(None, Some(1), None).spend(Budget::current).expect("nothing is listed");
-        (0..100).for_each(|done| budget.poll(done));
-        assert_eq!((budget.exhausted.get(), Budget::current().resident_max), (None, None));
-    }
-
-    #[test]
-    fn a_list_fills_the_memory_only_if_it_grows() {
-        let verdicts = |readings: &[(usize, u64)]| {
-            let mut reading = Reading::default();
-            Vec::from_iter(readings.iter().map(|&(done, resident)| reading.is_full(done, resident, 100)))
-        };
-        assert_eq!(verdicts(&[(7, 20), (99, 70), (199, 80)]), [false, false, true]);
-        assert_eq!(verdicts(&[(7, 20), (7, 104), (4999, 105), (7, 121)]), [false, false, false, true]);
-    }
-
-    #[test]
-    fn other_panics_are_passed_on() {
-        let passed_on = catch_unwind(|| Budget::default().spend(|| resume_unwind(Box::new(7_u8))));
-        assert_eq!(passed_on.expect_err("it is no limit").downcast_ref(), Some(&7_u8));
+        self.is_late(at).then_some(Exhausted::Time)
     }
 }

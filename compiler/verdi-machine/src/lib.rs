@@ -32,7 +32,7 @@ mod sequential;
 mod world;
 
 pub use alternatives::{Alternatives, TooManyAlternatives};
-pub use budget::{Budget, Exhausted};
+pub use budget::{Budget, Exhausted, MemoryLimit, Meter, Spending};
 pub use conformance::LoggedEvent;
 pub use diff::Change;
 pub use engine::{Effect, Engine, Env, Fault};

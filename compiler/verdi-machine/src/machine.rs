@@ -17,7 +17,7 @@ mod time;
 use crate::bounds::Bounds;
 use crate::env::{PureEnv, RuleEnv, WorldEnv};
 use crate::intern::Interner;
-use crate::{Budget, Choice, Engine, Fault, NodeEvent, NodeState, PacketMove, Step, World};
+use crate::{Choice, Engine, Fault, NodeEvent, NodeState, PacketMove, Spending, Step, World};
 use chooser::Chooser;
 pub use first_worlds::TooManyFirstWorlds;
 use observers::{LinearizableObservers, linearizable_observers};
@@ -29,7 +29,7 @@ use verdi_values::Value;
 pub struct Machine {
     engine: Arc<dyn Engine>,
     pub(crate) tables: Tables,
-    budget: Arc<Budget>,
+    budget: Arc<Spending>,
 }
 
 /// The values that are computed once for a program.
@@ -89,11 +89,11 @@ impl Machine {
             initial_fault: None,
         };
         tables.initial_fault = tables.prepare(&*engine).err();
-        Self { engine, tables, budget: Budget::current() }
+        Self { engine, tables, budget: Spending::current() }
     }
 
     /// The budget for lists of steps: that of the work which has made the machine.
-    pub fn budget(&self) -> &Budget {
+    pub fn budget(&self) -> &Spending {
         &self.budget
     }
 

@@ -170,11 +170,7 @@ impl Reporter for Follower<'_> {
         self.notes.push(diagnostic.message);
     }
 
-    fn stop(&self) -> bool {
-        self.stop.load(Ordering::Relaxed)
-    }
-
-    fn stop_flag(&self) -> Option<Arc<AtomicBool>> {
-        Some(Arc::clone(self.stop))
+    fn interrupt(&self) -> Arc<AtomicBool> {
+        Arc::clone(self.stop)
     }
 }

@@ -117,9 +117,9 @@ pub(crate) fn program_json(session: &Session, version: u64, wanted: impl Fn(&str
 
 /// The model of a check.
 pub(crate) fn walkable(session: &Arc<Session>, variant: &Variant) -> anyhow::Result<Walkable> {
-    match Walkable::new(Arc::clone(session), variant.clone())? {
+    match Walkable::new(Arc::clone(session), variant.clone()) {
         Ok(model) => Ok(model),
-        Err(diagnostics) => bail!("{}", human(&session.files, &diagnostics, false)),
+        Err(error) => bail!("{}", human(&session.files, &error.into_diagnostics()?, false)),
     }
 }
 

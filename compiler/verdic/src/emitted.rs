@@ -147,7 +147,7 @@ impl<'a> Judge<'a> {
         })?;
         let files = runs.iter().map(|run| run.history.clone()).collect();
         let options =
-            HistoryOptions { files, format: None, fail: None, memory: BYTES_MAX, time: Some(TIME_MAX) };
+            HistoryOptions { files, format: None, fail: None, memory: Some(BYTES_MAX), time: Some(TIME_MAX) };
         let (results, diagnostics) = check_histories(&mut session, program, &options, &SilentReporter)?;
         if !diagnostics.is_empty() {
             return Err(self.error("the history does not fit the machine", &session, &diagnostics));
@@ -175,14 +175,9 @@ impl<'a> Judge<'a> {
         let check = check.ok_or_else(|| error(&session.diagnostics))?;
         let open = runs.iter().zip(verdicts).filter(|(_, verdict)| verdict.exit != Exit::Failed);
         for (run, verdict) in open {
-            let result = check_logs(
-                &session,
-                check,
-                &run.events,
-                &ConformanceOptions::default(),
-                &mut SilentReporter,
-            )?;
-            let mut result = result.map_err(|diagnostics| error(&diagnostics))?;
+            let result =
+                check_logs(&session, check, &run.events, &ConformanceOptions::default(), &mut SilentReporter);
+            let mut result = result.or_else(|wrong| Err(error(&wrong.into_diagnostics()?)))?;
             if result.unlogged > 0 {
                 result.undecided.push(format!("{} nodes wrote no event log", result.unlogged));
             }

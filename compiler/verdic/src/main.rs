@@ -28,7 +28,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 fn main() -> ExitCode {
     let args = Args::of_process();
     internal::install_panic_hook(env!("CARGO_PKG_VERSION"));
-    verdi_driver::memory::own_process(|| mimalloc::collect(true));
+    verdi_driver::limits::own_process(|| mimalloc::collect(true));
     if !matches!(args.command, Command::Worker(_)) {
         reporter::catch_interrupts();
     }

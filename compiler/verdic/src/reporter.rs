@@ -138,11 +138,7 @@ impl Reporter for ConsoleReporter<'_> {
         self.warnings.push(diagnostic);
     }
 
-    fn stop(&self) -> bool {
-        is_interrupted()
-    }
-
-    fn stop_flag(&self) -> Option<Arc<AtomicBool>> {
-        Some(Arc::clone(&INTERRUPTED))
+    fn interrupt(&self) -> Arc<AtomicBool> {
+        Arc::clone(&INTERRUPTED)
     }
 }

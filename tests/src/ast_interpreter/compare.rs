@@ -130,7 +130,8 @@ fn differences(findings: &Findings, report: &CheckReport) -> Vec<String> {
     if !findings.histories && findings.visible.is_none() {
         differ("the number of worlds", findings.worlds.to_string(), report.work.distinct.to_string());
     }
-    let limits = report.limits.iter().filter_map(|limit| limit.split(' ').next());
+    let limits: Vec<String> = report.limits.iter().map(ToString::to_string).collect();
+    let limits = limits.iter().filter_map(|limit| limit.split(' ').next());
     let limits: BTreeSet<String> = limits.map(str::to_owned).collect();
     differ("what is held back", format!("{:?}", findings.held_back), format!("{limits:?}"));
     found

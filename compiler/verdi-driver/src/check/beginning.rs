@@ -1,9 +1,10 @@
 //! `from "a test"`: finds the firings of the test, with which the program of a check begins.
 
-use super::prepare::evaluate;
+use crate::notes::Note;
+use crate::player::play;
 use crate::results::TestOutcome;
-use crate::run::play;
 use crate::session::Session;
+use crate::session::constants::evaluate;
 use crate::trace::{Layer, Trace, choice_from, fault_text};
 use verdi_core::{Prefix, Program};
 use verdi_diagnostics::{Diagnostic, codes};
@@ -17,7 +18,7 @@ pub(super) fn begin(
     from: &hir::Beginning,
     options: &lower::Options,
     program: &mut Program,
-) -> Result<String, Vec<Diagnostic>> {
+) -> Result<Note, Vec<Diagnostic>> {
     let refusal = |message: &str| Diagnostic::error(codes::V0525, from.span, message);
     let test = session.program.test_of(from).ok_or_else(|| vec![refusal("there is no such test")])?;
     let test = hir::Test { network: options.network.or(test.network), ..test.clone() };
@@ -52,11 +53,7 @@ pub(super) fn begin(
     if let Err(fault) = Machine::new(Interp::new(program.clone())).initial_step().1 {
         return Err(vec![refusal(&format!("this test has a runtime error here: {}", fault_text(&fault)))]);
     }
-    let packets = if from.is_quiet { ", without the packets that it leaves in flight" } else { "" };
-    Ok(format!(
-        "the search began at the end of the test \"{}\"{packets}; other worlds were not explored",
-        from.title
-    ))
+    Ok(Note::BeganAfterTest { title: from.title.to_string(), is_quiet: from.is_quiet })
 }
 
 /// What each step is and does.

@@ -88,20 +88,24 @@ pub(crate) fn explain_world(machine: &Machine, files: &Files, property: Property
         }
         PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_) => Ending::default(),
         PropertyKind::Invariant => match machine.explain(property, world) {
-            Some(explanation) => explain_invariant(machine, files, name, info.parts.len(), &explanation),
+            Some(explanation) => {
+                let mut details = facts(machine, files, info.parts.len(), &explanation);
+                details.push(place(files, explanation.span));
+                Ending { headline: format!("{name} fails"), details }
+            }
             None => observers::explain_failure(machine, files, property, world)
                 .unwrap_or_else(|| Ending { headline: format!("{name} fails"), details: Vec::new() }),
         },
     }
 }
 
-fn explain_invariant(
+/// Why an invariant with a number of parts fails: what its quantifiers drew, and which values it read.
+pub(crate) fn facts(
     machine: &Machine,
     files: &Files,
-    name: &str,
     parts: usize,
     explanation: &Explanation,
-) -> Ending {
+) -> Vec<String> {
     let program = machine.program();
     let mut details = Vec::new();
     let source = one_line(files.slice(explanation.span));
@@ -132,8 +136,7 @@ fn explain_invariant(
     if let Some(fault) = &explanation.fault {
         details.push(format!("its evaluation fails: {}", fault_text(fault)));
     }
-    details.push(place(files, explanation.span));
-    Ending { headline: format!("{name} fails"), details }
+    details
 }
 
 fn source_name(program: &Program, source: Source) -> String {

@@ -1,40 +1,41 @@
-//! Flags as the features of a [`Plan`], and what it leaves out in words.
+//! A request as the features of a [`Plan`], and what it leaves out as errors and notes.
 
-use crate::options::{CheckOptions, CollapseUse, EngineKind, SearchOrder, SymmetryUse};
+use super::request::{Groups, Method, Request, Wanted};
+use crate::notes::{Note, feature_name};
+use crate::options::{CollapseUse, EngineKind};
 use anyhow::bail;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_explore::{Feature, LeftOut, Plan};
+use verdi_explore::{Feature, LeftOut, Order, Plan};
 
-/// What the flags want of a search.
-pub(super) fn wanted(options: &CheckOptions) -> [(Feature, bool); 17] {
-    let is_auto = options.reduce || options.collapse == CollapseUse::Auto;
+/// The features of a request with some reductions.
+pub(super) fn requested(request: &Request, wanted: Wanted) -> [(Feature, bool); 16] {
+    let is_auto = wanted.collapse == CollapseUse::Auto;
     [
-        (Feature::Interpreter, options.engine == EngineKind::Interp),
-        (Feature::DepthFirst, options.search == SearchOrder::Dfs),
-        (Feature::RandomRuns, matches!(options.search, SearchOrder::Random(_))),
-        (Feature::Swarm, matches!(options.search, SearchOrder::Swarm(_))),
-        (Feature::Disk, options.disk.is_some()),
-        (Feature::Checkpoint, options.checkpoint.is_some() || options.resume.is_some()),
-        (Feature::Hosts, options.hosts.is_some()),
-        (Feature::Collapse, matches!(options.collapse, CollapseUse::Drops | CollapseUse::Duplicates)),
+        (Feature::Interpreter, request.engine == EngineKind::Interp),
+        (Feature::DepthFirst, request.base.search == Order::DepthFirst),
+        (Feature::RandomRuns, matches!(request.method, Method::Random(_))),
+        (Feature::Swarm, matches!(request.method, Method::Bitstate { .. })),
+        (Feature::Disk, request.storage.disk.is_some()),
+        (Feature::Checkpoint, request.storage.has_checkpoint()),
+        (Feature::Hosts, request.storage.hosts.is_some()),
+        (Feature::Collapse, matches!(wanted.collapse, CollapseUse::Drops | CollapseUse::Duplicates)),
         (Feature::CollapseIfSound, is_auto),
-        (Feature::DeadPackets, options.collapse == CollapseUse::Dead),
+        (Feature::DeadPackets, wanted.collapse == CollapseUse::Dead),
         (Feature::DeadPacketsIfWorthwhile, is_auto),
         (Feature::FutileSteps, is_auto),
         (Feature::PromptAnswers, is_auto),
         // Which sort of symmetry it is depends on the analysis.
-        (Feature::Symmetry, options.symmetry != SymmetryUse::Off),
+        (Feature::Symmetry, wanted.symmetry != Groups::None),
         (Feature::WiderSymmetry, true),
         (Feature::SecondTry, true),
-        (Feature::WorldLimit, options.worlds_max.is_some()),
     ]
 }
 
-/// The plan for the search of a program.
-pub(super) fn plan(program: &Program, options: &CheckOptions) -> Plan {
+/// The features of the search of a program.
+pub(super) fn features(program: &Program, request: &Request, wanted: Wanted) -> Vec<(Feature, bool)> {
     let has_liveness = program.properties.values().any(|property| property.kind.is_live());
-    Plan::new(wanted(options).into_iter().chain([
+    let of_program = [
         (Feature::Liveness, has_liveness),
         (Feature::History, program.keeps_trace),
         (Feature::Ordered, program.ordered.is_some()),
@@ -42,20 +43,16 @@ pub(super) fn plan(program: &Program, options: &CheckOptions) -> Plan {
         (Feature::Clocks, program.clocks.is_some()),
         (Feature::EndlessTime, super::time::is_endless(program)),
         (Feature::Waits, program.chooses_or_releases()),
-    ]))
+    ];
+    requested(request, wanted).into_iter().chain(of_program).collect()
 }
 
-/// Whether the flags choose the fast search.
-pub(super) fn is_fast(options: &CheckOptions) -> bool {
-    Plan::new(wanted(options)).is_fast()
-}
-
-/// Checks that the flags go together.
+/// Checks that the parts of a request go together.
 ///
 /// # Errors
 /// Two of them do not.
-pub(crate) fn validate(options: &CheckOptions) -> anyhow::Result<()> {
-    match Plan::new(wanted(options)).conflict() {
+pub(super) fn validate(request: &Request) -> anyhow::Result<()> {
+    match Plan::new(requested(request, request.reductions)).conflict() {
         Some(conflict) => bail!("{}, because {}", cannot_be_combined(conflict), conflict.reason),
         None => Ok(()),
     }
@@ -73,53 +70,15 @@ pub(super) fn conflict(plan: &Plan, program: &Program, span: Span) -> Option<Dia
 }
 
 fn cannot_be_combined(LeftOut { feature, obstacle, .. }: LeftOut) -> String {
-    format!("{} cannot be combined with {}", name(feature), name(obstacle))
+    format!("{} cannot be combined with {}", feature_name(feature), feature_name(obstacle))
 }
 
 /// A note for each reason for which some of the features that the user has asked for are left out.
-pub(super) fn notes(plan: &Plan, is_asked: impl Fn(Feature) -> bool) -> Vec<String> {
+pub(super) fn notes(plan: &Plan, is_asked: impl Fn(Feature) -> bool) -> Vec<Note> {
     let asked: Vec<&LeftOut> = plan.left_out.iter().filter(|left_out| is_asked(left_out.feature)).collect();
     let note = |same: &[&LeftOut]| {
-        let names: Vec<&str> = same.iter().map(|left_out| name(left_out.feature)).collect();
-        let LeftOut { obstacle, reason, .. } = same[0];
-        format!("with {}, the search goes without {}: {reason}", name(*obstacle), names.join(" or "))
+        let LeftOut { obstacle, reason, .. } = *same[0];
+        Note::LeftOut { features: same.iter().map(|left_out| left_out.feature).collect(), obstacle, reason }
     };
     asked.chunk_by(|one, next| (one.obstacle, one.reason) == (next.obstacle, next.reason)).map(note).collect()
-}
-
-/// What the user knows a feature as.
-fn name(feature: Feature) -> &'static str {
-    match feature {
-        Feature::Liveness => "a liveness property",
-        Feature::History => "a property that reads `trace`",
-        Feature::WorldRules => "a rule that reads the world",
-        Feature::Waits => "`await`, `choose`, `ordered` or a fair handler",
-        Feature::PromptAnswers => "answers that arrive at once",
-        Feature::Clocks => "`clocks`",
-        Feature::EndlessTime => "`clocks` without `bound tick`",
-        Feature::Ordered => "`ordered`",
-        Feature::Beginning => "`from`",
-        Feature::PacketContents => "a property that reads the packets",
-        Feature::Refinement => "`refines`",
-        Feature::Interpreter => "`--engine interp`",
-        Feature::DepthFirst => "`--search dfs`",
-        Feature::RandomRuns => "random runs",
-        Feature::Swarm => "`--swarm`",
-        Feature::Disk => "`--disk`",
-        Feature::Checkpoint => "`--checkpoint` or `--resume`",
-        Feature::Hosts => "`--hosts`",
-        Feature::WorldLimit => "`--max-worlds`",
-        Feature::Collapse => "`--collapse`",
-        Feature::CollapseIfSound => "leaving out drops and duplicates",
-        Feature::DeadPackets => "`--collapse dead`",
-        Feature::DeadPacketsIfWorthwhile => "removing dead packets",
-        Feature::FutileSteps => "skipping futile steps",
-        Feature::Symmetry | Feature::AutomaticSymmetry | Feature::Columns => "symmetry",
-        Feature::WiderSymmetry => "a part of its symmetry",
-        Feature::Symbolic | Feature::SymbolicRuns => "`--symbolic`",
-        Feature::SecondTry => "a second try",
-        Feature::Words => "packed worlds",
-        Feature::MoreParents => "recording the way to expected runs",
-        Feature::Tickets => "calls",
-    }
 }

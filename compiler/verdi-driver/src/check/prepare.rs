@@ -1,18 +1,19 @@
 //! Lowering: from a check and the options of a run to a program that can be searched.
 
-use crate::options::CheckOptions;
-use crate::session::Session;
-use verdi_core::{FaultKind, FuncId, Program, Span, Value};
+use crate::internal::assert_verified;
+use crate::notes::Note;
+use crate::options::{BoundFlag, CheckOptions};
+use crate::session::{Session, constants::evaluate};
 use verdi_diagnostics::Diagnostic;
 use verdi_hir::{hir, lower};
-use verdi_interp::Interp;
-use verdi_machine::{Engine, Env};
 
 /// A lowered check.
 pub(crate) struct Prepared {
     pub(crate) lowered: lower::LoweredCheck,
     /// The name of its network.
     pub(crate) network: String,
+    /// What lowering has assumed.
+    pub(crate) notes: Vec<Note>,
 }
 
 /// Lowers a check.
@@ -24,26 +25,25 @@ pub(crate) fn prepare(
     let network = options.network.map(|network| network_for(session, check, network));
     let options = lower::Options { network, ..options.clone() };
     let mut lowered = lower::lower_check(&session.program, check, &options, &evaluate)?;
+    let mut notes: Vec<Note> = lowered.notes.drain(..).map(Note::Lowering).collect();
     if let Some(from) = &check.from {
-        lowered.notes.push(super::beginning::begin(session, from, &options, &mut lowered.program)?);
+        notes.push(super::beginning::begin(session, from, &options, &mut lowered.program)?);
     }
     let network = options.network.or(check.network).map(|id| session.program.networks[id].name.to_string());
     assert_verified(&lowered.program);
-    Ok(Prepared { lowered, network: network.unwrap_or_default() })
-}
-
-/// Panics if the verifier rejects a lowered program: that is a bug in lowering and must not look like a verdict.
-pub(crate) fn assert_verified(program: &Program) {
-    let verified = verdi_core::verify(program);
-    assert!(verified.is_ok(), "the verifier rejects the Core of {}: {verified:?}", program.name);
+    Ok(Prepared { lowered, network: network.unwrap_or_default(), notes })
 }
 
 /// How `--under`, `--bound`, `--clocks` and `--depth` change the lowering of a check.
 ///
 /// # Errors
 /// There is no network of that name.
-pub(crate) fn lowering_options(session: &Session, options: &CheckOptions) -> Result<lower::Options, String> {
-    let network = options.under.as_deref().map(|name| find_network(session, name)).transpose()?;
+pub(crate) fn lowering_options(session: &Session, options: &CheckOptions) -> anyhow::Result<lower::Options> {
+    let network = options
+        .under
+        .as_deref()
+        .map(|name| find_network(session, name).map_err(anyhow::Error::msg))
+        .transpose()?;
     Ok(lower::Options { network, ..bound_options(options) })
 }
 
@@ -57,8 +57,8 @@ pub(crate) fn bound_options(options: &CheckOptions) -> lower::Options {
     };
     for bound in &options.bounds {
         match bound.rule.as_str() {
-            "depth" => lowering.depth_max = Some(bound.limit),
-            "packets" => lowering.packets_max = Some(bound.limit),
+            BoundFlag::DEPTH => lowering.depth_max = Some(bound.limit),
+            BoundFlag::PACKETS => lowering.packets_max = Some(bound.limit),
             _ => lowering.bounds.push(lower::ExtraBound {
                 rule: bound.rule.clone(),
                 limit: bound.limit,
@@ -97,18 +97,4 @@ pub(crate) fn network_for(session: &Session, check: &hir::Check, network: hir::N
     };
     let imported = || session.imported_from(check.span.file, name).and_then(of_file);
     of_file(check.span.file).or_else(imported).unwrap_or(network)
-}
-
-/// Evaluates a pure function without parameters. Lowering computes constants with it.
-pub(crate) fn evaluate(
-    program: &Program,
-    func: FuncId,
-) -> Result<Value, (FaultKind, Span, smol_str::SmolStr)> {
-    struct NoEnv;
-    impl Env for NoEnv {}
-    match Interp::new(program.clone()).call(func, &[], &mut NoEnv) {
-        Ok(Some(value)) => Ok(value),
-        Ok(None) => unreachable!("a constant has a value"),
-        Err(fault) => Err((fault.kind, fault.span, fault.detail)),
-    }
 }

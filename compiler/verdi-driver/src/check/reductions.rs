@@ -4,7 +4,8 @@ mod collapse;
 mod symmetry;
 
 use super::plan;
-use crate::options::{CheckOptions, SymmetryUse};
+use super::request::{Request, Wanted};
+use crate::notes::Note;
 use collapse::CollapseReduction;
 use std::sync::Arc;
 use symmetry::SymmetryReduction;
@@ -12,7 +13,9 @@ pub(super) use symmetry::worthwhile;
 use verdi_core::reduce::Reason;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_explore::{DeadPacketUse, Feature, Options, Outcome, Stats, expected_collisions};
+use verdi_explore::{
+    DeadPacketUse, Feature, Options, Outcome, Plan, Stats, SymbolicUse, expected_collisions,
+};
 
 /// Reductions that are not in use are suggested after searches of at least this many worlds.
 const SUGGEST_FROM: u128 = 20_000;
@@ -20,10 +23,13 @@ const SUGGEST_FROM: u128 = 20_000;
 /// The reductions that the search of a check uses.
 #[derive(Clone)]
 pub(crate) struct Reductions {
+    wanted: Wanted,
+    /// Whether a search that fills the memory may begin again with more of them.
+    pub(super) allows_second_try: bool,
     collapse: CollapseReduction,
     symmetry: SymmetryReduction,
     /// Notes on what was asked for, and does not go with the rest.
-    left_out: Vec<String>,
+    left_out: Vec<Note>,
 }
 
 impl Reductions {
@@ -33,42 +39,40 @@ impl Reductions {
     /// A requested reduction cannot be shown to be sound, or a flag does not go with the program.
     pub(crate) fn of(
         program: &Arc<Program>,
-        options: &CheckOptions,
+        request: &Request,
+        wanted: Wanted,
         span: Span,
     ) -> Result<Self, Vec<Diagnostic>> {
-        let plan = plan::plan(program, options);
+        let features = plan::features(program, request, wanted);
+        let plan = Plan::new(features.iter().copied());
         if let Some(error) = plan::conflict(&plan, program, span) {
             return Err(vec![error]);
         }
-        let collapse = CollapseReduction::of(program, options, &plan, span)?;
+        let collapse = CollapseReduction::of(program, wanted.collapse, &plan, span)?;
         let searched = collapse.searched(program);
         let takes_out_dead = collapse.dead_packets != DeadPacketUse::Keep;
-        let symmetry = SymmetryReduction::of(searched, options, &plan, takes_out_dead);
-        let wants_symmetry = options.reduce || options.symmetry == SymmetryUse::Auto;
+        let symmetry = SymmetryReduction::of(searched, wanted, &plan, takes_out_dead);
         let could_be_wider = || {
             let unsaved =
-                plan::plan(program, &CheckOptions { checkpoint: None, resume: None, ..options.clone() });
-            SymmetryReduction::of(searched, options, &unsaved, takes_out_dead).orders() > symmetry.orders()
+                Plan::new(features.iter().copied().filter(|(feature, _)| *feature != Feature::Checkpoint));
+            SymmetryReduction::of(searched, wanted, &unsaved, takes_out_dead).orders() > symmetry.orders()
         };
         let left_out = plan::notes(&plan, |feature| match feature {
-            Feature::Symmetry => wants_symmetry,
-            Feature::WiderSymmetry => wants_symmetry && could_be_wider(),
+            Feature::Symmetry => wanted.asks_for_symmetry(),
+            Feature::WiderSymmetry => wanted.asks_for_symmetry() && could_be_wider(),
             Feature::DeadPacketsIfWorthwhile | Feature::FutileSteps => collapse.may_leave_out_packets,
             Feature::SecondTry | Feature::PromptAnswers => false,
             _ => true,
         });
-        Ok(Self { collapse, symmetry, left_out })
+        Ok(Self { wanted, allows_second_try: plan.uses(Feature::SecondTry), collapse, symmetry, left_out })
     }
 
     /// Those of `--reduce`, if the flags leave the choice open and it would add any.
-    pub(super) fn with_reduce(
-        &self,
-        program: &Arc<Program>,
-        options: &CheckOptions,
-        span: Span,
-    ) -> Option<Self> {
-        let with = CheckOptions { reduce: true, ..options.clone() };
-        let more = options.has_default_reductions().then(|| Self::of(program, &with, span).ok())??;
+    pub(super) fn with_reduce(&self, program: &Arc<Program>, request: &Request, span: Span) -> Option<Self> {
+        let more = self
+            .wanted
+            .are_open()
+            .then(|| Self::of(program, request, self.wanted.with_reduce(), span).ok())??;
         let [own, other] = [self, &more].map(|reductions| reductions.applied_to(Options::default()));
         let nodes =
             |options: &Options| options.symmetric.iter().chain(&options.interchangeable).flatten().count();
@@ -78,7 +82,12 @@ impl Reductions {
         (more.collapse.leaves_out_rules() || skips_steps || nodes(&other) > nodes(&own)).then_some(more)
     }
 
-    /// The same without the symmetry that needs strict properties, if there is any.
+    /// Whether some of the symmetry needs strict properties.
+    pub(super) fn has_strict_properties(&self) -> bool {
+        self.symmetry.strict.is_some()
+    }
+
+    /// The reductions without that symmetry, if there is any.
     pub(super) fn without_strict_properties(&self) -> Option<Self> {
         Some(Self { symmetry: SymmetryReduction::clone(&self.symmetry.strict.as_ref()?.1), ..self.clone() })
     }
@@ -91,6 +100,7 @@ impl Reductions {
     /// The options of a search with these reductions.
     pub(super) fn applied_to(&self, options: Options) -> Options {
         Options {
+            symbolic: self.wanted.symbolic,
             dead_packets: self.collapse.dead_packets,
             skips_futile: self.collapse.skips_futile,
             ..self.symmetry.applied_to(options)
@@ -119,16 +129,21 @@ impl Reductions {
     }
 
     /// Notes about the reductions that were used.
-    pub(crate) fn notes(&self, program: &Arc<Program>, stats: &Stats) -> Vec<String> {
+    pub(crate) fn notes(&self, program: &Arc<Program>, stats: &Stats) -> Vec<Note> {
         let mut notes = self.symmetry.notes(self.searched(program), stats);
         notes.extend(self.collapse.notes(program, stats));
         notes.extend(self.left_out.iter().cloned());
         notes.extend(collisions(stats));
+        if stats.sets > 0 {
+            notes.push(Note::Symbolic { sets: stats.sets });
+        } else if self.wanted.symbolic == SymbolicUse::Always {
+            notes.push(Note::SymbolicNotApplied);
+        }
         notes
     }
 
     /// Notes about those that could be.
-    pub(super) fn suggestions(&self, program: &Arc<Program>, stats: &Stats) -> Vec<String> {
+    pub(super) fn suggestions(&self, program: &Arc<Program>, stats: &Stats) -> Vec<Note> {
         let symmetry = self.symmetry.suggestion(self.searched(program), stats);
         symmetry.into_iter().chain(self.collapse.suggestion(program, stats)).collect()
     }
@@ -145,13 +160,8 @@ fn unsound(flag: &str, span: Span, reasons: &[Reason]) -> Diagnostic {
 const COLLISIONS_FROM: u64 = 150_000;
 
 /// A note about the expected number of collisions, if the visited set has only fingerprints.
-fn collisions(stats: &Stats) -> Option<String> {
+fn collisions(stats: &Stats) -> Option<Note> {
     let visited = stats.visited();
     let expected = expected_collisions(visited);
-    (stats.fingerprints && visited > COLLISIONS_FROM).then(|| {
-        format!(
-            "worlds were distinguished by 64-bit fingerprints: {expected:.1e} pairs are expected to share one \
-             (`--engine interp` stores whole worlds)"
-        )
-    })
+    (stats.fingerprints && visited > COLLISIONS_FROM).then_some(Note::Collisions { expected })
 }

@@ -10,14 +10,13 @@ mod mismatch;
 pub(crate) use mismatch::ending;
 
 use super::plan;
-use super::prepare::assert_verified;
 use super::reductions::worthwhile;
-use super::search::explore_options;
-use super::verdict::{PropertyVerdict, limits, stop_reason, verdict_of};
-use crate::numbers::grouped;
-use crate::options::CheckOptions;
+use super::request::Request;
+use super::verdict::{PropertyVerdict, limits, verdict_of};
+use crate::internal::assert_verified;
+use crate::notes::{Note, stop_reason};
 use crate::reporter::Reporter;
-use crate::results::{CheckReport, Row, Verdict, Work};
+use crate::results::{CheckReport, Limit, Row, Verdict, Work};
 use crate::trace::{Layer, trace_of};
 use smol_str::{SmolStr, format_smolstr};
 use std::sync::Arc;
@@ -39,18 +38,18 @@ const NO_FAULT: u32 = 1;
 /// The result for a refinement claim.
 pub(super) struct RefinementResult {
     row: Row,
-    notes: Vec<String>,
-    limits: Vec<String>,
+    notes: Vec<Note>,
+    limits: Vec<Limit>,
     work: Work,
     /// The invariants of the subject that hold for the transformed system because the claim does, with the reason.
     carried: Vec<(SmolStr, String)>,
 }
 
 /// Decides a refinement claim.
-pub(super) fn check(
+pub(super) fn decide(
     program: &Program,
     refinement: &Refinement,
-    options: &CheckOptions,
+    request: &Request,
     reporter: &mut dyn Reporter,
     report: &CheckReport,
 ) -> RefinementResult {
@@ -62,11 +61,11 @@ pub(super) fn check(
     let title = format!("{}: refines {}", report.name, subject.name);
     let mut progress = |stats: &Stats| {
         reporter.progress(&title, stats);
-        if reporter.stop() { Go::Stop } else { Go::On }
+        Go::On
     };
     let facts = [(Feature::Refinement, true), (Feature::History, program.keeps_trace)];
-    let plan = Plan::new(plan::wanted(options).into_iter().chain(facts));
-    let outcome = search(&refining, &machine, (&program, refinement), (&plan, options), &mut progress);
+    let plan = Plan::new(plan::requested(request, request.reductions).into_iter().chain(facts));
+    let outcome = find_mismatch(&refining, &machine, &program, refinement, &plan, request, &mut progress);
     let refines = PropertyId::from_u32(REFINES);
     let PropertyVerdict { mut verdict, mut expected, mut reason } = verdict_of(&program, &outcome, refines);
     let has_fault = matches!(outcome.answers[NO_FAULT as usize], Answer::Found(_));
@@ -77,7 +76,7 @@ pub(super) fn check(
     }
     let trace = match &outcome.answers[REFINES as usize] {
         Answer::Found(run) => {
-            let mut trace = trace_of(&machine, &run.choices, options.layer);
+            let mut trace = trace_of(&machine, &run.choices, request.layer);
             trace.ending = ending("the last step", &machine, &refining, run, refinement);
             Some(trace)
         }
@@ -93,8 +92,14 @@ pub(super) fn check(
     if matches!(verdict, Verdict::Exhaustive | Verdict::Bounded) {
         notes.push(theorem(refinement, &program, outcome.stats.transitions));
         let refined = (&outcome.stats, limits.as_slice());
-        let (invariants, note) =
-            carried::invariants(refinement, &program.name, &report.network, refined, options, &mut progress);
+        let (invariants, note) = carried::invariants(
+            refinement,
+            &program.name,
+            &report.network,
+            refined,
+            &request.base,
+            &mut progress,
+        );
         notes.extend(note);
         carried = invariants;
     }
@@ -179,7 +184,7 @@ impl RefinementResult {
                 row.reason.get_or_insert_with(|| reason.to_owned());
             }
         }
-        let new: Vec<String> =
+        let new: Vec<Limit> =
             self.limits.into_iter().filter(|limit| !report.limits.contains(limit)).collect();
         report.limits.extend(new);
         report.rows.push(self.row);
@@ -188,15 +193,17 @@ impl RefinementResult {
 }
 
 /// Runs the fast search if the options allow it, and the reference search otherwise.
-fn search(
+fn find_mismatch(
     refining: &RefinementMachine<'_>,
     machine: &Machine,
-    (program, refinement): (&Arc<Program>, &Refinement),
-    (plan, options): (&Plan, &CheckOptions),
+    program: &Arc<Program>,
+    refinement: &Refinement,
+    plan: &Plan,
+    request: &Request,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Outcome {
-    let general = Options { background: vec![PropertyId::from_u32(NO_FAULT)], ..explore_options(options) };
-    if plan.is_fast() {
+    let general = Options { background: vec![PropertyId::from_u32(NO_FAULT)], ..request.base.clone() };
+    if request.is_fast() {
         let refines = PropertyId::from_u32(REFINES);
         let mut search_with = |interchangeable| {
             let options = Options { interchangeable, ..general.clone() };
@@ -276,17 +283,13 @@ pub(crate) fn claim_name(subject: &str, network: &str) -> SmolStr {
 }
 
 /// What follows from a claim that holds.
-fn theorem(refinement: &Refinement, program: &Program, steps: u128) -> String {
-    let (of, network) = (&refinement.subject.name, &refinement.network);
-    let same = match refinement.lift.machine {
-        true => "(`linearizable as` compares the answers)",
-        false => "with the same inputs and outputs",
-    };
-    format!(
-        "each of the {} steps of {} corresponds to at most {STEPS_MAX} steps of {of} under {network} {same}: \
-         whatever holds in every world of {of} under {network}, regardless of the order and number of its packets, \
-         also holds in the lifted worlds here",
-        grouped(steps),
-        program.name
-    )
+fn theorem(refinement: &Refinement, program: &Program, steps: u128) -> Note {
+    Note::Refines {
+        steps,
+        steps_max: STEPS_MAX,
+        system: program.name.to_string(),
+        subject: refinement.subject.name.to_string(),
+        network: refinement.network.to_string(),
+        is_machine: refinement.lift.machine,
+    }
 }

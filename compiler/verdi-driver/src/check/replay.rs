@@ -9,14 +9,16 @@ use super::lasso::replay_lasso;
 use super::prepare::{Prepared, lowering_options, prepare};
 use super::refinement;
 use super::verdict::bound_text;
+use crate::Error;
+use crate::notes::Note;
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict, Work};
 use crate::session::{Session, select_checks};
 use crate::trace::{Layer, choice_from, describe, fault_text, trace_of};
-use anyhow::bail;
+use anyhow::{anyhow, bail};
 use verdi_core::{Expect, PropertyId, PropertyKind, Span};
-use verdi_diagnostics::{Diagnostic, codes};
+use verdi_diagnostics::codes;
 use verdi_explore::{FaultSite, Run};
 use verdi_hir::{hir, lower};
 use verdi_interp::Interp;
@@ -66,7 +68,7 @@ pub(crate) struct ReplayedRun {
     refinements: Vec<lower::Refinement>,
 }
 
-/// Takes the steps of a trace. The inner error is what lowering reports about the check.
+/// Takes the steps of a trace.
 ///
 /// # Errors
 /// A step is not possible.
@@ -75,21 +77,18 @@ pub(crate) fn replay_steps(
     check: &hir::Check,
     file: &TraceFile,
     options: &CheckOptions,
-) -> anyhow::Result<Result<ReplayedRun, Vec<Diagnostic>>> {
-    let lowering = lowering_options(session, options).map_err(anyhow::Error::msg)?;
-    let Prepared { lowered, network } = match prepare(session, check, &lowering) {
-        Ok(prepared) => prepared,
-        Err(diagnostics) => return Ok(Err(diagnostics)),
-    };
+) -> Result<ReplayedRun, Error> {
+    let lowering = lowering_options(session, options)?;
+    let Prepared { lowered, network, .. } = prepare(session, check, &lowering)?;
     let machine = Machine::new(Interp::new(lowered.program));
     let mut choices = Vec::new();
     if machine.program().start.is_some() {
         let start = choice_from(machine.program(), "start", &file.start);
-        choices.push(start.map_err(|why| anyhow::anyhow!("the start of the trace is not possible: {why}"))?);
+        choices.push(start.map_err(|why| anyhow!("the start of the trace is not possible: {why}"))?);
     }
     for (position, (rule, args)) in file.steps.iter().enumerate() {
         let choice = choice_from(machine.program(), rule, args)
-            .map_err(|why| anyhow::anyhow!("step {} of the trace is not possible: {why}", position + 1))?;
+            .map_err(|why| anyhow!("step {} of the trace is not possible: {why}", position + 1))?;
         choices.push(choice);
     }
     let fault = match machine.replay(&choices) {
@@ -98,15 +97,14 @@ pub(crate) fn replay_steps(
             // The last step of a trace may fault, as may the computation of the first world.
             Refusal::Faulted(why) if stop.at + 1 == choices.len() => Some((why, FaultSite::Step)),
             Refusal::NoInitialWorld(why) if choices.is_empty() => Some((why, FaultSite::Step)),
-            why => bail!(refusal_text(&machine, &choices, stop.at, &why)),
+            why => return Err(anyhow!(refusal_text(&machine, &choices, stop.at, &why)).into()),
         },
     };
     let run = Run { choices, fault };
-    Ok(Ok(ReplayedRun { machine, run, network, refinements: lowered.refinements }))
+    Ok(ReplayedRun { machine, run, network, refinements: lowered.refinements })
 }
 
-/// Replays a trace and reports which properties its last world violates or reaches. The inner error is what lowering
-/// reports about the check.
+/// Replays a trace and reports which properties its last world violates or reaches.
 ///
 /// # Errors
 /// A step is not possible.
@@ -116,25 +114,14 @@ pub fn replay(
     file: &TraceFile,
     options: &CheckOptions,
     reporter: &mut dyn Reporter,
-) -> anyhow::Result<Result<CheckReport, Vec<Diagnostic>>> {
-    let ReplayedRun { machine, run, network, refinements } =
-        match replay_steps(session, check, file, options)? {
-            Ok(replayed) => replayed,
-            Err(diagnostics) => return Ok(Err(diagnostics)),
-        };
+) -> Result<CheckReport, Error> {
+    let ReplayedRun { machine, run, network, refinements } = replay_steps(session, check, file, options)?;
     reporter.done();
     let refinements = refinements.iter();
     let violated =
         refinements.filter_map(|claim| refinement::replay(&machine, claim, &run, options.layer)).collect();
-    let path = session.file_of(check.span).to_owned();
-    Ok(Ok(CheckReport {
+    Ok(CheckReport {
         assumptions: super::time::assumptions(machine.program()),
-        again: options.command(&path, &check.title),
-        file: path,
-        span: check.span,
-        name: check.title.to_string(),
-        system: check.subject_text.to_string(),
-        network,
         rows: rows(
             session,
             &machine,
@@ -143,12 +130,10 @@ pub fn replay(
             options.layer,
             violated,
         ),
-        limits: Vec::new(),
         work: Work { transitions: run.choices.len() as u128, ..Work::default() },
-        seed: options.seed,
-        notes: vec![format!("replayed {} steps", file.steps.len())],
-        options: options.clone(),
-    }))
+        notes: vec![Note::Replayed { steps: file.steps.len() }],
+        ..CheckReport::new(check, session.file_of(check.span), &network, options)
+    })
 }
 
 /// Why a step of a trace is not possible.

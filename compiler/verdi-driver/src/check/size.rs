@@ -3,11 +3,11 @@
 mod remedies;
 
 use super::reductions::Reductions;
+use super::request::Request;
 use super::rules::fires;
 use super::unbounded::{causes_handled_event, rules_to_bound};
 use super::verdict::bound_text;
-use crate::numbers::grouped;
-use crate::options::{CheckOptions, SearchOrder};
+use crate::notes::{Note, Remedy};
 use remedies::Trials;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -33,8 +33,7 @@ const PERCENT_MIN: usize = 25;
 pub(super) struct Adviser<'a> {
     program: &'a Arc<Program>,
     reductions: &'a Reductions,
-    options: &'a CheckOptions,
-    explore_with: &'a Options,
+    request: &'a Request,
     span: Span,
     may_hint: bool,
     measured: Option<Measured>,
@@ -43,24 +42,24 @@ pub(super) struct Adviser<'a> {
 /// Notes on what multiplies the worlds most, and on the clause that would help most.
 #[derive(Clone, Default)]
 struct Measured {
-    multiplier: Option<String>,
-    remedy: Option<String>,
+    multiplier: Option<Note>,
+    remedy: Option<Note>,
 }
 
 impl<'a> Adviser<'a> {
-    /// `explore_with` are the options of the search that runs, and `span` is its check.
+    /// The adviser for the search of the check at `span`.
     pub(super) fn new(
-        (program, reductions): (&'a Arc<Program>, &'a Reductions),
-        (options, explore_with): (&'a CheckOptions, &'a Options),
+        program: &'a Arc<Program>,
+        reductions: &'a Reductions,
+        request: &'a Request,
         span: Span,
     ) -> Self {
-        let may_hint = matches!(options.search, SearchOrder::Bfs | SearchOrder::Dfs);
-        let measured = (!super::plan::is_fast(options)).then(Measured::default);
-        Self { program, reductions, options, explore_with, span, may_hint, measured }
+        let measured = (!request.is_fast()).then(Measured::default);
+        Self { program, reductions, request, span, may_hint: request.is_exhaustive(), measured }
     }
 
-    /// What the user of a search that has come so far should know. `stop` says whether it was interrupted.
-    pub(super) fn while_running(&mut self, stats: &Stats, stop: &dyn Fn() -> bool) -> Vec<String> {
+    /// What the user of a search that has come so far should know.
+    pub(super) fn while_running(&mut self, stats: &Stats) -> Vec<Note> {
         let searched = self.reductions.searched(self.program);
         if stats.elapsed >= HINT_FROM
             && matches!(stats.phase, Phase::Search | Phase::Liveness)
@@ -70,10 +69,7 @@ impl<'a> Adviser<'a> {
             return bounds_note(searched).into_iter().collect();
         }
         // Trials have the memory that the search has left.
-        if stats.elapsed < MEASURE_FROM
-            || stats.phase != Phase::Search
-            || !self.measure(stats, stats.bytes, stop)
-        {
+        if stats.elapsed < MEASURE_FROM || stats.phase != Phase::Search || !self.measure(stats, stats.bytes) {
             return Vec::new();
         }
         let Measured { multiplier, remedy } = self.measured.clone().unwrap_or_default();
@@ -81,12 +77,12 @@ impl<'a> Adviser<'a> {
     }
 
     /// Notes on a search that has ended. A clause whose gain was measured replaces all other advice.
-    pub(super) fn notes(&mut self, outcome: &Outcome, stop: &dyn Fn() -> bool) -> Vec<String> {
+    pub(super) fn notes(&mut self, outcome: &Outcome) -> Vec<Note> {
         let stats = &outcome.stats;
         let mut advice = self.reductions.suggestions(self.program, stats);
         let Coverage::Stopped(reason) = outcome.coverage else { return advice };
         if matches!(reason, StopReason::Memory | StopReason::Worlds) {
-            self.measure(stats, 0, stop);
+            self.measure(stats, 0);
         }
         let Measured { multiplier, remedy } = self.measured.take().unwrap_or_default();
         advice.extend(bounds_note(self.reductions.searched(self.program)));
@@ -95,79 +91,58 @@ impl<'a> Adviser<'a> {
     }
 
     /// Makes the measurements, once. Returns whether it has.
-    fn measure(&mut self, stats: &Stats, bytes_in_use: u64, stop: &dyn Fn() -> bool) -> bool {
-        let Options { until, memory_max, resident, .. } = *self.explore_with;
+    fn measure(&mut self, stats: &Stats, bytes_in_use: u64) -> bool {
+        let Options { budget, memory_max, .. } = &self.request.base;
         let worlds = (stats.visited() / SHARE).min(WORLDS_MAX);
-        let is_late = until.is_some_and(|until| until < Instant::now() + MEASURE_FROM);
+        let is_late = budget.is_late(Instant::now() + MEASURE_FROM);
         if self.measured.is_some() || stats.sets > 0 || worlds < WORLDS_MIN || is_late {
             return false;
         }
         let memory_max = memory_max.map(|max| max.saturating_sub(bytes_in_use));
         let limits = Options {
-            until,
+            budget: budget.clone(),
             memory_max,
-            resident,
             worlds_max: Some(worlds),
             count_all: true,
             ..Options::default()
         };
-        let progress = &mut |_: &Stats| if stop() { Go::Stop } else { Go::On };
-        let multiplier = multiplier(self.reductions.searched(self.program), &limits, progress);
-        let mut trials = Trials { program: self.program, limits, progress };
-        let remedy = trials.best_remedy(self.reductions, self.options, self.span, stats);
+        let multiplier = multiplier(self.reductions.searched(self.program), &limits);
+        let trials = Trials { program: self.program, limits };
+        let remedy = trials.best_remedy(self.reductions, self.request, self.span, stats);
         self.measured = Some(Measured { multiplier, remedy });
         true
     }
 }
 
 /// A note that names the rules without a bound, and says how to make the search smaller.
-pub(super) fn bounds_note(program: &Program) -> Option<String> {
+pub(super) fn bounds_note(program: &Program) -> Option<Note> {
     let rules = rules_to_bound(program);
-    let names: Vec<String> =
-        rules.iter().map(|rule| format!("`{}`", program.network.rules[*rule].name)).collect();
+    let name = |rule: &RuleId| program.network.rules[*rule].name.to_string();
     let fires_timers = |rule: &RuleId| fires(program, *rule, |fire| matches!(fire, Fire::Timeout { .. }));
     let is_live = program.properties.values().any(|property| property.kind.is_live());
     // A bound on timeouts ends the retries that liveness needs, and with `late`, it stops time.
     let needs_timers = is_live || program.clocks.as_ref().is_some_and(|clocks| clocks.late.is_some());
-    let advice = match rules.iter().find(|rule| !(needs_timers && fires_timers(rule))) {
-        Some(rule) => {
-            let depth = if is_live { "" } else { " or `bound depth <= 20`" };
-            format!(
-                "`bound {} <= 2 per node`{depth} would make the search smaller",
-                program.network.rules[*rule].name
-            )
-        }
+    let remedy = match rules.iter().find(|rule| !(needs_timers && fires_timers(rule))) {
+        Some(rule) if is_live => Remedy::Bound(name(rule)),
+        Some(rule) => Remedy::BoundOrDepth(name(rule)),
         None if rules.is_empty() => return None,
-        None if program.clocks.is_none() => {
-            "liveness may need every timeout, so limit the packets in flight with `clocks(delay: 1s)`"
-                .to_owned()
-        }
-        None => {
-            "this check needs every timeout, so look for a field that timers increase without end".to_owned()
-        }
+        None if program.clocks.is_none() => Remedy::LimitDelay,
+        None => Remedy::FindGrowingField,
     };
-    Some(format!("there is no bound on {}: {advice}", names.join(", ")))
+    Some(Note::Unbounded { rules: rules.iter().map(name).collect(), remedy })
 }
 
 /// Whether the levels still grow, if they are large enough to tell.
-fn growth(stats: &Stats) -> Option<String> {
+fn growth(stats: &Stats) -> Option<Note> {
     let [before, last] = stats.last_levels;
-    let trend = if last > before { "still grow" } else { "no longer grow" };
-    (before >= WORLDS_MIN).then(|| {
-        let (before, last) = (grouped(before), grouped(last));
-        format!("the levels {trend}: the last two added {before} and {last} visited worlds")
-    })
+    (before >= WORLDS_MIN).then_some(Note::Growth { before, last })
 }
 
 /// The component of worlds that multiplies them most.
-fn multiplier(
-    program: &Arc<Program>,
-    limits: &Options,
-    progress: &mut dyn FnMut(&Stats) -> Go,
-) -> Option<String> {
-    let (worlds, without) = verdi_search::census(program, limits, progress)?;
+fn multiplier(program: &Arc<Program>, limits: &Options) -> Option<Note> {
+    let (worlds, without) = verdi_search::census(program, limits, &mut |_| Go::On)?;
     let (component, left) = without.into_iter().min_by_key(|(_, left)| *left)?;
-    let what = match component {
+    let component = match component {
         Component::Packets(tag) => {
             let (_, messages) = program.types.as_data(program.special.message)?;
             format!("`{}` packets", messages.ctors[tag as usize].name)
@@ -182,10 +157,5 @@ fn multiplier(
         Component::Trace => "the history, or in what monitors remember of it".to_owned(),
     };
     let percent = 100 * (worlds - left) / worlds;
-    (percent >= PERCENT_MIN).then(|| {
-        format!(
-            "{percent} % of the first {} worlds differ from an earlier one only in {what}",
-            grouped(worlds as u64)
-        )
-    })
+    (percent >= PERCENT_MIN).then_some(Note::Multiplier { percent, worlds, component })
 }

@@ -8,15 +8,9 @@ pub(super) mod standstill;
 
 pub(crate) use runs::{differ_only_in_time, translate};
 
-use super::reductions::Reductions;
-use super::search::{SearchResult, SearchTarget};
-use super::second_opinion;
-use crate::options::{CheckOptions, SearchOrder};
-use crate::reporter::Reporter;
-use std::sync::Arc;
 use verdi_core::{Clocks, Micros, Program, PropertyId, PropertyKind, Span, UNDECIDED};
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_explore::{Answer, Coverage, Outcome, Run};
+use verdi_explore::{Answer, Outcome, Run};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Fault, Machine, Model, World};
 
@@ -28,57 +22,57 @@ pub(crate) fn is_endless(program: &Program) -> bool {
     program.clocks.as_ref().is_some_and(|clocks| program.bounds_on(clocks.tick).next().is_none())
 }
 
-/// The program with each memory that is tried, the shortest first. There is none if it needs all instants, or has a bound on time.
-pub(crate) fn forgetting(program: &Program) -> impl Iterator<Item = Program> {
-    let clocks = program.clocks.as_ref().filter(|it| it.needs_all_instants.is_none() && is_endless(program));
-    clocks.into_iter().flat_map(move |clocks| {
+/// For how many ticks a search remembers instants, and up to how many that may grow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Memory {
+    pub(super) ticks: i64,
+    pub(super) ticks_max: i64,
+}
+
+impl Memory {
+    /// The first one that is tried. `None` if the program needs all instants, or has a bound on time.
+    pub(super) fn shortest(program: &Program) -> Option<Self> {
+        let clocks =
+            program.clocks.as_ref().filter(|it| it.needs_all_instants.is_none() && is_endless(program))?;
         // An instant may pass through several messages and timers before it is compared.
-        let most = (clocks.longest / clocks.step).saturating_add(1).saturating_mul(4).max(MEMORY_MIN);
-        let longer = move |steps: &i64| (*steps < most).then(|| most.min(steps + (steps / 3).max(1)));
-        std::iter::successors(Some(0), longer).map(move |steps| Program {
-            clocks: Some(Clocks { memory: Some(steps.saturating_mul(clocks.step)), ..clocks.clone() }),
-            ..program.clone()
-        })
-    })
-}
-
-/// Searches a program. With endless time, the error says that no memory is long enough.
-///
-/// # Errors
-/// See [`super::search::run`].
-pub(crate) fn search(
-    program: Arc<Program>,
-    reductions: &Reductions,
-    target: &SearchTarget<'_>,
-    options: &CheckOptions,
-    reporter: &mut dyn Reporter,
-) -> anyhow::Result<Result<SearchResult, Vec<Diagnostic>>> {
-    let is_random = matches!(options.search, SearchOrder::Random(_));
-    let Some(clocks) = program.clocks.as_ref().filter(|_| is_endless(&program) && !is_random) else {
-        return second_opinion::search(program, reductions, target, options, reporter).map(Ok);
-    };
-    let options = &options.begin();
-    let mut obstacle = clocks.needs_all_instants.clone();
-    for forgetful in forgetting(&program).map(Arc::new) {
-        let reductions = match Reductions::of(&forgetful, options, target.check.span) {
-            Ok(reductions) => reductions,
-            Err(unsound) => return Ok(Err(unsound)),
-        };
-        let result = second_opinion::search(forgetful, &reductions, target, options, reporter)?;
-        match undecided(&result.machine, &result.outcome) {
-            None => return Ok(Ok(with_all_instants(result, &program))),
-            Some(place) if place == clocks.span => {
-                obstacle = Some((place, "a set or the keys of a map keep instants for any time".to_owned()));
-            }
-            Some(place) => {
-                obstacle = Some((place, "this depends on instants that may be any time ago".to_owned()))
-            }
-        }
+        let ticks_max = (clocks.longest / clocks.step).saturating_add(1).saturating_mul(4).max(MEMORY_MIN);
+        Some(Self { ticks: 0, ticks_max })
     }
-    Ok(Err(obstacle.into_iter().map(|obstacle| needs_bound(clocks, target.check.span, obstacle)).collect()))
+
+    /// The next one.
+    pub(super) fn longer(self) -> Option<Self> {
+        let ticks = self.ticks_max.min(self.ticks + (self.ticks / 3).max(1));
+        (ticks > self.ticks).then_some(Self { ticks, ..self })
+    }
+
+    /// A program that has this memory.
+    pub(super) fn applied_to(self, program: &Program) -> Program {
+        let mut program = program.clone();
+        if let Some(clocks) = &mut program.clocks {
+            clocks.memory = Some(self.ticks.saturating_mul(clocks.step));
+        }
+        program
+    }
 }
 
-fn needs_bound(clocks: &Clocks, check: Span, (place, why): (Span, String)) -> Diagnostic {
+/// The program with each memory that is tried, the shortest first.
+pub(crate) fn forgetting(program: &Program) -> impl Iterator<Item = Program> {
+    std::iter::successors(Memory::shortest(program), |memory| memory.longer())
+        .map(|memory| memory.applied_to(program))
+}
+
+/// The error for a check with endless time for which no memory is long enough. `forgotten` is where the longest one was too short.
+pub(super) fn needs_bound(program: &Program, check: Span, forgotten: Option<Span>) -> Diagnostic {
+    let Some(clocks @ Clocks { needs_all_instants, .. }) = &program.clocks else {
+        unreachable!("time passes")
+    };
+    let (place, why) = match (needs_all_instants, forgotten) {
+        (Some((place, why)), _) => (*place, why.as_str()),
+        (None, Some(place)) if place != clocks.span => {
+            (place, "this depends on instants that may be any time ago")
+        }
+        (None, _) => (clocks.span, "a set or the keys of a map keep instants for any time"),
+    };
     let clause =
         format!("bound tick <= {}", (clocks.longest / clocks.step).saturating_add(1).saturating_mul(2));
     let end = check.end.saturating_sub(1);
@@ -108,13 +102,11 @@ pub(super) fn undecided(machine: &Machine, outcome: &Outcome) -> Option<Span> {
     faults.chain(outcome.fault.as_ref().and_then(own)).find(is_undecided).map(|fault| fault.span)
 }
 
-/// Turns the result for a program that forgets into one for the same program that does not.
-fn with_all_instants(mut result: SearchResult, program: &Arc<Program>) -> SearchResult {
-    let exact = Machine::new(Interp::new(Arc::clone(program)));
-    let forgetful = std::mem::replace(&mut result.machine, exact);
-    let (exact, outcome) = (&result.machine, &mut result.outcome);
+/// Turns the outcome for a program that forgets into one for the same program that does not.
+pub(super) fn restore_instants(forgetful: &Machine, exact: &Machine, outcome: &mut Outcome) {
+    let program = exact.program();
     // A search notes only its first fault, which may hide that something was undecided. So may a finding without its run.
-    let may_hide = second_opinion::has_fault(program, outcome) && program.keeps_instants();
+    let may_hide = outcome.has_fault(program) && program.keeps_instants();
     let may_be_fault = |id: &PropertyId| {
         program.properties[*id].kind == PropertyKind::NoFault || program.observer_of(*id).is_some()
     };
@@ -130,26 +122,19 @@ fn with_all_instants(mut result: SearchResult, program: &Arc<Program>) -> Search
                     }
                     _ => true,
                 };
-                run.choices = translate((&forgetful, &run.choices), exact, &shows_it)
+                run.choices = translate((forgetful, &run.choices), exact, &shows_it)
                     .unwrap_or_else(|| unreachable!("this is no run if no instant is forgotten: {run:?}"));
             }
             Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => {}
         }
     }
-    result.forgetful = Some(forgetful);
-    result
 }
 
-/// Why a property is undecided, if the reason is a fault in a search that forgets instants.
-pub(super) fn doubt(result: &SearchResult) -> Option<String> {
-    let program = result.forgetful.as_ref()?.program();
-    let is_stopped = matches!(result.outcome.coverage, Coverage::Stopped(_));
-    (program.keeps_instants() && second_opinion::has_fault(program, &result.outcome) && !is_stopped).then(
-        || {
-            "a runtime error ends a search without a bound on time: see `no_fault`, or add `bound tick`"
-                .to_owned()
-        },
-    )
+/// Why a property is undecided, if the reason is a fault in the search of a program that forgets instants.
+pub(super) fn doubt(forgetful: &Program, outcome: &Outcome) -> Option<String> {
+    let why = "a runtime error ends a search without a bound on time: see `no_fault`, or add `bound tick`";
+    (forgetful.keeps_instants() && outcome.has_fault(forgetful) && !outcome.is_stopped())
+        .then(|| why.to_owned())
 }
 
 /// Whether the last world of a run is a deadlock. With endless time, ticks go on in one, but change nothing that is remembered.

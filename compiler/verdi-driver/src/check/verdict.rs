@@ -1,8 +1,9 @@
 //! From the outcome of a search to the verdict on a property.
 
-use crate::results::Verdict;
+use crate::notes::stop_reason;
+use crate::results::{Limit, Verdict};
 use verdi_core::{Bound, Expect, Program, PropertyId, PropertyKind};
-use verdi_explore::{Answer, Coverage, FaultSite, Limits, Outcome, Run, StopReason, Unknown};
+use verdi_explore::{Answer, Coverage, FaultSite, Outcome, Run, Unknown};
 
 /// The verdict on a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -108,65 +109,38 @@ fn unknown_reason(why: &Unknown, program: &Program) -> String {
                 .to_owned()
         }
         Unknown::Leaves => {
-            let mut limits = Vec::new();
-            let all = Limits {
-                held_back: Vec::new(),
-                packets: program.packets_max.is_some(),
-                depth: program.depth_max.is_some(),
-                constraint: program.constraint.is_some(),
-            };
-            other_limits(program, &all, &mut limits);
-            format!("some runs on which it is not yet true continue beyond {}", limits.join(", "))
+            let limits = Limit::list(other_limits(program).iter().flatten());
+            format!("some runs on which it is not yet true continue beyond {limits}")
         }
     }
-}
-
-/// Why a search stopped early.
-pub(crate) fn stop_reason(reason: StopReason) -> String {
-    let text = match reason {
-        StopReason::Worlds => "the search reached the limit on worlds",
-        StopReason::Memory => "the search reached the memory limit",
-        StopReason::Time => "the search reached the time limit",
-        StopReason::Interrupted => "the search was interrupted",
-        StopReason::PeerLost => "the connection to a worker was lost",
-        StopReason::Asymmetry(_) => "the search found that its nodes are not interchangeable",
-        StopReason::Disk(why) => {
-            return format!("the search could no longer use the folder of `--disk` ({why})");
-        }
-    };
-    text.to_owned()
 }
 
 /// The limits of a check that prevented steps, written like its clauses.
-pub(crate) fn limits(program: &Program, coverage: &Coverage) -> Vec<String> {
-    let mut out = Vec::new();
-    if let Coverage::Complete(limits) = coverage {
-        let bounds = limits.held_back.iter().filter_map(|&at| program.bounds.get(at));
-        out.extend(bounds.map(|bound| bound_text(program, bound)));
-        other_limits(program, limits, &mut out);
-        if program.domain_limited {
-            out.push("domain".into());
-        }
-        if !program.only_inputs.is_empty() {
-            out.push(format!("only {}", program.only_inputs.join(" and ")));
-        }
-    }
-    out
+pub(crate) fn limits(program: &Program, coverage: &Coverage) -> Vec<Limit> {
+    let Coverage::Complete(limits) = coverage else { return Vec::new() };
+    let bounds = limits.held_back.iter().filter_map(|&at| program.bounds.get(at)).map(|bound| Limit::Bound {
+        text: bound_text(program, bound),
+        is_on_slips: program.clocks.as_ref().is_some_and(|clocks| clocks.slip == Some(bound.rule))
+            && bound.only.is_none(),
+    });
+    let [packets, depth, constraint] = other_limits(program);
+    let others = [
+        packets.filter(|_| limits.packets),
+        depth.filter(|_| limits.depth),
+        constraint.filter(|_| limits.constraint),
+        program.domain_limited.then_some(Limit::Domain),
+        (!program.only_inputs.is_empty()).then(|| Limit::Only(program.only_inputs.clone())),
+    ];
+    bounds.chain(others.into_iter().flatten()).collect()
 }
 
-fn other_limits(program: &Program, limits: &Limits, out: &mut Vec<String>) {
-    if limits.packets {
-        out.push(format!("packets <= {}", program.packets_max.unwrap_or(0)));
-    }
-    if limits.depth {
-        out.push(format!(
-            "depth <= {}",
-            program.depth_max.unwrap_or(0).saturating_sub(program.uncounted_steps() as u64)
-        ));
-    }
-    if limits.constraint {
-        out.push("constraint".into());
-    }
+/// The limits of a program on packets and on depth, and its constraint.
+fn other_limits(program: &Program) -> [Option<Limit>; 3] {
+    [
+        program.packets_max.map(Limit::Packets),
+        program.depth_max.map(|most| Limit::Depth(most.saturating_sub(program.uncounted_steps() as u64))),
+        program.constraint.is_some().then_some(Limit::Constraint),
+    ]
 }
 
 /// A bound as it is written in a check, without the word `bound`.
@@ -180,7 +154,7 @@ pub(crate) fn bound_text(program: &Program, bound: &Bound) -> String {
 mod tests {
     use super::*;
     use verdi_core::{Property, Span};
-    use verdi_explore::Stats;
+    use verdi_explore::{Limits, Stats, StopReason};
 
     fn outcome(found: bool, coverage: Coverage) -> Outcome {
         let run = Run { choices: Vec::new(), fault: None };

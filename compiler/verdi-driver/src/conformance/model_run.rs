@@ -5,6 +5,7 @@ use super::invariants::Invariants;
 use super::log::{HandlerResult, LogEntry, Start};
 use super::survey::Survey;
 use super::{ConformanceReport, UnexplainedEvent, Violation, explain};
+use crate::limits::stopped_by;
 use crate::reporter::Reporter;
 use crate::session::Session;
 use crate::trace::{Ending, fault_text};
@@ -13,7 +14,7 @@ use std::collections::VecDeque;
 use std::time::Instant;
 use verdi_core::{FaultKind, Program, PropertyKind, Value};
 use verdi_explore::Stats;
-use verdi_machine::{Effect, Event, Fault, LoggedEvent, Machine, NodeEvent, World};
+use verdi_machine::{Effect, Event, Fault, LoggedEvent, Machine, Meter, NodeEvent, World};
 
 /// The most packets in flight that never arrive. If the network can lose packets, the oldest are lost.
 const UNDELIVERED_MAX: usize = 100;
@@ -79,6 +80,7 @@ impl<'a> ModelRun<'a> {
     pub(super) fn follow(
         mut self,
         mut cursors: Vec<Cursor<'_>>,
+        meter: &Meter,
         reporter: &mut dyn Reporter,
     ) -> anyhow::Result<ConformanceReport> {
         let started = Instant::now();
@@ -131,10 +133,12 @@ impl<'a> ModelRun<'a> {
                     },
                 );
             }
-            if reporter.stop() {
+            if let Err(limit) = meter.poll() {
                 self.report.undecided.push(format!(
-                    "the check was stopped after {} of {} events",
-                    self.processed, self.survey.events
+                    "the check {} after {} of {} events",
+                    stopped_by(limit),
+                    self.processed,
+                    self.survey.events
                 ));
                 break;
             }

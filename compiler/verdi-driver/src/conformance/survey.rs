@@ -1,10 +1,10 @@
 //! A first pass over all logs, which collects what has to be known before they are followed.
 
 use super::log::{LogEntry, Reader, Start};
-use crate::reporter::Reporter;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeSet;
 use verdi_core::Value;
+use verdi_machine::Meter;
 use verdi_machine::{Event, LoggedEvent};
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -36,11 +36,7 @@ pub(super) struct LogSummary {
 
 impl Survey {
     /// Reads a log to its end, or until the reporter stops it.
-    pub(super) fn read(
-        &mut self,
-        mut log: Reader<'_>,
-        reporter: &dyn Reporter,
-    ) -> anyhow::Result<LogSummary> {
+    pub(super) fn read(&mut self, mut log: Reader<'_>, meter: &Meter) -> anyhow::Result<LogSummary> {
         let mut callers = BTreeSet::from([0]);
         let mut summary =
             LogSummary { node: None, remembered: Vec::new(), events: 0, start: Start::default() };
@@ -69,7 +65,7 @@ impl Survey {
                 Event::Start | Event::Reboot | Event::Input { .. } | Event::Timeout(_) | Event::Crash => {}
             }
             summary.events += 1;
-            if reporter.stop() {
+            if meter.poll().is_err() {
                 break;
             }
         }

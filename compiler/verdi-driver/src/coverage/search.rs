@@ -6,8 +6,8 @@ use super::points::system_of;
 use super::recording::RecordingEngine;
 use super::tally::Exploration;
 use super::vacuity::rules_out_warnings;
-use crate::check::budget::within_limits;
-use crate::check::search::{explore_options, implicit_no_fault};
+use crate::check::request::Request;
+use crate::check::search::implicit_no_fault;
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::results::Work;
@@ -120,18 +120,16 @@ pub(crate) fn record_checks(
         }
         // It has the time that the check has left.
         let time = options.time.map(|time| time.saturating_sub(work.elapsed).max(GRACE));
-        let search_options = Options {
-            background: implicit_no_fault(&program, check).into_iter().collect(),
-            until: time.map(|time| Instant::now() + time),
-            ..explore_options(options)
-        };
+        let mut search_options = Request::new(options, reporter).base;
+        search_options.background.extend(implicit_no_fault(&program, check));
+        search_options.budget.until = time.map(|time| Instant::now() + time);
         let is_late = !is_requested && options.time.is_some_and(|time| work.elapsed >= time);
-        let (is_skipped, stop_flag) = (is_late || reporter.stop(), reporter.stop_flag());
+        let is_skipped = is_late || search_options.budget.is_interrupted();
         let mut progress = |stats: &Stats| {
             if is_requested {
                 reporter.progress(&format!("{}: coverage", check.title), stats);
             }
-            if reporter.stop() { Go::Stop } else { Go::On }
+            Go::On
         };
         let is_enough = &|counts: &Counts| rules_out_warnings(&collector, &program, counts);
         let budget = match is_requested {
@@ -142,7 +140,7 @@ pub(crate) fn record_checks(
             true => None,
             false => {
                 let search = || record(Arc::clone(&program), &search_options, budget, &mut progress);
-                within_limits(&search_options, stop_flag, search).ok().flatten()
+                search_options.budget.spend(search).ok().flatten()
             }
         };
         let explored = match &explored {

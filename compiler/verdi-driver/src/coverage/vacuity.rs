@@ -6,7 +6,7 @@ use super::index::{CountSource, Index};
 use super::points::FunctionPoint;
 use super::report::{FunctionKind, RuleState};
 use super::rules::{self, Trigger};
-use crate::results::{CheckReport, Verdict};
+use crate::results::{CheckReport, Limit, Verdict};
 use crate::session::Session;
 use crate::trace::Trace;
 use verdi_core::{Program, PropertyKind};
@@ -183,7 +183,7 @@ pub fn check_warnings(check: &hir::Check, report: &CheckReport) -> Vec<Diagnosti
             out.push(Diagnostic::warning(codes::V0734, row.span, message).label("true in the first world"));
         }
     }
-    let stays = report.work.distinct == 1 && report.limits.iter().any(|limit| limit == "constraint");
+    let stays = report.work.distinct == 1 && report.limits.contains(&Limit::Constraint);
     if let (Some(constraint), true) = (check.constraints.first(), stays) {
         let message = "this constraint is false in the first world, so nothing was explored";
         out.push(

@@ -1,13 +1,13 @@
 //! Runs of the model as tests of the emitted crate.
 
 use super::{is_same_system, script};
+use crate::Error;
 use crate::check::replay::find_traced_check;
 use crate::options::CheckOptions;
 use crate::session::Session;
 use crate::trace::values::emitted::EXTERNAL;
-use anyhow::bail;
+use anyhow::anyhow;
 use std::fmt::Write;
-use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::render::printable;
 use verdi_hir::hir;
 
@@ -32,48 +32,32 @@ impl Regression {
     /// The tests in a session that are about the same system as a check.
     ///
     /// # Errors
-    /// A test does not pass. The inner error is what lowering reports.
-    pub fn of_tests(
-        session: &Session,
-        check: &hir::Check,
-    ) -> anyhow::Result<Result<Vec<Self>, Vec<Diagnostic>>> {
+    /// A test does not pass.
+    pub fn of_tests(session: &Session, check: &hir::Check) -> Result<Vec<Self>, Error> {
         let mut found = Vec::new();
         for test in session.tests() {
-            match is_same_system(
+            if is_same_system(
                 session,
                 (&check.subject, &check.subject_text),
                 (&test.subject, &test.subject_text),
-            ) {
-                Ok(true) => {}
-                Ok(false) => continue,
-                Err(diagnostics) => return Ok(Err(diagnostics)),
-            }
-            match script::of_test(session, test)? {
-                Ok(script) => found.push(Self { title: test.title.to_string(), script }),
-                Err(diagnostics) => return Ok(Err(diagnostics)),
+            )? {
+                found.push(Self { title: test.title.to_string(), script: script::of_test(session, test)? });
             }
         }
-        Ok(Ok(found))
+        Ok(found)
     }
 
     /// The run of a trace file. Its check must be about the same system as `check`.
     ///
     /// # Errors
     /// The trace cannot be read or replayed, or is about another system.
-    pub fn of_trace(
-        session: &Session,
-        check: &hir::Check,
-        text: &str,
-    ) -> anyhow::Result<Result<Self, Vec<Diagnostic>>> {
-        let find_traced_check = find_traced_check(session, text, &CheckOptions::default())?;
-        let (wanted, found) = (&check.subject_text, &find_traced_check.check.subject_text);
-        match is_same_system(session, (&check.subject, wanted), (&find_traced_check.check.subject, found)) {
-            Ok(true) => {}
-            Ok(false) => bail!("the trace is from {found}, but the program is from {wanted}"),
-            Err(diagnostics) => return Ok(Err(diagnostics)),
+    pub fn of_trace(session: &Session, check: &hir::Check, text: &str) -> Result<Self, Error> {
+        let traced = find_traced_check(session, text, &CheckOptions::default())?;
+        let (wanted, found) = (&check.subject_text, &traced.check.subject_text);
+        if !is_same_system(session, (&check.subject, wanted), (&traced.check.subject, found))? {
+            return Err(anyhow!("the trace is from {found}, but the program is from {wanted}").into());
         }
-        let title = find_traced_check.check.title.to_string();
-        Ok(script::of_trace(session, &find_traced_check)?.map(|script| Self { title, script }))
+        Ok(Self { title: traced.check.title.to_string(), script: script::of_trace(session, &traced)? })
     }
 }
 

@@ -3,12 +3,14 @@
 //! A script has one line of JSON for each event at a node, with the effects of the handler and the state of the node
 //! after it. If time passes in the run, `now` is the clock of the node. Values have the format of [`crate::trace::values::emitted`]. `verdi_runtime::replay` reads scripts.
 
-use crate::check::prepare::{evaluate, lowering_options, prepare};
+use crate::Error;
+use crate::check::prepare::{lowering_options, prepare};
 use crate::check::replay::{TracedCheck, replay_steps};
 use crate::options::{CheckOptions, Layer};
+use crate::player::play;
 use crate::results::TestOutcome;
-use crate::run::play;
 use crate::session::Session;
+use crate::session::constants::evaluate;
 use crate::trace::choice_from;
 use crate::trace::values::emitted::to_plain;
 use anyhow::anyhow;
@@ -46,23 +48,25 @@ pub fn random(
 pub fn of_trace(
     session: &Session,
     TracedCheck { file, check, options }: &TracedCheck<'_>,
-) -> anyhow::Result<Result<String, Vec<Diagnostic>>> {
+) -> Result<String, Error> {
     let replayed = replay_steps(session, check, file, options)?;
-    Ok(replayed.map(|replayed| of_choices(&replayed.machine, replayed.run.choices)))
+    Ok(of_choices(&replayed.machine, replayed.run.choices))
 }
 
-/// The script of a test. The inner error is what lowering reports.
+/// The script of a test.
 ///
 /// # Errors
 /// The test does not pass.
-pub fn of_test(session: &Session, test: &hir::Test) -> anyhow::Result<Result<String, Vec<Diagnostic>>> {
+pub fn of_test(session: &Session, test: &hir::Test) -> Result<String, Error> {
     let lowered = |tickets| lower::lower_test(&session.program, test, tickets, &evaluate);
-    let (as_test, mut deployed) = match (lowered(Tickets::Ordered), lowered(Tickets::Numbered)) {
-        (Ok(as_test), Ok(deployed)) => (as_test, deployed),
-        (Err(diagnostics), _) | (_, Err(diagnostics)) => return Ok(Err(diagnostics)),
-    };
+    let as_test = lowered(Tickets::Ordered)?;
+    let mut deployed = lowered(Tickets::Numbered)?;
     let TestOutcome::Passed = play(session, as_test, Layer::All).0 else {
-        anyhow::bail!("the test \"{}\" does not pass: `verdic run --tests` shows why", test.title)
+        return Err(anyhow::anyhow!(
+            "the test \"{}\" does not pass: `verdic run --tests` shows why",
+            test.title
+        )
+        .into());
     };
     // Between deployed nodes, answers that nobody waits for stay in flight. The script goes as far as the steps are possible there.
     deployed.steps.retain(|step| !matches!(step.kind, lower::StepKind::Expect(_)));
@@ -74,7 +78,7 @@ pub fn of_test(session: &Session, test: &hir::Test) -> anyhow::Result<Result<Str
         steps.map(|step| choice_from(&program, &step.rule, &step.choice)).collect();
     let choices =
         choices.map_err(|why| anyhow!("a step of \"{}\" cannot be read again: {why}", test.title))?;
-    Ok(Ok(of_choices(&Machine::new(Interp::new(program)), choices)))
+    Ok(of_choices(&Machine::new(Interp::new(program)), choices))
 }
 
 /// The script of the run with the given choices, up to the first that faults.

@@ -12,12 +12,12 @@ use super::answer::{Answer, FAILED, Possible};
 use super::edn::Term;
 use super::entry::{self, Entry, HistoryFormat, Kind, Payload, Time};
 use super::term::plain;
-use super::watchdog::{Budget, Stopped};
 use clap::ValueEnum;
 use losses::Losses;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{Program, Value};
 use verdi_diagnostics::{Diagnostic, Span, codes};
+use verdi_machine::Meter;
 
 /// Reading ends after this number of errors.
 const ERRORS_MAX: usize = 20;
@@ -87,7 +87,7 @@ pub(super) fn calls(
     text: &str,
     format: Option<HistoryFormat>,
     fail: Option<Fail>,
-    budget: &Budget,
+    meter: &Meter,
 ) -> Result<Calls, Failure> {
     let format =
         format.map_or_else(|| entry::detect(text), Ok).map_err(|error| Failure::Wrong(vec![*error]))?;
@@ -97,14 +97,14 @@ pub(super) fn calls(
         if form == Form::Deployed && format != HistoryFormat::Json {
             continue;
         }
-        match CallBuilder::new(program, &possible, form, fail).run(text, format, budget)? {
-            Ok(calls) => return Ok(calls),
+        match CallBuilder::new(program, &possible, form, fail).run(text, format, meter) {
             // An entry that cannot be read is the cause of the other errors, in any form.
-            Err(mut errors) if errors.iter().any(|error| error.code == codes::V0741) => {
+            Err(Failure::Wrong(mut errors)) if errors.iter().any(|error| error.code == codes::V0741) => {
                 errors.retain(|error| error.code == codes::V0741);
                 return Err(Failure::Wrong(errors));
             }
-            Err(errors) => failures.push(errors),
+            Err(Failure::Wrong(errors)) => failures.push(errors),
+            result => return result,
         }
     }
     let rank = |errors: &Vec<Diagnostic>| {
@@ -164,16 +164,11 @@ impl<'a> CallBuilder<'a> {
         }
     }
 
-    fn run(
-        mut self,
-        text: &str,
-        format: HistoryFormat,
-        budget: &Budget,
-    ) -> Result<Result<Calls, Vec<Diagnostic>>, Stopped> {
+    fn run(mut self, text: &str, format: HistoryFormat, meter: &Meter) -> Result<Calls, Failure> {
         let mut errors = Vec::new();
         for entry in entry::entries(text, format) {
-            budget.reserve_push(&self.calls.all)?;
-            budget.reserve_push(&self.losses.times)?;
+            meter.reserve_push(&self.calls.all)?;
+            meter.reserve_push(&self.losses.times)?;
             match entry {
                 Ok(Some(entry)) => errors.extend(self.entry(entry).err().map(|error| *error)),
                 Ok(None) => self.calls.passed_over += 1,
@@ -191,7 +186,8 @@ impl<'a> CallBuilder<'a> {
             );
             errors.push(report.label("no entry in this file begins an operation"));
         }
-        Ok(if errors.is_empty() { self.finish().map_err(|error| vec![*error]) } else { Err(errors) })
+        let calls = if errors.is_empty() { self.finish().map_err(|error| vec![*error]) } else { Err(errors) };
+        calls.map_err(Failure::Wrong)
     }
 
     fn finish(mut self) -> CallResult<Calls> {

@@ -14,7 +14,6 @@ pub(super) use witness::Answers;
 
 use super::calls::{Calls, RecordedCall};
 use super::report::HistoryVerdict;
-use super::watchdog::{Budget, Stopped};
 use counterexample::counterexample;
 use oracle::{Analysis, Oracle};
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,6 +21,7 @@ use verdi_core::reduce::{Keyed, keyed};
 use verdi_core::{Program, Value};
 use verdi_explore::{GivenUp, LinearizeBudget, Linearized, linearize};
 use verdi_machine::Sequential;
+use verdi_machine::{Exhausted, Meter};
 
 /// The number of sets of operations that the search of a part may remember before the other parts are tried. Parts that
 /// exceed it are searched again with [`BUDGET_GROWTH`] times as many.
@@ -44,15 +44,15 @@ impl Parts {
         program: &Program,
         calls: &[RecordedCall],
         wanted: impl Fn(&RecordedCall) -> bool,
-        budget: &Budget,
-    ) -> Result<Self, Stopped> {
+        meter: &Meter,
+    ) -> Result<Self, Exhausted> {
         let field = |fields: &[Option<u32>], call: &RecordedCall| fields[call.input.tag() as usize];
         let fields = keyed(program).map(|Keyed { fields }| fields);
         let fields = fields.filter(|fields| calls.iter().all(|call| field(fields, call).is_some()));
         let mut all: Vec<Vec<usize>> = Vec::new();
         let mut positions: BTreeMap<(u32, Option<&Value>), usize> = BTreeMap::new();
         for (index, call) in calls.iter().enumerate().filter(|(_, call)| wanted(call)) {
-            budget.reserve_push(&all)?;
+            meter.reserve_push(&all)?;
             let key = fields.as_ref().and_then(|fields| field(fields, call));
             let key = key.map(|field| &call.input.fields()[field as usize]);
             let part = *positions.entry((call.machine, key)).or_insert(all.len());
@@ -85,13 +85,13 @@ pub(super) struct Problem<'a> {
     pub(super) calls: &'a Calls,
     /// The text of the history.
     pub(super) text: &'a str,
-    pub(super) budget: &'a Budget,
+    pub(super) meter: &'a Meter,
 }
 
 impl Problem<'_> {
     /// Searches the parts until one is not linearizable, the easy ones first. The verdict is inconclusive if a part has
     /// more than `remembered_max` sets of operations to remember.
-    pub(super) fn decide(self, parts: &Parts, remembered_max: u64) -> Result<Decision, Stopped> {
+    pub(super) fn decide(self, parts: &Parts, remembered_max: u64) -> Result<Decision, Exhausted> {
         let analysis = Analysis::of(self.machine.program(), parts.is_keyed);
         let mut decision =
             Decision { verdict: HistoryVerdict::Linearizable, remembered: 0, unrecorded: BTreeMap::new() };
@@ -123,18 +123,18 @@ impl Problem<'_> {
         analysis: &Analysis,
         remembered_max: u64,
         decision: &mut Decision,
-    ) -> Result<Option<HistoryVerdict>, Stopped> {
+    ) -> Result<Option<HistoryVerdict>, Exhausted> {
         // Positions in the part of calls that are steps of their own, so that the explanation can name them.
         let mut single = BTreeSet::new();
         loop {
-            self.budget.reserve(part.len() * BYTES_PER_CALL)?;
+            self.meter.reserve(part.len() * BYTES_PER_CALL)?;
             let (mut oracle, steps) = Oracle::new(self, part, analysis, &single)?;
-            let mut budget = LinearizeBudget { remembered_max, stop: &mut || self.budget.check().is_err() };
+            let mut budget = LinearizeBudget { remembered_max, stop: &mut || self.meter.check().is_err() };
             let (result, remembered) = linearize(&steps.timed, &mut oracle, &mut budget);
             decision.remembered += remembered;
-            self.budget.check()?;
+            self.meter.check()?;
             let verdict = match (result, oracle.limited) {
-                (Linearized::GivenUp(GivenUp::Stopped), _) => return Err(Stopped),
+                (Linearized::GivenUp(GivenUp::Stopped), _) => unreachable!("only the meter stops it"),
                 (Linearized::GivenUp(GivenUp::Memory), _) => return Ok(None),
                 (Linearized::Yes(order), _) => {
                     drop(oracle);

@@ -1,8 +1,9 @@
 //! Loads the machine that `--as` names.
 
-use crate::check::prepare::{assert_verified, evaluate};
+use crate::internal::assert_verified;
 use crate::session::Session;
 use crate::session::appended::Appended;
+use crate::session::constants::evaluate;
 use crate::session::fs::{FileSystem, Memory};
 use std::path::{Path, PathBuf};
 use verdi_core::Program;

@@ -6,12 +6,12 @@ use super::calls::{Calls, Fail, RecordedCall};
 use super::entry::Time;
 use super::linearize::{Answers, Decision, Parts, Problem};
 use super::report::{HistoryReport, HistoryVerdict};
-use super::watchdog::{Budget, Stopped};
 use super::{Failure, Finding};
 use crate::numbers::amount;
 use std::collections::BTreeMap;
 use verdi_diagnostics::Diagnostic;
 use verdi_machine::Sequential;
+use verdi_machine::{Exhausted, Meter};
 
 /// The number of sets of operations that a search may remember only to find out whether the meaning of `fail` matters,
 /// beyond those of the search for the verdict.
@@ -22,12 +22,12 @@ pub(super) struct Readings<'a> {
     machine: &'a Sequential,
     calls: Calls,
     text: &'a str,
-    budget: &'a Budget,
+    meter: &'a Meter,
 }
 
 impl<'a> Readings<'a> {
-    pub(super) fn new(machine: &'a Sequential, calls: Calls, text: &'a str, budget: &'a Budget) -> Self {
-        Self { machine, calls, text, budget }
+    pub(super) fn new(machine: &'a Sequential, calls: Calls, text: &'a str, meter: &'a Meter) -> Self {
+        Self { machine, calls, text, meter }
     }
 
     /// Publishes the report, and again whenever more is known.
@@ -53,16 +53,16 @@ impl<'a> Readings<'a> {
     }
 
     /// The calls that happened. `fail` replaces the meaning of those `fail`s that could have either.
-    fn parts(&self, fail: Option<Fail>) -> Result<Parts, Stopped> {
+    fn parts(&self, fail: Option<Fail>) -> Result<Parts, Exhausted> {
         let has_happened =
             |call: &RecordedCall| call.fail.is_none_or(|own| fail.unwrap_or(own) == Fail::Answer);
-        self.budget.reserve(self.calls.all.len() * 4 * size_of::<usize>())?;
-        Parts::of(self.machine.program(), &self.calls.all, has_happened, self.budget)
+        self.meter.reserve(self.calls.all.len() * 4 * size_of::<usize>())?;
+        Parts::of(self.machine.program(), &self.calls.all, has_happened, self.meter)
     }
 
-    fn search(&self, parts: &Parts, remembered_max: u64) -> Result<Decision, Stopped> {
-        let Self { machine, calls, text, budget } = self;
-        Problem { machine, calls, text, budget }.decide(parts, remembered_max)
+    fn search(&self, parts: &Parts, remembered_max: u64) -> Result<Decision, Exhausted> {
+        let Self { machine, calls, text, meter } = self;
+        Problem { machine, calls, text, meter }.decide(parts, remembered_max)
     }
 
     fn counted(&self, unread: HistoryReport, parts: &Parts) -> HistoryReport {
@@ -99,7 +99,7 @@ impl<'a> Readings<'a> {
         was_linearizable: bool,
         report: &mut HistoryReport,
     ) -> Result<(), Failure> {
-        self.budget.reserve(size_of_val(times) * 2 + size_of_val(&self.calls.all[..]))?;
+        self.meter.reserve(size_of_val(times) * 2 + size_of_val(&self.calls.all[..]))?;
         let mut sorted: Vec<usize> = (0..times.len()).collect();
         sorted.sort_by_key(|moment| times[*moment]);
         let mut moments = vec![0; times.len()];

@@ -34,7 +34,6 @@ impl CheckOptions {
             memory,
             disk,
             time,
-            until: _,
             checkpoint: _,
             checkpoint_every: _,
             resume: _,

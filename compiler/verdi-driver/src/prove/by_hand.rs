@@ -5,7 +5,7 @@ use super::clocks::name_part;
 use super::instances::{QUICK, find_violations};
 use super::subject::Target;
 use super::text::one_line;
-use super::watch::Watch;
+use super::watch::{Checked, Watch};
 use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
 use crate::session::Session;
 use std::collections::BTreeSet;
@@ -14,7 +14,7 @@ use verdi_hir::hir::{self, Code, NetworkId, Program, PropertyKind, System, Trans
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder_with_calls};
 use verdi_logic::transformer::claim_of_refinement;
 use verdi_logic::{Finding, Gap, Problem, fulfils, prove_by_hand};
-use verdi_prove::{Arguments, Assumed, ExternalSolvers, Limits, SearchEnd, SmtSolver, Timing, Work};
+use verdi_prove::{Arguments, ExternalSolvers, Limits, SearchEnd, SmtSolver, Timing, Work};
 
 /// A proof by hand, and all that is needed to check it.
 struct Attempt<'a, 'w> {
@@ -26,13 +26,6 @@ struct Attempt<'a, 'w> {
     options: &'a ProveOptions,
     external: &'a ExternalSolvers,
     watch: &'a Watch<'w>,
-}
-
-/// What was found of the proof of a system under a network, and the solvers that this rests on.
-pub(super) struct Checked {
-    of: (Span, NetworkId, Option<Assumed>),
-    findings: Vec<Finding>,
-    solvers: Vec<SmtSolver>,
 }
 
 /// The report of a system's proof by hand, if it has one.

@@ -128,7 +128,7 @@ fn ask(solver: &str, file: &Path, watch: &Watch<'_>) -> std::io::Result<Option<S
         std::thread::sleep(Duration::from_millis(1));
     }
     // Ctrl-C also reaches the solver, which then has no answer.
-    if watch.poll_now() {
+    if watch.poll() {
         child.kill()?;
         return child.wait().map(|_| None);
     }

@@ -4,12 +4,13 @@ use super::subject::{Target, expects_violation};
 use super::text::arguments_text;
 use super::watch::Watch;
 use super::{Counterexample, ProofReport, ProofRow, ProofVerdict};
-use crate::check::{self, evidence::trace_for, prepare::prepare};
+use crate::check::{self, evidence::trace_for, prepare::prepare, request::Request};
 use crate::options::{CheckOptions, Layer};
 use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Duration;
 use verdi_explore::{FaultSite, Run};
 use verdi_hir::hir::{Check, Claim, ClaimKind, PropertyRef};
@@ -111,8 +112,12 @@ fn search_instance(
         faults_max: Some(1),
         ..lower::Options::default()
     };
-    let options = CheckOptions { worlds_max: Some(effort.worlds_max), ..watch.limits() };
-    let (report, _) = check::run(session, &check, &options, &lowering, &mut watch).ok()?.ok()?;
+    let memory = watch.budget().memory.map(|limit| limit.bytes);
+    let options = CheckOptions { worlds_max: Some(effort.worlds_max), memory, ..CheckOptions::default() };
+    let mut request = Request::new(&options, &watch).for_check(&check);
+    request.base.budget.until = watch.budget().until;
+    request.base.budget.interrupt = Arc::clone(&watch.budget().interrupt);
+    let (report, _) = check::run(session, &check, &lowering, &request, &options, &mut watch).ok()?;
     Some(report)
 }
 
@@ -179,7 +184,7 @@ mod tests {
         let mut report = ProofReport::new(&"S".into(), target.check.span, &"async".into());
         report.properties =
             ["few", "some"].map(|it| ProofRow { name: it.into(), verdict: ProofVerdict::Proved }).into();
-        test_proofs(&session, &target, &Watch::new(&options, &mut reporter), &mut report);
+        test_proofs(&session, &target, &Watch::of(&options, &mut reporter), &mut report);
         let verdicts: Vec<&str> = report.properties.iter().map(|row| row.verdict.name()).collect();
         assert_eq!(verdicts, ["violated", "inconclusive"]);
         let text = proof_text(&session.files, &report, &Style::PLAIN);

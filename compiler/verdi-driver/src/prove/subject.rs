@@ -2,15 +2,16 @@
 
 use super::ProveOptions;
 use super::clocks::name_part;
-use super::transformed::inner_subject;
 use crate::check::prepare::{find_network, network_for};
 use crate::session::Session;
 use anyhow::bail;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use verdi_core::Span;
-use verdi_hir::hir::{self, Check, ClaimKind, NetworkId, PropertyKind, PropertyRef, SystemId};
-use verdi_prove::{Arguments, Timing};
+use verdi_hir::hir::{
+    self, Check, ClaimKind, NetworkId, Program, PropertyKind, PropertyRef, Subject, SystemId,
+};
+use verdi_prove::{Arguments, Timing, without_aliases};
 
 /// What is to be proved of a system under a network.
 pub(super) struct Goal<'a> {
@@ -254,4 +255,14 @@ fn properties(members: &hir::Members) -> impl Iterator<Item = (&SmolStr, Propert
         (&monitor.name, PropertyRef::Monitor(position), Provable::No(monitor.span, "a monitor"))
     });
     declared.chain(monitors)
+}
+
+/// The subject of a transformed one, as a check would name it.
+pub(super) fn inner_subject(program: &Program, subject: &Subject, system: SystemId) -> Subject {
+    match without_aliases(program, subject) {
+        Subject::Transformed(_, inner, _) => *inner,
+        Subject::System(..) | Subject::Error => {
+            Subject::System(system, Vec::new(), vec![None; program.systems[system].params.len()])
+        }
+    }
 }

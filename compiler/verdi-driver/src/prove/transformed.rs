@@ -4,7 +4,7 @@ use super::certificates::{Certified, with_certificates};
 use super::clocks::is_timeless;
 use super::instances::test_proofs;
 use super::solvers::with_solvers;
-use super::subject::Target;
+use super::subject::{Target, inner_subject};
 use super::watch::Watch;
 use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
 use crate::check::refinement::claim_name;
@@ -13,41 +13,49 @@ use crate::session::Session;
 use anyhow::bail;
 use smol_str::SmolStr;
 use verdi_hir::hir::{
-    Check, Expr, ExprKind, Program, Property, PropertyKind, Subject, System, SystemId, Transformer,
-    TransformerId,
+    Check, Expr, ExprKind, Program, Property, PropertyKind, System, Transformer, TransformerId,
 };
 use verdi_hir::visit::{TreeNode, preorder_with_calls};
 use verdi_prove::{
     ExternalSolvers, Limits, Outcome, Refusal, SearchEnd, Timing, TransformerProof, Work, is_within,
-    prove_transformer, small_check, speaks_of_nodes, without_aliases,
+    prove_transformer, small_check, speaks_of_nodes,
 };
 
-/// The proof of a transformed system, from those of its transformer and its subject. The inner error says why there is none, if the
-/// system is transformed.
+/// What the proof of a transformer carries over to a transformed system.
+pub(super) enum Carried {
+    Proofs(Box<ProofReport>),
+    /// With the reason, if the user should know it.
+    Nothing(Option<String>),
+}
+
+/// The proof of a transformed system, from those of its transformer and its subject.
 pub(super) fn prove_transformed(
     session: &Session,
     target: &Target<'_>,
     options: &ProveOptions,
     external: &ExternalSolvers,
     watch: &Watch<'_>,
-) -> anyhow::Result<Result<ProofReport, Option<String>>> {
+) -> anyhow::Result<Carried> {
     let program = &session.program;
     let system = &program.systems[target.system];
-    let Some((transformer, subject)) = system.transformed else { return Ok(Err(None)) };
+    let Some((transformer, subject)) = system.transformed else { return Ok(Carried::Nothing(None)) };
     let (declared, inner) = (&program.transformers[transformer], &program.systems[subject]);
     let network = &program.networks[target.network];
     if !declared.to.is_some_and(|to| to == target.network || is_within(network, &program.networks[to])) {
         let for_others = declared.to.map(|to| {
             format!("`{}` is for `{}`, not for this network.", declared.name, program.networks[to].name)
         });
-        return Ok(Err(for_others));
+        return Ok(Carried::Nothing(for_others));
     }
     if declared.machine && verdi_hir::is_timed(&inner.members) {
-        return Ok(Err(Some(format!("The proof of `{}` is for machines without time.", declared.name))));
+        return Ok(Carried::Nothing(Some(format!(
+            "The proof of `{}` is for machines without time.",
+            declared.name
+        ))));
     }
     if declared.machine && speaks_of_nodes(program, inner) {
         let name = &inner.name;
-        return Ok(Err(Some(format!(
+        return Ok(Carried::Nothing(Some(format!(
             "{name} has values that are nodes, so what holds for it alone may not hold here."
         ))));
     }
@@ -55,12 +63,14 @@ pub(super) fn prove_transformed(
     let lifted_from = if declared.machine { inner } else { system };
     if target.timing.assumed.is_some() && !is_timeless(program, lifted_from, network) {
         let name = &declared.name;
-        return Ok(Err(Some(format!("The proof of `{name}` for any system does not cover `clocks`."))));
+        return Ok(Carried::Nothing(Some(format!(
+            "The proof of `{name}` for any system does not cover `clocks`."
+        ))));
     }
     let (proof, certified) = prove_for_any(program, transformer, options, external, watch)?;
     let proof = match carries(proof, &declared.name, inner) {
         Ok(proof) => proof,
-        Err(why) => return Ok(Err(Some(why).filter(|_| watch.stopped().is_none()))),
+        Err(why) => return Ok(Carried::Nothing(Some(why).filter(|_| watch.stopped().is_none()))),
     };
     // The transformer's properties come first, then those of the subject.
     let (own, lifted) = system.members.properties.split_at(declared.members.properties.len());
@@ -72,7 +82,8 @@ pub(super) fn prove_transformed(
         _ => None,
     };
     if declared.machine && lifted.is_empty() {
-        return Ok(of_transformer.map(|own| with_others(own, target)).ok_or(None));
+        return Ok(of_transformer
+            .map_or(Carried::Nothing(None), |own| Carried::Proofs(Box::new(with_others(own, target)))));
     }
     let check =
         Check { subject: inner_subject(program, &target.check.subject, subject), ..target.check.clone() };
@@ -95,7 +106,10 @@ pub(super) fn prove_transformed(
     let lifted: Vec<ProofRow> = lifted.collect();
     // A run of the subject that violates an invariant is not one of this system.
     if lifted.iter().any(|row| matches!(row.verdict, ProofVerdict::Violated)) {
-        return Ok(Err(Some(format!("An invariant of {} does not hold by itself.", inner.name))));
+        return Ok(Carried::Nothing(Some(format!(
+            "An invariant of {} does not hold by itself.",
+            inner.name
+        ))));
     }
     let own = own.iter().map(|property| ProofRow {
         name: property.name.clone(),
@@ -113,7 +127,7 @@ pub(super) fn prove_transformed(
     });
     let own = of_transformer
         .unwrap_or(ProofReport { certified, ..ProofReport::new(&inner.name, inner.span, &network.name) });
-    Ok(Ok(ProofReport {
+    Ok(Carried::Proofs(Box::new(ProofReport {
         certified: together(own.certified, report.certified),
         system: system.name.clone(),
         network: network.name.clone(),
@@ -127,7 +141,7 @@ pub(super) fn prove_transformed(
             without: [own.limits.without, report.limits.without.clone()].concat(),
         },
         ..report
-    }))
+    })))
 }
 
 /// A report with a row for each property that is no invariant.
@@ -243,7 +257,7 @@ pub fn prove_generic(
     options: &ProveOptions,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<ProofReport> {
-    let watch = &Watch::new(options, reporter);
+    let watch = &Watch::of(options, reporter);
     with_solvers(options, watch, |external| generic_report(session, name, options, external, watch))
 }
 
@@ -334,14 +348,4 @@ fn prove_for_any(
         let (task, stop) = (format!("proving {} for any system", transformer.name), || watch.poll());
         watch.during(task, || prove_transformer(program, id, external, &Work::new(&stop), certify))
     })
-}
-
-/// The subject of a transformed one, as a check would name it.
-pub(super) fn inner_subject(program: &Program, subject: &Subject, system: SystemId) -> Subject {
-    match without_aliases(program, subject) {
-        Subject::Transformed(_, inner, _) => *inner,
-        Subject::System(..) | Subject::Error => {
-            Subject::System(system, Vec::new(), vec![None; program.systems[system].params.len()])
-        }
-    }
 }

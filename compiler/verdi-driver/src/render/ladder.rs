@@ -1,7 +1,8 @@
 //! Fault ladders as text and JSON.
 
 use super::trace_text::shown_line;
-use crate::check::ladder::RUNGS;
+use crate::ladder::RUNGS;
+use crate::notes::texts;
 use crate::report::{Cell, Ladder, LadderRow, Strain, Tolerance, Verdict};
 use serde_json::{Value as Json, json};
 use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
@@ -22,7 +23,7 @@ pub fn ladder_text(ladder: &Ladder, style: &Style) -> String {
     }
     let bounded = bounded_text(ladder);
     let findings = rows.iter().filter(|row| !row.cells.is_empty()).map(finding);
-    for line in bounded.into_iter().chain(findings).chain(ladder.notes.iter().cloned()) {
+    for line in bounded.into_iter().chain(findings).chain(texts(&ladder.notes)) {
         for (i, text) in wrap(&shown_line(&line, style), style.width.saturating_sub(6)).iter().enumerate() {
             out.push_str(&format!("  {}{text}\n", if i == 0 { "" } else { "    " }));
         }
@@ -265,7 +266,7 @@ pub fn ladder_json(ladder: &Ladder) -> Json {
         "file": ladder.file,
         "faults": ladder.faults,
         "held": ladder.bounded,
-        "notes": ladder.notes,
+        "notes": texts(&ladder.notes),
         "properties": rows,
     });
     if !ladder.tolerances.is_empty() {

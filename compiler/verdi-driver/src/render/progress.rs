@@ -1,6 +1,6 @@
 //! The progress of a search as text.
 
-use crate::memory::show_size;
+use crate::numbers::show_size;
 use crate::numbers::{abbreviated, grouped};
 use verdi_diagnostics::render::{Style, clip, width};
 use verdi_explore::{Phase, Stats};

@@ -57,8 +57,8 @@ fn row_json(files: &Files, check: &CheckReport, row: &Row) -> Json {
         "runs": check.work.runs,
         "elapsed_ms": check.work.elapsed.as_millis() as u64,
         "seed": check.seed,
-        "limits": check.limits,
-        "notes": check.notes,
+        "limits": check.limits.iter().map(ToString::to_string).collect::<Vec<_>>(),
+        "notes": crate::notes::texts(&check.notes),
         "reason": row.reason,
         "again": check.again,
     });

@@ -4,7 +4,7 @@ use super::chart::chart;
 use super::trace_text::{shown_line, trace_text};
 use crate::numbers::grouped;
 use crate::options::SearchOrder;
-use crate::report::{CheckReport, Report, Row, TestOutcome, TestReport, Verdict, Work};
+use crate::report::{CheckReport, Limit, Report, Row, TestOutcome, TestReport, Verdict, Work};
 use std::time::Duration;
 use verdi_core::{Expect, PropertyKind};
 use verdi_diagnostics::Files;
@@ -116,9 +116,9 @@ fn row_text(out: &mut String, report: &CheckReport, row: &Row, longest: usize, s
 /// What the verdict means for the claim of the check.
 fn meaning(row: &Row, report: &CheckReport) -> Option<String> {
     // The assumptions name the slips.
-    let is_named = |limit: &&str| limit.starts_with("slip <=") && !report.assumptions.is_empty();
-    let limits: Vec<&str> = report.limits.iter().map(String::as_str).filter(|it| !is_named(it)).collect();
-    let within = || if limits.is_empty() { String::new() } else { format!(" within {}", limits.join(", ")) };
+    let is_named = |limit: &Limit| matches!(limit, Limit::Bound { is_on_slips: true, .. });
+    let limits = Limit::list(report.limits.iter().filter(|limit| !is_named(limit)));
+    let within = || if limits.is_empty() { String::new() } else { format!(" within {limits}") };
     Some(match (row.verdict, row.expect, row.expected) {
         (Verdict::Inconclusive, ..) | (Verdict::Reached, _, true) => return None,
         (_, _, _) if row.kind.is_none() => return None,

@@ -2,7 +2,7 @@
 
 use super::report_text::{check_text, heading, shows_trace, sign};
 use crate::numbers::grouped;
-use crate::report::{CheckReport, Verdict};
+use crate::report::{CheckReport, Limit, Verdict};
 use indexmap::IndexSet;
 use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 use verdi_hir::hir::Check;
@@ -106,13 +106,13 @@ fn assumptions(rows: &[(&Check, CheckReport)]) -> Vec<String> {
 fn limits(rows: &[(&Check, CheckReport)]) -> Vec<String> {
     let bounded =
         || rows.iter().filter(|(_, report)| report.rows.iter().any(|row| row.verdict == Verdict::Bounded));
-    let different: IndexSet<String> = bounded().map(|(_, report)| report.limits.join(", ")).collect();
+    let different: IndexSet<String> = bounded().map(|(_, report)| Limit::list(&report.limits)).collect();
     if different.len() <= 1 {
         return different.iter().map(|limits| format!("bounded: within {limits}")).collect();
     }
     let line = |(check, report): &(&Check, CheckReport)| {
         let values = check.title.strip_prefix(check.declared_title()).unwrap_or_default();
-        format!("bounded{values}: within {}", report.limits.join(", "))
+        format!("bounded{values}: within {}", Limit::list(&report.limits))
     };
     bounded().map(line).collect()
 }

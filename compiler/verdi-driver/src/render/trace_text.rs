@@ -115,9 +115,11 @@ struct Effect {
 fn effects(trace: &Trace, step: &Step, room: usize, style: &Style) -> Vec<Effect> {
     let all = trace.effects(step).into_iter().map(|text| shown_line(&text, style));
     let changes = step.changes.len();
+    // A fault is the last effect.
+    let fault = step.fault.as_ref().map(|_| all.len() - 1);
     let mut out: Vec<Effect> = Vec::new();
     for (i, text) in all.enumerate() {
-        let paint = if step.fault.is_some() && text.starts_with("runtime error:") {
+        let paint = if fault == Some(i) {
             Paint::Bad
         } else if i < changes {
             Paint::Strong

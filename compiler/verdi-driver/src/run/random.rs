@@ -1,21 +1,22 @@
 //! Seeded random runs.
 
-use super::limits::RunLimits;
 use super::{OnStep, RunReport};
+use crate::Error;
 use crate::check::evidence::explain_world;
 use crate::check::prepare::{lowering_options, prepare};
+use crate::limits::{budget, stopped_by};
 use crate::options::CheckOptions;
+use crate::reporter::Reporter;
 use crate::session::Session;
 use crate::trace::{Builder, Ending, Layer, Trace, fault_text};
 use verdi_core::PropertyKind;
-use verdi_diagnostics::Diagnostic;
 use verdi_explore::{Walk, WalkEnd};
 use verdi_hir::hir;
 use verdi_interp::Interp;
-use verdi_machine::{Machine, Model};
+use verdi_machine::{Machine, Meter, Model, resident_bytes};
 
 /// Runs the system of a check with random choices, until a property is violated, `options.steps` steps are taken, or a limit is
-/// reached. The inner error is what lowering reports about the check.
+/// reached.
 ///
 /// # Errors
 /// The options name a network that does not exist.
@@ -23,14 +24,11 @@ pub fn run_random(
     session: &Session,
     check: &hir::Check,
     options: &CheckOptions,
-    is_interrupted: &dyn Fn() -> bool,
+    reporter: &dyn Reporter,
     on_step: OnStep<'_>,
-) -> anyhow::Result<Result<RunReport, Vec<Diagnostic>>> {
-    let lowering = lowering_options(session, options).map_err(anyhow::Error::msg)?;
-    let prepared = match prepare(session, check, &lowering) {
-        Ok(prepared) => prepared,
-        Err(diagnostics) => return Ok(Err(diagnostics)),
-    };
+) -> Result<RunReport, Error> {
+    let lowering = lowering_options(session, options)?;
+    let prepared = prepare(session, check, &lowering)?;
     let machine = Machine::new(Interp::new(prepared.lowered.program));
     let report = RunReport {
         check: check.title.to_string(),
@@ -43,15 +41,18 @@ pub fn run_random(
         is_cut_short: false,
         script: None,
     };
+    let mut budget = budget(options.time, options.memory, 1, reporter);
+    // The trace gets half of what is left: its text may take as much again.
+    budget.memory.iter_mut().for_each(|limit| limit.bytes = limit.ceiling.midpoint(resident_bytes()));
     let run = RandomRun {
         session,
         machine: &machine,
         builder: Builder::new(&machine),
         ending: Ending::default(),
-        limits: RunLimits::new(options, is_interrupted),
+        meter: Meter::new(budget),
         report,
     };
-    Ok(Ok(run.finish(options, on_step)))
+    Ok(run.finish(options, on_step))
 }
 
 struct RandomRun<'a> {
@@ -60,7 +61,7 @@ struct RandomRun<'a> {
     builder: Builder<'a>,
     /// The explanation of the first violation.
     ending: Ending,
-    limits: RunLimits<'a>,
+    meter: Meter,
     report: RunReport,
 }
 
@@ -83,7 +84,8 @@ impl RandomRun<'_> {
         self.check_world();
         on_step(&self.report, self.builder.trace());
         while self.report.violated.is_empty() && self.builder.trace().len() < steps_max {
-            if let Some(what) = self.limits.reached().filter(|_| walk.end().is_none()) {
+            if let (Err(limit), None) = (self.meter.poll(), walk.end()) {
+                let what = stopped_by(limit);
                 self.report.stop_reason =
                     format!("the run {what} after {} steps", self.builder.trace().len());
                 self.report.is_cut_short = true;

@@ -66,7 +66,7 @@ pub fn run_of_row(session: &Arc<Session>, report: &CheckReport, row: &Row) -> Op
     let check = session.checks().position(|check| check.span == report.span && check.title == report.name)?;
     let CheckOptions { under, bounds, clocks, .. } = &report.options;
     let variant = Variant { check, under: under.clone(), bounds: bounds.clone(), clocks: *clocks };
-    let model = Walkable::new(Arc::clone(session), variant.clone()).ok()?.ok()?;
+    let model = Walkable::new(Arc::clone(session), variant.clone()).ok()?;
     let steps = steps.as_array()?;
     Some((variant, model.path_of(steps))).filter(|(_, path)| path.len() == steps.len())
 }

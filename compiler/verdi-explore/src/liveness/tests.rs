@@ -277,7 +277,10 @@ fn find_violation(graph: &Graph, promises: &[Promise<'_>]) -> Finding {
 
 #[test]
 fn the_analysis_ends_with_the_time() {
-    let options = Options { until: Some(Instant::now()), ..Options::default() };
+    let options = Options {
+        budget: verdi_machine::Budget { until: Some(Instant::now()), ..Default::default() },
+        ..Options::default()
+    };
     let mut graph = Graph::default();
     graph.push([]);
     let promises = [Promise { trigger: None, goal: &[Some(false)] }];

@@ -18,12 +18,8 @@ pub(super) fn shortest<M: Model>(
 ) -> Option<Vec<Choice>> {
     let allowed = choices.iter().cloned().collect();
     let restricted = Restricted { model, evidence, allowed, depth_max: choices.len() as u64 };
-    let options = Options {
-        worlds_max: Some(WORLDS_MAX),
-        until: limits.until,
-        resident: limits.resident,
-        ..Options::default()
-    };
+    let options =
+        Options { worlds_max: Some(WORLDS_MAX), budget: limits.budget.clone(), ..Options::default() };
     let outcome = crate::explore(&restricted, &options, progress);
     match outcome.answers.into_iter().next() {
         Some(Answer::Found(run)) => Some(run.choices),

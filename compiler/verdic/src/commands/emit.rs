@@ -11,10 +11,10 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use verdi_diagnostics::Diagnostic;
+use verdi_driver::Error;
 use verdi_driver::Session;
 use verdi_driver::emission::{
-    Check, Earlier, Package, PackageOptions, Regression, Runtime, crate_name, emit, regressions,
+    Check, Earlier, PackageOptions, Regression, Runtime, crate_name, emit, regressions,
 };
 use verdi_driver::report::Exit;
 
@@ -65,17 +65,14 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         false => (path, text),
     };
     let package = emit(&session, check, &PackageOptions { name: &name, runtime, earlier, layout });
-    let package = match package {
-        Ok(package) => tests(&session, check, &name, args)?.map(|tests| Package {
-            files: package.files.into_iter().chain(tests.into_iter().map(formatted)).collect(),
-            ..package
-        }),
-        Err(diagnostics) => Err(diagnostics),
-    };
+    let package = package.map_err(Error::from).and_then(|mut package| {
+        package.files.extend(tests(&session, check, &name, args)?.into_iter().map(formatted));
+        Ok(package)
+    });
     let package = match package {
         Ok(package) => package,
-        Err(diagnostics) => {
-            console.diagnostics(&session.files, &diagnostics);
+        Err(error) => {
+            console.diagnostics(&session.files, &error.into_diagnostics()?);
             return Ok(Exit::BadInput);
         }
     };
@@ -126,30 +123,18 @@ fn earlier(folder: &Path) -> anyhow::Result<Earlier> {
 type Files = Vec<(String, String)>;
 
 /// The tests of the crate: those of the file that are about its system, and the counterexamples of the command line.
-fn tests(
-    session: &Session,
-    check: &Check,
-    name: &str,
-    args: &EmitArgs,
-) -> anyhow::Result<Result<Files, Vec<Diagnostic>>> {
+fn tests(session: &Session, check: &Check, name: &str, args: &EmitArgs) -> Result<Files, Error> {
     let source = args.system.file.file_name().unwrap_or_default().to_string_lossy();
-    let mut files = match Regression::of_tests(session, check)? {
-        Ok(tests) => regressions(name, "model_tests", &format!("The tests of `{source}`."), &tests),
-        Err(diagnostics) => return Ok(Err(diagnostics)),
-    };
+    let tests = Regression::of_tests(session, check)?;
+    let mut files = regressions(name, "model_tests", &format!("The tests of `{source}`."), &tests);
     for path in &args.tests {
-        let trace = path.display();
-        let text = read_trace(path)?;
-        let test = Regression::of_trace(session, check, &text);
-        match test.with_context(|| format!("cannot write a test of `{trace}`"))? {
-            Ok(test) => {
-                let target = path.file_stem().unwrap_or_default().to_string_lossy();
-                files.extend(regressions(name, &target, "A run that a check has found.", &[test]));
-            }
-            Err(diagnostics) => return Ok(Err(diagnostics)),
-        }
+        let test = Regression::of_trace(session, check, &read_trace(path)?);
+        let test =
+            test.map_err(|error| error.context(format!("cannot write a test of `{}`", path.display())))?;
+        let target = path.file_stem().unwrap_or_default().to_string_lossy();
+        files.extend(regressions(name, &target, "A run that a check has found.", &[test]));
     }
-    Ok(Ok(files))
+    Ok(files)
 }
 
 fn write(path: &Path, text: &str) -> anyhow::Result<()> {

@@ -6,7 +6,7 @@ use crate::reporter::ConsoleReporter;
 use std::path::PathBuf;
 use std::time::Duration;
 use verdi_driver::fs::Disk;
-use verdi_driver::memory::parse_size;
+use verdi_driver::numbers::parse_size;
 use verdi_driver::options::seconds;
 use verdi_driver::prove::{ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic, with_found};
 use verdi_driver::render::{proof_text, proofs_json};

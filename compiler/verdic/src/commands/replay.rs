@@ -51,13 +51,13 @@ pub(crate) fn run(args: &ReplayArgs, console: &Console) -> anyhow::Result<Exit> 
         bail!("`{}` has no system `{system}`, which the program runs", file.display());
     };
     let runs = match &trace {
-        Some(text) => Regression::of_trace(&session, check, text)?.map(|run| vec![run]),
-        None => Regression::of_tests(&session, check)?,
+        Some(text) => Regression::of_trace(&session, check, text).map(|run| vec![run]),
+        None => Regression::of_tests(&session, check),
     };
     let runs = match runs {
         Ok(runs) => runs,
-        Err(diagnostics) => {
-            console.diagnostics(&session.files, &diagnostics);
+        Err(error) => {
+            console.diagnostics(&session.files, &error.into_diagnostics()?);
             return Ok(Exit::BadInput);
         }
     };

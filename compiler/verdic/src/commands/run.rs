@@ -4,14 +4,14 @@ use crate::console::{Console, write_file};
 use crate::files::protect;
 use crate::loading::{Purpose, check_of, load};
 use crate::options::{SystemArgs, TraceArgs};
-use crate::reporter::{ConsoleReporter, is_interrupted};
+use crate::reporter::ConsoleReporter;
 use anyhow::Context;
 use std::path::PathBuf;
 use std::time::Duration;
 use verdi_diagnostics::render::{Paint, Style, printable};
 use verdi_driver::commands::test_all;
 use verdi_driver::fs::{Disk, FileSystem};
-use verdi_driver::memory::parse_size;
+use verdi_driver::numbers::parse_size;
 use verdi_driver::options::{BoundFlag, CheckOptions, Layer, flag_value, quote, seconds};
 use verdi_driver::render::{self, LiveChart, summary_line};
 use verdi_driver::report::{Exit, TestOutcome};
@@ -99,33 +99,39 @@ pub(crate) fn run(args: &RunArgs, console: &Console) -> anyhow::Result<Exit> {
     let shown = match &args.script {
         None => {
             let steps_max = usize::try_from(args.steps).unwrap_or(usize::MAX);
-            run_random(&session, &check, &options, &is_interrupted, &mut |shown, trace| {
-                // A single layer is drawn at the end: until then, it is unknown how many steps of other layers to fold.
-                if options.layer != Layer::All {
-                    return;
-                }
-                let rows = match &mut live_chart {
-                    Some(chart) => LiveChart::rows(chart, trace),
-                    None => {
-                        console.out(&heading(&title(args, shown), &console.style));
-                        let (chart, rows) = LiveChart::new(trace, steps_max, &console.style);
-                        live_chart = Some(chart);
-                        rows
+            run_random(
+                &session,
+                &check,
+                &options,
+                &ConsoleReporter::new(console, false),
+                &mut |shown, trace| {
+                    // A single layer is drawn at the end: until then, it is unknown how many steps of other layers to fold.
+                    if options.layer != Layer::All {
+                        return;
                     }
-                };
-                console.out(&rows);
-            })?
+                    let rows = match &mut live_chart {
+                        Some(chart) => LiveChart::rows(chart, trace),
+                        None => {
+                            console.out(&heading(&title(args, shown), &console.style));
+                            let (chart, rows) = LiveChart::new(trace, steps_max, &console.style);
+                            live_chart = Some(chart);
+                            rows
+                        }
+                    };
+                    console.out(&rows);
+                },
+            )
         }
         Some(path) => {
             let name = path.display().to_string();
             let script = Disk.read(path).with_context(|| format!("cannot read `{name}`"))?;
-            run_script(&mut session, &check, &options, &name, script)?
+            run_script(&mut session, &check, &options, &name, script)
         }
     };
     match shown {
         Ok(shown) => finish(args, console, &session, &shown, live_chart),
-        Err(diagnostics) => {
-            console.diagnostics(&session.files, &diagnostics);
+        Err(error) => {
+            console.diagnostics(&session.files, &error.into_diagnostics()?);
             Ok(Exit::BadInput)
         }
     }

@@ -6,7 +6,10 @@ use crate::options::{EXIT_CODES, SystemArgs};
 use crate::reporter::ConsoleReporter;
 use clap::{Subcommand, value_parser};
 use std::path::PathBuf;
+use std::time::Duration;
 use verdi_driver::conformance::{ConformanceOptions, check_logs};
+use verdi_driver::numbers::parse_size;
+use verdi_driver::options::seconds;
 use verdi_driver::render::deployed_text;
 use verdi_driver::report::Exit;
 
@@ -36,6 +39,12 @@ pub(crate) struct TraceCheckArgs {
     /// By default, they are evaluated after each of the first hundred events, and then less and less often.
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..))]
     every: Option<u64>,
+    /// Maximum number of seconds
+    #[arg(long, value_name = "SECONDS", value_parser = seconds)]
+    time: Option<Duration>,
+    /// Maximum memory [default: 70 % of what is available]
+    #[arg(long, value_name = "SIZE", value_parser = parse_size)]
+    memory: Option<u64>,
 }
 
 pub(crate) fn run(args: &TraceCheckArgs, console: &Console) -> anyhow::Result<Exit> {
@@ -45,14 +54,19 @@ pub(crate) fn run(args: &TraceCheckArgs, console: &Console) -> anyhow::Result<Ex
         return Ok(Exit::BadInput);
     }
     let check = check_of(&session, &args.system)?;
-    let wanted = ConformanceOptions { under: args.under.clone(), every: args.every };
-    match check_logs(&session, check, &args.logs, &wanted, &mut ConsoleReporter::new(console, true))? {
+    let wanted = ConformanceOptions {
+        under: args.under.clone(),
+        every: args.every,
+        time: args.time,
+        memory: args.memory,
+    };
+    match check_logs(&session, check, &args.logs, &wanted, &mut ConsoleReporter::new(console, true)) {
         Ok(result) => {
             console.out(&deployed_text(&result, &console.style));
             Ok(result.exit())
         }
-        Err(diagnostics) => {
-            console.diagnostics(&session.files, &diagnostics);
+        Err(error) => {
+            console.diagnostics(&session.files, &error.into_diagnostics()?);
             Ok(Exit::BadInput)
         }
     }

@@ -150,6 +150,8 @@ fn changes<'s>(before: &'s Shown, now: &'s Shown) -> Vec<(&'s str, &'s str, &'s 
 /// Notices changes of the files of a session.
 struct Watcher {
     changed: Arc<AtomicBool>,
+    /// Stops the checks: a file has changed, or the user has pressed Ctrl-C.
+    interrupt: Arc<AtomicBool>,
     /// Ends the thread that looks at the files.
     ended: Arc<AtomicBool>,
 }
@@ -157,20 +159,23 @@ struct Watcher {
 impl Watcher {
     fn new(session: &Session, files: &[PathBuf]) -> Self {
         let first = Stamps::new(session, files);
-        let (changed, ended) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicBool::new(false)));
-        let (noticed, stopped) = (Arc::clone(&changed), Arc::clone(&ended));
+        let watcher = Self { changed: Arc::default(), interrupt: Arc::default(), ended: Arc::default() };
+        let [changed, interrupt, ended] =
+            [&watcher.changed, &watcher.interrupt, &watcher.ended].map(Arc::clone);
         std::thread::spawn(move || {
-            while !stopped.load(Ordering::Relaxed) {
+            while !ended.load(Ordering::Relaxed) {
                 std::thread::sleep(INTERVAL);
                 let now = first.now();
                 if now != first {
                     now.settle();
-                    noticed.store(true, Ordering::Relaxed);
-                    return;
+                    changed.store(true, Ordering::Relaxed);
+                }
+                if changed.load(Ordering::Relaxed) || is_interrupted() {
+                    return interrupt.store(true, Ordering::Relaxed);
                 }
             }
         });
-        Self { changed, ended }
+        watcher
     }
 
     fn has_changed(&self) -> bool {
@@ -211,11 +216,7 @@ impl Reporter for Following<'_> {
         self.console.warn(files, diagnostic);
     }
 
-    fn stop(&self) -> bool {
-        self.watcher.has_changed() || self.console.stop()
-    }
-
-    fn stop_flag(&self) -> Option<Arc<AtomicBool>> {
-        self.console.stop_flag()
+    fn interrupt(&self) -> Arc<AtomicBool> {
+        Arc::clone(&self.watcher.interrupt)
     }
 }

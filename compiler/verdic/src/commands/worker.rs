@@ -4,7 +4,8 @@ use crate::console::Console;
 use std::path::PathBuf;
 use std::thread::available_parallelism;
 use verdi_cluster::{Limits, Secret, Worker};
-use verdi_driver::memory::{default_limit, parse_size, resident_limit};
+use verdi_driver::limits::{default_limit, resident_limit};
+use verdi_driver::numbers::parse_size;
 use verdi_driver::report::Exit;
 
 #[derive(Debug, clap::Args)]

@@ -1,8 +1,8 @@
 //! `--collapse`: leaves out rules that drop or duplicate packets if the properties cannot tell the difference.
 
 use super::{SUGGEST_FROM, unsound};
-use crate::numbers::grouped;
-use crate::options::{CheckOptions, CollapseUse, flag_value};
+use crate::notes::Note;
+use crate::options::{CollapseUse, flag_value};
 use std::sync::Arc;
 use verdi_core::reduce::{Collapse, Collapsed, Replay, collapse, with_prompt_answers};
 use verdi_core::{Program, RuleId, Span};
@@ -26,13 +26,13 @@ pub(super) struct CollapseReduction {
 impl CollapseReduction {
     pub(super) fn of(
         program: &Arc<Program>,
-        options: &CheckOptions,
+        wanted: CollapseUse,
         plan: &Plan,
         span: Span,
     ) -> Result<Self, Vec<Diagnostic>> {
         let requested = match plan.uses(Feature::CollapseIfSound) {
             true => CollapseUse::Auto,
-            false if plan.uses(Feature::Collapse) || plan.uses(Feature::DeadPackets) => options.collapse,
+            false if plan.uses(Feature::Collapse) || plan.uses(Feature::DeadPackets) => wanted,
             false => CollapseUse::Off,
         };
         let collapsed = Self::without_rules(program, requested, span)?;
@@ -105,76 +105,45 @@ impl CollapseReduction {
         true
     }
 
-    /// Notes about what was left out, or could be.
-    pub(super) fn notes(&self, program: &Program, stats: &Stats) -> Vec<String> {
-        let dead = (stats.dead_packets > 0).then(|| {
-            format!(
-                "{} packets were taken out of flight, because they had no effect any more",
-                grouped(stats.dead_packets)
-            )
-        });
-        let futile = stats
-            .skipped_futile
-            .then(|| "steps that only use up a packet or a bound were not explored".to_owned());
-        let prompt = self
-            .prompt
-            .as_ref()
-            .map(|_| "a request and its answer were one step where nothing could tell".to_owned());
-        self.note_of_rules(program, stats).into_iter().chain(prompt).chain(futile).chain(dead).collect()
-    }
-
-    fn note_of_rules(&self, program: &Program, stats: &Stats) -> Option<String> {
-        if let Some(collapsed) = &self.collapsed {
-            let rules = names(program, &collapsed.vanished);
-            return Some(match collapsed.replay {
-                Replay::AsItIs => format!(
-                    "steps of {rules} were not explored: a packet that is never delivered has the same effect"
-                ),
-                Replay::CopyFirst { .. } => {
-                    format!(
-                        "steps of {rules} were not explored: instead, everything that was ever sent stays in flight"
-                    )
-                }
-            });
-        }
-        match self.requested {
-            CollapseUse::Dead if stats.dead_packets == 0 => {
-                Some("`--collapse dead` had no effect: it took no packet out of flight".to_owned())
+    /// Notes about what was left out.
+    pub(super) fn notes(&self, program: &Program, stats: &Stats) -> Vec<Note> {
+        let of_rules = match (&self.collapsed, self.requested) {
+            (Some(Collapsed { replay: Replay::AsItIs, vanished, .. }), _) => {
+                Some(Note::DropsLeftOut { rules: names(program, vanished) })
             }
-            CollapseUse::Off | CollapseUse::Auto | CollapseUse::Dead => None,
-            CollapseUse::Drops => Some(no_effect("drops")),
-            CollapseUse::Duplicates => Some(no_effect("duplicates")),
+            (Some(Collapsed { vanished, .. }), _) => {
+                Some(Note::DuplicatesLeftOut { rules: names(program, vanished) })
+            }
+            (None, CollapseUse::Drops) => Some(Note::NoRuleToLeaveOut { faults: "drops" }),
+            (None, CollapseUse::Duplicates) => Some(Note::NoRuleToLeaveOut { faults: "duplicates" }),
+            (None, CollapseUse::Off | CollapseUse::Auto | CollapseUse::Dead) => None,
+        };
+        let notes = [
+            of_rules,
+            self.prompt.is_some().then_some(Note::PromptAnswers),
+            stats.skipped_futile.then_some(Note::FutileSteps),
+            (stats.dead_packets > 0 || self.requested == CollapseUse::Dead)
+                .then_some(Note::DeadPackets(stats.dead_packets)),
+        ];
+        notes.into_iter().flatten().collect()
+    }
+
+    /// Suggests the flag that would make the search smaller, if none was given.
+    pub(super) fn suggestion(&self, program: &Program, stats: &Stats) -> Option<Note> {
+        if self.requested != CollapseUse::Off || stats.distinct < SUGGEST_FROM {
+            return None;
         }
+        let mut candidates = [("duplicates", Collapse::Duplicates), ("drops", Collapse::Drops)].into_iter();
+        let (faults, collapsed) =
+            candidates.find_map(|(faults, candidate)| Some((faults, collapse(program, candidate).ok()?)))?;
+        (!never_fire(program, &collapsed.vanished))
+            .then(|| Note::CouldCollapse { rules: names(program, &collapsed.vanished), faults })
     }
-
-    /// Suggests a flag, if none was given.
-    pub(super) fn suggestion(&self, program: &Program, stats: &Stats) -> Option<String> {
-        let is_open = self.collapsed.is_none() && self.requested == CollapseUse::Off;
-        (is_open && stats.distinct >= SUGGEST_FROM).then(|| suggestion(program)).flatten()
-    }
-}
-
-/// Suggests the flag that would make the search smaller.
-fn suggestion(program: &Program) -> Option<String> {
-    let (flag, collapsed) =
-        [(CollapseUse::Duplicates, Collapse::Duplicates), (CollapseUse::Drops, Collapse::Drops)]
-            .into_iter()
-            .find_map(|(flag, candidate)| Some((flag_value(&flag), collapse(program, candidate).ok()?)))?;
-    (!never_fire(program, &collapsed.vanished)).then(|| {
-        let rules = names(program, &collapsed.vanished);
-        format!("steps of {rules} need not be explored: `--collapse {flag}` would make the search smaller")
-    })
 }
 
 /// Whether all of these rules have the bound 0.
 fn never_fire(program: &Program, rules: &[RuleId]) -> bool {
     rules.iter().all(|rule| program.never_fires(*rule))
-}
-
-fn no_effect(what: &str) -> String {
-    format!(
-        "`--collapse {what}` has no effect: no rule only {what} packets, or a bound prevents it from firing"
-    )
 }
 
 /// Before each step that removes a packet, adds a step that duplicates it, so that a copy stays in flight. `rules` has
@@ -189,8 +158,6 @@ fn copy_first(copy: RuleId, rules: &[(RuleId, Vec<usize>)], run: &mut Run) {
     run.choices = choices;
 }
 
-fn names(program: &Program, rules: &[RuleId]) -> String {
-    let names: Vec<String> =
-        rules.iter().map(|rule| format!("`{}`", program.network.rules[*rule].name)).collect();
-    names.join(" and ")
+fn names(program: &Program, rules: &[RuleId]) -> Vec<String> {
+    rules.iter().map(|rule| program.network.rules[*rule].name.to_string()).collect()
 }

@@ -1,9 +1,9 @@
 //! Symmetry reduction (`--symmetry`): treats worlds that differ only by swapping interchangeable nodes as one.
 
 use super::SUGGEST_FROM;
-use crate::check::prepare::assert_verified;
-use crate::numbers::grouped;
-use crate::options::{CheckOptions, SymmetryUse};
+use crate::check::request::{Groups, Wanted};
+use crate::internal::assert_verified;
+use crate::notes::{Note, Swapped};
 use std::sync::Arc;
 use verdi_core::reduce::{self, Group, Symmetry};
 use verdi_core::{KindId, Program};
@@ -35,7 +35,7 @@ pub(in crate::check) fn worthwhile(groups: &[Group]) -> Vec<Vec<u32>> {
 fn choose(
     program: &Program,
     symmetry: Symmetry,
-    options: &CheckOptions,
+    wanted: Wanted,
     plan: &Plan,
     pairs_pay: bool,
 ) -> (Vec<Group>, Vec<Group>) {
@@ -44,7 +44,7 @@ fn choose(
         true => symmetry.into_all_groups(program),
         false => symmetry.groups,
     };
-    if options.symmetry == SymmetryUse::Auto {
+    if wanted.symmetry == Groups::All {
         return (all(symmetry), Vec::new());
     }
     // Nothing else is used that changes a verdict or takes longer.
@@ -52,7 +52,7 @@ fn choose(
     let is_safe = |group: &Group| is_declared(group) || group.provisos.is_empty();
     let whole: Vec<Group> = symmetry.groups.iter().filter(|group| is_safe(group)).cloned().collect();
     match is_worthwhile(sizes(&whole)) {
-        true if options.reduce => (whole, Vec::new()),
+        true if wanted.symmetry == Groups::Worthwhile => (whole, Vec::new()),
         _ if has_declared => (whole.into_iter().filter(is_declared).collect(), Vec::new()),
         false if pairs_pay || is_worthwhile(symmetry.sizes_max()) => {
             (Vec::new(), all(symmetry).into_iter().filter(is_safe).collect())
@@ -77,11 +77,10 @@ pub(super) struct SymmetryReduction {
 
 impl SymmetryReduction {
     /// Lowering has checked that the kinds declared `symmetric` are. `takes_out_dead`: whether the search may take dead packets out of flight.
-    pub(super) fn of(program: &Program, options: &CheckOptions, plan: &Plan, takes_out_dead: bool) -> Self {
-        let is_off = options.symmetry == SymmetryUse::Off;
+    pub(super) fn of(program: &Program, wanted: Wanted, plan: &Plan, takes_out_dead: bool) -> Self {
+        let is_off = wanted.symmetry == Groups::None;
         let none = Self { is_planned: plan.uses(Feature::Symmetry), is_off, ..Self::default() };
-        let is_wanted =
-            options.reduce || options.symmetry == SymmetryUse::Auto || !program.symmetric.is_empty();
+        let is_wanted = wanted.asks_for_symmetry() || !program.symmetric.is_empty();
         // Two nodes pay where worlds are not packed into words anyway.
         let has_pair = program.kinds.values().any(|kind| kind.nodes.len() > 1);
         let pairs_pay = takes_out_dead || has_pair && program.calls.is_some();
@@ -90,7 +89,7 @@ impl SymmetryReduction {
             return none;
         }
         let of = |program: &Program, symmetry: Symmetry| {
-            let (used, automatic) = choose(program, symmetry, options, plan, pairs_pay);
+            let (used, automatic) = choose(program, symmetry, wanted, plan, pairs_pay);
             Self { used, automatic, ..none.clone() }
         };
         let symmetry = reduce::symmetry(program);
@@ -139,50 +138,43 @@ impl SymmetryReduction {
     }
 
     /// Notes about the kinds that were used.
-    pub(super) fn notes(&self, program: &Program, stats: &Stats) -> Vec<String> {
+    pub(super) fn notes(&self, program: &Program, stats: &Stats) -> Vec<Note> {
         let mut notes = Vec::new();
         if !self.used.is_empty() {
-            let of = describe(program, &self.used);
-            notes.push(format!("worlds that differ only by swapping {of} are counted as one"));
-            let proviso =
-                "properties were tested for runtime errors in several orders of these nodes, not in all";
-            notes.extend(self.has_provisos().then(|| proviso.to_owned()));
+            notes.push(Note::CountedAsOne(swapped(program, &self.used)));
+            notes.extend(self.has_provisos().then_some(Note::FaultsTestedInSomeOrders));
         } else if !self.is_planned && !self.is_off && !program.symmetric.is_empty() {
-            notes.push("`symmetric` has no effect on this search: every world is counted".to_owned());
+            notes.push(Note::SymmetricHasNoEffect);
         }
         if stats.omitted > 0 {
-            let (visited, of) = (grouped(stats.distinct - stats.omitted), describe(program, &self.automatic));
-            notes.push(format!(
-                "{visited} of these worlds were visited: the others differ only by swapping {of}"
-            ));
+            notes.push(Note::VisitedSome {
+                visited: stats.distinct - stats.omitted,
+                swapped: swapped(program, &self.automatic),
+            });
         }
         notes
     }
 
     /// Suggests a clause for kinds that could be used.
-    pub(super) fn suggestion(&self, program: &Program, stats: &Stats) -> Option<String> {
+    pub(super) fn suggestion(&self, program: &Program, stats: &Stats) -> Option<Note> {
         if !self.is_planned || stats.omitted > 0 || stats.sets > 0 || stats.distinct < SUGGEST_FROM {
             return None;
         }
         let mut others = reduce::symmetry(program).suggestion(program);
         others.retain(|kind| self.used.iter().all(|group| group.kind != *kind));
-        let first = &program.kinds[*others.first()?].name;
-        Some(format!(
-            "the nodes of {} are interchangeable: `symmetric {first}` in the check would make the search smaller",
-            names(program, others.iter().copied())
-        ))
+        (!others.is_empty()).then(|| Note::CouldBeSymmetric { kinds: names(program, others.into_iter()) })
     }
 }
 
-fn names(program: &Program, kinds: impl Iterator<Item = KindId>) -> String {
-    kinds.map(|kind| format!("`{}`", program.kinds[kind].name)).collect::<Vec<_>>().join(", ")
+fn names(program: &Program, kinds: impl Iterator<Item = KindId>) -> Vec<String> {
+    kinds.map(|kind| program.kinds[kind].name.to_string()).collect()
 }
 
-/// The nodes of some groups in words: "`Server` nodes other than `Server[0]`".
-fn describe(program: &Program, groups: &[Group]) -> String {
+fn swapped(program: &Program, groups: &[Group]) -> Swapped {
     let of_kinds = groups.iter().flat_map(|group| &program.kinds[group.kind].nodes).map(|node| node.as_u32());
     let named = of_kinds.filter(|node| !groups.iter().any(|group| group.nodes.contains(node)));
-    let named: Vec<String> = named.map(|node| format!("`{}`", program.node_name(node))).collect();
-    let but = if named.is_empty() { String::new() } else { format!(" other than {}", named.join(", ")) };
-    format!("{} nodes{but}", names(program, groups.iter().map(|group| group.kind)))
+    Swapped {
+        kinds: names(program, groups.iter().map(|group| group.kind)),
+        except: named.map(|node| program.node_name(node).to_string()).collect(),
+    }
 }

@@ -1,8 +1,8 @@
 //! Invariants that a refinement carries over: if one holds in every world of the subject, it holds for the lifted
 //! worlds.
 
-use crate::check::search::explore_options;
-use crate::options::CheckOptions;
+use crate::notes::Note;
+use crate::results::Limit;
 use smol_str::SmolStr;
 use std::sync::Arc;
 use verdi_core::{Expect, reduce::reads_packets};
@@ -19,32 +19,29 @@ pub(super) fn invariants(
     refinement: &Refinement,
     name: &str,
     network: &str,
-    (refined, limits): (&Stats, &[String]),
-    options: &CheckOptions,
+    (refined, limits): (&Stats, &[Limit]),
+    base: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
-) -> (Vec<(SmolStr, String)>, Option<String>) {
+) -> (Vec<(SmolStr, String)>, Option<Note>) {
     let Some(program) = &refinement.with_invariants else { return (Vec::new(), None) };
     // The history of inputs and outputs is not part of the lifted world.
     if program.notes_events() {
         return (Vec::new(), None);
     }
     let program = Arc::new(program.clone());
-    let general = explore_options(options);
-    let most =
-        general.worlds_max.unwrap_or(u64::MAX).min(u64::try_from(refined.distinct).unwrap_or(u64::MAX));
-    let options = Options { search: Order::BreadthFirst, worlds_max: Some(most), count_all: true, ..general };
+    let most = base.worlds_max.unwrap_or(u64::MAX).min(u64::try_from(refined.distinct).unwrap_or(u64::MAX));
+    let options =
+        Options { search: Order::BreadthFirst, worlds_max: Some(most), count_all: true, ..base.clone() };
     let outcome = verdi_search::fast(&program, &options, progress);
     let (of, under) = (&refinement.subject.name, &refinement.network);
     if !matches!(&outcome.coverage, Coverage::Complete(limits) if limits.none()) {
-        let note = format!(
-            "{of} under {under} has more than {most} worlds without bounds, so nothing follows from the refinement: \
-             its invariants were checked in the lifted worlds"
-        );
+        let note =
+            Note::SubjectTooLarge { subject: of.to_string(), network: under.to_string(), worlds: most };
         return (Vec::new(), (outcome.coverage == Coverage::Stopped(StopReason::Worlds)).then_some(note));
     }
     let within = match limits {
         [] => String::new(),
-        limits => format!("{}; ", limits.join(", ")),
+        limits => format!("{}; ", Limit::list(limits)),
     };
     let reason = format!(
         "by refinement: {name} under {network} refines {of} under {under} ({within}{} worlds), and it holds in all {} \

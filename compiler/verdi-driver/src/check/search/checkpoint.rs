@@ -1,8 +1,8 @@
 //! `--checkpoint` and `--resume`: searches that are saved to a file and resumed from it.
 
-use crate::options::{CheckOptions, quote};
+use crate::check::request::{Request, Storage};
+use crate::notes::Note;
 use anyhow::{anyhow, bail};
-use std::path::Path;
 use verdi_core::Program;
 use verdi_explore::{CheckpointError, Checkpoints, Options, digest};
 
@@ -10,12 +10,12 @@ use verdi_explore::{CheckpointError, Checkpoints, Options, digest};
 ///
 /// # Errors
 /// The command has several checks, or the file is in the way.
-pub(crate) fn validate(options: &CheckOptions, checks: usize) -> anyhow::Result<()> {
-    if options.checkpoint.is_none() && options.resume.is_none() {
+pub(super) fn validate(storage: &Storage, checks: usize) -> anyhow::Result<()> {
+    if !storage.has_checkpoint() {
         return Ok(());
     }
     if let Some(file) =
-        options.checkpoint.as_ref().filter(|file| options.hosts.is_none() && !Checkpoints::may_save_to(file))
+        storage.save_to.as_ref().filter(|file| storage.hosts.is_none() && !Checkpoints::may_save_to(file))
     {
         bail!(
             "`{}` exists and is not a checkpoint: give `--checkpoint` another name, or remove the file",
@@ -36,50 +36,17 @@ pub(crate) fn validate(options: &CheckOptions, checks: usize) -> anyhow::Result<
 /// # Errors
 /// The file to resume from cannot be used.
 pub(super) fn open(
-    options: &CheckOptions,
-    explore_with: &Options,
+    request: &Request,
+    options: &Options,
     check: &str,
     network: &str,
     program: &Program,
 ) -> anyhow::Result<Checkpoints> {
     // Machines that share a search save it in files of their own.
-    if options.checkpoint.is_none() && options.resume.is_none() || options.hosts.is_some() {
+    if !request.storage.has_checkpoint() || request.storage.hosts.is_some() {
         return Ok(Checkpoints::new(Vec::new()));
     }
-    // Every option is listed, so that a new one cannot be forgotten. Those that are ignored do not change the search, or are
-    // part of the program.
-    let CheckOptions {
-        check: _,
-        generic: _,
-        under: _,
-        bounds,
-        clocks: _,
-        tests: _,
-        engine: _,
-        workers: _,
-        hosts: _,
-        search: _,
-        seed: _,
-        runs: _,
-        steps: _,
-        count_all,
-        reduce: _,
-        symmetry: _,
-        collapse: _,
-        por: _,
-        symbolic: _,
-        depth,
-        worlds_max: _,
-        memory: _,
-        disk: _,
-        time: _,
-        until: _,
-        checkpoint: _,
-        checkpoint_every: _,
-        resume: _,
-        coverage: _,
-        layer: _,
-    } = options;
+    let Request { storage, bounds, depth, .. } = request;
     let bounds: Vec<String> = bounds.iter().map(ToString::to_string).collect();
     let depth = depth.map_or_else(|| "as the check says".to_owned(), |most| most.to_string());
     let marks = [
@@ -89,38 +56,32 @@ pub(super) fn open(
         ("list of bounds", if bounds.is_empty() { "as the check says".to_owned() } else { bounds.join(" ") }),
         ("depth", depth),
         ("program", digest(&program.to_string())),
-        ("symmetry", format!("{:?}", explore_with.symmetric)),
+        ("symmetry", format!("{:?}", options.symmetric)),
         // Version 0.1.0 had partial-order reduction. A search that used it cannot go on.
         ("--por", "off".to_owned()),
-        ("--count-all", if *count_all { "on" } else { "off" }.to_owned()),
+        ("--count-all", if options.count_all { "on" } else { "off" }.to_owned()),
     ];
     let mut checkpoints = Checkpoints::new(marks.map(|(what, value)| (what.to_owned(), value)).to_vec());
-    if let Some(file) = &options.checkpoint {
-        checkpoints = checkpoints.save_to(file, options.checkpoint_every);
+    if let Some(file) = &storage.save_to {
+        checkpoints = checkpoints.save_to(file, storage.save_every);
     }
-    match &options.resume {
-        Some(file) => checkpoints.resume(file).map_err(|why| cannot_resume(options, &why)),
+    match &storage.resume_from {
+        Some(file) => checkpoints.resume(file).map_err(|why| cannot_resume(storage, &why)),
         None => Ok(checkpoints),
     }
 }
 
 /// The error for a file that a search cannot be resumed from.
-pub(super) fn cannot_resume(options: &CheckOptions, why: &CheckpointError) -> anyhow::Error {
-    let file = options.resume.as_deref().unwrap_or_else(|| "".as_ref());
+pub(super) fn cannot_resume(storage: &Storage, why: &CheckpointError) -> anyhow::Error {
+    let file = storage.resume_from.as_deref().unwrap_or_else(|| "".as_ref());
     anyhow!("cannot resume from `{}`: {why}", file.display())
 }
 
 /// A note on how to resume a search that was stopped early, or on why it was not saved.
-pub(super) fn note(options: &CheckOptions, checkpoints: &Checkpoints, is_stopped: bool) -> Option<String> {
-    let file = options.checkpoint.as_ref()?;
-    if let Some(error) = checkpoints.failure() {
-        let file = quote(&file.display().to_string());
-        return Some(format!("the last checkpoint could not be written to {file}: {error}"));
+pub(super) fn note(storage: &Storage, checkpoints: &Checkpoints, is_stopped: bool) -> Option<Note> {
+    let file = storage.save_to.clone()?;
+    match checkpoints.failure() {
+        Some(error) => Some(Note::CheckpointFailed { file, error: error.to_string() }),
+        None => (is_stopped && checkpoints.written()).then_some(Note::Resumable(file)),
     }
-    (is_stopped && checkpoints.written()).then(|| resume_note(file))
-}
-
-/// How to continue a search that was saved to a file.
-pub(super) fn resume_note(file: &Path) -> String {
-    format!("`--resume {}` continues this search", quote(&file.display().to_string()))
 }

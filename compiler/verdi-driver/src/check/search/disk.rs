@@ -1,11 +1,11 @@
 //! `--disk`: searches that continue on disk when the memory is full.
 
-use crate::memory::show_size;
-use crate::numbers::grouped;
-use crate::options::CheckOptions;
+use crate::check::request::Request;
+use crate::numbers::show_size;
 use anyhow::{anyhow, bail};
+use std::path::Path;
 use std::sync::Arc;
-use verdi_explore::{DiskFolder, Stats};
+use verdi_explore::DiskFolder;
 
 /// The least memory: the buffers for reading and writing need about as much.
 const MEMORY_MIN: u64 = 4 << 20;
@@ -14,11 +14,10 @@ const MEMORY_MIN: u64 = 4 << 20;
 ///
 /// # Errors
 /// There is not.
-pub(crate) fn validate(options: &CheckOptions) -> anyhow::Result<()> {
-    if options.disk.is_none() {
-        return Ok(());
-    }
-    if let Some(memory) = options.memory.filter(|memory| *memory < MEMORY_MIN) {
+pub(super) fn validate(request: &Request) -> anyhow::Result<()> {
+    if request.storage.disk.is_some()
+        && let Some(memory) = request.base.memory_max.filter(|memory| *memory < MEMORY_MIN)
+    {
         bail!(
             "`--memory {}` is too little: `--disk` needs at least {}",
             show_size(memory),
@@ -32,15 +31,8 @@ pub(crate) fn validate(options: &CheckOptions) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// The folder cannot be used.
-pub(super) fn open(options: &CheckOptions) -> anyhow::Result<Option<Arc<DiskFolder>>> {
-    let Some(path) = &options.disk else { return Ok(None) };
+pub(super) fn open(path: &Path) -> anyhow::Result<Arc<DiskFolder>> {
     let folder = DiskFolder::open(path)
         .map_err(|why| anyhow!("`{}` cannot be used for `--disk`: {why}", path.display()))?;
-    Ok(Some(Arc::new(folder)))
-}
-
-/// A note about the number of worlds on disk.
-pub(super) fn note(stats: &Stats) -> Option<String> {
-    let worlds = grouped(stats.on_disk);
-    (stats.on_disk > 0).then(|| format!("the memory was full: {worlds} of the worlds were stored on disk"))
+    Ok(Arc::new(folder))
 }

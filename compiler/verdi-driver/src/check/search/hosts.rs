@@ -1,7 +1,8 @@
 //! `--hosts`: searches that several machines share.
 
-use super::checkpoint::resume_note;
-use crate::options::CheckOptions;
+use crate::check::request::Storage;
+use crate::notes::Note;
+use std::path::Path;
 use std::sync::Arc;
 use verdi_cluster::{Hosts, Saves, Searched};
 use verdi_core::Program;
@@ -11,38 +12,39 @@ use verdi_explore::{Go, Options, Outcome, SHARED_FROM, Stats};
 ///
 /// # Errors
 /// It is wrong.
-pub(crate) fn validate(options: &CheckOptions) -> anyhow::Result<()> {
-    let Some(file) = &options.hosts else { return Ok(()) };
-    Hosts::read(file).map(drop)
+pub(super) fn validate(storage: &Storage) -> anyhow::Result<()> {
+    storage.hosts.as_deref().map_or(Ok(()), |file| Hosts::read(file).map(drop))
 }
 
-/// Searches a program with the workers, if they were given. Also returns notes for the reader.
+/// Searches a program with the workers that a file lists. Also returns notes for the reader.
 ///
 /// # Errors
 /// The workers cannot be used.
-pub(super) fn search(
+pub(super) fn share(
+    hosts: &Path,
+    storage: &Storage,
     title: &str,
     program: &Arc<Program>,
-    options: &CheckOptions,
-    explore_with: &Options,
+    options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
-) -> anyhow::Result<Option<(Outcome, Vec<String>)>> {
-    let Some(file) = &options.hosts else { return Ok(None) };
-    let explore_with = Options { large_from: SHARED_FROM, ..explore_with.clone() };
-    let saves = match (&options.resume, &options.checkpoint) {
+) -> anyhow::Result<(Outcome, Vec<Note>)> {
+    let options = Options { large_from: SHARED_FROM, ..options.clone() };
+    let saves = match (&storage.resume_from, &storage.save_to) {
         (Some(base), _) => Saves::From(base),
         (None, Some(base)) => Saves::To(base),
         (None, None) => Saves::Temporary,
     };
-    let Searched { outcome, mut notes, is_saved } = verdi_cluster::search(
-        &Hosts::read(file)?,
+    let Searched { outcome, incidents, is_saved } = verdi_cluster::search(
+        &Hosts::read(hosts)?,
         title,
         program,
-        &explore_with,
-        (saves, options.checkpoint_every),
+        &options,
+        (saves, storage.save_every),
         progress,
     )?;
-    let file = options.resume.as_ref().or(options.checkpoint.as_ref());
-    notes.extend(file.filter(|_| is_saved).map(|file| resume_note(file)));
-    Ok(Some((outcome, notes)))
+    let saved = storage.resume_from.as_ref().or(storage.save_to.as_ref()).filter(|_| is_saved);
+    Ok((
+        outcome,
+        incidents.into_iter().map(Note::Workers).chain(saved.cloned().map(Note::Resumable)).collect(),
+    ))
 }

@@ -1,11 +1,10 @@
 //! Decides liveness properties, after the search for all others.
 
-use crate::check::budget::within_limits;
 use crate::check::rules::fires;
-use crate::options::CheckOptions;
+use crate::notes::Note;
+use crate::options::EngineKind;
 use crate::trace::{is_ignored, list};
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 use verdi_core::{Fairness, Fire, Program, PropertyId, PropertyKind};
 use verdi_explore::{
     Answer, Coverage, FairRules, Go, Lasso, LivenessOutcome, Options, Outcome, Stats, StopReason, Unknown,
@@ -15,13 +14,13 @@ use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model};
 
 /// Adds the answers for liveness properties to an outcome. Returns notes for the reader of the verdicts.
-pub(super) fn check(
+pub(super) fn decide(
     program: &Arc<Program>,
-    options: &CheckOptions,
-    (explore_with, interrupted): (&Options, Option<Arc<AtomicBool>>),
+    engine: EngineKind,
+    options: &Options,
     outcome: &mut Outcome,
     progress: &mut dyn FnMut(&Stats) -> Go,
-) -> Vec<String> {
+) -> Vec<Note> {
     let live = program.properties.iter().filter(|(_, property)| property.kind.is_live());
     let live: Vec<PropertyId> = live.map(|(id, _)| id).collect();
     if live.is_empty() {
@@ -31,25 +30,25 @@ pub(super) fn check(
         for id in live {
             outcome.answers[id.as_u32() as usize] = Answer::Unknown(Unknown::Stopped(reason));
         }
-        let note = "liveness is decided after the search: with `--max-worlds 100000`, a violation is looked for in the first worlds";
-        return vec![note.to_owned()];
+        return vec![Note::LivenessNotBegun];
     }
     let assumed: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
     let fairness = FairRules { assumed: &assumed, less: &fairness_without_inputs(program) };
     let worlds = outcome.stats.visited();
-    let search = || verdi_search::liveness(program, options.engine, fairness, worlds, explore_with, progress);
-    let result = within_limits(explore_with, interrupted, search).unwrap_or_else(|reason| LivenessOutcome {
-        answers: live.iter().map(|id| (*id, Answer::Unknown(Unknown::Stopped(reason)))).collect(),
-        with_less_fairness: Vec::new(),
-        vacuous: Vec::new(),
-        fault: None,
-        stopped: Some(reason),
-        stats: Stats::default(),
-    });
+    let search = || verdi_search::liveness(program, engine, fairness, worlds, options, progress);
+    let result =
+        options.budget.spend(search).map_err(StopReason::from).unwrap_or_else(|reason| LivenessOutcome {
+            answers: live.iter().map(|id| (*id, Answer::Unknown(Unknown::Stopped(reason)))).collect(),
+            with_less_fairness: Vec::new(),
+            vacuous: Vec::new(),
+            fault: None,
+            stopped: Some(reason),
+            stats: Stats::default(),
+        });
     let of_inputs = input_fairness_notes(program, &result);
     let mut notes = merge(program, outcome, result);
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
-    if answers.any(is_stopped) && !matches!(outcome.coverage, Coverage::Stopped(_)) {
+    if answers.any(is_stopped) && !outcome.is_stopped() {
         notes.extend(crate::check::size::bounds_note(program));
     }
     notes.extend(of_inputs);
@@ -72,15 +71,12 @@ fn fairness_without_inputs(program: &Program) -> Vec<Fairness> {
 }
 
 /// A note for each property that holds only because clients send inputs.
-fn input_fairness_notes(program: &Arc<Program>, result: &LivenessOutcome) -> Vec<String> {
+fn input_fairness_notes(program: &Arc<Program>, result: &LivenessOutcome) -> Vec<Note> {
     let machine = Machine::new(Interp::new(Arc::clone(program)));
-    let note = |(id, lasso): &(PropertyId, Lasso)| {
-        format!(
-            "`{}` depends on the fairness of inputs under `{}`: it fails if clients may stop sending {}",
-            program.properties[*id].name,
-            program.network.name,
-            missing_inputs(&machine, lasso).unwrap_or_else(|| "them".to_owned())
-        )
+    let note = |(id, lasso): &(PropertyId, Lasso)| Note::NeedsFairInputs {
+        property: program.properties[*id].name.to_string(),
+        network: program.network.name.to_string(),
+        inputs: missing_inputs(&machine, lasso),
     };
     result.with_less_fairness.iter().map(note).collect()
 }
@@ -103,7 +99,7 @@ fn missing_inputs(machine: &Machine, lasso: &Lasso) -> Option<String> {
 }
 
 /// Adds the result of a liveness search to the outcome. Returns a note for each `~>` whose left side is never true.
-fn merge(program: &Program, outcome: &mut Outcome, result: LivenessOutcome) -> Vec<String> {
+fn merge(program: &Program, outcome: &mut Outcome, result: LivenessOutcome) -> Vec<Note> {
     outcome.stats.elapsed += result.stats.elapsed;
     for (id, answer) in result.answers {
         outcome.answers[id.as_u32() as usize] = answer;
@@ -118,9 +114,9 @@ fn merge(program: &Program, outcome: &mut Outcome, result: LivenessOutcome) -> V
             };
         }
     }
-    let vacuous = result.vacuous.into_iter().map(|id| {
-        let name = &program.properties[id].name;
-        format!("`{name}` claims nothing: the left side of its `~>` is true in no world")
-    });
-    vacuous.collect()
+    result
+        .vacuous
+        .into_iter()
+        .map(|id| Note::Vacuous { property: program.properties[id].name.to_string() })
+        .collect()
 }

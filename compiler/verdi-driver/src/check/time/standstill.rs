@@ -2,6 +2,7 @@
 
 use crate::check::rules::fires;
 use crate::check::verdict::bound_text;
+use crate::notes::Note;
 use crate::trace::list;
 use indexmap::IndexMap;
 use verdi_core::{Clocks, Fire, Program};
@@ -12,31 +13,24 @@ use verdi_machine::{Choice, Fired, Machine, Model, World};
 const WORLDS_MAX: usize = 500;
 
 /// Notes on what can stop time in a search that has visited every world.
-pub(in crate::check) fn notes(machine: &Machine, coverage: &Coverage) -> Vec<String> {
+pub(in crate::check) fn notes(machine: &Machine, coverage: &Coverage) -> Vec<Note> {
     let program = machine.program();
     let (Some(clocks), Coverage::Complete(limits)) = (&program.clocks, coverage) else { return Vec::new() };
     let mut notes = bounds(program, clocks, limits);
     if notes.is_empty() && clocks.late.is_some() && !limits.depth {
-        notes.extend(endless_instant(machine).map(|steps| {
-            let steps = list(program, &steps);
-            format!("in some runs time stops for ever, because a step is due again and again: {steps}")
-        }));
+        notes.extend(endless_instant(machine).map(|steps| Note::TimeStops { steps: list(program, &steps) }));
     }
     notes
 }
 
 /// A note for each bound that has held back a step which time waits for.
-fn bounds(program: &Program, clocks: &Clocks, limits: &Limits) -> Vec<String> {
+fn bounds(program: &Program, clocks: &Clocks, limits: &Limits) -> Vec<Note> {
     let notes = limits.held_back.iter().map(|at| &program.bounds[*at]).filter_map(|bound| {
         let late =
             clocks.late.is_some() && fires(program, bound.rule, |it| matches!(it, Fire::Timeout { .. }));
         let delay = clocks.delay.is_some() && fires(program, bound.rule, |it| matches!(it, Fire::Deliver(_)));
-        let (limit, bound) =
-            (late.then_some("late").or(delay.then_some("delay"))?, bound_text(program, bound));
-        Some(format!(
-            "`bound {bound}` can stop time, because `{limit}` waits for the step that it forbids: \
-             use `reaches` to confirm that the check gets far enough"
-        ))
+        let limit = late.then_some("late").or(delay.then_some("delay"))?;
+        Some(Note::BoundStopsTime { bound: bound_text(program, bound), limit })
     });
     notes.collect()
 }

@@ -4,10 +4,10 @@ use super::Problem;
 use super::steps::Steps;
 use crate::histories::calls::RecordedCall;
 use crate::histories::report::{Candidate, Counterexample, Lane, OrderedOperation};
-use crate::histories::watchdog::Stopped;
 use std::sync::Arc;
 use verdi_core::{FieldId, show};
 use verdi_explore::DeadEnd;
+use verdi_machine::Exhausted;
 use verdi_machine::NodeState;
 
 /// The most operations of an order, and of a history, that are shown.
@@ -21,13 +21,13 @@ pub(super) fn counterexample(
     part: &[usize],
     steps: &Steps,
     stuck: &DeadEnd,
-) -> Result<Counterexample, Stopped> {
+) -> Result<Counterexample, Exhausted> {
     let calls = &problem.calls.all;
     let (ordered, blocked) = (steps.calls_of(part, &stuck.order), steps.calls_of(part, &[stuck.blocked])[0]);
     let mut order = Vec::new();
     let mut state = problem.machine.initial();
     for (place, &call) in (1..).zip(&ordered) {
-        problem.budget.check()?;
+        problem.meter.check()?;
         #[expect(clippy::expect_used, reason = "handlers are deterministic")]
         let applied = problem
             .machine

@@ -6,7 +6,6 @@ use super::states::{INITIAL, States};
 use super::steps::{Steps, runs};
 use crate::histories::answer::Answer;
 use crate::histories::calls::RecordedCall;
-use crate::histories::watchdog::Stopped;
 use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -14,6 +13,7 @@ use std::sync::Arc;
 use verdi_core::reduce::{Outcome, StateChange, distinguishes_callers, outcomes};
 use verdi_core::{FaultKind, Program, Value};
 use verdi_explore::{Call, Effect, Specification};
+use verdi_machine::Exhausted;
 use verdi_machine::{NodeState, Sequential};
 
 /// A cache is emptied when it has so many results.
@@ -66,7 +66,7 @@ impl<'a> Oracle<'a> {
         part: &'a [usize],
         analysis: &Analysis,
         single: &BTreeSet<usize>,
-    ) -> Result<(Self, Steps), Stopped> {
+    ) -> Result<(Self, Steps), Exhausted> {
         let mut oracle = Self {
             problem,
             part,
@@ -101,11 +101,11 @@ impl<'a> Oracle<'a> {
     }
 
     /// The operation of each call.
-    fn classify(&mut self, analysis: &Analysis) -> Result<Vec<u32>, Stopped> {
+    fn classify(&mut self, analysis: &Analysis) -> Result<Vec<u32>, Exhausted> {
         let mut known = BTreeMap::new();
         let mut operations = Vec::with_capacity(self.part.len());
         for at in 0..self.part.len() {
-            self.problem.budget.check()?;
+            self.problem.meter.check()?;
             let call = self.call(at);
             let is_chained = call.follows || at + 1 < self.part.len() && self.call(at + 1).follows;
             let caller = if analysis.distinguishes_callers { call.caller } else { 0 };
@@ -157,7 +157,7 @@ impl<'a> Oracle<'a> {
         let first = self.states.get(before);
         let mut state = Arc::clone(&first);
         for at in calls.clone() {
-            self.problem.budget.check().ok()?;
+            self.problem.meter.check().ok()?;
             let reached = &mut self.operations[operation as usize].reached;
             *reached = at.max(*reached);
             state = self.after(state, self.call(at))?;

@@ -3,10 +3,10 @@
 
 use super::Problem;
 use crate::histories::report::HistoryVerdict;
-use crate::histories::watchdog::Stopped;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use verdi_core::Value;
+use verdi_machine::Exhausted;
 
 /// What the machine answered to the calls of an input whose answers are not recorded.
 #[derive(Default)]
@@ -35,7 +35,7 @@ impl Problem<'_> {
         part: &[usize],
         order: &[usize],
         unrecorded: &mut BTreeMap<u32, Answers>,
-    ) -> Result<HistoryVerdict, Stopped> {
+    ) -> Result<HistoryVerdict, Exhausted> {
         Ok(if self.is_in_time(part, order) && self.has_answers(order, unrecorded)? {
             HistoryVerdict::Linearizable
         } else {
@@ -65,10 +65,14 @@ impl Problem<'_> {
     }
 
     /// Whether the machine gives the recorded answers in an order.
-    fn has_answers(self, order: &[usize], unrecorded: &mut BTreeMap<u32, Answers>) -> Result<bool, Stopped> {
+    fn has_answers(
+        self,
+        order: &[usize],
+        unrecorded: &mut BTreeMap<u32, Answers>,
+    ) -> Result<bool, Exhausted> {
         let mut state = self.machine.initial();
         for call in order.iter().map(|call| &self.calls.all[*call]) {
-            self.budget.check()?;
+            self.meter.check()?;
             let answers = call.is_unrecorded.then(|| unrecorded.entry(call.input.tag()).or_default());
             let before =
                 answers.as_ref().filter(|answers| !answers.has_changed_state).map(|_| Arc::clone(&state));

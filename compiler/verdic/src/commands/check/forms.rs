@@ -2,12 +2,10 @@
 
 use crate::console::Console;
 use clap::ValueEnum;
-use std::fmt::Write;
-use verdi_diagnostics::Diagnostic;
-use verdi_driver::Session;
 use verdi_driver::commands::core_of;
 use verdi_driver::options::CheckOptions;
 use verdi_driver::report::Exit;
+use verdi_driver::{Error, Session};
 
 /// The intermediate forms of a program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -38,53 +36,45 @@ pub(super) fn print(
         console.diagnostics(&session.files, &session.diagnostics);
         return Ok(Exit::BadInput);
     }
-    match text(session, form, options)? {
+    match text(session, form, options) {
         Ok(text) => {
             console.out(&text);
             Ok(Exit::AsExpected)
         }
-        Err(diagnostics) => {
-            console.diagnostics(&session.files, &diagnostics);
+        Err(error) => {
+            console.diagnostics(&session.files, &error.into_diagnostics()?);
             Ok(Exit::BadInput)
         }
     }
 }
 
 /// A form of all files.
-fn text(
-    session: &Session,
-    form: Form,
-    options: &CheckOptions,
-) -> anyhow::Result<Result<String, Vec<Diagnostic>>> {
+fn text(session: &Session, form: Form, options: &CheckOptions) -> Result<String, Error> {
     let mut out = String::new();
     match form {
         Form::Ast => {
             for module in session.roots.iter().filter_map(|&root| session.module(root)) {
-                writeln!(out, "{module:#?}")?;
+                out += &format!("{module:#?}\n");
             }
         }
         Form::Tokens => {
             for &root in &session.roots {
                 for (name, span) in verdi_syntax::tokens(root, session.files.text(root)) {
                     let (line, column) = session.files.position(root, span.start);
-                    writeln!(out, "{line}:{column}\t{name}\t{:?}", session.files.slice(span))?;
+                    out += &format!("{line}:{column}\t{name}\t{:?}\n", session.files.slice(span));
                 }
             }
         }
-        Form::Hir => writeln!(out, "{:#?}", session.program)?,
+        Form::Hir => out += &format!("{:#?}\n", session.program),
         Form::Core | Form::Clif => {
-            let programs = match core_of(session, options)? {
-                Ok(programs) => programs,
-                Err(diagnostics) => return Ok(Err(diagnostics)),
-            };
-            for (title, program) in programs {
+            for (title, program) in core_of(session, options)? {
                 if form == Form::Clif {
-                    writeln!(out, "; check \"{title}\"\n{}", verdi_driver::print_clif(&program))?;
+                    out += &format!("; check \"{title}\"\n{}\n", verdi_driver::print_clif(&program));
                 } else {
-                    writeln!(out, "// check \"{title}\"\n{program}")?;
+                    out += &format!("// check \"{title}\"\n{program}\n");
                 }
             }
         }
     }
-    Ok(Ok(out))
+    Ok(out)
 }

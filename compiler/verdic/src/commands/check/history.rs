@@ -10,7 +10,6 @@ use verdi_driver::fs::Disk;
 use verdi_driver::histories::{
     Fail, HistoryFormat, HistoryOptions, HistoryReport, check_histories, load_machine,
 };
-use verdi_driver::memory::default_limit;
 use verdi_driver::render::{histories_exit, histories_json, histories_summary, history_text};
 use verdi_driver::report::Exit;
 
@@ -52,7 +51,7 @@ pub(super) fn run(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         files: args.histories.history.clone(),
         format: args.histories.history_format,
         fail: args.histories.history_fail,
-        memory: args.options.memory.unwrap_or_else(default_limit),
+        memory: args.options.memory,
         time: args.options.time,
     };
     let name = args.histories.machine.as_deref().unwrap_or_default();

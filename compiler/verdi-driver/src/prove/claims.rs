@@ -1,22 +1,27 @@
 //! `proves p`: from an invariant that holds in the instance of a check to one that holds for any number of nodes.
 
-use super::prepare::network_for;
-use crate::prove::{ProofReport, ProofRow, ProofVerdict, prove_claims as prove};
+use super::watch::Watch;
+use super::{ProofReport, ProofRow, ProofVerdict, prove_for_check};
+use crate::check::prepare::network_for;
+use crate::notes::Note;
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;
 use verdi_core::Program;
 use verdi_hir::hir;
+use verdi_machine::Budget;
 use verdi_prove::{SearchEnd, Timing};
 
 /// Proves the invariants that a check names with `proves`, unless its search has found a violation.
 ///
 /// # Errors
-/// See [`prove`].
-pub(super) fn prove_claims(
+/// See [`prove_for_check`].
+pub(crate) fn prove_claims(
     session: &Session,
     check: &hir::Check,
-    (network, program): (Option<hir::NetworkId>, &Program),
+    network: Option<hir::NetworkId>,
+    program: &Program,
+    budget: &Budget,
     report: &mut CheckReport,
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<()> {
@@ -28,13 +33,13 @@ pub(super) fn prove_claims(
         row.verdict != Verdict::Violated && check.proves.iter().any(|name| row.property == **name)
     };
     let wanted = |name: &str| report.rows.iter().any(|row| row.property == name && open(row));
-    let is_interrupted = reporter.stop();
+    let is_interrupted = budget.is_interrupted();
     // Proofs are about one node of each kind or more.
     let has_nodes = program.kinds.values().all(|kind| !kind.nodes.is_empty());
     let proof = match network.filter(|_| !is_interrupted && has_nodes) {
         Some(network) => {
             let timing = Timing::of_lowered(check, program);
-            prove(session, (check, &report.options), (network, timing), &wanted, reporter)?
+            prove_for_check(session, check, network, timing, &wanted, &Watch::new(budget.clone(), reporter))?
         }
         None => None,
     };
@@ -54,14 +59,9 @@ pub(super) fn prove_claims(
     }
     let Some(proof) = proof else { return Ok(()) };
     if !proof.found.is_empty() {
-        let count = proof.found.len();
-        let invariants = if count == 1 { "1 more invariant" } else { &format!("{count} more invariants") };
-        report.notes.push(format!(
-            "proofs use {invariants}, which `verdic prove {} --write` adds to the file",
-            report.file
-        ));
+        report.notes.push(Note::InvariantsFound { count: proof.found.len(), file: report.file.clone() });
     }
-    report.notes.extend(proof.basis().map(|basis| format!("proofs hold {}, {basis}", proof.scope())));
+    report.notes.extend(proof.basis().map(|basis| Note::ProofBasis { scope: proof.scope(), basis }));
     Ok(())
 }
 

@@ -4,14 +4,18 @@ mod tolerance;
 
 pub use tolerance::{Breach, Strain, Tolerance};
 
-use super::prepare::{bound_options, find_network, prepare};
-use super::proofs::prove_claims;
-use super::reductions::Reductions;
-use super::rules::fires;
-use super::search::SearchTarget;
-use super::time;
-use super::verdict::limits;
+use crate::Error;
+use crate::check::decide::decide_properties;
+use crate::check::prepare::{bound_options, find_network, prepare};
+use crate::check::reductions::Reductions;
+use crate::check::request::Request;
+use crate::check::rules::fires;
+use crate::check::search::{Search, SearchResult};
+use crate::check::verdict::limits;
+use crate::check::{row, time};
+use crate::notes::Note;
 use crate::options::{BoundFlag, CheckOptions};
+use crate::prove::prove_claims;
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict, Work};
 use crate::session::Session;
@@ -48,7 +52,7 @@ pub struct Ladder {
     /// With `clocks`: how much each property tolerates, under the check's own network.
     pub tolerances: Vec<Tolerance>,
     /// Notes for the reader of the verdicts.
-    pub notes: Vec<String>,
+    pub notes: Vec<Note>,
 }
 
 /// The name and kind of a property.
@@ -126,20 +130,21 @@ impl Cell<'_> {
     }
 }
 
-/// Searches a check under every network of the ladder. The inner error is what lowering reports about its arguments,
-/// bounds and domains, or a reduction that is not sound here.
+/// Searches a check under every network of the ladder.
 ///
 /// # Errors
-/// The folder of `--disk` cannot be used.
+/// See [`Error`].
 pub(crate) fn climb(
     session: &Session,
     check: &hir::Check,
     options: &CheckOptions,
     faults: u64,
     reporter: &mut dyn Reporter,
-) -> anyhow::Result<Result<Ladder, Vec<Diagnostic>>> {
+) -> Result<Ladder, Error> {
     // All rungs share the time of the check.
-    let options = &options.begin().for_check(check);
+    let mut request = Request::new(options, reporter).for_check(check);
+    request.base.worlds_max.get_or_insert(WORLDS_MAX);
+    let climb = Climb { session, check, options, request: &request };
     let mut ladder = Ladder {
         check: check.title.to_string(),
         system: check.subject_text.to_string(),
@@ -149,49 +154,56 @@ pub(crate) fn climb(
         bounded: Vec::new(),
         faults,
         tolerances: Vec::new(),
-        notes: Vec::new(),
+        notes: request.notes.clone(),
     };
     for network in RUNGS {
-        if reporter.stop() {
+        if request.base.budget.is_interrupted() {
             break;
         }
-        if let Err(diagnostics) = rung(session, check, options, network, &mut ladder, reporter)? {
-            return Ok(Err(diagnostics));
+        // The networks of the library are always there.
+        let Ok(id) = find_network(session, network) else { continue };
+        let models = rung_models(session, check, options, id, &mut ladder)?;
+        // The first model has the most bounds.
+        ladder
+            .bounded
+            .extend(models.first().map(|model| model.bounded.iter().map(SmolStr::to_string).collect()));
+        for model in models {
+            search_rung(climb, network, model, &mut ladder, reporter)?;
         }
     }
     ladder.drop_implicit(check.span);
-    ladder.tolerances = tolerance::measure(session, check, options, reporter)?;
-    Ok(Ok(ladder))
+    ladder.tolerances = tolerance::measure(climb, reporter)?;
+    Ok(ladder)
 }
 
-fn rung(
-    session: &Session,
-    check: &hir::Check,
-    options: &CheckOptions,
-    network: &str,
-    ladder: &mut Ladder,
-    reporter: &mut dyn Reporter,
-) -> anyhow::Result<Result<(), Vec<Diagnostic>>> {
-    // The networks of the library are always there.
-    let Ok(id) = find_network(session, network) else { return Ok(Ok(())) };
-    let models = match rung_models(session, check, options, id, ladder) {
-        Ok(models) => models,
-        Err(diagnostics) => return Ok(Err(diagnostics)),
-    };
-    // The first model has the most bounds.
-    ladder.bounded.extend(models.first().map(|model| model.bounded.iter().map(SmolStr::to_string).collect()));
-    for model in models {
-        let searched = match Reductions::of(&model.program, options, check.span) {
-            Ok(reductions) => {
-                search(session, check, options, network, (model, &reductions), ladder, reporter)?
-            }
-            Err(unsound) => Err(unsound),
-        };
-        if searched.is_err() {
-            return Ok(searched);
-        }
+/// What all searches of a ladder have in common. `options` are changed for each, to lower the check and to say how to repeat it.
+#[derive(Clone, Copy)]
+struct Climb<'a> {
+    session: &'a Session,
+    check: &'a hir::Check,
+    options: &'a CheckOptions,
+    request: &'a Request,
+}
+
+impl Climb<'_> {
+    /// Searches a program of the check.
+    fn search(
+        self,
+        program: &Arc<Program>,
+        title: &str,
+        network: &str,
+        reporter: &mut dyn Reporter,
+    ) -> Result<SearchResult, Error> {
+        let Self { check, request, .. } = self;
+        let reductions = Reductions::of(program, request, request.reductions, check.span)?;
+        decide_properties(Search { request, check, title, network }, program, &reductions, reporter)
     }
-    Ok(Ok(()))
+
+    /// A row for each property of a search.
+    fn rows(self, result: &SearchResult) -> Vec<Row> {
+        let properties = result.machine.program().properties.keys();
+        properties.map(|id| row(self.session, result, id, self.request.layer)).collect()
+    }
 }
 
 /// A check under the network of a rung, with bounds on the network's faults.
@@ -230,14 +242,12 @@ fn rung_models(
     }));
     let lowered = prepare(session, check, &lowering)?.lowered;
     let bounded = lowered.faults_bounded.into_iter().chain(timeouts).collect();
-    if has_liveness && !ladder.notes.iter().any(|note| note == LIVENESS_NOTE) {
-        ladder.notes.push(LIVENESS_NOTE.to_owned());
+    if has_liveness && !ladder.notes.contains(&Note::TimeoutsUnlimited) {
+        ladder.notes.push(Note::TimeoutsUnlimited);
     }
     let with_few_timeouts = RungModel { program: Arc::new(lowered.program), bounded, liveness_only: false };
     Ok([with_few_timeouts].into_iter().chain(with_all_timeouts).collect())
 }
-
-const LIVENESS_NOTE: &str = "timeouts are not limited for liveness properties";
 
 /// The rules without a bound that fire timers.
 fn unbounded_timeouts(program: &Program) -> Vec<SmolStr> {
@@ -258,30 +268,24 @@ fn unbounded_timeouts(program: &Program) -> Vec<SmolStr> {
 }
 
 /// Searches a model and adds the results.
-fn search(
-    session: &Session,
-    check: &hir::Check,
-    options: &CheckOptions,
+fn search_rung(
+    climb: Climb<'_>,
     network: &str,
-    (model, reductions): (RungModel, &Reductions),
+    model: RungModel,
     ladder: &mut Ladder,
     reporter: &mut dyn Reporter,
-) -> anyhow::Result<Result<(), Vec<Diagnostic>>> {
+) -> Result<(), Error> {
+    let Climb { session, check, options, request } = climb;
     let mut repeat = CheckOptions { under: Some(network.to_owned()), ..options.clone() };
     repeat.bounds.extend(model.bounded.iter().map(|rule| BoundFlag {
         rule: rule.clone(),
         limit: ladder.faults,
         per_node: false,
     }));
-    let title = format!("{} under {network}", check.title);
-    let target = SearchTarget { check, title: &title, network, worlds_max: Some(WORLDS_MAX) };
-    let result = match time::search(model.program, reductions, &target, options, reporter)? {
-        Ok(result) => result,
-        Err(errors) => return Ok(Err(errors)),
-    };
+    let result =
+        climb.search(&model.program, &format!("{} under {network}", check.title), network, reporter)?;
     let program = result.machine.program();
-    let rows = program.properties.keys().map(|id| super::row(session, &result, id, options.layer));
-    let mut rows: Vec<Row> = rows.collect();
+    let mut rows = climb.rows(&result);
     if ladder.properties.is_empty() {
         ladder.properties = rows.iter().map(key).collect();
     }
@@ -294,23 +298,16 @@ fn search(
         });
     }
     let mut report = CheckReport {
-        again: repeat.command(&ladder.file, &check.title),
-        file: ladder.file.clone(),
-        span: check.span,
-        name: ladder.check.clone(),
-        system: ladder.system.clone(),
-        network: network.to_owned(),
         rows,
         limits: limits(program, &result.outcome.coverage),
         assumptions: time::assumptions(program),
         work: Work::of(&result.outcome.stats).without_start(result.machine.program()),
-        seed: options.seed,
         notes: result.notes,
-        options: repeat,
+        ..CheckReport::new(check, &ladder.file, network, &repeat)
     };
     let mut proved = report.clone();
     let network = find_network(session, network).ok();
-    prove_claims(session, check, (network, program), &mut proved, reporter)?;
+    prove_claims(session, check, network, program, &request.base.budget, &mut proved, reporter)?;
     // `proves` is a claim about the check's own network. Under the others, what was found without a proof counts.
     for (row, proved) in report.rows.iter_mut().zip(proved.rows) {
         if proved.verdict == Verdict::Proved {
@@ -318,5 +315,5 @@ fn search(
         }
     }
     ladder.runs.push(report);
-    Ok(Ok(()))
+    Ok(())
 }

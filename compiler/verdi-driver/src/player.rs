@@ -1,9 +1,9 @@
 //! Plays the steps of tests and scripts. A step selects one firing of a rule; an expectation is evaluated in the world
 //! that the steps before it have reached.
 
-use crate::check::evidence::explain_world;
-use crate::check::prepare::assert_verified;
+use crate::check::evidence::facts;
 use crate::check::time::differ_only_in_time;
+use crate::internal::assert_verified;
 use crate::results::TestOutcome;
 use crate::session::Session;
 use crate::trace::{Builder, Layer, Trace, fault_text, list};
@@ -113,9 +113,11 @@ impl Player<'_> {
         match self.machine.holds(property, &world) {
             Ok(true) => Ok(()),
             Ok(false) => {
-                let mut details = explain_world(self.machine, &self.session.files, property, &world).details;
-                // The place is that of the step, which the report has anyway.
-                details.retain(|detail| !detail.starts_with("at "));
+                let parts = self.machine.program().properties[property].parts.len();
+                let explanation = self.machine.explain(property, &world);
+                let details = explanation
+                    .map(|it| facts(self.machine, &self.session.files, parts, &it))
+                    .unwrap_or_default();
                 Err((format!("this does not hold: {source}"), details))
             }
             Err(fault) => Err((format!("this has a runtime error: {source}"), vec![fault_text(&fault)])),

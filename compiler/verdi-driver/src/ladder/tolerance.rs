@@ -2,20 +2,16 @@
 //!
 //! More of each only adds runs, so a property that one amount breaks is broken by any greater one. The amounts are doubled, and then halved.
 
-use super::WORLDS_MAX;
+use super::Climb;
 use crate::check::prepare::{bound_options, prepare};
-use crate::check::reductions::Reductions;
-use crate::check::search::SearchTarget;
-use crate::check::{row, time};
+use crate::check::time;
 use crate::options::{BoundFlag, CheckOptions, ClocksFlag};
 use crate::reporter::Reporter;
 use crate::results::{Row, Verdict};
-use crate::session::Session;
 use crate::trace::Trace;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use verdi_core::{Ambient, Clocks, Micros, NOW, Program, PropertyKind, Rvalue, SLIP, StmtKind, is_hidden};
-use verdi_hir::hir;
 
 /// A way in which time can be hostile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -112,12 +108,8 @@ impl Tolerance {
 ///
 /// # Errors
 /// The folder of `--disk` cannot be used.
-pub(super) fn measure(
-    session: &Session,
-    check: &hir::Check,
-    options: &CheckOptions,
-    reporter: &mut dyn Reporter,
-) -> anyhow::Result<Vec<Tolerance>> {
+pub(super) fn measure(climb: Climb<'_>, reporter: &mut dyn Reporter) -> anyhow::Result<Vec<Tolerance>> {
+    let Climb { session, check, options, .. } = climb;
     let prepared = check.clocks.as_ref().and_then(|_| prepare(session, check, &bound_options(options)).ok());
     let Some((program, clocks)) =
         prepared.as_ref().and_then(|it| Some((&it.lowered.program, it.lowered.program.clocks.as_ref()?)))
@@ -134,7 +126,7 @@ pub(super) fn measure(
         .into_iter()
         .filter(|it| it.applies_to(program))
     {
-        let mut probe = Probe { session, check, options, clocks, strain, reporter, results: BTreeMap::new() };
+        let mut probe = Probe { climb, clocks, strain, reporter, results: BTreeMap::new() };
         for (id, property) in
             program.properties.iter().filter(|(id, it)| is_claimed(*id) && it.kind != PropertyKind::Reach)
         {
@@ -147,9 +139,7 @@ pub(super) fn measure(
 
 /// Searches a check with several amounts of one strain.
 struct Probe<'a> {
-    session: &'a Session,
-    check: &'a hir::Check,
-    options: &'a CheckOptions,
+    climb: Climb<'a>,
     clocks: &'a Clocks,
     strain: Strain,
     reporter: &'a mut dyn Reporter,
@@ -189,14 +179,14 @@ impl Probe<'_> {
                 steps: row.trace.as_ref().map_or(0, Trace::len),
                 again: self
                     .options_for(Some(count))
-                    .command(self.session.file_of(self.check.span), &self.check.title),
+                    .command(self.climb.session.file_of(self.climb.check.span), &self.climb.check.title),
             }),
         })
     }
 
     fn options_for(&self, count: Option<i64>) -> CheckOptions {
         let (mut options, ClocksFlag(mut given)) =
-            (self.options.clone(), self.options.clocks.unwrap_or_default());
+            (self.climb.options.clone(), self.climb.options.clocks.unwrap_or_default());
         let Some(count) = count else { return options };
         given.tick = Some(self.clocks.step);
         match self.strain {
@@ -225,19 +215,16 @@ impl Probe<'_> {
     }
 
     fn search(&mut self, options: &CheckOptions) -> anyhow::Result<Vec<Row>> {
-        let Self { session, check, .. } = *self;
-        let prepared =
-            prepare(session, check, &bound_options(options)).ok().filter(|_| !self.reporter.stop());
-        let Some(prepared) = prepared else { return Ok(Vec::new()) };
+        let Climb { session, check, request, .. } = self.climb;
+        let prepared = prepare(session, check, &bound_options(options)).ok();
+        let Some(prepared) = prepared.filter(|_| !request.base.budget.is_interrupted()) else {
+            return Ok(Vec::new());
+        };
         let program = Arc::new(prepared.lowered.program);
-        let Ok(reductions) = Reductions::of(&program, options, check.span) else { return Ok(Vec::new()) };
         let title = format!("{}: {}", check.title, time::assumptions(&program).join(", "));
-        let target =
-            SearchTarget { check, title: &title, network: &prepared.network, worlds_max: Some(WORLDS_MAX) };
-        let result = time::search(Arc::clone(&program), &reductions, &target, options, self.reporter)?;
-        let rows = result
-            .iter()
-            .flat_map(|result| program.properties.keys().map(|id| row(session, result, id, options.layer)));
-        Ok(rows.collect())
+        match self.climb.search(&program, &title, &prepared.network, self.reporter) {
+            Ok(result) => Ok(self.climb.rows(&result)),
+            Err(error) => error.into_diagnostics().map(|_| Vec::new()),
+        }
     }
 }

@@ -1,0 +1,149 @@
+//! How a search differs from the one that was requested, and what follows when it has to begin again.
+
+use super::request::{Groups, Wanted};
+use super::time::Memory;
+use crate::options::CollapseUse;
+use verdi_explore::{Asymmetry, SymbolicUse};
+
+/// One try at the search of a check. The default is the search as it was requested.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Attempt {
+    /// For how long instants are remembered, if old ones are forgotten.
+    pub(super) memory: Option<Memory>,
+    /// Whether it has the reductions of `reduce`, although nobody has asked for them.
+    pub(super) adds_reduce: bool,
+    pub(super) given_up: GivenUp,
+}
+
+/// The reductions that an attempt does without. Each includes those before it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum GivenUp {
+    #[default]
+    Nothing,
+    /// The symmetry that needs strict properties.
+    StrictProperties,
+    Symmetry,
+    AllReductions,
+}
+
+/// Why a search has to begin again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Restart {
+    /// A strict property may fault where the one of the program does not.
+    StrictPropertyFaulted,
+    /// The memory is full, and `reduce` would add a reduction.
+    OutOfMemory,
+    /// Nodes that were swapped are not interchangeable.
+    Asymmetry(Asymmetry),
+    /// A random run has found something that the reduced search has not.
+    MissedByRandomRun,
+    /// A result depends on an instant that was forgotten.
+    ForgottenInstant,
+}
+
+impl Attempt {
+    /// The attempt that follows a restart. `None` if nothing is left to try, so every sequence of restarts ends.
+    pub(super) fn after(self, restart: Restart) -> Option<Self> {
+        let give_up = |given_up: GivenUp| (given_up > self.given_up).then_some(Self { given_up, ..self });
+        match restart {
+            Restart::StrictPropertyFaulted => give_up(GivenUp::StrictProperties),
+            Restart::Asymmetry(_) => give_up(GivenUp::Symmetry),
+            Restart::MissedByRandomRun => give_up(GivenUp::AllReductions),
+            Restart::OutOfMemory if self.adds_reduce || self.given_up >= GivenUp::Symmetry => None,
+            Restart::OutOfMemory => Some(Self { adds_reduce: true, given_up: GivenUp::Nothing, ..self }),
+            // With another memory, it is another program.
+            Restart::ForgottenInstant => {
+                Some(Self { memory: Some(self.memory?.longer()?), ..Self::default() })
+            }
+        }
+    }
+
+    /// What it makes of the reductions that were requested.
+    pub(super) fn wanted(self, requested: Wanted) -> Wanted {
+        let wanted = if self.adds_reduce { requested.with_reduce() } else { requested };
+        match self.given_up {
+            GivenUp::Nothing | GivenUp::StrictProperties => wanted,
+            GivenUp::Symmetry => Wanted { symmetry: Groups::None, ..wanted },
+            GivenUp::AllReductions => {
+                Wanted { symmetry: Groups::None, collapse: CollapseUse::Off, symbolic: SymbolicUse::Never }
+            }
+        }
+    }
+
+    /// Whether it continues from the checkpoint that was given. That has the reductions that were requested.
+    pub(super) fn may_resume(self) -> bool {
+        self.given_up < GivenUp::Symmetry
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::GivenUp::{AllReductions, Nothing, StrictProperties, Symmetry};
+    use super::*;
+
+    const ASYMMETRY: Restart = Restart::Asymmetry(Asymmetry::Faults);
+
+    fn attempt(ticks: i64, adds_reduce: bool, given_up: GivenUp) -> Attempt {
+        Attempt { memory: Some(Memory { ticks, ticks_max: 9 }), adds_reduce, given_up }
+    }
+
+    #[test]
+    fn each_restart_changes_what_it_doubts() {
+        for (before, restart, after) in [
+            ((3, false, Nothing), Restart::StrictPropertyFaulted, Some((3, false, StrictProperties))),
+            ((3, false, StrictProperties), Restart::OutOfMemory, Some((3, true, Nothing))),
+            ((3, true, Nothing), Restart::OutOfMemory, None),
+            ((3, false, Symmetry), Restart::OutOfMemory, None),
+            ((3, true, Nothing), ASYMMETRY, Some((3, true, Symmetry))),
+            ((3, true, Symmetry), ASYMMETRY, None),
+            ((3, true, Symmetry), Restart::MissedByRandomRun, Some((3, true, AllReductions))),
+            ((3, true, AllReductions), Restart::ForgottenInstant, Some((4, false, Nothing))),
+            ((8, false, Nothing), Restart::ForgottenInstant, Some((9, false, Nothing))),
+            ((9, false, Nothing), Restart::ForgottenInstant, None),
+        ] {
+            let [before, after] = [Some(before), after].map(|it| it.map(|it| attempt(it.0, it.1, it.2)));
+            assert_eq!(before.and_then(|it| it.after(restart)), after, "{before:?} {restart:?}");
+        }
+    }
+
+    #[test]
+    fn every_sequence_of_restarts_ends() {
+        let restarts = [
+            Restart::StrictPropertyFaulted,
+            Restart::OutOfMemory,
+            ASYMMETRY,
+            Restart::MissedByRandomRun,
+            Restart::ForgottenInstant,
+        ];
+        let mut open = vec![attempt(0, false, Nothing)];
+        for _ in 0..100 {
+            let next: Vec<Attempt> =
+                open.drain(..).flat_map(|it| restarts.map(|restart| it.after(restart))).flatten().collect();
+            for attempt in next {
+                if !open.contains(&attempt) {
+                    open.push(attempt);
+                }
+            }
+        }
+        assert_eq!(open, []);
+    }
+
+    #[test]
+    fn symmetry_is_given_up_before_the_other_reductions() {
+        let requested = Wanted {
+            symmetry: Groups::Declared,
+            collapse: CollapseUse::Off,
+            symbolic: SymbolicUse::IfFaster,
+        };
+        let wanted = |given_up| attempt(0, true, given_up).wanted(requested);
+        assert_eq!(wanted(Nothing), requested.with_reduce());
+        assert_eq!(
+            wanted(Symmetry),
+            Wanted { symmetry: Groups::None, collapse: CollapseUse::Auto, ..requested }
+        );
+        assert_eq!(
+            (wanted(AllReductions).collapse, wanted(AllReductions).symbolic),
+            (CollapseUse::Off, SymbolicUse::Never)
+        );
+    }
+}

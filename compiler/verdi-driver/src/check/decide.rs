@@ -1,0 +1,220 @@
+//! The loop of attempts: the search of a check begins again until its result can be believed.
+
+use super::attempt::{Attempt, GivenUp, Restart};
+use super::reductions::Reductions;
+use super::request::{Groups, Method, Request};
+use super::search::{Search, SearchResult};
+use super::second_opinion;
+use super::time::{self, Memory};
+use crate::Error;
+use crate::notes::Note;
+use crate::reporter::Reporter;
+use std::sync::Arc;
+use verdi_core::{Program, Span};
+use verdi_diagnostics::Diagnostic;
+use verdi_explore::{Answer, Coverage, FaultSite, Outcome, Run};
+use verdi_interp::Interp;
+use verdi_machine::Machine;
+
+/// An attempt that had to begin again.
+struct Abandoned {
+    attempt: Attempt,
+    restart: Restart,
+    result: SearchResult,
+}
+
+/// Decides the properties of a program. `requested` are the reductions that the request means for it.
+///
+/// # Errors
+/// No memory of instants is long enough, or a file or a worker cannot be used.
+pub(crate) fn decide_properties(
+    search: Search<'_>,
+    program: &Arc<Program>,
+    requested: &Reductions,
+    reporter: &mut dyn Reporter,
+) -> Result<SearchResult, Error> {
+    let span = search.check.span;
+    let mut request = search.request.clone();
+    let mut attempt = first_attempt(program, &request, span)?;
+    let mut abandoned: Vec<Abandoned> = Vec::new();
+    loop {
+        let searched =
+            attempt.memory.map_or_else(|| Arc::clone(program), |it| Arc::new(it.applied_to(program)));
+        request.storage.resume_from.take_if(|_| !attempt.may_resume());
+        let reductions = reductions_of(attempt, &searched, &request, requested, span)?;
+        let result = Search { request: &request, ..search }.run_attempt(&searched, &reductions, reporter)?;
+        if let Some(restart) =
+            second_opinion::restart(&searched, &reductions, &request, span, &result.outcome)
+        {
+            if restart == Restart::OutOfMemory {
+                reporter.advise("the memory is full, so the search begins again with `--reduce`");
+            }
+            abandoned.push(Abandoned { attempt, restart, result });
+            attempt = attempt
+                .after(restart)
+                .unwrap_or_else(|| unreachable!("{attempt:?} has no reduction that causes {restart:?}"));
+            continue;
+        }
+        let result =
+            abandoned.drain(..).rev().fold(result, |later, earlier| earlier.followed_by(later, &request));
+        let Some(forgotten) = time::undecided(&result.machine, &result.outcome) else {
+            return Ok(if attempt.memory.is_some() { with_all_instants(result, program) } else { result });
+        };
+        let longer = attempt.after(Restart::ForgottenInstant);
+        attempt = longer.ok_or_else(|| time::needs_bound(program, span, Some(forgotten)))?;
+    }
+}
+
+/// With endless time, a search forgets instants. Random runs need not.
+fn first_attempt(program: &Program, request: &Request, span: Span) -> Result<Attempt, Error> {
+    if !time::is_endless(program) || matches!(request.method, Method::Random(_)) {
+        return Ok(Attempt::default());
+    }
+    let memory = Memory::shortest(program).ok_or_else(|| time::needs_bound(program, span, None))?;
+    Ok(Attempt { memory: Some(memory), ..Attempt::default() })
+}
+
+fn reductions_of(
+    attempt: Attempt,
+    program: &Arc<Program>,
+    request: &Request,
+    requested: &Reductions,
+    span: Span,
+) -> Result<Reductions, Vec<Diagnostic>> {
+    let wanted = attempt.wanted(request.reductions);
+    let reductions = match attempt.memory.is_none() && wanted == request.reductions {
+        true => requested.clone(),
+        false => Reductions::of(program, request, wanted, span)?,
+    };
+    Ok(reductions
+        .without_strict_properties()
+        .filter(|_| attempt.given_up != GivenUp::Nothing)
+        .unwrap_or(reductions))
+}
+
+impl Abandoned {
+    /// The result of this attempt and the later ones together. No finding is lost if those were stopped.
+    fn followed_by(self, mut later: SearchResult, request: &Request) -> SearchResult {
+        let Self { attempt, restart, result: mut earlier } = self;
+        let (why, how_to_resume) = match (restart, &later.outcome.coverage) {
+            (Restart::ForgottenInstant, _) => return later,
+            (Restart::StrictPropertyFaulted, _) => {
+                let is_own = |run: &Run| !matches!(run.fault, Some((_, FaultSite::Property(_))));
+                keep_findings(&mut later.outcome, &earlier.outcome, is_own);
+                return later;
+            }
+            (Restart::OutOfMemory, Coverage::Stopped(reason)) => {
+                keep_findings(&mut earlier.outcome, &later.outcome, |_| true);
+                earlier.notes.retain(|note| !note.advises_reduce());
+                earlier.notes.push(Note::ReduceDidNotEnd(*reason));
+                return earlier;
+            }
+            (Restart::OutOfMemory, _) => (Note::RestartedWithReduce, None),
+            (Restart::Asymmetry(asymmetry), _) => {
+                let had_reduce = attempt.wanted(request.reductions).symmetry == Groups::Worthwhile;
+                (Note::RestartedWithoutSymmetry(asymmetry), Some(Note::ResumeWithoutSymmetry { had_reduce }))
+            }
+            (Restart::MissedByRandomRun, _) => {
+                (Note::RestartedWithoutReductions, Some(Note::ResumeWithoutReductions))
+            }
+        };
+        later.notes.insert(0, why);
+        later.notes.extend(
+            how_to_resume.filter(|_| request.storage.save_to.is_some() && later.outcome.is_stopped()),
+        );
+        later
+    }
+}
+
+/// Adds the runs of another search to one that was stopped before it answered their properties.
+fn keep_findings(outcome: &mut Outcome, other: &Outcome, is_kept: impl Fn(&Run) -> bool) {
+    if !outcome.is_stopped() {
+        return;
+    }
+    for ((answer, other), property) in outcome.answers.iter_mut().zip(&other.answers).zip(0..) {
+        if *answer == Answer::NotFound && matches!(other, Answer::Found(run) if is_kept(run)) {
+            answer.clone_from(other);
+            outcome.untraced.retain(|it| it.as_u32() != property);
+            outcome.undecided.retain(|it| it.as_u32() != property);
+        }
+    }
+}
+
+/// Turns the result for a program that forgets instants into one for the same program that does not.
+fn with_all_instants(result: SearchResult, program: &Arc<Program>) -> SearchResult {
+    let SearchResult { machine: forgetful, mut outcome, notes, .. } = result;
+    let machine = Machine::new(Interp::new(Arc::clone(program)));
+    time::restore_instants(&forgetful, &machine, &mut outcome);
+    SearchResult { machine, forgetful: Some(forgetful), outcome, notes }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::check::prepare::prepare;
+    use crate::fs::Memory;
+    use crate::options::CheckOptions;
+    use crate::reporter::SilentReporter;
+    use crate::session::Session;
+    use verdi_explore::Asymmetry;
+    use verdi_hir::lower;
+
+    /// Searches the first check of a text with the reductions that `--reduce` chooses for the second one.
+    fn with_wrong_reductions(text: &str) -> SearchResult {
+        let session = Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]);
+        let [.., check, other] = &session.program.checks[..] else { panic!("{:?}", session.diagnostics) };
+        let [program, harmless] = [check, other].map(|check| {
+            Arc::new(prepare(&session, check, &lower::Options::default()).unwrap().lowered.program)
+        });
+        let options = CheckOptions { reduce: true, ..CheckOptions::default() };
+        let request = &Request::new(&options, &SilentReporter);
+        let reductions = Reductions::of(&harmless, request, request.reductions, check.span).unwrap();
+        let search = Search { request, check, title: "it", network: "any" };
+        decide_properties(search, &program, &reductions, &mut SilentReporter).unwrap()
+    }
+
+    fn steps_to_violation(result: &SearchResult) -> usize {
+        let Answer::Found(run) = &result.outcome.answers[0] else { panic!("{:?}", result.outcome) };
+        run.choices.len()
+    }
+
+    #[test]
+    fn a_search_whose_nodes_are_not_interchangeable_begins_again() {
+        let result = with_wrong_reductions(
+            "system Lamps(odd: bool) {
+               node Lamp[3] {
+                 input Press
+                 state level: int = 0
+                 on input Press when level < 2 { level := level + (if odd && self == Lamp[2] { 3 } else { 1 }) }
+               }
+               invariant dim: forall l in Lamp: l.level < 3
+             }
+             check \"odd\" Lamps(odd: true) { under async; holds dim }
+             check \"alike\" Lamps(odd: false) { under async; holds dim }",
+        );
+        assert_eq!(steps_to_violation(&result), 1);
+        assert_eq!(result.notes[0], Note::RestartedWithoutSymmetry(Asymmetry::Distinguished));
+    }
+
+    #[test]
+    fn a_search_that_misses_what_a_random_run_finds_begins_again() {
+        // Leaving out drops replaces the program, here by one with another property.
+        let result = with_wrong_reductions(
+            "system Pings {
+               message Ping
+               node Sender {
+                 input Go
+                 state sent: int = 0
+                 on input Go when sent < 2 { sent := sent + 1; send Ping to Sink }
+               }
+               node Sink { on message Ping { } }
+               invariant quiet: packets.is_empty()
+               invariant few: Sender.sent < 3
+             }
+             check \"reads packets\" Pings { under flaky; holds quiet }
+             check \"does not\" Pings { under flaky; holds few }",
+        );
+        assert_eq!(steps_to_violation(&result), 1);
+        assert_eq!(result.notes[0], Note::RestartedWithoutReductions);
+    }
+}

@@ -1,0 +1,192 @@
+//! What the flags ask of the search of a check. They are resolved here, once; nothing that searches sees a flag.
+
+use crate::limits::{budget, default_limit};
+use crate::notes::Note;
+use crate::options::{
+    BoundFlag, CheckOptions, CollapseUse, EngineKind, Layer, PorUse, SearchOrder, SymbolicChoice, SymmetryUse,
+};
+use crate::reporter::Reporter;
+use std::path::PathBuf;
+use std::time::Duration;
+use verdi_explore::{Options, Order, SamplingOptions, SymbolicUse};
+use verdi_hir::hir::Check;
+
+/// The default limit on the memory of bitstate searches, in bytes.
+const BITSTATE_BYTES: u64 = 1 << 30;
+
+/// A search as the user wants it.
+#[derive(Clone, Debug)]
+pub(crate) struct Request {
+    pub(crate) method: Method,
+    pub(crate) engine: EngineKind,
+    pub(crate) reductions: Wanted,
+    pub(crate) storage: Storage,
+    /// The order, the seed, the threads and the limits, without any reduction.
+    pub(crate) base: Options,
+    /// The layers of a transformed system that traces show.
+    pub(crate) layer: Layer,
+    /// The bounds that replace those of the check.
+    pub(crate) bounds: Vec<BoundFlag>,
+    pub(crate) depth: Option<u64>,
+    /// Notes on flags and clauses that have no effect.
+    pub(crate) notes: Vec<Note>,
+}
+
+/// The search that explores the worlds.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Method {
+    Fast,
+    Reference,
+    Random(SamplingOptions),
+    Bitstate { searches: u64, bytes: u64 },
+}
+
+/// The reductions that are wanted. Which of them are sound depends on the program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Wanted {
+    pub(crate) symmetry: Groups,
+    pub(crate) collapse: CollapseUse,
+    pub(crate) symbolic: SymbolicUse,
+}
+
+/// The groups of interchangeable nodes whose worlds count as one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Groups {
+    None,
+    Declared,
+    /// Those that save time and change no verdict.
+    Worthwhile,
+    All,
+}
+
+/// Where worlds are kept besides the memory of this process.
+#[derive(Clone, Debug)]
+pub(crate) struct Storage {
+    pub(crate) disk: Option<PathBuf>,
+    /// The file that lists the workers.
+    pub(crate) hosts: Option<PathBuf>,
+    pub(crate) save_to: Option<PathBuf>,
+    pub(crate) save_every: Duration,
+    pub(crate) resume_from: Option<PathBuf>,
+}
+
+impl Request {
+    /// The request of some flags. Its time begins now.
+    pub(crate) fn new(options: &CheckOptions, reporter: &dyn Reporter) -> Self {
+        // Every flag is listed, so that a new one cannot be forgotten. Those that are ignored select or lower the checks.
+        let CheckOptions {
+            check: _,
+            generic: _,
+            under: _,
+            clocks: _,
+            tests: _,
+            coverage: _,
+            bounds,
+            depth,
+            engine,
+            workers,
+            search,
+            seed,
+            runs,
+            steps,
+            count_all,
+            reduce,
+            symmetry,
+            collapse,
+            por,
+            symbolic,
+            worlds_max,
+            memory,
+            time,
+            disk,
+            hosts,
+            checkpoint,
+            checkpoint_every,
+            resume,
+            layer,
+        } = options.clone();
+        let workers = workers.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, usize::from));
+        let memory_max = memory.unwrap_or_else(default_limit);
+        let method = match (search, engine) {
+            (SearchOrder::Bfs, EngineKind::Jit) => Method::Fast,
+            (SearchOrder::Bfs | SearchOrder::Dfs, _) => Method::Reference,
+            (SearchOrder::Random(strategy), _) => Method::Random(SamplingOptions { strategy, runs, steps }),
+            (SearchOrder::Swarm(searches), _) => {
+                Method::Bitstate { searches, bytes: memory.unwrap_or(memory_max.min(BITSTATE_BYTES)) }
+            }
+        };
+        let reductions = Wanted {
+            symmetry: match symmetry {
+                SymmetryUse::Off => Groups::None,
+                SymmetryUse::Declared if reduce => Groups::Worthwhile,
+                SymmetryUse::Declared => Groups::Declared,
+                SymmetryUse::Auto => Groups::All,
+            },
+            collapse: if reduce { CollapseUse::Auto } else { collapse },
+            symbolic: match symbolic {
+                SymbolicChoice::Off => SymbolicUse::Never,
+                SymbolicChoice::On => SymbolicUse::Always,
+                SymbolicChoice::Auto => SymbolicUse::IfFaster,
+            },
+        };
+        let base = Options {
+            search: if search == SearchOrder::Dfs { Order::DepthFirst } else { Order::BreadthFirst },
+            seed,
+            worlds_max,
+            memory_max: Some(memory_max),
+            budget: budget(time, memory, workers, reporter),
+            workers,
+            count_all,
+            ..Options::default()
+        };
+        let storage =
+            Storage { disk, hosts, save_to: checkpoint, save_every: checkpoint_every, resume_from: resume };
+        let notes = Vec::from_iter((por != PorUse::Off).then_some(Note::PorHasNoEffect));
+        Self { method, engine, reductions, storage, base, layer, bounds, depth, notes }
+    }
+
+    /// Adds what the clauses of a check ask for. Flags come first.
+    #[must_use]
+    pub(crate) fn for_check(mut self, check: &Check) -> Self {
+        if check.reduce && self.reductions.are_open() {
+            self.reductions = self.reductions.with_reduce();
+        } else if check.reduce && self.reductions.symmetry != Groups::Worthwhile {
+            self.notes.push(Note::ClauseReduceOverridden);
+        }
+        self
+    }
+
+    pub(crate) fn is_fast(&self) -> bool {
+        matches!(self.method, Method::Fast)
+    }
+
+    /// Whether the search visits every world, given the time.
+    pub(crate) fn is_exhaustive(&self) -> bool {
+        matches!(self.method, Method::Fast | Method::Reference)
+    }
+}
+
+impl Wanted {
+    /// Whether the user has left it open which worlds and steps are left out.
+    pub(crate) fn are_open(self) -> bool {
+        self.symmetry == Groups::Declared && self.collapse == CollapseUse::Off
+    }
+
+    /// What `reduce` makes of them.
+    #[must_use]
+    pub(crate) fn with_reduce(self) -> Self {
+        Self { symmetry: Groups::Worthwhile, collapse: CollapseUse::Auto, ..self }
+    }
+
+    /// Whether nodes are to be swapped that the check does not declare `symmetric`.
+    pub(crate) fn asks_for_symmetry(self) -> bool {
+        matches!(self.symmetry, Groups::Worthwhile | Groups::All)
+    }
+}
+
+impl Storage {
+    /// Whether the search is saved, or resumed.
+    pub(crate) fn has_checkpoint(&self) -> bool {
+        self.save_to.is_some() || self.resume_from.is_some()
+    }
+}

@@ -1,0 +1,199 @@
+//! What the reader of a check's verdicts should know. Notes are values; `text` has their words.
+
+mod text;
+
+pub(crate) use text::{feature_name, stop_reason};
+
+use std::path::PathBuf;
+use verdi_cluster::Incident;
+use verdi_explore::{Asymmetry, Feature, StopReason, SwarmCoverage};
+
+/// A note of a check. Strings are the names of things in the program, unless a variant says otherwise.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(missing_docs, reason = "the text of a note says what it means")]
+pub enum Note {
+    // The check and its flags. Lowering words its own notes.
+    Lowering(String),
+    BeganAfterTest {
+        title: String,
+        is_quiet: bool,
+    },
+    ClauseReduceOverridden,
+    PorHasNoEffect,
+    IdleBound {
+        rule: String,
+    },
+    LeftOut {
+        features: Vec<Feature>,
+        obstacle: Feature,
+        reason: &'static str,
+    },
+    Replayed {
+        steps: usize,
+    },
+
+    // Reductions that were used.
+    CountedAsOne(Swapped),
+    FaultsTestedInSomeOrders,
+    SymmetricHasNoEffect,
+    VisitedSome {
+        visited: u128,
+        swapped: Swapped,
+    },
+    DropsLeftOut {
+        rules: Vec<String>,
+    },
+    DuplicatesLeftOut {
+        rules: Vec<String>,
+    },
+    NoRuleToLeaveOut {
+        faults: &'static str,
+    },
+    DeadPackets(u64),
+    FutileSteps,
+    PromptAnswers,
+    Symbolic {
+        sets: u64,
+    },
+    SymbolicNotApplied,
+    Collisions {
+        expected: f64,
+    },
+
+    // Other searches, and where worlds were stored.
+    Bitstate {
+        coverage: SwarmCoverage,
+        hash_factor: f64,
+    },
+    BitstateOverflowed {
+        searches: u64,
+    },
+    BitstateCouldCoverMore,
+    OnDisk {
+        worlds: u64,
+    },
+    CheckpointFailed {
+        file: PathBuf,
+        error: String,
+    },
+    Resumable(PathBuf),
+    Workers(Incident),
+
+    // Searches that began again.
+    RestartedWithoutSymmetry(Asymmetry),
+    RestartedWithoutReductions,
+    RestartedWithReduce,
+    ReduceDidNotEnd(StopReason),
+    ResumeWithoutSymmetry {
+        had_reduce: bool,
+    },
+    ResumeWithoutReductions,
+
+    // What makes a search large, and what would help.
+    Growth {
+        before: u64,
+        last: u64,
+    },
+    Multiplier {
+        percent: usize,
+        worlds: usize,
+        component: String,
+    },
+    Unbounded {
+        rules: Vec<String>,
+        remedy: Remedy,
+    },
+    CouldBeSymmetric {
+        kinds: Vec<String>,
+    },
+    CouldCollapse {
+        rules: Vec<String>,
+        faults: &'static str,
+    },
+    ReduceWouldEnd {
+        worlds: u64,
+    },
+    ReduceWouldShrink {
+        factor: f64,
+        depth: u64,
+    },
+    BoundWouldShrink {
+        bound: String,
+        factor: f64,
+        depth: u64,
+    },
+
+    // Time and liveness.
+    BoundStopsTime {
+        bound: String,
+        limit: &'static str,
+    },
+    TimeStops {
+        steps: String,
+    },
+    LivenessNotBegun,
+    NeedsFairInputs {
+        property: String,
+        network: String,
+        inputs: Option<String>,
+    },
+    Vacuous {
+        property: String,
+    },
+    TimeoutsUnlimited,
+
+    // Refinements and proofs.
+    Refines {
+        steps: u128,
+        steps_max: usize,
+        system: String,
+        subject: String,
+        network: String,
+        is_machine: bool,
+    },
+    SubjectTooLarge {
+        subject: String,
+        network: String,
+        worlds: u64,
+    },
+    InvariantsFound {
+        count: usize,
+        file: String,
+    },
+    ProofBasis {
+        scope: &'static str,
+        basis: String,
+    },
+}
+
+/// The nodes that symmetry reduction swaps: those of some kinds, with exceptions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Swapped {
+    pub(crate) kinds: Vec<String>,
+    pub(crate) except: Vec<String>,
+}
+
+/// What helps against rules without a bound.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Remedy {
+    /// A bound on this rule.
+    Bound(String),
+    /// A bound on this rule, or on depth.
+    BoundOrDepth(String),
+    /// A limit on the delay of packets, because liveness may need every timeout.
+    LimitDelay,
+    /// No bound: time needs every timeout.
+    FindGrowingField,
+}
+
+impl Note {
+    /// Whether it advises the user to try `reduce`.
+    pub(crate) fn advises_reduce(&self) -> bool {
+        matches!(self, Self::ReduceWouldEnd { .. } | Self::ReduceWouldShrink { .. })
+    }
+}
+
+/// The text of each note.
+pub(crate) fn texts(notes: &[Note]) -> Vec<String> {
+    notes.iter().map(Note::to_string).collect()
+}

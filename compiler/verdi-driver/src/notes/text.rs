@@ -1,0 +1,318 @@
+//! The words of notes.
+
+use super::{Note, Remedy, Swapped};
+use crate::numbers::{amount, grouped, show_size};
+use crate::options::quote;
+use std::fmt::{self, Display};
+use std::path::Path;
+use verdi_cluster::Incident;
+use verdi_explore::{Asymmetry, Feature, StopReason, SwarmCoverage};
+
+const PLEASE_REPORT: &str =
+    "This is a bug in verdic, not in your program: please report it, with the file that was checked";
+const WITHOUT_SYMMETRY: &str = "so the search began again with `--symmetry off`";
+
+impl Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&text(self))
+    }
+}
+
+fn text(note: &Note) -> String {
+    match note {
+        Note::Lowering(text) => text.clone(),
+        Note::BeganAfterTest { title, is_quiet } => {
+            let packets = if *is_quiet { ", without the packets that it leaves in flight" } else { "" };
+            format!(
+                "the search began at the end of the test \"{title}\"{packets}; other worlds were not explored"
+            )
+        }
+        Note::ClauseReduceOverridden => {
+            "the clause `reduce` gives way to `--symmetry` and `--collapse`".into()
+        }
+        Note::PorHasNoEffect => {
+            "`--por` has no effect: there is no partial-order reduction, so this was the ordinary search"
+                .into()
+        }
+        Note::IdleBound { rule } => {
+            format!("`--bound` has no effect on `{rule}`: this check has no such rule")
+        }
+        Note::LeftOut { features, obstacle, reason } => {
+            let features: Vec<&str> = features.iter().copied().map(feature_name).collect();
+            format!(
+                "with {}, the search goes without {}: {reason}",
+                feature_name(*obstacle),
+                features.join(" or ")
+            )
+        }
+        Note::Replayed { steps } => format!("replayed {steps} steps"),
+
+        Note::CountedAsOne(swapped) => {
+            format!("worlds that differ only by swapping {swapped} are counted as one")
+        }
+        Note::FaultsTestedInSomeOrders => {
+            "properties were tested for runtime errors in several orders of these nodes, not in all".into()
+        }
+        Note::SymmetricHasNoEffect => {
+            "`symmetric` has no effect on this search: every world is counted".into()
+        }
+        Note::VisitedSome { visited, swapped } => format!(
+            "{} of these worlds were visited: the others differ only by swapping {swapped}",
+            grouped(*visited)
+        ),
+        Note::DropsLeftOut { rules } => format!(
+            "steps of {} were not explored: a packet that is never delivered has the same effect",
+            names(rules, " and ")
+        ),
+        Note::DuplicatesLeftOut { rules } => format!(
+            "steps of {} were not explored: instead, everything that was ever sent stays in flight",
+            names(rules, " and ")
+        ),
+        Note::NoRuleToLeaveOut { faults } => format!(
+            "`--collapse {faults}` has no effect: no rule only {faults} packets, or a bound prevents it from firing"
+        ),
+        Note::DeadPackets(0) => "`--collapse dead` had no effect: it took no packet out of flight".into(),
+        Note::DeadPackets(count) => format!(
+            "{} packets were taken out of flight, because they had no effect any more",
+            grouped(*count)
+        ),
+        Note::FutileSteps => "steps that only use up a packet or a bound were not explored".into(),
+        Note::PromptAnswers => "a request and its answer were one step where nothing could tell".into(),
+        Note::Symbolic { sets } => format!(
+            "worlds that differ only in their packets were explored together, in {} sets",
+            grouped(*sets)
+        ),
+        Note::SymbolicNotApplied => {
+            "`--symbolic on` was not applied: something has a runtime error or depends on several \
+             packets, or another option needs single worlds"
+                .into()
+        }
+        Note::Collisions { expected } => format!(
+            "worlds were distinguished by 64-bit fingerprints: {expected:.1e} pairs are expected to share one \
+             (`--engine interp` stores whole worlds)"
+        ),
+
+        Note::Bitstate { coverage, hash_factor } => bitstate(coverage, *hash_factor),
+        Note::BitstateOverflowed { searches } => format!(
+            "in {searches} of them, the frontier was full, so that some worlds were not explored further"
+        ),
+        Note::BitstateCouldCoverMore => {
+            "more memory (`--memory`) or more searches (`--swarm=N`) would cover more".into()
+        }
+        Note::OnDisk { worlds } => {
+            format!("the memory was full: {} of the worlds were stored on disk", grouped(*worlds))
+        }
+        Note::CheckpointFailed { file, error } => {
+            format!("the last checkpoint could not be written to {}: {error}", path(file))
+        }
+        Note::Resumable(file) => format!("`--resume {}` continues this search", path(file)),
+        Note::Workers(Incident::NotSaved(why)) => format!("a checkpoint could not be written: {why}"),
+        Note::Workers(Incident::WorkerReturned) => {
+            "a worker was lost, and the search continued when it was back".into()
+        }
+        Note::Workers(Incident::WorkerLostRepeatedly) => {
+            "a worker was lost again and again: it may have too little memory".into()
+        }
+        Note::Workers(Incident::WorkerUnreachable(why)) => why.clone(),
+
+        Note::RestartedWithoutSymmetry(Asymmetry::Faults) => {
+            format!("whether there is a runtime error depends on the order of the nodes, {WITHOUT_SYMMETRY}")
+        }
+        Note::RestartedWithoutSymmetry(Asymmetry::Distinguished) => {
+            format!("nodes that seemed interchangeable are not, {WITHOUT_SYMMETRY}. {PLEASE_REPORT}")
+        }
+        Note::RestartedWithoutReductions => format!(
+            "a random run found what the reduced search had missed, so the search began again without \
+             reductions. {PLEASE_REPORT}"
+        ),
+        Note::RestartedWithReduce => {
+            "the memory was full, so the search began again with `--reduce`: the clause `reduce` \
+             would spare the first try"
+                .into()
+        }
+        Note::ReduceDidNotEnd(reason) => {
+            format!("a second try with `--reduce` did not end either: {}", stop_reason(*reason))
+        }
+        Note::ResumeWithoutSymmetry { had_reduce: false } => "to resume it, use `--symmetry off`".into(),
+        Note::ResumeWithoutSymmetry { had_reduce: true } => {
+            "to resume it, use `--symmetry off`, and `--collapse auto` in place of `--reduce`".into()
+        }
+        Note::ResumeWithoutReductions => "to resume it, use `--symmetry off`, and no other reduction".into(),
+
+        Note::Growth { before, last } => {
+            let trend = if last > before { "still grow" } else { "no longer grow" };
+            format!(
+                "the levels {trend}: the last two added {} and {} visited worlds",
+                grouped(*before),
+                grouped(*last)
+            )
+        }
+        Note::Multiplier { percent, worlds, component } => format!(
+            "{percent} % of the first {} worlds differ from an earlier one only in {component}",
+            grouped(*worlds as u64)
+        ),
+        Note::Unbounded { rules, remedy } => format!("there is no bound on {}: {remedy}", names(rules, ", ")),
+        Note::CouldBeSymmetric { kinds } => format!(
+            "the nodes of {} are interchangeable: `symmetric {}` in the check would make the search smaller",
+            names(kinds, ", "),
+            kinds[0]
+        ),
+        Note::CouldCollapse { rules, faults } => format!(
+            "steps of {} need not be explored: `--collapse {faults}` would make the search smaller",
+            names(rules, " and ")
+        ),
+        Note::ReduceWouldEnd { worlds } => {
+            format!("with `reduce`, this search would visit only {} worlds", grouped(*worlds))
+        }
+        Note::ReduceWouldShrink { factor, depth } => smaller("reduce", *factor, *depth),
+        Note::BoundWouldShrink { bound, factor, depth } => {
+            smaller(&format!("bound {bound}"), *factor, *depth) + ". It would cover fewer runs"
+        }
+
+        Note::BoundStopsTime { bound, limit } => format!(
+            "`bound {bound}` can stop time, because `{limit}` waits for the step that it forbids: \
+             use `reaches` to confirm that the check gets far enough"
+        ),
+        Note::TimeStops { steps } => {
+            format!("in some runs time stops for ever, because a step is due again and again: {steps}")
+        }
+        Note::LivenessNotBegun => {
+            "liveness is decided after the search: with `--max-worlds 100000`, a violation is looked \
+             for in the first worlds"
+                .into()
+        }
+        Note::NeedsFairInputs { property, network, inputs } => format!(
+            "`{property}` depends on the fairness of inputs under `{network}`: it fails if clients may stop \
+             sending {}",
+            inputs.as_deref().unwrap_or("them")
+        ),
+        Note::Vacuous { property } => {
+            format!("`{property}` claims nothing: the left side of its `~>` is true in no world")
+        }
+        Note::TimeoutsUnlimited => "timeouts are not limited for liveness properties".into(),
+
+        Note::Refines { steps, steps_max, system, subject, network, is_machine } => {
+            let same = match is_machine {
+                true => "(`linearizable as` compares the answers)",
+                false => "with the same inputs and outputs",
+            };
+            format!(
+                "each of the {} steps of {system} corresponds to at most {steps_max} steps of {subject} under \
+                 {network} {same}: whatever holds in every world of {subject} under {network}, regardless of \
+                 the order and number of its packets, also holds in the lifted worlds here",
+                grouped(*steps)
+            )
+        }
+        Note::SubjectTooLarge { subject, network, worlds } => format!(
+            "{subject} under {network} has more than {worlds} worlds without bounds, so nothing follows from \
+             the refinement: its invariants were checked in the lifted worlds"
+        ),
+        Note::InvariantsFound { count, file } => format!(
+            "proofs use {}, which `verdic prove {file} --write` adds to the file",
+            amount(*count as u64, "more invariant")
+        ),
+        Note::ProofBasis { scope, basis } => format!("proofs hold {scope}, {basis}"),
+    }
+}
+
+impl Display for Swapped {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let but = if self.except.is_empty() { "" } else { " other than " };
+        write!(f, "{} nodes{but}{}", names(&self.kinds, ", "), names(&self.except, ", "))
+    }
+}
+
+impl Display for Remedy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Bound(rule) => write!(f, "`bound {rule} <= 2 per node` would make the search smaller"),
+            Self::BoundOrDepth(rule) => {
+                write!(f, "`bound {rule} <= 2 per node` or `bound depth <= 20` would make the search smaller")
+            }
+            Self::LimitDelay => f.write_str(
+                "liveness may need every timeout, so limit the packets in flight with `clocks(delay: 1s)`",
+            ),
+            Self::FindGrowingField => f.write_str(
+                "this check needs every timeout, so look for a field that timers increase without end",
+            ),
+        }
+    }
+}
+
+fn names(names: &[String], separator: &str) -> String {
+    names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(separator)
+}
+
+fn path(file: &Path) -> String {
+    quote(&file.display().to_string())
+}
+
+fn smaller(clause: &str, factor: f64, depth: u64) -> String {
+    format!("`{clause}` would make this search smaller: {factor:.1} times for runs of up to {depth} steps")
+}
+
+fn bitstate(coverage: &SwarmCoverage, hash_factor: f64) -> String {
+    let SwarmCoverage { rounds, bits, set, .. } = *coverage;
+    let one_in = 1.0 / coverage.omitted();
+    format!(
+        "{rounds} bitstate {} with {} each: the fullest array had {:.2} % of its bits set (hash factor \
+         {hash_factor:.1}), so about one new world in {} was mistaken for a visited one",
+        if rounds == 1 { "search" } else { "searches" },
+        show_size(bits / 8),
+        set as f64 / bits.max(1) as f64 * 100.0,
+        if one_in < 1e6 { format!("{one_in:.0}") } else { format!("{one_in:.1e}") },
+    )
+}
+
+/// Why a search stopped early.
+pub(crate) fn stop_reason(reason: StopReason) -> String {
+    let text = match reason {
+        StopReason::Worlds => "the search reached the limit on worlds",
+        StopReason::Memory => "the search reached the memory limit",
+        StopReason::Time => "the search reached the time limit",
+        StopReason::Interrupted => "the search was interrupted",
+        StopReason::PeerLost => "the connection to a worker was lost",
+        StopReason::Asymmetry(_) => "the search found that its nodes are not interchangeable",
+        StopReason::Disk(why) => {
+            return format!("the search could no longer use the folder of `--disk` ({why})");
+        }
+    };
+    text.to_owned()
+}
+
+/// What the user knows a feature as.
+pub(crate) fn feature_name(feature: Feature) -> &'static str {
+    match feature {
+        Feature::Liveness => "a liveness property",
+        Feature::History => "a property that reads `trace`",
+        Feature::WorldRules => "a rule that reads the world",
+        Feature::Waits => "`await`, `choose`, `ordered` or a fair handler",
+        Feature::PromptAnswers => "answers that arrive at once",
+        Feature::Clocks => "`clocks`",
+        Feature::EndlessTime => "`clocks` without `bound tick`",
+        Feature::Ordered => "`ordered`",
+        Feature::Beginning => "`from`",
+        Feature::PacketContents => "a property that reads the packets",
+        Feature::Refinement => "`refines`",
+        Feature::Interpreter => "`--engine interp`",
+        Feature::DepthFirst => "`--search dfs`",
+        Feature::RandomRuns => "random runs",
+        Feature::Swarm => "`--swarm`",
+        Feature::Disk => "`--disk`",
+        Feature::Checkpoint => "`--checkpoint` or `--resume`",
+        Feature::Hosts => "`--hosts`",
+        Feature::WorldLimit => "`--max-worlds`",
+        Feature::Collapse => "`--collapse`",
+        Feature::CollapseIfSound => "leaving out drops and duplicates",
+        Feature::DeadPackets => "`--collapse dead`",
+        Feature::DeadPacketsIfWorthwhile => "removing dead packets",
+        Feature::FutileSteps => "skipping futile steps",
+        Feature::Symmetry | Feature::AutomaticSymmetry | Feature::Columns => "symmetry",
+        Feature::WiderSymmetry => "a part of its symmetry",
+        Feature::Symbolic | Feature::SymbolicRuns => "`--symbolic`",
+        Feature::SecondTry => "a second try",
+        Feature::Words => "packed worlds",
+        Feature::MoreParents => "recording the way to expected runs",
+        Feature::Tickets => "calls",
+    }
+}
