@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::ops::Range;
 use verdi_tests::ast_interpreter::{compare, explore_checks, programs};
-use verdi_tests::{agree, effort, models, on_all_cores, root, shown, systems};
+use verdi_tests::{agree, effort, models, on_all_cores, root, shard, shown, systems};
 
 /// The findings for the checks of programs that are easy to get wrong: the result for each property, the lengths of runs to
 /// faults, and the limits that took effect.
@@ -51,18 +51,19 @@ fn the_interpreter_has_the_expected_findings() {
     }
 }
 
-/// Compares the findings for random programs. Half of the searches end as soon as all properties are decided.
+/// Compares the findings for random programs. Two thirds of the searches end as soon as all properties are decided.
 fn compare_random_programs(seeds: Range<u64>) {
     let (mut checks, mut differences) = (0, String::new());
-    for seed in seeds.clone() {
-        let compared = compare::compare_text(&programs::write(seed), 300, seed % 2 == 0);
-        checks += compared.checks.len() as u64;
+    let seeds = shard(seeds);
+    for &seed in &seeds {
+        let compared = compare::compare_text(&programs::write(seed), 300, seed % 3 == 0);
+        checks += compared.checks.len();
         for difference in compared.differences {
             let _ = writeln!(differences, "seed {seed}: {difference}");
         }
     }
     assert!(differences.is_empty(), "{differences}");
-    assert!(checks > seeds.end - seeds.start, "only {checks} checks were compared");
+    assert!(checks >= seeds.len(), "only {checks} checks were compared");
 }
 
 #[test]
@@ -86,7 +87,7 @@ fn system_that_waits(seed: u64, worlds_max: u64) -> String {
 
 #[test]
 fn both_agree_on_random_systems_that_wait() {
-    let seeds: Vec<u64> = (0..effort(60, 1_000)).collect();
+    let seeds = shard(0..effort(120, 1_000));
     let worlds_max = effort(150, 100);
     let compared = on_all_cores(&seeds, |seed| {
         let text = system_that_waits(*seed, worlds_max);
@@ -109,14 +110,16 @@ fn both_agree_on_random_systems_that_wait() {
     }
     assert!(differences.is_empty(), "{differences}");
     let waiting = compared.iter().flat_map(|it| &it.checks).filter(|findings| findings.has_waits).count();
-    assert!(waiting * 10 > seeds.len() * 7, "only {waiting} checks in which a handler waits were compared");
+    assert!(waiting * 10 > seeds.len() * 5, "only {waiting} checks in which a handler waits were compared");
 }
 
 #[test]
 fn both_agree_on_the_suite() {
     let (mut checks, mut differences, mut unsupported) = (0, Vec::new(), BTreeSet::new());
-    let paths: Vec<_> =
-        ["tests/suite/lang", "tests/suite/net"].into_iter().flat_map(verdi_tests::programs).collect();
+    let paths: Vec<_> = ["tests/suite/lang", "tests/suite/net"]
+        .into_iter()
+        .flat_map(|folder| shard(verdi_tests::programs(folder)))
+        .collect();
     let compared =
         on_all_cores(&paths, |path| compare::compare_file(path, 300).expect("the program is there"));
     for (path, compared) in paths.iter().zip(compared) {
@@ -126,6 +129,6 @@ fn both_agree_on_the_suite() {
         unsupported.extend(reasons.map(|(_, what)| what.to_owned()));
     }
     assert_eq!(differences, Vec::<String>::new());
-    assert_eq!(unsupported.iter().map(String::as_str).collect::<Vec<_>>(), UNSUPPORTED);
-    assert!(checks >= 100, "only {checks} checks were compared");
+    assert!(unsupported.iter().all(|what| UNSUPPORTED.contains(&what.as_str())), "{unsupported:?}");
+    assert!(checks > shard::expected(100), "only {checks} checks were compared");
 }

@@ -15,7 +15,7 @@ use verdi_driver::trace::values::emitted::to_plain;
 use verdi_driver::{Session, script};
 use verdi_interp::Interp;
 use verdi_machine::{Event, Machine, Model, NodeEvent};
-use verdi_tests::{effort, models, operations, programs, root, shown, systems, timed};
+use verdi_tests::{models, operations, programs, root, shard, shown, systems, timed};
 
 /// The number of random runs of each check, and the greatest number of steps in a run.
 const RUNS: u64 = 8;
@@ -344,15 +344,17 @@ fn wrong(number: usize, what: &str, event: &str) {
 /// A generator of systems, what it is called, and its seeds.
 type Generated = (fn(u64) -> systems::System, &'static str, Range<u64>);
 
-/// The programs in these folders, and some generated systems.
+/// This shard of the programs in some folders, and of some generated systems.
 fn batch(name: &str, folders: &[&str], generated: &[Generated]) -> Batch {
     let mut batch = Batch::new(&Path::new(env!("CARGO_TARGET_TMPDIR")).join(name));
-    let paths = folders.iter().flat_map(|folder| programs(folder));
-    for path in paths.filter(|path| !shown(path).contains("bug")) {
+    let is_right = |path: &PathBuf| !shown(path).contains("bug");
+    for path in folders.iter().flat_map(|folder| shard(programs(folder).into_iter().filter(is_right))) {
         batch.add(&Session::load(&Disk, std::slice::from_ref(&path)), &shown(&path), None);
     }
     let generated = generated.iter().flat_map(|(write, sort, seeds)| {
-        seeds.clone().map(move |seed| (format!("{sort} generated system {seed}"), write(seed)))
+        shard(seeds.clone())
+            .into_iter()
+            .map(move |seed| (format!("{sort} generated system {seed}"), write(seed)))
     });
     let (mut refused, mut written) = (0, 0);
     for (name, system) in generated {
@@ -362,15 +364,14 @@ fn batch(name: &str, folders: &[&str], generated: &[Generated]) -> Batch {
         written += 1;
         batch.add(&session, &name, None);
     }
-    assert!(refused * 10 <= written, "{refused} of {written} generated systems are wrong");
-    assert!(batch.events > 5_000, "there are only {} events", batch.events);
+    assert!(refused <= written / 10, "{refused} of {written} generated systems are wrong");
+    assert!(batch.events > shard::expected(5_000), "there are only {} events", batch.events);
     batch
 }
 
 #[test]
 fn emitted_handlers_do_what_the_interpreter_does() {
-    let generated: [Generated; 2] =
-        [(systems::write, "large", 0..effort(3, 8)), (systems::write_small, "small", 0..effort(20, 60))];
+    let generated: [Generated; 2] = [(systems::write, "large", 0..8), (systems::write_small, "small", 0..64)];
     let mut batch = batch("emitted", &["examples", "tests/suite/lang"], &generated);
     batch.add_operations();
     batch.add_order();
@@ -386,7 +387,7 @@ fn many_more_emitted_handlers_do() {
     batch(
         "emitted_long",
         &folders,
-        &[(systems::write, "large", 8..100), (systems::write_small, "small", 60..3_000)],
+        &[(systems::write, "large", 8..100), (systems::write_small, "small", 64..3_000)],
     )
     .run();
 }

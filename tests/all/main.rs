@@ -1,27 +1,31 @@
-//! The tests that compare engines, searches, proofs and emitted code with each other. As one executable, they are linked once and run side
-//! by side.
+//! The tests of all crates but `verdic`, in one executable: they are linked once, and run side by side. A crate's tests are in the module of
+//! its name. Of the others,
+//!
+//! - `suite` requires the verdicts and errors that the programs of the repository state;
+//! - `sweep` compares every search with the reference search;
+//! - `ast_interpreter` compares `verdic` with a second implementation of the language;
+//! - `emitted` compares emitted handlers with the interpreter.
 
 #![expect(clippy::unwrap_used, clippy::expect_used, reason = "what fails here fails the test")]
 
 mod ast_interpreter;
 mod by_hand;
-mod checkpoints;
-mod collapse;
-mod counts;
-mod disk;
+mod core;
+mod diagnostics;
+mod driver;
 mod emitted;
-mod engines;
-mod formatting;
-mod mutations;
+mod explore;
+mod hir;
+mod interp;
+mod jit;
+mod lsp;
+mod machine;
+mod page;
 mod proofs;
-mod random_systems;
-mod reductions;
-mod shared;
-mod shortcuts;
-mod simulate;
+mod runtime;
 mod soundness;
-mod swarm;
-mod symmetry;
-mod time;
+mod suite;
+mod sweep;
+mod syntax;
 mod translation;
-mod tree_sitter;
+mod values;

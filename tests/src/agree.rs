@@ -1,5 +1,6 @@
 //! Comparisons of searches. All of them must count the same worlds and find the same results.
 
+use std::sync::Arc;
 use verdi_core::{Fairness, Program, PropertyKind};
 use verdi_explore::{
     Answer, Coverage, FairRules, FaultSite, Go, Options, Outcome, Stats, StopReason, SymbolicUse, explore,
@@ -62,30 +63,43 @@ pub fn depth_within(program: &Program, worlds_max: u64, most: u64) -> u64 {
 }
 
 /// Compares the fast search with the outcome of the reference search, with interpreted and compiled steps, with one and two workers, with
-/// and without recorded parents, with those up to an expected run, and with worlds as records.
+/// and without recorded parents, with those up to an expected run, and with worlds as records; counting all worlds, and until all is decided.
 ///
 /// # Panics
 /// If they differ.
-pub fn assert_fast_search(place: &str, program: &Program, reference: &Outcome, count_all: bool) {
+pub fn assert_fast_search(place: &str, program: &Program, reference: &Outcome) {
     let machine = Machine::new(Interp::new(program.clone()));
+    let jit = Arc::new(Jit::compiling_after(0, program.clone()));
+    assert_fast_search_until(place, &machine, &jit, reference, true);
+    let until_decided = reference_search(program, u64::MAX, false).expect("nothing limits it");
+    assert_fast_search_until(place, &machine, &jit, &until_decided, false);
+}
+
+fn assert_fast_search_until(
+    place: &str,
+    machine: &Machine,
+    jit: &Arc<Jit>,
+    reference: &Outcome,
+    count_all: bool,
+) {
     let reference = result(reference, count_all);
     for (workers, parents_max, expected) in [(1, u64::MAX, 0), (2, u64::MAX, 0), (1, 0, 0), (2, 1, 1)] {
-        let expected = program.properties.keys().rev().take(expected).collect();
+        let expected = machine.program().properties.keys().rev().take(expected).collect();
         let options = Options { count_all, workers, parents_max, expected, ..Options::default() };
-        let interpreted = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
+        let interpreted = explore_indexed(|| IndexedMachine::new(machine), &options, &mut |_| Go::On);
         assert_eq!(result(&interpreted, count_all), reference, "{place}: interpreted, {workers} workers");
-        let compiled = || CompiledMachine::new(&machine, Jit::compiling_after(0, program.clone()));
-        let compiled = explore_indexed(compiled, &options, &mut |_| Go::On);
+        let compiled =
+            explore_indexed(|| CompiledMachine::new(machine, Arc::clone(jit)), &options, &mut |_| Go::On);
         assert_eq!(result(&compiled, count_all), reference, "{place}: compiled, {workers} workers");
         for outcome in [interpreted, compiled] {
-            assert_runs_replay(place, &machine, &outcome);
+            assert_runs_replay(place, machine, &outcome);
         }
     }
     // Small models fit into words. With a group of interchangeable nodes, even an empty one, worlds are records.
     let options = Options { count_all, symmetric: vec![Vec::new()], ..Options::default() };
-    let in_records = explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On);
+    let in_records = explore_indexed(|| IndexedMachine::new(machine), &options, &mut |_| Go::On);
     assert_eq!(result(&in_records, count_all), reference, "{place}: in records");
-    assert_runs_replay(place, &machine, &in_records);
+    assert_runs_replay(place, machine, &in_records);
 }
 
 /// Compares the symbolic search with the reference search, and its counts with those of the fast one if it ends early. Returns whether it

@@ -20,7 +20,7 @@ pub mod operations;
 pub mod oracle;
 pub mod provable;
 pub mod run;
-mod shard;
+pub mod shard;
 pub mod shortcuts;
 pub mod systems;
 pub mod timed;
@@ -36,11 +36,6 @@ pub fn root() -> &'static Path {
 /// How much a test does: what is `quick`, unless the variable `VERDI_THOROUGH` is set, as it is in `tests/long`.
 pub fn effort<T>(quick: T, thorough: T) -> T {
     if std::env::var_os("VERDI_THOROUGH").is_some() { thorough } else { quick }
-}
-
-/// Every third of the [`programs`] of a folder, or all of them if the test is [thorough](effort).
-pub fn some_programs(folder: &str) -> Vec<PathBuf> {
-    programs(folder).into_iter().step_by(effort(3, 1)).collect()
 }
 
 /// The `.verdi` files below a folder of the repository, sorted by path. Empty if there is no such folder.

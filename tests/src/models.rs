@@ -2,13 +2,12 @@
 
 use std::path::Path;
 
-use verdi_core::{Bound, FaultKind, FuncId, Program, Span, Value};
+use verdi_core::{Bound, Program};
 use verdi_driver::Session;
 use verdi_driver::fs::{Disk, FileSystem, Memory};
+use verdi_driver::session::constants::evaluate;
 use verdi_hir::Tickets;
 use verdi_hir::lower::{self, lower_check};
-use verdi_interp::Interp;
-use verdi_machine::{Engine, Env};
 
 /// The title and Core program of each check in a file. Time that would pass for ever gets a bound, because only the driver lets a program
 /// forget instants.
@@ -21,7 +20,16 @@ pub fn of(path: &Path) -> Vec<(String, Program)> {
     found
 }
 
-/// The same without a bound that the check does not have.
+/// A check of a model that other tools were run on.
+///
+/// # Panics
+/// If there is no such check.
+pub fn peer(file: &str, title: &str) -> Program {
+    let found = of(&crate::root().join("tests/suite/peers").join(file));
+    found.into_iter().find(|(name, _)| name == title).expect("the check is there").1
+}
+
+/// The checks of a file without a bound that they do not have.
 ///
 /// # Panics
 /// If the file has errors.
@@ -102,13 +110,4 @@ fn in_files(
         found.push((check.title.to_string(), lowered.program));
     }
     found
-}
-
-fn evaluate(program: &Program, func: FuncId) -> Result<Value, (FaultKind, Span, smol_str::SmolStr)> {
-    struct Nothing;
-    impl Env for Nothing {}
-    match Interp::new(program.clone()).call(func, &[], &mut Nothing) {
-        Ok(value) => Ok(value.expect("a constant has a value")),
-        Err(fault) => Err((fault.kind, fault.span, fault.detail)),
-    }
 }

@@ -29,3 +29,9 @@ pub fn shard<T>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     let first = first % items.len().max(1);
     items.into_iter().skip(first).step_by(distance).collect()
 }
+
+/// How often something must happen in this shard, if it happens at least so often in all together. What is rare may miss a shard.
+pub fn expected(in_all: usize) -> usize {
+    let (_, shards) = *SHARD;
+    if shards == 1 { in_all } else { in_all / (4 * shards) }
+}

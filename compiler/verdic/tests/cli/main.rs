@@ -40,6 +40,8 @@ mod prove_limits;
 mod readme;
 mod requirements;
 mod run;
+#[cfg(unix)]
+mod services;
 mod shortcuts;
 #[cfg(unix)]
 mod solvers;

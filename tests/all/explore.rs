@@ -1,0 +1,9 @@
+//! `verdi-explore`: the reference search, published counts, and each reduction by itself.
+
+mod collapse;
+mod counts;
+mod linearize;
+mod reference;
+mod shortcuts;
+mod symmetry;
+mod time;

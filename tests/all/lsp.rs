@@ -1,0 +1,7 @@
+//! Sessions with the language server, as an editor has them.
+
+mod client;
+mod features;
+mod files;
+mod programs;
+mod protocol;

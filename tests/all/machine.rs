@@ -1,0 +1,4 @@
+//! `verdi-machine`: the steps between worlds, on values and on ids.
+
+mod indexed;
+mod steps;

@@ -1,0 +1,4 @@
+//! `verdi-page`: the server of `verdic explore`, and its page as a file.
+
+mod saved;
+mod server;

@@ -1,0 +1,55 @@
+//! The command line, as an operator uses it.
+
+use crate::runtime::cluster::free_port;
+use crate::runtime::program;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
+use tempfile::TempDir;
+
+/// All nodes, which stop in the end.
+struct Up(Child);
+
+impl Drop for Up {
+    fn drop(&mut self) {
+        let _ = Command::new("kill").arg(self.0.id().to_string()).status();
+        let _ = self.0.wait();
+    }
+}
+
+/// What a command prints, and whether it succeeds.
+fn run(folder: &Path, args: &[&str]) -> (String, bool) {
+    let output = Command::new(program()).args(args).current_dir(folder).output().unwrap();
+    let text = [output.stdout, output.stderr].concat();
+    (String::from_utf8(text).unwrap(), output.status.success())
+}
+
+#[test]
+fn an_operator_needs_no_other_tools() {
+    let folder = TempDir::new().unwrap();
+    let folder = folder.path();
+    // The ports of all nodes follow one another.
+    let first = loop {
+        let ports: Vec<u16> = (0..9).map(|_| free_port()).collect();
+        if ports[8] == ports[0] + 8 {
+            break ports[0];
+        }
+    };
+    assert!(run(folder, &["init", "--port", &first.to_string()]).1);
+    let up = Command::new(program()).arg("up").current_dir(folder).stdout(Stdio::null()).spawn().unwrap();
+    let _up = Up(up);
+    let since = Instant::now();
+    while run(folder, &["status"]).0.matches("takes part, and relies on Server[0]").count() < 3 {
+        assert!(since.elapsed() < Duration::from_secs(60), "{}", run(folder, &["status"]).0);
+        std::thread::sleep(Duration::from_millis(50));
+    }
+    assert_eq!(run(folder, &["put", "a", "1"]), ("Stored\n".into(), true));
+    let (accepted, is_right) = run(folder, &["assert", "true"]);
+    assert!(is_right && accepted.contains("accepted by Server[0]"), "{accepted}");
+    let (declined, is_right) = run(folder, &["assert", "true", "--node", "1", "--timeout", "0.2"]);
+    assert!(!is_right && declined.contains("no node accepts the input now"), "{declined}");
+    let (copied, is_right) = run(folder, &["backup", "copy"]);
+    assert!(is_right && copied.contains("wrote copy") && folder.join("copy").exists(), "{copied}");
+    let (refused, is_right) = run(folder, &["restore", "copy"]);
+    assert!(!is_right && refused.contains("another process uses"), "{refused}");
+}

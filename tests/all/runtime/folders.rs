@@ -1,0 +1,116 @@
+//! Nodes without their data, and clusters that begin with a backup.
+
+use crate::runtime::cluster::Running;
+use crate::runtime::store::{Output, Server, Store};
+use crate::runtime::{found, get, put};
+use std::time::{Duration, Instant};
+use verdi_runtime::backup::{backup, restore};
+use verdi_runtime::process::Identity;
+
+/// Waits until a node says this about its readiness.
+fn wait_for(nodes: &Running, index: usize, what: &str) {
+    let since = Instant::now();
+    loop {
+        let (status, body) = nodes.http(index, "GET /ready", "");
+        if body.contains(what) {
+            return assert_eq!(status, if what == "ready" { 200 } else { 503 });
+        }
+        assert!(since.elapsed() < Duration::from_secs(60), "{body}");
+        std::thread::sleep(Duration::from_millis(20));
+    }
+}
+
+#[test]
+fn a_node_that_has_lost_its_data_does_not_take_part() {
+    let mut nodes = Running::start("");
+    assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
+    nodes.stop(2).unwrap();
+    let data = nodes.cluster.nodes[2].data.clone();
+    std::fs::rename(&data, data.with_extension("old")).unwrap();
+    nodes.resume(2);
+    wait_for(&nodes, 2, "its data folder is new");
+    assert_eq!(nodes.call(get("a")), Ok(found("1")));
+    nodes.stop(2).unwrap();
+    std::fs::remove_dir_all(&data).unwrap();
+    std::fs::rename(data.with_extension("old"), &data).unwrap();
+    nodes.resume(2);
+    wait_for(&nodes, 2, "ready");
+}
+
+#[test]
+fn a_new_cluster_waits_for_all_its_nodes() {
+    let mut nodes = Running::start_some("", &[0, 1]);
+    wait_for(&nodes, 0, "Server[2] does not answer");
+    assert_eq!(nodes.http(0, "POST /input", r#"{"Get":{"key":"a"}}"#).0, 503);
+    nodes.resume(2);
+    assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
+}
+
+#[test]
+fn a_new_cluster_begins_with_a_backup() {
+    let mut nodes = Running::start("[log]\nstate = true");
+    for key in ["a", "b"] {
+        assert_eq!(nodes.call(put(key, "1")), Ok(Output::Stored));
+    }
+    let file = nodes.folder.path().join("backup");
+    let mut sizes = Vec::new();
+    backup::<Store>(&nodes.cluster, &file, &[], |_, bytes| sizes.push(bytes)).unwrap();
+    assert!(sizes.len() == 3 && sizes.iter().all(|bytes| *bytes > 0), "{sizes:?}");
+    assert_eq!(nodes.call(put("a", "2")), Ok(Output::Stored));
+
+    let error = restore::<Store>(&nodes.cluster, &file, &[]).unwrap_err();
+    assert!(format!("{error:#}").contains("another process uses"), "{error:#}");
+    (0..3).for_each(|index| nodes.stop(index).unwrap());
+    let error = restore::<Store>(&nodes.cluster, &file, &[]).unwrap_err();
+    assert!(format!("{error:#}").contains("has data already"), "{error:#}");
+
+    // One restored node cannot join the old cluster.
+    let old: Vec<_> = nodes.cluster.nodes.iter().map(|place| place.data.clone()).collect();
+    std::fs::rename(&old[2], old[2].with_extension("old")).unwrap();
+    restore::<Store>(&nodes.cluster, &file, &[Server::from_index(2).unwrap()]).unwrap();
+    (0..3).for_each(|index| nodes.resume(index));
+    assert_eq!(nodes.call(put("b", "2")), Ok(Output::Stored));
+    let state = nodes.http(2, "GET /state", "").1;
+    assert!(!state.contains(r#""2""#), "{state}");
+
+    (0..3).for_each(|index| nodes.stop(index).unwrap());
+    for folder in &old {
+        std::fs::remove_dir_all(folder).unwrap();
+    }
+    restore::<Store>(&nodes.cluster, &file, &[]).unwrap();
+    (0..3).for_each(|index| nodes.resume(index));
+    for key in ["a", "b"] {
+        assert_eq!(nodes.call(get(key)), Ok(found("1")));
+    }
+}
+
+#[test]
+fn a_damaged_backup_is_refused() {
+    let mut nodes = Running::start("");
+    let file = nodes.folder.path().join("backup");
+    backup::<Store>(&nodes.cluster, &file, &[], |_, _| {}).unwrap();
+    (0..3).for_each(|index| nodes.stop(index).unwrap());
+    let whole = std::fs::read(&file).unwrap();
+    for len in [0, 10, whole.len() / 2, whole.len() - 1] {
+        for place in &nodes.cluster.nodes {
+            std::fs::remove_dir_all(&place.data).unwrap_or_default();
+        }
+        std::fs::write(&file, &whole[..len]).unwrap();
+        assert!(restore::<Store>(&nodes.cluster, &file, &[]).is_err(), "{len} of {} bytes", whole.len());
+    }
+}
+
+#[test]
+fn a_folder_with_only_its_marks_is_not_taken_for_a_new_one() {
+    let mut nodes = Running::start("");
+    assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
+    nodes.stop(1).unwrap();
+    for file in std::fs::read_dir(&nodes.cluster.nodes[1].data).unwrap().map(Result::unwrap) {
+        if file.file_name() != "folders" {
+            std::fs::remove_file(file.path()).unwrap();
+        }
+    }
+    let me = Server::from_index(1).unwrap();
+    let error = verdi_runtime::serve::serve_until::<Store>(nodes.cluster.clone(), me, async {}).unwrap_err();
+    assert!(format!("{error:#}").contains("has no file `identity`"), "{error:#}");
+}

@@ -1,0 +1,61 @@
+//! The statuses and headers that RFC 9110 asks for, and metrics.
+
+use crate::runtime::cluster::Running;
+use crate::runtime::put;
+use crate::runtime::store::Output;
+use std::io::{Read, Write};
+use std::net::TcpStream;
+
+/// The whole response to a request, in lower case. Each header ends with a line break.
+fn response(nodes: &Running, index: usize, request: &str, headers: &str, body: &str) -> String {
+    let mut stream = TcpStream::connect(nodes.cluster.nodes[index].http.as_ref().unwrap()).unwrap();
+    let request = format!("{request} HTTP/1.1\r\nhost: x\r\nconnection: close\r\n{headers}\r\n{body}");
+    stream.write_all(request.as_bytes()).unwrap();
+    let mut response = String::new();
+    stream.read_to_string(&mut response).unwrap();
+    response.to_lowercase()
+}
+
+#[test]
+fn statuses_come_with_their_headers() {
+    let nodes = Running::start(
+        "[security]\nsecret = { text = \"sixteen letters or more\" }\n[limits]\ninput_bytes = 20",
+    );
+    let with = |header: &str| format!("authorization: bEARER  sixteen letters or more\r\n{header}\r\n");
+    let get = r#"{"Get":{"key":"a"}}"#;
+    for (index, request, headers, body, status, header) in [
+        (0, "DELETE /health", String::new(), "", 405, "allow: get, head"),
+        (0, "GET /input", String::new(), "", 405, "allow: post"),
+        (0, "BREW /input", String::new(), "", 501, ""),
+        (0, "POST /input", String::new(), "", 401, "www-authenticate: bearer realm="),
+        (0, "POST /input", "authorization: Basic sixteen letters or more\r\n".into(), "", 401, ""),
+        (0, "POST /input", with("content-length: 19"), get, 200, ""),
+        (1, "POST /input", with("content-length: 19"), get, 503, "retry-after: 1"),
+        (0, "POST /input", with("content-length: 21"), &format!("{get}  "), 413, ""),
+        (0, "POST /input", with("transfer-encoding: chunked"), "no chunk\r\n", 400, ""),
+        (0, "GET /metrics", String::new(), "", 200, "content-type: text/plain; version=0.0.4"),
+    ] {
+        let response = response(&nodes, index, request, &headers, body);
+        let is_right = response.starts_with(&format!("http/1.1 {status} ")) && response.contains(header);
+        assert!(is_right, "{request} with {headers}: {response}");
+    }
+    let head = response(&nodes, 0, "HEAD /ready", "", "");
+    assert!(head.starts_with("http/1.1 200 ") && head.ends_with("\r\n\r\n"), "{head}");
+    assert!(head.contains("content-length: 6\r\n"), "{head}");
+}
+
+#[test]
+fn each_node_has_histograms_of_its_own_latencies() {
+    let nodes = Running::start("[limits]\nrequest_ms = 60000");
+    assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
+    assert_eq!(nodes.http(0, "POST /input", r#"{"Get":{"key":"a"}}"#).0, 200);
+    assert_eq!(nodes.http(1, "POST /input", r#"{"Get":{"key":"a"}}"#).0, 503);
+    let [leader, follower] = [0, 1].map(|index| nodes.http(index, "GET /metrics", "").1);
+    let value = |metrics: &str, name: &str| -> u64 {
+        metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' ')).unwrap().parse().unwrap()
+    };
+    assert_eq!(value(&leader, "verdi_input_duration_seconds_bucket{le=\"+Inf\"}"), 2);
+    assert_eq!(value(&follower, "verdi_input_duration_seconds_count"), 0);
+    let writes = value(&leader, "verdi_log_write_duration_seconds_count");
+    assert!(writes > 0 && writes == value(&leader, "verdi_log_writes_total"), "{leader}");
+}

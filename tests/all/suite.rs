@@ -1,0 +1,103 @@
+//! The programs of the repository have the verdicts and errors that they state.
+
+mod errors;
+mod language;
+mod reference;
+mod transformers;
+
+use std::path::{Path, PathBuf};
+
+use verdi_driver::options::CheckOptions;
+use verdi_driver::report::Exit;
+use verdi_tests::run::{Checked, check, check_text};
+use verdi_tests::{book, on_all_cores, programs, root, shown};
+
+/// Checks programs and fails with the report of each that has another verdict than it states.
+fn assert_verdicts(paths: &[PathBuf]) {
+    assert!(!paths.is_empty(), "there are no programs");
+    let wrong: Vec<String> = on_all_cores(paths, |path| surprise(path)).into_iter().flatten().collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+fn surprise(path: &Path) -> Option<String> {
+    let checked = check(path);
+    let surprises = checked.surprises();
+    (checked.exit != Exit::AsExpected || !surprises.is_empty())
+        .then(|| format!("{}: {:?}\n  {}", shown(path), checked.exit, surprises.join("\n  ")))
+}
+
+#[test]
+fn examples_have_their_verdicts() {
+    let examples = programs("examples");
+    let bugs = examples.iter().filter(|path| shown(path).contains("_bug")).count();
+    assert!(examples.len() >= 20 && bugs >= 10, "{} examples, {bugs} of them with a bug", examples.len());
+    assert_verdicts(&examples);
+}
+
+#[test]
+fn programs_about_the_language_have_their_verdicts() {
+    assert_verdicts(&programs("tests/suite/lang"));
+}
+
+#[test]
+fn models_of_applications_have_their_verdicts() {
+    assert_verdicts(&programs("tests/suite/applications"));
+}
+
+#[test]
+fn programs_about_networks_have_their_verdicts() {
+    assert_verdicts(&programs("tests/suite/net"));
+}
+
+#[test]
+fn programs_of_the_book_have_their_verdicts() {
+    let mut wrong = Vec::new();
+    for block in book::blocks() {
+        let checked = check_text(&block.text, &CheckOptions::default());
+        let has_code = |code: &String| checked.diagnostics.iter().any(|reported| reported.code == *code);
+        if checked.exit.code() != block.exit || !block.code.iter().all(has_code) {
+            wrong.push(format!(
+                "{}: {:?} instead of {} {:?}\n  {}\n{}",
+                block.place,
+                checked.exit,
+                block.exit,
+                block.code,
+                checked.surprises().join("\n  "),
+                block.text
+            ));
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+fn check_contract(name: &str) -> Checked {
+    check(&root().join("tests/contract").join(name))
+}
+
+#[test]
+fn the_contracts_lock_server_has_its_verdicts() {
+    let checked = check_contract("1_lock_server.verdi");
+    let verdicts: Vec<_> = checked
+        .report
+        .checks
+        .iter()
+        .map(|check| (check.rows[0].verdict.name(), check.rows[0].expected))
+        .collect();
+    assert_eq!(verdicts, [("bounded", true), ("violated", true), ("bounded", true)]);
+    assert_eq!(checked.exit, Exit::AsExpected);
+    let trace = checked.report.checks[1].rows[0].trace.as_ref().expect("a violation has a run");
+    // The first step is the start.
+    assert_eq!(trace.steps.len(), 1 + 10, "the shortest run to two holders");
+}
+
+#[test]
+fn the_contracts_other_programs_have_their_verdicts() {
+    let first = ["7_networks.verdi", "8_reliable.verdi", "9_test.verdi"];
+    let second = ["second_1_calls.verdi", "second_2_library_nodes.verdi", "second_3_choices.verdi"];
+    for name in first.into_iter().chain(second) {
+        let checked = check_contract(name);
+        assert_eq!(checked.surprises(), Vec::<String>::new(), "{name}");
+        assert_eq!(checked.exit, Exit::AsExpected, "{name}");
+    }
+    assert_eq!(check_contract("9_test.verdi").report.tests.len(), 1);
+}
