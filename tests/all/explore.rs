@@ -2,7 +2,6 @@
 
 mod collapse;
 mod counts;
-mod linearize;
 mod reference;
 mod shortcuts;
 mod symmetry;

@@ -18,6 +18,7 @@ mod explore;
 mod hir;
 mod interp;
 mod jit;
+mod logs;
 mod lsp;
 mod machine;
 mod page;

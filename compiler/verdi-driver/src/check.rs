@@ -11,7 +11,7 @@ pub(crate) mod evidence;
 pub mod generic;
 pub(crate) mod lasso;
 mod plan;
-pub(crate) mod prepare;
+pub mod prepare;
 pub(crate) mod reductions;
 pub(crate) mod refinement;
 pub mod replay;

@@ -1,6 +1,6 @@
 //! Coverage: which handlers, branches and rules the checks of a program exercise, and which properties are vacuous.
 //!
-//! Each check is searched again with a [`RecordingEngine`], which records the statements of Core that each call runs.
+//! Each check is searched again with a [`verdi_search::recording::RecordingEngine`], which records the statements of Core that each call runs.
 //! Two calls that read the same values run the same statements and count once. A count is therefore the number of
 //! *distinct* runs: it depends neither on the order of the search nor on what the search caches.
 //!
@@ -8,21 +8,15 @@
 //! source spans.
 
 mod collector;
-mod counts;
 mod index;
 mod points;
-mod reads;
-mod recording;
 mod report;
 mod rules;
 mod search;
-mod sites;
 mod tally;
 mod vacuity;
 
 pub use collector::CoverageCollector;
-pub use counts::{CountedEvent, Counts};
-pub use recording::RecordingEngine;
 pub use report::{
     Branch, CoverageReport, FileCoverage, Function, FunctionKind, Mark, RuleCount, RuleState, Side, Traffic,
     TrafficKind,

@@ -1,35 +1,31 @@
 //! Everything between the command line and the engines: loads files, runs checks, and turns results into reports.
 //!
-//! Each folder is one feature. It uses only the folders above it in this table:
+//! Each folder is one feature, and the later ones in this table build on the earlier:
 //!
 //! | folder | purpose |
 //! | --- | --- |
 //! | [`trace`] | runs as data for people; runs, choices and values as JSON |
 //! | [`session`] | loads files and the library, and checks their text |
-//! | `check` | decides the properties of a check: reductions, searches, counterexamples, fault ladders, replays |
-//! | [`prove`] | `verdic prove`: invariants for any number of nodes |
+//! | `check` | decides the properties of a check: its request, the attempts at its search, and their verdicts |
+//! | `player` | takes the steps of a test or a script |
+//! | [`prove`] | `verdic prove` and `proves`: invariants for any number of nodes |
+//! | `ladder` | `--ladder`: a check under more and more faults |
 //! | [`run`] | `verdic run`: random runs, scripts and tests |
 //! | [`coverage`] | which code and which rules the checks exercise |
-//! | [`conformance`] | `verdic trace check`: the logs of a deployed system against its model |
-//! | [`histories`] | `verdic check --history`: recorded histories of clients against a machine |
 //! | [`emission`] | `verdic emit`: a system as a Rust crate, with runs of the model as tests |
 //! | [`render`] | reports as text, JSON, SVG, JUnit and other formats |
 //! | [`walk`] | `verdic explore`: the worlds of a check, one step at a time |
 //!
-//! All of them may use [`options`], `results`, `reporter`, [`memory`] and `numbers`. [`report`] combines the results of a
+//! All of them may use [`options`], [`limits`], [`notes`], `results`, `reporter` and [`numbers`]. [`report`] combines the results of a
 //! whole command for [`render`] and [`commands`].
 //!
-//! Three kinds of errors are kept apart. Errors of the user are [`verdi_diagnostics::Diagnostic`]s, errors of the
-//! environment are [`anyhow::Error`]s, and bugs in verdic are panics, for which [`internal`] prints how to report them.
+//! Three kinds of errors are kept apart. An [`Error`] is the program's or the environment's, and bugs in verdic are panics, for which [`internal`] prints how to report them.
 
 mod check;
 pub mod commands;
-pub mod conformance;
 pub mod coverage;
-pub mod decoded;
 pub mod emission;
 mod error;
-pub mod histories;
 pub mod internal;
 mod ladder;
 pub mod limits;
@@ -47,7 +43,8 @@ pub mod session;
 pub mod trace;
 pub mod walk;
 
-pub use check::{generic, replay};
+pub use check::evidence::explain_world;
+pub use check::{generic, prepare, replay};
 pub use commands::CommandResult;
 pub use emission::script;
 pub use error::Error;

@@ -2,13 +2,11 @@
 
 mod canvas;
 mod chart;
-mod conformance;
 mod counts_json;
 mod coverage_json;
 mod coverage_lcov;
 mod coverage_text;
 mod findings;
-mod history;
 mod junit;
 mod ladder;
 mod mermaid;
@@ -22,13 +20,11 @@ mod trace_text;
 
 pub use crate::trace::{steps_json, trace_itf, view_json};
 pub use chart::{LiveChart, chart};
-pub use conformance::deployed_text;
 pub use counts_json::{count_json, json_text};
 pub use coverage_json::coverage_json;
 pub use coverage_lcov::lcov;
 pub use coverage_text::coverage_text;
 pub use findings::findings;
-pub use history::{histories_exit, histories_json, histories_summary, history_text};
 pub use junit::junit;
 pub use ladder::{ladder_json, ladder_text};
 pub use mermaid::mermaid;

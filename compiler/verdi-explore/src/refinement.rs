@@ -7,8 +7,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use verdi_core::PropertyId;
 use verdi_machine::{
-    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Mentions, Outcome, Predicate, Shape,
-    StepRelation, Tickets, Update, WorldMoves, WorldPart,
+    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Outcome, Predicate, Renaming, Shape,
+    StepRelation, Storage, Tickets, Update, WorldMoves,
 };
 
 /// A model with one more predicate: whether all steps from a world are allowed.
@@ -168,6 +168,14 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
         self.model.prompt_moves(world)
     }
 
+    fn renaming(&self) -> &dyn Renaming {
+        self.model.renaming()
+    }
+
+    fn storage(&self) -> &dyn Storage {
+        self.model.storage()
+    }
+
     fn tickets(&self) -> &dyn Tickets {
         self.model.tickets()
     }
@@ -200,52 +208,8 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
         self.model.choice(choice)
     }
 
-    fn renamed_state(&self, renaming: &[u32], kind: u32, state: u32) -> u32 {
-        self.model.renamed_state(renaming, kind, state)
-    }
-
-    fn renamed_packet(&self, renaming: &[u32], packet: u32) -> u32 {
-        self.model.renamed_packet(renaming, packet)
-    }
-
-    fn renamed_vars(&self, renaming: &[u32], vars: u32) -> u32 {
-        self.model.renamed_vars(renaming, vars)
-    }
-
-    fn renamed_history(&self, renaming: &[u32], trace: u32) -> u32 {
-        self.model.renamed_history(renaming, trace)
-    }
-
-    fn renamed_choice(&self, renaming: &[u32], choice: u32) -> u32 {
-        self.model.renamed_choice(renaming, choice)
-    }
-
-    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32 {
-        self.model.renamed_event(renaming, event)
-    }
-
-    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32 {
-        self.model.renamed_firing(renaming, firing)
-    }
-
-    fn target(&self, firing: u32) -> Option<u32> {
-        self.model.target(firing)
-    }
-
-    fn traces_agree(&self, one: u32, other: u32) -> bool {
-        self.model.traces_agree(one, other)
-    }
-
-    fn mentions(&self, part: WorldPart, groups: &[Option<u32>]) -> Option<Mentions> {
-        self.model.mentions(part, groups)
-    }
-
     fn counter_nodes(&self) -> Vec<Option<u32>> {
         self.model.counter_nodes()
-    }
-
-    fn save(&self) -> Vec<u8> {
-        self.model.save()
     }
 
     fn bytes(&self) -> u64 {

@@ -29,7 +29,7 @@ use std::sync::Arc;
 use verdi_core::Value;
 use verdi_machine::{
     BadSave, Choice, Fault, Firing, Firings, Guard, IndexedMachine, IndexedModel, IndexedWorld, Machine,
-    Mentions, Outcome, Shape, States, Tickets, Update, WorldMoves, WorldPart,
+    Mentions, Outcome, Renaming, Shape, States, Storage, Tickets, Update, WorldMoves, WorldPart,
 };
 
 /// The indexed model of a machine, accelerated by native code. Everything that has no native implementation,
@@ -153,6 +153,48 @@ impl<'m> CompiledMachine<'m> {
     }
 }
 
+impl Renaming for CompiledMachine<'_> {
+    fn renamed_state(&self, renaming: &[u32], kind: u32, state: u32) -> u32 {
+        self.rename_state(renaming, kind, state)
+    }
+
+    fn renamed_packet(&self, renaming: &[u32], packet: u32) -> u32 {
+        self.rename_packet(renaming, packet)
+    }
+
+    fn renamed_vars(&self, renaming: &[u32], vars: u32) -> u32 {
+        self.rename_vars(renaming, vars)
+    }
+
+    fn renamed_history(&self, renaming: &[u32], trace: u32) -> u32 {
+        self.indexed.renamed_history(renaming, trace)
+    }
+
+    fn renamed_choice(&self, renaming: &[u32], choice: u32) -> u32 {
+        self.indexed.renamed_choice(renaming, choice)
+    }
+
+    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32 {
+        self.indexed.renamed_event(renaming, event)
+    }
+
+    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32 {
+        self.indexed.renamed_firing(renaming, firing)
+    }
+
+    fn target(&self, firing: u32) -> Option<u32> {
+        self.indexed.target(firing)
+    }
+
+    fn traces_agree(&self, one: u32, other: u32) -> bool {
+        self.indexed.traces_agree(one, other)
+    }
+
+    fn mentions(&self, part: WorldPart, groups: &[Option<u32>]) -> Option<Mentions> {
+        self.mentions_of(part, groups)
+    }
+}
+
 impl IndexedModel for CompiledMachine<'_> {
     fn shape(&self) -> &Shape {
         self.indexed.shape()
@@ -215,6 +257,14 @@ impl IndexedModel for CompiledMachine<'_> {
         self.indexed.prompt_moves_with(self, world)
     }
 
+    fn renaming(&self) -> &dyn Renaming {
+        self
+    }
+
+    fn storage(&self) -> &dyn Storage {
+        &self.indexed
+    }
+
     fn tickets(&self) -> &dyn Tickets {
         &self.indexed
     }
@@ -260,68 +310,8 @@ impl IndexedModel for CompiledMachine<'_> {
         self.indexed.promised(choice)
     }
 
-    fn renamed_state(&self, renaming: &[u32], kind: u32, state: u32) -> u32 {
-        self.rename_state(renaming, kind, state)
-    }
-
-    fn renamed_packet(&self, renaming: &[u32], packet: u32) -> u32 {
-        self.rename_packet(renaming, packet)
-    }
-
-    fn renamed_vars(&self, renaming: &[u32], vars: u32) -> u32 {
-        self.rename_vars(renaming, vars)
-    }
-
-    fn renamed_history(&self, renaming: &[u32], trace: u32) -> u32 {
-        self.indexed.renamed_history(renaming, trace)
-    }
-
-    fn renamed_choice(&self, renaming: &[u32], choice: u32) -> u32 {
-        self.indexed.renamed_choice(renaming, choice)
-    }
-
-    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32 {
-        self.indexed.renamed_event(renaming, event)
-    }
-
-    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32 {
-        self.indexed.renamed_firing(renaming, firing)
-    }
-
-    fn target(&self, firing: u32) -> Option<u32> {
-        self.indexed.target(firing)
-    }
-
-    fn traces_agree(&self, one: u32, other: u32) -> bool {
-        self.indexed.traces_agree(one, other)
-    }
-
-    fn mentions(&self, part: WorldPart, groups: &[Option<u32>]) -> Option<Mentions> {
-        self.mentions_of(part, groups)
-    }
-
-    fn export(&self, part: WorldPart) -> Vec<u8> {
-        self.indexed.export(part)
-    }
-
-    fn import(&self, bytes: &[u8]) -> Option<WorldPart> {
-        self.indexed.import(bytes)
-    }
-
-    fn hash_without_names(&self, kind: u32, state: u32, groups: &[Option<u32>]) -> u64 {
-        self.indexed.hash_without_names(kind, state, groups)
-    }
-
-    fn state_count(&self, kind: u32) -> u32 {
-        self.indexed.state_count(kind)
-    }
-
     fn counter_nodes(&self) -> Vec<Option<u32>> {
         self.indexed.counter_nodes()
-    }
-
-    fn save(&self) -> Vec<u8> {
-        self.indexed.save()
     }
 
     fn bytes(&self) -> u64 {

@@ -36,6 +36,7 @@ mod states;
 mod table;
 mod tickets;
 mod traces;
+mod views;
 mod worlds;
 
 pub use census::Component;
@@ -47,6 +48,7 @@ pub use mover::Mover;
 pub use saved::BadSave;
 pub use states::States;
 pub use tickets::{Release, Ticket, Tickets};
+pub use views::{Renaming, Storage};
 
 use crate::{Choice, Fault};
 use std::ops::Range;
@@ -388,6 +390,12 @@ pub trait IndexedModel: Sync {
     /// has no other steps.
     fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves;
 
+    /// What becomes of ids when nodes are swapped.
+    fn renaming(&self) -> &dyn Renaming;
+
+    /// Its ids as bytes, for checkpoints and other processes.
+    fn storage(&self) -> &dyn Storage;
+
     /// Which parts of worlds have which tickets.
     fn tickets(&self) -> &dyn Tickets;
 
@@ -434,68 +442,9 @@ pub trait IndexedModel: Sync {
         self.choice(choice)
     }
 
-    /// The state with each node `i` replaced by `renaming[i]`. A renaming is a permutation of the nodes that
-    /// exchanges only nodes of the same kind.
-    fn renamed_state(&self, renaming: &[u32], kind: u32, state: u32) -> u32;
-
-    /// The same for a packet.
-    fn renamed_packet(&self, renaming: &[u32], packet: u32) -> u32;
-
-    /// The same for the network's variables.
-    fn renamed_vars(&self, renaming: &[u32], vars: u32) -> u32;
-
-    /// The same for a trace.
-    fn renamed_history(&self, renaming: &[u32], trace: u32) -> u32;
-
-    /// The same for a choice.
-    fn renamed_choice(&self, renaming: &[u32], choice: u32) -> u32;
-
-    /// The same for a client event.
-    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32;
-
-    /// The firing of the renamed choice under the renamed variables. Its rule runs again, so its effect need not be the renamed one.
-    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32;
-
-    /// The [`Firing::target`] of a firing.
-    fn target(&self, firing: u32) -> Option<u32>;
-
-    /// Whether two traces are equal, apart from the faults with which observers have failed.
-    fn traces_agree(&self, one: u32, other: u32) -> bool;
-
-    /// How a part of a world mentions interchangeable nodes. `groups` has the number of each node's group, if it is
-    /// interchangeable with others. `None` if that is unknown.
-    /// The hashes are the same for every model of the program.
-    fn mentions(&self, _part: WorldPart, _groups: &[Option<u32>]) -> Option<Mentions> {
-        None
-    }
-
-    /// A part of a world as bytes, which mean the same to every model of the program.
-    fn export(&self, _part: WorldPart) -> Vec<u8> {
-        Vec::new()
-    }
-
-    /// The part that another model exported. `None` if the bytes are malformed, or if this model cannot exchange parts.
-    fn import(&self, _bytes: &[u8]) -> Option<WorldPart> {
-        None
-    }
-
-    /// A hash of a node's state in which interchangeable nodes have the same name; `groups` is that of [`Self::mentions`]. It is the same for
-    /// every model of the program. It only spreads worlds over processes, so different states may share it.
-    fn hash_without_names(&self, _kind: u32, _state: u32, _groups: &[Option<u32>]) -> u64 {
-        0
-    }
-
-    /// The number of states of a kind of node that have an id.
-    fn state_count(&self, _kind: u32) -> u32 {
-        0
-    }
-
     /// The node of each counter; `None` for a counter that all nodes share. The counters of one bound are
     /// adjacent and sorted by node.
     fn counter_nodes(&self) -> Vec<Option<u32>>;
-
-    /// Serializes all ids for [`IndexedMachine::load`]. Other threads may use the model meanwhile.
-    fn save(&self) -> Vec<u8>;
 
     /// The approximate memory of the model and its caches in bytes.
     fn bytes(&self) -> u64;

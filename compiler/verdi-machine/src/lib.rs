@@ -40,8 +40,8 @@ pub use explain::{Binding, Explanation, Read, Source};
 pub use hash::{Encoding, hash_words, splitmix64};
 pub use indexed::{
     BadSave, Component, Firing, Firings, Footprint, Guard, IndexedMachine, IndexedModel, IndexedWorld,
-    Mentions, Mover, Needs, NodeRef, Outcome, PacketOp, Predicate, Release, Script, Shape, StatePart, States,
-    Ticket, Tickets, Update, WorldMoves, WorldPart, what_sees_dead_packets,
+    Mentions, Mover, Needs, NodeRef, Outcome, PacketOp, Predicate, Release, Renaming, Script, Shape,
+    StatePart, States, Storage, Ticket, Tickets, Update, WorldMoves, WorldPart, what_sees_dead_packets,
 };
 pub use machine::{Machine, TooManyFirstWorlds};
 pub use memory::resident_bytes;

@@ -2,6 +2,8 @@
 //!
 //! The reference search is generic. Here it is compiled with optimizations, which its callers do without.
 
+pub mod recording;
+
 use clap::ValueEnum;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -114,7 +116,13 @@ pub fn census(
 /// The reference search.
 #[must_use]
 pub fn reference(program: &Arc<Program>, options: &Options, progress: Progress<'_>) -> Outcome {
-    explore(&Machine::new(Interp::new(Arc::clone(program))), options, progress)
+    reference_with(&Machine::new(Interp::new(Arc::clone(program))), options, progress)
+}
+
+/// The reference search with any engine.
+#[must_use]
+pub fn reference_with(machine: &Machine, options: &Options, progress: Progress<'_>) -> Outcome {
+    explore(machine, options, progress)
 }
 
 /// Random runs.

@@ -12,12 +12,13 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::render::{Style, human_styled};
-use verdi_driver::conformance::{ConformanceOptions, check_logs};
 use verdi_driver::fs::Disk;
-use verdi_driver::histories::{HistoryOptions, check_histories, file_of, load_machine};
-use verdi_driver::render::{deployed_text, histories_exit, history_text};
 use verdi_driver::report::Exit;
 use verdi_driver::{Session, SilentReporter};
+use verdi_logs::conformance::{ConformanceOptions, check_logs, deployed_text};
+use verdi_logs::histories::{
+    HistoryOptions, check_histories, file_of, histories_exit, history_text, load_machine,
+};
 
 /// The most seconds that the search for one history takes.
 const TIME_MAX: Duration = Duration::from_secs(60);

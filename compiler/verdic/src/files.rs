@@ -4,7 +4,7 @@ use anyhow::{Context, bail};
 use std::fs::{self, File};
 use std::io::{ErrorKind, Read};
 use std::path::{Path, PathBuf};
-use verdi_driver::decoded::Decoded;
+use verdi_logs::decoded::Decoded;
 use walkdir::{DirEntry, WalkDir};
 
 /// The most bytes of a trace from a pipe or a device, which may have no end.

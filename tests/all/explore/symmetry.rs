@@ -51,7 +51,7 @@ fn renamed(model: &impl IndexedModel, world: &IndexedWorld, renaming: &[u32], is
     let mut nodes = world.nodes.clone();
     for (node, state) in world.nodes.iter().enumerate() {
         let kind = model.shape().kinds[node];
-        nodes[renaming[node] as usize] = model.renamed_state(renaming, kind, *state);
+        nodes[renaming[node] as usize] = model.renaming().renamed_state(renaming, kind, *state);
     }
     let mut remaining = world.remaining.clone();
     for (counter, node) in model.counter_nodes().iter().enumerate() {
@@ -61,13 +61,13 @@ fn renamed(model: &impl IndexedModel, world: &IndexedWorld, renaming: &[u32], is
         }
     }
     let mut packets: Vec<u32> =
-        world.packets.iter().map(|packet| model.renamed_packet(renaming, *packet)).collect();
+        world.packets.iter().map(|packet| model.renaming().renamed_packet(renaming, *packet)).collect();
     if is_fifo {
         packets.sort_by_key(|packet| model.ends(*packet));
     } else {
         packets.sort_unstable();
     }
-    (nodes, model.renamed_vars(renaming, world.vars), world.trace, remaining, packets)
+    (nodes, model.renaming().renamed_vars(renaming, world.vars), world.trace, remaining, packets)
 }
 
 /// The number of equivalence classes, computed by renaming every world in every way.
@@ -217,9 +217,9 @@ fn compare_mentions(name: &str, program: &Program) -> (usize, usize) {
     // Another model, which meets the parts in another order, and so has other ids and addresses.
     let other = CompiledMachine::new(&machine, Jit::new(program.clone()));
     for (_, part) in parts(&model, 300).into_iter().rev() {
-        let mentions = model.mentions(part, &group_of_nodes);
-        let there = other.import(&model.export(part));
-        let there = there.map(|part| other.mentions(part, &group_of_nodes));
+        let mentions = model.renaming().mentions(part, &group_of_nodes);
+        let there = other.storage().import(&model.storage().export(part));
+        let there = there.map(|part| other.renaming().mentions(part, &group_of_nodes));
         assert_eq!(there.as_ref(), Some(&mentions), "{name}: in another model");
         let Some(Mentions { rest, places, .. }) = mentions.filter(|it| it.ties.is_empty()) else {
             tied += 1;
@@ -228,9 +228,9 @@ fn compare_mentions(name: &str, program: &Program) -> (usize, usize) {
         let mut columns: Vec<(Option<u32>, u64)> = group_of_nodes.iter().copied().zip(places).collect();
         columns.sort_unstable();
         let renamed = |renaming: &Vec<u32>| match part {
-            WorldPart::State { kind, state } => (kind, model.renamed_state(renaming, kind, state)),
-            WorldPart::Packet(packet) => (u32::MAX, model.renamed_packet(renaming, packet)),
-            WorldPart::Vars(vars) => (u32::MAX - 1, model.renamed_vars(renaming, vars)),
+            WorldPart::State { kind, state } => (kind, model.renaming().renamed_state(renaming, kind, state)),
+            WorldPart::Packet(packet) => (u32::MAX, model.renaming().renamed_packet(renaming, packet)),
+            WorldPart::Vars(vars) => (u32::MAX - 1, model.renaming().renamed_vars(renaming, vars)),
             WorldPart::Trace(_) => panic!("nothing renames it"),
         };
         let least = renamings.iter().map(renamed).min();

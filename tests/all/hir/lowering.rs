@@ -1,26 +1,12 @@
 //! All programs of the examples and the suite lower to Core that the verifier accepts.
 
 use std::path::{Path, PathBuf};
-use verdi_core::{FaultKind, FuncId, Program, Span, Value, verify};
+use verdi_core::{Program, verify};
 use verdi_diagnostics::{Diagnostic, Files};
+use verdi_driver::session::constants::evaluate;
 use verdi_hir::lower::{Options, lower_check, lower_test};
 use verdi_hir::{Role, Source, check};
-use verdi_interp::Interp;
-use verdi_machine::{Engine, Env};
-
-struct NoEnv;
-impl Env for NoEnv {}
-
-fn evaluate(program: &Program, func: FuncId) -> Result<Value, (FaultKind, Span, smol_str::SmolStr)> {
-    match Interp::new(program.clone()).call(func, &[], &mut NoEnv) {
-        Ok(value) => Ok(value.expect("a constant has a value")),
-        Err(fault) => Err((fault.kind, fault.span, fault.detail)),
-    }
-}
-
-fn root() -> PathBuf {
-    verdi_tests::root().to_owned()
-}
+use verdi_tests::root;
 
 fn programs() -> Vec<PathBuf> {
     in_folders(&["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"])

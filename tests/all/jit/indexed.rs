@@ -308,7 +308,7 @@ fn saved_ids_come_back() {
         pair.explore(50);
         let again = Machine::new(Interp::new(Arc::clone(&program)));
         let jit = Jit::new(Arc::clone(&program));
-        let after = CompiledMachine::load(&again, jit, &before.save()).expect("it was saved");
+        let after = CompiledMachine::load(&again, jit, &before.storage().save()).expect("it was saved");
         let mut other = Pair::new(&name, &naive, &after);
         other.explore(50);
         let Some((_, first)) = pair.first() else { continue };
@@ -348,13 +348,13 @@ fn rename(model: &impl IndexedModel, renaming: &[u32], world: &IndexedWorld) -> 
     let kinds = &model.shape().kinds;
     let mut next = world.clone();
     for (node, state) in world.nodes.iter().enumerate() {
-        next.nodes[renaming[node] as usize] = model.renamed_state(renaming, kinds[node], *state);
+        next.nodes[renaming[node] as usize] = model.renaming().renamed_state(renaming, kinds[node], *state);
     }
-    next.vars = model.renamed_vars(renaming, world.vars);
-    next.trace = model.renamed_history(renaming, world.trace);
+    next.vars = model.renaming().renamed_vars(renaming, world.vars);
+    next.trace = model.renaming().renamed_history(renaming, world.trace);
     next.packets.clear();
     for packet in &world.packets {
-        let renamed = model.renamed_packet(renaming, *packet);
+        let renamed = model.renaming().renamed_packet(renaming, *packet);
         Mover::default().move_packet(model, &mut next.packets, PacketOp::Add(renamed));
     }
     next

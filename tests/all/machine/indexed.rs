@@ -119,12 +119,12 @@ fn saved_tables_are_restored_with_the_same_ids() {
             let place = format!("{}: {title}", path.display());
             let mut walk = Walk::new(&machine, place.clone());
             walk.visit(300);
-            let bytes = walk.indexed.save();
+            let bytes = walk.indexed.storage().save();
             let loaded =
                 IndexedMachine::load(&machine, &bytes).unwrap_or_else(|why| panic!("{place}: {why}"));
-            assert_eq!(loaded.save(), bytes, "{place}");
+            assert_eq!(loaded.storage().save(), bytes, "{place}");
             walk.compare_with(&loaded, 300);
-            assert_eq!(walk.indexed.save(), bytes, "{place}: no new ids");
+            assert_eq!(walk.indexed.storage().save(), bytes, "{place}: no new ids");
             saved += bytes.len();
         }
     }
@@ -141,7 +141,7 @@ fn damaged_or_foreign_saves_are_refused() {
     });
     let mut walk = Walk::new(&lock, "lock server".into());
     walk.visit(20);
-    let bytes = walk.indexed.save();
+    let bytes = walk.indexed.storage().save();
     assert_eq!(IndexedMachine::load(&ring, &bytes).err(), Some(BadSave::OtherProgram));
     for at in 0..bytes.len() {
         assert_eq!(IndexedMachine::load(&lock, &bytes[..at]).err(), Some(BadSave::Damaged), "cut at {at}");

@@ -73,7 +73,7 @@ fn fault_headline(program: &Program, run: &Run, site: FaultSite, fault: &str) ->
 }
 
 /// Explains why a property is violated or reached in a world.
-pub(crate) fn explain_world(machine: &Machine, files: &Files, property: PropertyId, world: &World) -> Ending {
+pub fn explain_world(machine: &Machine, files: &Files, property: PropertyId, world: &World) -> Ending {
     let program = machine.program();
     let info = &program.properties[property];
     let name = &info.name;

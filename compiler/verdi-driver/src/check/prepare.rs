@@ -8,16 +8,21 @@ use verdi_diagnostics::Diagnostic;
 use verdi_hir::{hir, lower};
 
 /// A lowered check.
-pub(crate) struct Prepared {
-    pub(crate) lowered: lower::LoweredCheck,
+#[derive(Debug)]
+pub struct Prepared {
+    /// Its program and its refinement claims.
+    pub lowered: lower::LoweredCheck,
     /// The name of its network.
-    pub(crate) network: String,
+    pub network: String,
     /// What lowering has assumed.
-    pub(crate) notes: Vec<Note>,
+    pub notes: Vec<Note>,
 }
 
 /// Lowers a check.
-pub(crate) fn prepare(
+///
+/// # Errors
+/// What is wrong with its arguments, bounds and domains.
+pub fn prepare(
     session: &Session,
     check: &hir::Check,
     options: &lower::Options,
@@ -38,7 +43,7 @@ pub(crate) fn prepare(
 ///
 /// # Errors
 /// There is no network of that name.
-pub(crate) fn lowering_options(session: &Session, options: &CheckOptions) -> anyhow::Result<lower::Options> {
+pub fn lowering_options(session: &Session, options: &CheckOptions) -> anyhow::Result<lower::Options> {
     let network = options
         .under
         .as_deref()

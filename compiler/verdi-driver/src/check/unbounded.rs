@@ -2,11 +2,11 @@
 //! memory.
 
 use super::rules::fires;
-use crate::coverage::RecordingEngine;
 use indexmap::{IndexMap, IndexSet};
 use std::sync::Arc;
 use verdi_core::{Block, Fire, FuncId, NodeAction, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind};
 use verdi_machine::{Choice, Fired, Footprint, Machine, Model, PacketMove, World};
+use verdi_search::recording::RecordingEngine;
 
 /// In so many worlds near the first one, a firing is looked for that can be repeated for ever, by running so many statements.
 const WORLDS_MAX: usize = 1_000;

@@ -2,7 +2,6 @@
 
 mod lines;
 
-use super::counts::CountedEvent;
 use super::index::Index;
 use super::points::{Points, system_of};
 use super::report::{Branch, CoverageReport, Function, RuleCount, Side, Traffic, TrafficKind};
@@ -13,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{FuncId, Program};
 use verdi_diagnostics::Span;
 use verdi_hir::hir;
+use verdi_search::recording::CountedEvent;
 
 /// Adds up what the checks of a session run.
 pub struct CoverageCollector {

@@ -1,9 +1,9 @@
 //! Maps counts of Core's statements to places in the source, by spans.
 
-use super::counts::Counts;
-use super::sites::{Class, Site, sites};
 use std::collections::BTreeMap;
 use verdi_core::{CONTINUATION, Program, Span};
+use verdi_search::recording::Counts;
+use verdi_search::recording::{Class, Site, sites};
 
 /// How to derive the count of a place in the source from Core.
 #[derive(Clone, Debug)]

@@ -1,12 +1,12 @@
 //! What the rules of a network do in one check.
 
-use super::counts::Counts;
 use super::report::{RuleCount, RuleState};
 use crate::check::rules::fires;
 use crate::check::verdict::bound_text;
 use std::collections::BTreeSet;
 use verdi_core::{Fire, Program, Rule, RuleId};
 use verdi_hir::hir;
+use verdi_search::recording::Counts;
 
 /// The kind of event that makes a handler run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,9 +1,7 @@
 //! The second search of a check, which counts what runs.
 
 use super::collector::CoverageCollector;
-use super::counts::Counts;
 use super::points::system_of;
-use super::recording::RecordingEngine;
 use super::tally::Exploration;
 use super::vacuity::rules_out_warnings;
 use crate::check::request::Request;
@@ -17,9 +15,12 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::{Program, reduce};
-use verdi_explore::{Coverage, GRACE, Go, Options, Outcome, Stats, explore, renaming_count};
+use verdi_explore::{Coverage, GRACE, Go, Options, Outcome, Stats, renaming_count};
 use verdi_hir::hir;
 use verdi_machine::Machine;
+use verdi_search::recording::Counts;
+use verdi_search::recording::RecordingEngine;
+use verdi_search::reference_with;
 
 /// Without `--coverage`, only checks with at most this many steps are searched a second time, and all of them together
 /// run at most this many statements. That takes no noticeable time.
@@ -61,13 +62,13 @@ pub fn record(
     let is_complete = |outcome: Outcome| matches!(outcome.coverage, Coverage::Complete(_));
     let StatementBudget::Limited { statements, is_enough } = budget else {
         let engine = Arc::new(RecordingEngine::new(program));
-        let outcome = explore(&Machine::new(Arc::clone(&engine)), options, progress);
+        let outcome = reference_with(&Machine::new(Arc::clone(&engine)), options, progress);
         return Some((engine.counts(), is_complete(outcome)));
     };
     let engine = Arc::new(RecordingEngine::brief(program, *statements));
     let options = Options { report_interval: Duration::ZERO, ..options.clone() };
     let mut asked_at = 0;
-    let outcome = explore(&Machine::new(Arc::clone(&engine)), &options, &mut |stats| {
+    let outcome = reference_with(&Machine::new(Arc::clone(&engine)), &options, &mut |stats| {
         let asks = stats.transitions >= 2 * asked_at;
         asked_at = if asks { stats.transitions } else { asked_at };
         if engine.statements_left().is_none() || asks && is_enough(&engine.counts()) {

@@ -1,8 +1,8 @@
 //! Counts over several checks, and whether they are conclusive.
 
-use super::counts::Counts;
 use super::report::RuleCount;
 use std::collections::BTreeSet;
+use verdi_search::recording::Counts;
 
 /// How often something ran in all checks, and whether that is conclusive.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,7 +1,6 @@
 //! Warnings about vacuous claims and about code that no check runs.
 
 use super::collector::CoverageCollector;
-use super::counts::Counts;
 use super::index::{CountSource, Index};
 use super::points::FunctionPoint;
 use super::report::{FunctionKind, RuleState};
@@ -12,6 +11,7 @@ use crate::trace::Trace;
 use verdi_core::{Program, PropertyKind};
 use verdi_diagnostics::{Code, Diagnostic, codes};
 use verdi_hir::hir;
+use verdi_search::recording::Counts;
 
 /// The most warnings with the same code.
 const EACH_MAX: usize = 3;

@@ -1,8 +1,8 @@
 //! The fingerprint of a world. It is a sum over the parts of the world, so that of a successor follows from what the step changes.
 
 use super::record::Record;
+use crate::bfs::{Delta, NONE};
 use crate::cache::WorldView;
-use crate::fast::{Delta, NONE};
 use crate::hash::splitmix64;
 use std::ops::{Add, Mul, Sub};
 use verdi_core::PacketStore;

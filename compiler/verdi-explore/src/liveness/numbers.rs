@@ -1,7 +1,7 @@
 //! The numbers of worlds, found by their fingerprints.
 
 use super::fingerprint::Fingerprint;
-use crate::fast::prefetch;
+use crate::bfs::prefetch;
 
 /// The first 96 bits of a fingerprint, and the number of its world plus one, or 0 if the slot is free.
 type Slot = (u64, u32, u32);

@@ -1,7 +1,7 @@
 //! Worlds as records of ids. Packets in queues are listed like those of a bag, but in their order.
 
+use crate::bfs::RecordLayout;
 use crate::cache::WorldView;
-use crate::fast::RecordLayout;
 use verdi_machine::IndexedWorld;
 
 /// The record of a world.

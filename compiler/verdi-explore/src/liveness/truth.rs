@@ -1,8 +1,8 @@
 //! Evaluates the predicates of the properties of infinite runs, in one world after the other.
 
 use super::graph::EvaluatedGraph;
+use crate::bfs::{Delta, NONE};
 use crate::cache::{PredicateCache, WorldView};
-use crate::fast::{Delta, NONE};
 use verdi_core::PropertyId;
 use verdi_machine::{IndexedModel, Predicate, Shape};
 

@@ -7,7 +7,8 @@ use super::states::{States, Values};
 use super::table::{Memo, Scripts, Table};
 use super::traces::TraceTables;
 use super::{
-    Firings, Guard, IndexedModel, IndexedWorld, Outcome, Shape, Tickets, Update, WorldMoves, WorldPart,
+    Firings, Guard, IndexedModel, IndexedWorld, Outcome, Renaming, Shape, Storage, Tickets, Update,
+    WorldMoves, WorldPart,
 };
 use crate::machine::order::stays_ahead;
 use crate::{Choice, Fault, Machine, Model, NodeState};
@@ -193,6 +194,14 @@ impl IndexedModel for IndexedMachine<'_> {
         self.prompt_moves_with(self, world)
     }
 
+    fn renaming(&self) -> &dyn Renaming {
+        self
+    }
+
+    fn storage(&self) -> &dyn Storage {
+        self
+    }
+
     fn tickets(&self) -> &dyn Tickets {
         self
     }
@@ -237,6 +246,31 @@ impl IndexedModel for IndexedMachine<'_> {
         self.choices.get(choice).as_promised(self.machine.program())
     }
 
+    fn counter_nodes(&self) -> Vec<Option<u32>> {
+        self.machine.tables.bounds.nodes()
+    }
+
+    fn bytes(&self) -> u64 {
+        let predicates: u64 = self.predicates.iter().map(IndexedPredicate::bytes).sum();
+        let values = self.packets.bytes()
+            + self.vars.bytes()
+            + self.events.bytes()
+            + self.tickets.bytes()
+            + self.traces.bytes();
+        let firings = self.choices.bytes()
+            + self.guard_instances.bytes()
+            + self.scripts.bytes()
+            + self.vars_firings.bytes();
+        self.states.bytes()
+            + predicates
+            + values
+            + firings
+            + self.machine_ids.bytes()
+            + self.move_caches.bytes()
+    }
+}
+
+impl Renaming for IndexedMachine<'_> {
     fn renamed_state(&self, renaming: &[u32], kind: u32, state: u32) -> u32 {
         self.rename_state(renaming, kind, state)
     }
@@ -272,7 +306,9 @@ impl IndexedModel for IndexedMachine<'_> {
     fn traces_agree(&self, one: u32, other: u32) -> bool {
         self.are_equal_but_for_faults(one, other)
     }
+}
 
+impl Storage for IndexedMachine<'_> {
     fn export(&self, part: WorldPart) -> Vec<u8> {
         self.write_part(part)
     }
@@ -289,30 +325,7 @@ impl IndexedModel for IndexedMachine<'_> {
         self.states.count(kind)
     }
 
-    fn counter_nodes(&self) -> Vec<Option<u32>> {
-        self.machine.tables.bounds.nodes()
-    }
-
     fn save(&self) -> Vec<u8> {
         self.write()
-    }
-
-    fn bytes(&self) -> u64 {
-        let predicates: u64 = self.predicates.iter().map(IndexedPredicate::bytes).sum();
-        let values = self.packets.bytes()
-            + self.vars.bytes()
-            + self.events.bytes()
-            + self.tickets.bytes()
-            + self.traces.bytes();
-        let firings = self.choices.bytes()
-            + self.guard_instances.bytes()
-            + self.scripts.bytes()
-            + self.vars_firings.bytes();
-        self.states.bytes()
-            + predicates
-            + values
-            + firings
-            + self.machine_ids.bytes()
-            + self.move_caches.bytes()
     }
 }

@@ -7,11 +7,10 @@ use crate::reporter::ConsoleReporter;
 use clap::{Subcommand, value_parser};
 use std::path::PathBuf;
 use std::time::Duration;
-use verdi_driver::conformance::{ConformanceOptions, check_logs};
 use verdi_driver::numbers::parse_size;
 use verdi_driver::options::seconds;
-use verdi_driver::render::deployed_text;
 use verdi_driver::report::Exit;
+use verdi_logs::conformance::{ConformanceOptions, check_logs, deployed_text};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum TraceCommand {

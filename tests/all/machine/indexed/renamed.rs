@@ -48,7 +48,7 @@ impl Walk<'_> {
 
     fn rename_choice(&self, renaming: &[u32], choice: &Choice) -> Choice {
         let id = self.indexed.choice_to_id(choice);
-        self.indexed.choice(self.indexed.renamed_choice(renaming, id))
+        self.indexed.choice(self.indexed.renaming().renamed_choice(renaming, id))
     }
 }
 
@@ -56,18 +56,18 @@ fn rename(indexed: &impl IndexedModel, renaming: &[u32], world: &IndexedWorld) -
     let shape = indexed.shape();
     let mut renamed = world.clone();
     for (node, state) in world.nodes.iter().enumerate() {
-        let state = indexed.renamed_state(renaming, shape.kinds[node], *state);
+        let state = indexed.renaming().renamed_state(renaming, shape.kinds[node], *state);
         renamed.nodes[renaming[node] as usize] = state;
     }
-    renamed.vars = indexed.renamed_vars(renaming, world.vars);
-    renamed.trace = indexed.renamed_history(renaming, world.trace);
+    renamed.vars = indexed.renaming().renamed_vars(renaming, world.vars);
+    renamed.trace = indexed.renaming().renamed_history(renaming, world.trace);
     for (at, node) in indexed.counter_nodes().iter().enumerate() {
         if let Some(node) = *node {
             renamed.remaining[at - node as usize + renaming[node as usize] as usize] = world.remaining[at];
         }
     }
     for packet in &mut renamed.packets {
-        *packet = indexed.renamed_packet(renaming, *packet);
+        *packet = indexed.renaming().renamed_packet(renaming, *packet);
     }
     match shape.packets {
         PacketStore::Fifo => renamed.packets.sort_by_key(|packet| indexed.ends(*packet)),

@@ -39,7 +39,7 @@ pub(crate) const EXTERNAL: &str = "extern state";
 const UNKNOWN: u32 = u32::MAX;
 
 /// Whether a value that was read contains the state of an `extern` machine.
-pub(crate) fn is_partly_unknown(value: &Value) -> bool {
+pub fn is_partly_unknown(value: &Value) -> bool {
     match value {
         Value::List(items) | Value::Set(items) => items.iter().any(is_partly_unknown),
         Value::Map(pairs) => {

@@ -13,14 +13,14 @@ const FRESH_ONE_IN: usize = 8;
 /// A run joins the corpus if it covered a local step, a firing in a state of its target, that no run before
 /// it had covered. It is cut off after the last such step. Most new runs repeat a random prefix of one from
 /// the corpus, and then continue at random.
-pub(in crate::random) struct Coverage {
+pub(crate) struct Coverage {
     covered: FxHashSet<StepKey>,
     corpus: Vec<Arc<[u32]>>,
     next: usize,
 }
 
 impl Coverage {
-    pub(in crate::random) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self { covered: FxHashSet::default(), corpus: Vec::new(), next: 0 }
     }
 
@@ -65,7 +65,7 @@ impl Scheduler for Coverage {
     }
 }
 
-pub(in crate::random) struct Guided {
+pub(crate) struct Guided {
     /// The run from the corpus, and how many of its steps are repeated.
     guide: Arc<[u32]>,
     guide_len: usize,

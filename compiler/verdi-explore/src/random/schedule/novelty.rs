@@ -25,7 +25,7 @@ const PLACES_MAX: usize = 1 << 20;
 /// Runs that go on from where an earlier one has brought a node into a new state.
 ///
 /// A state is new again with other bounds left, since a way to it that spares them leads further.
-pub(in crate::random) struct Novelty {
+pub(crate) struct Novelty {
     /// Whether packets wait in queues, where taking one out lets the next arrive.
     has_queues: bool,
     seen: FxHashSet<u64>,
@@ -43,7 +43,7 @@ struct Place {
 }
 
 impl Novelty {
-    pub(in crate::random) fn new(has_queues: bool) -> Self {
+    pub(crate) fn new(has_queues: bool) -> Self {
         Self { has_queues, seen: FxHashSet::default(), places: Vec::new(), found: 0, steps: 0 }
     }
 
@@ -98,7 +98,7 @@ impl Scheduler for Novelty {
 }
 
 #[derive(Default)]
-pub(in crate::random) struct Continued {
+pub(crate) struct Continued {
     has_queues: bool,
     /// The place where it goes on, and the steps to it.
     from: Option<usize>,

@@ -8,14 +8,14 @@ use super::{Candidate, RunRng, Schedule, Scheduler, TakenStep, draw_least, split
 /// priority, and the highest that can do something does; what it can do, where that is more than one thing, is drawn.
 /// At `depth - 1` random steps, the driver whose turn it is falls below all others: a bug that takes `depth` steps in
 /// a certain order needs no more.
-pub(in crate::random) struct Pct {
+pub(crate) struct Pct {
     depth: u32,
     /// The length of the longest run so far. The steps at which priorities change are drawn below it.
     longest: u64,
 }
 
 impl Pct {
-    pub(in crate::random) fn new(depth: u32) -> Self {
+    pub(crate) fn new(depth: u32) -> Self {
         Self { depth: depth.max(1), longest: 0 }
     }
 }
@@ -35,7 +35,7 @@ impl Scheduler for Pct {
     }
 }
 
-pub(in crate::random) struct Prioritized {
+pub(crate) struct Prioritized {
     salt: u64,
     /// The steps at which somebody falls.
     changes: Vec<u64>,

@@ -1,7 +1,7 @@
 use super::{Candidate, RunRng, Schedule, Scheduler, TakenStep, draw};
 
 /// Every rule has the same probability, and so has each of its choices.
-pub(in crate::random) struct Uniform;
+pub(crate) struct Uniform;
 
 impl Scheduler for Uniform {
     type Schedule = Drawn;
@@ -13,7 +13,7 @@ impl Scheduler for Uniform {
     fn learn(&mut self, _steps: u64, _schedule: Drawn) {}
 }
 
-pub(in crate::random) struct Drawn;
+pub(crate) struct Drawn;
 
 impl Schedule for Drawn {
     fn pick(&mut self, enabled: &[Candidate], rng: &mut RunRng) -> usize {

@@ -7,11 +7,11 @@ use std::path::PathBuf;
 use verdi_diagnostics::Diagnostic;
 use verdi_driver::Session;
 use verdi_driver::fs::Disk;
-use verdi_driver::histories::{
-    Fail, HistoryFormat, HistoryOptions, HistoryReport, check_histories, load_machine,
-};
-use verdi_driver::render::{histories_exit, histories_json, histories_summary, history_text};
 use verdi_driver::report::Exit;
+use verdi_logs::histories::{
+    Fail, HistoryFormat, HistoryOptions, HistoryReport, check_histories, histories_exit, histories_json,
+    histories_summary, history_text, load_machine,
+};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct HistoryArgs {

@@ -1,0 +1,215 @@
+//! The fast search: every world of an indexed model, breadth-first on all cores.
+//!
+//! Worlds are a few small ids. A step is computed once for the ids it depends on and then remembered, so most steps are
+//! taken without running any function of the program, and a successor is looked up before it is built. The model is asked only for
+//! what is not remembered, so it is a trait object: the searches need not be compiled for each kind of model.
+//!
+//! | module | job |
+//! | --- | --- |
+//! | `run`, `levels`, `worker`, `work_queue`, `crew`, `pace` | expands one level after the other, each on all cores |
+//! | `setups`, `encodings`, `outgrown` | the encodings and reductions that are tried, and the change from one to the next |
+//! | `space`, `overflow` | what an encoding of worlds has to offer |
+//! | `words` | worlds packed into words; the visited set is exact |
+//! | `records` | worlds as records of ids; the visited set stores fingerprints |
+//! | `steps`, `slow` | classifies steps, and takes those that are no precomputed delta, for both encodings |
+//! | `memo`, `queues` | what workers share of the model |
+//! | `visited`, `word`, `prefetch`, `recent_keys` | the lock-free hash table behind the visited set, and its keys |
+//! | `search_result`, `counterexamples` | what a search has found, and the runs that its parents give |
+//! | `retrace` | finds the runs to what a search found that recorded no parents |
+//!
+//! Answers, counts and counterexamples are the same for any number of workers. A search begins sequentially and records
+//! the parent of each world, for longer if its check claims that some run exists. If it finds something later, a second, sequential search over a fresh model rebuilds the runs.
+
+mod counterexamples;
+mod crew;
+pub(crate) mod encodings;
+pub(crate) mod levels;
+pub(crate) mod memo;
+mod outgrown;
+pub(crate) mod overflow;
+mod pace;
+pub(crate) mod prefetch;
+pub(crate) mod queues;
+mod recent_keys;
+pub(crate) mod records;
+mod retrace;
+pub(crate) mod run;
+pub(crate) mod search_result;
+pub(crate) mod setups;
+mod slow;
+pub(crate) mod space;
+mod steps;
+pub(crate) mod visited;
+pub(crate) mod word;
+mod words;
+mod work_queue;
+pub(crate) mod worker;
+
+pub(crate) use prefetch::prefetch;
+pub(crate) use records::{Delta, Deltas, ListedWorlds, NONE, RecordLayout, WorldSteps};
+
+use crate::cache::Tally;
+use crate::plan::{Feature, Plan};
+use crate::progress::{Go, Progress};
+use crate::storage::checkpoint::{CheckpointError, Checkpoints, SavedSearch};
+use crate::symbolic::Race;
+use crate::tuning::SYMMETRIC_STEP;
+use crate::{Coverage, Options, Outcome, Stats, StopReason};
+use counterexamples::rebuild;
+use encodings::try_encodings;
+use levels::Settings;
+pub use records::expected_collisions;
+use retrace::retrace;
+use search_result::SearchResult;
+pub use setups::renaming_count;
+use setups::{Storage, plan};
+use std::cell::RefCell;
+use verdi_core::PropertyId;
+use verdi_machine::{BadSave, IndexedModel};
+
+/// Searches the model that `make` returns, breadth-first. `make` is called again if a second search has to rebuild the
+/// counterexamples, and must return the same model each time.
+///
+/// Counts are those of [`crate::explore`], except when the search ends because everything is decided: this one finishes
+/// the level.
+pub fn explore_indexed<'m, M: IndexedModel + 'm>(
+    make: impl Fn() -> M,
+    options: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Outcome {
+    let outcome =
+        explore_with_checkpoints(&make, |_| Ok(make()), options, &mut Checkpoints::new(Vec::new()), progress);
+    outcome.unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))
+}
+
+/// The same, with checkpoints. `load` returns the model with the ids that [`verdi_machine::Storage::save`] wrote. A search that is
+/// resumed ends as if it had never been interrupted.
+///
+/// # Errors
+/// The search cannot be resumed from its checkpoint.
+pub fn explore_with_checkpoints<'m, M: IndexedModel + 'm>(
+    make: impl Fn() -> M,
+    load: impl FnOnce(&[u8]) -> Result<M, BadSave>,
+    options: &Options,
+    checkpoints: &mut Checkpoints,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Result<Outcome, CheckpointError> {
+    // Loading counts as a part of the search.
+    let callback = RefCell::new(progress);
+    let mut callbacks = [|stats: &Stats| callback.borrow_mut()(stats); 2];
+    let progress = callbacks.each_mut().map(|callback| Progress::new(options, callback));
+    let (model, saved): (Box<dyn IndexedModel + 'm>, _) = match checkpoints.take_saved()? {
+        None => (Box::new(make()), None),
+        Some((saved, ids)) => (Box::new(load(&ids).map_err(|_| CheckpointError::Damaged)?), Some(saved)),
+    };
+    explore_from(model, saved, &|| Box::new(make()), options, checkpoints, progress)
+}
+
+/// Begins with a saved search, if there is one. `make` returns the same model without ids. The symbolic search has a clock of its own.
+fn explore_from<'m>(
+    model: Box<dyn IndexedModel + 'm>,
+    saved: Option<SavedSearch>,
+    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    options: &Options,
+    checkpoints: &mut Checkpoints,
+    [mut progress, of_race]: [Progress<'_>; 2],
+) -> Result<Outcome, CheckpointError> {
+    let storage = if checkpoints.has_file() || saved.is_some() { Storage::Saved } else { Storage::Memory };
+    let plan = plan(model.shape(), options, storage);
+    // A second search has to take the same steps.
+    let options = &Options { skips_futile: plan.uses(Feature::FutileSteps), ..options.clone() };
+    let race = plan.uses(Feature::Symbolic).then(|| RefCell::new((race(make, options), of_race)));
+    let is_won = |race: &RefCell<(Race<'_, '_>, Progress<'_>)>, tally: &Tally| {
+        let (race, progress) = &mut *race.borrow_mut();
+        race.is_won(tally.transitions, progress)
+    };
+    let done = |tally: &Tally| {
+        race.as_ref().is_some_and(|race| is_won(race, tally)) || options.is_done(model.shape(), tally)
+    };
+    let result =
+        try_encodings(&*model, &settings_of(&*model, options, &done), &mut progress, checkpoints, saved)?;
+    let Some((race, _)) = race.map(RefCell::into_inner) else {
+        return finish(model, result, make, (&plan, options), progress);
+    };
+    match race.into_outcome(&result.coverage, &result.tally) {
+        Some(outcome) => {
+            Ok(Outcome { stats: Stats { elapsed: progress.elapsed(), ..outcome.stats }, ..outcome })
+        }
+        None => with_runs(model, result, make, options, progress),
+    }
+}
+
+fn race<'a, 'm>(make: &'a dyn Fn() -> Box<dyn IndexedModel + 'm>, options: &'a Options) -> Race<'a, 'm> {
+    let orders = renaming_count(options.interchangeable.iter().map(Vec::len));
+    Race::new(make, options, (orders / SYMMETRIC_STEP).max(1))
+}
+
+/// How to search with some options.
+pub(crate) fn settings_of<'a>(
+    model: &'a dyn IndexedModel,
+    options: &'a Options,
+    done: &'a dyn Fn(&Tally) -> bool,
+) -> Settings<'a> {
+    // A limit on worlds requires that they are visited in a fixed order.
+    let workers = if options.worlds_max.is_some() { 1 } else { options.workers.max(1) };
+    Settings { shape: model.shape(), options, workers, parents_max: options.parents_max, done }
+}
+
+/// The outcome of a search that the symbolic one could not take over from. It has the runs of that one if that would have won, so that they do
+/// not depend on where worlds are stored.
+pub(crate) fn finish<'m>(
+    model: Box<dyn IndexedModel + 'm>,
+    result: SearchResult,
+    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    (plan, options): (&Plan, &Options),
+    mut progress: Progress<'_>,
+) -> Result<Outcome, CheckpointError> {
+    let mut race = race(make, options);
+    if plan.uses(Feature::SymbolicRuns)
+        && result.tally.has_findings()
+        && !matches!(result.coverage, Coverage::Stopped(_))
+        && race.is_won(result.tally.transitions, &mut progress)
+        && let Some(outcome) = race.into_outcome(&result.coverage, &result.tally)
+    {
+        return Ok(Outcome { stats: result.stats, ..outcome });
+    }
+    with_runs(model, result, make, options, progress)
+}
+
+/// The outcome of a search. If it recorded no parents, another one rebuilds the runs to its findings.
+fn with_runs<'m>(
+    model: Box<dyn IndexedModel + 'm>,
+    mut result: SearchResult,
+    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    options: &Options,
+    mut progress: Progress<'_>,
+) -> Result<Outcome, CheckpointError> {
+    let shape = &model.shape().clone();
+    let is_asymmetric =
+        |result: &SearchResult| matches!(result.coverage, Coverage::Stopped(StopReason::Asymmetry(_)));
+    let is_answered = |tally: &Tally, property: usize| tally.answers[property].is_some();
+    let traced = result.traced.take().filter(|(found, _)| found.covers(&result.tally));
+    let (mut findings, stopped) = match (&result.parents, traced) {
+        (None, Some((_, findings))) => (findings, None),
+        (None, None) if result.tally.has_findings() && !is_asymmetric(&result) => {
+            // The second search needs its memory.
+            drop(model);
+            let (fresh, again) = retrace(&result, make, shape, options, &mut progress)?;
+            if !again.tally.covers(&result.tally) || is_asymmetric(&again) {
+                result.coverage = again.coverage;
+            }
+            rebuild(&*fresh, &again.tally, again.parents.as_ref())
+        }
+        (parents, _) => rebuild(&*model, &result.tally, parents.as_ref()),
+    };
+    if let Some(reason) = stopped {
+        result.coverage = Coverage::Stopped(reason);
+    }
+    let is_untraced = |(property, run): (usize, &Option<_>)| {
+        let property_id = PropertyId::from_u32(property as u32);
+        (run.is_none() && is_answered(&result.tally, property)).then_some(property_id)
+    };
+    let untraced = findings.answers.iter().enumerate().filter_map(is_untraced).collect();
+    findings.undecided = result.tally.undecided;
+    Ok(Outcome { untraced, ..findings.into_outcome(result.coverage, result.stats) })
+}

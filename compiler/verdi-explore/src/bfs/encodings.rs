@@ -1,0 +1,216 @@
+//! Tries the setups of a plan, one after the other, until one comes to an end.
+
+use super::levels::Settings;
+use super::memo::Memo;
+use super::outgrown;
+use super::records::Records;
+use super::run;
+use super::search_result::SearchResult;
+use super::setups::{Encoding, Setup, Storage, plan, setups, within};
+use super::space::{RestartReason, StateSpace};
+use super::words::{Census, Words};
+use crate::progress::Progress;
+use crate::reduce::dead::DeadPackets;
+use crate::reduce::symmetry_guard::SymmetryGuard;
+use crate::storage::checkpoint::{CheckpointError, Checkpoints, SavedSearch};
+use crate::tuning::WORTHWHILE_FROM;
+use crate::{Coverage, DeadPacketUse, Options, StopReason};
+use verdi_machine::IndexedModel;
+
+/// The address space of the visited set if there is no limit on memory.
+const RESERVED: u64 = 1 << 40;
+
+/// The least address space of the visited set if the search can continue on the disk.
+const RESERVED_MIN: u64 = 1 << 30;
+
+/// Searches a model in one process. A resumed search begins in the encoding that it was saved in.
+pub(crate) fn try_encodings(
+    model: &dyn IndexedModel,
+    settings: &Settings<'_>,
+    progress: &mut Progress<'_>,
+    checkpoints: &mut Checkpoints,
+    mut saved: Option<SavedSearch>,
+) -> Result<SearchResult, CheckpointError> {
+    let storage = if checkpoints.has_file() || saved.is_some() { Storage::Saved } else { Storage::Memory };
+    let plan = plan(model.shape(), settings.options, storage);
+    let (options, mut begun) = (within(&plan, settings.options), None);
+    let mut result = SearchResult::stopped(StopReason::Memory, model.shape(), progress);
+    for setup in setups(&plan, &options) {
+        let options = &Options { worlds_max: setup.gives_way_at.or(options.worlds_max), ..options.clone() };
+        let guard = SymmetryGuard::new(model, &setup.symmetry.groups, options);
+        let memo = Memo::guarded(&guard, options);
+        let settings = &Settings { options, ..*settings };
+        let ended = match setup.takes_out_dead {
+            true => without_dead_packets(model, &memo, &setup, settings, progress, checkpoints)?,
+            false => with_all_packets(&memo, &setup, settings, progress, checkpoints, saved.take())?,
+        };
+        match ended {
+            None => result.stats.elapsed = progress.elapsed(),
+            Some(ended)
+                if setup.gives_way_at.is_some()
+                    && ended.coverage == Coverage::Stopped(StopReason::Worlds) =>
+            {
+                begun = Some(ended.tally);
+            }
+            Some(ended) => {
+                result = ended;
+                break;
+            }
+        }
+    }
+    begun.into_iter().for_each(|begun| result.recall(begun));
+    Ok(result)
+}
+
+/// Tries the encodings of a setup. `None` if none of them fits.
+fn with_all_packets(
+    memo: &Memo<'_>,
+    setup: &Setup,
+    settings: &Settings<'_>,
+    progress: &mut Progress<'_>,
+    checkpoints: &mut Checkpoints,
+    mut saved: Option<SavedSearch>,
+) -> Result<Option<SearchResult>, CheckpointError> {
+    if let Some(saved) = &mut saved {
+        memo.load_queues(&mut saved.body)?;
+    }
+    let memory = memory_of(settings.options);
+    let is_in_words =
+        !may_begin_in::<Records<'_>>(saved.as_ref()) && !setup.encodings.contains(&Encoding::Words);
+    for encoding in is_in_words.then_some(&Encoding::Words).into_iter().chain(&setup.encodings) {
+        let result = match *encoding {
+            Encoding::Words => in_words(memo, settings, progress, checkpoints, &mut saved)?,
+            Encoding::Records(strategy) => match Records::new(memo, (&setup.symmetry, strategy), memory) {
+                Ok(space) if may_begin_in::<Records<'_>>(saved.as_ref()) => {
+                    run::begin(space, settings, progress, checkpoints, saved.take().map(|it| it.body), None)?
+                        .run_to_end()
+                        .ok()
+                }
+                _ => None,
+            },
+        };
+        if result.is_some() {
+            return Ok(result);
+        }
+    }
+    Ok(None)
+}
+
+/// Takes packets out of flight that have no effect any more, and begins again until it is known which those are. `None` if that takes too
+/// long.
+fn without_dead_packets(
+    model: &dyn IndexedModel,
+    memo: &Memo<'_>,
+    Setup { symmetry, encodings, .. }: &Setup,
+    settings: &Settings<'_>,
+    progress: &mut Progress<'_>,
+    checkpoints: &mut Checkpoints,
+) -> Result<Option<SearchResult>, CheckpointError> {
+    let (options, memory) = (settings.options, memory_of(settings.options));
+    let all_packets = Options {
+        symmetric: symmetry.groups.clone(),
+        dead_packets: DeadPacketUse::Keep,
+        disk: None,
+        count_all: true,
+        ..options.clone()
+    };
+    let is_worthwhile = |worlds: &[u64], progress: &mut Progress<'_>| {
+        progress.aside(|progress| is_worthwhile(model, &all_packets, worlds, progress))
+    };
+    let dead = DeadPackets::new(memo, &symmetry.groups, options, &is_worthwhile);
+    let mut encodings = encodings.iter().peekable();
+    while let Some(Encoding::Records(strategy)) = encodings.peek()
+        && !dead.is_hopeless()
+        && let Ok(space) = Records::new(memo, (symmetry, *strategy), memory)
+    {
+        match run::begin(space.without(&dead), settings, progress, checkpoints, None, None)?.run_to_end() {
+            Ok(mut result) => {
+                dead.into_found().into_iter().for_each(|found| result.recall(found));
+                return Ok(Some(result));
+            }
+            Err(RestartReason::DeadPackets) => {}
+            Err(RestartReason::Width | RestartReason::Memory | RestartReason::Mentions) => {
+                encodings.next();
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Whether it is worthwhile to take dead packets out of flight: there are much fewer worlds than in a search that keeps all packets, or fewer
+/// and fewer. `worlds` is the number of those without dead packets after each level, and `all_packets` are the options of the other search.
+fn is_worthwhile(
+    model: &dyn IndexedModel,
+    all_packets: &Options,
+    worlds: &[u64],
+    progress: &mut Progress<'_>,
+) -> bool {
+    let Some((last, visited)) = worlds.iter().enumerate().next_back() else { return false };
+    let worlds_max = Some(visited * WORTHWHILE_FROM.0 / WORTHWHILE_FROM.1);
+    let few = Options { worlds_max, ..all_packets.clone() };
+    let settings = Settings {
+        shape: model.shape(),
+        options: &few,
+        workers: 1,
+        parents_max: few.parents_max,
+        done: &|_| false,
+    };
+    let all = try_encodings(model, &settings, progress, &mut Checkpoints::new(Vec::new()), None);
+    let Ok(SearchResult { worlds: all, .. }) = all else { return false };
+    let Some(all_last) = all.get(last) else { return true };
+    let Some(early) = worlds.iter().position(|worlds| worlds * 16 >= *visited) else { return false };
+    // The factor at the last level is a fifth more than it was at that one.
+    10 * all_last * worlds[early] > 12 * all[early] * visited
+}
+
+/// The address space for the visited set.
+pub(crate) fn memory_of(options: &Options) -> u64 {
+    let memory = options.memory_max.unwrap_or(RESERVED);
+    if options.disk.is_some() { memory.max(RESERVED_MIN) } else { memory }
+}
+
+/// Searches in words, and continues in wider ones and in records when worlds outgrow them. `None` if the search has to begin in records.
+fn in_words(
+    memo: &Memo<'_>,
+    settings: &Settings<'_>,
+    progress: &mut Progress<'_>,
+    checkpoints: &mut Checkpoints,
+    saved: &mut Option<SavedSearch>,
+) -> Result<Option<SearchResult>, CheckpointError> {
+    let (shape, memory) = (memo.model.shape(), memory_of(settings.options));
+    let mut census = Census::new(shape);
+    let (mut wider_census, mut in_wide_words) = (Census::new(shape), None);
+    if may_begin_in::<Words<'_, u64>>(saved.as_ref())
+        && let Ok(Some(space)) = Words::<u64>::new(memo, &mut census, memory)
+    {
+        let from = saved.take().map(|it| it.body);
+        let outgrown =
+            match run::begin(space, settings, progress, checkpoints, from, None)?.run_until_outgrown() {
+                Ok(result) => return Ok(Some(result)),
+                Err(outgrown) => outgrown,
+            };
+        let wider =
+            outgrown.and_then(|search| outgrown::widen(*search, memo, &mut wider_census, memory, progress));
+        in_wide_words = wider.map(|search| run::continued(search, settings, progress, checkpoints));
+    }
+    if in_wide_words.is_none()
+        && may_begin_in::<Words<'_, u128>>(saved.as_ref())
+        && let Ok(Some(space)) = Words::<u128>::new(memo, &mut census, memory)
+    {
+        let from = saved.take().map(|it| it.body);
+        in_wide_words =
+            Some(run::begin(space, settings, progress, checkpoints, from, None)?.run_until_outgrown());
+    }
+    let outgrown = match in_wide_words {
+        Some(Ok(result)) => return Ok(Some(result)),
+        Some(Err(outgrown)) => outgrown,
+        None => None,
+    };
+    let in_records = outgrown.and_then(|it| outgrown::into_records(*it, memo, memory, progress));
+    Ok(in_records.and_then(|search| run::continued(search, settings, progress, checkpoints).ok()))
+}
+
+/// Whether a search may begin in a space: nothing was saved, or it was saved in such a one.
+fn may_begin_in<S: StateSpace>(saved: Option<&SavedSearch>) -> bool {
+    saved.is_none_or(|saved| saved.kind == S::KIND)
+}

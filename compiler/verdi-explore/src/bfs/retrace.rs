@@ -1,0 +1,54 @@
+//! Finds the runs to what a search found that recorded no parents.
+
+use super::encodings::try_encodings;
+use super::levels::Settings;
+use super::search_result::SearchResult;
+use crate::cache::Tally;
+use crate::progress::Progress;
+use crate::storage::checkpoint::{CheckpointError, Checkpoints};
+use crate::{Coverage, DeadPacketUse, Options, Phase, StopReason};
+use verdi_core::PropertyId;
+use verdi_machine::{IndexedModel, Shape};
+
+/// Searches again, sequentially, and records parents. `make` returns the model without ids; the runs are those of the
+/// model that is returned.
+pub(super) fn retrace<'m>(
+    first: &SearchResult,
+    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    shape: &Shape,
+    options: &Options,
+    progress: &mut Progress<'_>,
+) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
+    let property = first.tally.answers.iter().position(Option::is_some);
+    progress.begin_phase(Phase::Retrace(property.map(|property| PropertyId::from_u32(property as u32))));
+    let dead_packets = match first.stats.dead_packets {
+        0 => DeadPacketUse::Keep,
+        _ => DeadPacketUse::TakeOut,
+    };
+    let options = Options { dead_packets, ..options.clone() };
+    // A search on the disk cannot leave out interchangeable nodes, so it may come upon another run first.
+    let in_memory = search_again(first, make, shape, &Options { disk: None, ..options.clone() }, progress)?;
+    if options.disk.is_none()
+        || in_memory.1.coverage != Coverage::Stopped(StopReason::Memory)
+        || in_memory.1.tally.covers(&first.tally)
+    {
+        return Ok(in_memory);
+    }
+    drop(in_memory);
+    search_again(first, make, shape, &options, progress)
+}
+
+fn search_again<'m>(
+    first: &SearchResult,
+    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    shape: &Shape,
+    options: &Options,
+    progress: &mut Progress<'_>,
+) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
+    let found = &first.tally;
+    let done = |tally: &Tally| tally.covers(found);
+    let sequential = Settings { shape, options, workers: 1, parents_max: u64::MAX, done: &done };
+    let model = make();
+    let result = try_encodings(&*model, &sequential, progress, &mut Checkpoints::new(Vec::new()), None)?;
+    Ok((model, result))
+}

@@ -1,0 +1,89 @@
+//! How a search begins and ends.
+
+use super::levels::link::Link;
+use super::levels::{Levels, PausedSearch, Settings};
+use super::search_result::SearchResult;
+use super::space::{LevelWorker, RestartReason, StateSpace};
+use crate::progress::Progress;
+use crate::storage::checkpoint::{
+    CheckpointError, Checkpoints, RestoredSearch, WordReader, load_large_counts, restore,
+};
+use crate::storage::disk::Disk;
+use crate::storage::peers::Peers;
+
+/// A search that has not expanded any world yet.
+pub(crate) struct Begun<'a, 'w, S: StateSpace> {
+    levels: Levels<'a, 'w, S>,
+    /// The checkpoint that it continues from.
+    restored: Option<RestoredSearch<S::Chunk>>,
+}
+
+/// The result of a search, or the search itself if its worlds have outgrown their words and there is room to pause it.
+pub(crate) type UntilOutgrown<S> = Result<SearchResult, Option<Box<PausedSearch<S>>>>;
+
+impl<S: StateSpace> Begun<'_, '_, S> {
+    /// Explores every world.
+    ///
+    /// # Errors
+    /// Worlds do not fit into the space.
+    pub(crate) fn run_to_end(mut self) -> Result<SearchResult, RestartReason> {
+        self.levels.search(self.restored).map(|coverage| self.levels.finish(coverage))
+    }
+
+    /// Explores worlds until they outgrow their words, so that the search can be continued in another space.
+    pub(crate) fn run_until_outgrown(mut self) -> UntilOutgrown<S> {
+        match self.levels.search(self.restored) {
+            Ok(coverage) => Ok(self.levels.finish(coverage)),
+            Err(RestartReason::Width) => Err(self.levels.pause().map(Box::new)),
+            Err(_) => Err(None),
+        }
+    }
+}
+
+/// Continues a search.
+pub(crate) fn continued<S: StateSpace>(
+    paused: PausedSearch<S>,
+    settings: &Settings<'_>,
+    progress: &mut Progress<'_>,
+    checkpoints: &mut Checkpoints,
+) -> UntilOutgrown<S> {
+    let PausedSearch { space, search, disk, worlds, parents, .. } = paused;
+    let mut levels = Levels::new(space, settings, progress, checkpoints, parents.is_some());
+    levels.worlds = worlds;
+    disk.into_iter().for_each(|disk| levels.use_disk(disk));
+    if let Some((parents, offset)) = parents {
+        let local = levels.workers[0].local();
+        (local.parents, local.parents_offset) = (Some(parents), offset);
+    }
+    Begun { levels, restored: Some(search) }.run_until_outgrown()
+}
+
+/// Begins a search in an empty space, from the initial world or from a checkpoint. With peers, it has a part of the worlds.
+///
+/// # Errors
+/// The checkpoint does not fit.
+pub(crate) fn begin<'a, 'w, S: StateSpace>(
+    mut space: S,
+    settings: &'a Settings<'a>,
+    progress: &'a mut Progress<'w>,
+    checkpoints: &'a mut Checkpoints,
+    from: Option<WordReader>,
+    peers: Option<&'a mut dyn Peers>,
+) -> Result<Begun<'a, 'w, S>, CheckpointError> {
+    let restore = |mut from: WordReader| {
+        let mut restored = restore(&mut space, settings.shape, &mut from)?;
+        if peers.is_some() {
+            load_large_counts(&mut restored.tally, &mut from)?;
+        }
+        Ok::<_, CheckpointError>(restored)
+    };
+    let restored = from.map(restore).transpose()?;
+    let records_parents = restored.is_none() && peers.is_none();
+    let disk = settings.options.disk.clone().map(Disk::new);
+    #[expect(clippy::redundant_closure, reason = "it adapts the lifetime of the trait object")]
+    let link = peers.map(|peers| Link::new(peers));
+    let mut levels = Levels::new(space, settings, progress, checkpoints, records_parents);
+    levels.link = link;
+    disk.into_iter().for_each(|disk| levels.use_disk(disk));
+    Ok(Begun { levels, restored })
+}

@@ -1,0 +1,186 @@
+//! The setups of a plan: each has its reductions, and the encodings of worlds that are tried for it.
+
+use crate::plan::{Feature, Plan};
+use crate::{DeadPacketUse, Options, SymbolicUse};
+use verdi_core::{PacketStore, PropertyKind};
+use verdi_machine::Shape;
+
+/// The most interchangeable nodes whose links are compared.
+pub(crate) const LINKED_NODES_MAX: usize = 16;
+
+/// Where a search keeps its worlds, apart from [`Options::disk`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Storage {
+    Memory,
+    /// It is saved to a checkpoint, or resumed from one.
+    Saved,
+    /// Several processes share it.
+    Shared,
+}
+
+/// The plan of a fast search.
+pub(crate) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
+    let is_symbolic = options.symbolic != SymbolicUse::Never;
+    let packs_no_worlds = options.dead_packets != DeadPacketUse::Keep || shape.has_tickets;
+    let uses_small_groups = packs_no_worlds && !options.small_groups.is_empty();
+    Plan::new([
+        (Feature::WorldRules, shape.has_rules_that_read_worlds()),
+        (Feature::Waits, shape.shares_promises),
+        (Feature::Tickets, shape.has_tickets),
+        (Feature::PacketContents, depends_on_packet_contents(shape)),
+        (Feature::Disk, options.disk.is_some()),
+        (Feature::Checkpoint, storage == Storage::Saved),
+        (Feature::Hosts, storage == Storage::Shared),
+        (Feature::WorldLimit, options.worlds_max.is_some()),
+        (Feature::DeadPackets, options.dead_packets == DeadPacketUse::TakeOut),
+        (Feature::DeadPacketsIfWorthwhile, options.dead_packets == DeadPacketUse::TakeOutIfWorthwhile),
+        (Feature::FutileSteps, options.skips_futile),
+        (Feature::Symmetry, !options.symmetric.is_empty()),
+        (Feature::AutomaticSymmetry, !options.interchangeable.is_empty() || uses_small_groups),
+        (Feature::Symbolic, is_symbolic),
+        (Feature::SymbolicRuns, is_symbolic),
+        (Feature::Columns, true),
+        (Feature::Words, true),
+        (Feature::MoreParents, true),
+    ])
+}
+
+/// See [`Feature::PacketContents`].
+fn depends_on_packet_contents(shape: &Shape) -> bool {
+    shape.packets != PacketStore::Bag
+        || shape.observer_reads.is_some()
+        || shape.properties.contains(&PropertyKind::NoDeadlock)
+        || shape.predicates.iter().any(|predicate| predicate.packet_contents)
+}
+
+/// The options without what a plan leaves out.
+pub(crate) fn within(plan: &Plan, options: &Options) -> Options {
+    let takes_out_dead = plan.uses(Feature::DeadPackets) || plan.uses(Feature::DeadPacketsIfWorthwhile);
+    Options {
+        dead_packets: if takes_out_dead { options.dead_packets } else { DeadPacketUse::Keep },
+        skips_futile: plan.uses(Feature::FutileSteps),
+        expected: if plan.uses(Feature::MoreParents) { options.expected.clone() } else { Vec::new() },
+        disk: options.disk.clone().filter(|_| plan.uses(Feature::Disk)),
+        ..options.clone()
+    }
+}
+
+/// One way to make a search. The next one follows if none of its encodings fits, or if it gives way.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Setup {
+    pub(crate) symmetry: Symmetry,
+    /// The fastest one first.
+    pub(crate) encodings: Vec<Encoding>,
+    pub(crate) takes_out_dead: bool,
+    /// It ends in favour of the next one if it has more worlds.
+    pub(crate) gives_way_at: Option<u64>,
+}
+
+/// The nodes that a setup treats as interchangeable.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Symmetry {
+    pub(crate) groups: Vec<Vec<u32>>,
+    /// Whether the worlds that are not visited are counted all the same.
+    pub(crate) counts_all: bool,
+}
+
+/// How worlds are stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Encoding {
+    /// In words of 64 bits, then of 128, and then in records.
+    Words,
+    Records(SymmetryStrategy),
+}
+
+/// How records are recognized that differ only by swapping interchangeable nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SymmetryStrategy {
+    /// They are not.
+    None,
+    /// By trying all renamings.
+    Renamings,
+    /// By a sum for each node. It fails if they mention each other in other ways than these.
+    Columns(Links),
+}
+
+/// How interchangeable nodes are assumed to mention each other.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Links {
+    None,
+    Pairs,
+    Any,
+}
+
+/// The setups of a search in one process, in order. The options must be [`within`] the plan.
+pub(crate) fn setups(plan: &Plan, options: &Options) -> Vec<Setup> {
+    let setup = |symmetry: Symmetry, encodings| Setup {
+        symmetry,
+        encodings,
+        takes_out_dead: false,
+        gives_way_at: None,
+    };
+    let mut setups = Vec::new();
+    if options.dead_packets != DeadPacketUse::Keep {
+        let symmetry = symmetry(plan, options, options.groups_for_records());
+        let encodings = all_records(plan, options, &symmetry);
+        setups.push(Setup { takes_out_dead: true, ..setup(symmetry, encodings) });
+    }
+    let requested = symmetry(plan, options, &[]);
+    let words = plan.uses(Feature::Words).then_some(Encoding::Words);
+    let encodings = words.into_iter().chain(all_records(plan, options, &requested)).collect();
+    let requested = setup(requested, encodings);
+    let groups =
+        if plan.uses(Feature::Tickets) { options.groups_for_records() } else { &options.interchangeable };
+    let automatic = symmetry(plan, options, groups);
+    if automatic.counts_all {
+        let encodings = symmetric_records(plan, options, &automatic);
+        setups.push(Setup { gives_way_at: Some(options.large_from), ..requested.clone() });
+        setups.push(setup(automatic, encodings));
+    }
+    setups.push(requested);
+    setups
+}
+
+/// The only setup of a search that several processes share.
+pub(crate) fn shared_setup(plan: &Plan, options: &Options) -> Setup {
+    let symmetry = symmetry(plan, options, &options.interchangeable);
+    let encodings = all_records(plan, options, &symmetry);
+    Setup { symmetry, encodings, takes_out_dead: false, gives_way_at: None }
+}
+
+/// The symmetry that was asked for, or else that of some groups if the plan allows it.
+fn symmetry(plan: &Plan, options: &Options, automatic: &[Vec<u32>]) -> Symmetry {
+    match plan.uses(Feature::AutomaticSymmetry) && !automatic.is_empty() {
+        true => Symmetry { groups: automatic.to_vec(), counts_all: true },
+        false => Symmetry { groups: options.symmetric.clone(), counts_all: false },
+    }
+}
+
+/// The encodings that use a symmetry.
+fn symmetric_records(plan: &Plan, options: &Options, Symmetry { groups, .. }: &Symmetry) -> Vec<Encoding> {
+    let sizes = || groups.iter().map(Vec::len);
+    let has_many =
+        sizes().sum::<usize>() <= LINKED_NODES_MAX && renaming_count(sizes()) > options.few_renamings;
+    let links: &[Links] = match (plan.uses(Feature::Columns), has_many) {
+        (false, _) => &[],
+        (true, false) => &[Links::None],
+        (true, true) => &[Links::None, Links::Pairs, Links::Any],
+    };
+    let strategies =
+        links.iter().copied().map(SymmetryStrategy::Columns).chain([SymmetryStrategy::Renamings]);
+    strategies.filter(|_| !groups.is_empty()).map(Encoding::Records).collect()
+}
+
+/// The same, and then plain records if these give the same counts.
+fn all_records(plan: &Plan, options: &Options, symmetry: &Symmetry) -> Vec<Encoding> {
+    let mut encodings = symmetric_records(plan, options, symmetry);
+    if symmetry.counts_all || symmetry.groups.is_empty() {
+        encodings.push(Encoding::Records(SymmetryStrategy::None));
+    }
+    encodings
+}
+
+/// The number of renamings within groups of interchangeable nodes of these sizes, or `u64::MAX` if there are more.
+pub fn renaming_count(sizes: impl Iterator<Item = usize>) -> u64 {
+    sizes.flat_map(|size| 1..=size as u64).fold(1, u64::saturating_mul)
+}

@@ -1,0 +1,294 @@
+#![expect(unsafe_code, reason = "atomic slots lie in memory that is reserved once and grows in place")]
+
+mod line;
+mod slots;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use slots::{Inserted, LOOKUP_BATCH, Slots};
+
+use super::crew::Crew;
+use super::word::Key;
+use crate::storage::checkpoint::{CheckpointError, WordReader, WordWriter};
+use line::{LINE, Line};
+use memmap2::{MmapMut, MmapOptions};
+use slots::{read, take_keys};
+use std::io;
+use std::marker::PhantomData;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
+
+/// The number of slots after the last home, so that probing never wraps around.
+const TAIL: usize = 1 << 12;
+
+/// A table of fewer bytes is not worth clearing a huge page.
+#[cfg(target_os = "linux")]
+const HUGE_FROM: u64 = 1 << 18;
+
+/// So many bytes at the beginning of a table may be in small pages, because it began small.
+#[cfg(target_os = "linux")]
+const SMALL_PAGES: u64 = 1 << 21;
+
+/// Fewer lines are not worth a thread when keys are moved.
+const MOVED_MIN: usize = 1 << 12;
+
+/// So many lines are moved in a few hundredths of a second.
+const MOVED_MAX: usize = 1 << 19;
+
+/// A set of keys: open addressing, lock-free for any number of threads. A key is in the cache line of its home, or if that was full, in the
+/// next one that was not. So most lookups wait for the memory once. A line fills from its first slot on.
+///
+/// The home of a key is proportional to its first word. So the table grows in place, in one pass over the
+/// slots from the last to the first.
+///
+/// A slot is empty if its first word is 0. The few keys that contain a word of 0 are kept in a list.
+#[derive(Debug)]
+pub(crate) struct VisitedSet<K> {
+    memory: MmapMut,
+    homes: usize,
+    slots_max: usize,
+    zero_keys: Mutex<Vec<K>>,
+    key: PhantomData<K>,
+}
+
+impl<K: Key> VisitedSet<K> {
+    /// An empty table of `homes` homes that may grow up to `bytes_max` bytes.
+    ///
+    /// # Errors
+    /// There is not enough address space.
+    pub(crate) fn new(homes: usize, bytes_max: u64) -> io::Result<Self> {
+        let slot = 8 * K::WORDS;
+        let bytes_min = (homes + TAIL) * slot;
+        let bytes = usize::try_from(bytes_max).unwrap_or(usize::MAX).max(bytes_min);
+        let (memory, bytes) = reserve(bytes, bytes_min)?;
+        let table =
+            Self { memory, homes, slots_max: bytes / slot, zero_keys: Mutex::default(), key: PhantomData };
+        table.advise();
+        Ok(table)
+    }
+
+    fn advise(&self) {
+        // The system may ignore this advice; nothing depends on it.
+        #[cfg(target_os = "linux")]
+        {
+            if self.bytes() >= HUGE_FROM {
+                let _ = self.memory.advise(memmap2::Advice::HugePage);
+            }
+            // Otherwise each small page would take two faults: one when it is read, and one when it is written.
+            let _ = self.memory.advise_range(
+                memmap2::Advice::PopulateWrite,
+                0,
+                self.bytes().min(SMALL_PAGES) as usize,
+            );
+        }
+    }
+
+    /// The number of homes.
+    pub(crate) fn homes(&self) -> usize {
+        self.homes
+    }
+
+    /// The number of keys at which the table should grow.
+    pub(crate) fn capacity(&self) -> u64 {
+        (self.homes as u64 / 16) * 12
+    }
+
+    /// The size in bytes.
+    pub(crate) fn bytes(&self) -> u64 {
+        Self::bytes_of(self.homes)
+    }
+
+    /// The size in bytes of a table with this number of homes.
+    pub(crate) fn bytes_of(homes: usize) -> u64 {
+        ((homes + TAIL) * 8 * K::WORDS) as u64
+    }
+
+    /// The next larger number of homes within `bytes` bytes. `None` if the gain is not worth moving all keys.
+    pub(crate) fn homes_within(&self, bytes: u64) -> Option<usize> {
+        let slots = usize::try_from(bytes / (8 * K::WORDS) as u64).unwrap_or(usize::MAX).min(self.slots_max);
+        let next = self.next_homes().unwrap_or(usize::MAX).min(slots.saturating_sub(TAIL));
+        (next >= self.homes + self.homes / 8).then_some(next)
+    }
+
+    /// The number of homes with room for some keys, but enough more than now to be worth moving all.
+    pub(crate) fn homes_for(&self, keys: u64) -> usize {
+        usize::try_from(keys.saturating_add(keys / 2)).unwrap_or(usize::MAX).max(self.homes + self.homes / 4)
+    }
+
+    /// The next larger number of homes. A small table grows in large steps, because each moves all keys, and a
+    /// large one in small steps to save memory. `None` if the reserved address space is too small.
+    pub(crate) fn next_homes(&self) -> Option<usize> {
+        let homes = match self.bytes() >> 20 {
+            0..2 => self.homes * 4,
+            2..96 => self.homes * 2,
+            96.. => self.homes + self.homes / 2,
+        };
+        (homes + TAIL <= self.slots_max).then_some(homes)
+    }
+
+    /// Writes all keys. `keys` is their number.
+    pub(crate) fn save(&self, keys: u64, out: &mut WordWriter) -> io::Result<()> {
+        let mut written = 0;
+        for key in self.keys() {
+            key.words()[..K::WORDS].iter().try_for_each(|word| out.word(*word))?;
+            written += 1;
+        }
+        assert_eq!(written, keys, "every world that was met has a key");
+        Ok(())
+    }
+
+    /// Makes room for keys in an empty table, which moves none. `None` if there is not enough address space.
+    pub(crate) fn reserve(&mut self, keys: u64) -> Option<()> {
+        while self.capacity() <= keys {
+            self.homes = self.next_homes()?;
+        }
+        self.advise();
+        Some(())
+    }
+
+    /// Reads `keys` keys into an empty table.
+    pub(crate) fn load(&mut self, keys: u64, from: &mut WordReader) -> Result<(), CheckpointError> {
+        self.reserve(keys).ok_or(CheckpointError::Memory(keys))?;
+        for _ in 0..keys {
+            let words = [from.word()?, if K::WORDS == 2 { from.word()? } else { 0 }];
+            if self.insert(K::from_words(words)) != Inserted::New {
+                return Err(CheckpointError::Damaged);
+            }
+        }
+        Ok(())
+    }
+
+    fn words(&self) -> &[AtomicU64] {
+        let words = (self.homes + TAIL) * K::WORDS;
+        debug_assert!(words * 8 <= self.memory.len());
+        // SAFETY: the mapping is page-aligned, zero-filled, at least this long and lives as long as `self`; an
+        // `AtomicU64` has the layout of a `u64`, of which every bit pattern is valid; and all access is atomic.
+        unsafe { std::slice::from_raw_parts(self.memory.as_ptr().cast::<AtomicU64>(), words) }
+    }
+
+    /// The slots, for many operations in a row.
+    #[inline]
+    pub(crate) fn slots(&self) -> Slots<'_, K> {
+        let words = self.words();
+        // SAFETY: the words begin at a page, and a line is nothing but so many of them.
+        let lines = unsafe { std::slice::from_raw_parts(words.as_ptr().cast::<Line>(), words.len() / LINE) };
+        Slots { table: self, lines, words: &words[..lines.len() * LINE], homes: self.homes }
+    }
+
+    /// Adds a key.
+    #[inline]
+    pub(crate) fn insert(&self, key: K) -> Inserted {
+        self.slots().insert(key)
+    }
+
+    #[cold]
+    fn insert_zero_key(&self, key: K) -> Inserted {
+        let mut zero_keys = self.zero_keys.lock().unwrap_or_else(PoisonError::into_inner);
+        if zero_keys.contains(&key) {
+            return Inserted::Known;
+        }
+        zero_keys.push(key);
+        Inserted::New
+    }
+
+    /// All keys, in no particular order.
+    pub(crate) fn keys(&self) -> impl Iterator<Item = K> {
+        let zero_keys = self.zero_keys.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let slots = self.words().chunks_exact(K::WORDS).map(read::<K>);
+        slots.filter(|key| key.words()[0] != 0).chain(zero_keys)
+    }
+
+    /// Removes all keys and passes them on in ascending order. The keys of a cluster, a run of lines of which only the last
+    /// has room, have their homes in it, and homes are in the order of keys.
+    pub(crate) fn drain_in_order<E>(&mut self, mut take: impl FnMut(K) -> Result<(), E>) -> Result<(), E> {
+        let mut zero_keys = std::mem::take(self.zero_keys.get_mut().unwrap_or_else(PoisonError::into_inner));
+        zero_keys.sort_unstable_by(|one, other| other.cmp(one));
+        let (mut cluster, mut keys) = (Vec::new(), [K::from_words([0, 0]); LINE]);
+        for line in self.slots().lines {
+            let taken = take_keys(&line.0, &mut keys);
+            cluster.extend_from_slice(taken);
+            if taken.len() * K::WORDS == LINE {
+                continue;
+            }
+            cluster.sort_unstable();
+            for key in cluster.drain(..) {
+                while let Some(before) = zero_keys.pop_if(|before| *before < key) {
+                    take(before)?;
+                }
+                take(key)?;
+            }
+        }
+        cluster.append(&mut zero_keys);
+        cluster.sort_unstable();
+        cluster.into_iter().try_for_each(take)
+    }
+
+    /// Replaces each key by another one. That takes up to as much memory again. `false` if there is no room, and keys are lost.
+    pub(crate) fn replace_keys(&mut self, replace: impl Fn(K) -> K + Sync, crew: &mut Crew) -> bool {
+        let zero_keys = std::mem::take(self.zero_keys.get_mut().unwrap_or_else(PoisonError::into_inner));
+        let (slots, has_room) = (self.slots(), AtomicBool::new(true));
+        let mut parts = vec![zero_keys];
+        parts.resize(crew.threads_for(slots.lines.len(), MOVED_MIN), Vec::new());
+        let (words, room) =
+            (slots.lines.len().div_ceil(parts.len()) * LINE, self.capacity() as usize / parts.len());
+        crew.for_each(slots.words.chunks(words).zip(&mut parts), |(words, keys)| {
+            let mut buffer = [K::from_words([0, 0]); 32 * LINE];
+            keys.reserve(room);
+            words
+                .chunks(buffer.len())
+                .for_each(|words| keys.extend_from_slice(take_keys(words, &mut buffer)));
+        });
+        crew.for_each(parts, |keys| {
+            has_room.fetch_and(slots.insert_new(keys.into_iter().map(&replace)), Ordering::Relaxed);
+        });
+        has_room.into_inner()
+    }
+
+    /// Grows the table in place: moves its keys, in portions from the last line to the first. The keys of a portion have their new homes after
+    /// it, so several threads can move them, each into lines of its own. The few that do not belong there wait until all others are moved.
+    ///
+    /// # Errors
+    /// Those of `poll`, which is called between portions. The table must not be used any more then.
+    pub(crate) fn grow<E>(
+        &mut self,
+        homes: usize,
+        crew: &mut Crew,
+        poll: &mut dyn FnMut() -> Result<(), E>,
+    ) -> Result<(), E> {
+        assert!(homes >= self.homes && homes + TAIL <= self.slots_max, "there is room to grow");
+        let mut end = self.slots().lines.len();
+        let before = std::mem::replace(&mut self.homes, homes);
+        self.advise();
+        let (slots, mut waiting) = (self.slots(), Vec::new());
+        let scaled =
+            |line: usize, by: usize, over: usize| (line as u128 * by as u128 / over as u128) as usize;
+        while end > 0 {
+            let start = scaled(end, before, homes).min(end - 1).max(end.saturating_sub(MOVED_MAX));
+            if end - start >= MOVED_MIN {
+                poll()?;
+            }
+            let parts = crew.threads_for(end - start, MOVED_MIN);
+            let border = |part: usize| start + (end - start) * part / parts;
+            let target = |part: usize| scaled(border(part), homes, before).clamp(end, slots.lines.len());
+            let mut left = vec![Vec::new(); parts];
+            crew.for_each(left.iter_mut().enumerate(), |(part, left)| {
+                *left = slots.move_keys(border(part)..border(part + 1), target(part)..target(part + 1));
+            });
+            waiting.extend(left.into_iter().flatten());
+            end = start;
+        }
+        assert!(slots.insert_new(waiting.into_iter()), "keys are distinct and there is room");
+        Ok(())
+    }
+}
+
+/// Reserves as much address space as possible, between two sizes in bytes.
+fn reserve(mut max: usize, bytes_min: usize) -> io::Result<(MmapMut, usize)> {
+    loop {
+        match MmapOptions::new().len(max).no_reserve_swap().map_anon() {
+            Ok(memory) => return Ok((memory, max)),
+            Err(error) if max == bytes_min => return Err(error),
+            Err(_) => max = (max / 2).max(bytes_min),
+        }
+    }
+}

@@ -1,0 +1,131 @@
+//! The search in a checkpoint: all ids, the progress, the frontier and the visited set.
+
+use super::{CheckpointError, WordReader, WordWriter};
+use crate::bfs::space::{LevelChunk, StateSpace};
+use crate::cache::{Finding, Tally};
+use std::io;
+use std::time::Duration;
+use verdi_machine::Shape;
+
+/// The progress of a search.
+pub(crate) struct SearchState<'a, C> {
+    /// The time it took so far.
+    pub(crate) elapsed: Duration,
+    /// The number of levels that were begun.
+    pub(crate) levels: u64,
+    /// The number of visited worlds.
+    pub(crate) visited: u64,
+    pub(crate) tally: &'a Tally,
+    /// The rest of the current level.
+    pub(crate) level: &'a [C],
+    /// The next level, as far as it is known.
+    pub(crate) next: Vec<&'a C>,
+}
+
+impl<C: LevelChunk> SearchState<'_, C> {
+    pub(crate) fn save<S: StateSpace<Chunk = C>>(&self, space: &S, out: &mut WordWriter) -> io::Result<()> {
+        out.word(S::KIND)?;
+        space.memo().save_ids(out)?;
+        out.word(u64::try_from(self.elapsed.as_micros()).unwrap_or(u64::MAX))?;
+        out.word(self.levels)?;
+        out.word(self.visited)?;
+        save_tally(self.tally, out)?;
+        for chunks in [self.level.iter().collect(), self.next.clone()] {
+            let chunks: Vec<&C> = chunks;
+            out.word(chunks.len() as u64)?;
+            chunks.into_iter().try_for_each(|chunk| chunk.save(out))?;
+        }
+        space.save(self.visited, out)
+    }
+}
+
+/// The progress of a search that is resumed.
+pub(crate) struct RestoredSearch<C> {
+    pub(crate) elapsed: Duration,
+    pub(crate) levels: u64,
+    pub(crate) visited: u64,
+    pub(crate) tally: Tally,
+    pub(crate) level: Vec<C>,
+    pub(crate) next: Vec<C>,
+}
+
+impl<C> RestoredSearch<C> {
+    /// The same search with other chunks, if there is one for each.
+    pub(crate) fn try_map<D>(self, mut chunk: impl FnMut(C) -> Option<D>) -> Option<RestoredSearch<D>> {
+        let Self { elapsed, levels, visited, tally, level, next } = self;
+        let level = level.into_iter().map(&mut chunk).collect::<Option<_>>()?;
+        let next = next.into_iter().map(chunk).collect::<Option<_>>()?;
+        Some(RestoredSearch { elapsed, levels, visited, tally, level, next })
+    }
+}
+
+/// Reads what [`SearchState::save`] wrote after the ids.
+pub(crate) fn restore<S: StateSpace>(
+    space: &mut S,
+    shape: &Shape,
+    from: &mut WordReader,
+) -> Result<RestoredSearch<S::Chunk>, CheckpointError> {
+    let elapsed = Duration::from_micros(from.word()?);
+    let (levels, visited) = (from.word()?, from.word()?);
+    let tally = load_tally(shape, from)?;
+    let mut chunks = || (0..from.count(1)?).map(|_| S::Chunk::load(from)).collect::<Result<Vec<_>, _>>();
+    let (level, next) = (chunks()?, chunks()?);
+    space.load(visited, from)?;
+    Ok(RestoredSearch { elapsed, levels, visited, tally, level, next })
+}
+
+/// Only the existence of findings is saved: the search that rebuilds counterexamples finds them again.
+fn save_tally(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
+    // The upper half is left to `save_large_counts`.
+    out.word(tally.transitions as u64)?;
+    // The format has a word here that is not used.
+    out.word(0)?;
+    out.flags(&tally.answers.iter().map(Option::is_some).collect::<Vec<_>>())?;
+    out.flags(&tally.undecided)?;
+    out.word(tally.held_back.len() as u64)?;
+    out.flags(&tally.held_back)?;
+    out.flags(&[tally.fault.is_some(), tally.packets, tally.depth, tally.constraint])
+}
+
+fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointError> {
+    let found = |saved: bool| saved.then_some(Finding { world: 0, choice: None, fault: None });
+    let properties = shape.properties.len();
+    let transitions = from.word()?.into();
+    let _unused = from.word()?;
+    let answers = from.flags(properties)?.into_iter().map(found).collect();
+    let undecided = from.flags(properties)?;
+    let bounds = from.count(2)?;
+    let held_back = from.flags(bounds)?;
+    let rest = from.flags(4)?;
+    Ok(Tally {
+        transitions,
+        // A search with a checkpoint visits all worlds that it counts, with all packets.
+        omitted: 0,
+        dead_packets: 0,
+        answers,
+        undecided,
+        fault: found(rest[0]),
+        held_back,
+        packets: rest[1],
+        depth: rest[2],
+        constraint: rest[3],
+    })
+}
+
+/// Ends the checkpoint of a search that counts worlds which it leaves out: with their number, and the upper halves of the counts that this
+/// makes large.
+pub(crate) fn save_large_counts(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
+    [tally.omitted, tally.omitted >> 64, tally.transitions >> 64]
+        .into_iter()
+        .try_for_each(|half| out.word(half as u64))
+}
+
+/// Reads what [`save_large_counts`] wrote. Checkpoints of version 0.1.0 have no upper halves.
+pub(crate) fn load_large_counts(tally: &mut Tally, from: &mut WordReader) -> Result<(), CheckpointError> {
+    tally.omitted = from.word()?.into();
+    if from.remaining() > 0 {
+        tally.omitted |= u128::from(from.word()?) << 64;
+        tally.transitions |= u128::from(from.word()?) << 64;
+    }
+    Ok(())
+}

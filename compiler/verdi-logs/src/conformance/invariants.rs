@@ -1,0 +1,193 @@
+//! Checks the invariants in the worlds in which the values that they read have changed.
+
+use super::Violation;
+use std::sync::Arc;
+use verdi_core::{FaultKind, FuncId, NOW, ObserverKind, Program, PropertyId, PropertyKind};
+use verdi_driver::explain_world;
+use verdi_driver::session::Session;
+use verdi_driver::trace::{Ending, fault_text};
+use verdi_jit::Jit;
+use verdi_machine::{Footprint, Machine, Model, NodeRef, NodeState, StatePart, World};
+
+/// The compiled functions cache the collections that they have seen. The machine is replaced when the cache has this
+/// many bytes.
+const CACHE_BYTES_MAX: u64 = 512 << 20;
+
+/// By default, invariants are checked after each of the first 100 events, and then whenever the number of events has
+/// grown by a twentieth: the values that they read grow, so each check takes longer.
+const EACH_EVENT_UNTIL: u64 = 100;
+
+/// An invariant and its status.
+#[derive(Debug)]
+struct Invariant {
+    id: PropertyId,
+    reads: Footprint,
+    /// Whether an observer decides it, which receives every event.
+    is_observed: bool,
+    /// Whether a value that it reads has changed since the last check.
+    is_due: bool,
+    /// Whether it is not checked any more, because it failed or takes too long.
+    is_done: bool,
+}
+
+/// The invariants of the system.
+pub(super) struct Invariants {
+    engine: Arc<Jit>,
+    machine: Machine,
+    /// The number of events between two checks, if the user sets it.
+    every: Option<u64>,
+    /// The number of events after which the next check is due.
+    next: u64,
+    /// The number of worlds in which invariants were checked.
+    pub(super) worlds: u64,
+    /// The number of events before the last check.
+    last: u64,
+    /// Whether some worlds between two checks were left out.
+    pub(super) is_sampled: bool,
+    all: Vec<Invariant>,
+    pub(super) violations: Vec<Violation>,
+    /// What could not be checked, and why.
+    pub(super) undecided: Vec<String>,
+    /// The invariants that read the whole history. It is not kept, because it would grow with every event.
+    pub(super) skipped: Vec<String>,
+    /// The invariants that read clocks.
+    pub(super) skipped_for_clocks: Vec<String>,
+}
+
+impl Invariants {
+    pub(super) fn new(program: &Program, every: Option<u64>) -> Self {
+        let invariants =
+            program.properties.iter().filter(|(_, property)| property.kind == PropertyKind::Invariant);
+        let all: Vec<Invariant> = invariants
+            .map(|(id, property)| {
+                let mut reads = Footprint::default();
+                for part in &property.parts {
+                    let part = Footprint::of(program, part.func);
+                    reads.reads_vars |= part.reads_vars;
+                    reads.reads_packets |= part.reads_packets;
+                    reads.reads_trace |= part.reads_trace;
+                    reads.states.extend(part.states);
+                }
+                Invariant {
+                    id,
+                    reads,
+                    is_observed: program.observer_of(id).is_some(),
+                    is_due: true,
+                    is_done: false,
+                }
+            })
+            .collect();
+        let (skipped, all): (Vec<_>, Vec<_>) =
+            all.into_iter().partition(|invariant| invariant.reads.reads_trace);
+        let names = skipped.iter().map(|invariant| program.properties[invariant.id].name.to_string());
+        let (timed, all): (Vec<_>, Vec<_>) = all.into_iter().partition(|it| reads_clocks(program, it.id));
+        let engine = Arc::new(Jit::new(program.clone()));
+        Self {
+            machine: Machine::without_keys(Arc::clone(&engine)),
+            engine,
+            every,
+            next: 0,
+            worlds: 0,
+            last: 0,
+            is_sampled: false,
+            skipped: names.collect(),
+            skipped_for_clocks: timed.iter().map(|it| program.properties[it.id].name.to_string()).collect(),
+            all,
+            violations: Vec::new(),
+            undecided: Vec::new(),
+        }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.all.len()
+    }
+
+    /// Marks the invariants that read something which a node's event has changed. If the state before the event is
+    /// unknown, everything may have changed.
+    pub(super) fn changed(&mut self, node: u32, before: Option<&NodeState>, after: &NodeState) {
+        for invariant in self.all.iter_mut().filter(|invariant| !invariant.is_due) {
+            let reads = &invariant.reads;
+            let has_changed = |(whose, part): &(NodeRef, StatePart)| {
+                *whose == NodeRef::Node(node)
+                    && before.is_none_or(|before| match part {
+                        StatePart::Field(_, field) => before.field(*field) != after.field(*field),
+                        StatePart::Timers => before.armed() != after.armed(),
+                    })
+            };
+            invariant.is_due = invariant.is_observed
+                || reads.reads_vars
+                || reads.reads_packets
+                || reads.states.iter().any(has_changed);
+        }
+    }
+
+    /// Whether a check is due after this number of events.
+    pub(super) fn is_time_to_check(&self, events: u64) -> bool {
+        events >= self.next
+    }
+
+    /// Checks the invariants that are due. `unknown` says for each node whether its state is unknown.
+    pub(super) fn check(
+        &mut self,
+        session: &Session,
+        world: &World,
+        unknown: &[bool],
+        events: u64,
+        place: &str,
+    ) {
+        self.next = events + self.every.unwrap_or((events.saturating_sub(EACH_EVENT_UNTIL) / 20).max(1));
+        self.worlds += 1;
+        self.is_sampled |= events > std::mem::replace(&mut self.last, events) + 1;
+        if self.engine.bytes() > CACHE_BYTES_MAX {
+            self.engine = Arc::new(Jit::new(self.machine.program().clone()));
+            self.machine = Machine::without_keys(Arc::clone(&self.engine));
+        }
+        let (machine, program) = (&self.machine, self.machine.program());
+        for invariant in self.all.iter_mut().filter(|invariant| invariant.is_due && !invariant.is_done) {
+            let name = &program.properties[invariant.id].name;
+            let is_unknown = |(whose, _): &(NodeRef, StatePart)| match whose {
+                NodeRef::Node(node) => unknown[*node as usize],
+                NodeRef::Param(_) => true,
+            };
+            let reads = &invariant.reads;
+            if invariant.is_observed && unknown.contains(&true) || reads.states.iter().any(is_unknown) {
+                invariant.is_done = true;
+                self.undecided.push(format!(
+                    "{name} was not checked from {place} on, because it reads a state that is unknown"
+                ));
+                continue;
+            }
+            invariant.is_due = false;
+            let ending = match machine.holds(invariant.id, world) {
+                Ok(true) => continue,
+                Ok(false) => explain_world(machine, &session.files, invariant.id, world),
+                Err(fault) if fault.kind == FaultKind::OutOfFuel => {
+                    invariant.is_done = true;
+                    self.undecided.push(format!(
+                        "{name} was not checked from {place} on, because its evaluation takes too long for a state \
+                         of this size"
+                    ));
+                    continue;
+                }
+                Err(fault) => Ending {
+                    headline: format!("{name} has a runtime error: {}", fault_text(&fault)),
+                    details: Vec::new(),
+                },
+            };
+            invariant.is_done = true;
+            self.violations.push(Violation { property: name.to_string(), place: place.to_owned(), ending });
+        }
+    }
+}
+
+/// Whether a property, or the monitor that decides it, reads the clock of a node.
+fn reads_clocks(program: &Program, id: PropertyId) -> bool {
+    let mut functions: Vec<FuncId> = program.properties[id].parts.iter().map(|part| part.func).collect();
+    for observer in program.observers.values().filter(|observer| observer.property == id) {
+        if let ObserverKind::Monitor(monitor) = &observer.kind {
+            functions.extend(monitor.on_event.into_iter().chain(monitor.on_step));
+        }
+    }
+    let mut parts = functions.into_iter().flat_map(|func| Footprint::of(program, func).states);
+    parts.any(|(_, part)| matches!(part, StatePart::Field(kind, field) if program.kinds[kind].fields[field].name == NOW))
+}

@@ -1,0 +1,227 @@
+//! `verdic check --history`: the results as text and JSON.
+
+use super::{Counterexample, HistoryReport, HistoryVerdict, Lane};
+use serde_json::{Value as Json, json};
+use verdi_diagnostics::render::{Paint, Style, clip, json as diagnostics_json};
+use verdi_diagnostics::{Diagnostic, Files};
+use verdi_driver::numbers::amount;
+use verdi_driver::report::Exit;
+
+/// The number of columns for each moment.
+const MOMENT: usize = 2;
+
+/// The most columns for a value or a state. JSON has all of it.
+const COLUMNS_MAX: usize = 400;
+
+/// One line for a history. If it is not linearizable, also a diagram that shows why.
+pub fn history_text(report: &HistoryReport, style: &Style) -> String {
+    let (paint, verdict) = match &report.verdict {
+        HistoryVerdict::Linearizable => (Paint::Good, "linearizable"),
+        HistoryVerdict::NotLinearizable(_) => (Paint::Bad, "not linearizable"),
+        HistoryVerdict::Inconclusive(_) => (Paint::Doubt, "inconclusive"),
+    };
+    let mut text = format!(
+        "{} {} as {}",
+        style.paint(paint, verdict),
+        style.paint(Paint::Name, &report.file),
+        report.machine
+    );
+    // A history that is not read to its end has no parts.
+    if report.parts > 0 {
+        let (operations, parts) =
+            (amount(report.calls as u64, "operation"), amount(report.parts as u64, "part"));
+        let HistoryReport { open, failed, passed_over, .. } = report;
+        text += &format!("  {operations}, {open} open, {failed} failed, {passed_over} skipped, {parts}");
+    }
+    text += "\n";
+    if report.not_compared > 0 {
+        let answers = amount(report.not_compared as u64, "answer");
+        text += &style.paint(
+            Paint::Doubt,
+            &format!("  {answers} not compared: the history does not record their values\n"),
+        );
+    }
+    for note in &report.notes {
+        text += &format!("  {}\n", style.paint(Paint::Doubt, note));
+    }
+    match &report.verdict {
+        HistoryVerdict::Linearizable => {}
+        HistoryVerdict::NotLinearizable(counterexample) => {
+            text += &counterexample_text(&report.file, counterexample, style)
+        }
+        HistoryVerdict::Inconclusive(reason) => text += &format!("  {reason}\n"),
+    }
+    text
+}
+
+fn counterexample_text(file: &str, counterexample: &Counterexample, style: &Style) -> String {
+    let counterexample = &printable(counterexample, style);
+    let place = format!("{file}:{}", counterexample.line);
+    let mut text = format!(
+        "\n  no order explains the history up to the return of {} ({place})\n\n",
+        counterexample.blocked
+    );
+    if counterexample.left_out > 0 {
+        text += &format!("  {} before these\n", amount(counterexample.left_out as u64, "operation"));
+    }
+    let named = counterexample.lanes.iter().map(|lane| lane.process.len()).max().unwrap_or(0);
+    let last =
+        counterexample.lanes.iter().flat_map(|lane| [Some(lane.from), lane.to]).flatten().max().unwrap_or(0);
+    let mut lanes: Vec<&Lane> = counterexample.lanes.iter().collect();
+    lanes.sort_by(|a, b| a.process.cmp(&b.process).then(a.from.cmp(&b.from)));
+    for lane in lanes {
+        let place = lane.place.map_or("  ".into(), |place| format!("{place:>2}"));
+        let bar = bar(lane, last, style.ascii);
+        let paint = if lane.blocked { Paint::Bad } else { Paint::Strong };
+        let bar = style.paint(paint, &bar);
+        text += &format!("  process {:>named$}  {bar}  {place}  {}\n", lane.process, lane.text);
+    }
+    text += &format!(
+        "\n  the longest possible order has {}",
+        amount(counterexample.order_length as u64, "operation")
+    );
+    text += if counterexample.order.len() < counterexample.order_length {
+        "; the last of them:\n"
+    } else {
+        ":\n"
+    };
+    for placed in &counterexample.order {
+        text += &format!("  {:>4}  process {}: {}", placed.place, placed.process, placed.text);
+        text += &format!("  {}\n", style.paint(Paint::Faint, &placed.state));
+    }
+    text += &format!("\n  the state after it: {}\n  the next operation could be\n", counterexample.state);
+    for next in &counterexample.next {
+        let why = match next.agrees {
+            true => "which agrees, but leads to nothing new".into(),
+            false => format!("was answered {}, but the machine answers {}", next.recorded, next.machine),
+        };
+        text += &format!("    process {}: {}  {}\n", next.process, next.text, style.paint(Paint::Bad, &why));
+    }
+    text + "\n"
+}
+
+/// A counterexample whose texts from the history are short, and cannot control the terminal.
+fn printable(counterexample: &Counterexample, style: &Style) -> Counterexample {
+    let mut copy = counterexample.clone();
+    let texts = [&mut copy.state, &mut copy.blocked]
+        .into_iter()
+        .chain(copy.lanes.iter_mut().flat_map(|lane| [&mut lane.process, &mut lane.text]))
+        .chain(
+            copy.order
+                .iter_mut()
+                .flat_map(|placed| [&mut placed.process, &mut placed.text, &mut placed.state]),
+        )
+        .chain(
+            copy.next
+                .iter_mut()
+                .flat_map(|next| [&mut next.process, &mut next.text, &mut next.recorded, &mut next.machine]),
+        );
+    for text in texts {
+        *text = clip(&text.replace(char::is_control, "?"), COLUMNS_MAX, style.ascii);
+    }
+    copy
+}
+
+/// An operation as a bar. The right end is open if the operation never returned or returned later.
+fn bar(lane: &Lane, last: usize, ascii: bool) -> String {
+    let (open, line, close, goes_on) =
+        if ascii { ('|', '-', '|', '>') } else { ('├', '─', '┤', '┄') };
+    let end = lane.to.unwrap_or(last) * MOMENT + 1;
+    let start = lane.from * MOMENT;
+    (0..=last * MOMENT + 1)
+        .map(|column| match column {
+            c if c == start => open,
+            c if c == end && lane.to.is_some() => close,
+            c if c == end => goes_on,
+            c if c > start && c < end => line,
+            _ => ' ',
+        })
+        .collect()
+}
+
+/// One line for several histories.
+pub fn histories_summary(all: &[HistoryReport]) -> String {
+    let of = |exit: Exit| all.iter().filter(|report| exit_of(report) == exit).count();
+    let (bad, open) = (of(Exit::Failed), of(Exit::Inconclusive));
+    let what = if all.len() == 1 { "history" } else { "histories" };
+    let mut text = format!("{} {what}: {} linearizable, {bad} not", all.len(), all.len() - bad - open);
+    if open > 0 {
+        text += &format!(", {open} inconclusive");
+    }
+    text
+}
+
+fn exit_of(report: &HistoryReport) -> Exit {
+    match report.verdict {
+        HistoryVerdict::Linearizable => Exit::AsExpected,
+        HistoryVerdict::NotLinearizable(_) => Exit::Failed,
+        HistoryVerdict::Inconclusive(_) => Exit::Inconclusive,
+    }
+}
+
+/// The exit code for the results. Wrong input takes precedence, then a history that is not linearizable.
+pub fn histories_exit(all: &[HistoryReport], wrong: bool) -> Exit {
+    let found = |exit: Exit| all.iter().any(|report| exit_of(report) == exit).then_some(exit);
+    let first = wrong.then_some(Exit::BadInput).or_else(|| found(Exit::Failed));
+    first.or_else(|| found(Exit::Inconclusive)).unwrap_or(Exit::AsExpected)
+}
+
+/// The object that `--json` prints.
+pub fn histories_json(files: &Files, diagnostics: &[Diagnostic], all: &[HistoryReport], exit: Exit) -> Json {
+    json!({
+        "version": 1,
+        "histories": all.iter().map(history_json).collect::<Vec<_>>(),
+        "diagnostics": diagnostics_json(files, diagnostics),
+        "exit_code": exit.code(),
+    })
+}
+
+fn history_json(report: &HistoryReport) -> Json {
+    let mut value = json!({
+        "file": report.file,
+        "machine": report.machine,
+        "operations": report.calls,
+        "open": report.open,
+        "failed": report.failed,
+        "passed_over": report.passed_over,
+        "not_compared": report.not_compared,
+        "parts": report.parts,
+        "remembered": report.remembered,
+        "notes": report.notes,
+    });
+    match &report.verdict {
+        HistoryVerdict::Linearizable => value["verdict"] = "linearizable".into(),
+        HistoryVerdict::Inconclusive(reason) => {
+            value["verdict"] = "inconclusive".into();
+            value["reason"] = reason.as_str().into();
+        }
+        HistoryVerdict::NotLinearizable(counterexample) => {
+            value["verdict"] = "not linearizable".into();
+            value["stuck"] = counterexample_json(counterexample);
+        }
+    }
+    value
+}
+
+fn counterexample_json(counterexample: &Counterexample) -> Json {
+    let order = counterexample.order.iter().map(|placed| {
+        json!({ "place": placed.place, "process": placed.process, "operation": placed.text, "state": placed.state })
+    });
+    let next = counterexample.next.iter().map(|next| {
+        json!({
+            "process": next.process,
+            "operation": next.text,
+            "recorded": next.recorded,
+            "machine": next.machine,
+            "agrees": next.agrees,
+        })
+    });
+    json!({
+        "operation": counterexample.blocked,
+        "line": counterexample.line,
+        "order": order.collect::<Vec<_>>(),
+        "order_length": counterexample.order_length,
+        "state": counterexample.state,
+        "next": next.collect::<Vec<_>>(),
+    })
+}
