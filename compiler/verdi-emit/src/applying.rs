@@ -2,7 +2,7 @@
 //! from stopping the node.
 
 use crate::Emitter;
-use crate::functions::Signature;
+use crate::signature::Signature;
 use verdi_hir::Replicated;
 use verdi_hir::hir::{FnId, MachineOp, SystemId};
 

@@ -1,8 +1,8 @@
 //! What the text of an earlier crate tells a program that takes over from it.
 
 use crate::fingerprint::fingerprint;
-use crate::functions::Signature;
 use crate::names::APPLY;
+use crate::signature::Signature;
 
 /// Why some systems cannot be replaced node by node.
 pub(crate) const NO_MACHINE: &str = "it has no machine that several nodes apply inputs to";

@@ -2,8 +2,8 @@
 //! two.
 
 use crate::Emitter;
-use crate::functions::Signature;
 use crate::names::{NameScope, Names, camel, distinct, file_name, labels, snake};
+use crate::signature::Signature;
 use std::fmt::Write;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_hir::hir::{CtorRef, FnId, Program, SystemId, TypeId};

@@ -3,75 +3,16 @@
 use crate::Emitter;
 use crate::body::{Body, ReturnForm, Site};
 use crate::data::renamed;
-use crate::forms::Form;
-use crate::names::{NameScope, bare, snake};
-use std::collections::{BTreeMap, BTreeSet};
+use crate::members::{field_names, fields, method};
+use crate::names::{NameScope, bare};
+use crate::procs::Procs;
 use std::fmt::Write;
 use verdi_core::Durability;
-use verdi_hir::hir::{Effect, EventClass, Expr, Field, Kind, KindId, PlaceRoot, ProcId, Stmt};
-use verdi_hir::visit::{self, TreeNode};
+use verdi_hir::hir::{EventClass, Field, Kind, KindId, ProcId};
 
 /// The methods that every kind has.
 const METHODS: &[&str] =
     &["new", "crash", "take_changed", "start", "input", "message", "timeout", "reboot", "clone", "eq", "fmt"];
-
-/// The procs of the current kind.
-#[derive(Default)]
-pub(crate) struct Procs {
-    names: BTreeMap<ProcId, String>,
-    /// The procs that emitted code calls, in the order of the first calls.
-    called: Vec<ProcId>,
-    /// The procs that have no effects.
-    read_only: BTreeSet<ProcId>,
-}
-
-impl Procs {
-    fn new(kind: &Kind, methods: &mut NameScope) -> Self {
-        let names = kind.procs.iter().map(|(id, proc)| (id, methods.unique(snake(&proc.name)))).collect();
-        let mut procs = Self { names, called: Vec::new(), read_only: BTreeSet::new() };
-        // A proc has the effects of the procs that it calls, so this repeats until nothing changes.
-        loop {
-            let known = procs.read_only.len();
-            let found = kind.procs.iter().filter(|(_, proc)| !procs.has_effects(&proc.code.body));
-            procs.read_only = found.map(|(id, _)| id).collect();
-            if procs.read_only.len() == known {
-                return procs;
-            }
-        }
-    }
-
-    /// Whether an expression changes the state of the node, or has effects outside it.
-    pub(crate) fn has_effects(&self, e: &Expr) -> bool {
-        let mut has_effects = false;
-        visit::preorder(e, |node| {
-            has_effects |= match node {
-                TreeNode::Expr(e) => matches!(Form::of(e), Form::Proc(id, _) if !self.is_read_only(id)),
-                TreeNode::Place(place) => matches!(place.root, PlaceRoot::Field(_)),
-                TreeNode::Stmt(stmt) => stmt_has_effects(stmt),
-                TreeNode::Pattern(_) => false,
-            };
-        });
-        has_effects
-    }
-
-    /// Whether a proc neither changes the state of the node nor has effects outside it.
-    pub(crate) fn is_read_only(&self, id: ProcId) -> bool {
-        self.read_only.contains(&id)
-    }
-
-    /// The name of a proc, for a call. Only procs that are called are emitted.
-    pub(crate) fn called(&mut self, id: ProcId) -> String {
-        if !self.called.contains(&id) {
-            self.called.push(id);
-        }
-        self.names.get(&id).cloned().unwrap_or_default()
-    }
-}
-
-/// Whether a statement itself has effects outside the node, apart from the expressions in it.
-fn stmt_has_effects(stmt: &Stmt) -> bool {
-    !matches!(stmt.kind.effect(), Effect::None | Effect::State)
-}
 
 impl<'a> Emitter<'a> {
     /// The module of a kind.
@@ -209,33 +150,3 @@ impl<'a> Emitter<'a> {
 }
 
 const DERIVE: &str = "#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]\n";
-
-/// The names of fields of the same durability. They differ from the names of the fields that every kind has.
-pub(crate) fn field_names(fields: &[&Field]) -> Vec<String> {
-    let mut scope = NameScope::default();
-    let own = |name: String| if matches!(name.as_str(), "me" | "durable") { name + "_" } else { name };
-    fields.iter().map(|field| scope.unique(own(snake(&field.name)))).collect()
-}
-
-/// The fields of a kind with this durability.
-pub(crate) fn fields(kind: &Kind, durability: Durability) -> Vec<&Field> {
-    kind.fields.values().filter(|field| field.durability == durability).collect()
-}
-
-/// A method of a node. If it is `read_only`, it takes `&self` and has no effects.
-pub(crate) fn method(
-    doc: &str,
-    name: &str,
-    params: &[String],
-    result: &str,
-    code: &str,
-    read_only: bool,
-) -> String {
-    let fx = if crate::tokens::has_word(code, "fx") { "fx" } else { "_fx" };
-    let mut all = vec![if read_only { "&self".to_owned() } else { "&mut self".to_owned() }];
-    all.extend_from_slice(params);
-    if !read_only {
-        all.push(format!("{fx}: &mut Effects"));
-    }
-    format!("{doc}fn {name}({}) -> Result<{result}, Fault> {{ {code} }}\n\n", all.join(", "))
-}

@@ -2,7 +2,7 @@
 
 use crate::Emitter;
 use crate::data::Shape;
-use crate::kinds::fields;
+use crate::members::fields;
 use crate::system::is_node;
 use verdi_core::Durability;
 use verdi_hir::hir::{CtorRef, Kind, Ty, Variant};

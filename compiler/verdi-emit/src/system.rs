@@ -2,7 +2,7 @@
 
 use crate::Emitter;
 use crate::data::renamed;
-use crate::kinds::{field_names, fields};
+use crate::members::{field_names, fields};
 use crate::names::variants;
 use std::fmt::Write;
 use verdi_core::Durability;

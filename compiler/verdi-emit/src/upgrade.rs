@@ -7,10 +7,10 @@
 use crate::Emitter;
 use crate::earlier::{Earlier, NO_MACHINE, constant_in, signature};
 use crate::fingerprint::{fingerprint, items};
-use crate::functions::Signature;
 use crate::handlers::Handlers;
 use crate::names::{APPLY, Names};
 use crate::package::{ALLOWED_IN_CODE, format};
+use crate::signature::Signature;
 use crate::succession::Succession;
 use std::fmt::Write;
 use verdi_hir::hir::{FnDef, MachineOp};

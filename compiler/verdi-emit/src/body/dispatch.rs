@@ -240,7 +240,7 @@ impl<'a> Emitter<'a> {
         let params: Vec<String> = method.params.iter().map(|param| body.param(*param, false)).collect();
         let code = body.function_body();
         let doc = self.doc(handler.span, &format!("`{}`", handler.name));
-        crate::kinds::method(&doc, &method.name, &params, "()", &code, false)
+        crate::members::method(&doc, &method.name, &params, "()", &code, false)
     }
 }
 

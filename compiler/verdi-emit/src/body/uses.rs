@@ -1,7 +1,7 @@
 //! How often a body uses its variables, which decides what may be moved, borrowed or left out.
 
 use crate::forms::Form;
-use crate::kinds::Procs;
+use crate::procs::Procs;
 use rustc_hash::FxHashSet;
 use std::collections::BTreeMap;
 use verdi_hir::hir::{Expr, ExprKind, LocalId, PlaceRoot};

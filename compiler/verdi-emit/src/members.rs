@@ -1,0 +1,35 @@
+//! The fields and methods of the type of a kind.
+
+use crate::names::{NameScope, snake};
+use verdi_core::Durability;
+use verdi_hir::hir::{Field, Kind};
+
+/// The names of fields of the same durability. They differ from the names of the fields that every kind has.
+pub(crate) fn field_names(fields: &[&Field]) -> Vec<String> {
+    let mut scope = NameScope::default();
+    let own = |name: String| if matches!(name.as_str(), "me" | "durable") { name + "_" } else { name };
+    fields.iter().map(|field| scope.unique(own(snake(&field.name)))).collect()
+}
+
+/// The fields of a kind with this durability.
+pub(crate) fn fields(kind: &Kind, durability: Durability) -> Vec<&Field> {
+    kind.fields.values().filter(|field| field.durability == durability).collect()
+}
+
+/// A method of a node. If it is `read_only`, it takes `&self` and has no effects.
+pub(crate) fn method(
+    doc: &str,
+    name: &str,
+    params: &[String],
+    result: &str,
+    code: &str,
+    read_only: bool,
+) -> String {
+    let fx = if crate::tokens::has_word(code, "fx") { "fx" } else { "_fx" };
+    let mut all = vec![if read_only { "&self".to_owned() } else { "&mut self".to_owned() }];
+    all.extend_from_slice(params);
+    if !read_only {
+        all.push(format!("{fx}: &mut Effects"));
+    }
+    format!("{doc}fn {name}({}) -> Result<{result}, Fault> {{ {code} }}\n\n", all.join(", "))
+}
