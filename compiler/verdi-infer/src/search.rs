@@ -51,6 +51,9 @@ const WORLDS_PER_RUN: usize = 60;
 /// The most packets in counterexamples.
 const PACKETS: i64 = 3;
 
+/// The strings and callers in counterexamples that the code does not name.
+const UNNAMED: i64 = 2;
+
 /// The most constants of the code that counterexamples have besides small numbers.
 const CONSTANTS_MAX: usize = 3;
 
@@ -202,7 +205,14 @@ impl Search<'_> {
         let small = -1..=if stage.nodes == STAGES[0].nodes { 4 } else { 3 };
         let constants = numbers.iter().copied().filter(|it| !small.contains(it)).take(CONSTANTS_MAX);
         let numbers = BTreeSet::from_iter(constants.chain(small.clone())).into_iter().collect();
-        let scope = Scope { nodes: stage.nodes, packets: PACKETS, numbers, texts: texts.clone() };
+        let scope = Scope {
+            nodes: stage.nodes,
+            packets: PACKETS,
+            numbers,
+            texts: texts.clone(),
+            unnamed: UNNAMED,
+            is_elastic: false,
+        };
         within(problem, &scope, |finite| self.in_scope(finite, stage, best, accept)).unwrap_or(match problem
             .work
             .is_exhausted()

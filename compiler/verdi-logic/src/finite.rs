@@ -3,9 +3,9 @@
 //! Quantifiers and totals are unfolded, so each condition is propositional, and one that fails has a whole world as its counterexample.
 //! Invariants can be added at any time, and the solvers keep what they have learned.
 
-mod gates;
-mod number;
-mod unfold;
+pub(crate) mod gates;
+pub(crate) mod number;
+pub(crate) mod unfold;
 mod view;
 
 pub use view::{Seen, Snapshot};
@@ -28,8 +28,13 @@ pub struct Scope {
     pub packets: i64,
     /// The ints, in ascending order. 0 is among them.
     pub numbers: Vec<i64>,
-    /// The strings that have a name. There are two more.
+    /// The strings that have a name.
     pub texts: Vec<String>,
+    /// How many strings there are besides these, and how many callers besides the first.
+    pub unnamed: i64,
+    /// Whether the ints of a quantifier or a function follow from what it is compared with or applied to.
+    /// Then fewer counterexamples are missed or false, but the formulas are larger.
+    pub is_elastic: bool,
 }
 
 /// Whether an invariant holds after a step.
@@ -93,7 +98,7 @@ impl<'p> Finite<'p> {
         let mut translator = Translator::in_units(problem);
         let before = translator.any_world();
         let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
-        let mut unfolder = Unfolder::new(&translator, scope);
+        let mut unfolder = Unfolder::new(&translator, scope, problem.work);
         let view = Snapshot::of(&mut unfolder, &translator, &before);
         let unfolded = |Step { given, after, .. }| Unfolded {
             view: Snapshot::of(&mut unfolder, &translator, &after),

@@ -12,7 +12,7 @@
 //! | [`transformer`] | those of a transformer around any subject |
 //! | [`scope`] | counterexamples to induction, for an engine to confirm |
 //! | [`agreement`] | comparisons with an engine, for tests |
-//! | [`finite`] | the same conditions for a few nodes and packets, for the search for invariants |
+//! | [`finite`] | formulas as gates, for a few nodes and packets: for `scope` and the search for invariants |
 
 pub mod agreement;
 mod by_hand;

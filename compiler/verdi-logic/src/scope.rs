@@ -5,39 +5,58 @@
 
 mod failures;
 mod reading;
-mod unfolding;
 
 pub use failures::{Failures, with_failures};
 
 use crate::agreement::Sample;
-use crate::logic::Term;
+use crate::finite::Scope;
+use crate::finite::gates::{Assignment, Sat};
+use crate::finite::unfold::Unfolder;
+use crate::logic::{Term, catching};
 use crate::solver::bit::Bit;
 use crate::solver::work::Work;
 use crate::translate::{Translator, World};
-use std::cell::Cell;
-use unfolding::Unfolding;
+use reading::Literals;
+use std::collections::BTreeSet;
 use verdi_core::Value;
 
 /// How large a world may be.
 #[derive(Clone, Copy)]
-struct Scope {
-    /// The nodes of a kind, unless their number is a constant.
-    nodes: usize,
+struct Size {
+    /// The nodes of a kind, unless their number is a constant. It is also the greatest small int, and the
+    /// greatest length of a list.
+    nodes: i64,
     /// The packets, the callers, and the strings besides those of the program.
-    values: usize,
-    /// The least int, and the greatest, which is also the greatest length of a list.
-    ints: (i128, i128),
+    values: i64,
+    /// The least int.
+    least: i64,
     /// So many other constants of the formulas are ints, too, each with its neighbours.
     constants: usize,
 }
 
-const SCOPES: [Scope; 5] = [
-    Scope { nodes: 1, values: 1, ints: (0, 1), constants: 0 },
-    Scope { nodes: 2, values: 2, ints: (0, 2), constants: 0 },
-    Scope { nodes: 3, values: 3, ints: (-1, 3), constants: 0 },
-    Scope { nodes: 3, values: 3, ints: (-1, 3), constants: 4 },
-    Scope { nodes: 5, values: 4, ints: (-2, 5), constants: 2 },
+const SIZES: [Size; 5] = [
+    Size { nodes: 1, values: 1, least: 0, constants: 0 },
+    Size { nodes: 2, values: 2, least: 0, constants: 0 },
+    Size { nodes: 3, values: 3, least: -1, constants: 0 },
+    Size { nodes: 3, values: 3, least: -1, constants: 4 },
+    Size { nodes: 5, values: 4, least: -2, constants: 2 },
 ];
+
+impl Size {
+    fn scope(self, literals: &Literals) -> Scope {
+        let mut numbers = BTreeSet::from_iter(self.least..=self.nodes);
+        let large = literals.numbers.range(self.nodes..).take(self.constants);
+        numbers.extend(large.flat_map(|it| [it - 1, *it, it + 1]));
+        Scope {
+            nodes: self.nodes,
+            packets: self.values,
+            numbers: numbers.into_iter().collect(),
+            texts: literals.texts.clone(),
+            unnamed: self.values,
+            is_elastic: true,
+        }
+    }
+}
 
 /// So many examples are proposed for a condition in a scope.
 const PROPOSALS_MAX: usize = 8;
@@ -48,8 +67,8 @@ const CHANGES_MAX: usize = 32;
 /// The most work of the solver in a scope.
 const WORK_OF_SOLVER: u64 = 10_000_000;
 
-/// That is counted after each query. Within one, the solver gives up the scope when it has asked so often whether to stop.
-const POLLS_MAX: u64 = 4_000;
+/// The most work of unfolding and reading in a scope. It limits the memory of the gates.
+const WORK_OF_UNFOLDING: u64 = 5_000_000;
 
 /// An instance of a system, and a world from which a step may break an invariant. Instants and durations are numbers of
 /// [units](crate::Time::unit_us).
@@ -82,43 +101,85 @@ pub(crate) fn find<T>(
     confirm: &mut dyn FnMut(&Example) -> Option<T>,
 ) -> Option<T> {
     let formulas: Vec<Term> = conditions.iter().flat_map(|it| it.formulas.iter().copied()).collect();
-    let literals = reading::Literals::of(translator, &formulas);
-    SCOPES.into_iter().take_while(|_| !work.is_exhausted()).find_map(|scope| {
-        let (polls, most) = (Cell::new(0), Cell::new(POLLS_MAX));
-        let stop = || polls.replace(polls.get() + 1) > most.get() || work.is_stopped();
-        Work::new(&stop).with_at_most(WORK_OF_SOLVER, |limited| {
-            let mut unfolding = Unfolding::new(scope, &literals.numbers, limited, work);
-            literals.name_values(translator, &mut unfolding);
-            let found = conditions.iter().take_while(|_| !limited.is_exhausted()).find_map(|condition| {
-                let mut assumed: Vec<Bit> =
-                    condition.formulas.iter().map(|it| unfolding.truth(*it)).collect();
-                // The solver also asks while it reads the clauses.
-                most.set(POLLS_MAX + unfolding.size as u64 / 16);
-                let mut preferred = Vec::new();
-                for proposal in 1..=PROPOSALS_MAX {
-                    let mut solved = unfolding.smallest(&assumed, &preferred)?;
-                    // No formula says that a step may fault without a key or an element.
-                    solved.filler = (proposal % 2 == 0).into();
-                    let example = literals.example(translator, condition, &mut solved);
-                    if let Some(confirmed) = example.and_then(|example| confirm(&example)) {
-                        return Some(confirmed);
-                    }
-                    if solved.filler == 1 {
-                        // A world that is nearly the same would probably be rejected for the same reason.
-                        preferred = solved
-                            .read
-                            .iter()
-                            .step_by(proposal / 2)
-                            .take(CHANGES_MAX)
-                            .map(|it| !*it)
-                            .collect();
-                        assumed.push(!unfolding.circuit.all(solved.read));
-                    }
-                }
-                None
+    let literals = Literals::of(translator, &formulas);
+    SIZES.into_iter().take_while(|_| !work.is_exhausted()).find_map(|size| {
+        let scope = size.scope(&literals);
+        work.afresh().with_at_most(WORK_OF_SOLVER, |solving| {
+            let found = work.with_at_most(WORK_OF_UNFOLDING, |unfolding| {
+                let unfolder = catching(|| Unfolder::new(translator, &scope, unfolding)).ok()?;
+                let mut search =
+                    Search { translator, literals: &literals, unfolder, sat: Sat::default(), solving };
+                let mut conditions = conditions.iter().take_while(|_| !solving.is_exhausted());
+                conditions.find_map(|condition| catching(|| search.confirmed(condition, confirm)).ok()?)
             });
-            work.add(if limited.is_exhausted() { WORK_OF_SOLVER } else { 0 });
+            work.add(if solving.is_exhausted() { WORK_OF_SOLVER } else { 0 });
             found
         })
     })
+}
+
+/// The search for examples in one scope.
+struct Search<'s, 'p> {
+    translator: &'s Translator<'p>,
+    literals: &'s Literals,
+    unfolder: Unfolder<'s>,
+    sat: Sat,
+    /// The work of the solver.
+    solving: &'s Work<'s>,
+}
+
+impl Search<'_, '_> {
+    /// What `confirm` makes of the first example of a condition that it accepts.
+    fn confirmed<T>(
+        &mut self,
+        condition: &Condition<'_>,
+        confirm: &mut dyn FnMut(&Example) -> Option<T>,
+    ) -> Option<T> {
+        let mut assumed: Vec<Bit> = condition.formulas.iter().map(|it| self.unfolder.formula(*it)).collect();
+        let mut preferred = Vec::new();
+        for proposal in 1..=PROPOSALS_MAX {
+            let mut assignment = self.smallest(assumed.clone(), &preferred)?;
+            // No formula says that a step may fault without a key or an element.
+            let is_filled = proposal % 2 == 0;
+            let mut solved = self.unfolder.solved(&mut assignment, is_filled.into());
+            let example = self.literals.example(self.translator, condition, &mut solved);
+            if let Some(confirmed) = example.and_then(|example| confirm(&example)) {
+                return Some(confirmed);
+            }
+            if is_filled {
+                // A world that is nearly the same would probably be rejected for the same reason.
+                let same = self.unfolder.agreement_with(solved);
+                preferred = same.iter().step_by(proposal / 2).take(CHANGES_MAX).map(|it| !*it).collect();
+                assumed.push(!self.unfolder.gates.all(same));
+            }
+        }
+        None
+    }
+
+    /// A solution in which some bits hold, with few nodes, and then with many `preferred` bits.
+    fn smallest(&mut self, mut assumed: Vec<Bit>, preferred: &[Bit]) -> Option<Assignment> {
+        let mut assignment = self.sat.solution(&self.unfolder.gates, &assumed, self.solving)?;
+        let kinds = self.translator.problem.system.members.kinds.keys();
+        for node in kinds.flat_map(|kind| self.translator.any_node(kind).variables) {
+            let exist = self.unfolder.elements(node.sort());
+            _ = exist.iter().rev().all(|last| self.prefer(!*last, &mut assumed, &mut assignment));
+        }
+        for bit in preferred {
+            self.prefer(*bit, &mut assumed, &mut assignment);
+        }
+        Some(assignment)
+    }
+
+    /// Adds a bit to the assumptions of a solution, if there is one with it. Returns whether there is.
+    fn prefer(&mut self, bit: Bit, assumed: &mut Vec<Bit>, assignment: &mut Assignment) -> bool {
+        assumed.push(bit);
+        if !assignment.value(&self.unfolder.gates, bit) {
+            let Some(other) = self.sat.solution(&self.unfolder.gates, assumed, self.solving) else {
+                assumed.pop();
+                return false;
+            };
+            *assignment = other;
+        }
+        true
+    }
 }

@@ -11,8 +11,11 @@ use std::rc::Rc;
 const CONFLICTS_MAX: u64 = 30_000;
 const SPARSE_CONFLICTS_MAX: u64 = 200;
 
+/// [`Sat::solution`] looks at its work after so many conflicts.
+const CONFLICTS_BETWEEN_POLLS: u64 = 500;
+
 /// Variables and conjunctions. Equal conjunctions are stored once.
-pub(super) struct Gates {
+pub(crate) struct Gates {
     /// The parts of each conjunction. A variable has none, and the first one is true.
     parts: Vec<Rc<[Bit]>>,
     known: FxHashMap<Rc<[Bit]>, Bit>,
@@ -46,7 +49,7 @@ impl Gates {
         }
     }
 
-    pub(super) fn all(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
+    pub(crate) fn all(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
         let mut parts: SmallVec<[Bit; 8]> = bits.into_iter().filter(|it| *it != Bit::TRUE).collect();
         parts.sort_unstable();
         parts.dedup();
@@ -93,7 +96,7 @@ impl Callbacks for Conflicts {
     }
 }
 
-pub(super) enum Outcome {
+pub(crate) enum Outcome {
     /// For each assumption, whether it was needed.
     Unsatisfiable(Vec<bool>),
     Satisfiable(Assignment),
@@ -102,7 +105,7 @@ pub(super) enum Outcome {
 
 /// Two solvers. The first chooses only variables, and tries `false` first, so its solutions have little in them. The second also chooses gates,
 /// which shortens hard proofs.
-pub(super) struct Sat([Engine; 2]);
+pub(crate) struct Sat([Engine; 2]);
 
 impl Default for Sat {
     fn default() -> Self {
@@ -116,6 +119,15 @@ impl Sat {
             Outcome::Unknown => self.0[1].solve(gates, assumed, CONFLICTS_MAX, work),
             outcome => outcome,
         }
+    }
+
+    /// A solution in which some bits hold. The search has no limit but the work, which it looks at often.
+    pub(crate) fn solution(&mut self, gates: &Gates, assumed: &[Bit], work: &Work<'_>) -> Option<Assignment> {
+        let mut outcome = self.0[0].solve(gates, assumed, SPARSE_CONFLICTS_MAX, work);
+        while matches!(outcome, Outcome::Unknown) && !work.is_exhausted() {
+            outcome = self.0[1].solve(gates, assumed, CONFLICTS_BETWEEN_POLLS, work);
+        }
+        if let Outcome::Satisfiable(assignment) = outcome { Some(assignment) } else { None }
     }
 }
 
@@ -182,14 +194,14 @@ impl Engine {
 }
 
 /// A solution. The variables that it does not name are false.
-pub(super) struct Assignment {
+pub(crate) struct Assignment {
     values: FxHashMap<u32, bool>,
     /// The gates and variables whose values are enough for what was justified.
     reasons: FxHashSet<u32>,
 }
 
 impl Assignment {
-    pub(super) fn value(&mut self, gates: &Gates, bit: Bit) -> bool {
+    pub(crate) fn value(&mut self, gates: &Gates, bit: Bit) -> bool {
         let value = self.values.get(&bit.variable()).copied().unwrap_or_else(|| {
             let parts = gates.parts(bit);
             let value =

@@ -7,15 +7,15 @@ use std::rc::Rc;
 
 /// The most values of a number, and the greatest one.
 const VALUES_MAX: usize = 400;
-const VALUE_MAX: i64 = 1 << 30;
+pub(crate) const VALUE_MAX: i64 = i64::MAX - 1;
 
 /// Values in ascending order, each with whether the number is at least so great. For the first one, that is true.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Number(Rc<[(i64, Bit)]>);
+pub(crate) struct Number(Rc<[(i64, Bit)]>);
 
 impl Number {
     pub(super) fn constant(value: i128) -> Self {
-        match i64::try_from(value).ok().filter(|it| it.abs() <= VALUE_MAX) {
+        match i64::try_from(value).ok().filter(|it| it.saturating_abs() <= VALUE_MAX) {
             Some(value) => Self([(value, Bit::TRUE)].into()),
             None => give_up("numbers of this size"),
         }
@@ -38,7 +38,7 @@ impl Number {
     fn new(mut values: Vec<i64>, mut at_least: impl FnMut(i64) -> Bit) -> Self {
         values.sort_unstable();
         values.dedup();
-        if values.len() > VALUES_MAX || values.iter().any(|it| it.abs() > VALUE_MAX) {
+        if values.len() > VALUES_MAX || values.iter().any(|it| it.saturating_abs() > VALUE_MAX) {
             give_up("numbers of this size");
         }
         let mut steps = vec![(values.first().copied().unwrap_or(0), Bit::TRUE)];
@@ -56,6 +56,10 @@ impl Number {
         self.0.iter().map(|it| it.0)
     }
 
+    pub(super) fn least(&self) -> i64 {
+        self.0[0].0
+    }
+
     pub(super) fn bits(&self) -> impl Iterator<Item = Bit> {
         self.0.iter().map(|it| it.1)
     }
@@ -64,7 +68,7 @@ impl Number {
         self.0.iter().find(|it| it.0 >= value).map_or(Bit::FALSE, |it| it.1)
     }
 
-    pub(super) fn is(&self, gates: &mut Gates, value: i64) -> Bit {
+    pub(crate) fn is(&self, gates: &mut Gates, value: i64) -> Bit {
         gates.and(self.at_least(value), !self.at_least(value + 1))
     }
 
@@ -89,14 +93,19 @@ impl Number {
 
     pub(super) fn plus(&self, gates: &mut Gates, other: &Self) -> Self {
         let (few, many) = if self.0.len() <= other.0.len() { (self, other) } else { (other, self) };
-        Self::new(few.values().flat_map(|a| many.values().map(move |b| a + b)).collect(), |sum| {
-            gates.any_pair(few.0.iter().map(|(value, bit)| (*bit, many.at_least(sum - value))))
-        })
+        Self::new(
+            few.values().flat_map(|a| many.values().map(move |b| a.saturating_add(b))).collect(),
+            |sum| {
+                gates.any_pair(
+                    few.0.iter().map(|(value, bit)| (*bit, many.at_least(sum.saturating_sub(*value)))),
+                )
+            },
+        )
     }
 
     pub(super) fn times(&self, factor: i128) -> Self {
-        let factor = Self::constant(factor).0[0].0;
-        Self::new(self.values().map(|it| it * factor).collect(), |product| match factor > 0 {
+        let factor = Self::constant(factor).least();
+        Self::new(self.values().map(|it| it.saturating_mul(factor)).collect(), |product| match factor > 0 {
             true => self.at_least(product / factor),
             false => !self.at_least(product / factor + 1),
         })

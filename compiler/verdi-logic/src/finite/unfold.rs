@@ -1,7 +1,7 @@
 //! Terms as gates. The values of each sort are a few ints, and a function has variables for each combination of them.
 
 use super::Scope;
-use super::gates::Gates;
+use super::gates::{Assignment, Gates};
 use super::number::Number;
 use crate::logic::{Family, Head, Sort, Symbol, Term, give_up};
 use crate::solver::bit::Bit;
@@ -9,20 +9,35 @@ use crate::solver::work::Work;
 use crate::translate::{Translator, first_caller, string};
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
+use std::collections::BTreeSet;
 
-/// The values of a sort of which nothing is known.
-const ELEMENTS: i64 = 3;
-
-/// The most nodes of a kind whose number is fixed.
+/// The most nodes of a kind whose number is fixed, in a scope that is not elastic and in one that is.
 const FIXED_NODES_MAX: i128 = 8;
+const ELASTIC_NODES_MAX: i128 = 16;
+
+/// An elastic scope has all ints from 0 to a bound or an argument, as far as they are at most so large.
+const STRETCH_MAX: i64 = 32;
+
+/// The most combinations of values for the arguments of one application.
+const COMBINATIONS_MAX: usize = 1_000_000;
 
 /// A step may make numbers that are so much greater than those of the scope.
 const MARGIN: i64 = 2;
 
 type Values = SmallVec<[i64; 4]>;
 
-pub(super) struct Unfolder<'w> {
-    pub(super) gates: Gates,
+/// The results of functions in one solution.
+struct Solution {
+    /// Each with the number that stands for it in the gates that were solved.
+    results: FxHashMap<(Symbol, Values), (Number, i64)>,
+    /// Those of them that were read.
+    read: Vec<(Number, i64)>,
+    /// The value of the bools and ints that no formula mentions: 0 or 1.
+    filler: i64,
+}
+
+pub(crate) struct Unfolder<'w> {
+    pub(crate) gates: Gates,
     work: &'w Work<'w>,
     scope: Scope,
     /// The ints of the scope, and the next ones.
@@ -38,14 +53,17 @@ pub(super) struct Unfolder<'w> {
     /// Families with values of their parameters, whose facts hold under a condition. The list has those that are not required yet.
     facts: FxHashSet<(Family, Values, Bit)>,
     pending: Vec<(Family, Values, Bit)>,
+    /// If there is one, every term is a constant.
+    solution: Option<Solution>,
 }
 
 impl<'w> Unfolder<'w> {
-    pub(super) fn new(translator: &Translator<'w>, scope: &Scope) -> Self {
-        let next = (1..).filter(|it| !scope.numbers.contains(it)).take(MARGIN as usize);
-        let mut this = Self {
+    fn empty(scope: &Scope, work: &'w Work<'w>) -> Self {
+        let margin = if scope.is_elastic { 0 } else { MARGIN };
+        let next = (1..).filter(|it| !scope.numbers.contains(it)).take(margin as usize);
+        Self {
             gates: Gates::default(),
-            work: translator.problem.work,
+            work,
             scope: scope.clone(),
             wider_numbers: scope.numbers.iter().copied().chain(next).collect(),
             elements: FxHashMap::default(),
@@ -55,9 +73,15 @@ impl<'w> Unfolder<'w> {
             results: FxHashMap::default(),
             facts: FxHashSet::default(),
             pending: Vec::new(),
-        };
+            solution: None,
+        }
+    }
+
+    pub(crate) fn new(translator: &Translator<'_>, scope: &Scope, work: &'w Work<'w>) -> Self {
+        let mut this = Self::empty(scope, work);
         this.elements.insert(Sort::named("packet"), vec![Bit::TRUE; scope.packets as usize]);
-        this.elements.insert(string("").term().sort(), vec![Bit::TRUE; scope.texts.len() + 2]);
+        this.elements
+            .insert(string("").term().sort(), vec![Bit::TRUE; scope.texts.len() + scope.unnamed as usize]);
         for (at, text) in (0..).zip(&scope.texts) {
             this.numbers.insert((string(text).term(), Values::new()), Number::constant(at));
         }
@@ -73,22 +97,61 @@ impl<'w> Unfolder<'w> {
     /// The nodes of a kind are their indices.
     fn number_nodes(&mut self, translator: &Translator<'_>, kind: verdi_hir::hir::KindId) {
         let nodes = translator.nodes(kind);
-        let Some(first) = nodes.nth(Term::ZERO).cases()[0].fields.first().map(|it| it.term()) else { return };
-        let most = nodes.len().as_int().map_or(self.scope.nodes, |it| it.min(FIXED_NODES_MAX) as i64);
-        if matches!(nodes.len().node().head, Head::Apply(_)) {
+        let node = nodes.nth(Term::ZERO);
+        let Some(first) = node.cases()[0].fields.first().map(|it| it.term()) else { return };
+        let fixed_max = if self.scope.is_elastic { ELASTIC_NODES_MAX } else { FIXED_NODES_MAX };
+        let most = nodes.len().as_int().map_or(self.scope.nodes, |it| it.min(fixed_max) as i64);
+        if constant_symbol(nodes.len()).is_some() {
             let count = Number::fresh(&mut self.gates, &Vec::from_iter(0..=most));
             self.numbers.entry((nodes.len(), Values::new())).or_insert(count);
         }
         let count = self.term(nodes.len());
         self.gates.require(vec![!count.at_least(most + 1)]);
         self.elements.insert(first.sort(), (1..=most).map(|at| count.at_least(at)).collect());
-        if let Head::Apply(nth) = first.node().head {
-            self.results.extend((0..most).map(|at| ((nth, [at][..].into()), Number::constant(at.into()))));
+        let index = self.scope.is_elastic.then(|| translator.index_of(&node).term());
+        for application in [first].into_iter().chain(index) {
+            let Head::Apply(symbol) = application.node().head else { continue };
+            self.results.extend((0..most).map(|at| ((symbol, [at][..].into()), Number::constant(at.into()))));
         }
     }
 
+    /// For each value of a sort with a size, such as the nodes of a kind: whether it exists.
+    pub(crate) fn elements(&self, sort: Sort) -> Vec<Bit> {
+        self.elements.get(&sort).cloned().unwrap_or_default()
+    }
+
+    /// An unfolder in which each term has its value in a solution. The bools and ints that no formula
+    /// mentions are `filler`.
+    pub(crate) fn solved(&self, assignment: &mut Assignment, filler: i64) -> Self {
+        let mut solved = Self::empty(&self.scope, self.work);
+        let mut constant = |bit: &Bit| Bit::constant(assignment.value(&self.gates, *bit));
+        let sorts = self.elements.iter();
+        solved.elements =
+            sorts.map(|(sort, exist)| (*sort, exist.iter().map(&mut constant).collect())).collect();
+        // Strings, the first caller and numbers of nodes have values without having results.
+        let constants = self
+            .numbers
+            .iter()
+            .filter_map(|((term, _), number)| Some(((constant_symbol(*term)?, Values::new()), number)));
+        let all = self.results.iter().map(|(key, number)| (key.clone(), number)).chain(constants);
+        let results = all.map(|(key, number)| (key, (number.clone(), number.read(&self.gates, assignment))));
+        solved.solution = Some(Solution { results: results.collect(), read: Vec::new(), filler });
+        solved
+    }
+
+    /// The value of a term, if this unfolder is [solved](Self::solved).
+    pub(crate) fn value(&mut self, term: Term) -> i64 {
+        self.number(term).least()
+    }
+
+    /// For each result that was read from a [solved](Self::solved) copy: whether it has that value.
+    pub(crate) fn agreement_with(&mut self, solved: Self) -> Vec<Bit> {
+        let read = solved.solution.into_iter().flat_map(|it| it.read);
+        read.map(|(number, value)| number.is(&mut self.gates, value)).collect()
+    }
+
     /// Unfolds a formula, and requires what is known of its functions.
-    pub(super) fn formula(&mut self, formula: Term) -> Bit {
+    pub(crate) fn formula(&mut self, formula: Term) -> Bit {
         self.term(formula).at_least(1)
     }
 
@@ -113,17 +176,57 @@ impl<'w> Unfolder<'w> {
             (_, Some(elements)) => (0..).zip(elements.iter().copied()).collect(),
             (Sort::Int, _) => self.wider_numbers.iter().map(|it| (*it, Bit::TRUE)).collect(),
             (Sort::Bool, _) => vec![(0, Bit::TRUE), (1, Bit::TRUE)],
-            (Sort::Opaque(_), _) => (0..ELEMENTS).map(|it| (it, Bit::TRUE)).collect(),
+            (Sort::Opaque(_), _) => (0..=self.scope.unnamed).map(|it| (it, Bit::TRUE)).collect(),
         }
     }
 
-    /// Calls a function for each combination of values of some variables, with whether these exist.
-    pub(super) fn for_each(&mut self, variables: &[Term], exist: Bit, run: &mut dyn FnMut(&mut Self, Bit)) {
+    /// The ints for one of the variables of a body, in an elastic scope. A step may add a key that the scope
+    /// lacks, and make a list longer than the scope allows.
+    fn elastic_range(&mut self, variable: Term, variables: &[Term], body: Term) -> Vec<(i64, Bit)> {
+        let mut ints = BTreeSet::from_iter(self.scope.numbers.iter().copied());
+        let free = &body.node().free;
+        let is_outer =
+            |term: &Term| term.node().free.iter().all(|it| free.contains(it) && !variables.contains(it));
+        let terms = body.subterms(|it| it.mentions(&[variable]));
+        self.work.add(terms.len() as u64 / 8);
+        for node in terms.into_iter().filter(|it| it.mentions(&[variable])).map(Term::node) {
+            let limits = match node.head {
+                Head::Equal if node.args.contains(&variable) => node.args.clone(),
+                Head::AtMostZero => vec![variable - node.args[0], variable + node.args[0]],
+                _ => continue,
+            };
+            for limit in limits.into_iter().filter(is_outer) {
+                let limit = self.number(limit);
+                ints.extend(limit.values());
+                let last = limit.values().last().filter(|_| node.head == Head::AtMostZero);
+                ints.extend(last.into_iter().flat_map(|it| 0..it.min(STRETCH_MAX)));
+            }
+        }
+        ints.into_iter().map(|it| (it, Bit::TRUE)).collect()
+    }
+
+    /// Calls a function for each combination of values for the variables of a body, with whether these exist.
+    pub(crate) fn for_each(&mut self, variables: &[Term], body: Term, run: &mut dyn FnMut(&mut Self, Bit)) {
+        let range = |variable: &Term| match variable.sort() {
+            Sort::Int if self.scope.is_elastic => self.elastic_range(*variable, variables, body),
+            sort => self.range(sort),
+        };
+        let ranges: Vec<_> = variables.iter().map(range).collect();
+        self.bind_each(variables, &ranges, Bit::TRUE, run);
+    }
+
+    fn bind_each(
+        &mut self,
+        variables: &[Term],
+        ranges: &[Vec<(i64, Bit)>],
+        exist: Bit,
+        run: &mut dyn FnMut(&mut Self, Bit),
+    ) {
         let Some((first, others)) = variables.split_first() else { return run(self, exist) };
-        for (value, exists) in self.range(first.sort()) {
-            let exist = self.gates.and(exist, exists);
-            self.bindings.push((*first, value));
-            self.for_each(others, exist, run);
+        for (value, exists) in &ranges[0] {
+            let exist = self.gates.and(exist, *exists);
+            self.bindings.push((*first, *value));
+            self.bind_each(others, &ranges[1..], exist, run);
             self.bindings.pop();
         }
     }
@@ -171,7 +274,7 @@ impl<'w> Unfolder<'w> {
             Head::Forall => {
                 let (variables, body, mut cases) =
                     (node.args.len() - 1, node.args[node.args.len() - 1], Vec::new());
-                self.for_each(&node.args[..variables], Bit::TRUE, &mut |this, exist| {
+                self.for_each(&node.args[..variables], body, &mut |this, exist| {
                     cases.push((exist, !this.bit(body)));
                 });
                 !self.gates.any_pair(cases)
@@ -235,6 +338,9 @@ impl<'w> Unfolder<'w> {
                     (self.gates.and(*when, is), values.iter().copied().chain([value]).collect())
                 };
                 longer.extend(combinations.iter().map(with).filter(|it| it.0 != Bit::FALSE));
+                if longer.len() > COMBINATIONS_MAX {
+                    give_up("formulas of this size");
+                }
             }
             combinations = longer;
         }
@@ -249,7 +355,7 @@ impl<'w> Unfolder<'w> {
     fn result(&mut self, symbol: Symbol, values: Values, when: Bit) -> Number {
         let data = symbol.data();
         let has_facts = !data.family.facts().is_empty();
-        if has_facts {
+        if has_facts && self.solution.is_none() {
             let exist = data.params.iter().zip(&values);
             let exist = exist.filter_map(|(sort, at)| self.elements.get(sort)?.get(*at as usize).copied());
             let facts = (data.family, values.clone(), self.gates.all(exist.chain([when])));
@@ -270,12 +376,23 @@ impl<'w> Unfolder<'w> {
             _ if data.family == Family::named("product", &[]).0 => {
                 Number::constant(key.1.iter().map(|it| i128::from(*it)).product())
             }
+            sort if let Some(solution) = &mut self.solution => {
+                let chosen = solution.results.get(&key);
+                let filler = if matches!(sort, Sort::Opaque(_)) { 0 } else { solution.filler };
+                solution.read.extend(chosen.cloned());
+                Number::constant(chosen.map_or(filler, |it| it.1).into())
+            }
             // Sets and maps have only keys of the scope.
             Sort::Bool if !has_facts && data.params.iter().zip(&key.1).any(is_outside) => Number::constant(0),
             Sort::Int if data.is_natural => {
                 Number::fresh(&mut self.gates, &Vec::from_iter(0..=self.scope.nodes))
             }
             Sort::Int if !has_facts => Number::fresh(&mut self.gates, &self.scope.numbers),
+            Sort::Int if self.scope.is_elastic => {
+                let most = key.1.iter().map(|it| it.abs()).fold(self.scope.nodes + 1, i64::max);
+                let values = self.scope.numbers.iter().copied().chain(0..=most.min(STRETCH_MAX));
+                Number::fresh(&mut self.gates, &Vec::from_iter(values))
+            }
             sort => {
                 let range = self.range(sort);
                 let any = Number::fresh(&mut self.gates, &range.iter().map(|it| it.0).collect::<Vec<_>>());
@@ -297,12 +414,21 @@ impl<'w> Unfolder<'w> {
     ) -> Number {
         let (depth, mut total) = (self.bindings.len(), Number::constant(0));
         self.bindings.extend(arguments);
-        self.for_each(variables, Bit::TRUE, &mut |this, exist| {
+        self.for_each(variables, weight, &mut |this, exist| {
             let cases = [(exist, this.number(weight)), (!exist, Number::constant(0))];
             let summand = Number::one_of(&mut this.gates, &cases);
             total = total.plus(&mut this.gates, &summand);
         });
         self.bindings.truncate(depth);
         total
+    }
+}
+
+/// The function that a term applies to no arguments, if it is such a term.
+fn constant_symbol(term: Term) -> Option<Symbol> {
+    let node = term.node();
+    match node.head {
+        Head::Apply(symbol) if node.args.is_empty() => Some(symbol),
+        _ => None,
     }
 }

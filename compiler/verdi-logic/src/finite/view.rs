@@ -3,7 +3,7 @@
 use super::gates::{Assignment, Gates};
 use super::number::Number;
 use super::unfold::Unfolder;
-use crate::logic::Sort;
+use crate::logic::{Sort, Term};
 use crate::solver::bit::Bit;
 use crate::translate::{Translator, World};
 use crate::value::{Part, Value};
@@ -68,7 +68,7 @@ impl View {
     fn elements(unfolder: &mut Unfolder<'_>, parts: &[Part]) -> Vec<(Bit, Self)> {
         let mut elements = Vec::new();
         for Part { variables, guard, element } in parts {
-            unfolder.for_each(variables, Bit::TRUE, &mut |unfolder, exist| {
+            unfolder.for_each(variables, *guard, &mut |unfolder, exist| {
                 let guard = unfolder.formula(*guard);
                 let is_there = unfolder.gates.and(exist, guard);
                 if is_there != Bit::FALSE {
@@ -115,7 +115,7 @@ impl Snapshot<View> {
         for kind in translator.problem.system.members.kinds.keys() {
             let (Part { variables, element, .. }, mut own) = (translator.any_node(kind), Vec::new());
             let state: Vec<Value> = (0..).map_while(|at| world.read(&element.cases()[0], at)).collect();
-            unfolder.for_each(&variables, Bit::TRUE, &mut |unfolder, exists| {
+            unfolder.for_each(&variables, Term::TRUE, &mut |unfolder, exists| {
                 presence.push(exists);
                 own.push(state.iter().map(|it| View::of(unfolder, it)).collect());
             });

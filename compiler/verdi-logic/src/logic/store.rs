@@ -72,13 +72,17 @@ pub(crate) fn scratch<T>(run: impl FnOnce() -> T) -> Option<T> {
     result.ok()
 }
 
-fn catching<T>(run: impl FnOnce() -> T) -> Result<T, &'static str> {
+/// Runs a function, and keeps what it adds to the tables.
+///
+/// # Errors
+/// The reason for which it has [given up](give_up).
+pub(crate) fn catching<T>(run: impl FnOnce() -> T) -> Result<T, &'static str> {
     let reason = |payload: Box<dyn Any + Send>| payload.downcast::<GivenUp>();
     catch_unwind(AssertUnwindSafe(run))
         .map_err(|it| reason(it).unwrap_or_else(|panic| resume_unwind(panic)).0)
 }
 
-/// Ends the function of [`with_store`] or [`scratch`], because of something that has no formula.
+/// Ends the function of [`with_store`], [`scratch`] or [`catching`], because something has no formula.
 pub(crate) fn give_up(reason: &'static str) -> ! {
     resume_unwind(Box::new(GivenUp(reason)))
 }

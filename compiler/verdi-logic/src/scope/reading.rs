@@ -1,10 +1,12 @@
 //! The values of a solution, as an engine has them.
 
-use super::unfolding::Unfolding;
 use super::{Condition, Example};
 use crate::agreement::Sample;
+use crate::finite::number::VALUE_MAX;
+use crate::finite::unfold::Unfolder;
 use crate::logic::{Head, Term};
-use crate::translate::{Translator, World, first_caller, string};
+use crate::solver::bit::Bit;
+use crate::translate::{Translator, World, string};
 use crate::value::{Part, Value};
 use rustc_hash::FxHashSet;
 use std::collections::BTreeSet;
@@ -14,14 +16,14 @@ use verdi_hir::lower::substitute;
 use verdi_hir::visit::{TreeNode, preorder};
 
 /// The most elements of a list that is read.
-const LENGTH_MAX: i128 = 1_000;
+const LENGTH_MAX: i64 = 1_000;
 
 /// The constants of some formulas.
 pub(super) struct Literals {
     /// Without their signs.
-    pub(super) numbers: BTreeSet<i128>,
+    pub(super) numbers: BTreeSet<i64>,
     /// They are the first values of their sort.
-    texts: Vec<String>,
+    pub(super) texts: Vec<String>,
 }
 
 impl Literals {
@@ -34,7 +36,9 @@ impl Literals {
             let node = term.node();
             next.extend(&node.args);
             match node.head {
-                Head::Sum(_, constant) => _ = numbers.insert(constant.abs()),
+                Head::Sum(_, constant) => {
+                    numbers.extend(i64::try_from(constant.abs()).ok().filter(|it| *it < VALUE_MAX))
+                }
                 Head::Apply(symbol) => next.extend(symbol.data().family.summand().map(|it| it.1)),
                 _ => {}
             }
@@ -50,30 +54,17 @@ impl Literals {
         Self { numbers, texts: texts.into_iter().filter(|it| seen.contains(&string(it).term())).collect() }
     }
 
-    /// Numbers the strings, the first caller and the nodes, so that the solver does not try their permutations.
-    pub(super) fn name_values(&self, translator: &Translator<'_>, unfolding: &mut Unfolding<'_>) {
-        self.texts.iter().for_each(|text| unfolding.name(string(text).term()));
-        unfolding.name(first_caller().term());
-        for kind in translator.problem.system.members.kinds.keys() {
-            let node = translator.nodes(kind).nth(Term::ZERO);
-            let Some(id) = node.cases()[0].fields.first().map(Value::term) else { continue };
-            for at in 0..unfolding.elements(id.sort()).len() as i128 {
-                unfolding.define(id, &[at], at);
-                unfolding.define(translator.index_of(&node).term(), &[at], at);
-            }
-        }
-    }
-
     /// `None` if it has a value that no engine has.
     pub(super) fn example(
         &self,
         translator: &Translator<'_>,
         condition: &Condition<'_>,
-        solved: &mut Unfolding<'_>,
+        solved: &mut Unfolder<'_>,
     ) -> Option<Example> {
         let system = translator.problem.system;
         let counts = system.members.kinds.keys().map(|kind| solved.value(translator.nodes(kind).len()));
-        let mut reader = Reader { translator, counts: counts.collect(), texts: &self.texts, solved };
+        let counts: Vec<i64> = counts.collect();
+        let mut reader = Reader { translator, counts: &counts, texts: &self.texts, solved };
         let params = translator.params.iter().zip(&system.params);
         let arguments = params.map(|(value, param)| reader.value(value, &param.ty)).collect::<Option<_>>()?;
         let Some(before) = condition.before else {
@@ -113,17 +104,17 @@ fn expressions<'p>(translator: &Translator<'p>) -> Vec<&'p Expr> {
 struct Reader<'r, 'p, 'w> {
     translator: &'r Translator<'p>,
     /// The number of nodes of each kind.
-    counts: Vec<i128>,
+    counts: &'r [i64],
     texts: &'r [String],
-    solved: &'r mut Unfolding<'w>,
+    solved: &'r mut Unfolder<'w>,
 }
 
 impl Reader<'_, '_, '_> {
     fn world(&mut self, world: &World) -> Option<Sample> {
         let (problem, mut states) = (self.translator.problem, Vec::new());
         let members = &problem.system.members;
-        for ((id, kind), count) in members.kinds.iter().zip(self.counts.clone()) {
-            for index in 0..count as i64 {
+        for ((id, kind), count) in members.kinds.iter().zip(self.counts) {
+            for index in 0..*count {
                 let node = self.translator.nodes(id).nth(Term::int(index));
                 let types =
                     kind.fields.values().map(|it| &it.ty).chain(members.timers.iter().map(|_| &Ty::Bool));
@@ -141,9 +132,7 @@ impl Reader<'_, '_, '_> {
     fn value(&mut self, value: &Value, ty: &Ty) -> Option<Known> {
         Some(match (value, ty) {
             (Value::Atom(term), Ty::Bool) => Known::Bool(self.solved.value(*term) == 1),
-            (Value::Atom(term), Ty::Int | Ty::Time | Ty::Duration) => {
-                Known::Int(self.solved.value(*term).try_into().ok()?)
-            }
+            (Value::Atom(term), Ty::Int | Ty::Time | Ty::Duration) => Known::Int(self.solved.value(*term)),
             (Value::Atom(term), Ty::Caller) => Known::Caller(self.solved.value(*term) as u32),
             (Value::Atom(term), Ty::Str) => {
                 let others = ('a'..='z').map(String::from).filter(|it| !self.texts.contains(it));
@@ -162,7 +151,7 @@ impl Reader<'_, '_, '_> {
                 let case = cases.iter().find(|case| self.solved.value(case.when) == 1)?;
                 if matches!(ty, Ty::Node | Ty::Kind(..)) {
                     let index = case.fields.first().map_or(0, |id| self.solved.value(id.term()));
-                    let first: i128 = self.counts[..case.tag as usize].iter().sum();
+                    let first: i64 = self.counts[..case.tag as usize].iter().sum();
                     return Some(Known::Node((first + index) as u32));
                 }
                 let fields = case.fields.iter().zip(self.field_types(ty, case.tag as usize)?);
@@ -175,18 +164,18 @@ impl Reader<'_, '_, '_> {
     fn list(&mut self, value: &Value, element: &Ty) -> Option<Vec<Known>> {
         let list = value.list();
         let len = Some(self.solved.value(list.len())).filter(|len| *len <= LENGTH_MAX)?;
-        (0..len as i64).map(|at| self.value(&list.nth(Term::int(at)), element)).collect()
+        (0..len).map(|at| self.value(&list.nth(Term::int(at)), element)).collect()
     }
 
     fn elements(&mut self, parts: &[Part], ty: &Ty) -> Option<Vec<Known>> {
+        let Self { translator, counts, texts, .. } = *self;
         let mut elements = Vec::new();
         for Part { variables, guard, element } in parts {
-            for (values, _) in self.solved.combinations(variables, *guard) {
-                let depth = self.solved.bind(variables, &values);
-                let found = (self.solved.value(*guard) == 1).then(|| self.value(element, ty));
-                self.solved.unbind(depth);
-                elements.extend(found);
-            }
+            self.solved.for_each(variables, *guard, &mut |solved, exist| {
+                if exist == Bit::TRUE && solved.value(*guard) == 1 {
+                    elements.push(Reader { translator, counts, texts, solved }.value(element, ty));
+                }
+            });
         }
         elements.into_iter().collect()
     }

@@ -552,8 +552,8 @@ mod tests {
             for int in &ints {
                 let below = circuit.at_most_zero(&int.plus(&Linear::constant(range.start - 1), -1).unwrap());
                 let inside = circuit.at_most_zero(&int.plus(&Linear::constant(range.end - 1), -1).unwrap());
-                circuit.require(!below);
-                circuit.require(inside);
+                circuit.require_any(&[!below]);
+                circuit.require_any(&[inside]);
             }
             for clause in &clauses {
                 let atom = |(factors, constant): &Inequality| {

@@ -142,11 +142,6 @@ impl<'w> Circuit<'w> {
         }
     }
 
-    /// Requires that this holds.
-    pub(crate) fn require(&mut self, bit: Bit) {
-        self.require_any(&[bit]);
-    }
-
     /// `a && b`.
     pub(crate) fn and(&mut self, a: Bit, b: Bit) -> Bit {
         let (a, b) = if a <= b { (a, b) } else { (b, a) };
@@ -170,11 +165,6 @@ impl<'w> Circuit<'w> {
         self.clauses.extend([smallvec![!gate, a], smallvec![!gate, b], smallvec![gate, !a, !b]]);
     }
 
-    /// `a || b`.
-    pub(crate) fn or(&mut self, a: Bit, b: Bit) -> Bit {
-        !self.and(!a, !b)
-    }
-
     /// Whether all of these hold.
     pub(crate) fn all(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
         let mut all = Bit::TRUE;
@@ -182,15 +172,6 @@ impl<'w> Circuit<'w> {
             all = self.and(all, bit);
         }
         all
-    }
-
-    /// Whether one of these holds.
-    pub(crate) fn any(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
-        let mut none = Bit::TRUE;
-        for bit in bits {
-            none = self.and(none, !bit);
-        }
-        !none
     }
 
     /// Whether a sum is at most 0.

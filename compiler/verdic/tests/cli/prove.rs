@@ -178,6 +178,29 @@ fn a_counterexample_has_the_keys_without_which_its_step_would_fault() {
     assert_eq!(violation["before"], json!(["A: open = map[true: 0], unsaved = set[0], saved = set[]"]));
 }
 
+#[test]
+fn a_counterexample_may_have_large_ints_new_keys_and_many_nodes() {
+    let system = "system S {
+  node A[10] {
+    input Add | Scale | Mark
+    state x: int = 0
+    state keys: Set<int> = set[]
+    state is_large: bool = false
+    state is_marked: bool = false
+    on input Add when x > 1 { keys.insert(7 * x * x) }
+    on input Scale when x * 2305843009213693952 > 0 { is_large := true }
+    on input Mark when self.index == 9 && x == 1 { is_marked := true }
+  }
+  inductive invariant few: forall a in A, key in a.keys: key < 10
+  inductive invariant small: forall a in A: !a.is_large
+  inductive invariant plain: forall a in A: !a.is_marked
+}";
+    let properties = properties(system, "under async");
+    let step = |at: usize| properties[at]["violation"]["step"].as_str().expect("a step");
+    assert!(step(0).starts_with("input Add") && step(1).starts_with("input Scale"), "{properties}");
+    assert_eq!(step(2), "input Mark at A[9]");
+}
+
 /// The translation does not know what the loop assigns, so it proposes steps that do not exist.
 #[test]
 fn what_the_interpreter_does_not_confirm_is_undecided() {
