@@ -61,6 +61,9 @@ pub struct ProveOptions {
     pub time: Option<Duration>,
     /// The most bytes of the process. By default, the limit is that of searches.
     pub memory: Option<u64>,
+    /// The most [work](Work) of each part of a proof, if it is to be less than usual. Unlike `time`, it has
+    /// the same effect on every machine.
+    pub work_max: Option<u64>,
 }
 
 /// Proves the invariants of all systems that the checks of a session name, each under the networks of the checks that expect
@@ -280,7 +283,8 @@ fn prove_directly(
         find_violations(session, target, &QUICK, watch, &mut report)
     };
     let stop = || watch.poll();
-    let (program, arguments, work) = (&session.program, &target.arguments, &Work::new(&stop));
+    let work = &Work::new(&stop).with_parts_of_at_most(options.work_max);
+    let (program, arguments) = (&session.program, &target.arguments);
     let subject = Subject { program, system, network, arguments, time: target.timing.time, work, external };
     let text = SystemText::of(session, system.span);
     let extend = |added: &[String]| text.as_ref()?.reload(session, added);

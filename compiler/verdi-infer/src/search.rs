@@ -104,7 +104,10 @@ pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> End
         if stage.nodes != nodes || is_repeated || task.problem.work.is_stopped() {
             continue;
         }
-        runs.extend(stage.runs, WORLDS_PER_RUN * stage.runs, &task.problem.work.afresh());
+        task.problem
+            .work
+            .afresh()
+            .with_share(1.0, |work| runs.extend(stage.runs, WORLDS_PER_RUN * stage.runs, work));
         if task.needs_all && wanted().any(|it| runs.violated.contains(it.0)) {
             return Ended::Exhausted;
         }

@@ -209,7 +209,8 @@ impl Attempt<'_, '_> {
     ) -> T {
         let arguments: Vec<_> = (0..system.params.len()).map(|at| arguments.get(at)?.as_ref()).collect();
         let (stop, program, external) = (|| self.watch.poll(), self.program, self.external);
-        let (work, network) = (&Work::new(&stop), &program.networks[self.network]);
+        let work = &Work::new(&stop).with_parts_of_at_most(self.options.work_max);
+        let network = &program.networks[self.network];
         run(Problem {
             program,
             system,

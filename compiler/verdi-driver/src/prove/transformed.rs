@@ -332,7 +332,8 @@ fn prove_for_any(
     let network = transformer.to.map(|to| program.networks[to].name.as_str()).unwrap_or_default();
     with_certificates(options, &format!("{}.{network}", transformer.name), watch, |certify| {
         let (task, stop) = (format!("proving {} for any system", transformer.name), || watch.poll());
-        watch.during(task, || prove_transformer(program, id, external, &Work::new(&stop), certify))
+        let work = Work::new(&stop).with_parts_of_at_most(options.work_max);
+        watch.during(task, || prove_transformer(program, id, external, &work, certify))
     })
 }
 

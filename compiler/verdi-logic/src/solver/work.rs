@@ -13,18 +13,26 @@ pub const POLL_EVERY: u64 = 64;
 /// ends as if it had reached its limit.
 pub struct Work<'a> {
     done: Cell<u64>,
+    /// The most work of a part that has a limit of its own.
+    part_max: u64,
     stop: &'a dyn Fn() -> bool,
 }
 
 impl<'a> Work<'a> {
     /// Nothing is done yet. `stop` is called very often, and must stay true once it is.
     pub fn new(stop: &'a dyn Fn() -> bool) -> Self {
-        Self { done: Cell::new(0), stop }
+        Self { done: Cell::new(0), part_max: WORK_MAX, stop }
+    }
+
+    /// Lowers the limit of each part of the proof, such as an induction or a stage of the search for
+    /// invariants. Unlike a limit on the sum, it lets every part begin.
+    pub fn with_parts_of_at_most(self, amount: Option<u64>) -> Self {
+        Self { part_max: amount.unwrap_or(self.part_max), ..self }
     }
 
     /// For a part of the proof that has a limit of its own.
     pub fn afresh(&self) -> Self {
-        Self::new(self.stop)
+        Self { done: Cell::new(0), ..*self }
     }
 
     /// Counts some work.
@@ -56,8 +64,8 @@ impl<'a> Work<'a> {
 
     /// Does something that may take so much of it.
     pub(crate) fn with_at_most<T>(&self, amount: u64, f: impl FnOnce(&Self) -> T) -> T {
-        let share = amount.min(WORK_MAX.saturating_sub(self.done.get()));
-        let own = Self { done: Cell::new(WORK_MAX - share), stop: self.stop };
+        let share = amount.min(self.part_max).min(WORK_MAX.saturating_sub(self.done.get()));
+        let own = Self { done: Cell::new(WORK_MAX - share), ..*self };
         let result = f(&own);
         self.add(own.done.get() - (WORK_MAX - share));
         result

@@ -79,6 +79,7 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
         cache: args.cache.clone(),
         time: args.time,
         memory: args.memory,
+        work_max: None,
     };
     let mut reporter = ConsoleReporter::new(console, false);
     let reports = match &args.generic {
