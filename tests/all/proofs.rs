@@ -8,13 +8,24 @@ mod transformers;
 
 use std::path::PathBuf;
 use verdi_driver::fs::{Disk, Memory};
-use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, prove_all};
+use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, SolverChoice, prove_all};
 use verdi_driver::{Session, SilentReporter};
 use verdi_tests::shown;
+
+/// Options with which a verdict does not depend on the solvers that are installed.
+fn builtin() -> ProveOptions {
+    ProveOptions { solver: SolverChoice::Builtin, ..ProveOptions::default() }
+}
 
 fn load(path: &PathBuf) -> Session {
     let session = Session::load(&Disk, std::slice::from_ref(path));
     assert!(!session.has_errors(), "{}: {:?}", shown(path), session.diagnostics);
+    session
+}
+
+fn load_text(text: &str) -> Session {
+    let session = Session::load(&Memory::new().with("program.verdi", text), &["program.verdi".into()]);
+    assert!(!session.has_errors(), "{:?}", session.diagnostics);
     session
 }
 
@@ -28,9 +39,8 @@ fn prove(path: &PathBuf, options: &ProveOptions) -> Vec<(String, ProofVerdict)> 
 
 /// Proves the invariants that the checks of a program name.
 fn prove_text(text: &str) -> Vec<ProofReport> {
-    let session = Session::load(&Memory::new().with("program.verdi", text), &["program.verdi".into()]);
-    assert!(!session.has_errors(), "{:?}", session.diagnostics);
-    let options = ProveOptions { skips_search: true, ..ProveOptions::default() };
+    let session = load_text(text);
+    let options = ProveOptions { skips_search: true, ..builtin() };
     let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
     assert!(reports.iter().all(|report| !report.is_refuted), "{reports:?}");
     reports

@@ -1,6 +1,5 @@
 //! Nothing false is proved: of programs with a known bug, and of generated ones.
 
-use std::ops::Range;
 use std::path::PathBuf;
 use verdi_driver::Session;
 use verdi_driver::fs::{Disk, Memory};
@@ -8,13 +7,16 @@ use verdi_hir::hir::{Check, ClaimKind, NetworkId, PropertyRef};
 use verdi_prove::{
     Arguments, Claimed, ExternalSolvers, Outcome, Subject, Tested, Timing, Work, prove, self_test,
 };
-use verdi_tests::{on_all_cores, provable, shown, systems};
+use verdi_tests::{effort, on_all_cores, provable, shard, shown, systems};
 
 /// Tries proofs for the system of a check. Returns how many it has tested, or which one is wrong.
 struct Guard(fn(Subject<'_>, &Check, NetworkId) -> Result<usize, String>);
 
 /// A proof is stopped when it has asked so often whether to stop. A few generated systems would take as long as all others together.
 const POLLS_MAX: u64 = 4_000;
+
+/// The work of each part of a proof in the quick tests. The systems are so small that a proof needs less.
+const WORK_MAX: u64 = 1_000_000;
 
 impl Guard {
     fn on_session(&self, session: &Session, polls_max: u64) -> Result<usize, String> {
@@ -31,7 +33,7 @@ impl Guard {
                 network: &session.program.networks[network],
                 arguments: &Arguments::default(),
                 time,
-                work: &Work::new(&stop),
+                work: &Work::new(&stop).with_parts_of_at_most(effort(Some(WORK_MAX), None)),
                 external: &ExternalSolvers::default(),
             };
             sum += self.0(subject, check, network).map_err(|what| format!("\"{}\": {what}", check.title))?;
@@ -42,23 +44,21 @@ impl Guard {
     fn on_files(&self, paths: &[PathBuf], least: usize) {
         let compared = on_all_cores(paths, |path| {
             let session = Session::load(&Disk, std::slice::from_ref(path));
-            if session.has_errors() {
-                return 0;
-            }
+            assert!(!session.has_errors(), "{}: {:?}", shown(path), session.diagnostics);
             self.on_session(&session, u64::MAX).unwrap_or_else(|what| panic!("{}: {what}", shown(path)))
         });
         assert_enough(&compared, least);
     }
 
-    fn on_generated(&self, write: fn(u64) -> String, seeds: Range<u64>, least: usize) {
-        let compared = on_all_cores(&seeds.collect::<Vec<_>>(), |seed| {
+    /// Returns the number of proofs of each program.
+    fn on_generated(&self, write: fn(u64) -> String, seeds: impl IntoIterator<Item = u64>) -> Vec<usize> {
+        on_all_cores(&Vec::from_iter(seeds), |seed| {
             let text = write(*seed);
             let session =
                 Session::load(&Memory::new().with("program.verdi", text.as_str()), &["program.verdi".into()]);
             assert!(!session.has_errors(), "seed {seed}: {:?}\n{text}", session.diagnostics);
             self.on_session(&session, POLLS_MAX).unwrap_or_else(|what| panic!("seed {seed}: {what}\n{text}"))
-        });
-        assert_enough(&compared, least);
+        })
     }
 }
 
@@ -87,7 +87,8 @@ fn prove_violated(subject: Subject<'_>, check: &Check, _: NetworkId) -> Result<u
     let tried = prove(subject, &is_violated, None, None).map_err(|it| it.what)?.properties;
     match tried.iter().find(|it| matches!(it.outcome, Outcome::Proved)) {
         Some(wrong) => Err(format!("`{}` is violated, and proved", wrong.name)),
-        None => Ok(tried.len()),
+        // A proof that only runs out of work has no obstacle, and does not count.
+        None => Ok(tried.iter().filter(|it| matches!(it.outcome, Outcome::Open(Some(_)))).count()),
     }
 }
 
@@ -133,24 +134,29 @@ fn false_invariants_are_not_proved() {
         "totals",
     ];
     let files = kinds.map(|kind| format!("{kind}_bug"));
-    Guard(prove_violated).on_files(&named(&files.each_ref().map(String::as_str)), 50);
+    Guard(prove_violated).on_files(&named(&files.each_ref().map(String::as_str)), 160);
 }
 
 #[test]
 fn what_is_proved_of_generated_systems_holds() {
-    Guard(prove_and_run).on_generated(provable::write, 0..100, 100);
-    Guard(prove_and_run).on_generated(any_system, 0..20, 1);
+    let guard = Guard(prove_and_run);
+    let mut compared = guard.on_generated(provable::write, shard(0..100));
+    // Few of these have a proof.
+    compared.extend(guard.on_generated(any_system, shard(0..20)));
+    assert_enough(&compared, compared.len() / 2);
 }
 
 #[test]
 fn what_is_proved_of_collections_holds_for_many_nodes() {
-    Guard(prove_and_run).on_generated(provable::write_collections, 0..120, 100);
+    let compared = Guard(prove_and_run).on_generated(provable::write_collections, shard(0..120));
+    assert_enough(&compared, compared.len() / 2);
 }
 
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn much_more_that_is_proved_holds_for_many_nodes() {
-    Guard(prove_and_run).on_generated(provable::write_collections, 120..5_000, 2_000);
-    Guard(prove_and_run).on_generated(provable::write, 100..1_000, 500);
-    Guard(prove_and_run).on_generated(any_system, 20..1_000, 20);
+    let guard = Guard(prove_and_run);
+    assert_enough(&guard.on_generated(provable::write_collections, 120..5_000), 2_000);
+    assert_enough(&guard.on_generated(provable::write, 100..1_000), 500);
+    assert_enough(&guard.on_generated(any_system, 20..1_000), 20);
 }

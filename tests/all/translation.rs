@@ -11,7 +11,9 @@ use verdi_logic::{Problem, Request, time_to_ints};
 use verdi_machine::{Choice, Fired, Machine, Model, World};
 use verdi_prove::{Arguments, ExternalSolvers, Timing, Work};
 use verdi_tests::mutate::Random;
-use verdi_tests::{effort, models, on_all_cores, operations, programs, provable, root, shown, systems};
+use verdi_tests::{
+    effort, models, on_all_cores, operations, programs, provable, root, shard, shown, systems,
+};
 
 /// The most first worlds of a check that are compared.
 const FIRST_WORLDS_MAX: usize = 6;
@@ -184,29 +186,22 @@ fn compare(texts: &[(String, String)], walk_of: (usize, bool)) -> Counts {
     counts
 }
 
-fn files(folder: &str, every: usize) -> Vec<(String, String)> {
-    programs(folder)
-        .iter()
-        .step_by(every)
-        .map(|path| (shown(path), std::fs::read_to_string(path).unwrap()))
-        .collect()
+fn files(folder: &str) -> Vec<(String, String)> {
+    programs(folder).iter().map(|path| (shown(path), std::fs::read_to_string(path).unwrap())).collect()
 }
 
 fn generated(write: fn(u64) -> String, seeds: u64) -> Vec<(String, String)> {
-    (0..seeds).map(|seed| (format!("seed {seed}"), write(seed))).collect()
+    shard(0..seeds).into_iter().map(|seed| (format!("seed {seed}"), write(seed))).collect()
 }
 
 #[test]
 fn programs_take_steps_that_the_translation_allows() {
-    let folders = [
-        ("tests/suite/lang", effort(2, 1)),
-        ("tests/suite/net", effort(2, 1)),
-        ("tests/proofs", effort(12, 1)),
-    ];
-    let texts = folders.into_iter().flat_map(|(folder, every)| files(folder, every));
+    // The protocols are many and alike, so a run takes a shard of a shard of them.
+    let protocols = shard(files("tests/proofs"));
+    let texts = ["tests/suite/lang", "tests/suite/net"].into_iter().flat_map(files).chain(protocols);
     // The formulas of `Database` are so large that a question takes many seconds.
     let is_quick = |(_, text): &(String, String)| !text.contains("= Database<");
-    compare(&texts.filter(is_quick).collect::<Vec<_>>(), (6, false));
+    compare(&shard(texts.filter(is_quick)), (6, false));
 }
 
 #[test]

@@ -1,14 +1,14 @@
 //! The protocols of `tests/proofs` and the examples are proved, and what has a bug never is.
 
-use super::{load, prove};
+use super::{builtin, load, load_text, prove};
+use std::fmt;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 use verdi_driver::options::CheckOptions;
-use verdi_driver::prove::{ProofVerdict, ProveOptions, prove_all};
-use verdi_driver::{SilentReporter, commands::check_all, report::Exit};
+use verdi_driver::prove::{ProofVerdict, ProveOptions, proofs_exit, prove_all};
+use verdi_driver::{Session, SilentReporter, commands::check_all, report::Exit};
 use verdi_hir::hir::{Claim, ClaimKind, PropertyRef};
 use verdi_prove::{Arguments, Claimed, Tested, self_test};
-use verdi_tests::{effort, on_all_cores, programs, shown};
+use verdi_tests::{effort, on_all_cores, programs, root, shard, shown};
 
 /// Protocols of which every invariant is proved within a few seconds, with nothing written by hand.
 const QUICK: [&str; 45] = [
@@ -59,7 +59,10 @@ const QUICK: [&str; 45] = [
     "write_ahead_log",
 ];
 
-/// Those that take longer.
+/// Protocols that declare the invariants that their proofs need.
+const DECLARED: [&str; 2] = ["flexible_paxos", "one_acceptor"];
+
+/// Protocols that take longer, with nothing written by hand.
 const SLOW: [&str; 13] = [
     "consensus_forall",
     "consistent_broadcast",
@@ -81,8 +84,8 @@ fn has_bug(path: &Path) -> bool {
 }
 
 fn all_are_proved(names: &[&str]) {
-    for name in names.iter().step_by(effort(3, 1)) {
-        let path = verdi_tests::root().join(format!("tests/proofs/{name}.verdi"));
+    for name in names {
+        let path = root().join(format!("tests/proofs/{name}.verdi"));
         for (invariant, verdict) in prove(&path, &ProveOptions::default()) {
             assert!(matches!(verdict, ProofVerdict::Proved), "{name}: {invariant}: {verdict:?}");
         }
@@ -91,101 +94,135 @@ fn all_are_proved(names: &[&str]) {
 
 #[test]
 fn the_checks_of_the_protocols_have_the_expected_verdicts() {
-    for path in programs("tests/proofs") {
+    for path in shard(programs("tests/proofs")) {
         let report = check_all(&load(&path), &CheckOptions::default(), &mut SilentReporter).unwrap().report;
         assert_eq!(report.exit(), Exit::AsExpected, "{}", shown(&path));
     }
 }
 
-/// Without the search for a run that violates it, an invariant that does not hold must stay without a proof.
-fn nothing_wrong_is_proved(paths: impl Iterator<Item = PathBuf>) {
-    let paths: Vec<PathBuf> = paths.filter(|path| has_bug(path)).collect();
-    on_all_cores(&paths, |path| {
-        let session = load(path);
-        for check in session.checks() {
-            let Some(network) = check.network else { continue };
-            let is_invariant =
-                |claim: &&Claim| matches!(claim.kind, ClaimKind::Violates(PropertyRef::Property(_)));
-            let violated = check.claims.iter().filter(is_invariant);
-            for claim in violated {
-                let name = session.files.slice(claim.span).trim_start_matches("violates").trim();
-                let under = Some(session.program.networks[network].name.to_string());
-                let only = Some(name.to_string());
-                let system = session.program.system_of(&check.subject);
-                let system = system.map(|system| session.program.systems[system].name.to_string());
-                // What is false keeps the search for invariants busy until its limit.
-                let time = Some(Duration::from_secs(effort(3, 20)));
-                let options =
-                    ProveOptions { system, under, only, time, skips_search: true, ..ProveOptions::default() };
-                let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
-                let mut rows = reports.iter().flat_map(|report| &report.properties);
-                let is_proved = rows.any(|row| matches!(row.verdict, ProofVerdict::Proved));
-                let is_proved = is_proved || reports.iter().any(|report| report.is_refuted);
-                assert!(!is_proved, "{}: `{name}` is violated, and proved", shown(path));
-            }
+/// An invariant that a check violates.
+struct Violated<'s> {
+    path: &'s Path,
+    session: &'s Session,
+    options: ProveOptions,
+}
+
+fn violated<'s>(path: &'s Path, session: &'s Session) -> Vec<Violated<'s>> {
+    let mut all = Vec::new();
+    for check in session.checks() {
+        let Some(network) = check.network else { continue };
+        let is_invariant =
+            |claim: &&Claim| matches!(claim.kind, ClaimKind::Violates(PropertyRef::Property(_)));
+        for claim in check.claims.iter().filter(is_invariant) {
+            let name = session.files.slice(claim.span).trim_start_matches("violates").trim();
+            let system = session.program.system_of(&check.subject);
+            let options = ProveOptions {
+                system: system.map(|system| session.program.systems[system].name.to_string()),
+                under: Some(session.program.networks[network].name.to_string()),
+                only: Some(name.to_string()),
+                skips_search: true,
+                ..effort(builtin(), ProveOptions::default())
+            };
+            all.push(Violated { path, session, options });
         }
-    });
+    }
+    all
+}
+
+impl Violated<'_> {
+    /// Without the search for a run that violates it, it must stay without a proof. Returns whether the
+    /// prover has reached a step that it cannot prove: a proof that only runs out of work shows nothing.
+    fn fails_at_a_step(&self) -> bool {
+        // What is false keeps the search for invariants busy until its limit.
+        let limits = effort(&[300_000, 1_500_000, 10_000_000][..], &[10_000_000]);
+        limits.iter().any(|work_max| {
+            let options = ProveOptions { work_max: Some(*work_max), ..self.options.clone() };
+            let reports = prove_all(self.session, &options, &mut SilentReporter).unwrap();
+            let verdicts = || reports.iter().flat_map(|report| &report.properties).map(|row| &row.verdict);
+            let is_proved = verdicts().any(|verdict| matches!(verdict, ProofVerdict::Proved));
+            let is_refuted = reports.iter().any(|report| report.is_refuted);
+            assert!(!is_proved && !is_refuted, "{self} is violated, and proved");
+            verdicts().any(|verdict| matches!(verdict, ProofVerdict::Inconclusive(Some(_))))
+        })
+    }
+}
+
+impl fmt::Display for Violated<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: `{}`", shown(self.path), self.options.only.as_deref().unwrap())
+    }
+}
+
+fn all_fail_at_a_step(invariants: &[Violated<'_>]) {
+    assert!(!invariants.is_empty(), "no check violates an invariant");
+    for invariant in invariants {
+        assert!(invariant.fails_at_a_step(), "{invariant}: the proof has ended before its step");
+    }
+}
+
+/// The files of `tests/proofs` with a bug: protocols, which have a file without it, and collections of cases.
+fn protocols_and_cases() -> (Vec<PathBuf>, Vec<PathBuf>) {
+    let has_fix = |path: &PathBuf| root().join(shown(path).replace("_bug.verdi", ".verdi")).exists();
+    programs("tests/proofs").into_iter().filter(|path| has_bug(path)).partition(has_fix)
 }
 
 #[test]
 fn protocols_with_a_bug_are_not_proved() {
-    let names = [
-        "assumptions",
-        "chain",
-        "client_server",
-        "computed",
-        "consequences",
-        "consumers",
-        "corner_cases",
-        "counted_commit",
-        "counts",
-        "credits",
-        "database_chain_replication",
-        "decentralized_lock",
-        "epochs",
-        "highest_number",
-        "lists",
-        "long_chain",
-        "majority_set_election",
-        "many_nodes",
-        "not_reached",
-        "numbered_requests",
-        "one_acceptor",
-        "replicated_log",
-        "ring_buffer",
-        "semaphore",
-        "stored_by_majority",
-        "totals",
-        "write_ahead_log",
-    ];
-    let names = names.map(|name| format!("/{name}_bug.verdi"));
-    let quick = |path: &PathBuf| names.iter().any(|name| shown(path).ends_with(name));
-    nothing_wrong_is_proved(programs("tests/proofs").into_iter().filter(quick).step_by(effort(3, 1)));
+    let (protocols, _) = protocols_and_cases();
+    for path in shard(protocols) {
+        all_fail_at_a_step(&violated(&path, &load(&path)));
+    }
+}
+
+#[test]
+fn no_invariant_is_found_that_proves_a_false_one() {
+    let (_, cases) = protocols_and_cases();
+    let sessions: Vec<Session> = cases.iter().map(load).collect();
+    let all = cases.iter().zip(&sessions).flat_map(|(path, session)| violated(path, session));
+    all_fail_at_a_step(&shard(all));
+}
+
+#[test]
+fn missing_invariants_are_found_and_bugs_are_not_proved() {
+    for name in shard(["versions", "receipts", "tickets", "leases"]) {
+        let path = root().join(format!("tests/inferred/{name}.verdi"));
+        let reports = prove_all(&load(&path), &builtin(), &mut SilentReporter).unwrap();
+        assert_eq!(proofs_exit(&reports), Exit::AsExpected, "{}: {reports:?}", shown(&path));
+        assert!(!reports[0].found.is_empty(), "{}", shown(&path));
+        let text = std::fs::read_to_string(&path).unwrap().replace("has_bug: false", "has_bug: true");
+        all_fail_at_a_step(&violated(&path, &load_text(&text)));
+    }
 }
 
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn no_program_with_a_bug_is_proved() {
-    nothing_wrong_is_proved(programs("examples").into_iter().chain(programs("tests/proofs")));
+    let mut paths = [programs("examples"), programs("tests/proofs")].concat();
+    paths.retain(|path| has_bug(path));
+    let try_all =
+        |path: &PathBuf| Vec::from_iter(violated(path, &load(path)).iter().map(Violated::fails_at_a_step));
+    let reached = on_all_cores(&paths, try_all).concat();
+    let count = reached.iter().filter(|it| **it).count();
+    assert!(2 * count > reached.len(), "only {count} proofs have reached their step");
 }
 
 #[test]
-fn protocols_are_proved_with_nothing_written_by_hand() {
-    all_are_proved(&QUICK);
+fn protocols_are_proved() {
+    all_are_proved(&shard(QUICK.into_iter().chain(DECLARED)));
 }
 
 #[test]
 fn invariants_of_the_examples_are_proved() {
-    for (name, under, invariants) in [
-        ("counter_backup", "async", &["acknowledged_is_safe", "never_ahead", "nothing_lost"][..]),
-        ("lock_server", "async", &["mutual_exclusion", "holder_is_first"]),
+    for (name, under, invariants) in shard([
+        ("lock_server", "async", &["mutual_exclusion", "holder_is_first"][..]),
+        ("counter_backup", "async", &["acknowledged_is_safe", "never_ahead", "nothing_lost"]),
         ("lock_server_live", "patient", &["mutual_exclusion"]),
         ("ping_pong", "async", &["in_step", "one_in_flight"]),
         ("ping_pong", "busy", &["in_step"]),
         ("token_ring", "async", &["mutual_exclusion", "one_token"]),
         ("token_ring", "flaky", &["mutual_exclusion"]),
-    ] {
-        let path = verdi_tests::root().join(format!("examples/{name}.verdi"));
+    ]) {
+        let path = root().join(format!("examples/{name}.verdi"));
         let options = ProveOptions { under: Some(under.into()), ..ProveOptions::default() };
         let verdicts = prove(&path, &options);
         let proved = verdicts.iter().filter(|(_, verdict)| matches!(verdict, ProofVerdict::Proved));
@@ -201,14 +238,9 @@ fn larger_protocols_are_too() {
 }
 
 #[test]
-fn protocols_are_proved_with_the_invariants_that_they_declare() {
-    all_are_proved(&["flexible_paxos", "one_acceptor"]);
-}
-
-#[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn the_election_on_a_ring_is_proved() {
-    let path = verdi_tests::root().join("examples/ring_election.verdi");
+    let path = root().join("examples/ring_election.verdi");
     for (invariant, verdict) in prove(&path, &ProveOptions::default()) {
         assert!(matches!(verdict, ProofVerdict::Proved), "{invariant}: {verdict:?}");
     }
@@ -217,7 +249,8 @@ fn the_election_on_a_ring_is_proved() {
 /// The test that follows each proof finds these violations without any help from the translation.
 #[test]
 fn random_runs_refute_what_a_wrong_translation_would_prove() {
-    let session = load(&verdi_tests::root().join("tests/proofs/computed_bug.verdi"));
+    let session = load(&root().join("tests/proofs/computed_bug.verdi"));
+    assert!(session.checks().any(|check| !check.claims.is_empty()));
     for check in session.checks() {
         for claim in &check.claims {
             let name = session.files.slice(claim.span).trim_start_matches("violates").trim();
@@ -242,7 +275,7 @@ fn random_runs_refute_what_a_wrong_translation_would_prove() {
 
 #[test]
 fn a_kinder_network_loses_no_proof() {
-    let path = verdi_tests::root().join("tests/proofs/toy_consensus.verdi");
+    let path = root().join("tests/proofs/toy_consensus.verdi");
     let verdicts = prove(&path, &ProveOptions { under: Some("flaky".into()), ..ProveOptions::default() });
     assert!(matches!(verdicts[..], [(_, ProofVerdict::Proved)]), "{verdicts:?}");
 }

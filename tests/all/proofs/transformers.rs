@@ -1,17 +1,22 @@
 //! The library's transformers are proved around any system, and no change that makes one wrong is.
 
-use super::{load, prove_text, with_verdict};
+use super::{builtin, load, prove_text, with_verdict};
 use std::path::PathBuf;
 use verdi_core::Expect;
-use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, prove_generic};
+use verdi_driver::prove::{ProofReport, ProofRow, ProofVerdict, ProveOptions, prove_generic};
 use verdi_driver::{SilentReporter, generic};
 use verdi_hir::hir::{ClaimKind, PropertyRef};
-use verdi_tests::{programs, shown};
+use verdi_tests::{effort, programs, shard, shown};
 
 /// What is proved of a transformer around any system.
 fn prove_transformer(files: &[PathBuf], name: &str) -> ProofReport {
     let session = generic::load(files, name).unwrap();
-    prove_generic(&session, name, &ProveOptions::default(), &mut SilentReporter).unwrap()
+    assert!(!session.has_errors(), "{name}: {:?}", session.diagnostics);
+    let options = effort(builtin(), ProveOptions::default());
+    let report = prove_generic(&session, name, &options, &mut SilentReporter).unwrap();
+    // A wrong proof that random runs refute is withdrawn, and would look like none.
+    assert!(!report.is_refuted && report.stopped.is_none(), "{name}: {report:?}");
+    report
 }
 
 fn refines(report: &ProofReport) -> bool {
@@ -22,7 +27,7 @@ fn refines(report: &ProofReport) -> bool {
 #[test]
 fn transformers_are_proved_around_any_system() {
     // `reliable` differs from `reliable_durable` in little more than its networks.
-    for name in ["seq_num", "reliable_durable"] {
+    for name in shard(["seq_num", "reliable_durable"]) {
         let report = prove_transformer(&[], name);
         assert_eq!(with_verdict(&report, "proved").len(), report.properties.len(), "{name}: {report:?}");
     }
@@ -308,13 +313,16 @@ fn prove_changed((name, changes): Change) -> ProofReport {
 fn none_is_proved(changes: impl Iterator<Item = Change>) {
     for change in changes {
         let report = prove_changed(change);
-        assert!(!refines(&report), "{change:?}: {report:?}");
+        // The refinement is refused, or its proof fails in a step.
+        let ProofRow { name, verdict } = report.properties.last().unwrap();
+        let has_reason = matches!(verdict, ProofVerdict::Inconclusive(Some(_)) | ProofVerdict::Refused(..));
+        assert!(name.starts_with("refines") && has_reason, "{change:?}: {report:?}");
     }
 }
 
 #[test]
 fn some_changes_that_make_a_transformer_wrong_are_not_proved() {
-    none_is_proved(MISTAKES.into_iter().step_by(4));
+    none_is_proved(shard(MISTAKES).into_iter());
 }
 
 #[test]
