@@ -115,7 +115,7 @@ fn an_alias_with_type_parameters_is_not_proved_for_the_defaults_of_its_subject()
         system Broken<K>(k: K) = seq_num(T(fixed: false))
         check \"broken\" Broken(1) { under busy; bound input <= 61; holds low }
         check \"fixed\" seq_num(T(fixed: true)) { under busy; bound input <= 1; holds low }";
-    let ended = run("prove", program, &["--json", "--time", "20"]);
+    let ended = run("prove", program, &["--json"]);
     let is_proved_for_all = |proof: &serde_json::Value| {
         proof["arguments"] == json!({}) && proof["properties"][0]["verdict"] == "proved"
     };

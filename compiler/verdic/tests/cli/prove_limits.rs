@@ -4,10 +4,18 @@ use crate::{Folder, interrupt, verdic};
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-/// A second would do on a machine that runs nothing else.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// `verdic` under a `ulimit`.
+fn limited(limit: &str) -> Command {
+    let mut command = Command::new("sh");
+    command.args(["-c", &format!("ulimit {limit} && exec \"$0\" \"$@\""), env!("CARGO_BIN_EXE_verdic")]);
+    command
+}
+
+/// Kills a proof that goes on after it is stopped. It counts processor seconds, which a busy machine does not
+/// use up, and one of them would do.
+const PATIENCE: &str = "-t 20";
 
 /// A file with Paxos and some more text, but without its proof by hand. The search for one takes minutes and gigabytes.
 fn endless(folder: &Folder, more: &str) -> String {
@@ -28,45 +36,39 @@ fn stopped(report: &Value) -> &Value {
     &proof["stopped"]
 }
 
-#[test]
-fn a_proof_ends_at_its_time() {
-    let (folder, began) = (Folder::new(), Instant::now());
-    let ended = verdic(&["prove", &endless(&folder, ""), "--only", "agreement", "--time", "0.5", "--json"]);
-    assert!(began.elapsed() < PATIENCE);
-    assert_eq!(stopped(&ended.json()), "time");
-    let ended = verdic(&["prove", "--generic", "seq_num", "--time", "0.01", "--json"]);
-    assert_eq!((&ended.json()["proofs"][0]["stopped"], ended.code), (&"time".into(), 3));
+/// The report of an [endless] proof under a `ulimit`.
+fn report_of_endless(limit: &str, flags: &[&str]) -> Value {
+    let folder = Folder::new();
+    let args = ["prove", &endless(&folder, ""), "--only", "agreement", "--json"];
+    let out = limited(limit).args(args).args(flags).output().expect("there is a shell");
+    serde_json::from_slice(&out.stdout).expect("a report")
 }
 
-#[cfg(target_os = "linux")]
-fn ends_at_its_memory(cap_kib: u64, flags: &str) {
-    let script = format!("ulimit -v {cap_kib} && exec \"$0\" prove \"$1\" --only agreement --json {flags}");
-    let folder = Folder::new();
-    let out = Command::new("sh")
-        .args(["-c", &script, env!("CARGO_BIN_EXE_verdic"), &endless(&folder, "")])
-        .output();
-    let out = out.expect("there is a shell");
-    assert_eq!(stopped(&serde_json::from_slice(&out.stdout).expect("a report")), "memory");
+#[test]
+fn a_proof_ends_at_its_time() {
+    assert_eq!(stopped(&report_of_endless(PATIENCE, &["--time", "0.5"])), "time");
+    let ended = verdic(&["prove", "--generic", "seq_num", "--time", "0.01", "--json"]);
+    assert_eq!((&ended.json()["proofs"][0]["stopped"], ended.code), (&"time".into(), 3));
 }
 
 #[test]
 #[cfg(target_os = "linux")]
 fn a_proof_ends_at_its_memory_under_a_cap() {
-    ends_at_its_memory(2_000_000, "--memory 100M");
+    assert_eq!(stopped(&report_of_endless("-v 2000000", &["--memory", "60M"])), "memory");
 }
 
 #[test]
 #[cfg(target_os = "linux")]
 #[ignore = "takes a while: tests/long runs it"]
 fn the_default_limit_of_a_proof_is_below_a_cap() {
-    ends_at_its_memory(1_000_000, "");
+    assert_eq!(stopped(&report_of_endless("-v 1000000", &[])), "memory");
 }
 
 #[test]
 fn a_proof_shows_its_progress_and_ends_at_the_first_interrupt() {
     let folder = Folder::new();
-    let mut child = Command::new(env!("CARGO_BIN_EXE_verdic"))
-        .args(["prove", &endless(&folder, ""), "--only", "agreement", "--time", "60", "--json"])
+    let mut child = limited(PATIENCE)
+        .args(["prove", &endless(&folder, ""), "--only", "agreement", "--json"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
@@ -75,9 +77,7 @@ fn a_proof_shows_its_progress_and_ends_at_the_first_interrupt() {
     let line = lines.next().expect("a line of progress").expect("it is text");
     assert!(line.contains("Paxos") && line.contains(" s, "), "{line}");
     interrupt(&child);
-    let began = Instant::now();
     let out = child.wait_with_output().expect("it ends");
-    assert!(began.elapsed() < PATIENCE);
     assert_eq!(stopped(&serde_json::from_slice(&out.stdout).expect("a report")), "interrupted");
 }
 
@@ -86,22 +86,39 @@ fn the_limits_of_a_check_hold_for_its_proofs() {
     let folder = Folder::new();
     let check = "check \"endless\" Paxos(1, 1) { under busy; bound depth <= 1; proves agreement }";
     let file = endless(&folder, check);
-    for (flag, value, limit) in [("--time", "0.5", "time limit"), ("--memory", "100M", "memory limit")] {
+    let stops_the_proof = |flag: &str, value: &str, limit: &str| {
         let ended = verdic(&["check", &file, "--check", "endless", "--no-tests", flag, value, "--json"]);
-        let reason = ended.json()["checks"][0]["reason"].to_string();
-        assert!(ended.code == 3 && reason.contains(&format!("the proof reached the {limit}")), "{reason}");
-    }
+        assert_eq!(ended.code, 3, "{}{}", ended.out, ended.err);
+        ended.json()["checks"][0]["reason"].to_string().contains(&format!("the proof reached the {limit}"))
+    };
+    // On a slow machine, the time may be over before the proof begins.
+    assert!(["0.5", "4", "30"].into_iter().any(|seconds| stops_the_proof("--time", seconds, "time limit")));
+    assert!(stops_the_proof("--memory", "100M", "memory limit"));
 }
 
 #[test]
 fn a_solver_that_does_not_answer_is_stopped() {
     use std::os::unix::fs::PermissionsExt;
     let folder = Folder::new();
-    let solver = folder.file("solver", "#!/bin/sh\nexec sleep 60\n");
+    let log = folder.file("log", "");
+    let script = format!(
+        "#!/bin/sh\necho asked >> '{log}'\nfor _ in $(seq 600); do sleep 0.1; done\necho ended >> '{log}'\n"
+    );
+    let solver = folder.file("solver", script);
     std::fs::set_permissions(&solver, std::fs::Permissions::from_mode(0o755)).expect("a file of this test");
-    let began = Instant::now();
-    let file = "tests/proofs/bank.verdi";
-    let ended = verdic(&["prove", file, "--check-with", &solver, "--time", "1", "--json"]);
-    assert!(began.elapsed() < PATIENCE);
-    assert_eq!(stopped(&ended.json()), "time");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/proofs/bank.verdi");
+    let mut child = limited(PATIENCE)
+        .args(["prove", file, "--check-with", &solver, "--json"])
+        .stdout(Stdio::piped())
+        .stderr(Stdio::null())
+        .spawn()
+        .expect("there is a shell");
+    while folder.read("log").is_empty() {
+        assert!(child.try_wait().expect("it is a child").is_none(), "the solver was not asked");
+        std::thread::sleep(Duration::from_millis(10));
+    }
+    interrupt(&child);
+    let out = child.wait_with_output().expect("it ends");
+    assert_eq!(stopped(&serde_json::from_slice(&out.stdout).expect("a report")), "interrupted");
+    assert!(!folder.read("log").contains("ended"));
 }

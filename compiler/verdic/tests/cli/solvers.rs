@@ -70,15 +70,33 @@ fn a_proof_that_needs_no_other_solver_trusts_none() {
     assert_eq!(report["proofs"][0]["solvers"], json!([]));
 }
 
+fn has_z3() -> bool {
+    let is_installed = std::process::Command::new("z3").arg("--version").output().is_ok();
+    if !is_installed {
+        eprintln!("skipped, because z3 is not installed: pip install z3-solver");
+    }
+    is_installed
+}
+
+fn assert_confirmed_by_z3(subject: &[&str]) {
+    let ended = verdic(&[&["prove", "--check-with", "z3", "--json"], subject].concat());
+    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+    assert!(ended.json()["proofs"][0]["certificates"]["files"].as_u64() > Some(0), "{}", ended.out);
+}
+
 #[test]
 fn z3_decides_what_is_left_and_confirms_certificates() {
-    if std::process::Command::new("z3").arg("--version").output().is_err() {
-        eprintln!("skipped, because z3 is not installed: pip install z3-solver");
-        return;
+    if has_z3() {
+        assert_eq!(verdic(&["prove", NARROW, "--json"]).json()["proofs"][0]["solvers"], json!(["z3"]));
+        assert_confirmed_by_z3(&["tests/proofs/credits.verdi"]);
     }
-    assert_eq!(verdic(&["prove", NARROW, "--json"]).json()["proofs"][0]["solvers"], json!(["z3"]));
-    for subject in [&["--generic", "seq_num"][..], &["tests/proofs/stored_by_majority.verdi"]] {
-        let ended = verdic(&[&["prove", "--check-with", "z3", "--time", "300"], subject].concat());
-        assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+}
+
+#[test]
+#[ignore = "takes a while: tests/long runs it"]
+fn z3_confirms_the_certificates_of_a_transformer_and_of_majorities() {
+    if has_z3() {
+        assert_confirmed_by_z3(&["--generic", "seq_num"]);
+        assert_confirmed_by_z3(&["tests/proofs/stored_by_majority.verdi"]);
     }
 }
