@@ -8,7 +8,14 @@ use verdi_driver::prove::{
 use verdi_driver::{
     Session, SilentReporter, commands::check_all, fs::Disk, fs::Memory, generic, report::Exit,
 };
-use verdi_tests::{on_all_cores, programs, root, shown};
+use verdi_logic::{Problem, Time, around_any_machine, sample_by_hand};
+use verdi_prove::{ExternalSolvers, SmtSolver, Work};
+use verdi_tests::{effort, on_all_cores, programs, root, shard, shown};
+
+/// The built-in solver with little work for each condition. It is enough for the right proofs.
+fn quick() -> ProveOptions {
+    ProveOptions { solver: SolverChoice::Builtin, work_max: Some(1_000_000), ..ProveOptions::default() }
+}
 
 fn load(path: &PathBuf) -> Session {
     let session = Session::load(&Disk, std::slice::from_ref(path));
@@ -28,9 +35,8 @@ fn proved(reports: &[ProofReport]) -> Vec<&str> {
 #[test]
 fn right_proofs_need_no_other_solver() {
     on_all_cores(&programs("tests/by_hand/true"), |path| {
-        let (session, options) =
-            (load(path), ProveOptions { solver: SolverChoice::Builtin, ..ProveOptions::default() });
-        let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
+        let session = load(path);
+        let reports = prove_all(&session, &quick(), &mut SilentReporter).unwrap();
         assert!(!proved(&reports).is_empty(), "{}: {reports:?}", shown(path));
         assert_eq!(exit_of_checks(&session), Exit::AsExpected, "{}", shown(path));
     });
@@ -40,11 +46,16 @@ fn right_proofs_need_no_other_solver() {
 #[test]
 fn proofs_that_cheat_are_not_accepted() {
     on_all_cores(&programs("tests/by_hand/false"), |path| {
-        let (session, options) = (load(path), ProveOptions { skips_search: true, ..ProveOptions::default() });
+        let session = load(path);
+        let options = ProveOptions { skips_search: true, ..effort(quick(), ProveOptions::default()) };
+        assert!(session.with_proofs().is_some(), "{}: there is no proof", shown(path));
         assert_eq!(exit_of_checks(&session), Exit::AsExpected, "{}", shown(path));
         let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
         let is_accepted = proved(&reports).contains(&"wrong") || reports.iter().any(|it| it.is_refuted);
         assert!(!is_accepted, "{}: {reports:?}", shown(path));
+        let is_tried =
+            |it: &ProofReport| it.stopped.is_none() && it.properties.iter().any(|row| row.name == "wrong");
+        assert!(reports.iter().any(is_tried), "{}: {reports:?}", shown(path));
     });
 }
 
@@ -108,9 +119,40 @@ fn raft() -> Session {
     session
 }
 
+/// Of the conditions of Raft's proof, the shards together decide one in so many.
+const RAFT_STRIDE: usize = 16;
+
+/// The limits of z3 count its work, so the result does not depend on the speed of the machine.
 #[test]
-fn the_proof_of_raft_fits_its_text() {
-    assert!(raft().with_proofs().is_some());
+fn the_conditions_of_raft_are_translated_and_some_are_decided() {
+    let session = raft();
+    let program = session.with_proofs().expect("the proof fits the text of `raft`");
+    let transformer = program.transformers.values().find(|it| it.name == "raft").unwrap();
+    let system = around_any_machine(transformer).unwrap();
+    let problem = Problem {
+        program,
+        system: &system,
+        network: &program.networks[transformer.to.unwrap()],
+        arguments: &vec![None; system.params.len()],
+        time: Time::default(),
+        work: &Work::default(),
+        external: &ExternalSolvers::new(&[SmtSolver::Z3]),
+    };
+    let has_z3 = SmtSolver::Z3.is_installed();
+    let choose = |count: usize| {
+        assert!(count >= 1_000, "only {count} conditions need a solver");
+        if has_z3 { shard((0..count).step_by(RAFT_STRIDE)) } else { Vec::new() }
+    };
+    let sampled = sample_by_hand(problem, choose).unwrap();
+    for condition in &sampled {
+        let claim = session.files.slice(condition.span);
+        assert!(condition.is_proved, "`{claim}` is not proved {}", condition.title);
+    }
+    if has_z3 {
+        assert_eq!(problem.external.trusted(), [SmtSolver::Z3], "z3 has decided none of {sampled:?}");
+    } else {
+        eprintln!("no condition is decided, because z3 is not installed: pip install z3-solver");
+    }
 }
 
 #[test]

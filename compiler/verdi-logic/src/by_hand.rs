@@ -90,6 +90,50 @@ pub fn prove_by_hand(
     })
 }
 
+/// One condition of a proof by hand, which was tried as if all claims were true.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sampled {
+    /// See [`Finding::span`].
+    pub span: Span,
+    /// Where the claim has to hold, in words.
+    pub title: String,
+    /// Whether a solver has proved it.
+    pub is_proved: bool,
+}
+
+/// Translates all conditions of a proof, and tries some of them, for tests of a proof that takes minutes.
+/// `choose` gets the number of conditions that need a solver, and returns positions among them.
+///
+/// # Errors
+/// As [`prove`](crate::prove), and if a condition has no formula.
+pub fn sample_by_hand(
+    problem: Problem<'_>,
+    choose: impl FnOnce(usize) -> Vec<usize>,
+) -> Result<Vec<Sampled>, &'static str> {
+    let proof = problem.system.members.proof.as_deref().ok_or("a system without a proof")?;
+    with_store(|| {
+        let checker = Checker::new(problem, proof, false);
+        let mut open = Vec::new();
+        for (at, (_, goals)) in checker.goals.of.iter().enumerate() {
+            let usable = checker.usable(at).collect();
+            for goal in goals {
+                match scratch(|| checker.new_part(goal, checker.formula(at, goal), &usable) == Term::TRUE) {
+                    Some(true) => {}
+                    Some(false) => open.push((at, goal)),
+                    None => give_up("a condition without a formula"),
+                }
+            }
+        }
+        let sampled = |position: usize| {
+            let (at, goal) = open[position];
+            let (finding, _) =
+                checker.check_goals(at, std::slice::from_ref(goal), &checker.usable(at).collect());
+            Sampled { span: finding.span, title: goal.title.clone(), is_proved: finding.gap.is_none() }
+        };
+        choose(open.len()).into_iter().map(sampled).collect()
+    })
+}
+
 /// Whether the arguments of a problem are found to fulfil a requirement of its proof.
 pub fn fulfils(problem: Problem<'_>, requirement: &Code) -> bool {
     with_store(|| {
@@ -252,10 +296,15 @@ impl<'c> Checker<'c> {
 
     /// Tries the conditions of a finding with the claims that it lists, and then with all that are `left`.
     fn check(&self, at: usize, left: &BTreeSet<usize>) -> Checked {
-        let ((span, goals), listed) = (&self.goals.of[at], self.listed(at));
+        self.check_goals(at, &self.goals.of[at].1, left)
+    }
+
+    /// [Checks](Self::check) a finding as if it had only some of its goals.
+    fn check_goals(&self, at: usize, goals: &[Goal], left: &BTreeSet<usize>) -> Checked {
+        let span = self.goals.of[at].0;
+        let listed = self.listed(at);
         let tiers: Vec<&BTreeSet<usize>> = listed.iter().chain([left]).collect();
-        let (mut finding, mut used) =
-            (Finding { span: *span, conditions: Vec::new(), gap: None }, BTreeSet::new());
+        let (mut finding, mut used) = (Finding { span, conditions: Vec::new(), gap: None }, BTreeSet::new());
         for goal in goals {
             let proved = scratch(|| {
                 let formula = self.formula(at, goal);
@@ -282,10 +331,16 @@ impl<'c> Checker<'c> {
         }
     }
 
+    /// The conjuncts of the formula of a goal that are not among its assumptions.
+    fn new_part(&self, goal: &Goal, formula: Term, claims: &BTreeSet<usize>) -> Term {
+        let known = self.formulas(goal, claims, Term::FALSE);
+        all(formula.conjuncts().into_iter().filter(|it| !known.contains(it)))
+    }
+
     /// The claims with which a goal is proved, if it is. Each of its hard parts gets the first of the `tiers` that suffices.
     fn assumed_for(&self, goal: &Goal, formula: Term, tiers: &[&BTreeSet<usize>]) -> Option<BTreeSet<usize>> {
-        let (mut assumed, known) = (tiers[0].clone(), self.formulas(goal, tiers[0], Term::FALSE));
-        let new = all(formula.conjuncts().into_iter().filter(|it| !known.contains(it)));
+        let mut assumed = tiers[0].clone();
+        let new = self.new_part(goal, formula, tiers[0]);
         let is_easy = |part: Term| {
             part == Term::TRUE || self.asks(&focused(&self.formulas(goal, tiers[0], part)), Attempt::QUICK)
         };
