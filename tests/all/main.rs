@@ -9,7 +9,6 @@
 #![expect(clippy::unwrap_used, clippy::expect_used, reason = "what fails here fails the test")]
 
 mod ast_interpreter;
-mod by_hand;
 mod core;
 mod diagnostics;
 mod driver;
@@ -24,9 +23,7 @@ mod machine;
 mod page;
 mod proofs;
 mod runtime;
-mod soundness;
 mod suite;
 mod sweep;
 mod syntax;
-mod translation;
 mod values;

@@ -1,10 +1,13 @@
 //! Proofs for any number of nodes: what holds is proved, and what has a bug never is.
 
+mod by_hand;
 mod clocks;
 mod constructs;
 mod faults;
 mod protocols;
+mod soundness;
 mod transformers;
+mod translation;
 
 use std::path::PathBuf;
 use verdi_driver::fs::{Disk, Memory};
