@@ -8,7 +8,7 @@ use super::run;
 use super::search_result::SearchResult;
 use super::setups::{Encoding, Setup, Storage, plan, setups, within};
 use super::space::{RestartReason, StateSpace};
-use super::words::{Census, Words};
+use super::words::{Census, Words, wide};
 use crate::progress::Progress;
 use crate::reduce::dead::DeadPackets;
 use crate::reduce::symmetry_guard::SymmetryGuard;
@@ -169,7 +169,7 @@ pub(crate) fn memory_of(options: &Options) -> u64 {
     if options.disk.is_some() { memory.max(RESERVED_MIN) } else { memory }
 }
 
-/// Searches in words, and continues in wider ones and in records when worlds outgrow them. `None` if the search has to begin in records.
+/// Searches in words, and continues in records when worlds outgrow them. `None` if the search has to begin in records.
 fn in_words(
     memo: &Memo<'_>,
     settings: &Settings<'_>,
@@ -179,35 +179,20 @@ fn in_words(
 ) -> Result<Option<SearchResult>, CheckpointError> {
     let (shape, memory) = (memo.model.shape(), memory_of(settings.options));
     let mut census = Census::new(shape);
-    let (mut wider_census, mut in_wide_words) = (Census::new(shape), None);
-    if may_begin_in::<Words<'_, u64>>(saved.as_ref())
-        && let Ok(Some(space)) = Words::<u64>::new(memo, &mut census, memory)
+    let in_records = if let Some(saved) = saved.take_if(|saved| saved.kind == wide::KIND) {
+        outgrown::from_wide_words(saved.body, memo, memory)?
+    } else if may_begin_in::<Words<'_>>(saved.as_ref())
+        && let Ok(Some(space)) = Words::new(memo, &mut census, memory)
     {
         let from = saved.take().map(|it| it.body);
-        let outgrown =
-            match run::begin(space, settings, progress, checkpoints, from, None)?.run_until_outgrown() {
-                Ok(result) => return Ok(Some(result)),
-                Err(outgrown) => outgrown,
-            };
-        let wider =
-            outgrown.and_then(|search| outgrown::widen(*search, memo, &mut wider_census, memory, progress));
-        in_wide_words = wider.map(|search| run::continued(search, settings, progress, checkpoints));
-    }
-    if in_wide_words.is_none()
-        && may_begin_in::<Words<'_, u128>>(saved.as_ref())
-        && let Ok(Some(space)) = Words::<u128>::new(memo, &mut census, memory)
-    {
-        let from = saved.take().map(|it| it.body);
-        in_wide_words =
-            Some(run::begin(space, settings, progress, checkpoints, from, None)?.run_until_outgrown());
-    }
-    let outgrown = match in_wide_words {
-        Some(Ok(result)) => return Ok(Some(result)),
-        Some(Err(outgrown)) => outgrown,
-        None => None,
+        match run::begin(space, settings, progress, checkpoints, from, None)?.run_until_outgrown() {
+            Ok(result) => return Ok(Some(result)),
+            Err(outgrown) => outgrown.and_then(|it| outgrown::into_records(*it, memo, memory, progress)),
+        }
+    } else {
+        None
     };
-    let in_records = outgrown.and_then(|it| outgrown::into_records(*it, memo, memory, progress));
-    Ok(in_records.and_then(|search| run::continued(search, settings, progress, checkpoints).ok()))
+    Ok(in_records.and_then(|search| run::continued(search, settings, progress, checkpoints)))
 }
 
 /// Whether a search may begin in a space: nothing was saved, or it was saved in such a one.

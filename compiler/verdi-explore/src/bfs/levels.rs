@@ -505,7 +505,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     /// The next larger size of the visited set within some bytes, and within the memory that the process has left.
     pub(crate) fn homes_within(&mut self, bytes: u64) -> Option<usize> {
         let table = self.space.table();
-        let more = VisitedSet::<S::Key>::bytes_of(table.homes_within(bytes)?) - table.bytes();
+        let more = VisitedSet::bytes_of(table.homes_within(bytes)?) - table.bytes();
         // A quarter is left for the new worlds.
         table.homes_within(bytes.min(table.bytes() + self.progress.room_for(more.div_ceil(3) * 4) / 4 * 3))
     }

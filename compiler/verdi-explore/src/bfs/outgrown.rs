@@ -1,57 +1,29 @@
-//! A search whose worlds outgrow their words continues in wider ones, and then in records.
+//! A search whose worlds outgrow their words continues in records.
 
 use super::levels::PausedSearch;
 use super::memo::Memo;
 use super::records::{self, Records};
 use super::setups::{Symmetry, SymmetryStrategy};
 use super::space::StateSpace;
-use super::word::Word;
-use super::words::{Census, Words, widen_chunk};
+use super::words::{Words, wide};
 use crate::Stats;
 use crate::progress::Progress;
+use crate::storage::checkpoint::{CheckpointError, WordReader};
 
 /// After so many keys were moved, the clock is read.
 const KEYS_PER_CHECK: usize = 1 << 14;
 
-/// Moves a search from words of 64 bits into words of 128. `None` if there is no room for both at once, or if the disk fails.
-pub(super) fn widen<'a>(
-    search: PausedSearch<Words<'_, u64>>,
-    memo: &'a Memo<'a>,
-    census: &'a mut Census,
-    memory_max: u64,
-    progress: &mut Progress<'_>,
-) -> Option<PausedSearch<Words<'a, u128>>> {
-    census.clone_from(search.space.census());
-    let wider = Words::<u128>::new(memo, census, memory_max).ok().flatten()?;
-    let moves = search.space.moves_to(&wider);
-    let key = |_: &_, key: u64| moves.apply(u128::from(u64::unmix(key))).mix();
-    convert(search, wider, key, |_, chunk| widen_chunk(&moves, chunk), memory_max, progress)
-}
-
-/// Moves a search from words into records. `None` as for [`widen`].
+/// Moves a search from words into records. `None` if there is no room for both at once, or if the disk fails.
 pub(super) fn into_records<'a>(
-    search: PausedSearch<Words<'_, u128>>,
+    search: PausedSearch<Words<'_>>,
     memo: &'a Memo<'a>,
     memory_max: u64,
     progress: &mut Progress<'_>,
 ) -> Option<PausedSearch<Records<'a>>> {
-    let records = Records::new(memo, (&Symmetry::default(), SymmetryStrategy::None), memory_max).ok()?;
-    let key = |packed: &Words<'_, u128>, key| records::key_of(memo, &packed.world_of(key));
-    let chunk = |packed: &Words<'_, u128>, chunk| records::chunk_of(memo, packed.worlds_of(chunk));
-    convert(search, records, key, chunk, memory_max, progress)
-}
-
-/// Moves a search into an empty space.
-fn convert<S: StateSpace, T: StateSpace>(
-    search: PausedSearch<S>,
-    mut to: T,
-    key: impl Fn(&S, S::Key) -> T::Key,
-    chunk: impl Fn(&S, S::Chunk) -> T::Chunk,
-    memory_max: u64,
-    progress: &mut Progress<'_>,
-) -> Option<PausedSearch<T>> {
     let PausedSearch { space, search, disk, worlds, parents, is_saved } = search;
-    let (key, chunk) = (|old| key(&space, old), |old| chunk(&space, old));
+    let mut to = empty_records(memo, memory_max)?;
+    let key = |key: u64| records::key_of(memo, &space.world_of(key));
+    let chunk = |chunk| records::chunk_of(memo, space.worlds_of(chunk));
     to.table_mut().reserve(space.table().keys().count() as u64)?;
     let bytes = to.table().bytes();
     if space.table().bytes() + bytes > memory_max || progress.room_for(bytes) < bytes {
@@ -75,4 +47,32 @@ fn convert<S: StateSpace, T: StateSpace>(
     // Worlds may take several times as much memory as before.
     let search = search.try_map(|old| (progress.room_for(1) > 0).then(|| chunk(old)))?;
     Some(PausedSearch { search, space: to, disk, worlds, parents, is_saved })
+}
+
+/// Reads into records a search that was saved in words of 128 bits. `None` if there is no address space.
+pub(super) fn from_wide_words<'a>(
+    mut from: WordReader,
+    memo: &'a Memo<'a>,
+    memory_max: u64,
+) -> Result<Option<PausedSearch<Records<'a>>>, CheckpointError> {
+    let Some(mut space) = empty_records(memo, memory_max) else { return Ok(None) };
+    let (search, layout) = wide::restore(memo.model.shape(), &mut from)?;
+    let world = |word: u128| layout.unpack(word, &memo.queues);
+    space.table_mut().reserve(search.visited).ok_or(CheckpointError::Memory(search.visited))?;
+    for _ in 0..search.visited {
+        space.table().insert(records::key_of(memo, &world(wide::word(&mut from)?)));
+    }
+    let search = search.try_map(|words| Some(records::chunk_of(memo, (0, words.into_iter().map(world)))));
+    Ok(search.map(|search| PausedSearch {
+        space,
+        search,
+        disk: None,
+        worlds: Vec::new(),
+        parents: None,
+        is_saved: true,
+    }))
+}
+
+fn empty_records<'a>(memo: &'a Memo<'a>, memory_max: u64) -> Option<Records<'a>> {
+    Records::new(memo, (&Symmetry::default(), SymmetryStrategy::None), memory_max).ok()
 }

@@ -86,7 +86,7 @@ pub(crate) struct Records<'a> {
     memo: &'a Memo<'a>,
     shape: &'a Shape,
     symmetry: Symmetry,
-    table: VisitedSet<u64>,
+    table: VisitedSet,
     /// Given if the search takes dead packets out of flight.
     dead: Option<&'a DeadPackets<'a>>,
     /// Given if other processes have a part of the worlds.
@@ -147,7 +147,6 @@ impl<'a> Records<'a> {
 impl StateSpace for Records<'_> {
     type Worker = Worker;
     type Chunk = Chunk;
-    type Key = u64;
     /// A record has room for every id, so it never has to be repacked.
     type Repacking = Infallible;
 
@@ -195,11 +194,11 @@ impl StateSpace for Records<'_> {
         workers.iter().map(LevelWorker::bytes).sum::<u64>() + shared
     }
 
-    fn table(&self) -> &VisitedSet<u64> {
+    fn table(&self) -> &VisitedSet {
         &self.table
     }
 
-    fn table_mut(&mut self) -> &mut VisitedSet<u64> {
+    fn table_mut(&mut self) -> &mut VisitedSet {
         &mut self.table
     }
 
@@ -303,7 +302,7 @@ pub(crate) struct Worker {
     dead: DeadCache,
     pending: Vec<Successor>,
     staged: Staged,
-    recent: RecentKeys<u64>,
+    recent: RecentKeys,
     /// Successors that found the table full.
     unplaced: Vec<BuiltWorld>,
     new_worlds: Vec<Chunk>,
@@ -356,7 +355,7 @@ struct ExpansionContext<'a> {
     shape: &'a Shape,
     layout: RecordLayout,
     symmetry: &'a Symmetry,
-    slots: Slots<'a, u64>,
+    slots: Slots<'a>,
     shared: &'a SharedState,
     /// Given if the search takes dead packets out of flight.
     dead: Option<&'a DeadPackets<'a>>,

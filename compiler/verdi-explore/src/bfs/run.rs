@@ -3,7 +3,7 @@
 use super::levels::link::Link;
 use super::levels::{Levels, PausedSearch, Settings};
 use super::search_result::SearchResult;
-use super::space::{LevelWorker, RestartReason, StateSpace};
+use super::space::{LevelChunk, LevelWorker, RestartReason, StateSpace};
 use crate::progress::Progress;
 use crate::storage::checkpoint::{
     CheckpointError, Checkpoints, RestoredSearch, WordReader, load_large_counts, restore,
@@ -40,13 +40,13 @@ impl<S: StateSpace> Begun<'_, '_, S> {
     }
 }
 
-/// Continues a search.
+/// Continues a search to its end. `None` if worlds do not fit into the space.
 pub(crate) fn continued<S: StateSpace>(
     paused: PausedSearch<S>,
     settings: &Settings<'_>,
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
-) -> UntilOutgrown<S> {
+) -> Option<SearchResult> {
     let PausedSearch { space, search, disk, worlds, parents, .. } = paused;
     let mut levels = Levels::new(space, settings, progress, checkpoints, parents.is_some());
     levels.worlds = worlds;
@@ -55,7 +55,7 @@ pub(crate) fn continued<S: StateSpace>(
         let local = levels.workers[0].local();
         (local.parents, local.parents_offset) = (Some(parents), offset);
     }
-    Begun { levels, restored: Some(search) }.run_until_outgrown()
+    Begun { levels, restored: Some(search) }.run_to_end().ok()
 }
 
 /// Begins a search in an empty space, from the initial world or from a checkpoint. With peers, it has a part of the worlds.
@@ -71,7 +71,8 @@ pub(crate) fn begin<'a, 'w, S: StateSpace>(
     peers: Option<&'a mut dyn Peers>,
 ) -> Result<Begun<'a, 'w, S>, CheckpointError> {
     let restore = |mut from: WordReader| {
-        let mut restored = restore(&mut space, settings.shape, &mut from)?;
+        let mut restored = restore(settings.shape, &mut from, S::Chunk::load)?;
+        space.load(restored.visited, &mut from)?;
         if peers.is_some() {
             load_large_counts(&mut restored.tally, &mut from)?;
         }

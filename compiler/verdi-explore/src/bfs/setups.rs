@@ -87,7 +87,7 @@ pub(crate) struct Symmetry {
 /// How worlds are stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Encoding {
-    /// In words of 64 bits, then of 128, and then in records.
+    /// In words of 64 bits, and then in records.
     Words,
     Records(SymmetryStrategy),
 }

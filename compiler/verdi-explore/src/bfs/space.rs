@@ -4,7 +4,6 @@ use super::crew::Crew;
 use super::memo::Memo;
 use super::overflow::Overflow;
 use super::visited::VisitedSet;
-use super::word::Key;
 use super::worker::{SharedState, WorkerExit, WorkerState};
 use crate::cache::Tally;
 use crate::progress::Progress;
@@ -18,8 +17,6 @@ use verdi_machine::IndexedWorld;
 pub(crate) trait StateSpace: Sync {
     type Worker: LevelWorker<Chunk = Self::Chunk>;
     type Chunk: LevelChunk;
-    /// What the visited set stores of a world.
-    type Key: Key;
     /// How worlds move into a wider layout.
     type Repacking;
 
@@ -32,8 +29,8 @@ pub(crate) trait StateSpace: Sync {
     fn restart_reason(&self, _: &[Self::Worker]) -> Option<RestartReason> {
         None
     }
-    fn table(&self) -> &VisitedSet<Self::Key>;
-    fn table_mut(&mut self) -> &mut VisitedSet<Self::Key>;
+    fn table(&self) -> &VisitedSet;
+    fn table_mut(&mut self) -> &mut VisitedSet;
     /// Whether the visited set distinguishes all worlds.
     fn is_exact(&self) -> bool;
 
@@ -90,7 +87,7 @@ pub(crate) trait StateSpace: Sync {
         shared: &SharedState,
         worker: &mut Self::Worker,
         chunk: &Self::Chunk,
-        take: &mut dyn FnMut(Self::Key),
+        take: &mut dyn FnMut(u64),
     );
     /// Keeps some of the worlds of a chunk, none of which is expanded yet.
     fn retain(&self, chunk: &mut Self::Chunk, keep: &mut dyn FnMut() -> bool);
@@ -108,7 +105,7 @@ pub(crate) trait StateSpace: Sync {
         workers: (&mut [Self::Worker], &mut Crew),
         level: &mut Vec<Self::Chunk>,
     ) -> Result<Self::Repacking, RestartReason>;
-    fn repack_key(repacking: &Self::Repacking, key: Self::Key) -> Self::Key;
+    fn repack_key(repacking: &Self::Repacking, key: u64) -> u64;
     fn repack_chunk(repacking: &Self::Repacking, chunk: &mut Self::Chunk);
 
     /// Writes the layout of worlds, and the visited set, which has `worlds` elements.

@@ -8,15 +8,12 @@ mod tests;
 pub(crate) use slots::{Inserted, LOOKUP_BATCH, Slots};
 
 use super::crew::Crew;
-use super::word::Key;
 use crate::storage::checkpoint::{CheckpointError, WordReader, WordWriter};
 use line::{LINE, Line};
 use memmap2::{MmapMut, MmapOptions};
-use slots::{read, take_keys};
+use slots::take_keys;
 use std::io;
-use std::marker::PhantomData;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
 
 /// The number of slots after the last home, so that probing never wraps around.
 const TAIL: usize = 1 << 12;
@@ -38,31 +35,29 @@ const MOVED_MAX: usize = 1 << 19;
 /// A set of keys: open addressing, lock-free for any number of threads. A key is in the cache line of its home, or if that was full, in the
 /// next one that was not. So most lookups wait for the memory once. A line fills from its first slot on.
 ///
-/// The home of a key is proportional to its first word. So the table grows in place, in one pass over the
+/// The home of a key is proportional to it. So the table grows in place, in one pass over the
 /// slots from the last to the first.
 ///
-/// A slot is empty if its first word is 0. The few keys that contain a word of 0 are kept in a list.
+/// A slot is empty if it is 0.
 #[derive(Debug)]
-pub(crate) struct VisitedSet<K> {
+pub(crate) struct VisitedSet {
     memory: MmapMut,
     homes: usize,
     slots_max: usize,
-    zero_keys: Mutex<Vec<K>>,
-    key: PhantomData<K>,
+    /// Whether 0 is one of the keys.
+    has_zero: AtomicBool,
 }
 
-impl<K: Key> VisitedSet<K> {
+impl VisitedSet {
     /// An empty table of `homes` homes that may grow up to `bytes_max` bytes.
     ///
     /// # Errors
     /// There is not enough address space.
     pub(crate) fn new(homes: usize, bytes_max: u64) -> io::Result<Self> {
-        let slot = 8 * K::WORDS;
-        let bytes_min = (homes + TAIL) * slot;
+        let bytes_min = (homes + TAIL) * 8;
         let bytes = usize::try_from(bytes_max).unwrap_or(usize::MAX).max(bytes_min);
         let (memory, bytes) = reserve(bytes, bytes_min)?;
-        let table =
-            Self { memory, homes, slots_max: bytes / slot, zero_keys: Mutex::default(), key: PhantomData };
+        let table = Self { memory, homes, slots_max: bytes / 8, has_zero: AtomicBool::new(false) };
         table.advise();
         Ok(table)
     }
@@ -100,12 +95,12 @@ impl<K: Key> VisitedSet<K> {
 
     /// The size in bytes of a table with this number of homes.
     pub(crate) fn bytes_of(homes: usize) -> u64 {
-        ((homes + TAIL) * 8 * K::WORDS) as u64
+        ((homes + TAIL) * 8) as u64
     }
 
     /// The next larger number of homes within `bytes` bytes. `None` if the gain is not worth moving all keys.
     pub(crate) fn homes_within(&self, bytes: u64) -> Option<usize> {
-        let slots = usize::try_from(bytes / (8 * K::WORDS) as u64).unwrap_or(usize::MAX).min(self.slots_max);
+        let slots = usize::try_from(bytes / 8).unwrap_or(usize::MAX).min(self.slots_max);
         let next = self.next_homes().unwrap_or(usize::MAX).min(slots.saturating_sub(TAIL));
         (next >= self.homes + self.homes / 8).then_some(next)
     }
@@ -130,7 +125,7 @@ impl<K: Key> VisitedSet<K> {
     pub(crate) fn save(&self, keys: u64, out: &mut WordWriter) -> io::Result<()> {
         let mut written = 0;
         for key in self.keys() {
-            key.words()[..K::WORDS].iter().try_for_each(|word| out.word(*word))?;
+            out.word(key)?;
             written += 1;
         }
         assert_eq!(written, keys, "every world that was met has a key");
@@ -150,8 +145,7 @@ impl<K: Key> VisitedSet<K> {
     pub(crate) fn load(&mut self, keys: u64, from: &mut WordReader) -> Result<(), CheckpointError> {
         self.reserve(keys).ok_or(CheckpointError::Memory(keys))?;
         for _ in 0..keys {
-            let words = [from.word()?, if K::WORDS == 2 { from.word()? } else { 0 }];
-            if self.insert(K::from_words(words)) != Inserted::New {
+            if self.insert(from.word()?) != Inserted::New {
                 return Err(CheckpointError::Damaged);
             }
         }
@@ -159,7 +153,7 @@ impl<K: Key> VisitedSet<K> {
     }
 
     fn words(&self) -> &[AtomicU64] {
-        let words = (self.homes + TAIL) * K::WORDS;
+        let words = self.homes + TAIL;
         debug_assert!(words * 8 <= self.memory.len());
         // SAFETY: the mapping is page-aligned, zero-filled, at least this long and lives as long as `self`; an
         // `AtomicU64` has the layout of a `u64`, of which every bit pattern is valid; and all access is atomic.
@@ -168,7 +162,7 @@ impl<K: Key> VisitedSet<K> {
 
     /// The slots, for many operations in a row.
     #[inline]
-    pub(crate) fn slots(&self) -> Slots<'_, K> {
+    pub(crate) fn slots(&self) -> Slots<'_> {
         let words = self.words();
         // SAFETY: the words begin at a page, and a line is nothing but so many of them.
         let lines = unsafe { std::slice::from_raw_parts(words.as_ptr().cast::<Line>(), words.len() / LINE) };
@@ -177,62 +171,46 @@ impl<K: Key> VisitedSet<K> {
 
     /// Adds a key.
     #[inline]
-    pub(crate) fn insert(&self, key: K) -> Inserted {
+    pub(crate) fn insert(&self, key: u64) -> Inserted {
         self.slots().insert(key)
     }
 
-    #[cold]
-    fn insert_zero_key(&self, key: K) -> Inserted {
-        let mut zero_keys = self.zero_keys.lock().unwrap_or_else(PoisonError::into_inner);
-        if zero_keys.contains(&key) {
-            return Inserted::Known;
-        }
-        zero_keys.push(key);
-        Inserted::New
-    }
-
     /// All keys, in no particular order.
-    pub(crate) fn keys(&self) -> impl Iterator<Item = K> {
-        let zero_keys = self.zero_keys.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        let slots = self.words().chunks_exact(K::WORDS).map(read::<K>);
-        slots.filter(|key| key.words()[0] != 0).chain(zero_keys)
+    pub(crate) fn keys(&self) -> impl Iterator<Item = u64> {
+        let slots = self.words().iter().map(|slot| slot.load(Ordering::Relaxed));
+        slots.filter(|key| *key != 0).chain(self.has_zero.load(Ordering::Relaxed).then_some(0))
     }
 
     /// Removes all keys and passes them on in ascending order. The keys of a cluster, a run of lines of which only the last
     /// has room, have their homes in it, and homes are in the order of keys.
-    pub(crate) fn drain_in_order<E>(&mut self, mut take: impl FnMut(K) -> Result<(), E>) -> Result<(), E> {
-        let mut zero_keys = std::mem::take(self.zero_keys.get_mut().unwrap_or_else(PoisonError::into_inner));
-        zero_keys.sort_unstable_by(|one, other| other.cmp(one));
-        let (mut cluster, mut keys) = (Vec::new(), [K::from_words([0, 0]); LINE]);
+    pub(crate) fn drain_in_order<E>(&mut self, mut take: impl FnMut(u64) -> Result<(), E>) -> Result<(), E> {
+        if std::mem::take(self.has_zero.get_mut()) {
+            take(0)?;
+        }
+        let (mut cluster, mut keys) = (Vec::new(), [0; LINE]);
         for line in self.slots().lines {
             let taken = take_keys(&line.0, &mut keys);
             cluster.extend_from_slice(taken);
-            if taken.len() * K::WORDS == LINE {
+            if taken.len() == LINE {
                 continue;
             }
             cluster.sort_unstable();
-            for key in cluster.drain(..) {
-                while let Some(before) = zero_keys.pop_if(|before| *before < key) {
-                    take(before)?;
-                }
-                take(key)?;
-            }
+            cluster.drain(..).try_for_each(&mut take)?;
         }
-        cluster.append(&mut zero_keys);
         cluster.sort_unstable();
         cluster.into_iter().try_for_each(take)
     }
 
     /// Replaces each key by another one. That takes up to as much memory again. `false` if there is no room, and keys are lost.
-    pub(crate) fn replace_keys(&mut self, replace: impl Fn(K) -> K + Sync, crew: &mut Crew) -> bool {
-        let zero_keys = std::mem::take(self.zero_keys.get_mut().unwrap_or_else(PoisonError::into_inner));
+    pub(crate) fn replace_keys(&mut self, replace: impl Fn(u64) -> u64 + Sync, crew: &mut Crew) -> bool {
+        let zero = std::mem::take(self.has_zero.get_mut()).then_some(0);
         let (slots, has_room) = (self.slots(), AtomicBool::new(true));
-        let mut parts = vec![zero_keys];
+        let mut parts = vec![Vec::from_iter(zero)];
         parts.resize(crew.threads_for(slots.lines.len(), MOVED_MIN), Vec::new());
         let (words, room) =
             (slots.lines.len().div_ceil(parts.len()) * LINE, self.capacity() as usize / parts.len());
         crew.for_each(slots.words.chunks(words).zip(&mut parts), |(words, keys)| {
-            let mut buffer = [K::from_words([0, 0]); 32 * LINE];
+            let mut buffer = [0; 32 * LINE];
             keys.reserve(room);
             words
                 .chunks(buffer.len())

@@ -1,4 +1,4 @@
-//! Worlds packed into a word of 64 or 128 bits: the fast representation for models whose worlds fit.
+//! Worlds packed into a word of 64 bits: the fast representation for models whose worlds fit.
 //!
 //! Each part of a world has its own field of bits, so a step is an addition to the word. The visited set stores the
 //! words themselves behind a bijective mix; no two worlds are ever confused.
@@ -14,6 +14,7 @@
 //! | `sleep` | steps that need not be taken, because another order of the same steps is |
 //! | `slow` | steps that are no addition |
 //! | `sink`, `chunk` | looks successors up |
+//! | `wide` | reads checkpoints with words of 128 bits |
 
 mod chunk;
 mod context;
@@ -26,6 +27,7 @@ mod rows;
 mod sink;
 mod sleep;
 mod slow;
+pub(super) mod wide;
 
 pub(super) use layout::{BitMoves, Census};
 
@@ -34,7 +36,7 @@ use super::memo::Memo;
 use super::overflow::Overflow;
 use super::space::{INITIAL_HOMES, RestartReason, StateSpace};
 use super::visited::VisitedSet;
-use super::word::Word;
+use super::word::{mix, unmix};
 use super::worker::{SharedState, WorkerExit};
 use crate::storage::checkpoint::{CheckpointError, WordReader, WordWriter};
 use crate::tuning::{REPACKED_MIN, SPLIT_MIN};
@@ -42,26 +44,26 @@ use chunk::Chunk;
 use context::{ExpansionContext, unpack};
 use expand::Worker;
 use layout::Layout;
-use sleep::{SleepId, SleepSets};
+use sleep::SleepSets;
 use std::io;
 use verdi_core::PacketStore;
 use verdi_machine::{IndexedWorld, Shape};
 
 /// A search over packed worlds.
-pub(super) struct Words<'a, W: Word> {
+pub(super) struct Words<'a> {
     memo: &'a Memo<'a>,
     shape: &'a Shape,
     census: &'a mut Census,
-    layout: Layout<W>,
-    table: VisitedSet<W::Key>,
-    sleep_sets: SleepSets<W>,
+    layout: Layout,
+    table: VisitedSet,
+    sleep_sets: SleepSets,
     /// By predicate: the bits that it reads.
-    reads: Vec<W>,
+    reads: Vec<u64>,
     /// How many worlds were repacked, each time they were.
     repacked: u64,
 }
 
-impl<'a, W: Word> Words<'a, W> {
+impl<'a> Words<'a> {
     /// An empty search; `None` if the census does not fit into a word.
     ///
     /// # Errors
@@ -87,23 +89,13 @@ impl<'a, W: Word> Words<'a, W> {
         }))
     }
 
-    /// What occurred so far.
-    pub(super) fn census(&self) -> &Census {
-        self.census
-    }
-
-    /// How worlds move into the layout of another search.
-    pub(super) fn moves_to<V: Word>(&self, wider: &Words<'_, V>) -> BitMoves<V> {
-        self.layout.moves_to(&wider.layout)
-    }
-
     /// The world that a key of the visited set stands for.
-    pub(super) fn world_of(&self, key: W::Key) -> IndexedWorld {
-        unpack(&self.layout, &self.memo.queues, W::unmix(key))
+    pub(super) fn world_of(&self, key: u64) -> IndexedWorld {
+        unpack(&self.layout, &self.memo.queues, unmix(key))
     }
 
     /// The worlds of a chunk that are not expanded yet, and the number of the first.
-    pub(super) fn worlds_of(&self, chunk: Chunk<W>) -> (u32, impl Iterator<Item = IndexedWorld>) {
+    pub(super) fn worlds_of(&self, chunk: Chunk) -> (u32, impl Iterator<Item = IndexedWorld>) {
         let words = chunk.worlds.into_iter().skip(chunk.done);
         (
             chunk.first.wrapping_add(chunk.done as u32),
@@ -111,7 +103,7 @@ impl<'a, W: Word> Words<'a, W> {
         )
     }
 
-    fn context<'s>(&'s self, shared: &'s SharedState) -> ExpansionContext<'s, W> {
+    fn context<'s>(&'s self, shared: &'s SharedState) -> ExpansionContext<'s> {
         let of_properties =
             self.reads.iter().zip(&self.shape.predicates).filter(|(_, it)| it.property.is_some());
         let packets = self.layout.packets.iter().chain(&self.layout.queues);
@@ -123,24 +115,20 @@ impl<'a, W: Word> Words<'a, W> {
             slots: self.table.slots(),
             sleep_sets: &self.sleep_sets,
             reads: &self.reads,
-            reads_any: of_properties.fold(W::ZERO, |all, (reads, _)| all | *reads),
-            packet_bits: packets.fold(W::ZERO, |all, field| all | field.mask()),
+            reads_any: of_properties.fold(0, |all, (reads, _)| all | *reads),
+            packet_bits: packets.fold(0, |all, field| all | field.mask()),
             is_set: self.shape.packets == PacketStore::Set,
             has_observers: self.shape.observer_reads.is_some(),
             observed: self
                 .shape
                 .observer_reads
-                .map_or(W::ZERO, |at| self.reads[at as usize] | self.layout.trace.mask()),
+                .map_or(0, |at| self.reads[at as usize] | self.layout.trace.mask()),
             shared,
         }
     }
 
     /// A layout for an overflow and for all ids that workers have found.
-    fn wider_layout(
-        &mut self,
-        overflow: Overflow,
-        workers: &[Worker<W>],
-    ) -> Result<Layout<W>, RestartReason> {
+    fn wider_layout(&mut self, overflow: Overflow, workers: &[Worker]) -> Result<Layout, RestartReason> {
         self.census.add(overflow);
         let mut packets = 0;
         for counts in workers.iter().map(|worker| &worker.rows.id_counts) {
@@ -159,21 +147,8 @@ impl<'a, W: Word> Words<'a, W> {
     }
 }
 
-/// A chunk of worlds in wider words.
-pub(super) fn widen_chunk<W: Word + Into<V>, V: Word>(moves: &BitMoves<V>, chunk: Chunk<W>) -> Chunk<V> {
-    let Chunk { first, worlds, done, lane, .. } = chunk;
-    let asleep = vec![SleepId::default(); worlds.len()];
-    Chunk {
-        first,
-        worlds: worlds.into_iter().map(|word| moves.apply(word.into())).collect(),
-        asleep,
-        done,
-        lane,
-    }
-}
-
 /// By predicate: the bits that it reads.
-fn reads<W: Word>(shape: &Shape, layout: &Layout<W>) -> Vec<W> {
+fn reads(shape: &Shape, layout: &Layout) -> Vec<u64> {
     let of = |predicate: &verdi_machine::Predicate| {
         let nodes = predicate.nodes.iter().map(|node| layout.nodes[*node as usize]);
         let packets = layout.packets.iter().chain(&layout.queues).filter(|_| predicate.packets);
@@ -181,34 +156,33 @@ fn reads<W: Word>(shape: &Shape, layout: &Layout<W>) -> Vec<W> {
         let trace = std::iter::once(layout.trace).filter(|_| predicate.trace);
         let counters = layout.remaining.iter().filter(|_| predicate.counters);
         let fields = nodes.chain(packets.copied()).chain(vars).chain(trace).chain(counters.copied());
-        fields.fold(W::ZERO, |mask, field| mask | field.mask())
+        fields.fold(0, |mask, field| mask | field.mask())
     };
     shape.predicates.iter().map(of).collect()
 }
 
-impl<W: Word> StateSpace for Words<'_, W> {
-    type Worker = Worker<W>;
-    type Chunk = Chunk<W>;
-    type Key = W::Key;
-    type Repacking = BitMoves<W>;
+impl StateSpace for Words<'_> {
+    type Worker = Worker;
+    type Chunk = Chunk;
+    type Repacking = BitMoves;
 
-    const KIND: u64 = W::BITS as u64;
+    const KIND: u64 = 64;
 
     fn memo(&self) -> &Memo<'_> {
         self.memo
     }
 
-    fn worker(&self, records_parents: bool) -> Worker<W> {
+    fn worker(&self, records_parents: bool) -> Worker {
         let mut worker = Worker::new(self.shape, self.census.states.len(), records_parents);
         worker.set_groups(&self.layout);
         worker
     }
 
-    fn table(&self) -> &VisitedSet<W::Key> {
+    fn table(&self) -> &VisitedSet {
         &self.table
     }
 
-    fn table_mut(&mut self) -> &mut VisitedSet<W::Key> {
+    fn table_mut(&mut self) -> &mut VisitedSet {
         &mut self.table
     }
 
@@ -219,7 +193,7 @@ impl<W: Word> StateSpace for Words<'_, W> {
     fn insert_initial(
         &mut self,
         shared: &SharedState,
-        worker: &mut Worker<W>,
+        worker: &mut Worker,
         world: &IndexedWorld,
     ) -> Result<(), RestartReason> {
         loop {
@@ -242,35 +216,35 @@ impl<W: Word> StateSpace for Words<'_, W> {
     fn expand(
         &self,
         shared: &SharedState,
-        worker: &mut Worker<W>,
-        chunk: &mut Chunk<W>,
+        worker: &mut Worker,
+        chunk: &mut Chunk,
         poll: &mut dyn FnMut() -> bool,
     ) -> Result<(), WorkerExit> {
         self.context(shared).expand(worker, chunk, poll)
     }
 
-    fn flush(&self, shared: &SharedState, worker: &mut Worker<W>) -> bool {
+    fn flush(&self, shared: &SharedState, worker: &mut Worker) -> bool {
         self.context(shared).insert_pending(&mut worker.sink).is_ok()
     }
 
-    fn keys(&self, _: &SharedState, _: &mut Worker<W>, chunk: &Chunk<W>, take: &mut dyn FnMut(W::Key)) {
-        chunk.worlds[chunk.done..].iter().for_each(|word| take(word.mix()));
+    fn keys(&self, _: &SharedState, _: &mut Worker, chunk: &Chunk, take: &mut dyn FnMut(u64)) {
+        chunk.worlds[chunk.done..].iter().for_each(|word| take(mix(*word)));
     }
 
-    fn retain(&self, chunk: &mut Chunk<W>, keep: &mut dyn FnMut() -> bool) {
+    fn retain(&self, chunk: &mut Chunk, keep: &mut dyn FnMut() -> bool) {
         let all = chunk.worlds.iter().copied().zip(chunk.asleep.iter().copied());
         (chunk.worlds, chunk.asleep) = all.filter(|_| keep()).unzip();
         chunk.worlds.shrink_to_fit();
         chunk.asleep.shrink_to_fit();
     }
 
-    fn extend_in_place(&mut self, overflow: Overflow, evicted: u64, workers: &mut [Worker<W>]) -> bool {
+    fn extend_in_place(&mut self, overflow: Overflow, evicted: u64, workers: &mut [Worker]) -> bool {
         let is_new_packet = matches!(overflow, Overflow::Copies { .. });
         if !is_new_packet && self.table.homes() as u64 + evicted < SPLIT_MIN {
             return false;
         }
         let Some(layout) = self.layout.extended(overflow) else { return false };
-        let sizes = |layout: &Layout<W>| layout.groups.iter().map(|group| group.nodes).collect::<Vec<_>>();
+        let sizes = |layout: &Layout| layout.groups.iter().map(|group| group.nodes).collect::<Vec<_>>();
         if sizes(&layout) != sizes(&self.layout) {
             self.sleep_sets.clear();
             for worker in workers {
@@ -289,9 +263,9 @@ impl<W: Word> StateSpace for Words<'_, W> {
         overflow: Overflow,
         memory_max: u64,
         evicted: u64,
-        (workers, crew): (&mut [Worker<W>], &mut Crew),
-        level: &mut Vec<Chunk<W>>,
-    ) -> Result<BitMoves<W>, RestartReason> {
+        (workers, crew): (&mut [Worker], &mut Crew),
+        level: &mut Vec<Chunk>,
+    ) -> Result<BitMoves, RestartReason> {
         let worlds = self.table.capacity() + evicted;
         self.repacked += worlds;
         if self.repacked > REPACKED_MIN + 4 * worlds {
@@ -319,11 +293,11 @@ impl<W: Word> StateSpace for Words<'_, W> {
     }
 
     #[inline]
-    fn repack_key(moves: &BitMoves<W>, key: W::Key) -> W::Key {
-        moves.apply(W::unmix(key)).mix()
+    fn repack_key(moves: &BitMoves, key: u64) -> u64 {
+        mix(moves.apply(unmix(key)))
     }
 
-    fn repack_chunk(moves: &BitMoves<W>, chunk: &mut Chunk<W>) {
+    fn repack_chunk(moves: &BitMoves, chunk: &mut Chunk) {
         for word in &mut chunk.worlds {
             *word = moves.apply(*word);
         }

@@ -32,7 +32,7 @@ use std::sync::Arc;
 /// What a search keeps on the disk.
 pub(crate) struct Disk<S: StateSpace> {
     folder: Arc<DiskFolder>,
-    runs: Runs<S::Key>,
+    runs: Runs,
     /// The rest of the current level.
     level: Frontier<S>,
     /// The next level, as far as it is known, without candidates.
@@ -71,7 +71,7 @@ impl<S: StateSpace> Disk<S> {
         self,
         bytes_max: u64,
         chunk: impl Fn(S::Chunk) -> T::Chunk,
-        key: impl Fn(S::Key) -> T::Key,
+        key: impl Fn(u64) -> u64,
         poll: Poll<'_>,
     ) -> Result<Disk<T>, StopReason> {
         let Self { folder, runs, level, next, candidates, next_number, evicted, confirmed, parents, memory } =

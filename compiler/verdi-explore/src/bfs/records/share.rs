@@ -238,7 +238,7 @@ pub(super) struct Outgoing {
     /// By process: the records of its worlds.
     records: Vec<Vec<u32>>,
     /// The fingerprints of worlds that were sent not long ago. Their owners know them.
-    sent: Option<RecentKeys<u64>>,
+    sent: Option<RecentKeys>,
     hashes: Hashes,
 }
 

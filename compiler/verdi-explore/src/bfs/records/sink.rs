@@ -115,7 +115,7 @@ impl ExpansionContext<'_> {
         &self,
         steps: impl Iterator<Item = (u32, u64)>,
         (offset, parent): (u32, u32),
-        mut recent: RecentSlots<'_, u64>,
+        mut recent: RecentSlots<'_>,
         to: &mut Vec<Successor>,
     ) -> usize {
         let (mut pending, slots, mut taken) = (std::mem::take(to), self.slots, 0);

@@ -3,7 +3,6 @@
 use super::VisitedSet;
 use super::line::{LINE, Line, Scan};
 use crate::bfs::prefetch::{prefetch, prefetch_to_write};
-use crate::bfs::word::Key;
 use std::hint::select_unpredictable;
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -25,18 +24,18 @@ pub(crate) enum Inserted {
 
 /// The slots of a table. A loop that inserts many keys keeps their address and number in registers.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Slots<'a, K> {
-    pub(crate) table: &'a VisitedSet<K>,
+pub(crate) struct Slots<'a> {
+    pub(crate) table: &'a VisitedSet,
     pub(super) lines: &'a [Line],
     /// The same memory.
     pub(super) words: &'a [AtomicU64],
     pub(super) homes: usize,
 }
 
-impl<K: Key> Slots<'_, K> {
+impl Slots<'_> {
     /// Moves the keys of some lines into empty ones, which no other thread uses. Returns the keys that do not belong there.
-    pub(super) fn move_keys(&self, from: Range<usize>, to: Range<usize>) -> Vec<K> {
-        let (mut waiting, mut keys) = (Vec::new(), [K::from_words([0, 0]); 32 * LINE]);
+    pub(super) fn move_keys(&self, from: Range<usize>, to: Range<usize>) -> Vec<u64> {
+        let (mut waiting, mut keys) = (Vec::new(), [0; 32 * LINE]);
         let (first, to) = (to.start, &self.lines[to]);
         // The words in use of each line. To find them there would take much longer.
         let mut used = vec![0_u8; to.len()];
@@ -45,8 +44,8 @@ impl<K: Key> Slots<'_, K> {
                 let home = self.home(*key).wrapping_sub(first);
                 match (home..to.len()).find(|line| usize::from(used[*line]) < LINE) {
                     Some(line) => {
-                        write(&to[line].0[used[line].into()..][..K::WORDS], *key);
-                        used[line] += K::WORDS as u8;
+                        to[line].0[usize::from(used[line])].store(*key, Ordering::Relaxed);
+                        used[line] += 1;
                     }
                     None => waiting.push(*key),
                 }
@@ -57,13 +56,13 @@ impl<K: Key> Slots<'_, K> {
 
     /// The line at which the search for a key begins.
     #[inline(always)]
-    fn home(&self, key: K) -> usize {
-        ((u128::from(key.words()[0]) * self.homes as u128) >> 64) as usize * K::WORDS / LINE
+    fn home(&self, key: u64) -> usize {
+        ((u128::from(key) * self.homes as u128) >> 64) as usize / LINE
     }
 
     /// Prefetches the home of a key if it will be looked up, without a branch.
     #[inline(always)]
-    pub(crate) fn prefetch_if(&self, is_needed: bool, key: K) {
+    pub(crate) fn prefetch_if(&self, is_needed: bool, key: u64) {
         prefetch(self.lines.as_ptr().wrapping_add(select_unpredictable(is_needed, self.home(key), 0)));
     }
 
@@ -72,7 +71,7 @@ impl<K: Key> Slots<'_, K> {
     ///
     /// The processor waits for one insertion after the other. So all slots are found first, without a branch that depends on a key.
     #[inline(always)]
-    pub(crate) fn retain_new<T: Copy>(&self, items: &mut Vec<T>, key: impl Fn(&T) -> K) -> usize {
+    pub(crate) fn retain_new<T: Copy>(&self, items: &mut Vec<T>, key: impl Fn(&T) -> u64) -> usize {
         // The position of each item whose key may be new, and its slot.
         let (mut new, mut unknown) = (0, [(0, 0); LOOKUP_BATCH]);
         for start in (0..items.len()).step_by(LOOKUP_BATCH) {
@@ -99,38 +98,31 @@ impl<K: Key> Slots<'_, K> {
         new
     }
 
-    /// Whether a key is known to be in the line of its home, and the first word of the slot there that it would get. That slot is
-    /// prefetched, or the next line if this one is full. For a known key, a word that only this thread uses is prefetched instead, which costs nothing.
+    /// Whether a key is known to be in the line of its home, and the slot there that it would get. That slot is prefetched, or the next line
+    /// if this one is full. For a known key, a word that only this thread uses is prefetched instead, which costs nothing.
     #[inline(always)]
-    fn look_up(&self, key: K, own_word: *const AtomicU64) -> (bool, usize) {
-        let [first_word, rest] = key.words();
-        if first_word == 0 || (K::WORDS == 2 && rest == 0) {
+    fn look_up(&self, key: u64, own_word: *const AtomicU64) -> (bool, usize) {
+        if key == 0 {
             return (false, usize::MAX);
         }
         let home = self.home(key);
-        let Scan { has_key, has_first_word, empty } = self.lines[home].scan(key);
+        let Scan { has_key, empty } = self.lines[home].scan(key);
         let slot = self.words.as_ptr().wrapping_add(home * LINE + empty);
         prefetch_to_write(select_unpredictable(has_key, own_word, slot));
-        let is_open = (empty < LINE) & (K::WORDS == 1 || !has_first_word);
-        (has_key, select_unpredictable(is_open, home * LINE + empty, usize::MAX))
+        (has_key, select_unpredictable(empty < LINE, home * LINE + empty, usize::MAX))
     }
 
-    /// Writes a key into the slot that begins at a word, if there is such a slot and it is empty.
+    /// Writes a key into a slot, if there is such a slot and it is empty.
     #[inline(always)]
-    fn claim(&self, at: usize, key: K) -> bool {
-        let (words, [first_word, rest]) = (self.words, key.words());
-        let is_claimed = words.get(at).is_some_and(|word| {
+    fn claim(&self, at: usize, key: u64) -> bool {
+        self.words.get(at).is_some_and(|word| {
             word.load(Ordering::Relaxed) == 0
-                && word.compare_exchange(0, first_word, Ordering::AcqRel, Ordering::Acquire).is_ok()
-        });
-        if is_claimed && K::WORDS == 2 {
-            words[at + 1].store(rest, Ordering::Release);
-        }
-        is_claimed
+                && word.compare_exchange(0, key, Ordering::AcqRel, Ordering::Acquire).is_ok()
+        })
     }
 
     /// Adds many keys. `false` if one of them is not new, or if there is no room.
-    pub(crate) fn insert_new(&self, mut keys: impl Iterator<Item = K>) -> bool {
+    pub(crate) fn insert_new(&self, mut keys: impl Iterator<Item = u64>) -> bool {
         let mut batch = Vec::with_capacity(LOOKUP_BATCH);
         loop {
             batch.clear();
@@ -144,18 +136,15 @@ impl<K: Key> Slots<'_, K> {
 
     /// Adds a key.
     #[inline]
-    pub(crate) fn insert(&self, key: K) -> Inserted {
-        let [first_word, rest] = key.words();
-        if first_word == 0 || (K::WORDS == 2 && rest == 0) {
-            return self.table.insert_zero_key(key);
+    pub(crate) fn insert(&self, key: u64) -> Inserted {
+        if key == 0 {
+            let is_known = self.table.has_zero.swap(true, Ordering::AcqRel);
+            return if is_known { Inserted::Known } else { Inserted::New };
         }
         let mut at = self.home(key);
         while let Some(line) = self.lines.get(at) {
-            let Scan { has_key, has_first_word, empty } = line.scan(key);
-            let has_settled_key = |slot: &[AtomicU64]| {
-                slot[0].load(Ordering::Acquire) == first_word && settled(&slot[1]) == rest
-            };
-            if has_key || has_first_word && line.0.chunks_exact(2).any(has_settled_key) {
+            let Scan { has_key, empty } = line.scan(key);
+            if has_key {
                 return Inserted::Known;
             }
             if empty == LINE {
@@ -170,35 +159,14 @@ impl<K: Key> Slots<'_, K> {
 
 /// Empties some slots, and returns their keys in a buffer that has room for a key of each.
 #[inline(always)]
-pub(super) fn take_keys<'b, K: Key>(words: &[AtomicU64], buffer: &'b mut [K]) -> &'b [K] {
+pub(super) fn take_keys<'b>(words: &[AtomicU64], buffer: &'b mut [u64]) -> &'b [u64] {
     // A branch on whether a slot is empty could not be predicted.
     let mut taken = 0;
-    for slot in words.chunks_exact(K::WORDS) {
-        let key = read::<K>(slot);
+    for slot in words {
+        let key = slot.load(Ordering::Relaxed);
         buffer[taken] = key;
-        taken += usize::from(key.words()[0] != 0);
-        write(slot, K::from_words([0, 0]));
+        taken += usize::from(key != 0);
+        slot.store(0, Ordering::Relaxed);
     }
     &buffer[..taken]
-}
-
-pub(super) fn read<K: Key>(slot: &[AtomicU64]) -> K {
-    let word = |at: usize| slot.get(at).map_or(0, |word| word.load(Ordering::Relaxed));
-    K::from_words([word(0), word(1)])
-}
-
-/// Writes into a slot that no other thread uses.
-fn write<K: Key>(slot: &[AtomicU64], key: K) {
-    slot.iter().zip(key.words()).for_each(|(place, word)| place.store(word, Ordering::Relaxed));
-}
-
-/// The second word of a slot whose first word is set. Another thread may be about to write it.
-#[inline]
-fn settled(word: &AtomicU64) -> u64 {
-    loop {
-        match word.load(Ordering::Acquire) {
-            0 => std::hint::spin_loop(),
-            settled => return settled,
-        }
-    }
 }

@@ -1,46 +1,41 @@
 use super::*;
-use crate::bfs::word::Word;
+use crate::bfs::word::{mix, unmix};
 
-fn fill<W: Word>(table: &mut VisitedSet<W::Key>, numbers: impl Iterator<Item = u32>) -> usize {
-    numbers.filter(|n| table.insert(W::from_u32(*n).mix()) == Inserted::New).count()
+fn fill(table: &mut VisitedSet, numbers: impl Iterator<Item = u32>) -> usize {
+    numbers.filter(|n| table.insert(mix(u64::from(*n))) == Inserted::New).count()
 }
 
-fn grows<W: Word>() {
-    let mut table = VisitedSet::<W::Key>::new(1 << 10, 64 << 20).unwrap();
+#[test]
+fn growing_in_place_loses_nothing() {
+    let mut table = VisitedSet::new(1 << 10, 64 << 20).unwrap();
     let mut known = 0;
     for round in 0..6 {
         let more = table.capacity() as u32;
-        assert_eq!(fill::<W>(&mut table, 0..more), more as usize - known, "round {round}");
-        assert_eq!(fill::<W>(&mut table, 0..more), 0, "round {round}");
+        assert_eq!(fill(&mut table, 0..more), more as usize - known, "round {round}");
+        assert_eq!(fill(&mut table, 0..more), 0, "round {round}");
         known = more as usize;
         let homes = table.next_homes().unwrap();
         table.grow(homes, &mut Crew::new(3), &mut || Ok::<_, ()>(())).unwrap();
         assert_eq!(table.keys().count(), known);
     }
-    let mut found: Vec<u32> = table.keys().map(|key| W::unmix(key).low_u32()).collect();
+    let mut found: Vec<u32> = table.keys().map(|key| unmix(key) as u32).collect();
     found.sort_unstable();
     assert!(found.into_iter().eq(0..known as u32));
 }
 
 #[test]
-fn growing_in_place_loses_nothing() {
-    grows::<u64>();
-    grows::<u128>();
-}
-
-#[test]
-fn keys_with_words_of_zero_are_keys() {
-    let table = VisitedSet::<[u64; 2]>::new(64, 1 << 20).unwrap();
-    for key in [[0, 0], [0, 5], [5, 0], [5, 5]] {
+fn zero_is_a_key() {
+    let table = VisitedSet::new(64, 1 << 20).unwrap();
+    for key in [0, 5] {
         assert_eq!(table.insert(key), Inserted::New);
         assert_eq!(table.insert(key), Inserted::Known);
     }
-    assert_eq!(table.keys().count(), 4);
+    assert_eq!(table.keys().count(), 2);
 }
 
 #[test]
 fn a_batch_keeps_its_order_and_what_found_no_room() {
-    let table = VisitedSet::<u64>::new(64, 0).unwrap();
+    let table = VisitedSet::new(64, 0).unwrap();
     let mut keys = vec![7, 0, 3, 7, 0, 5];
     assert_eq!((table.slots().retain_new(&mut keys, |key| *key), &keys[..]), (4, &[7, 0, 3, 5][..]));
     // These have the last line of homes, so only this one and the tail have room for them.
@@ -52,17 +47,17 @@ fn a_batch_keeps_its_order_and_what_found_no_room() {
 
 #[test]
 fn replaced_keys_are_found() {
-    let mut table = VisitedSet::<u64>::new(3 * MOVED_MIN * LINE, 0).unwrap();
-    assert_eq!(fill::<u64>(&mut table, 0..3000), 3000);
-    assert!(table.replace_keys(|key| (u64::unmix(key) + 1000).mix(), &mut Crew::new(3)));
-    assert_eq!((fill::<u64>(&mut table, 1000..4000), table.keys().count()), (0, 3000));
+    let mut table = VisitedSet::new(3 * MOVED_MIN * LINE, 0).unwrap();
+    assert_eq!(fill(&mut table, 0..3000), 3000);
+    assert!(table.replace_keys(|key| mix(unmix(key) + 1000), &mut Crew::new(3)));
+    assert_eq!((fill(&mut table, 1000..4000), table.keys().count()), (0, 3000));
 }
 
 #[test]
 fn threads_agree_on_who_was_first() {
-    let table = VisitedSet::<[u64; 2]>::new(1 << 16, 16 << 20).unwrap();
+    let table = VisitedSet::new(1 << 16, 16 << 20).unwrap();
     let batch = |from: u32| {
-        let mut keys = (from..from + 100).map(|n| u128::from(n).mix()).collect();
+        let mut keys = (from..from + 100).map(|n| mix(u64::from(n))).collect();
         table.slots().retain_new(&mut keys, |key| *key)
     };
     let count = || (0..30_000).step_by(100).map(batch).sum::<usize>();

@@ -7,42 +7,41 @@ use crate::bfs::overflow::Overflow;
 use crate::bfs::queues::Queues;
 use crate::bfs::slow::SlowPath;
 use crate::bfs::visited::Slots;
-use crate::bfs::word::Word;
 use crate::bfs::worker::SharedState;
 use crate::cache::WorldView;
 use verdi_core::PacketStore;
 use verdi_machine::{IndexedWorld, Shape};
 
 /// What an expansion reads besides the worker.
-pub(super) struct ExpansionContext<'a, W: Word> {
+pub(super) struct ExpansionContext<'a> {
     pub(super) memo: &'a Memo<'a>,
     pub(super) queues: &'a Queues,
     pub(super) shape: &'a Shape,
-    pub(super) layout: &'a Layout<W>,
-    pub(super) slots: Slots<'a, W::Key>,
-    pub(super) sleep_sets: &'a SleepSets<W>,
+    pub(super) layout: &'a Layout,
+    pub(super) slots: Slots<'a>,
+    pub(super) sleep_sets: &'a SleepSets,
     /// By predicate: the bits that it reads.
-    pub(super) reads: &'a [W],
+    pub(super) reads: &'a [u64],
     /// The bits that any property reads.
-    pub(super) reads_any: W,
+    pub(super) reads_any: u64,
     /// The bits of the packets in flight.
-    pub(super) packet_bits: W,
+    pub(super) packet_bits: u64,
     /// Whether packets are a set.
     pub(super) is_set: bool,
     /// Whether observers may read the world that a step leads to.
     pub(super) has_observers: bool,
     /// The bits that they read, and those of their own states.
-    pub(super) observed: W,
+    pub(super) observed: u64,
     pub(super) shared: &'a SharedState,
 }
 
 /// A packed world as properties see it.
-pub(super) struct PackedView<'a, W: Word> {
-    pub(super) context: &'a ExpansionContext<'a, W>,
-    pub(super) word: W,
+pub(super) struct PackedView<'a> {
+    pub(super) context: &'a ExpansionContext<'a>,
+    pub(super) word: u64,
 }
 
-impl<W: Word> WorldView for PackedView<'_, W> {
+impl WorldView for PackedView<'_> {
     #[inline]
     fn state(&self, node: u32) -> u32 {
         self.context.layout.nodes[node as usize].get(self.word)
@@ -67,7 +66,7 @@ impl<W: Word> WorldView for PackedView<'_, W> {
 
     fn write_packets(&self, to: &mut Vec<u32>) {
         let packets = self.word & self.context.packet_bits;
-        to.extend((0..W::BITS / u32::BITS).map(|part| (packets >> (part * u32::BITS)).low_u32()));
+        to.extend((0..u64::BITS / u32::BITS).map(|part| (packets >> (part * u32::BITS)) as u32));
     }
 
     fn indexed(&self) -> IndexedWorld {
@@ -76,7 +75,7 @@ impl<W: Word> WorldView for PackedView<'_, W> {
 }
 
 /// The world that a word stands for.
-pub(super) fn unpack<W: Word>(layout: &Layout<W>, queues: &Queues, word: W) -> IndexedWorld {
+pub(super) fn unpack(layout: &Layout, queues: &Queues, word: u64) -> IndexedWorld {
     let (mut world, contents) = layout.unpack(word);
     if !contents.is_empty() {
         world.packets = queues.join(&contents);
@@ -84,12 +83,12 @@ pub(super) fn unpack<W: Word>(layout: &Layout<W>, queues: &Queues, word: W) -> I
     world
 }
 
-impl<W: Word> ExpansionContext<'_, W> {
-    pub(super) fn unpack(&self, word: W) -> IndexedWorld {
+impl ExpansionContext<'_> {
+    pub(super) fn unpack(&self, word: u64) -> IndexedWorld {
         unpack(self.layout, self.queues, word)
     }
 
-    pub(super) fn pack(&self, world: &IndexedWorld) -> Result<W, Overflow> {
+    pub(super) fn pack(&self, world: &IndexedWorld) -> Result<u64, Overflow> {
         if self.shape.packets != PacketStore::Fifo {
             return self.layout.pack(world, &[]);
         }

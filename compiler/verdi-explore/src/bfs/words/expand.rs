@@ -16,7 +16,6 @@ use crate::bfs::prefetch::prefetch;
 use crate::bfs::slow::SlowPath;
 use crate::bfs::space::LevelWorker;
 use crate::bfs::steps::Usage;
-use crate::bfs::word::Word;
 use crate::bfs::worker::{WorkerExit, WorkerState};
 use crate::cache::WorldView;
 use rustc_hash::FxHashMap;
@@ -32,9 +31,9 @@ pub(super) type QueueFirings = Box<[Arc<Firings>]>;
 
 /// What a worker keeps between levels.
 #[derive(Debug)]
-pub(crate) struct Worker<W: Word> {
-    pub(super) rows: Rows<W>,
-    pub(super) sink: Sink<W>,
+pub(crate) struct Worker {
+    pub(super) rows: Rows,
+    pub(super) sink: Sink,
     /// By variables, queue and the id of its content.
     pub(super) driven: FxHashMap<(u32, u32, u32), QueueFirings>,
     /// The positions in [`Rows::slow`] of the steps of these firings, by firing and state.
@@ -42,7 +41,7 @@ pub(crate) struct Worker<W: Word> {
     usage: Usage,
 }
 
-impl<W: Word> Worker<W> {
+impl Worker {
     pub(super) fn new(shape: &Shape, kinds: usize, records_parents: bool) -> Self {
         Self {
             rows: Rows::new(kinds),
@@ -54,7 +53,7 @@ impl<W: Word> Worker<W> {
     }
 
     /// Sets the groups of nodes of a layout.
-    pub(super) fn set_groups(&mut self, layout: &Layout<W>) {
+    pub(super) fn set_groups(&mut self, layout: &Layout) {
         let groups = layout.groups.iter();
         let group_of: Vec<usize> =
             groups.flat_map(|group| std::iter::repeat_n(group.number, group.nodes)).collect();
@@ -68,14 +67,14 @@ impl<W: Word> Worker<W> {
     }
 }
 
-impl<W: Word> LevelWorker for Worker<W> {
-    type Chunk = Chunk<W>;
+impl LevelWorker for Worker {
+    type Chunk = Chunk;
 
     fn local(&mut self) -> &mut WorkerState {
         &mut self.sink.local
     }
 
-    fn new_worlds(&mut self) -> &mut Vec<Chunk<W>> {
+    fn new_worlds(&mut self) -> &mut Vec<Chunk> {
         &mut self.sink.new_worlds
     }
 
@@ -87,20 +86,20 @@ impl<W: Word> LevelWorker for Worker<W> {
 
 /// The world that is being expanded.
 #[derive(Clone, Copy)]
-pub(super) struct CurrentWorld<W> {
-    pub(super) word: W,
+pub(super) struct CurrentWorld {
+    pub(super) word: u64,
     /// The lowest bits of the packets in flight, and of those whose count cannot go up without an overflow.
-    present: W,
-    full: W,
+    present: u64,
+    full: u64,
     pub(super) skips_successors: bool,
 }
 
-impl<W: Word> ExpansionContext<'_, W> {
+impl ExpansionContext<'_> {
     /// Expands the worlds of a chunk. If it returns early, the chunk says how many worlds are done.
     pub(super) fn expand(
         &self,
-        worker: &mut Worker<W>,
-        chunk: &mut Chunk<W>,
+        worker: &mut Worker,
+        chunk: &mut Chunk,
         poll: &mut dyn FnMut() -> bool,
     ) -> Result<(), WorkerExit> {
         let index = worker.rows.index_bytes();
@@ -127,8 +126,8 @@ impl<W: Word> ExpansionContext<'_, W> {
     #[inline(always)]
     fn expand_batch(
         &self,
-        worker: &mut Worker<W>,
-        chunk: &mut Chunk<W>,
+        worker: &mut Worker,
+        chunk: &mut Chunk,
         poll: &mut dyn FnMut() -> bool,
     ) -> Result<(), WorkerExit> {
         let has_plain_worlds = self.has_plain_worlds(worker);
@@ -165,7 +164,7 @@ impl<W: Word> ExpansionContext<'_, W> {
 
     /// Prefetches the rows of a world that comes soon after the one at a position, and probably has the same variables.
     #[inline(always)]
-    fn prefetch_rows(&self, tables: &[Vec<Row>], worlds: &[W], at: usize) {
+    fn prefetch_rows(&self, tables: &[Vec<Row>], worlds: &[u64], at: usize) {
         let Some(word) = worlds.get(at + ROWS_AHEAD) else { return };
         for group in &self.layout.large {
             if let Some(table) = tables.get(group.number) {
@@ -176,7 +175,7 @@ impl<W: Word> ExpansionContext<'_, W> {
 
     /// Takes the steps of a world.
     #[inline(always)]
-    fn expand_world(&self, worker: &mut Worker<W>, word: W) -> Result<(), Halted> {
+    fn expand_world(&self, worker: &mut Worker, word: u64) -> Result<(), Halted> {
         let view = PackedView { context: self, word };
         let constrained = worker.sink.local.begin_world(self.shared, self.memo.model, &view);
         if worker.sink.local.is_settled() {
@@ -196,12 +195,12 @@ impl<W: Word> ExpansionContext<'_, W> {
         }
         let vars = self.layout.vars.get(word);
         let Worker { rows, sink, usage, .. } = worker;
-        let is_only_at_nodes = rows.only_at_nodes(vars).is_some_and(|known| present & !known == W::ZERO);
+        let is_only_at_nodes = rows.only_at_nodes(vars).is_some_and(|known| present & !known == 0);
         let groups = self.layout.groups.len() - usize::from(is_only_at_nodes);
         for group in &self.layout.groups[..groups] {
             let joint = group.reader.get(word);
             let row = match rows.find_group(vars, group.number, joint) {
-                Some(row) if present & !rows.outline(row).known == W::ZERO => row,
+                Some(row) if present & !rows.outline(row).known == 0 => row,
                 known => {
                     usage.learned += u64::from(known.is_none());
                     self.learn_row(rows, sink, vars, group, current)?
@@ -225,11 +224,11 @@ impl<W: Word> ExpansionContext<'_, W> {
     #[cold]
     fn learn_row(
         &self,
-        rows: &mut Rows<W>,
-        sink: &mut Sink<W>,
+        rows: &mut Rows,
+        sink: &mut Sink,
         vars: u32,
         group: &Group,
-        current: CurrentWorld<W>,
+        current: CurrentWorld,
     ) -> Result<Row, Halted> {
         let builder = RowBuilder {
             memo: self.memo,
@@ -244,15 +243,9 @@ impl<W: Word> ExpansionContext<'_, W> {
     }
 
     #[inline(always)]
-    fn take_row(
-        &self,
-        rows: &Rows<W>,
-        sink: &mut Sink<W>,
-        row: Row,
-        current: CurrentWorld<W>,
-    ) -> Result<(), Halted> {
+    fn take_row(&self, rows: &Rows, sink: &mut Sink, row: Row, current: CurrentWorld) -> Result<(), Halted> {
         let outline = rows.outline(row);
-        let mut steps = outline.self_loops + (current.present & outline.idles).ones();
+        let mut steps = outline.self_loops + (current.present & outline.idles).count_ones();
         let (enabled, held_back) =
             rows.enabled(outline, current.word, current.present | self.layout.below_packets);
         let is_plain = outline.plain && !current.skips_successors && !self.has_observers;
@@ -273,7 +266,7 @@ impl<W: Word> ExpansionContext<'_, W> {
                 self.take_step(rows, sink, current, delta)?;
             }
             let mut remaining = current.present & outline.drives;
-            while remaining != W::ZERO {
+            while remaining != 0 {
                 let (at, rest) = rank_of_lowest(remaining, outline.drives);
                 remaining = rest;
                 self.take_step(rows, sink, current, &driven[at])?;
@@ -289,7 +282,7 @@ impl<W: Word> ExpansionContext<'_, W> {
 
     /// Takes the queued steps before others, if counterexamples depend on their order.
     #[inline(always)]
-    fn keep_order(&self, rows: &Rows<W>, sink: &mut Sink<W>) {
+    fn keep_order(&self, rows: &Rows, sink: &mut Sink) {
         if sink.local.parents.is_some() && sink.queued.len() > 0 {
             self.take_queued(rows, sink);
         }
@@ -297,25 +290,17 @@ impl<W: Word> ExpansionContext<'_, W> {
 
     /// Takes the further steps of packets that drive several, and records what bounds of 0 hold back.
     #[inline(never)]
-    fn take_extra(
-        &self,
-        rows: &Rows<W>,
-        sink: &mut Sink<W>,
-        at: u32,
-        current: CurrentWorld<W>,
-    ) -> Result<(), Halted> {
+    fn take_extra(&self, rows: &Rows, sink: &mut Sink, at: u32, current: CurrentWorld) -> Result<(), Halted> {
         let extra = rows.extra(at);
         self.keep_order(rows, sink);
-        for held in
-            extra.held_back.iter().filter(|held| held.always || current.present & held.packets != W::ZERO)
-        {
+        for held in extra.held_back.iter().filter(|held| held.always || current.present & held.packets != 0) {
             sink.local.enabled = true;
             sink.local.note_held_back(held.bound);
         }
-        let self_loops = extra.idles.iter().filter(|bit| current.present & **bit != W::ZERO).count();
+        let self_loops = extra.idles.iter().filter(|bit| current.present & **bit != 0).count();
         sink.local.transitions += self_loops as u64;
         sink.local.enabled |= self_loops > 0;
-        for (_, delta) in extra.steps.iter().filter(|(bit, _)| current.present & *bit != W::ZERO) {
+        for (_, delta) in extra.steps.iter().filter(|(bit, _)| current.present & *bit != 0) {
             self.take_step(rows, sink, current, delta)?;
         }
         Ok(())
@@ -325,10 +310,10 @@ impl<W: Word> ExpansionContext<'_, W> {
     #[inline(always)]
     fn take_step(
         &self,
-        rows: &Rows<W>,
-        sink: &mut Sink<W>,
-        current: CurrentWorld<W>,
-        delta: &Delta<W>,
+        rows: &Rows,
+        sink: &mut Sink,
+        current: CurrentWorld,
+        delta: &Delta,
     ) -> Result<(), Halted> {
         match delta.effect {
             SLOW => self.take_slow_step(rows, sink, current, delta.choice),
@@ -340,15 +325,15 @@ impl<W: Word> ExpansionContext<'_, W> {
     #[inline(always)]
     pub(super) fn take_delta(
         &self,
-        rows: &Rows<W>,
-        sink: &mut Sink<W>,
-        current: CurrentWorld<W>,
-        delta: &Delta<W>,
+        rows: &Rows,
+        sink: &mut Sink,
+        current: CurrentWorld,
+        delta: &Delta,
         events: &[u32],
     ) -> Result<(), Halted> {
         sink.local.enabled = true;
         let (effect, asleep) = &rows.effects[delta.effect as usize];
-        if effect.cond != W::ZERO && current.word & effect.cond == W::ZERO {
+        if effect.cond != 0 && current.word & effect.cond == 0 {
             sink.local.note_held_back(u32::from(effect.bound));
             return Ok(());
         }
@@ -356,7 +341,7 @@ impl<W: Word> ExpansionContext<'_, W> {
         if current.skips_successors {
             return Ok(());
         }
-        if current.full & effect.guard != W::ZERO {
+        if current.full & effect.guard != 0 {
             return Err(self.copies_overflow(sink, current.full & effect.guard));
         }
         let after = delta.apply(effect, current.word);
@@ -368,7 +353,7 @@ impl<W: Word> ExpansionContext<'_, W> {
 
     /// A world after a step, with its new trace.
     #[inline(never)]
-    fn observe(&self, sink: &mut Sink<W>, after: W, events: &[u32]) -> Result<W, Halted> {
+    fn observe(&self, sink: &mut Sink, after: u64, events: &[u32]) -> Result<u64, Halted> {
         let view = PackedView { context: self, word: after };
         let mut trace_after = || sink.local.trace_after(self.memo.model, &view, events);
         let trace = if events.is_empty() {
@@ -383,8 +368,8 @@ impl<W: Word> ExpansionContext<'_, W> {
     }
 
     #[cold]
-    fn copies_overflow(&self, sink: &mut Sink<W>, bits: W) -> Halted {
-        let packet = u32::from(self.layout.packet_at[bits.lowest() as usize]);
+    fn copies_overflow(&self, sink: &mut Sink, bits: u64) -> Halted {
+        let packet = u32::from(self.layout.packet_at[bits.trailing_zeros() as usize]);
         let copies = 1 << self.layout.packets[packet as usize].bits;
         sink.halt_for(Overflow::Copies { packet, copies })
     }

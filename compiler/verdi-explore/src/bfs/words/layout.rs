@@ -9,8 +9,8 @@ pub(crate) use census::Census;
 pub(crate) use field::{Field, FieldReader};
 pub(crate) use moves::BitMoves;
 
-use super::super::word::Word;
 use crate::bfs::overflow::Overflow;
+use crate::bfs::word::{each_bit, low_bits};
 use verdi_core::PacketStore;
 use verdi_machine::{IndexedWorld, Shape};
 
@@ -33,8 +33,8 @@ const GROUP_BITS: u32 = 12;
 const LARGE_BITS: u32 = 13;
 
 /// The bits of a word that each part of a world occupies.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Layout<W> {
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Layout {
     pub(crate) nodes: Vec<Field>,
     /// The kind of each node.
     pub(crate) kinds: Vec<u32>,
@@ -43,25 +43,25 @@ pub(crate) struct Layout<W> {
     /// The groups with many joint states, whose rows are worth prefetching.
     pub(crate) large: Vec<Group>,
     pub(crate) vars: Field,
-    pub(crate) vars_mask: W,
+    pub(crate) vars_mask: u64,
     pub(crate) trace: Field,
     pub(crate) remaining: Vec<Field>,
     pub(crate) queues: Vec<Field>,
     /// The count of each packet.
     pub(crate) packets: Vec<Field>,
     /// Plane `k` has bit `k` of each packet's count, at the position of the count's lowest bit.
-    bit_planes: Vec<W>,
+    bit_planes: Vec<u64>,
     /// The first two planes, which are all that most models have.
-    low_planes: [W; 2],
+    low_planes: [u64; 2],
     /// For the lowest bit of each count, its packet.
     pub(crate) packet_at: Vec<u16>,
     /// The bits below the counts of all packets, those to come included.
-    pub(crate) below_packets: W,
+    pub(crate) below_packets: u64,
     /// The first unused bit.
     end: u32,
 }
 
-impl<W: Word> Layout<W> {
+impl Layout {
     /// A layout for everything in a census; `None` if it does not fit into a word.
     pub(crate) fn new(shape: &Shape, census: &Census) -> Option<Self> {
         let set = shape.packets == PacketStore::Set;
@@ -72,47 +72,39 @@ impl<W: Word> Layout<W> {
         };
         let states: Vec<u32> = census.states.iter().map(|count| bits_for(*count)).collect();
         let copies = |max: &u32| if set { 1 } else { bits_for(*max + 1) };
-        let mut layout = Self {
+        let layout = Self {
             nodes: shape.kinds.iter().map(|kind| field(states[*kind as usize])).collect(),
             kinds: shape.kinds.clone(),
-            groups: Vec::new(),
-            large: Vec::new(),
             vars: field(bits_for(census.vars)),
-            vars_mask: W::ZERO,
             trace: field(bits_for(census.traces)),
             remaining: shape.counters.iter().map(|max| field(u32::BITS - max.leading_zeros())).collect(),
             queues: census.queues.iter().map(|count| field(bits_for(*count))).collect(),
             packets: census.copies.iter().map(|max| field(copies(max))).collect(),
-            bit_planes: Vec::new(),
-            low_planes: [W::ZERO; 2],
-            packet_at: Vec::new(),
-            below_packets: W::ZERO,
-            end: 0,
+            ..Self::default()
         };
-        layout.end = end;
-        if end > W::BITS {
-            return None;
-        }
-        layout.index();
-        Some(layout)
+        Self { end, ..layout }.indexed()
     }
 
-    /// Derives the groups, and where the packets are, from the fields.
-    fn index(&mut self) {
+    /// Derives the groups, and where the packets are, from the fields. `None` if they do not fit into a word.
+    fn indexed(mut self) -> Option<Self> {
+        if self.end > u64::BITS {
+            return None;
+        }
         self.groups = groups(&self.nodes);
         self.large = self.groups.iter().filter(|group| group.joint.bits >= LARGE_BITS).cloned().collect();
-        self.below_packets = W::mask(self.packets.iter().map(|field| field.at).fold(self.end, u32::min));
+        self.below_packets = low_bits(self.packets.iter().map(|field| field.at).fold(self.end, u32::min));
         self.vars_mask = self.vars.mask();
         self.bit_planes.clear();
-        self.packet_at = vec![0; W::BITS as usize];
+        self.packet_at = vec![0; u64::BITS as usize];
         for (packet, field) in self.packets.iter().enumerate() {
             self.packet_at[field.at as usize] = packet as u16;
             for level in 0..field.bits as usize {
-                self.bit_planes.resize(self.bit_planes.len().max(level + 1), W::ZERO);
-                self.bit_planes[level] = self.bit_planes[level] | W::bit(field.at);
+                self.bit_planes.resize(self.bit_planes.len().max(level + 1), 0);
+                self.bit_planes[level] = self.bit_planes[level] | (1 << field.at);
             }
         }
         self.low_planes = [0, 1].map(|level| self.bit_planes.get(level).copied().unwrap_or_default());
+        Some(self)
     }
 
     /// A layout with room for an overflow in unused bits, in which all other fields stay where they are.
@@ -147,18 +139,13 @@ impl<W: Word> Layout<W> {
             }
             Overflow::Copies { .. } => return None,
         }
-        layout.end = end;
-        if end > W::BITS {
-            return None;
-        }
-        layout.index();
-        Some(layout)
+        Self { end, ..layout }.indexed()
     }
 
     /// The lowest bits of the packets that are in flight, and of those whose count cannot go up without an overflow.
     #[inline(always)]
-    pub(crate) fn present_and_full(&self, word: W) -> (W, W) {
-        let with_plane = |(present, full): (W, W), level: u32, lows: W| {
+    pub(crate) fn present_and_full(&self, word: u64) -> (u64, u64) {
+        let with_plane = |(present, full): (u64, u64), level: u32, lows: u64| {
             (present | ((word >> level) & lows), full & ((word >> level) | !lows))
         };
         let [first, second] = self.low_planes;
@@ -170,10 +157,10 @@ impl<W: Word> Layout<W> {
     }
 
     /// The number of packets in flight, copies included. Not for queues.
-    pub(crate) fn packet_count(&self, word: W) -> u64 {
+    pub(crate) fn packet_count(&self, word: u64) -> u64 {
         (0..)
             .zip(&self.bit_planes)
-            .map(|(level, lows)| u64::from(((word >> level) & *lows).ones()) << level)
+            .map(|(level, lows)| u64::from(((word >> level) & *lows).count_ones()) << level)
             .sum()
     }
 
@@ -181,8 +168,8 @@ impl<W: Word> Layout<W> {
     ///
     /// # Errors
     /// An id that does not fit.
-    pub(crate) fn pack(&self, world: &IndexedWorld, queues: &[u32]) -> Result<W, Overflow> {
-        let mut word = W::ZERO;
+    pub(crate) fn pack(&self, world: &IndexedWorld, queues: &[u32]) -> Result<u64, Overflow> {
+        let mut word = 0;
         for (node, state) in world.nodes.iter().enumerate() {
             word = self.put_state(word, node, *state)?;
         }
@@ -204,11 +191,11 @@ impl<W: Word> Layout<W> {
     }
 
     /// The inverse of [`Self::pack`]. The packets of queues are left out of the world.
-    pub(crate) fn unpack(&self, word: W) -> (IndexedWorld, Vec<u32>) {
+    pub(crate) fn unpack(&self, word: u64) -> (IndexedWorld, Vec<u32>) {
         let get = |fields: &[Field]| fields.iter().map(|field| field.get(word)).collect::<Vec<_>>();
         let present = self.present_and_full(word).0;
-        let mut packets = Vec::with_capacity(present.ones() as usize);
-        for packet in present.bits().map(|bit| self.packet_at[bit.lowest() as usize]) {
+        let mut packets = Vec::with_capacity(present.count_ones() as usize);
+        for packet in each_bit(present).map(|bit| self.packet_at[bit.trailing_zeros() as usize]) {
             let copies = self.packets[usize::from(packet)].get(word);
             packets.extend(std::iter::repeat_n(u32::from(packet), copies as usize));
         }
@@ -229,14 +216,14 @@ impl<W: Word> Layout<W> {
     }
 
     /// How words of this layout move into another one whose fields are at least as wide.
-    pub(crate) fn moves_to<V: Word>(&self, wider: &Layout<V>) -> BitMoves<V> {
+    pub(crate) fn moves_to(&self, wider: &Self) -> BitMoves {
         let (from, to) = (self.fields(), wider.fields());
         let pairs = from.iter().zip(&to).chain(self.packets.iter().zip(&wider.packets));
         BitMoves::new(pairs.flat_map(|(from, to)| from.positions().zip(to.positions())))
     }
 
     #[inline]
-    pub(crate) fn put_state(&self, word: W, node: usize, id: u32) -> Result<W, Overflow> {
+    pub(crate) fn put_state(&self, word: u64, node: usize, id: u32) -> Result<u64, Overflow> {
         let field = self.nodes[node];
         if field.fits(id) {
             Ok(field.set(word, id))
@@ -245,15 +232,15 @@ impl<W: Word> Layout<W> {
         }
     }
 
-    pub(crate) fn put_vars(&self, word: W, id: u32) -> Result<W, Overflow> {
+    pub(crate) fn put_vars(&self, word: u64, id: u32) -> Result<u64, Overflow> {
         if self.vars.fits(id) { Ok(self.vars.set(word, id)) } else { Err(Overflow::Vars(id)) }
     }
 
-    pub(crate) fn put_trace(&self, word: W, id: u32) -> Result<W, Overflow> {
+    pub(crate) fn put_trace(&self, word: u64, id: u32) -> Result<u64, Overflow> {
         if self.trace.fits(id) { Ok(self.trace.set(word, id)) } else { Err(Overflow::Trace(id)) }
     }
 
-    pub(crate) fn put_queue(&self, word: W, queue: usize, id: u32) -> Result<W, Overflow> {
+    pub(crate) fn put_queue(&self, word: u64, queue: usize, id: u32) -> Result<u64, Overflow> {
         let field = self.queues[queue];
         if field.fits(id) {
             Ok(field.set(word, id))
@@ -263,12 +250,12 @@ impl<W: Word> Layout<W> {
     }
 
     /// The number of copies of a packet.
-    pub(crate) fn copies(&self, word: W, packet: u32) -> Result<u32, Overflow> {
+    pub(crate) fn copies(&self, word: u64, packet: u32) -> Result<u32, Overflow> {
         let field = self.packets.get(packet as usize).ok_or(Overflow::Copies { packet, copies: 1 })?;
         Ok(field.get(word))
     }
 
-    pub(crate) fn put_packet(&self, word: W, packet: u32, copies: u32) -> Result<W, Overflow> {
+    pub(crate) fn put_packet(&self, word: u64, packet: u32, copies: u32) -> Result<u64, Overflow> {
         let overflow = Overflow::Copies { packet, copies: copies.max(1) };
         let field = self.packets.get(packet as usize).ok_or(overflow)?;
         if field.fits(copies) { Ok(field.set(word, copies)) } else { Err(overflow) }

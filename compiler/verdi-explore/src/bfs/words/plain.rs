@@ -6,15 +6,14 @@ use super::expand::{ROWS_AHEAD, Worker};
 use super::queued::EnabledSteps;
 use crate::bfs::prefetch::prefetch;
 use crate::bfs::visited::LOOKUP_BATCH;
-use crate::bfs::word::Word;
 use std::hint::select_unpredictable;
 use verdi_core::PacketStore;
 
-impl<W: Word> ExpansionContext<'_, W> {
+impl ExpansionContext<'_> {
     /// Whether a world needs nothing but the steps of its rows.
-    pub(super) fn has_plain_worlds(&self, worker: &Worker<W>) -> bool {
+    pub(super) fn has_plain_worlds(&self, worker: &Worker) -> bool {
         !(self.has_observers
-            || self.layout.below_packets == W::ZERO
+            || self.layout.below_packets == 0
             || self.shape.has_world_rules
             || self.shape.has_prompt_answers
             || self.shape.packets == PacketStore::Fifo
@@ -25,7 +24,7 @@ impl<W: Word> ExpansionContext<'_, W> {
     /// Queues the steps of the next worlds of a chunk, up to a position, until a row is not plain or there are enough steps. Returns
     /// the position that it has come to.
     #[inline(always)]
-    pub(super) fn expand_plain(&self, worker: &mut Worker<W>, chunk: &Chunk<W>, until: usize) -> usize {
+    pub(super) fn expand_plain(&self, worker: &mut Worker, chunk: &Chunk, until: usize) -> usize {
         let (layout, Worker { rows, sink, .. }) = (self.layout, worker);
         let steps_max = LOOKUP_BATCH.saturating_sub(sink.pending_len());
         let (queue, saved_end) = sink.queued.parts();
@@ -39,14 +38,12 @@ impl<W: Word> ExpansionContext<'_, W> {
         // As long as nothing can happen at no node, the last group is left out.
         let (groups, uncovered) = match rows.only_at_nodes(vars) {
             Some(known) => (&all_groups[..all_groups.len() - 1], !known),
-            None => (all_groups, W::ZERO),
+            None => (all_groups, 0),
         };
         let Some(tables @ [_, ..]) = tables.get(..groups.len()) else { return at };
         'worlds: for (&world, &asleep) in chunk.worlds[at..until].iter().zip(&chunk.asleep[at..until]) {
             let (present, full) = layout.present_and_full(world);
-            if end.steps >= steps_max
-                || ((world ^ first) & layout.vars_mask) | (present & uncovered) != W::ZERO
-            {
+            if end.steps >= steps_max || ((world ^ first) & layout.vars_mask) | (present & uncovered) != 0 {
                 break;
             }
             if let (Some((reader, table)), Some(later)) = (large, chunk.worlds.get(at + ROWS_AHEAD)) {
@@ -54,7 +51,7 @@ impl<W: Word> ExpansionContext<'_, W> {
             }
             let (mut end_after, mut count) = (end, 0);
             let (number, active) = (chunk.first.wrapping_add(at as u32), present | layout.below_packets);
-            let (needed, asleep) = (present | W::bit(0), &masks(asleep)[..groups.len()]);
+            let (needed, asleep) = (present | (1 << 0), &masks(asleep)[..groups.len()]);
             let mut is_queued = inlined(
                 #[inline(always)]
                 |group: usize| {
@@ -62,11 +59,12 @@ impl<W: Word> ExpansionContext<'_, W> {
                         return false;
                     };
                     let outline = &outlines[row.outline as usize];
-                    if needed & !outline.plain_with != W::ZERO {
+                    if needed & !outline.plain_with != 0 {
                         return false;
                     }
                     let (enabled, bounds) = rows.enabled(outline, world, active);
-                    count += outline.self_loops + (present & outline.idles).ones() + enabled.ones();
+                    count +=
+                        outline.self_loops + (present & outline.idles).count_ones() + enabled.count_ones();
                     held_back |= bounds;
                     let enabled = enabled & !(asleep[group] & outline.may_sleep);
                     if rows.overflows(*row, outline, enabled, full) {
@@ -74,7 +72,7 @@ impl<W: Word> ExpansionContext<'_, W> {
                     }
                     let first = row.first;
                     prefetch(steps.as_ptr().wrapping_add(select_unpredictable(
-                        enabled == W::ZERO,
+                        enabled == 0,
                         0,
                         first as usize,
                     )));

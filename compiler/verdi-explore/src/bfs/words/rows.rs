@@ -10,7 +10,7 @@ pub(super) use outline::{Outline, rank_of_lowest};
 
 use super::sleep::{SleepId, SleepMasks, SleepSet, SleepSets};
 use crate::bfs::slow::SlowStep;
-use crate::bfs::word::Word;
+use crate::bfs::word::each_bit;
 use hashbrown::HashTable;
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
@@ -19,8 +19,8 @@ use verdi_machine::Firings;
 
 /// A step; see [`Delta::apply`].
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Delta<W> {
-    pub(super) add: W,
+pub(super) struct Delta {
+    pub(super) add: u64,
     /// The position of the [`Effect`] in [`Rows::effects`]; [`SLOW`] for a step on the slow path.
     pub(super) effect: u32,
     /// The choice; for a slow step, its position in [`Rows::slow`].
@@ -32,26 +32,26 @@ pub(super) const SLOW: u32 = u32::MAX;
 
 /// The masks of a step. Many steps share them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Effect<W> {
+pub(super) struct Effect {
     /// For a bag, the packets whose count goes up: the step overflows if one of these counts is full.
-    pub(super) guard: W,
+    pub(super) guard: u64,
     /// For a set, the packets that are removed.
-    pub(super) clear: W,
+    pub(super) clear: u64,
     /// For a set, the packets that are added.
-    pub(super) set: W,
+    pub(super) set: u64,
     /// If it is not 0, the step is enabled only if one of these bits is set.
-    pub(super) cond: W,
+    pub(super) cond: u64,
     /// The bound to which the condition belongs.
     pub(super) bound: u16,
     /// Given if the step commutes with those of other nodes.
-    pub(super) sleep_set: Option<SleepSet<W>>,
+    pub(super) sleep_set: Option<SleepSet>,
 }
 
-impl<W: Word> Delta<W> {
+impl Delta {
     /// The world after a step that is not slow.
     #[inline(always)]
-    pub(super) fn apply(&self, effect: &Effect<W>, world: W) -> W {
-        (world.plus(self.add) & !effect.clear) | effect.set
+    pub(super) fn apply(&self, effect: &Effect, world: u64) -> u64 {
+        (world.wrapping_add(self.add) & !effect.clear) | effect.set
     }
 }
 
@@ -67,51 +67,51 @@ pub(super) struct Row {
 
 /// A firing that a bound of 0 holds back in every world.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct HeldBack<W> {
+pub(super) struct HeldBack {
     pub(super) bound: u32,
     /// The packets that would drive it.
-    pub(super) packets: W,
+    pub(super) packets: u64,
     /// Whether it needs no packet.
     pub(super) always: bool,
 }
 
 /// Further steps of packets that drive more than one, and firings that are always held back.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ExtraSteps<W> {
-    pub(super) held_back: Vec<HeldBack<W>>,
+pub(super) struct ExtraSteps {
+    pub(super) held_back: Vec<HeldBack>,
     /// The packets that drive a further self-loop, once for each.
-    pub(super) idles: Vec<W>,
-    pub(super) steps: Vec<(W, Delta<W>)>,
+    pub(super) idles: Vec<u64>,
+    pub(super) steps: Vec<(u64, Delta)>,
 }
 
 /// The rows that a worker knows, for one layout.
 #[derive(Debug)]
-pub(super) struct Rows<W> {
+pub(super) struct Rows {
     /// The rows of groups, by variables, group and the joint state of its nodes.
     groups: Vec<Vec<Vec<Row>>>,
     /// The rows of nodes that share their group with others, by variables, node and state.
     members: Vec<Vec<Vec<Row>>>,
     /// The first one is that of rows that are not learned yet. It is not plain.
-    pub(super) outlines: Vec<Outline<W>>,
+    pub(super) outlines: Vec<Outline>,
     outline_ids: HashTable<u32>,
-    limits: IndexSet<Vec<Limit<W>>, FxBuildHasher>,
-    pub(super) steps: Vec<Delta<W>>,
+    limits: IndexSet<Vec<Limit>, FxBuildHasher>,
+    pub(super) steps: Vec<Delta>,
     /// The first element stands for no extra steps.
-    extra: Vec<ExtraSteps<W>>,
+    extra: Vec<ExtraSteps>,
     /// Each with the delta that it would be without events and open operations, if any.
-    pub(super) slow: Vec<(SlowStep, Option<Delta<W>>)>,
+    pub(super) slow: Vec<(SlowStep, Option<Delta>)>,
     /// Each with the id of its sleep set.
-    pub(super) effects: Vec<(Effect<W>, SleepId)>,
-    pub(super) sleep_masks: SleepMasks<W>,
-    effect_ids: FxHashMap<Effect<W>, u32>,
+    pub(super) effects: Vec<(Effect, SleepId)>,
+    pub(super) sleep_masks: SleepMasks,
+    effect_ids: FxHashMap<Effect, u32>,
     /// What packets drive, by variables and the lowest bit of the packet.
     drivers: Vec<Vec<Option<Arc<Firings>>>>,
     /// The packets that are known to drive nothing at a node in any state, by variables and node.
-    not_driving: Vec<Vec<W>>,
+    not_driving: Vec<Vec<u64>>,
     /// Variables and packets with which nothing can happen at no node. Many networks have no such steps at all.
-    only_at_nodes: Option<(u32, W)>,
+    only_at_nodes: Option<(u32, u64)>,
     pub(super) id_counts: IdCounts,
-    buffers: Buffers<W>,
+    buffers: Buffers,
 }
 
 /// For each sort of id, the largest one that a step led to, plus one.
@@ -123,7 +123,7 @@ pub(super) struct IdCounts {
     pub(super) packets: u32,
 }
 
-impl<W: Word> Rows<W> {
+impl Rows {
     pub(super) fn new(kinds: usize) -> Self {
         Self::with(IdCounts { states: vec![1; kinds], vars: 1, packets: 0 })
     }
@@ -156,7 +156,7 @@ impl<W: Word> Rows<W> {
 
     /// Packets with which nothing can happen at no node, if any are known.
     #[inline(always)]
-    pub(super) fn only_at_nodes(&self, vars: u32) -> Option<W> {
+    pub(super) fn only_at_nodes(&self, vars: u32) -> Option<u64> {
         self.only_at_nodes.filter(|(known_vars, _)| *known_vars == vars).map(|(_, known)| known)
     }
 
@@ -173,18 +173,18 @@ impl<W: Word> Rows<W> {
     }
 
     #[inline(always)]
-    pub(super) fn outline(&self, row: Row) -> &Outline<W> {
+    pub(super) fn outline(&self, row: Row) -> &Outline {
         &self.outlines[row.outline as usize]
     }
 
     /// The steps of a row that no packet drives, and those that packets drive.
     #[inline(always)]
-    pub(super) fn steps_of(&self, row: Row) -> (&[Delta<W>], &[Delta<W>]) {
+    pub(super) fn steps_of(&self, row: Row) -> (&[Delta], &[Delta]) {
         self.steps[row.first as usize..].split_at(self.outline(row).undriven as usize)
     }
 
     /// The extra steps of a row, which may not have any yet.
-    fn extra_of(&mut self, row: &mut Outline<W>) -> &mut ExtraSteps<W> {
+    fn extra_of(&mut self, row: &mut Outline) -> &mut ExtraSteps {
         if row.extra == 0 {
             row.extra = self.extra.len() as u32;
             self.extra.push(ExtraSteps::default());
@@ -193,10 +193,10 @@ impl<W: Word> Rows<W> {
     }
 
     /// Records that bounds hold back a firing that one of these packets drives; that no packet drives if there are none.
-    fn note_held_back(&mut self, row: &mut Outline<W>, bounds: &[u32], packets: W) {
+    fn note_held_back(&mut self, row: &mut Outline, bounds: &[u32], packets: u64) {
         let held = &mut self.extra_of(row).held_back;
         for bound in bounds {
-            let always = packets == W::ZERO;
+            let always = packets == 0;
             match held.iter_mut().find(|held| held.bound == *bound) {
                 Some(held) => (held.packets, held.always) = (held.packets | packets, held.always || always),
                 None => held.push(HeldBack { bound: *bound, packets, always }),
@@ -205,7 +205,7 @@ impl<W: Word> Rows<W> {
     }
 
     /// Notes in a row what one of its steps needs.
-    fn note_step(&self, row: &mut Outline<W>, delta: &Delta<W>) {
+    fn note_step(&self, row: &mut Outline, delta: &Delta) {
         match self.effects.get(delta.effect as usize) {
             Some((effect, _)) if u32::from(effect.bound) < u64::BITS => {
                 row.guards = row.guards | effect.guard;
@@ -215,20 +215,20 @@ impl<W: Word> Rows<W> {
         }
     }
 
-    fn effect(&mut self, effect: Effect<W>, sleep_sets: &SleepSets<W>) -> u32 {
+    fn effect(&mut self, effect: Effect, sleep_sets: &SleepSets) -> u32 {
         *self.effect_ids.entry(effect).or_insert_with(|| {
             self.effects.push((effect, effect.sleep_set.map(|set| sleep_sets.id(set)).unwrap_or_default()));
             self.effects.len() as u32 - 1
         })
     }
 
-    pub(super) fn extra(&self, at: u32) -> &ExtraSteps<W> {
+    pub(super) fn extra(&self, at: u32) -> &ExtraSteps {
         &self.extra[at as usize]
     }
 
     /// The driven steps of a row, each with its packet.
-    fn driven(&self, row: Row) -> impl Iterator<Item = (W, Delta<W>)> {
-        self.outline(row).drives.bits().zip(self.steps_of(row).1.iter().copied())
+    fn driven(&self, row: Row) -> impl Iterator<Item = (u64, Delta)> {
+        each_bit(self.outline(row).drives).zip(self.steps_of(row).1.iter().copied())
     }
 
     /// The bytes of the tables that have a row for each state.
@@ -239,13 +239,13 @@ impl<W: Word> Rows<W> {
 
     /// The approximate size in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        let bytes = self.outlines.capacity() * (size_of::<Outline<W>>() + 8)
-            + self.steps.capacity() * size_of::<Delta<W>>()
-            + self.effects.capacity() * 3 * size_of::<Effect<W>>()
-            + self.limits.len() * 4 * size_of::<Limit<W>>()
+        let bytes = self.outlines.capacity() * (size_of::<Outline>() + 8)
+            + self.steps.capacity() * size_of::<Delta>()
+            + self.effects.capacity() * 3 * size_of::<Effect>()
+            + self.limits.len() * 4 * size_of::<Limit>()
             + self.sleep_masks.bytes()
-            + self.extra.len() * size_of::<ExtraSteps<W>>()
-            + self.slow.len() * (2 * size_of::<SlowStep>() + size_of::<Option<Delta<W>>>());
+            + self.extra.len() * size_of::<ExtraSteps>()
+            + self.slow.len() * (2 * size_of::<SlowStep>() + size_of::<Option<Delta>>());
         self.index_bytes() + bytes as u64
     }
 }

@@ -13,7 +13,7 @@ use crate::bfs::prefetch::prefetch_to_write;
 use crate::bfs::recent_keys::RecentKeys;
 use crate::bfs::visited::Inserted;
 use crate::bfs::visited::LOOKUP_BATCH;
-use crate::bfs::word::{Key, Word, mix};
+use crate::bfs::word::mix;
 use crate::bfs::worker::{SharedState, WorkerState};
 use crate::recent_results::RecentResults;
 use std::sync::atomic::Ordering;
@@ -28,11 +28,11 @@ pub(super) struct Halted;
 
 /// A successor that is not looked up yet.
 #[derive(Clone, Copy, Debug)]
-struct Successor<W: Word> {
-    key: W::Key,
-    word: W,
+struct Successor {
+    key: u64,
+    word: u64,
     /// The bits in which it differs from its predecessor.
-    changed: W,
+    changed: u64,
     /// The number of the predecessor.
     parent: u32,
     choice: u32,
@@ -41,24 +41,24 @@ struct Successor<W: Word> {
 
 /// Where the successors that a worker finds go.
 #[derive(Debug)]
-pub(crate) struct Sink<W: Word> {
+pub(crate) struct Sink {
     pub(in crate::bfs) local: WorkerState,
-    pub(super) queued: QueuedSteps<W>,
-    pending: Vec<Successor<W>>,
-    recent: RecentKeys<W::Key>,
+    pub(super) queued: QueuedSteps,
+    pending: Vec<Successor>,
+    recent: RecentKeys,
     /// The trace after a step without events, by the bits that observers read.
-    pub(super) observed: RecentResults<W, u32>,
+    pub(super) observed: RecentResults<u64, u32>,
     /// What properties read of worlds in which nothing was found.
-    checked: RecentResults<W, ()>,
+    checked: RecentResults<u64, ()>,
     /// The new worlds, for the next level.
-    pub(in crate::bfs) new_worlds: Vec<Chunk<W>>,
+    pub(in crate::bfs) new_worlds: Vec<Chunk>,
     /// By lane: the position in `new_worlds` of the chunk that new worlds go to.
     open: Vec<usize>,
     /// The id that did not fit, if the worker stopped because of one.
     pub(super) overflow: Option<Overflow>,
 }
 
-impl<W: Word> Sink<W> {
+impl Sink {
     pub(super) fn new(shape: &Shape, records_parents: bool) -> Self {
         Self {
             local: WorkerState::new(shape, records_parents),
@@ -74,12 +74,12 @@ impl<W: Word> Sink<W> {
     }
 
     /// Moves the pending successors into another layout.
-    pub(super) fn repack(&mut self, repack: impl Fn(W) -> W) {
+    pub(super) fn repack(&mut self, repack: impl Fn(u64) -> u64) {
         self.recent.clear();
         (self.observed, self.checked) = Default::default();
         for successor in &mut self.pending {
             let (word, predecessor) = (repack(successor.word), repack(successor.word ^ successor.changed));
-            (successor.key, successor.word, successor.changed) = (word.mix(), word, word ^ predecessor);
+            (successor.key, successor.word, successor.changed) = (mix(word), word, word ^ predecessor);
         }
     }
 
@@ -101,8 +101,8 @@ impl<W: Word> Sink<W> {
 
     /// The chunk that the next worlds of a lane go to, which has room for one at least. `number` is that of the next world.
     #[inline(always)]
-    fn open_chunk(&mut self, shared: &SharedState, lane: usize, number: u32) -> &mut Chunk<W> {
-        let is_open = |chunk: &Chunk<W>| chunk.worlds.len() < chunk.worlds.capacity() && chunk.lane == lane;
+    fn open_chunk(&mut self, shared: &SharedState, lane: usize, number: u32) -> &mut Chunk {
+        let is_open = |chunk: &Chunk| chunk.worlds.len() < chunk.worlds.capacity() && chunk.lane == lane;
         if !self.open.get(lane).and_then(|at| self.new_worlds.get(*at)).is_some_and(is_open) {
             self.begin_chunk(shared, lane, number);
         }
@@ -119,10 +119,10 @@ impl<W: Word> Sink<W> {
     }
 }
 
-impl<W: Word> ExpansionContext<'_, W> {
+impl ExpansionContext<'_> {
     /// Adds the initial world.
-    pub(super) fn insert_initial(&self, sink: &mut Sink<W>, word: W) {
-        if self.slots.insert(word.mix()) == Inserted::New {
+    pub(super) fn insert_initial(&self, sink: &mut Sink, word: u64) {
+        if self.slots.insert(mix(word)) == Inserted::New {
             let number = sink.local.add_world(0, 0);
             let chunk = sink.open_chunk(self.shared, 0, number);
             chunk.worlds.push(word);
@@ -136,13 +136,13 @@ impl<W: Word> ExpansionContext<'_, W> {
     #[inline(always)]
     pub(super) fn push_successor(
         &self,
-        sink: &mut Sink<W>,
-        predecessor: W,
-        word: W,
+        sink: &mut Sink,
+        predecessor: u64,
+        word: u64,
         (choice, asleep): (u32, SleepId),
     ) {
         if word != predecessor {
-            let (key, len) = (word.mix(), sink.pending.len());
+            let (key, len) = (mix(word), sink.pending.len());
             let is_new = sink.recent.slots(1).insert(key);
             self.slots.prefetch_if(is_new, key);
             sink.pending.push(Successor {
@@ -158,16 +158,10 @@ impl<W: Word> ExpansionContext<'_, W> {
     }
 
     /// Adds the successors by all queued steps to the pending ones, except for those that are known.
-    pub(super) fn take_queued(&self, rows: &Rows<W>, sink: &mut Sink<W>) {
+    pub(super) fn take_queued(&self, rows: &Rows, sink: &mut Sink) {
         let (before, count) = (sink.pending.len(), sink.queued.len());
-        let unused = Successor {
-            key: W::Key::from_words([0, 0]),
-            word: W::ZERO,
-            changed: W::ZERO,
-            parent: 0,
-            choice: 0,
-            asleep: SleepId::default(),
-        };
+        let unused =
+            Successor { key: 0, word: 0, changed: 0, parent: 0, choice: 0, asleep: SleepId::default() };
         sink.pending.resize(before + count, unused);
         let (pending, mut recent, queued) =
             (sink.pending.as_mut_slice(), sink.recent.slots(count), &mut sink.queued);
@@ -180,7 +174,7 @@ impl<W: Word> ExpansionContext<'_, W> {
                     let delta = &steps[step];
                     let (effect, asleep) = &effects[delta.effect as usize];
                     let word = delta.apply(effect, row.world);
-                    let key = word.mix();
+                    let key = mix(word);
                     let is_new = recent.insert(key) & (word != row.world);
                     slots.prefetch_if(is_new, key);
                     pending[len] = Successor {
@@ -201,7 +195,7 @@ impl<W: Word> ExpansionContext<'_, W> {
 
     /// Looks up all pending successors. If the table is full, the others stay pending.
     #[inline(never)]
-    pub(super) fn insert_pending(&self, sink: &mut Sink<W>) -> Result<(), Halted> {
+    pub(super) fn insert_pending(&self, sink: &mut Sink) -> Result<(), Halted> {
         let mut pending = std::mem::take(&mut sink.pending);
         let new = self.slots.retain_new(&mut pending, |successor| successor.key);
         self.add_successors(sink, &pending[..new]);
@@ -215,14 +209,14 @@ impl<W: Word> ExpansionContext<'_, W> {
     }
 
     /// Adds new worlds, and evaluates the properties that their steps may have changed.
-    fn add_successors(&self, sink: &mut Sink<W>, new: &[Successor<W>]) {
+    fn add_successors(&self, sink: &mut Sink, new: &[Successor]) {
         let number = sink.local.add_worlds(new.iter().map(|successor| (successor.parent, successor.choice)));
         self.push_worlds(sink, new, &number);
         for (at, &Successor { word, changed, .. }) in new.iter().enumerate() {
             let read = word & self.reads_any;
-            if !sink.checked.contains(read) && changed & self.reads_any != W::ZERO {
+            if !sink.checked.contains(read) && changed & self.reads_any != 0 {
                 let view = PackedView { context: self, word };
-                let same = |predicate: usize| changed & self.reads[predicate] == W::ZERO;
+                let same = |predicate: usize| changed & self.reads[predicate] == 0;
                 if !sink.local.check_world(self.shared, self.memo.model, &view, number(at), same) {
                     sink.checked.insert(read, ());
                 }
@@ -232,7 +226,7 @@ impl<W: Word> ExpansionContext<'_, W> {
 
     /// Adds new worlds to the chunks of the next level. `number` gives the number of each.
     #[inline(always)]
-    fn push_worlds(&self, sink: &mut Sink<W>, new: &[Successor<W>], number: impl Fn(usize) -> u32) {
+    fn push_worlds(&self, sink: &mut Sink, new: &[Successor], number: impl Fn(usize) -> u32) {
         match self.layout.large.first() {
             // Worlds with the same state of a node that has many go to the same worker, because it has to learn the steps from there.
             Some(group) if self.shared.workers > 1 && sink.local.parents.is_none() => {

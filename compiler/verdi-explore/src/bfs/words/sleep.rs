@@ -14,18 +14,17 @@
 //! Two plain steps of different nodes commute if neither changes the variables or takes packets out of a set, and `a` neither sends nor
 //! needs the packet that drives `b`. All of this assumes that `b(p)` is expanded, so nothing sleeps if there is a constraint.
 
-use crate::bfs::word::Word;
 use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 use std::sync::{Mutex, PoisonError};
 
 /// The steps that sleep after a step, as bits of [`Outline::steps`](super::rows::Outline::steps).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct SleepSet<W> {
+pub(super) struct SleepSet {
     /// The group of the step. Nothing sleeps in later ones.
     pub(super) group: u32,
-    pub(super) in_earlier_groups: W,
-    pub(super) in_group: W,
+    pub(super) in_earlier_groups: u64,
+    pub(super) in_group: u64,
 }
 
 /// The id of a [`SleepSet`], which is the same for all workers. The default is that of the empty one.
@@ -34,14 +33,14 @@ pub(super) struct SleepId(u32);
 
 /// The sleep sets of a layout.
 #[derive(Debug, Default)]
-pub(super) struct SleepSets<W> {
+pub(super) struct SleepSets {
     /// The ids up to this one belong to earlier layouts, and stand for the empty set.
     outdated: u32,
-    sets: Mutex<IndexSet<SleepSet<W>, FxBuildHasher>>,
+    sets: Mutex<IndexSet<SleepSet, FxBuildHasher>>,
 }
 
-impl<W: Word> SleepSets<W> {
-    pub(super) fn id(&self, set: SleepSet<W>) -> SleepId {
+impl SleepSets {
+    pub(super) fn id(&self, set: SleepSet) -> SleepId {
         let mut sets = self.sets.lock().unwrap_or_else(PoisonError::into_inner);
         SleepId(self.outdated + 1 + sets.insert_full(set).0 as u32)
     }
@@ -55,33 +54,33 @@ impl<W: Word> SleepSets<W> {
 
 /// A worker's copy of the sleep sets: for the empty one and for each other, the steps that sleep in each group.
 #[derive(Debug, Default)]
-pub(super) struct SleepMasks<W> {
+pub(super) struct SleepMasks {
     outdated: u32,
-    masks: Vec<W>,
+    masks: Vec<u64>,
 }
 
-impl<W: Word> SleepMasks<W> {
+impl SleepMasks {
     /// Copies the sets that were added since the last call.
-    pub(super) fn update(&mut self, from: &SleepSets<W>, groups: usize) {
+    pub(super) fn update(&mut self, from: &SleepSets, groups: usize) {
         self.outdated = from.outdated;
-        self.masks.resize(self.masks.len().max(groups), W::ZERO);
+        self.masks.resize(self.masks.len().max(groups), 0);
         let sets = from.sets.lock().unwrap_or_else(PoisonError::into_inner);
         for set in &sets[self.masks.len() / groups - 1..] {
             let end = self.masks.len() + groups;
             self.masks.extend(std::iter::repeat_n(set.in_earlier_groups, set.group as usize));
             self.masks.push(set.in_group);
-            self.masks.resize(end, W::ZERO);
+            self.masks.resize(end, 0);
         }
     }
 
     /// For an id, the steps that sleep in each group. Those of other ids follow.
     #[inline(always)]
-    pub(super) fn view<'m>(&'m self, groups: usize) -> impl Fn(SleepId) -> &'m [W] {
+    pub(super) fn view<'m>(&'m self, groups: usize) -> impl Fn(SleepId) -> &'m [u64] {
         let (masks, outdated) = (self.masks.as_slice(), self.outdated);
         move |id| &masks[id.0.saturating_sub(outdated) as usize * groups..]
     }
 
     pub(super) fn bytes(&self) -> usize {
-        self.masks.capacity() * size_of::<W>()
+        self.masks.capacity() * size_of::<u64>()
     }
 }

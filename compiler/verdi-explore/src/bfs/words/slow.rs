@@ -7,7 +7,6 @@ use super::sink::{Halted, Sink};
 use super::sleep::SleepId;
 use crate::bfs::overflow::Overflow;
 use crate::bfs::slow::{SlowPath, SlowStep};
-use crate::bfs::word::Word;
 use crate::bfs::worker::{SharedState, WorkerState};
 use crate::cache::WorldView;
 use std::convert::Infallible;
@@ -15,10 +14,10 @@ use std::slice::from_ref;
 use verdi_core::PacketStore;
 use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, PacketOp, Shape, Update};
 
-impl<W: Word> SlowPath for ExpansionContext<'_, W> {
-    type Current<'r> = CurrentWorld<W>;
-    type Successor = W;
-    type Sink = Sink<W>;
+impl SlowPath for ExpansionContext<'_> {
+    type Current<'r> = CurrentWorld;
+    type Successor = u64;
+    type Sink = Sink;
     type Halt = Halted;
 
     fn model(&self) -> &dyn IndexedModel {
@@ -33,11 +32,11 @@ impl<W: Word> SlowPath for ExpansionContext<'_, W> {
         self.shared
     }
 
-    fn local(sink: &mut Sink<W>) -> &mut WorkerState {
+    fn local(sink: &mut Sink) -> &mut WorkerState {
         &mut sink.local
     }
 
-    fn skips_successors(current: CurrentWorld<W>) -> bool {
+    fn skips_successors(current: CurrentWorld) -> bool {
         current.skips_successors
     }
 
@@ -45,44 +44,44 @@ impl<W: Word> SlowPath for ExpansionContext<'_, W> {
         PackedView { context: self, word: current.word }
     }
 
-    fn remaining(&self, current: CurrentWorld<W>, counter: u32) -> u32 {
+    fn remaining(&self, current: CurrentWorld, counter: u32) -> u32 {
         self.layout.remaining[counter as usize].get(current.word)
     }
 
     fn after(
         &self,
-        sink: &mut Sink<W>,
-        current: CurrentWorld<W>,
+        sink: &mut Sink,
+        current: CurrentWorld,
         firing: &Firing,
         update: &Update,
-    ) -> Result<W, Halted> {
+    ) -> Result<u64, Halted> {
         self.apply(sink, current.word, firing, update).map_err(|overflow| sink.halt_for(overflow))
     }
 
-    fn encode(&self, sink: &mut Sink<W>, world: &IndexedWorld) -> Result<W, Halted> {
+    fn encode(&self, sink: &mut Sink, world: &IndexedWorld) -> Result<u64, Halted> {
         self.pack(world).map_err(|overflow| sink.halt_for(overflow))
     }
 
-    fn packet_count(&self, word: &W) -> u64 {
+    fn packet_count(&self, word: &u64) -> u64 {
         match self.shape.packets {
             PacketStore::Fifo => self.unpack(*word).packets.len() as u64,
             PacketStore::Bag | PacketStore::Set => self.layout.packet_count(*word),
         }
     }
 
-    fn push(&self, sink: &mut Sink<W>, current: CurrentWorld<W>, word: W, choice: u32) {
+    fn push(&self, sink: &mut Sink, current: CurrentWorld, word: u64, choice: u32) {
         self.push_successor(sink, current.word, word, (choice, SleepId::default()));
     }
 }
 
-impl<W: Word> ExpansionContext<'_, W> {
+impl ExpansionContext<'_> {
     /// Takes the step at a position of [`Rows::slow`].
     #[inline(never)]
     pub(super) fn take_slow_step(
         &self,
-        rows: &Rows<W>,
-        sink: &mut Sink<W>,
-        current: CurrentWorld<W>,
+        rows: &Rows,
+        sink: &mut Sink,
+        current: CurrentWorld,
         at: u32,
     ) -> Result<(), Halted> {
         let (step, unobserved) = &rows.slow[at as usize];
@@ -97,7 +96,7 @@ impl<W: Word> ExpansionContext<'_, W> {
     }
 
     /// A world after a firing.
-    fn apply(&self, sink: &mut Sink<W>, word: W, firing: &Firing, update: &Update) -> Result<W, Overflow> {
+    fn apply(&self, sink: &mut Sink, word: u64, firing: &Firing, update: &Update) -> Result<u64, Overflow> {
         let mut after = word;
         for (_, counter) in &firing.counters {
             let field = self.layout.remaining[*counter as usize];
@@ -126,7 +125,7 @@ impl<W: Word> ExpansionContext<'_, W> {
         Ok(after)
     }
 
-    fn move_packet(&self, sink: &mut Sink<W>, word: W, op: PacketOp) -> Result<W, Overflow> {
+    fn move_packet(&self, sink: &mut Sink, word: u64, op: PacketOp) -> Result<u64, Overflow> {
         let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = op;
         if self.shape.packets == PacketStore::Fifo {
             let queue = sink.local.queues.queue_of(self.queues, self.memo.model, op);
@@ -149,8 +148,8 @@ impl<W: Word> ExpansionContext<'_, W> {
     /// Takes the steps that packets in queues drive.
     pub(super) fn take_queue_steps(
         &self,
-        worker: &mut Worker<W>,
-        current: CurrentWorld<W>,
+        worker: &mut Worker,
+        current: CurrentWorld,
         vars: u32,
     ) -> Result<(), Halted> {
         let Worker { rows, sink, driven, driven_steps, .. } = worker;
@@ -196,7 +195,7 @@ impl<W: Word> ExpansionContext<'_, W> {
 
     /// Adds the steps of such a firing, and returns where they are in [`Rows::slow`].
     #[cold]
-    fn learn_driven(&self, rows: &mut Rows<W>, firing: &Firing, state: u32) -> (u32, u32) {
+    fn learn_driven(&self, rows: &mut Rows, firing: &Firing, state: u32) -> (u32, u32) {
         let from = rows.slow.len() as u32;
         let Ok(()) =
             self.memo.steps(from_ref(firing), state, self.shared.skips_successors, |firing, step| {

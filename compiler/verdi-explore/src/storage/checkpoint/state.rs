@@ -59,18 +59,17 @@ impl<C> RestoredSearch<C> {
     }
 }
 
-/// Reads what [`SearchState::save`] wrote after the ids.
-pub(crate) fn restore<S: StateSpace>(
-    space: &mut S,
+/// Reads what [`SearchState::save`] wrote between the ids and the space.
+pub(crate) fn restore<C>(
     shape: &Shape,
     from: &mut WordReader,
-) -> Result<RestoredSearch<S::Chunk>, CheckpointError> {
+    chunk: impl Fn(&mut WordReader) -> Result<C, CheckpointError>,
+) -> Result<RestoredSearch<C>, CheckpointError> {
     let elapsed = Duration::from_micros(from.word()?);
     let (levels, visited) = (from.word()?, from.word()?);
     let tally = load_tally(shape, from)?;
-    let mut chunks = || (0..from.count(1)?).map(|_| S::Chunk::load(from)).collect::<Result<Vec<_>, _>>();
+    let mut chunks = || (0..from.count(1)?).map(|_| chunk(from)).collect::<Result<Vec<_>, _>>();
     let (level, next) = (chunks()?, chunks()?);
-    space.load(visited, from)?;
     Ok(RestoredSearch { elapsed, levels, visited, tally, level, next })
 }
 

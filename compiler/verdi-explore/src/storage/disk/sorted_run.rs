@@ -3,7 +3,6 @@
 
 use super::folder::{DiskFolder, TempFile};
 use crate::StopReason;
-use crate::bfs::word::Key;
 use crate::storage::checkpoint::Checksum;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -16,19 +15,19 @@ const BLOCK_BYTES: usize = (BLOCK_WORDS + 1) * 8;
 
 /// Writes a run. Keys have to come in ascending order.
 #[derive(Debug)]
-pub(super) struct Writer<K> {
+pub(super) struct Writer {
     file: File,
     temp_file: TempFile,
     bytes: Vec<u8>,
     checksum: Checksum,
-    first_keys: Vec<K>,
+    first_keys: Vec<u64>,
     keys: u64,
     /// The number of keys in the current block.
     block_len: usize,
-    last: Option<K>,
+    last: Option<u64>,
 }
 
-impl<K: Key> Writer<K> {
+impl Writer {
     pub(super) fn new(folder: &DiskFolder) -> io::Result<Self> {
         let (file, temp_file) = folder.create("run")?;
         let bytes = Vec::with_capacity(BLOCK_BYTES);
@@ -45,7 +44,7 @@ impl<K: Key> Writer<K> {
     }
 
     /// Adds a key that is not less than the one before. An equal one is ignored.
-    pub(super) fn push(&mut self, key: K) -> io::Result<()> {
+    pub(super) fn push(&mut self, key: u64) -> io::Result<()> {
         debug_assert!(self.last.is_none_or(|last| last <= key), "keys come in order");
         if self.last.replace(key) == Some(key) {
             return Ok(());
@@ -54,13 +53,11 @@ impl<K: Key> Writer<K> {
             self.checksum = Checksum::new(self.first_keys.len() as u64);
             self.first_keys.push(key);
         }
-        for word in &key.words()[..K::WORDS] {
-            self.checksum.word(*word);
-            self.bytes.extend(word.to_le_bytes());
-        }
+        self.checksum.word(key);
+        self.bytes.extend(key.to_le_bytes());
         self.block_len += 1;
         self.keys += 1;
-        if self.block_len == BLOCK_WORDS / K::WORDS { self.flush() } else { Ok(()) }
+        if self.block_len == BLOCK_WORDS { self.flush() } else { Ok(()) }
     }
 
     fn flush(&mut self) -> io::Result<()> {
@@ -79,7 +76,7 @@ impl<K: Key> Writer<K> {
         self.file = file;
     }
 
-    pub(super) fn close(mut self) -> io::Result<Run<K>> {
+    pub(super) fn close(mut self) -> io::Result<Run> {
         self.flush()?;
         let Self { file, temp_file, first_keys, keys, .. } = self;
         Ok(Run { file, first_keys, keys, _temp_file: temp_file })
@@ -88,16 +85,16 @@ impl<K: Key> Writer<K> {
 
 /// Distinct keys in ascending order.
 #[derive(Debug)]
-pub(super) struct Run<K> {
+pub(super) struct Run {
     file: File,
     /// The first key of each block.
-    first_keys: Vec<K>,
+    first_keys: Vec<u64>,
     pub(super) keys: u64,
     _temp_file: TempFile,
 }
 
-impl<K: Key> Run<K> {
-    pub(super) fn reader(&self) -> Reader<'_, K> {
+impl Run {
+    pub(super) fn reader(&self) -> Reader<'_> {
         Reader { run: self, next: 0, keys: Vec::new(), at: 0, bytes: Vec::new() }
     }
 
@@ -109,19 +106,19 @@ impl<K: Key> Run<K> {
 
 /// Reads a run from the beginning.
 #[derive(Debug)]
-pub(super) struct Reader<'r, K> {
-    run: &'r Run<K>,
+pub(super) struct Reader<'r> {
+    run: &'r Run,
     /// The block after the current one.
     next: usize,
-    keys: Vec<K>,
+    keys: Vec<u64>,
     at: usize,
     bytes: Vec<u8>,
 }
 
-impl<K: Key> Reader<'_, K> {
+impl Reader<'_> {
     /// Whether the run contains a key, which must be greater than the one in the call before. Blocks in
     /// between are skipped.
-    pub(super) fn contains(&mut self, key: K) -> Result<bool, StopReason> {
+    pub(super) fn contains(&mut self, key: u64) -> Result<bool, StopReason> {
         let first_keys = &self.run.first_keys[self.next..];
         if first_keys.first().is_some_and(|first| *first <= key) {
             self.next += first_keys.partition_point(|first| *first <= key) - 1;
@@ -132,7 +129,7 @@ impl<K: Key> Reader<'_, K> {
     }
 
     /// The next key.
-    pub(super) fn next(&mut self) -> Result<Option<K>, StopReason> {
+    pub(super) fn next(&mut self) -> Result<Option<u64>, StopReason> {
         if self.at == self.keys.len() {
             if self.next == self.run.first_keys.len() {
                 return Ok(None);
@@ -149,26 +146,22 @@ impl<K: Key> Reader<'_, K> {
     }
 
     fn read(&mut self) -> Result<(), StopReason> {
-        let keys_per_block = BLOCK_WORDS / K::WORDS;
-        let before = (self.next * keys_per_block) as u64;
-        let keys = (self.run.keys - before).min(keys_per_block as u64) as usize;
-        self.bytes.resize((keys * K::WORDS + 1) * 8, 0);
+        let before = (self.next * BLOCK_WORDS) as u64;
+        let keys = (self.run.keys - before).min(BLOCK_WORDS as u64) as usize;
+        self.bytes.resize((keys + 1) * 8, 0);
         let mut file = &self.run.file;
         file.seek(SeekFrom::Start((self.next * BLOCK_BYTES) as u64))?;
         file.read_exact(&mut self.bytes)?;
         let mut checksum = Checksum::new(self.next as u64);
         let (words, _) = self.bytes.as_chunks::<8>();
-        let words: Vec<u64> = words.iter().map(|word| u64::from_le_bytes(*word)).collect();
-        let (last, words) = words.split_last().ok_or(StopReason::Disk(io::ErrorKind::InvalidData))?;
-        words.iter().for_each(|word| checksum.word(*word));
-        if checksum.get() != *last {
+        self.keys.clear();
+        self.keys.extend(words.iter().map(|word| u64::from_le_bytes(*word)));
+        let last = self.keys.pop();
+        self.keys.iter().for_each(|key| checksum.word(*key));
+        if last != Some(checksum.get()) {
+            self.keys.clear();
             return Err(StopReason::Disk(io::ErrorKind::InvalidData));
         }
-        self.keys.clear();
-        self.keys.extend(words.chunks_exact(K::WORDS).map(|words| {
-            let second = words.get(1).copied().unwrap_or(0);
-            K::from_words([words[0], second])
-        }));
         (self.next, self.at) = (self.next + 1, 0);
         Ok(())
     }

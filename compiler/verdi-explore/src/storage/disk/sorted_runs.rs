@@ -8,7 +8,6 @@
 use super::folder::DiskFolder;
 use super::sorted_run::{Reader, Run, Writer};
 use crate::StopReason;
-use crate::bfs::word::Key;
 use std::sync::Arc;
 
 /// More runs than this are merged into one.
@@ -18,12 +17,12 @@ const RUNS: usize = 8;
 pub(crate) type Poll<'a> = &'a mut dyn FnMut() -> Result<(), StopReason>;
 
 #[derive(Debug)]
-pub(super) struct Runs<K> {
+pub(super) struct Runs {
     folder: Arc<DiskFolder>,
-    runs: Vec<Run<K>>,
+    runs: Vec<Run>,
 }
 
-impl<K: Key> Runs<K> {
+impl Runs {
     pub(super) fn new(folder: Arc<DiskFolder>) -> Self {
         Self { folder, runs: Vec::new() }
     }
@@ -32,12 +31,12 @@ impl<K: Key> Runs<K> {
         self.runs.is_empty()
     }
 
-    pub(super) fn writer(&self) -> Result<Writer<K>, StopReason> {
+    pub(super) fn writer(&self) -> Result<Writer, StopReason> {
         Ok(Writer::new(&self.folder)?)
     }
 
     /// Adds a run.
-    pub(super) fn add(&mut self, writer: Writer<K>, poll: Poll<'_>) -> Result<(), StopReason> {
+    pub(super) fn add(&mut self, writer: Writer, poll: Poll<'_>) -> Result<(), StopReason> {
         let run = writer.close()?;
         if run.keys > 0 {
             self.runs.push(run);
@@ -49,7 +48,7 @@ impl<K: Key> Runs<K> {
     /// order of keys.
     pub(super) fn mark_known(
         &self,
-        keys: &[(K, u32)],
+        keys: &[(u64, u32)],
         known: &mut [bool],
         poll: Poll<'_>,
     ) -> Result<(), StopReason> {
@@ -68,12 +67,12 @@ impl<K: Key> Runs<K> {
     /// Merges all runs into one.
     fn merge(&mut self, poll: Poll<'_>) -> Result<(), StopReason> {
         let mut merged = Writer::new(&self.folder)?;
-        let mut readers: Vec<Reader<'_, K>> = self.runs.iter().map(Run::reader).collect();
+        let mut readers: Vec<Reader<'_>> = self.runs.iter().map(Run::reader).collect();
         let mut heads = Vec::new();
         for reader in &mut readers {
             heads.push(reader.next()?);
         }
-        let smallest = |heads: &[Option<K>]| {
+        let smallest = |heads: &[Option<u64>]| {
             let candidates = heads.iter().enumerate().filter_map(|(at, head)| Some(((*head)?, at)));
             candidates.min()
         };
@@ -89,12 +88,12 @@ impl<K: Key> Runs<K> {
     }
 
     /// The same runs with other keys, of which `at_once` are in memory at a time.
-    pub(super) fn convert<L: Key>(
+    pub(super) fn convert(
         self,
-        convert: impl Fn(K) -> L,
+        convert: impl Fn(u64) -> u64,
         at_once: usize,
         poll: Poll<'_>,
-    ) -> Result<Runs<L>, StopReason> {
+    ) -> Result<Self, StopReason> {
         let mut converted = Runs::new(self.folder);
         let mut keys = Vec::new();
         for run in self.runs {
@@ -122,7 +121,7 @@ impl<K: Key> Runs<K> {
     }
 }
 
-fn sorted<K: Key>(folder: &DiskFolder, keys: &mut Vec<K>) -> Result<Run<K>, StopReason> {
+fn sorted(folder: &DiskFolder, keys: &mut Vec<u64>) -> Result<Run, StopReason> {
     keys.sort_unstable();
     let mut writer = Writer::new(folder)?;
     keys.drain(..).try_for_each(|key| writer.push(key))?;

@@ -204,7 +204,7 @@ impl<S: StateSpace> Levels<'_, '_, S> {
         for frontier in [&mut disk.level, &mut disk.next, &mut disk.candidates] {
             *frontier = std::mem::take(frontier).convert(chunk, max, &disk.folder)?;
         }
-        let at_once = (max / size_of::<S::Key>() as u64).max(VISITED_MIN) as usize;
+        let at_once = (max / size_of::<u64>() as u64).max(VISITED_MIN) as usize;
         let runs = std::mem::replace(&mut disk.runs, Runs::new(Arc::clone(&disk.folder)));
         disk.runs = runs.convert(|key| S::repack_key(repacking, key), at_once, &mut poll)?;
         Ok(())

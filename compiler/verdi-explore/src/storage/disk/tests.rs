@@ -4,7 +4,7 @@ use super::sorted_runs::Runs;
 use super::{FolderError, ParentLog};
 use crate::StopReason;
 use crate::bfs::visited::{Inserted, VisitedSet};
-use crate::bfs::word::{Key, Word};
+use crate::bfs::word::{mix, unmix};
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::{ErrorKind, Seek, SeekFrom, Write};
@@ -24,11 +24,11 @@ fn folder(name: &str) -> (Arc<DiskFolder>, PathBuf) {
 }
 
 /// The keys of every `step`th number below a bound.
-fn keys<W: Word>(step: usize, max: u32) -> BTreeSet<W::Key> {
-    (0..max).step_by(step).map(|n| W::from_u32(n).mix()).collect()
+fn keys(step: usize, max: u32) -> BTreeSet<u64> {
+    (0..max).step_by(step).map(|n| mix(u64::from(n))).collect()
 }
 
-fn written<K: Key>(folder: &DiskFolder, keys: impl IntoIterator<Item = K>) -> Run<K> {
+fn written(folder: &DiskFolder, keys: impl IntoIterator<Item = u64>) -> Run {
     let mut writer = Writer::new(folder).unwrap();
     keys.into_iter().for_each(|key| writer.push(key).unwrap());
     writer.close().unwrap()
@@ -38,19 +38,19 @@ fn proceed() -> Result<(), StopReason> {
     Ok(())
 }
 
-fn reads_back<W: Word>(folder: &DiskFolder) {
+fn reads_back(folder: &DiskFolder) {
     for max in [0, 1, 2048, 4096, 4097, 50_000] {
-        let stored = keys::<W>(1, max);
+        let stored = keys(1, max);
         // A repeated key is stored once.
         let run = written(folder, stored.iter().flat_map(|key| [*key, *key]));
         assert_eq!(run.keys, stored.len() as u64);
         let mut reader = run.reader();
-        let read: Vec<W::Key> = std::iter::from_fn(|| reader.next().unwrap()).collect();
+        let read: Vec<u64> = std::iter::from_fn(|| reader.next().unwrap()).collect();
         assert!(read.iter().eq(&stored), "{max}");
         // Few or many keys are looked up, stored or not.
         for step in [1, 7, 5000] {
             let mut reader = run.reader();
-            for key in keys::<W>(step, 2 * max + 10) {
+            for key in keys(step, 2 * max + 10) {
                 assert_eq!(reader.contains(key).unwrap(), stored.contains(&key));
             }
         }
@@ -60,8 +60,7 @@ fn reads_back<W: Word>(folder: &DiskFolder) {
 #[test]
 fn a_run_contains_what_was_written() {
     let (folder, path) = folder("run");
-    reads_back::<u64>(&folder);
-    reads_back::<u128>(&folder);
+    reads_back(&folder);
     assert_eq!(fs::read_dir(&path).unwrap().count(), 0, "files go with their runs");
     fs::remove_dir(path).unwrap();
 }
@@ -69,7 +68,7 @@ fn a_run_contains_what_was_written() {
 #[test]
 fn a_damaged_run_is_rejected() {
     let (folder, path) = folder("changed");
-    let stored = keys::<u64>(1, 20_000);
+    let stored = keys(1, 20_000);
     for at in [0, 5, 4096 * 8 + 3, 100_000] {
         let run = written(&folder, stored.iter().copied());
         run.file().seek(SeekFrom::Start(at)).unwrap();
@@ -86,7 +85,7 @@ fn a_damaged_run_is_rejected() {
     fs::remove_dir(path).unwrap();
 }
 
-fn table_of<K: Key>(keys: &BTreeSet<K>) -> VisitedSet<K> {
+fn table_of(keys: &BTreeSet<u64>) -> VisitedSet {
     let table = VisitedSet::new(1 << 12, 8 << 20).unwrap();
     assert!(keys.iter().all(|key| table.insert(*key) == Inserted::New));
     table
@@ -94,8 +93,8 @@ fn table_of<K: Key>(keys: &BTreeSet<K>) -> VisitedSet<K> {
 
 #[test]
 fn a_table_drains_in_key_order() {
-    let mut stored: BTreeSet<[u64; 2]> = keys::<u128>(1, 3500);
-    stored.extend([[0, 0], [0, 9], [9, 0], [u64::MAX, 0], [u64::MAX, u64::MAX], [u64::MAX, 7]]);
+    let mut stored = keys(1, 3500);
+    stored.extend([0, 9, u64::MAX - 1, u64::MAX]);
     let mut table = table_of(&stored);
     let mut drained = Vec::new();
     let take = |key| {
@@ -109,11 +108,11 @@ fn a_table_drains_in_key_order() {
 }
 
 /// Runs of numbers by their remainder.
-fn runs(folder: &Arc<DiskFolder>, remainders: u32, each: u32) -> Runs<u64> {
+fn runs(folder: &Arc<DiskFolder>, remainders: u32, each: u32) -> Runs {
     let mut runs = Runs::new(Arc::clone(folder));
     for remainder in 0..remainders {
         let mut writer = runs.writer().unwrap();
-        let stored: BTreeSet<u64> = (0..each).map(|n| u64::from(n * 20 + remainder).mix()).collect();
+        let stored: BTreeSet<u64> = (0..each).map(|n| mix(u64::from(n * 20 + remainder))).collect();
         stored.iter().for_each(|key| writer.push(*key).unwrap());
         runs.add(writer, &mut proceed).unwrap();
     }
@@ -121,7 +120,7 @@ fn runs(folder: &Arc<DiskFolder>, remainders: u32, each: u32) -> Runs<u64> {
 }
 
 /// The numbers below a bound that are in no run.
-fn unknown(runs: &Runs<u64>, max: u32, key: impl Fn(u64) -> u64) -> Vec<u32> {
+fn unknown(runs: &Runs, max: u32, key: impl Fn(u64) -> u64) -> Vec<u32> {
     let mut queries: Vec<(u64, u32)> = (0..max).map(|n| (key(u64::from(n)), n)).collect();
     queries.sort_unstable();
     let mut known = vec![false; max as usize];
@@ -137,7 +136,7 @@ fn merged_runs_still_contain_every_key() {
         let files = fs::read_dir(&path).unwrap().count();
         assert!((1..=8).contains(&files), "{files} files of {remainders} runs");
         let expected: Vec<u32> = (0..60_000).filter(|n| n % 20 >= remainders).collect();
-        assert_eq!(unknown(&runs, 60_000, |n| n.mix()), expected);
+        assert_eq!(unknown(&runs, 60_000, |n| mix(n)), expected);
     }
     fs::remove_dir(path).unwrap();
 }
@@ -147,9 +146,9 @@ fn runs_can_be_repacked() {
     let (folder, path) = folder("form");
     let runs = runs(&folder, 7, 3000);
     // As if every field were a bit wider, in pieces so small that there are many.
-    let runs = runs.convert(|key| (u64::unmix(key) << 1).mix(), 100, &mut proceed).unwrap();
+    let runs = runs.convert(|key| mix(unmix(key) << 1), 100, &mut proceed).unwrap();
     let expected: Vec<u32> = (0..60_000).filter(|n| n % 20 >= 7).collect();
-    assert_eq!(unknown(&runs, 60_000, |n| (n << 1).mix()), expected);
+    assert_eq!(unknown(&runs, 60_000, |n| mix(n << 1)), expected);
     assert!(fs::read_dir(&path).unwrap().count() <= 8);
     drop(runs);
     fs::remove_dir(path).unwrap();
@@ -185,7 +184,7 @@ fn parents_are_read_from_file_and_memory() {
 fn a_full_disk_is_an_error() {
     let full = fs::OpenOptions::new().write(true).open("/dev/full").unwrap();
     let (folder, path) = folder("full");
-    let mut writer = Writer::<u64>::new(&folder).unwrap();
+    let mut writer = Writer::new(&folder).unwrap();
     writer.write_to(full);
     let failed = (0..10_000).find_map(|n| writer.push(n).err()).expect("nothing fits");
     assert_eq!(StopReason::from(failed), StopReason::Disk(ErrorKind::StorageFull));

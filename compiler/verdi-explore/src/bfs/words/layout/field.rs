@@ -1,4 +1,4 @@
-use crate::bfs::word::Word;
+use crate::bfs::word::low_bits;
 use std::ops::AddAssign;
 
 /// The bits of a word that hold a number. A field that was extended has up to two further runs of bits for
@@ -19,35 +19,35 @@ impl Field {
     }
 
     #[inline(always)]
-    pub(crate) fn get<W: Word>(self, word: W) -> u32 {
+    pub(crate) fn get(self, word: u64) -> u32 {
         if self.bits == 0 {
             return 0;
         }
-        let low = ((word >> self.at) & W::mask(self.run)).low_u32();
+        let low = ((word >> self.at) & low_bits(self.run)) as u32;
         if self.run == self.bits { low } else { low | self.get_extra_runs(word) }
     }
 
     #[inline(never)]
-    fn get_extra_runs<W: Word>(self, word: W) -> u32 {
+    fn get_extra_runs(self, word: u64) -> u32 {
         let mut found = 0;
         let mut below = self.run;
         for (at, bits) in self.extra_runs.into_iter().filter(|(_, bits)| *bits > 0) {
-            found |= ((word >> at) & W::mask(bits)).low_u32() << below;
+            found |= (((word >> at) & low_bits(bits)) as u32) << below;
             below += bits;
         }
         found
     }
 
     /// Writes a value into this field of a word. The field must be 0.
-    pub(crate) fn put<W: Word>(self, word: W, value: u32) -> W {
+    pub(crate) fn put(self, word: u64, value: u32) -> u64 {
         if self.run == self.bits && self.bits > 0 {
-            return word | (W::from_u32(value) & W::mask(self.bits)) << self.at;
+            return word | (u64::from(value) & low_bits(self.bits)) << self.at;
         }
         let mut word = word;
         let mut below = 0;
         for (at, bits) in self.runs() {
-            let part = (value >> below) & u64::mask(bits).low_u32();
-            word = word | W::from_u32(part) << at;
+            let part = (value >> below) & (low_bits(bits) as u32);
+            word = word | u64::from(part) << at;
             below += bits;
         }
         word
@@ -59,21 +59,21 @@ impl Field {
     }
 
     /// The positions of its bits, the lowest first.
-    pub(super) fn positions(self) -> impl Iterator<Item = u32> {
+    pub(crate) fn positions(self) -> impl Iterator<Item = u32> {
         self.runs().flat_map(|(at, bits)| at..at + bits)
     }
 
     #[inline(always)]
-    pub(crate) fn set<W: Word>(self, word: W, value: u32) -> W {
+    pub(crate) fn set(self, word: u64, value: u32) -> u64 {
         if self.run == self.bits && self.bits > 0 {
-            let mask = W::mask(self.bits) << self.at;
-            return word & !mask | W::from_u32(value) << self.at & mask;
+            let mask = low_bits(self.bits) << self.at;
+            return word & !mask | u64::from(value) << self.at & mask;
         }
-        self.put(word & !self.mask::<W>(), value)
+        self.put(word & !self.mask(), value)
     }
 
-    pub(crate) fn mask<W: Word>(self) -> W {
-        self.runs().fold(W::ZERO, |mask, (at, bits)| mask | W::mask(bits) << at)
+    pub(crate) fn mask(self) -> u64 {
+        self.runs().fold(0, |mask, (at, bits)| mask | low_bits(bits) << at)
     }
 
     pub(super) fn fits(self, value: u32) -> bool {
@@ -105,14 +105,14 @@ impl FieldReader {
         let (mut reader, mut below) = (Self::default(), 0);
         // A run lies above those before it.
         for (part, (at, bits)) in reader.0.iter_mut().zip(field.runs()) {
-            *part = (at - below, u64::mask(bits).low_u32() << below);
+            *part = (at - below, (low_bits(bits) as u32) << below);
             below += bits;
         }
         reader
     }
 
     #[inline(always)]
-    pub(crate) fn get<W: Word>(&self, word: W) -> u32 {
-        self.0.iter().fold(0, |value, (by, bits)| value | (word >> *by).low_u32() & bits)
+    pub(crate) fn get(&self, word: u64) -> u32 {
+        self.0.iter().fold(0, |value, (by, bits)| value | ((word >> *by) as u32) & bits)
     }
 }

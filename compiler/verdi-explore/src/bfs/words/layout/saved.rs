@@ -1,7 +1,7 @@
 //! Layouts in checkpoints.
 
-use super::super::super::word::Word;
 use super::{Census, Field, Layout};
+use crate::bfs::word::low_bits;
 use crate::storage::checkpoint::{CheckpointError, WordReader, WordWriter};
 use std::io;
 use verdi_machine::Shape;
@@ -10,6 +10,23 @@ impl Field {
     fn numbers(self) -> [u32; 7] {
         let [second, third] = self.extra_runs;
         [self.at, self.run, second.0, second.1, third.0, third.1, self.bits]
+    }
+
+    /// Reads some fields of a word that has `width` bits.
+    pub(in crate::bfs) fn load_all(from: &mut WordReader, width: u32) -> Result<Vec<Self>, CheckpointError> {
+        let field = |numbers: &[u32]| {
+            let [at, run, second, second_bits, third, third_bits, bits] = *numbers else { return None };
+            let runs = [(at, run), (second, second_bits), (third, third_bits)];
+            // A field without bits may lie one past the last bit.
+            let is_inside = runs.iter().all(|(at, bits)| *bits <= width && *at <= width - *bits);
+            (is_inside && run + second_bits + third_bits == bits && bits <= u32::BITS).then_some(Self {
+                at,
+                run,
+                extra_runs: [runs[1], runs[2]],
+                bits,
+            })
+        };
+        from.numbers()?.chunks(7).map(field).collect::<Option<_>>().ok_or(CheckpointError::Damaged)
     }
 }
 
@@ -31,7 +48,7 @@ impl Census {
     }
 }
 
-impl<W: Word> Layout<W> {
+impl Layout {
     pub(in crate::bfs) fn save(&self, out: &mut WordWriter) -> io::Result<()> {
         let fields = |fields: &[Field]| fields.iter().flat_map(|field| field.numbers()).collect::<Vec<u32>>();
         for fields in [
@@ -49,12 +66,7 @@ impl<W: Word> Layout<W> {
 
     /// Reads a layout. It is rejected if two fields overlap.
     pub(in crate::bfs) fn load(shape: &Shape, from: &mut WordReader) -> Result<Self, CheckpointError> {
-        let mut used = W::ZERO;
-        let mut fields = || -> Result<Vec<Field>, CheckpointError> {
-            let numbers = from.numbers()?;
-            let fields = numbers.chunks(7).map(|numbers| field(numbers, &mut used));
-            fields.collect::<Option<_>>().ok_or(CheckpointError::Damaged)
-        };
+        let mut fields = || Field::load_all(from, u64::BITS);
         let nodes = fields()?;
         let (vars, trace) = match fields()?[..] {
             [vars, trace] => (vars, trace),
@@ -64,45 +76,27 @@ impl<W: Word> Layout<W> {
         let end = from.numbers()?;
         let fits = nodes.len() == shape.kinds.len() && remaining.len() == shape.counters.len();
         let [end] = end[..] else { return Err(CheckpointError::Damaged) };
-        if !fits || end > W::BITS || used & !W::mask(end) != W::ZERO {
-            return Err(CheckpointError::Damaged);
-        }
-        let (kinds, groups, bit_planes, packet_at) =
-            (shape.kinds.clone(), Vec::new(), Vec::new(), Vec::new());
-        let mut layout = Self {
+        let layout = Self {
             nodes,
-            kinds,
-            groups,
-            large: Vec::new(),
+            kinds: shape.kinds.clone(),
             vars,
-            vars_mask: W::ZERO,
             trace,
             remaining,
             queues,
             packets,
-            bit_planes,
-            low_planes: [W::ZERO; 2],
-            packet_at,
-            below_packets: W::ZERO,
             end,
+            ..Self::default()
         };
-        layout.index();
-        Ok(layout)
+        let mut used = 0;
+        let mut is_free = |field: &Field| {
+            let free = field.mask() & !used;
+            used |= free;
+            free.count_ones() == field.bits
+        };
+        let are_apart = layout.fields().iter().chain(&layout.packets).all(&mut is_free);
+        if !fits || !are_apart || used & !low_bits(end.min(u64::BITS)) != 0 {
+            return Err(CheckpointError::Damaged);
+        }
+        layout.indexed().ok_or(CheckpointError::Damaged)
     }
-}
-
-/// A field whose bits no other field uses.
-fn field<W: Word>(numbers: &[u32], used: &mut W) -> Option<Field> {
-    let [at, run, second, second_bits, third, third_bits, bits] = *numbers else { return None };
-    let field = Field { at, run, extra_runs: [(second, second_bits), (third, third_bits)], bits };
-    let runs = [(at, run), (second, second_bits), (third, third_bits)];
-    let inside = runs.iter().all(|(at, bits)| *bits <= W::BITS && *at <= W::BITS - *bits);
-    // A field without bits may lie one past the last bit.
-    if !inside || runs.iter().map(|(_, bits)| bits).sum::<u32>() != bits || bits > u32::BITS {
-        return None;
-    }
-    let mask = field.mask::<W>();
-    let free = mask & *used == W::ZERO && mask.ones() == bits;
-    *used = *used | mask;
-    free.then_some(field)
 }

@@ -39,7 +39,7 @@ fn packing_can_be_undone() {
     let shape = shape(PacketStore::Bag);
     let mut census = Census::new(&shape);
     let packed = loop {
-        let layout = Layout::<u64>::new(&shape, &census).unwrap();
+        let layout = Layout::new(&shape, &census).unwrap();
         match layout.pack(&world(), &[]) {
             Ok(word) => break (layout, word),
             Err(overflow) => census.add(overflow),
@@ -48,7 +48,7 @@ fn packing_can_be_undone() {
     let (layout, word) = packed;
     assert_eq!(layout.unpack(word).0, world());
     assert_eq!(layout.packet_count(word), 4);
-    assert_eq!(layout.present_and_full(word).0.ones(), 2);
+    assert_eq!(layout.present_and_full(word).0.count_ones(), 2);
     census.add(Overflow::Copies { packet: 7, copies: 9 });
     let wider = Layout::new(&shape, &census).unwrap();
     assert_eq!(wider.unpack(layout.moves_to(&wider).apply(word)).0, world());
@@ -64,7 +64,7 @@ fn a_layout_is_extended_into_unused_bits() {
         census.add(overflow);
     }
     census.add(Overflow::Copies { packet: 2, copies: 3 });
-    let mut layout = Layout::<u64>::new(&shape, &census).unwrap();
+    let mut layout = Layout::new(&shape, &census).unwrap();
     let word = layout.pack(&world(), &[]).unwrap();
     for id in [9, 40, 300] {
         layout = layout.extended(Overflow::State { kind: 1, id }).unwrap();
@@ -89,10 +89,10 @@ fn a_count_is_full_where_one_more_would_spill() {
     let mut census = Census::new(&shape);
     census.add(Overflow::Copies { packet: 0, copies: 3 });
     census.add(Overflow::Copies { packet: 1, copies: 1 });
-    let layout = Layout::<u64>::new(&shape, &census).unwrap();
+    let layout = Layout::new(&shape, &census).unwrap();
     let full = |copies: u32| {
         let word = layout.put_packet(0, 0, copies).unwrap();
-        layout.present_and_full(word).1.ones()
+        layout.present_and_full(word).1.count_ones()
     };
     assert_eq!([0, 1, 2, 3].map(full), [0, 0, 0, 1]);
     assert_eq!(layout.put_packet(0, 0, 4), Err(Overflow::Copies { packet: 0, copies: 4 }));
@@ -103,6 +103,5 @@ fn a_census_that_does_not_fit_has_no_layout() {
     let shape = shape(PacketStore::Bag);
     let mut census = Census::new(&shape);
     census.add(Overflow::Copies { packet: 70, copies: 1 });
-    assert!(Layout::<u64>::new(&shape, &census).is_none());
-    assert!(Layout::<u128>::new(&shape, &census).is_some());
+    assert!(Layout::new(&shape, &census).is_none());
 }

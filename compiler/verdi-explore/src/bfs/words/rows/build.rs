@@ -7,7 +7,7 @@ use crate::bfs::memo::Memo;
 use crate::bfs::overflow::Overflow;
 use crate::bfs::slow::SlowStep;
 use crate::bfs::steps::Step;
-use crate::bfs::word::Word;
+use crate::bfs::word::{each_bit, low_bits};
 use crate::bfs::words::layout::{Group, Layout};
 use crate::bfs::words::sleep::SleepSets;
 use crate::vec_map::entry;
@@ -15,11 +15,11 @@ use compile::CompiledFiring;
 use verdi_machine::{Needs, Shape};
 
 /// Adds the rows of a group to a table.
-pub(in crate::bfs::words) struct RowBuilder<'a, W> {
+pub(in crate::bfs::words) struct RowBuilder<'a> {
     pub(in crate::bfs::words) memo: &'a Memo<'a>,
     pub(in crate::bfs::words) shape: &'a Shape,
-    pub(in crate::bfs::words) layout: &'a Layout<W>,
-    pub(in crate::bfs::words) sleep_sets: &'a SleepSets<W>,
+    pub(in crate::bfs::words) layout: &'a Layout,
+    pub(in crate::bfs::words) sleep_sets: &'a SleepSets,
     pub(in crate::bfs::words) group: &'a Group,
     /// Whether the rows are for the last level of a search with a bound on depth, whose steps are not taken.
     pub(in crate::bfs::words) only_counts: bool,
@@ -27,23 +27,23 @@ pub(in crate::bfs::words) struct RowBuilder<'a, W> {
 
 /// Memory that is used again for each row.
 #[derive(Debug, Default)]
-pub(super) struct Buffers<W> {
+pub(super) struct Buffers {
     /// Each with the packet that drives it.
-    firings: Vec<(W, CompiledFiring<W>)>,
-    steps: Vec<(W, Delta<W>)>,
+    firings: Vec<(u64, CompiledFiring)>,
+    steps: Vec<(u64, Delta)>,
 }
 
 /// What a row belongs to: the variables, a node (one past the last for firings at no node) and its state.
 type Owner = (u32, usize, u32);
 
-impl<W: Word> RowBuilder<'_, W> {
+impl RowBuilder<'_> {
     /// Adds the row in the world `word`, or extends it by the packets in flight.
     pub(in crate::bfs::words) fn learn(
         &self,
-        rows: &mut Rows<W>,
+        rows: &mut Rows,
         vars: u32,
-        word: W,
-        present: W,
+        word: u64,
+        present: u64,
     ) -> Result<Row, Overflow> {
         let group = self.group;
         let joint = group.reader.get(word);
@@ -57,7 +57,7 @@ impl<W: Word> RowBuilder<'_, W> {
                 let state = self.layout.nodes[node].get(word);
                 let before = find(&rows.members, vars, node, state);
                 let row = match before {
-                    Some(row) if packets & !rows.outline(row).known == W::ZERO => row,
+                    Some(row) if packets & !rows.outline(row).known == 0 => row,
                     _ => self.covering(rows, (vars, node, state), before, packets)?,
                 };
                 *entry(entry(entry(&mut rows.members, vars as usize), node), state as usize) = row;
@@ -67,7 +67,7 @@ impl<W: Word> RowBuilder<'_, W> {
         };
         let Outline { known, drives, idles, undriven, self_loops, extra, .. } = *rows.outline(row);
         if group.first == self.layout.nodes.len() {
-            let is_empty = drives | idles == W::ZERO && undriven | self_loops | extra == 0;
+            let is_empty = drives | idles == 0 && undriven | self_loops | extra == 0;
             rows.only_at_nodes = is_empty.then_some((vars, known));
         }
         *entry(entry(entry(&mut rows.groups, vars as usize), group.number), joint as usize) = row;
@@ -77,10 +77,10 @@ impl<W: Word> RowBuilder<'_, W> {
     /// The row of a node that covers some packets, and those of the row that it had before.
     fn covering(
         &self,
-        rows: &mut Rows<W>,
+        rows: &mut Rows,
         owner: Owner,
         before: Option<Row>,
-        packets: W,
+        packets: u64,
     ) -> Result<Row, Overflow> {
         let mut steps = std::mem::take(&mut rows.buffers.steps);
         steps.clear();
@@ -104,7 +104,7 @@ impl<W: Word> RowBuilder<'_, W> {
                 rows.steps.extend_from_within(first..first + undriven);
                 first = rows.steps.len() - undriven;
             }
-            steps.sort_unstable_by_key(|(bit, _)| bit.lowest());
+            steps.sort_unstable_by_key(|(bit, _)| bit.trailing_zeros());
             rows.steps.extend(steps.iter().map(|(_, step)| *step));
         }
         rows.buffers.steps = steps;
@@ -112,20 +112,19 @@ impl<W: Word> RowBuilder<'_, W> {
     }
 
     /// Gives each step of a row its bit.
-    fn finish(&self, rows: &mut Rows<W>, mut outline: Outline<W>, first: usize) -> Row {
-        outline.plain &= outline.undriven <= self.layout.below_packets.ones();
-        outline.steps = if outline.plain { outline.drives | W::mask(outline.undriven) } else { W::ZERO };
+    fn finish(&self, rows: &mut Rows, mut outline: Outline, first: usize) -> Row {
+        outline.plain &= outline.undriven <= self.layout.below_packets.count_ones();
+        outline.steps = if outline.plain { outline.drives | low_bits(outline.undriven) } else { 0 };
         if !self.shape.counters.is_empty() {
             outline.limits = rows.limits_id(outline.steps, first);
         }
-        outline.plain_with =
-            if outline.plain && outline.extra == 0 { outline.known | W::bit(0) } else { W::ZERO };
-        outline.may_sleep = if outline.commutes { outline.steps } else { W::ZERO };
+        outline.plain_with = if outline.plain && outline.extra == 0 { outline.known | (1 << 0) } else { 0 };
+        outline.may_sleep = if outline.commutes { outline.steps } else { 0 };
         Row { outline: rows.outline_id(&outline), first: first as u32 }
     }
 
     /// Appends the steps that no packet drives to those of all rows.
-    fn add_undriven(&self, rows: &mut Rows<W>, (vars, node, state): Owner) -> Result<Outline<W>, Overflow> {
+    fn add_undriven(&self, rows: &mut Rows, (vars, node, state): Owner) -> Result<Outline, Overflow> {
         let firings = self.memo.model.undriven(vars, node, state);
         let (mut outline, first) =
             (Outline { plain: true, commutes: true, ..Outline::default() }, rows.steps.len());
@@ -142,7 +141,7 @@ impl<W: Word> RowBuilder<'_, W> {
                 match self.compile(rows, (vars, state), firing, step, None)? {
                     CompiledFiring::SelfLoop => outline.self_loops += 1,
                     CompiledFiring::Step(delta) => rows.steps.push(delta),
-                    CompiledFiring::HeldBack(bounds) => rows.note_held_back(&mut outline, &bounds, W::ZERO),
+                    CompiledFiring::HeldBack(bounds) => rows.note_held_back(&mut outline, &bounds, 0),
                 }
                 Ok(())
             },
@@ -159,20 +158,20 @@ impl<W: Word> RowBuilder<'_, W> {
     /// Extends an outline, and the driven steps of its row, by what packets drive there.
     fn extend(
         &self,
-        rows: &mut Rows<W>,
+        rows: &mut Rows,
         owner: Owner,
-        outline: &mut Outline<W>,
-        steps: &mut Vec<(W, Delta<W>)>,
-        packets: W,
+        outline: &mut Outline,
+        steps: &mut Vec<(u64, Delta)>,
+        packets: u64,
     ) -> Result<(), Overflow> {
         // All firings are compiled before extra steps change: after an overflow, the row is extended by the same packets again.
         let mut firings = std::mem::take(&mut rows.buffers.firings);
-        for bit in (packets & !outline.known).bits() {
+        for bit in each_bit(packets & !outline.known) {
             self.driven(rows, owner, bit, &mut firings)?;
         }
         for (bit, firing) in firings.drain(..) {
             // The row has the first step of each packet, the extra steps have the others.
-            let is_first = (outline.drives | outline.idles) & bit == W::ZERO;
+            let is_first = (outline.drives | outline.idles) & bit == 0;
             match firing {
                 CompiledFiring::HeldBack(bounds) => rows.note_held_back(outline, &bounds, bit),
                 CompiledFiring::SelfLoop if is_first => outline.idles = outline.idles | bit,
@@ -193,12 +192,12 @@ impl<W: Word> RowBuilder<'_, W> {
     /// Compiles the firings that a packet drives at a node, and adds them to others.
     fn driven(
         &self,
-        rows: &mut Rows<W>,
+        rows: &mut Rows,
         (vars, node, state): Owner,
-        bit: W,
-        compiled: &mut Vec<(W, CompiledFiring<W>)>,
+        bit: u64,
+        compiled: &mut Vec<(u64, CompiledFiring)>,
     ) -> Result<(), Overflow> {
-        let at = bit.lowest() as usize;
+        let at = bit.trailing_zeros() as usize;
         let packet = u32::from(self.layout.packet_at[at]);
         rows.id_counts.packets = rows.id_counts.packets.max(packet + 1);
         let firings = entry(entry(&mut rows.drivers, vars as usize), at).take();
@@ -228,27 +227,27 @@ impl<W: Word> RowBuilder<'_, W> {
     }
 
     /// The row of a group: everything that can happen at any of its nodes.
-    fn join(&self, rows: &mut Rows<W>, members: &[Row]) -> Row {
-        let known = members.iter().fold(!W::ZERO, |known, row| known & rows.outline(*row).known);
+    fn join(&self, rows: &mut Rows, members: &[Row]) -> Row {
+        let known = members.iter().fold(!0, |known, row| known & rows.outline(*row).known);
         let mut joined = Outline { known, plain: true, commutes: true, ..Outline::default() };
         let (first, mut driven, mut extra) = (rows.steps.len(), Vec::new(), ExtraSteps::default());
         for row in members {
             let outline = *rows.outline(*row);
             // The steps of earlier nodes that are taken before one of this node.
-            let earlier = W::mask(joined.undriven.min(self.layout.below_packets.ones()));
+            let earlier = low_bits(joined.undriven.min(self.layout.below_packets.count_ones()));
             for at in row.first..row.first + outline.undriven {
                 let step = self.after_others(rows, rows.steps[at as usize], earlier);
                 rows.steps.push(step);
             }
             for (bit, step) in rows.driven(*row).collect::<Vec<_>>() {
-                let earlier = earlier | (joined.drives & bit.minus(W::from_u32(1)));
+                let earlier = earlier | (joined.drives & bit.wrapping_sub(1));
                 driven.push((bit, self.after_others(rows, step, earlier)));
             }
             joined.plain &= outline.plain;
             joined.commutes &= outline.commutes;
             joined.guards = joined.guards | outline.guards;
             joined.drives = joined.drives | outline.drives;
-            extra.idles.extend((joined.idles & outline.idles).bits());
+            extra.idles.extend(each_bit(joined.idles & outline.idles));
             joined.idles = joined.idles | outline.idles;
             joined.self_loops += outline.self_loops;
             joined.undriven += outline.undriven;
@@ -258,7 +257,7 @@ impl<W: Word> RowBuilder<'_, W> {
             extra.held_back.extend(&own.held_back);
         }
         // If a packet drives steps at two nodes, the second one becomes an extra step.
-        driven.sort_by_key(|(bit, _)| bit.lowest());
+        driven.sort_by_key(|(bit, _)| bit.trailing_zeros());
         for steps in driven.chunk_by(|one, other| one.0 == other.0) {
             rows.steps.push(steps[0].1);
             extra.steps.extend(&steps[1..]);
@@ -270,7 +269,7 @@ impl<W: Word> RowBuilder<'_, W> {
     }
 
     /// A step after which some others of its group sleep, if it commutes with them.
-    fn after_others(&self, rows: &mut Rows<W>, step: Delta<W>, others: W) -> Delta<W> {
+    fn after_others(&self, rows: &mut Rows, step: Delta, others: u64) -> Delta {
         let Some(&(mut effect, _)) = rows.effects.get(step.effect as usize) else { return step };
         effect.sleep_set.iter_mut().for_each(|set| set.in_group = others & set.in_earlier_groups);
         Delta { effect: rows.effect(effect, self.sleep_sets), ..step }

@@ -4,7 +4,6 @@ use super::RowBuilder;
 use crate::bfs::overflow::Overflow;
 use crate::bfs::slow::SlowStep;
 use crate::bfs::steps::{Step, is_observed};
-use crate::bfs::word::Word;
 use crate::bfs::words::layout::Layout;
 use crate::bfs::words::rows::{Delta, Effect, Rows, SLOW};
 use crate::bfs::words::sleep::SleepSet;
@@ -14,24 +13,24 @@ use verdi_machine::{Firing, PacketOp, Update};
 
 /// A firing as a row needs it.
 #[derive(Debug)]
-pub(super) enum CompiledFiring<W> {
+pub(super) enum CompiledFiring {
     /// It changes nothing in any world.
     SelfLoop,
-    Step(Delta<W>),
+    Step(Delta),
     /// These bounds hold it back in every world.
     HeldBack(Vec<u32>),
 }
 
-impl<W: Word> RowBuilder<'_, W> {
+impl RowBuilder<'_> {
     /// Compiles a firing. `driver` is the packet that drives it.
     pub(super) fn compile(
         &self,
-        rows: &mut Rows<W>,
+        rows: &mut Rows,
         (vars, state): (u32, u32),
         firing: &Firing,
         step: Step,
         driver: Option<u32>,
-    ) -> Result<CompiledFiring<W>, Overflow> {
+    ) -> Result<CompiledFiring, Overflow> {
         let reaction = match step {
             Step::SelfLoop => return Ok(CompiledFiring::SelfLoop),
             Step::Futile(bound) => return Ok(CompiledFiring::HeldBack(vec![bound])),
@@ -53,7 +52,7 @@ impl<W: Word> RowBuilder<'_, W> {
             count_ids(self.layout, rows, firing, update);
             if let Some((add, effect)) = self.delta((vars, state), firing, update, driver)? {
                 let is_observed = is_observed(firing, update);
-                let changes_nothing = add | effect.guard | effect.clear | effect.set == W::ZERO;
+                let changes_nothing = add | effect.guard | effect.clear | effect.set == 0;
                 // Observers may change their states at any step.
                 if changes_nothing && !is_observed && self.shape.observer_reads.is_none() {
                     return Ok(CompiledFiring::SelfLoop);
@@ -77,18 +76,17 @@ impl<W: Word> RowBuilder<'_, W> {
         firing: &Firing,
         update: &Update,
         driver: Option<u32>,
-    ) -> Result<Option<(W, Effect<W>)>, Overflow> {
+    ) -> Result<Option<(u64, Effect)>, Overflow> {
         let layout = self.layout;
-        let mut add = W::ZERO;
-        let mut effect =
-            Effect { guard: W::ZERO, clear: W::ZERO, set: W::ZERO, cond: W::ZERO, bound: 0, sleep_set: None };
+        let mut add = 0_u64;
+        let mut effect = Effect { guard: 0, clear: 0, set: 0, cond: 0, bound: 0, sleep_set: None };
         match firing.counters[..] {
             [] => {}
             [(bound, counter)] if layout.remaining[counter as usize].bits > 0 => {
                 let field = layout.remaining[counter as usize];
                 effect.cond = field.mask();
                 effect.bound = bound as u16;
-                add = add.minus(W::bit(field.at));
+                add = add.wrapping_sub(1 << field.at);
             }
             _ => return Ok(None),
         }
@@ -96,13 +94,12 @@ impl<W: Word> RowBuilder<'_, W> {
             return Ok(None);
         }
         if let Some(after) = update.vars {
-            let (before, after) = (layout.put_vars(W::ZERO, vars)?, layout.put_vars(W::ZERO, after)?);
-            add = add.plus(after.minus(before));
+            let (before, after) = (layout.put_vars(0, vars)?, layout.put_vars(0, after)?);
+            add = add.wrapping_add(after.wrapping_sub(before));
         }
         if let (Some(node), Some(after)) = (firing.target, update.state) {
-            let (field, after) =
-                (layout.nodes[node as usize], layout.put_state(W::ZERO, node as usize, after)?);
-            add = add.plus(after.minus(field.put(W::ZERO, state)));
+            let (field, after) = (layout.nodes[node as usize], layout.put_state(0, node as usize, after)?);
+            add = add.wrapping_add(after.wrapping_sub(field.put(0, state)));
         }
         let is_delta = match self.shape.packets {
             PacketStore::Fifo => update.packets.is_empty(),
@@ -121,20 +118,20 @@ impl<W: Word> RowBuilder<'_, W> {
         &self,
         firing: &Firing,
         update: &Update,
-        effect: &Effect<W>,
+        effect: &Effect,
         driver: Option<u32>,
-    ) -> Option<SleepSet<W>> {
+    ) -> Option<SleepSet> {
         // Any step may change what a guard reads.
-        if update.vars.is_some() || effect.clear != W::ZERO || firing.needs.guard.is_some() {
+        if update.vars.is_some() || effect.clear != 0 || firing.needs.guard.is_some() {
             return None;
         }
         let layout = self.layout;
-        let needed = driver.map_or(W::ZERO, |packet| W::bit(layout.packets[packet as usize].at));
+        let needed = driver.map_or(0, |packet| 1_u64 << layout.packets[packet as usize].at);
         let in_earlier_groups = !(needed | effect.guard | effect.set);
         // Steps at no node commute with each other, too, such as the losses of two packets.
         let in_group = match (firing.target, driver) {
-            (None, Some(_)) => needed.minus(W::from_u32(1)) & !layout.below_packets & in_earlier_groups,
-            _ => W::ZERO,
+            (None, Some(_)) => needed.wrapping_sub(1) & !layout.below_packets & in_earlier_groups,
+            _ => 0,
         };
         Some(SleepSet { group: self.group.number as u32, in_earlier_groups, in_group })
     }
@@ -143,8 +140,8 @@ impl<W: Word> RowBuilder<'_, W> {
     /// forbid it.
     fn count_packets(
         &self,
-        add: &mut W,
-        effect: &mut Effect<W>,
+        add: &mut u64,
+        effect: &mut Effect,
         update: &Update,
         driver: Option<u32>,
     ) -> Result<bool, Overflow> {
@@ -167,15 +164,15 @@ impl<W: Word> RowBuilder<'_, W> {
                 change_of_count += by;
             }
             // The packet needs a field even if its count does not change.
-            self.layout.copies(W::ZERO, packet)?;
-            let one = W::bit(self.layout.packets[packet as usize].at);
+            self.layout.copies(0, packet)?;
+            let one = 1_u64 << self.layout.packets[packet as usize].at;
             match change_of_count {
                 0 => {}
                 1 => {
-                    *add = add.plus(one);
+                    *add = add.wrapping_add(one);
                     effect.guard = effect.guard | one;
                 }
-                -1 => *add = add.minus(one),
+                -1 => *add = add.wrapping_sub(one),
                 _ => return Ok(false),
             }
         }
@@ -183,35 +180,31 @@ impl<W: Word> RowBuilder<'_, W> {
     }
 
     /// Adds what a step does to the members of a set; `false` if a bound may forbid it.
-    fn set_packets(&self, effect: &mut Effect<W>, update: &Update) -> Result<bool, Overflow> {
+    fn set_packets(&self, effect: &mut Effect, update: &Update) -> Result<bool, Overflow> {
         for op in &update.packets {
             let (PacketOp::Add(packet) | PacketOp::Remove(packet)) = *op;
-            self.layout.copies(W::ZERO, packet)?;
-            let bit = W::bit(self.layout.packets[packet as usize].at);
+            self.layout.copies(0, packet)?;
+            let bit = 1_u64 << self.layout.packets[packet as usize].at;
             if matches!(op, PacketOp::Add(_)) {
                 (effect.set, effect.clear) = (effect.set | bit, effect.clear & !bit);
             } else {
                 (effect.set, effect.clear) = (effect.set & !bit, effect.clear | bit);
             }
         }
-        Ok(self.shape.packets_max.is_none() || effect.set == W::ZERO)
+        Ok(self.shape.packets_max.is_none() || effect.set == 0)
     }
 }
 
-impl<W: Word> Rows<W> {
+impl Rows {
     /// Adds a step that is taken on the slow path.
-    pub(in crate::bfs::words) fn add_slow(
-        &mut self,
-        step: SlowStep,
-        unobserved: Option<Delta<W>>,
-    ) -> Delta<W> {
+    pub(in crate::bfs::words) fn add_slow(&mut self, step: SlowStep, unobserved: Option<Delta>) -> Delta {
         self.slow.push((step, unobserved));
-        Delta { add: W::ZERO, effect: SLOW, choice: self.slow.len() as u32 - 1 }
+        Delta { add: 0, effect: SLOW, choice: self.slow.len() as u32 - 1 }
     }
 }
 
 /// Updates the largest ids with those that a firing leads to.
-fn count_ids<W: Word>(layout: &Layout<W>, rows: &mut Rows<W>, firing: &Firing, update: &Update) {
+fn count_ids(layout: &Layout, rows: &mut Rows, firing: &Firing, update: &Update) {
     let counts = &mut rows.id_counts;
     if let (Some(node), Some(state)) = (firing.target, update.state) {
         let states = &mut counts.states[layout.kinds[node as usize] as usize];
