@@ -27,3 +27,7 @@ mod suite;
 mod sweep;
 mod syntax;
 mod values;
+
+/// The allocator of `verdic`.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

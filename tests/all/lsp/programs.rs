@@ -26,11 +26,9 @@ fn words(text: &str, step: usize) -> Vec<usize> {
 #[test]
 fn any_name_can_be_changed_and_changed_back() {
     let mut renamed = 0;
-    for (path, text) in examples() {
-        // Files that others use would need a folder of their own.
-        if text.len() > 6000 || text.contains("use \"") {
-            continue;
-        }
+    // Files that others use would need a folder of their own.
+    let is_small = |(_, text): &(PathBuf, String)| text.len() <= 6000 && !text.contains("use \"");
+    for (path, text) in verdi_tests::shard(examples().into_iter().filter(is_small)) {
         let mut client = Client::open("untitled:program", &text);
         for start in words(&text, 7) {
             let rename = |client: &mut Client, name: &str| -> Result<(), String> {
@@ -61,7 +59,7 @@ fn any_name_can_be_changed_and_changed_back() {
             renamed += 1;
         }
     }
-    assert!(renamed > 300, "{renamed}");
+    assert!(renamed > verdi_tests::shard::expected(300), "{renamed}");
 }
 
 /// Whatever is typed where, the server answers. Half of a word is still missing, as while typing.

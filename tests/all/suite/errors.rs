@@ -31,7 +31,7 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     // Options, and files that a program is checked with.
     (codes::V0703, "compiler/verdic/tests/cli/codes.rs"),
     (codes::V0704, "compiler/verdic/tests/cli/codes.rs"),
-    (codes::V0705, "tests/all/collapse.rs"),
+    (codes::V0705, "tests/all/explore/collapse.rs"),
     (codes::V0723, "compiler/verdic/tests/cli/codes.rs"),
     (codes::V0725, "compiler/verdic/tests/cli/codes.rs"),
     (codes::V0741, "compiler/verdic/tests/cli/histories.rs"),

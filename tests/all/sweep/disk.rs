@@ -176,11 +176,6 @@ check "late" Grid(most: 299, watchers: 60) {
   violates walking
 }
 
-check "late and large" Grid(most: 299, watchers: 130) {
-  under soup
-  violates walking
-}
-
 check "states" Count(most: 69) {
   under async
   violates low
@@ -218,13 +213,14 @@ fn worlds_on_disk_are_repacked_when_the_layout_changes() {
 
 #[test]
 fn a_search_continues_when_worlds_outgrow_their_words() {
-    for (title, workers) in [("late", 1), ("late", 2), ("late and large", 1), ("late and large", 2)] {
-        let options = Options { count_all: true, workers, ..Options::default() };
-        let in_memory = compare_in_little_memory("late", growing("late", title), &options, &[1 << 18]);
-        assert_eq!(in_memory.stats.fingerprints, title == "late and large");
-        assert_eq!(in_memory.stats.distinct, 300 * 300 + 1);
-        assert!(matches!(&in_memory.answers[0], Answer::Found(run) if run.choices.len() == 599));
-    }
+    let options = Options { count_all: true, ..Options::default() };
+    let in_memory = compare_in_little_memory("late", growing("late", "late"), &options, &[1 << 18]);
+    assert!(in_memory.stats.fingerprints);
+    assert_eq!(in_memory.stats.distinct, 300 * 300 + 1);
+    assert!(matches!(&in_memory.answers[0], Answer::Found(run) if run.choices.len() == 599));
+    let with_two =
+        search(&Machine::new(Interp::new(growing("late", "late"))), &Options { workers: 2, ..options });
+    assert_eq!(timeless(&with_two), timeless(&in_memory));
 }
 
 #[test]

@@ -21,8 +21,11 @@ pub(super) fn compare_oracle(subject: &Subject, tally: &mut Tally) {
     tally.count(ORACLE, matches!(counted, Ok(Some(_))));
     match counted {
         Ok(Some(counted)) => agree::assert_counts(place, subject.program(), reference, &counted),
-        // With a `linearizable` clause, the oracle distinguishes worlds by their whole histories.
-        Ok(None) => assert!(subject.program().limits_operations(), "{place}: the oracle finds more worlds"),
+        // The oracle distinguishes worlds by their whole histories, and by instants that nothing can tell apart.
+        Ok(None) => assert!(
+            subject.program().limits_operations() || subject.program().clocks.is_some(),
+            "{place}: the oracle finds more worlds"
+        ),
         Err(_) => {}
     }
 }

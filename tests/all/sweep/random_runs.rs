@@ -319,7 +319,7 @@ check \"it\" Stairs {
 ",
     );
     let deadlock = machine.properties().iter().position(|kind| *kind == PropertyKind::NoDeadlock);
-    for strategy in STRATEGIES {
+    for strategy in verdi_tests::shard(STRATEGIES) {
         let mut lengths = BTreeSet::new();
         for seed in 0..20 {
             let sampling = SamplingOptions { strategy, runs: 1000, steps: 200 };

@@ -60,6 +60,17 @@ fn searches_with_calls_that_a_release_saved_can_be_resumed() {
 }
 
 #[test]
+fn searches_that_a_release_saved_in_wide_words_can_be_resumed() {
+    let folder = "compiler/verdic/tests/cli/checkpoints";
+    for name in ["bag", "queues"] {
+        let check = ["check", &format!("{folder}/wide.verdi"), "--json", "--check", name];
+        let rest = verdic(&[&check[..], &["--resume", &format!("{folder}/wide_{name}.saved")]].concat());
+        assert_eq!(rest.code, 0, "{name}: {}", rest.err);
+        assert_eq!(counts(&rest.json()), counts(&verdic(&check).json()), "{name}");
+    }
+}
+
+#[test]
 fn unusable_checkpoints_are_rejected() {
     let folder = Folder::new();
     let file = folder.path("search");

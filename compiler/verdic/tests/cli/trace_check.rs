@@ -215,3 +215,14 @@ fn handlers_read_the_clock_that_was_recorded() {
         assert!(out.contains(expected) && out.contains("unexplained") == (woke_us != 6025), "{out}");
     }
 }
+
+#[test]
+fn a_check_of_logs_ends_at_its_limit_on_memory() {
+    let folder = Folder::new();
+    let first = log_without_duplicate(&folder);
+    let logs = [SERVER, &first, SECOND];
+    assert_eq!(trace_check(&logs, &["--under", "async", "--time", "600", "--memory", "4G"]).code, 0);
+    let ended = trace_check(&logs, &["--under", "async", "--memory", "1M"]);
+    assert_eq!(ended.code, 3, "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("memory"), "{}", ended.out);
+}

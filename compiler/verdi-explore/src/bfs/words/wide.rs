@@ -1,4 +1,4 @@
-//! Reads checkpoints whose worlds are words of 128 bits. Version 0.1.0 wrote them.
+//! Reads checkpoints whose worlds are words of 128 bits. Earlier releases wrote them.
 
 use super::layout::{Census, Field};
 use crate::bfs::queues::Queues;
