@@ -8,7 +8,7 @@ use super::run;
 use super::search_result::SearchResult;
 use super::setups::{Encoding, Setup, Storage, plan, setups, within};
 use super::space::{RestartReason, StateSpace};
-use super::words::{Census, Words, wide};
+use super::words::{Words, wide};
 use crate::progress::Progress;
 use crate::reduce::dead::DeadPackets;
 use crate::reduce::symmetry_guard::SymmetryGuard;
@@ -177,17 +177,18 @@ fn in_words(
     checkpoints: &mut Checkpoints,
     saved: &mut Option<SavedSearch>,
 ) -> Result<Option<SearchResult>, CheckpointError> {
-    let (shape, memory) = (memo.model.shape(), memory_of(settings.options));
-    let mut census = Census::new(shape);
+    let memory = memory_of(settings.options);
+    let is_saved = checkpoints.has_file();
     let in_records = if let Some(saved) = saved.take_if(|saved| saved.kind == wide::KIND) {
         outgrown::from_wide_words(saved.body, memo, memory)?
     } else if may_begin_in::<Words<'_>>(saved.as_ref())
-        && let Ok(Some(space)) = Words::new(memo, &mut census, memory)
+        && let Some(space) = Words::new(memo, memory)
     {
         let from = saved.take().map(|it| it.body);
         match run::begin(space, settings, progress, checkpoints, from, None)?.run_until_outgrown() {
             Ok(result) => return Ok(Some(result)),
-            Err(outgrown) => outgrown.and_then(|it| outgrown::into_records(*it, memo, memory, progress)),
+            Err(Some(search)) => outgrown::into_records(*search, memo, memory, is_saved, progress),
+            Err(None) => None,
         }
     } else {
         None

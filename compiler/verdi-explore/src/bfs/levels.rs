@@ -54,8 +54,6 @@ pub(crate) struct PausedSearch<S: StateSpace> {
     pub(crate) worlds: Vec<u64>,
     /// The parents in memory and the number of the first of these worlds, if parents are recorded.
     pub(crate) parents: Option<(Vec<(u32, u32)>, u32)>,
-    /// Whether it writes a checkpoint when it is stopped.
-    pub(crate) is_saved: bool,
 }
 
 pub(crate) struct Levels<'a, 'w, S: StateSpace> {
@@ -156,14 +154,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             next,
         };
         let parents = local.parents.take().map(|parents| (parents, local.parents_offset));
-        Some(PausedSearch {
-            space: self.space,
-            search,
-            disk: self.disk,
-            worlds: self.worlds,
-            parents,
-            is_saved: self.checkpoints.has_file(),
-        })
+        Some(PausedSearch { space: self.space, search, disk: self.disk, worlds: self.worlds, parents })
     }
 
     /// The result of a search. `coverage` is what ended it early, if anything did.
@@ -645,7 +636,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             queue,
             bytes: self.bytes() + elsewhere.bytes,
             on_disk: self.disk.as_ref().map_or(0, Disk::evicted),
-            fingerprints: !self.space.is_exact(),
+            fingerprints: !S::IS_EXACT,
             ..Stats::default()
         }
     }

@@ -13,14 +13,16 @@ use crate::storage::checkpoint::{CheckpointError, WordReader};
 /// After so many keys were moved, the clock is read.
 const KEYS_PER_CHECK: usize = 1 << 14;
 
-/// Moves a search from words into records. `None` if there is no room for both at once, or if the disk fails.
+/// Moves a search from words into records. `None` if there is no room for both at once, or if the disk fails. `is_saved` is whether
+/// it writes a checkpoint when it is stopped.
 pub(super) fn into_records<'a>(
     search: PausedSearch<Words<'_>>,
     memo: &'a Memo<'a>,
     memory_max: u64,
+    is_saved: bool,
     progress: &mut Progress<'_>,
 ) -> Option<PausedSearch<Records<'a>>> {
-    let PausedSearch { space, search, disk, worlds, parents, is_saved } = search;
+    let PausedSearch { space, search, disk, worlds, parents } = search;
     let mut to = empty_records(memo, memory_max)?;
     let key = |key: u64| records::key_of(memo, &space.world_of(key));
     let chunk = |chunk| records::chunk_of(memo, space.worlds_of(chunk));
@@ -46,7 +48,7 @@ pub(super) fn into_records<'a>(
     };
     // Worlds may take several times as much memory as before.
     let search = search.try_map(|old| (progress.room_for(1) > 0).then(|| chunk(old)))?;
-    Some(PausedSearch { search, space: to, disk, worlds, parents, is_saved })
+    Some(PausedSearch { search, space: to, disk, worlds, parents })
 }
 
 /// Reads into records a search that was saved in words of 128 bits. `None` if there is no address space.
@@ -63,14 +65,7 @@ pub(super) fn from_wide_words<'a>(
         space.table().insert(records::key_of(memo, &world(wide::word(&mut from)?)));
     }
     let search = search.try_map(|words| Some(records::chunk_of(memo, (0, words.into_iter().map(world)))));
-    Ok(search.map(|search| PausedSearch {
-        space,
-        search,
-        disk: None,
-        worlds: Vec::new(),
-        parents: None,
-        is_saved: true,
-    }))
+    Ok(search.map(|search| PausedSearch { space, search, disk: None, worlds: Vec::new(), parents: None }))
 }
 
 fn empty_records<'a>(memo: &'a Memo<'a>, memory_max: u64) -> Option<Records<'a>> {

@@ -39,6 +39,7 @@ use super::setups::{self, SymmetryStrategy};
 use super::space::{Arrival, INITIAL_HOMES, Interruption, LevelEnd, LevelWorker, RestartReason, StateSpace};
 use super::steps::Usage;
 use super::visited::{Slots, VisitedSet};
+use super::words::BitMoves;
 use super::worker::{SharedState, WorkerExit, WorkerState};
 use crate::cache::Tally;
 use crate::progress::Progress;
@@ -52,7 +53,6 @@ pub(crate) use record::RecordLayout;
 use releases::Releaser;
 use share::{Outgoing, Share};
 use sink::{BuiltWorld, Staged, Successor};
-use std::convert::Infallible;
 use std::io;
 pub(crate) use steps::{Delta, NONE};
 use steps::{StepBuilder, StepTable};
@@ -147,10 +147,9 @@ impl<'a> Records<'a> {
 impl StateSpace for Records<'_> {
     type Worker = Worker;
     type Chunk = Chunk;
-    /// A record has room for every id, so it never has to be repacked.
-    type Repacking = Infallible;
 
     const KIND: u64 = 0;
+    const IS_EXACT: bool = false;
 
     fn memo(&self) -> &Memo<'_> {
         self.memo
@@ -200,10 +199,6 @@ impl StateSpace for Records<'_> {
 
     fn table_mut(&mut self) -> &mut VisitedSet {
         &mut self.table
-    }
-
-    fn is_exact(&self) -> bool {
-        false
     }
 
     fn insert_initial(
@@ -271,16 +266,8 @@ impl StateSpace for Records<'_> {
         _: u64,
         _: (&mut [Worker], &mut Crew),
         _: &mut Vec<Chunk>,
-    ) -> Result<Infallible, RestartReason> {
+    ) -> Result<BitMoves, RestartReason> {
         Err(RestartReason::Width)
-    }
-
-    fn repack_key(repacking: &Infallible, _: u64) -> u64 {
-        match *repacking {}
-    }
-
-    fn repack_chunk(repacking: &Infallible, _: &mut Chunk) {
-        match *repacking {}
     }
 
     fn save(&self, worlds: u64, out: &mut WordWriter) -> io::Result<()> {

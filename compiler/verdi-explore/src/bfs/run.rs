@@ -47,7 +47,7 @@ pub(crate) fn continued<S: StateSpace>(
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
 ) -> Option<SearchResult> {
-    let PausedSearch { space, search, disk, worlds, parents, .. } = paused;
+    let PausedSearch { space, search, disk, worlds, parents } = paused;
     let mut levels = Levels::new(space, settings, progress, checkpoints, parents.is_some());
     levels.worlds = worlds;
     disk.into_iter().for_each(|disk| levels.use_disk(disk));

@@ -4,6 +4,7 @@ use super::crew::Crew;
 use super::memo::Memo;
 use super::overflow::Overflow;
 use super::visited::VisitedSet;
+use super::words::BitMoves;
 use super::worker::{SharedState, WorkerExit, WorkerState};
 use crate::cache::Tally;
 use crate::progress::Progress;
@@ -17,11 +18,11 @@ use verdi_machine::IndexedWorld;
 pub(crate) trait StateSpace: Sync {
     type Worker: LevelWorker<Chunk = Self::Chunk>;
     type Chunk: LevelChunk;
-    /// How worlds move into a wider layout.
-    type Repacking;
 
     /// The number of this representation in checkpoints.
     const KIND: u64;
+    /// Whether the visited set distinguishes all worlds.
+    const IS_EXACT: bool;
 
     fn memo(&self) -> &Memo<'_>;
     fn worker(&self, records_parents: bool) -> Self::Worker;
@@ -31,8 +32,6 @@ pub(crate) trait StateSpace: Sync {
     }
     fn table(&self) -> &VisitedSet;
     fn table_mut(&mut self) -> &mut VisitedSet;
-    /// Whether the visited set distinguishes all worlds.
-    fn is_exact(&self) -> bool;
 
     /// Adds the initial world.
     fn insert_initial(
@@ -104,9 +103,7 @@ pub(crate) trait StateSpace: Sync {
         evicted: u64,
         workers: (&mut [Self::Worker], &mut Crew),
         level: &mut Vec<Self::Chunk>,
-    ) -> Result<Self::Repacking, RestartReason>;
-    fn repack_key(repacking: &Self::Repacking, key: u64) -> u64;
-    fn repack_chunk(repacking: &Self::Repacking, chunk: &mut Self::Chunk);
+    ) -> Result<BitMoves, RestartReason>;
 
     /// Writes the layout of worlds, and the visited set, which has `worlds` elements.
     fn save(&self, worlds: u64, out: &mut WordWriter) -> io::Result<()>;
@@ -158,6 +155,8 @@ pub(crate) trait LevelChunk: Send + Sized {
     }
     /// Numbers the worlds: `first` is the number of the first one.
     fn set_first(&mut self, first: u32);
+    /// Moves the worlds into a wider layout. A record has room for every id, so it never has to be repacked.
+    fn repack(&mut self, _: &BitMoves) {}
     /// Writes the worlds that are not expanded yet.
     fn save(&self, out: &mut WordWriter) -> io::Result<()>;
     fn load(from: &mut WordReader) -> Result<Self, CheckpointError>;

@@ -29,12 +29,12 @@ mod sleep;
 mod slow;
 pub(super) mod wide;
 
-pub(super) use layout::{BitMoves, Census};
+pub(super) use layout::BitMoves;
 
 use super::crew::Crew;
 use super::memo::Memo;
 use super::overflow::Overflow;
-use super::space::{INITIAL_HOMES, RestartReason, StateSpace};
+use super::space::{INITIAL_HOMES, LevelChunk, RestartReason, StateSpace};
 use super::visited::VisitedSet;
 use super::word::{mix, unmix};
 use super::worker::{SharedState, WorkerExit};
@@ -43,7 +43,7 @@ use crate::tuning::{REPACKED_MIN, SPLIT_MIN};
 use chunk::Chunk;
 use context::{ExpansionContext, unpack};
 use expand::Worker;
-use layout::Layout;
+use layout::{Census, Layout};
 use sleep::SleepSets;
 use std::io;
 use verdi_core::PacketStore;
@@ -53,7 +53,7 @@ use verdi_machine::{IndexedWorld, Shape};
 pub(super) struct Words<'a> {
     memo: &'a Memo<'a>,
     shape: &'a Shape,
-    census: &'a mut Census,
+    census: Census,
     layout: Layout,
     table: VisitedSet,
     sleep_sets: SleepSets,
@@ -64,29 +64,15 @@ pub(super) struct Words<'a> {
 }
 
 impl<'a> Words<'a> {
-    /// An empty search; `None` if the census does not fit into a word.
-    ///
-    /// # Errors
-    /// There is no address space for the visited set.
-    pub(super) fn new(
-        memo: &'a Memo<'a>,
-        census: &'a mut Census,
-        memory_max: u64,
-    ) -> io::Result<Option<Self>> {
+    /// An empty search; `None` if no world fits into a word, or if there is no address space for the visited set.
+    pub(super) fn new(memo: &'a Memo<'a>, memory_max: u64) -> Option<Self> {
         let shape = memo.model.shape();
-        let Some(layout) = Layout::new(shape, census) else { return Ok(None) };
-        let table = VisitedSet::new(INITIAL_HOMES, memory_max)?;
+        let census = Census::new(shape);
+        let layout = Layout::new(shape, &census)?;
+        let table = VisitedSet::new(INITIAL_HOMES, memory_max).ok()?;
         let reads = reads(shape, &layout);
-        Ok(Some(Self {
-            memo,
-            shape,
-            census,
-            layout,
-            table,
-            sleep_sets: SleepSets::default(),
-            reads,
-            repacked: 0,
-        }))
+        let sleep_sets = SleepSets::default();
+        Some(Self { memo, shape, census, layout, table, sleep_sets, reads, repacked: 0 })
     }
 
     /// The world that a key of the visited set stands for.
@@ -143,7 +129,7 @@ impl<'a> Words<'a> {
                 self.census.add(Overflow::Copies { packet, copies: (1 << field.bits) - 1 });
             }
         }
-        Layout::new(self.shape, self.census).ok_or(RestartReason::Width)
+        Layout::new(self.shape, &self.census).ok_or(RestartReason::Width)
     }
 }
 
@@ -164,9 +150,9 @@ fn reads(shape: &Shape, layout: &Layout) -> Vec<u64> {
 impl StateSpace for Words<'_> {
     type Worker = Worker;
     type Chunk = Chunk;
-    type Repacking = BitMoves;
 
     const KIND: u64 = 64;
+    const IS_EXACT: bool = true;
 
     fn memo(&self) -> &Memo<'_> {
         self.memo
@@ -186,10 +172,6 @@ impl StateSpace for Words<'_> {
         &mut self.table
     }
 
-    fn is_exact(&self) -> bool {
-        true
-    }
-
     fn insert_initial(
         &mut self,
         shared: &SharedState,
@@ -206,7 +188,7 @@ impl StateSpace for Words<'_> {
                 }
                 Err(overflow) => {
                     self.census.add(overflow);
-                    self.layout = Layout::new(self.shape, self.census).ok_or(RestartReason::Width)?;
+                    self.layout = Layout::new(self.shape, &self.census).ok_or(RestartReason::Width)?;
                     self.reads = reads(self.shape, &self.layout);
                 }
             }
@@ -276,11 +258,11 @@ impl StateSpace for Words<'_> {
             return Err(RestartReason::Memory);
         }
         let moves = self.layout.moves_to(&wider);
-        if !self.table.replace_keys(|key| Self::repack_key(&moves, key), crew) {
+        if !self.table.replace_keys(|key| moves.apply_to_key(key), crew) {
             return Err(RestartReason::Memory);
         }
         let new_worlds = workers.iter_mut().flat_map(|worker| worker.sink.new_worlds.iter_mut());
-        level.iter_mut().chain(new_worlds).for_each(|chunk| Self::repack_chunk(&moves, chunk));
+        level.iter_mut().chain(new_worlds).for_each(|chunk| chunk.repack(&moves));
         for worker in workers {
             worker.sink.repack(|word| moves.apply(word));
             worker.clear_steps();
@@ -290,17 +272,6 @@ impl StateSpace for Words<'_> {
         self.reads = reads(self.shape, &wider);
         self.layout = wider;
         Ok(moves)
-    }
-
-    #[inline]
-    fn repack_key(moves: &BitMoves, key: u64) -> u64 {
-        mix(moves.apply(unmix(key)))
-    }
-
-    fn repack_chunk(moves: &BitMoves, chunk: &mut Chunk) {
-        for word in &mut chunk.worlds {
-            *word = moves.apply(*word);
-        }
     }
 
     fn save(&self, worlds: u64, out: &mut WordWriter) -> io::Result<()> {

@@ -1,3 +1,4 @@
+use super::layout::BitMoves;
 use super::sleep::SleepId;
 use crate::bfs::space::LevelChunk;
 use crate::bfs::word::{mix, unmix};
@@ -33,6 +34,12 @@ impl LevelChunk for Chunk {
 
     fn set_first(&mut self, first: u32) {
         self.first = first;
+    }
+
+    fn repack(&mut self, moves: &BitMoves) {
+        for word in &mut self.worlds {
+            *word = moves.apply(*word);
+        }
     }
 
     fn save(&self, out: &mut WordWriter) -> io::Result<()> {

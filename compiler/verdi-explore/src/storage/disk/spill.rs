@@ -186,19 +186,15 @@ impl<S: StateSpace> Levels<'_, '_, S> {
             self.spill_table()?;
         }
         let evicted = self.disk.as_ref().map_or(0, Disk::evicted);
-        let repacking =
+        let moves =
             self.space.widen(overflow, u64::MAX, evicted, (&mut self.workers, &mut self.crew), level)?;
-        Ok(self.repack(&repacking)?)
-    }
-
-    fn repack(&mut self, repacking: &S::Repacking) -> Result<(), StopReason> {
         let max = self.frontier_share();
         let snapshot = self.stats();
         let Self { disk, progress, .. } = self;
         let Some(disk) = disk else { return Ok(()) };
         let mut poll = || progress.check(|| snapshot).map_or(Ok(()), Err);
-        let chunk = |mut chunk| {
-            S::repack_chunk(repacking, &mut chunk);
+        let chunk = |mut chunk: S::Chunk| {
+            chunk.repack(&moves);
             chunk
         };
         for frontier in [&mut disk.level, &mut disk.next, &mut disk.candidates] {
@@ -206,7 +202,7 @@ impl<S: StateSpace> Levels<'_, '_, S> {
         }
         let at_once = (max / size_of::<u64>() as u64).max(VISITED_MIN) as usize;
         let runs = std::mem::replace(&mut disk.runs, Runs::new(Arc::clone(&disk.folder)));
-        disk.runs = runs.convert(|key| S::repack_key(repacking, key), at_once, &mut poll)?;
+        disk.runs = runs.convert(|key| moves.apply_to_key(key), at_once, &mut poll)?;
         Ok(())
     }
 

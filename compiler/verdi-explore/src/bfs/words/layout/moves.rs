@@ -1,3 +1,5 @@
+use crate::bfs::word::{mix, unmix};
+
 /// How many bits move together.
 const DIGIT: u32 = 6;
 
@@ -29,5 +31,11 @@ impl BitMoves {
             (moved | digit[(rest as u32) as usize % digit.len()], rest >> DIGIT)
         };
         self.0.iter().fold((0, word), add).0
+    }
+
+    /// Moves the word behind a key of the visited set, and returns its new key.
+    #[inline]
+    pub(crate) fn apply_to_key(&self, key: u64) -> u64 {
+        mix(self.apply(unmix(key)))
     }
 }
