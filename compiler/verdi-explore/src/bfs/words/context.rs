@@ -66,7 +66,7 @@ impl WorldView for PackedView<'_> {
 
     fn write_packets(&self, to: &mut Vec<u32>) {
         let packets = self.word & self.context.packet_bits;
-        to.extend((0..u64::BITS / u32::BITS).map(|part| (packets >> (part * u32::BITS)) as u32));
+        to.extend([packets as u32, (packets >> u32::BITS) as u32]);
     }
 
     fn indexed(&self) -> IndexedWorld {

@@ -100,7 +100,7 @@ impl Layout {
             self.packet_at[field.at as usize] = packet as u16;
             for level in 0..field.bits as usize {
                 self.bit_planes.resize(self.bit_planes.len().max(level + 1), 0);
-                self.bit_planes[level] = self.bit_planes[level] | (1 << field.at);
+                self.bit_planes[level] |= 1 << field.at;
             }
         }
         self.low_planes = [0, 1].map(|level| self.bit_planes.get(level).copied().unwrap_or_default());

@@ -51,7 +51,7 @@ impl ExpansionContext<'_> {
             }
             let (mut end_after, mut count) = (end, 0);
             let (number, active) = (chunk.first.wrapping_add(at as u32), present | layout.below_packets);
-            let (needed, asleep) = (present | (1 << 0), &masks(asleep)[..groups.len()]);
+            let (needed, asleep) = (present | 1, &masks(asleep)[..groups.len()]);
             let mut is_queued = inlined(
                 #[inline(always)]
                 |group: usize| {

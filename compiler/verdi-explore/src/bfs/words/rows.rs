@@ -208,7 +208,7 @@ impl Rows {
     fn note_step(&self, row: &mut Outline, delta: &Delta) {
         match self.effects.get(delta.effect as usize) {
             Some((effect, _)) if u32::from(effect.bound) < u64::BITS => {
-                row.guards = row.guards | effect.guard;
+                row.guards |= effect.guard;
                 row.commutes &= effect.sleep_set.is_some();
             }
             _ => row.plain = false,

@@ -18,12 +18,11 @@ const BLOCK_BYTES: usize = (BLOCK_WORDS + 1) * 8;
 pub(super) struct Writer {
     file: File,
     temp_file: TempFile,
+    /// The keys of the current block.
     bytes: Vec<u8>,
     checksum: Checksum,
     first_keys: Vec<u64>,
     keys: u64,
-    /// The number of keys in the current block.
-    block_len: usize,
     last: Option<u64>,
 }
 
@@ -31,16 +30,8 @@ impl Writer {
     pub(super) fn new(folder: &DiskFolder) -> io::Result<Self> {
         let (file, temp_file) = folder.create("run")?;
         let bytes = Vec::with_capacity(BLOCK_BYTES);
-        Ok(Self {
-            file,
-            temp_file,
-            bytes,
-            checksum: Checksum::new(0),
-            first_keys: Vec::new(),
-            keys: 0,
-            block_len: 0,
-            last: None,
-        })
+        let checksum = Checksum::new(0);
+        Ok(Self { file, temp_file, bytes, checksum, first_keys: Vec::new(), keys: 0, last: None })
     }
 
     /// Adds a key that is not less than the one before. An equal one is ignored.
@@ -49,25 +40,23 @@ impl Writer {
         if self.last.replace(key) == Some(key) {
             return Ok(());
         }
-        if self.block_len == 0 {
+        if self.bytes.is_empty() {
             self.checksum = Checksum::new(self.first_keys.len() as u64);
             self.first_keys.push(key);
         }
         self.checksum.word(key);
         self.bytes.extend(key.to_le_bytes());
-        self.block_len += 1;
         self.keys += 1;
-        if self.block_len == BLOCK_WORDS { self.flush() } else { Ok(()) }
+        if self.bytes.len() == BLOCK_WORDS * 8 { self.flush() } else { Ok(()) }
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        if self.block_len == 0 {
+        if self.bytes.is_empty() {
             return Ok(());
         }
         self.bytes.extend(self.checksum.get().to_le_bytes());
         self.file.write_all(&self.bytes)?;
         self.bytes.clear();
-        self.block_len = 0;
         Ok(())
     }
 

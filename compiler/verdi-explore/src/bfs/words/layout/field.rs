@@ -1,5 +1,4 @@
 use crate::bfs::word::low_bits;
-use std::ops::AddAssign;
 
 /// The bits of a word that hold a number. A field that was extended has up to two further runs of bits for
 /// the higher digits.
@@ -39,15 +38,14 @@ impl Field {
     }
 
     /// Writes a value into this field of a word. The field must be 0.
-    pub(crate) fn put(self, word: u64, value: u32) -> u64 {
+    pub(crate) fn put(self, mut word: u64, value: u32) -> u64 {
         if self.run == self.bits && self.bits > 0 {
             return word | (u64::from(value) & low_bits(self.bits)) << self.at;
         }
-        let mut word = word;
         let mut below = 0;
         for (at, bits) in self.runs() {
             let part = (value >> below) & (low_bits(bits) as u32);
-            word = word | u64::from(part) << at;
+            word |= u64::from(part) << at;
             below += bits;
         }
         word
@@ -88,7 +86,7 @@ impl Field {
             None => (self.at, self.run) = (at, bits),
             Some((first, run)) if first + run == at => {
                 let place = self.extra_runs.iter().rposition(|(_, bits)| *bits > 0);
-                place.map_or(&mut self.run, |place| &mut self.extra_runs[place].1).add_assign(bits);
+                *place.map_or(&mut self.run, |place| &mut self.extra_runs[place].1) += bits;
             }
             Some(_) => *self.extra_runs.iter_mut().find(|(_, bits)| *bits == 0)? = (at, bits),
         }

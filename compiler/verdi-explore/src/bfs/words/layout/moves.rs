@@ -28,7 +28,7 @@ impl BitMoves {
     #[inline]
     pub(crate) fn apply(&self, word: u64) -> u64 {
         let add = |(moved, rest): (u64, u64), digit: &[u64; 1 << DIGIT]| {
-            (moved | digit[(rest as u32) as usize % digit.len()], rest >> DIGIT)
+            (moved | digit[rest as usize % digit.len()], rest >> DIGIT)
         };
         self.0.iter().fold((0, word), add).0
     }

@@ -50,32 +50,22 @@ impl Census {
 
 impl Layout {
     pub(in crate::bfs) fn save(&self, out: &mut WordWriter) -> io::Result<()> {
-        let fields = |fields: &[Field]| fields.iter().flat_map(|field| field.numbers()).collect::<Vec<u32>>();
-        for fields in [
-            fields(&self.nodes),
-            fields(&[self.vars, self.trace]),
-            fields(&self.remaining),
-            fields(&self.queues),
-            fields(&self.packets),
-            vec![self.end],
-        ] {
-            out.numbers(&fields)?;
+        let parts: [&[Field]; 5] =
+            [&self.nodes, &[self.vars, self.trace], &self.remaining, &self.queues, &self.packets];
+        for fields in parts {
+            out.numbers(&fields.iter().flat_map(|field| field.numbers()).collect::<Vec<u32>>())?;
         }
-        Ok(())
+        out.numbers(&[self.end])
     }
 
     /// Reads a layout. It is rejected if two fields overlap.
     pub(in crate::bfs) fn load(shape: &Shape, from: &mut WordReader) -> Result<Self, CheckpointError> {
         let mut fields = || Field::load_all(from, u64::BITS);
         let nodes = fields()?;
-        let (vars, trace) = match fields()?[..] {
-            [vars, trace] => (vars, trace),
-            _ => return Err(CheckpointError::Damaged),
-        };
+        let [vars, trace] = fields()?[..] else { return Err(CheckpointError::Damaged) };
         let (remaining, queues, packets) = (fields()?, fields()?, fields()?);
-        let end = from.numbers()?;
+        let [end] = from.numbers()?[..] else { return Err(CheckpointError::Damaged) };
         let fits = nodes.len() == shape.kinds.len() && remaining.len() == shape.counters.len();
-        let [end] = end[..] else { return Err(CheckpointError::Damaged) };
         let layout = Self {
             nodes,
             kinds: shape.kinds.clone(),

@@ -95,7 +95,7 @@ impl RowBuilder<'_> {
             }
         };
         let (vars, node, _) = owner;
-        outline.known = outline.known | *entry(entry(&mut rows.not_driving, vars as usize), node);
+        outline.known |= *entry(entry(&mut rows.not_driving, vars as usize), node);
         let (undriven, driven) = (outline.undriven as usize, steps.len());
         self.extend(rows, owner, &mut outline, &mut steps, packets)?;
         if steps.len() > driven {
@@ -118,7 +118,7 @@ impl RowBuilder<'_> {
         if !self.shape.counters.is_empty() {
             outline.limits = rows.limits_id(outline.steps, first);
         }
-        outline.plain_with = if outline.plain && outline.extra == 0 { outline.known | (1 << 0) } else { 0 };
+        outline.plain_with = if outline.plain && outline.extra == 0 { outline.known | 1 } else { 0 };
         outline.may_sleep = if outline.commutes { outline.steps } else { 0 };
         Row { outline: rows.outline_id(&outline), first: first as u32 }
     }
@@ -174,18 +174,18 @@ impl RowBuilder<'_> {
             let is_first = (outline.drives | outline.idles) & bit == 0;
             match firing {
                 CompiledFiring::HeldBack(bounds) => rows.note_held_back(outline, &bounds, bit),
-                CompiledFiring::SelfLoop if is_first => outline.idles = outline.idles | bit,
+                CompiledFiring::SelfLoop if is_first => outline.idles |= bit,
                 CompiledFiring::SelfLoop => rows.extra_of(outline).idles.push(bit),
                 CompiledFiring::Step(delta) if is_first => {
                     rows.note_step(outline, &delta);
                     steps.push((bit, delta));
-                    outline.drives = outline.drives | bit;
+                    outline.drives |= bit;
                 }
                 CompiledFiring::Step(delta) => rows.extra_of(outline).steps.push((bit, delta)),
             }
         }
         rows.buffers.firings = firings;
-        outline.known = outline.known | packets;
+        outline.known |= packets;
         Ok(())
     }
 
@@ -221,7 +221,7 @@ impl RowBuilder<'_> {
         if !is_driving {
             // Whether a packet has firings at a node does not depend on the node's state.
             let not_driving = entry(entry(&mut rows.not_driving, vars as usize), node);
-            *not_driving = *not_driving | bit;
+            *not_driving |= bit;
         }
         Ok(())
     }
@@ -245,10 +245,10 @@ impl RowBuilder<'_> {
             }
             joined.plain &= outline.plain;
             joined.commutes &= outline.commutes;
-            joined.guards = joined.guards | outline.guards;
-            joined.drives = joined.drives | outline.drives;
+            joined.guards |= outline.guards;
+            joined.drives |= outline.drives;
             extra.idles.extend(each_bit(joined.idles & outline.idles));
-            joined.idles = joined.idles | outline.idles;
+            joined.idles |= outline.idles;
             joined.self_loops += outline.self_loops;
             joined.undriven += outline.undriven;
             let own = rows.extra(outline.extra);

@@ -64,7 +64,7 @@ impl Rows {
         if outline.limits > 0 {
             for limit in &self.limits[outline.limits as usize] {
                 let held_back = select_unpredictable(world & limit.counter == 0, enabled & limit.steps, 0);
-                enabled = enabled ^ held_back;
+                enabled ^= held_back;
                 bounds |= select_unpredictable(held_back == 0, 0, limit.bound);
             }
         }
@@ -77,7 +77,7 @@ impl Rows {
         for (steps, step) in each_bit(bits).zip(&self.steps[first..]) {
             let Effect { cond: counter, bound, .. } = self.effects[step.effect as usize].0;
             match limits.iter_mut().find(|limit| (limit.counter, limit.bound) == (counter, 1 << bound)) {
-                Some(limit) => limit.steps = limit.steps | steps,
+                Some(limit) => limit.steps |= steps,
                 None if counter != 0 => limits.push(Limit { counter, steps, bound: 1 << bound }),
                 None => {}
             }

@@ -170,7 +170,7 @@ impl RowBuilder<'_> {
                 0 => {}
                 1 => {
                     *add = add.wrapping_add(one);
-                    effect.guard = effect.guard | one;
+                    effect.guard |= one;
                 }
                 -1 => *add = add.wrapping_sub(one),
                 _ => return Ok(false),
