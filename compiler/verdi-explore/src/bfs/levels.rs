@@ -130,11 +130,11 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
 
     /// What another search can continue from. `None` if there is no room for it, or if not even the initial world was added.
     pub(crate) fn pause(mut self) -> Option<PausedSearch<S>> {
-        if self.shared.visited.load(Ordering::Relaxed) == 0 {
+        if self.visited() == 0 {
             return None;
         }
         // This looks up all pending successors.
-        self.make_room(1024 * self.workers.len() as u64).ok()?;
+        self.make_room(self.slack()).ok()?;
         if self.disk.is_some() {
             self.spill_table().ok()?;
         }
@@ -145,15 +145,15 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             self.tally.absorb(&mut worker.local().tally);
         }
         let local = self.workers[0].local();
+        let parents = local.parents.take().map(|parents| (parents, local.parents_offset));
         let search = RestoredSearch {
             elapsed: Duration::ZERO,
             levels: self.levels,
-            visited: self.shared.visited.load(Ordering::Relaxed),
+            visited: self.visited(),
             tally: self.tally,
             level: self.rest,
             next,
         };
-        let parents = local.parents.take().map(|parents| (parents, local.parents_offset));
         Some(PausedSearch { space: self.space, search, disk: self.disk, worlds: self.worlds, parents })
     }
 
@@ -179,17 +179,21 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         &mut self,
         restored: Option<RestoredSearch<S::Chunk>>,
     ) -> Result<Option<Coverage>, RestartReason> {
-        Budget::unless_exhausted(|| self.search_levels(restored))
-            .unwrap_or_else(|limit| Ok(Some(Coverage::Stopped(limit.into()))))
+        match Budget::unless_exhausted(|| self.search_levels(restored)) {
+            Ok(Ok(coverage)) => Ok(coverage),
+            Ok(Err(Interruption::RestartReason(reason))) => Err(reason),
+            Ok(Err(Interruption::Stop(reason))) => Ok(Some(Coverage::Stopped(reason))),
+            Err(limit) => Ok(Some(Coverage::Stopped(limit.into()))),
+        }
     }
 
     fn search_levels(
         &mut self,
         restored: Option<RestoredSearch<S::Chunk>>,
-    ) -> Result<Option<Coverage>, RestartReason> {
-        let first = if let Some(restored) = restored {
+    ) -> Result<Option<Coverage>, Interruption> {
+        let mut level = if let Some(restored) = restored {
             let level = self.resume(restored);
-            self.advance(level)
+            self.advance(level)?
         } else {
             match self.space.memo().model.initial() {
                 Ok(world) => self.space.insert_initial(&self.shared, &mut self.workers[0], &world)?,
@@ -199,35 +203,25 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
                     return Ok(self.decided());
                 }
             }
-            self.next_level(None)
-        };
-        let mut level = match first {
-            Ok(level) => level,
-            Err(interruption) => return interruption.into_result(),
+            self.next_level(None)?
         };
         while !self.is_over(&level) {
             if let Some(coverage) = self.decided() {
                 let omitted = self.space.omitted(&self.shared, &mut self.workers[0], &level);
-                let merged = self.merge(Tally { omitted, ..Tally::new(self.settings.shape) }, None);
-                return merged.map_or_else(Interruption::into_result, |()| Ok(Some(coverage)));
+                self.merge(Tally { omitted, ..Tally::new(self.settings.shape) }, None)?;
+                return Ok(Some(coverage));
             }
             self.levels += 1;
             self.begin_level();
             self.limit_parents();
-            level = match self.advance(level) {
-                Ok(level) => level,
-                Err(interruption) => return interruption.into_result(),
-            };
+            level = self.advance(level)?;
         }
         Ok(self.decided())
     }
 
     /// Expands a level, and returns the next one.
     fn advance(&mut self, level: Vec<S::Chunk>) -> Result<Vec<S::Chunk>, Interruption> {
-        let interruption = match self.run_level(level) {
-            Ok(reason) => reason.map(Interruption::Stop),
-            Err(restart_reason) => Some(Interruption::RestartReason(restart_reason)),
-        };
+        let interruption = self.run_level(level).err();
         self.next_level(interruption)
     }
 
@@ -255,10 +249,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
 
     /// Lets the space learn from the level that was expanded, before the next one is.
     fn end_level(&mut self, next: &[S::Chunk]) -> Result<(), Interruption> {
-        let end = LevelEnd {
-            visited: self.shared.visited.load(Ordering::Relaxed),
-            is_over: next.is_empty() || self.decided().is_some(),
-        };
+        let end = LevelEnd { visited: self.visited(), is_over: next.is_empty() || self.decided().is_some() };
         self.worlds.push(end.visited);
         self.space.end_level(&mut self.workers, &self.tally, end, self.progress)
     }
@@ -282,7 +273,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     fn begin_level(&mut self) {
         let new: u64 = self.workers[0].new_worlds().iter().map(LevelChunk::unexpanded).sum();
         let elsewhere = self.link.as_ref().map_or(0, |link| link.elsewhere.visited);
-        self.begun_with = self.shared.visited.load(Ordering::Relaxed) + elsewhere - new;
+        self.begun_with = self.visited() + elsewhere - new;
         self.shared.skips_successors = self.settings.shape.depth_max.is_some_and(|max| self.levels > max);
     }
 
@@ -346,14 +337,14 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     }
 
     /// Expands all worlds of a level. If it is stopped early, it writes a checkpoint.
-    fn run_level(&mut self, mut level: Vec<S::Chunk>) -> Result<Option<StopReason>, RestartReason> {
+    fn run_level(&mut self, mut level: Vec<S::Chunk>) -> Result<(), Interruption> {
         let reason = loop {
             match self.expand(&mut level) {
-                Ok(None) => {}
-                Ok(reason) => break reason,
-                Err(restart_reason) => {
+                Ok(()) => {}
+                Err(Interruption::Stop(reason)) => break Some(reason),
+                Err(restart @ Interruption::RestartReason(_)) => {
                     self.rest = level;
-                    return Err(restart_reason);
+                    return Err(restart);
                 }
             }
             match self.next_portion() {
@@ -365,50 +356,43 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         };
         // Such a search is not worth a checkpoint.
         if let Some(asymmetry) = self.space.memo().asymmetry() {
-            return Ok(Some(asymmetry));
+            return Err(asymmetry.into());
         }
         // Processes that share a search save it together.
         if reason.is_some() && self.link.is_none() && self.checkpoints.has_file() && self.flush() {
             self.save(&level, self.levels);
         }
-        Ok(reason)
+        reason.map_or(Ok(()), |reason| Err(reason.into()))
     }
 
-    fn expand(&mut self, level: &mut Vec<S::Chunk>) -> Result<Option<StopReason>, RestartReason> {
+    fn expand(&mut self, level: &mut Vec<S::Chunk>) -> Result<(), Interruption> {
         while !level.is_empty() {
-            if let Err(interruption) = self.exchange() {
-                return interruption.into_reason().map(Some);
-            }
-            // The number of worlds that workers may add before they all notice a pause.
-            if let Err(reason) = self.make_room(1024 * self.workers.len() as u64) {
-                return Ok(Some(reason));
-            }
+            self.exchange()?;
+            self.make_room(self.slack())?;
             if self.link.is_none() && self.checkpoints.due() {
                 self.save(level, self.levels);
             }
             // A level may be too small for any worker to poll.
             let snapshot = self.stats_within_level(level);
             if let Some(reason) = self.progress.check(|| snapshot) {
-                return Ok(Some(reason));
+                return Err(reason.into());
             }
             let (overflow, reason) = self.run_workers(level, snapshot);
             if let Some(restart_reason) = self.space.restart_reason(&self.workers) {
-                return Err(restart_reason);
+                return Err(restart_reason.into());
             }
             for worker in &mut self.workers {
                 self.shared.add_visited(worker.local());
             }
             if let Some(reason) = reason {
                 self.measure(level);
-                return Ok(Some(reason));
+                return Err(reason.into());
             }
-            if let Some(overflow) = overflow
-                && let Err(interruption) = self.widen(overflow, level)
-            {
-                return interruption.into_reason().map(Some);
+            if let Some(overflow) = overflow {
+                self.widen(overflow, level)?;
             }
         }
-        Ok(None)
+        Ok(())
     }
 
     /// Makes room for an id that does not fit into a world.
@@ -433,8 +417,8 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             tally.absorb(&mut worker.local().tally.clone());
             self.shared.add_visited(worker.local());
         }
+        let visited = self.visited();
         let next = self.workers.iter_mut().flat_map(|worker| worker.new_worlds().iter()).collect();
-        let visited = self.shared.visited.load(Ordering::Relaxed);
         let elapsed = self.progress.elapsed();
         let state = SearchState { elapsed, levels, visited, tally: &tally, level, next };
         let is_shared = self.link.is_some();
@@ -451,12 +435,21 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         self.workers.iter_mut().all(|worker| self.space.flush(&self.shared, worker))
     }
 
+    pub(crate) fn visited(&self) -> u64 {
+        self.shared.visited.load(Ordering::Relaxed)
+    }
+
+    /// The number of worlds that workers may add before they all notice a pause.
+    pub(crate) fn slack(&self) -> u64 {
+        1024 * self.workers.len() as u64
+    }
+
     pub(crate) fn memory_max(&self) -> u64 {
         self.settings.options.memory_max.unwrap_or(u64::MAX >> 1)
     }
 
     pub(crate) fn worlds_exceeded(&self) -> Option<StopReason> {
-        let visited = self.shared.visited.load(Ordering::Relaxed);
+        let visited = self.visited();
         let visited = self.disk.as_ref().map_or(visited, |disk| disk.confirmed(visited));
         self.settings.options.worlds_max.is_some_and(|max| visited > max).then_some(StopReason::Worlds)
     }
@@ -471,7 +464,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         if self.disk.is_some() {
             return self.make_room_on_disk();
         }
-        let visited = self.shared.visited.load(Ordering::Relaxed);
+        let visited = self.visited();
         // Worlds whose parents are recorded have numbers of 32 bits.
         let has_no_numbers = self.records_parents && visited + 2 * VISITED_PER_CHECK > u64::from(u32::MAX);
         if self.bytes() > self.memory_max() || has_no_numbers {
@@ -544,7 +537,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         snapshot: Stats,
     ) -> (Option<Overflow>, Option<StopReason>) {
         *self.shared.level = LevelProgress::default();
-        let visited_before = self.shared.visited.load(Ordering::Relaxed);
+        let visited_before = self.visited();
         let is_shared = self.workers.len() > 1 && !self.records_parents;
         self.shared.worlds_per_worker =
             if is_shared { self.queue / self.workers.len() as u64 } else { u64::MAX };
@@ -593,7 +586,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     }
 
     pub(crate) fn bytes(&self) -> u64 {
-        let parents = self.shared.visited.load(Ordering::Relaxed) * if self.records_parents { 8 } else { 0 };
+        let parents = self.visited() * if self.records_parents { 8 } else { 0 };
         let others = self.space.table().bytes() + self.space.cache_bytes(&self.workers);
         if let Some(disk) = &self.disk {
             return others + self.frontier_bytes + disk.bytes() + parents.min(self.space.table().bytes());
@@ -616,7 +609,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
 
     pub(crate) fn stats(&self) -> Stats {
         let elsewhere = self.link.as_ref().map(|link| link.elsewhere).unwrap_or_default();
-        let visited = self.shared.visited.load(Ordering::Relaxed) + elsewhere.visited;
+        let visited = self.visited() + elsewhere.visited;
         let queue = self.queue + elsewhere.queue;
         Stats {
             distinct: u128::from(self.settings.options.worlds_max.map_or(visited, |max| visited.min(max)))

@@ -6,11 +6,11 @@ use super::overflow::Overflow;
 use super::visited::VisitedSet;
 use super::words::BitMoves;
 use super::worker::{SharedState, WorkerExit, WorkerState};
+use crate::StopReason;
 use crate::cache::Tally;
 use crate::progress::Progress;
 use crate::storage::checkpoint::{CheckpointError, WordReader, WordWriter};
 use crate::storage::peers::PeerLost;
-use crate::{Coverage, StopReason};
 use std::io;
 use verdi_machine::IndexedWorld;
 
@@ -180,20 +180,6 @@ pub(crate) enum RestartReason {
 pub(crate) enum Interruption {
     Stop(StopReason),
     RestartReason(RestartReason),
-}
-
-impl Interruption {
-    /// The result of a search that ends with this.
-    pub(crate) fn into_result(self) -> Result<Option<Coverage>, RestartReason> {
-        self.into_reason().map(|reason| Some(Coverage::Stopped(reason)))
-    }
-
-    pub(crate) fn into_reason(self) -> Result<StopReason, RestartReason> {
-        match self {
-            Self::Stop(reason) => Ok(reason),
-            Self::RestartReason(restart_reason) => Err(restart_reason),
-        }
-    }
 }
 
 impl From<PeerLost> for Interruption {

@@ -8,7 +8,6 @@ use crate::bfs::space::{Arrival, Interruption, LevelWorker, RestartReason, State
 use crate::cache::{Finding, Tally};
 use crate::storage::peers::{PeerLost, Peers, Received};
 use crate::{Asymmetry, StopReason};
-use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use verdi_machine::Shape;
@@ -201,11 +200,7 @@ impl<S: StateSpace> Levels<'_, '_, S> {
         mut own: Tally,
         interruption: Option<Interruption>,
     ) -> Result<(), Interruption> {
-        let elsewhere = Elsewhere {
-            visited: self.shared.visited.load(Ordering::Relaxed),
-            queue: self.queue,
-            bytes: self.bytes(),
-        };
+        let elsewhere = Elsewhere { visited: self.visited(), queue: self.queue, bytes: self.bytes() };
         let saves = self.checkpoints.due();
         let Some(link) = &mut self.link else {
             self.tally.absorb(&mut own);

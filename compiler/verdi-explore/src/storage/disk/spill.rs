@@ -40,10 +40,6 @@ impl<S: StateSpace> Levels<'_, '_, S> {
         self.memory_share() / 8
     }
 
-    fn visited(&self) -> u64 {
-        self.shared.visited.load(Ordering::Relaxed)
-    }
-
     /// Collects the new worlds of all workers.
     fn collect(&mut self) -> Result<(), StopReason> {
         let max = self.frontier_share();
@@ -142,8 +138,7 @@ impl<S: StateSpace> Levels<'_, '_, S> {
         if waiting > self.frontier_share() {
             self.collect()?;
         }
-        // The number of worlds that workers may add before they all notice a pause.
-        let slack = 1024 * self.workers.len() as u64;
+        let slack = self.slack();
         loop {
             self.workers.iter_mut().for_each(|worker| self.shared.add_visited(worker.local()));
             let flushed = self.flush();
