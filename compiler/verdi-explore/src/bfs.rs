@@ -184,7 +184,6 @@ fn with_runs<'m>(
     options: &Options,
     mut progress: Progress<'_>,
 ) -> Result<Outcome, CheckpointError> {
-    let shape = &model.shape().clone();
     let is_asymmetric =
         |result: &SearchResult| matches!(result.coverage, Coverage::Stopped(StopReason::Asymmetry(_)));
     let is_answered = |tally: &Tally, property: usize| tally.answers[property].is_some();
@@ -194,7 +193,7 @@ fn with_runs<'m>(
         (None, None) if result.tally.has_findings() && !is_asymmetric(&result) => {
             // The second search needs its memory.
             drop(model);
-            let (fresh, again) = retrace(&result, make, shape, options, &mut progress)?;
+            let (fresh, again) = retrace(&result, make, options, &mut progress)?;
             if !again.tally.covers(&result.tally) || is_asymmetric(&again) {
                 result.coverage = again.coverage;
             }

@@ -72,7 +72,7 @@ fn with_all_packets(
     mut saved: Option<SavedSearch>,
 ) -> Result<Option<SearchResult>, CheckpointError> {
     if let Some(saved) = &mut saved {
-        memo.load_queues(&mut saved.body)?;
+        memo.queues.load(&mut saved.body)?;
     }
     let memory = memory_of(settings.options);
     let is_in_words =

@@ -1,7 +1,7 @@
 use super::queues::Queues;
 use crate::reduce::futile::FutileSteps;
 use crate::reduce::symmetry_guard::SymmetryGuard;
-use crate::storage::checkpoint::{CheckpointError, WordReader, WordWriter};
+use crate::storage::checkpoint::WordWriter;
 use crate::{Options, StopReason};
 use rustc_hash::FxHashMap;
 use std::io;
@@ -86,10 +86,5 @@ impl<'p> Memo<'p> {
     pub(crate) fn save_ids(&self, out: &mut WordWriter) -> io::Result<()> {
         out.bytes(&self.model.storage().save())?;
         self.queues.save(out)
-    }
-
-    /// Reads the contents of queues; the model was made with the ids that it had.
-    pub(crate) fn load_queues(&self, from: &mut WordReader) -> Result<(), CheckpointError> {
-        self.queues.load(from)
     }
 }

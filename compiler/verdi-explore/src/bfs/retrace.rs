@@ -8,14 +8,13 @@ use crate::progress::Progress;
 use crate::storage::checkpoint::{CheckpointError, Checkpoints};
 use crate::{Coverage, DeadPacketUse, Options, Phase, StopReason};
 use verdi_core::PropertyId;
-use verdi_machine::{IndexedModel, Shape};
+use verdi_machine::IndexedModel;
 
 /// Searches again, sequentially, and records parents. `make` returns the model without ids; the runs are those of the
 /// model that is returned.
 pub(super) fn retrace<'m>(
     first: &SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    shape: &Shape,
     options: &Options,
     progress: &mut Progress<'_>,
 ) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
@@ -26,8 +25,16 @@ pub(super) fn retrace<'m>(
         _ => DeadPacketUse::TakeOut,
     };
     let options = Options { dead_packets, ..options.clone() };
+    let done = |tally: &Tally| tally.covers(&first.tally);
+    let mut search = |options: &Options| {
+        let model = make();
+        let shape = model.shape();
+        let sequential = Settings { shape, options, workers: 1, parents_max: u64::MAX, done: &done };
+        let result = try_encodings(&*model, &sequential, progress, &mut Checkpoints::new(Vec::new()), None);
+        result.map(|result| (model, result))
+    };
     // A search on the disk cannot leave out interchangeable nodes, so it may come upon another run first.
-    let in_memory = search_again(first, make, shape, &Options { disk: None, ..options.clone() }, progress)?;
+    let in_memory = search(&Options { disk: None, ..options.clone() })?;
     if options.disk.is_none()
         || in_memory.1.coverage != Coverage::Stopped(StopReason::Memory)
         || in_memory.1.tally.covers(&first.tally)
@@ -35,20 +42,5 @@ pub(super) fn retrace<'m>(
         return Ok(in_memory);
     }
     drop(in_memory);
-    search_again(first, make, shape, &options, progress)
-}
-
-fn search_again<'m>(
-    first: &SearchResult,
-    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    shape: &Shape,
-    options: &Options,
-    progress: &mut Progress<'_>,
-) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
-    let found = &first.tally;
-    let done = |tally: &Tally| tally.covers(found);
-    let sequential = Settings { shape, options, workers: 1, parents_max: u64::MAX, done: &done };
-    let model = make();
-    let result = try_encodings(&*model, &sequential, progress, &mut Checkpoints::new(Vec::new()), None)?;
-    Ok((model, result))
+    search(&options)
 }

@@ -15,7 +15,6 @@ mod stream;
 pub use file::CheckpointError;
 pub use level_files::{LevelFiles, SavedLevel};
 pub(crate) use state::{RestoredSearch, SearchState, load_large_counts, restore, save_large_counts};
-use std::fmt::Write;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -35,10 +34,7 @@ pub fn digest(text: &str) -> String {
         sum.bytes(text.as_bytes());
         sum.get()
     };
-    let mut letters = String::new();
-    // Writing to a string does not fail.
-    let _ = write!(letters, "{:016x}{:016x}", sum(0), sum(1));
-    letters
+    format!("{:016x}{:016x}", sum(0), sum(1))
 }
 
 /// A search that is to be resumed.

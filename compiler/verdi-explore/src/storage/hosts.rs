@@ -172,7 +172,7 @@ fn run_part(
     let mut from = None;
     if let Some((encoding, mut saved)) = saved {
         encodings.truncate(usize::from(encoding) + 1);
-        memo.load_queues(&mut saved.body)?;
+        memo.queues.load(&mut saved.body)?;
         from = Some(saved.body);
     }
     // Processes tell each other if an encoding does not work, so all of them take the same.

@@ -30,10 +30,10 @@ impl<C: LevelChunk> SearchState<'_, C> {
         out.word(self.levels)?;
         out.word(self.visited)?;
         save_tally(self.tally, out)?;
-        for chunks in [self.level.iter().collect(), self.next.clone()] {
-            let chunks: Vec<&C> = chunks;
+        let level: Vec<&C> = self.level.iter().collect();
+        for chunks in [&level, &self.next] {
             out.word(chunks.len() as u64)?;
-            chunks.into_iter().try_for_each(|chunk| chunk.save(out))?;
+            chunks.iter().try_for_each(|chunk| chunk.save(out))?;
         }
         space.save(self.visited, out)
     }
