@@ -2,28 +2,29 @@
 //! lead to, and add the new ones to the frontier.
 
 use crate::progress::Progress;
-use crate::reference::frontier::{Entry, Frontier};
 use crate::reference::properties::PropertyChecker;
 use crate::reference::visited::{Insertion, ParentLink, Visit, VisitedSet, WORLDS_MAX, WorldId};
 use crate::replay::retrace;
-use crate::{Coverage, FaultSite, Limits, Options, Outcome, Stats, StopReason};
-use std::collections::BTreeSet;
+use crate::{Coverage, FaultSite, Limits, Options, Order, Outcome, Stats, StopReason};
+use std::collections::{BTreeSet, VecDeque};
 use std::ops::ControlFlow;
-use verdi_core::PropertyKind;
 use verdi_machine::{Budget, Choice, Choices, Exhausted, Fault, Fired, Model};
 
-/// What distinguishes the searches.
-pub(crate) struct Strategy<F, S> {
-    pub(crate) frontier: F,
-    pub(crate) visited: S,
-    /// Worlds at this depth are checked, not expanded.
-    pub(crate) depth_max: Option<u32>,
+/// A world that is not expanded yet.
+struct Entry<W> {
+    id: WorldId,
+    /// The length of the run by which it was reached.
+    depth: u32,
+    world: W,
 }
 
-pub(crate) struct ReferenceSearch<'a, M, F, S> {
+pub(crate) struct ReferenceSearch<'a, M: Model> {
     model: &'a M,
-    frontier: F,
-    visited: S,
+    order: Order,
+    /// The worlds that are not expanded yet, oldest first. The search ends when there are none.
+    frontier: VecDeque<Entry<M::World>>,
+    visited: VisitedSet<M>,
+    /// Worlds at this depth are checked, not expanded.
     depth_max: Option<u32>,
     worlds_max: u64,
     memory_max: u64,
@@ -37,23 +38,19 @@ pub(crate) struct ReferenceSearch<'a, M, F, S> {
     depth_cuts: u64,
 }
 
-impl<'a, M: Model, F: Frontier<M::World>, S: VisitedSet<M>> ReferenceSearch<'a, M, F, S> {
-    pub(crate) fn new(
-        model: &'a M,
-        options: &Options,
-        strategy: Strategy<F, S>,
-        progress: Progress<'a>,
-        kinds: Vec<PropertyKind>,
-    ) -> Self {
+impl<'a, M: Model> ReferenceSearch<'a, M> {
+    pub(crate) fn new(model: &'a M, options: &Options, progress: Progress<'a>) -> Self {
+        let depth_max = model.depth_max().map(|max| u32::try_from(max).unwrap_or(u32::MAX));
         Self {
             model,
-            frontier: strategy.frontier,
-            visited: strategy.visited,
-            depth_max: strategy.depth_max,
+            order: options.search.clone(),
+            frontier: VecDeque::new(),
+            visited: VisitedSet::new(options.search == Order::DepthFirst && depth_max.is_some()),
+            depth_max,
             worlds_max: options.worlds_max.unwrap_or(WORLDS_MAX).min(WORLDS_MAX),
             memory_max: options.memory_max.unwrap_or(u64::MAX),
             count_all: options.count_all,
-            checker: PropertyChecker::new(kinds, &options.background),
+            checker: PropertyChecker::new(model.properties(), &options.background),
             progress,
             stats: Stats::default(),
             limits: Limits::default(),
@@ -73,20 +70,29 @@ impl<'a, M: Model, F: Frontier<M::World>, S: VisitedSet<M>> ReferenceSearch<'a, 
                 ..self.limits.clone()
             }),
         };
-        let stats = Stats { elapsed: self.progress.elapsed(), ..self.stats() };
+        let stats = snapshot(&self.stats, &self.visited, self.frontier.len(), self.worlds_max);
+        let stats = Stats { elapsed: self.progress.elapsed(), ..stats };
         let (answers, undecided, fault) = self.checker.finish();
         Outcome { answers, undecided, untraced: Vec::new(), fault, coverage, stats }
     }
 
     fn search(&mut self) -> ControlFlow<Coverage> {
         match self.model.initial() {
-            Ok(initial) => self.insert(initial, None, 0)?,
+            Ok(initial) => self.insert(initial, ParentLink { parent: None.into(), ordinal: 0 }, 0)?,
             Err(fault) => self.checker.fault(fault, FaultSite::Step, Vec::new),
         }
-        while let Some(entry) = self.frontier.pop() {
+        while let Some(entry) = self.pop() {
             self.visit(&entry)?;
         }
         self.decided()
+    }
+
+    /// The next world to expand. In breadth-first order, each world is first reached by a shortest run.
+    fn pop(&mut self) -> Option<Entry<M::World>> {
+        match self.order {
+            Order::BreadthFirst => self.frontier.pop_front(),
+            Order::DepthFirst => self.frontier.pop_back(),
+        }
     }
 
     /// Takes the steps of a world.
@@ -112,8 +118,8 @@ impl<'a, M: Model, F: Frontier<M::World>, S: VisitedSet<M>> ReferenceSearch<'a, 
             match self.model.fire(&entry.world, choice) {
                 Fired::World(world) => {
                     self.stats.transitions += u128::from(!expanded_before);
-                    let link = ParentLink { parent: entry.id, ordinal: ordinal as u32 };
-                    self.insert(world, Some(link), entry.depth + 1)?;
+                    let link = ParentLink { parent: entry.id.into(), ordinal: ordinal as u32 };
+                    self.insert(world, link, entry.depth + 1)?;
                 }
                 Fired::TooManyPackets => self.limits.packets = true,
                 Fired::Fault(fault) => {
@@ -149,23 +155,19 @@ impl<'a, M: Model, F: Frontier<M::World>, S: VisitedSet<M>> ReferenceSearch<'a, 
     }
 
     /// Visits a world. If it is new, checks it and adds it to the frontier.
-    fn insert(&mut self, world: M::World, link: Option<ParentLink>, depth: u32) -> ControlFlow<Coverage> {
+    fn insert(&mut self, world: M::World, link: ParentLink, depth: u32) -> ControlFlow<Coverage> {
         let id = match self.visited.insert(self.model, &world, link, depth) {
             Insertion::Known => return ControlFlow::Continue(()),
             Insertion::Closer(id) => id,
             Insertion::New(id) => {
                 self.check_limits()?;
-                self.check_world(id, &world);
+                self.checker.world(self.model, &world, || retrace(self.model, &self.visited.path(id)));
                 id
             }
         };
         self.stats.levels = self.stats.levels.max(u64::from(depth) + 1);
-        self.frontier.push(Entry { id, depth, world });
+        self.frontier.push_back(Entry { id, depth, world });
         self.decided()
-    }
-
-    fn check_world(&mut self, id: WorldId, world: &M::World) {
-        self.checker.world(self.model, world, || retrace(self.model, &self.visited.path(id)));
     }
 
     fn fault(&mut self, at: WorldId, fault: Fault, site: FaultSite, step: Option<&Choice>) {
@@ -181,7 +183,7 @@ impl<'a, M: Model, F: Frontier<M::World>, S: VisitedSet<M>> ReferenceSearch<'a, 
         if self.visited.len() > self.worlds_max {
             return ControlFlow::Break(Coverage::Stopped(StopReason::Worlds));
         }
-        if self.bytes() > self.memory_max {
+        if bytes(&self.visited, self.frontier.len()) > self.memory_max {
             return ControlFlow::Break(Coverage::Stopped(StopReason::Memory));
         }
         ControlFlow::Continue(())
@@ -197,38 +199,22 @@ impl<'a, M: Model, F: Frontier<M::World>, S: VisitedSet<M>> ReferenceSearch<'a, 
 
     fn tick(&mut self) -> ControlFlow<Coverage> {
         let Self { progress, stats, visited, frontier, worlds_max, .. } = self;
-        match progress.tick(|| snapshot::<M, F, S>(stats, visited, frontier, *worlds_max)) {
-            ControlFlow::Break(reason) => ControlFlow::Break(Coverage::Stopped(reason)),
-            ControlFlow::Continue(()) => ControlFlow::Continue(()),
-        }
-    }
-
-    fn stats(&self) -> Stats {
-        snapshot::<M, F, S>(&self.stats, &self.visited, &self.frontier, self.worlds_max)
-    }
-
-    fn bytes(&self) -> u64 {
-        bytes::<M, F, S>(&self.visited, &self.frontier)
+        progress.tick(|| snapshot(stats, visited, frontier.len(), *worlds_max)).map_break(Coverage::Stopped)
     }
 }
 
-fn snapshot<M: Model, F: Frontier<M::World>, S: VisitedSet<M>>(
-    stats: &Stats,
-    visited: &S,
-    frontier: &F,
-    worlds_max: u64,
-) -> Stats {
+fn snapshot<M: Model>(stats: &Stats, visited: &VisitedSet<M>, queued: usize, worlds_max: u64) -> Stats {
     Stats {
         // The world beyond the limit is in the set, but was not checked.
         distinct: visited.len().min(worlds_max).into(),
-        queue: frontier.len() as u64,
-        bytes: bytes::<M, F, S>(visited, frontier),
+        queue: queued as u64,
+        bytes: bytes(visited, queued),
         ..*stats
     }
 }
 
-fn bytes<M: Model, F: Frontier<M::World>, S: VisitedSet<M>>(visited: &S, frontier: &F) -> u64 {
+fn bytes<M: Model>(visited: &VisitedSet<M>, queued: usize) -> u64 {
     // The frontier holds whole worlds: about a pointer and an id for each id in a key.
     let entry = size_of::<Entry<M::World>>() as u64 + 4 * visited.world_bytes();
-    visited.bytes() + frontier.len() as u64 * entry
+    visited.bytes() + queued as u64 * entry
 }
