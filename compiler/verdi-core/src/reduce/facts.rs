@@ -1,39 +1,24 @@
-//! What each function reads and whether it may fault, its callees included.
+//! Whether each function reads packets and whether it may fault, its callees included.
 
 use crate::{
-    Ambient, FaultKind, FieldId, FuncId, Function, KindId, LocalId, Op, Operand, Program, PropertyId, Rvalue,
-    Span, Stmt, StmtKind, Ty, TyId, Types, Value, VarId,
+    Ambient, FaultKind, FuncId, Function, LocalId, Op, Operand, Program, PropertyId, Rvalue, Span, Stmt,
+    StmtKind, Ty, TyId, Types, Value,
 };
 use cranelift_entity::{EntitySet, SecondaryMap};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// What a function does, each with the first place that does it.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Facts {
     /// It reads the packets in flight.
     pub(super) packets: Option<Span>,
-    /// It reads the history.
-    pub(super) trace: Option<Span>,
-    /// It reads armed timers.
-    pub(super) timers: Option<Span>,
     /// It may fault, other than by a limit on work or size.
     pub(super) fault: Option<Span>,
-    /// The fields of nodes that it reads, by kind.
-    pub(super) fields: BTreeMap<(KindId, FieldId), Span>,
-    /// The network's variables that it reads.
-    pub(super) vars: BTreeSet<VarId>,
 }
 
 impl Facts {
     fn join(&mut self, other: &Facts) {
         self.packets = self.packets.or(other.packets);
-        self.trace = self.trace.or(other.trace);
-        self.timers = self.timers.or(other.timers);
         self.fault = self.fault.or(other.fault);
-        for (field, span) in &other.fields {
-            self.fields.entry(*field).or_insert(*span);
-        }
-        self.vars.extend(&other.vars);
     }
 
     /// Adds what a statement does itself. `counters` are the locals that cannot overflow.
@@ -56,14 +41,6 @@ impl Facts {
             Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads) => {
                 self.packets = self.packets.or(here)
             }
-            Rvalue::Read(Ambient::Trace) => self.trace = self.trace.or(here),
-            Rvalue::Read(Ambient::Timers(_)) => self.timers = self.timers.or(here),
-            Rvalue::Read(Ambient::NodeField(_, kind, field)) => {
-                self.fields.entry((*kind, *field)).or_insert(span);
-            }
-            Rvalue::Read(Ambient::Var(var)) => {
-                self.vars.insert(*var);
-            }
             Rvalue::Op(op, args) => {
                 let faults = op.info().faults.iter().any(|fault| match fault {
                     FaultKind::TooLarge => false,
@@ -83,6 +60,7 @@ impl Facts {
             Rvalue::Use(_) | Rvalue::List(_) | Rvalue::Make(..) | Rvalue::Call(..) => {}
             Rvalue::Is(..) | Rvalue::Get(..) | Rvalue::NodeIs(..) => {}
             Rvalue::Read(Ambient::SelfNode | Ambient::Field(_) | Ambient::Inputs(_)) => {}
+            Rvalue::Read(Ambient::NodeField(..) | Ambient::Timers(_) | Ambient::Var(_) | Ambient::Trace) => {}
         }
     }
 }
