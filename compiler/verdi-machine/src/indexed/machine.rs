@@ -8,7 +8,7 @@ use super::table::{Memo, Scripts, Table};
 use super::traces::TraceTables;
 use super::{
     Firings, Guard, IndexedModel, IndexedWorld, Outcome, Renaming, Shape, Storage, Tickets, Update,
-    WorldMoves, WorldPart,
+    WorldMoves,
 };
 use crate::machine::order::stays_ahead;
 use crate::{Choice, Fault, Machine, Model, NodeState};
@@ -267,65 +267,5 @@ impl IndexedModel for IndexedMachine<'_> {
             + firings
             + self.machine_ids.bytes()
             + self.move_caches.bytes()
-    }
-}
-
-impl Renaming for IndexedMachine<'_> {
-    fn renamed_state(&self, renaming: &[u32], kind: u32, state: u32) -> u32 {
-        self.rename_state(renaming, kind, state)
-    }
-
-    fn renamed_packet(&self, renaming: &[u32], packet: u32) -> u32 {
-        self.rename_packet(renaming, packet)
-    }
-
-    fn renamed_vars(&self, renaming: &[u32], vars: u32) -> u32 {
-        self.rename_vars(renaming, vars)
-    }
-
-    fn renamed_history(&self, renaming: &[u32], trace: u32) -> u32 {
-        self.rename_trace(renaming, trace)
-    }
-
-    fn renamed_choice(&self, renaming: &[u32], choice: u32) -> u32 {
-        self.rename_choice(renaming, choice)
-    }
-
-    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32 {
-        self.rename_event(renaming, event)
-    }
-
-    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32 {
-        self.rename_firing(renaming, firing)
-    }
-
-    fn target(&self, firing: u32) -> Option<u32> {
-        self.scripts.at(firing).event.as_ref().map(|(node, _)| *node)
-    }
-
-    fn traces_agree(&self, one: u32, other: u32) -> bool {
-        self.are_equal_but_for_faults(one, other)
-    }
-}
-
-impl Storage for IndexedMachine<'_> {
-    fn export(&self, part: WorldPart) -> Vec<u8> {
-        self.write_part(part)
-    }
-
-    fn import(&self, bytes: &[u8]) -> Option<WorldPart> {
-        self.read_part(bytes)
-    }
-
-    fn hash_without_names(&self, kind: u32, state: u32, groups: &[Option<u32>]) -> u64 {
-        self.nameless_state(kind, state, groups)
-    }
-
-    fn state_count(&self, kind: u32) -> u32 {
-        self.states.count(kind)
-    }
-
-    fn save(&self) -> Vec<u8> {
-        self.write()
     }
 }

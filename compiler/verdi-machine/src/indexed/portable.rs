@@ -2,7 +2,7 @@
 
 use super::codec::{Reader, Writer};
 use super::saved::{decode_observer, encode_observer, read_state, write_state};
-use super::{IndexedMachine, WorldPart};
+use super::{IndexedMachine, Storage, WorldPart};
 use crate::splitmix64;
 use crate::world::ObserverState;
 use std::sync::Arc;
@@ -13,8 +13,8 @@ const VARS: u64 = 1;
 const PACKET: u64 = 2;
 const TRACE: u64 = 3;
 
-impl IndexedMachine<'_> {
-    pub(super) fn write_part(&self, part: WorldPart) -> Vec<u8> {
+impl Storage for IndexedMachine<'_> {
+    fn export(&self, part: WorldPart) -> Vec<u8> {
         let mut writer = Writer::default();
         match part {
             WorldPart::State { kind, state } => {
@@ -39,7 +39,7 @@ impl IndexedMachine<'_> {
         writer.bytes
     }
 
-    pub(super) fn read_part(&self, bytes: &[u8]) -> Option<WorldPart> {
+    fn import(&self, bytes: &[u8]) -> Option<WorldPart> {
         let program = self.machine.program();
         let mut reader = Reader { bytes };
         let part = match reader.number()? {
@@ -68,10 +68,18 @@ impl IndexedMachine<'_> {
         reader.bytes.is_empty().then_some(part)
     }
 
-    pub(super) fn nameless_state(&self, kind: u32, state: u32, groups: &[Option<u32>]) -> u64 {
+    fn hash_without_names(&self, kind: u32, state: u32, groups: &[Option<u32>]) -> u64 {
         let state = self.states.get(kind, state);
         let fields = state.fields.iter().fold(kind.into(), |hash, value| join(hash, nameless(value, groups)));
         state.armed.iter().fold(fields, |hash, timer| join(hash, u64::from(*timer)))
+    }
+
+    fn state_count(&self, kind: u32) -> u32 {
+        self.states.count(kind)
+    }
+
+    fn save(&self) -> Vec<u8> {
+        self.write()
     }
 }
 

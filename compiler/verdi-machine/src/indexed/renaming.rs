@@ -1,6 +1,7 @@
 //! Permutations of nodes, for symmetry reduction.
 
-use super::IndexedMachine;
+use super::{IndexedMachine, Renaming};
+use crate::world::ObserverState;
 use crate::{Choice, NodeState};
 use std::sync::Arc;
 use verdi_core::Value;
@@ -38,8 +39,8 @@ fn all_renamed(renaming: &[u32], values: &[Value]) -> Option<Vec<Value>> {
     changed
 }
 
-impl IndexedMachine<'_> {
-    pub(super) fn rename_state(&self, renaming: &[u32], kind: u32, state: u32) -> u32 {
+impl Renaming for IndexedMachine<'_> {
+    fn renamed_state(&self, renaming: &[u32], kind: u32, state: u32) -> u32 {
         let old = self.states.get(kind, state);
         match all_renamed(renaming, &old.fields) {
             Some(fields) => self.states.id(kind, Arc::new(NodeState { fields, armed: old.armed.clone() })),
@@ -47,15 +48,15 @@ impl IndexedMachine<'_> {
         }
     }
 
-    pub(super) fn rename_packet(&self, renaming: &[u32], packet: u32) -> u32 {
+    fn renamed_packet(&self, renaming: &[u32], packet: u32) -> u32 {
         renamed(renaming, &self.packets.get(packet)).map_or(packet, |new| self.packets.id(new))
     }
 
-    pub(super) fn rename_vars(&self, renaming: &[u32], vars: u32) -> u32 {
+    fn renamed_vars(&self, renaming: &[u32], vars: u32) -> u32 {
         all_renamed(renaming, &self.vars.get(vars)).map_or(vars, |new| self.vars.id(new))
     }
 
-    pub(super) fn rename_trace(&self, renaming: &[u32], trace_id: u32) -> u32 {
+    fn renamed_history(&self, renaming: &[u32], trace_id: u32) -> u32 {
         let events = self.events_of(trace_id).into_iter();
         let events = events.map(|event| renamed(renaming, &event).unwrap_or(event));
         let trace = events.fold(0, |trace, event| self.append_event(trace, self.events.id(event)));
@@ -68,21 +69,32 @@ impl IndexedMachine<'_> {
         self.trace_id(trace, self.traces.observers.id(renamed.collect::<Vec<_>>()))
     }
 
-    pub(super) fn rename_event(&self, renaming: &[u32], event: u32) -> u32 {
+    fn renamed_event(&self, renaming: &[u32], event: u32) -> u32 {
         renamed(renaming, &self.events.get(event)).map_or(event, |new| self.events.id(new))
     }
 
-    pub(super) fn rename_firing(&self, renaming: &[u32], firing: u32) -> u32 {
+    fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32 {
         let (vars, choice) = self.scripts.key(firing);
-        let key = (vars.map(|vars| self.rename_vars(renaming, vars)), self.rename_choice(renaming, choice));
+        let key = (vars.map(|vars| self.renamed_vars(renaming, vars)), self.renamed_choice(renaming, choice));
         self.scripts.get(&key).unwrap_or_else(|| self.scripts.insert(key, self.script_of(key))).0
     }
 
-    pub(super) fn rename_choice(&self, renaming: &[u32], choice: u32) -> u32 {
+    fn renamed_choice(&self, renaming: &[u32], choice: u32) -> u32 {
         let old = self.choices.get(choice);
         let drawn = old.drawn(self.machine.program());
         let args =
             all_renamed(renaming, drawn).or_else(|| (drawn.len() < old.args.len()).then(|| drawn.to_vec()));
         args.map_or(choice, |args| self.choices.id(Choice { rule: old.rule, args }))
+    }
+
+    fn target(&self, firing: u32) -> Option<u32> {
+        self.scripts.at(firing).event.as_ref().map(|(node, _)| *node)
+    }
+
+    fn traces_agree(&self, one: u32, other: u32) -> bool {
+        let agree = |(one, other): (&ObserverState, &ObserverState)| one.as_ref().ok() == other.as_ref().ok();
+        one == other
+            || self.history_of(one) == self.history_of(other)
+                && self.observers_of(one).iter().zip(self.observers_of(other).iter()).all(agree)
     }
 }

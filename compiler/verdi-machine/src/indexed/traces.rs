@@ -52,7 +52,7 @@ impl IndexedMachine<'_> {
     }
 
     /// The history of a trace.
-    fn history_of(&self, trace: u32) -> u32 {
+    pub(super) fn history_of(&self, trace: u32) -> u32 {
         if self.has_observers() { self.traces.pairs.get(trace).0 } else { trace }
     }
 
@@ -64,13 +64,6 @@ impl IndexedMachine<'_> {
     /// The observers' states in a trace.
     pub(super) fn observers_of(&self, trace: u32) -> Arc<Vec<ObserverState>> {
         self.observers_id_of(trace).map_or_else(Arc::default, |id| self.traces.observers.get(id))
-    }
-
-    pub(super) fn are_equal_but_for_faults(&self, one: u32, other: u32) -> bool {
-        let agree = |(one, other): (&ObserverState, &ObserverState)| one.as_ref().ok() == other.as_ref().ok();
-        one == other
-            || self.history_of(one) == self.history_of(other)
-                && self.observers_of(one).iter().zip(self.observers_of(other).iter()).all(agree)
     }
 
     /// A history with one more event; the same one for a program that keeps no history.
