@@ -18,7 +18,6 @@ use crate::progress::{Go, Progress};
 use crate::{Coverage, Options, Outcome, Stats, StopReason};
 use bits::BitTable;
 use search::{BitstateSearch, RoundFindings, RoundPlan};
-use std::sync::{Mutex, PoisonError};
 use verdi_machine::IndexedModel;
 
 /// The maximum number of concurrent searches. Each gets this part of the memory however many run, so that the results do
@@ -89,7 +88,7 @@ fn swarm<'m>(
         stats: Stats::default(),
         covered: SwarmCoverage { bits: memory.bits, ..SwarmCoverage::default() },
     };
-    for (_, round) in found {
+    for round in found {
         totals.absorb(round);
         let answers = &totals.findings.answers;
         if options.is_decided(answers.len(), |property| answers[property].is_some()) {
@@ -129,32 +128,27 @@ fn search_all<'m>(
     memory: &Memory,
     options: &Options,
     progress: &mut Progress<'_>,
-) -> (Vec<(u64, RoundFindings)>, Option<StopReason>) {
-    let (jobs, found) = (Jobs::new(0..rounds), Mutex::new(Vec::new()));
+) -> (Vec<RoundFindings>, Option<StopReason>) {
+    let jobs = Jobs::new(0..rounds);
     let workers = (options.workers.max(1) as u64).min(PARALLEL_MAX).min(rounds.max(1));
-    let search = |_: u64, poll: &mut dyn FnMut() -> bool| {
-        while let Some(round) = jobs.next() {
-            let model = make();
-            let kinds = &model.shape().properties;
-            let plan = RoundPlan { round, stack: memory.stack, caches: memory.caches, options };
-            let findings = match BitTable::new(memory.bits) {
-                Ok(bits) => match BitstateSearch::new(&*model, &plan, bits) {
-                    Ok(search) => search.run(&jobs.steps, poll),
-                    Err(fault) => RoundFindings::without_initial_world(kinds, fault),
-                },
-                Err(_) => RoundFindings { out_of_memory: true, ..RoundFindings::new(kinds) },
-            };
-            if findings.goal_met {
-                jobs.end_after(round);
-            }
-            found.lock().unwrap_or_else(PoisonError::into_inner).push((round, findings));
+    let search = |_: &mut (), round: u64, poll: &mut dyn FnMut() -> bool| {
+        let model = make();
+        let kinds = &model.shape().properties;
+        let plan = RoundPlan { round, stack: memory.stack, caches: memory.caches, options };
+        let findings = match BitTable::new(memory.bits) {
+            Ok(bits) => match BitstateSearch::new(&*model, &plan, bits) {
+                Ok(search) => search.run(&jobs.steps, poll),
+                Err(fault) => RoundFindings::without_initial_world(kinds, fault),
+            },
+            Err(_) => RoundFindings { out_of_memory: true, ..RoundFindings::new(kinds) },
+        };
+        if findings.goal_met {
+            jobs.end_after(round);
         }
+        findings
     };
     let report = |steps| Stats { transitions: u128::from(steps), ..Stats::default() };
-    let stopped = jobs.run(0..workers, search, progress, report);
-    let mut found = found.into_inner().unwrap_or_else(PoisonError::into_inner);
-    found.sort_by_key(|(round, _)| *round);
-    (found, stopped)
+    jobs.run(vec![(); workers as usize].as_mut_slice(), search, progress, report)
 }
 
 /// What the rounds found together.

@@ -5,6 +5,7 @@ use crate::{Stats, StopReason};
 use std::ops::{ControlFlow, Range};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
 use std::thread::ScopedJoinHandle;
 use std::time::Duration;
 
@@ -34,7 +35,7 @@ impl Jobs {
     }
 
     /// The next job, if there is one to do.
-    pub(crate) fn next(&self) -> Option<u64> {
+    fn next(&self) -> Option<u64> {
         if self.halt.load(Ordering::Relaxed) {
             return None;
         }
@@ -47,9 +48,31 @@ impl Jobs {
         self.last_needed.fetch_min(job, Ordering::Relaxed);
     }
 
-    /// Runs `work` on each worker in a thread of its own, and returns why it was stopped early, if it was. `work` has to
-    /// call its second argument often, and to return once that is false. `stats` makes a report from the number of steps.
-    pub(crate) fn run<W: Send>(
+    /// Does the jobs, with a thread for each worker. Returns their results in the order of their numbers, and why they were stopped
+    /// early, if they were. `work` has to call its last argument often, and to return once that is false. `stats` makes a report from
+    /// the number of steps.
+    pub(crate) fn run<W: Send, T: Send>(
+        &self,
+        workers: &mut [W],
+        work: impl Fn(&mut W, u64, &mut dyn FnMut() -> bool) -> T + Sync,
+        progress: &mut Progress<'_>,
+        stats: impl Fn(u64) -> Stats,
+    ) -> (Vec<T>, Option<StopReason>) {
+        let finished = Mutex::new(Vec::new());
+        let take_jobs = |worker: &mut W, poll: &mut dyn FnMut() -> bool| {
+            while let Some(job) = self.next() {
+                let result = work(worker, job, poll);
+                finished.lock().unwrap_or_else(PoisonError::into_inner).push((job, result));
+            }
+        };
+        let stopped = self.on_threads(workers.iter_mut(), take_jobs, progress, stats);
+        let mut finished: Vec<(u64, T)> = finished.into_inner().unwrap_or_else(PoisonError::into_inner);
+        finished.sort_by_key(|(job, _)| *job);
+        (finished.into_iter().map(|(_, result)| result).collect(), stopped)
+    }
+
+    /// Runs `work` on each worker in a thread of its own, and returns why it was stopped early, if it was.
+    fn on_threads<W: Send>(
         &self,
         workers: impl IntoIterator<Item = W>,
         work: impl Fn(W, &mut dyn FnMut() -> bool) + Sync,

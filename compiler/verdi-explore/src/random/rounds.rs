@@ -9,7 +9,6 @@ use crate::progress::Progress;
 use crate::{Coverage, Options, Outcome, Stats, StopReason};
 use std::ops::Range;
 use std::sync::atomic::Ordering;
-use std::sync::{Mutex, PoisonError};
 use verdi_machine::{Budget, IndexedModel};
 
 /// The number of runs of the first round, and the maximum of a later one. Each round has twice as many as the one before.
@@ -33,12 +32,6 @@ pub(super) struct Rounds<'a, 'w, S> {
     runners: Vec<Runner<'a>>,
     findings: Findings,
     stats: Stats,
-}
-
-struct FinishedRun<C> {
-    run: u64,
-    findings: RunFindings,
-    schedule: C,
 }
 
 impl<'a, 'w, S: Scheduler> Rounds<'a, 'w, S> {
@@ -147,9 +140,8 @@ impl<'a, 'w, S: Scheduler> Rounds<'a, 'w, S> {
         let goal = self.goal();
         let tally = self.answered_properties();
         self.runners.iter_mut().for_each(|runner| runner.predicates.sync_with(&tally));
-        let (mut finished, stopped) = self.make_runs(&goal, runs);
-        finished.sort_by_key(|finished| finished.run);
-        for FinishedRun { findings, schedule, .. } in finished {
+        let (finished, stopped) = self.make_runs(&goal, runs);
+        for (findings, schedule) in finished {
             let (steps, is_finished) = (findings.steps, findings.finished);
             self.absorb(findings);
             self.stats.runs += u64::from(is_finished);
@@ -176,26 +168,21 @@ impl<'a, 'w, S: Scheduler> Rounds<'a, 'w, S> {
         &mut self,
         goal: &RunGoal,
         runs: Range<u64>,
-    ) -> (Vec<FinishedRun<S::Schedule>>, Option<StopReason>) {
+    ) -> (Vec<(RunFindings, S::Schedule)>, Option<StopReason>) {
         let (jobs, seed) = (Jobs::new(runs), self.options.seed);
-        let finished = Mutex::new(Vec::new());
         let Self { scheduler, runners, progress, stats, .. } = self;
         let scheduler = &*scheduler;
-        let make = |runner: &mut Runner<'a>, poll: &mut dyn FnMut() -> bool| {
-            while let Some(run) = jobs.next() {
-                let mut rng = RunRng::new(seed, run);
-                let mut schedule = scheduler.begin(goal.steps, &mut rng);
-                let findings = runner.run(goal, &mut schedule, &mut rng, poll);
-                jobs.steps.fetch_add(findings.steps, Ordering::Relaxed);
-                if findings.goal_met {
-                    jobs.end_after(run);
-                }
-                let run = FinishedRun { run, findings, schedule };
-                finished.lock().unwrap_or_else(PoisonError::into_inner).push(run);
+        let make = |runner: &mut Runner<'a>, run: u64, poll: &mut dyn FnMut() -> bool| {
+            let mut rng = RunRng::new(seed, run);
+            let mut schedule = scheduler.begin(goal.steps, &mut rng);
+            let findings = runner.run(goal, &mut schedule, &mut rng, poll);
+            jobs.steps.fetch_add(findings.steps, Ordering::Relaxed);
+            if findings.goal_met {
+                jobs.end_after(run);
             }
+            (findings, schedule)
         };
         let report = |steps| Stats { transitions: stats.transitions + u128::from(steps), ..*stats };
-        let stopped = jobs.run(runners.iter_mut(), make, progress, report);
-        (finished.into_inner().unwrap_or_else(PoisonError::into_inner), stopped)
+        jobs.run(runners.as_mut_slice(), make, progress, report)
     }
 }
