@@ -1,21 +1,17 @@
-use rand_chacha::ChaCha8Rng;
-use rand_chacha::rand_core::{RngCore, SeedableRng};
+use super::rng::RunRng;
 use verdi_machine::Choice;
 
 /// Draws choices from a seeded generator: first a rule, then one of its choices, each with the same
 /// probability. So a rule with a thousand choices does not starve one with a single choice.
-///
-/// The same seed and run draw the same on every machine: the generator is ChaCha with eight rounds, the seed
-/// is its key (little-endian, padded with zeros) and the run its stream.
 pub(crate) struct Draw {
-    rng: ChaCha8Rng,
+    rng: RunRng,
     /// The positions that are not drawn yet, ascending. The choices of a rule are adjacent.
     remaining: Vec<usize>,
 }
 
 impl Draw {
     pub(crate) fn new(seed: u64, run: u64) -> Self {
-        Self { rng: stream(seed, run), remaining: Vec::new() }
+        Self { rng: RunRng::new(seed, run), remaining: Vec::new() }
     }
 
     /// Starts to draw from the choices of another world.
@@ -31,32 +27,10 @@ impl Draw {
         if groups.is_empty() {
             return None;
         }
-        let group = groups[below(&mut self.rng, groups.len())];
-        let drawn = group[below(&mut self.rng, group.len())];
+        let group = groups[self.rng.below(groups.len())];
+        let drawn = group[self.rng.below(group.len())];
         self.remaining.retain(|&position| position != drawn);
         Some(drawn)
-    }
-}
-
-/// The random numbers of a run.
-pub(crate) fn stream(seed: u64, run: u64) -> ChaCha8Rng {
-    let mut key = [0; 32];
-    key[..8].copy_from_slice(&seed.to_le_bytes());
-    let mut rng = ChaCha8Rng::from_seed(key);
-    rng.set_stream(run);
-    rng
-}
-
-/// A number below `n`, each with the same probability: numbers above the greatest multiple of `n` are drawn
-/// again.
-pub(crate) fn below(rng: &mut ChaCha8Rng, n: usize) -> usize {
-    let n = n as u64;
-    let zone = u64::MAX - u64::MAX % n;
-    loop {
-        let drawn = rng.next_u64();
-        if drawn < zone {
-            return (drawn % n) as usize;
-        }
     }
 }
 

@@ -4,12 +4,7 @@ use crate::{Choice, Choices, World};
 use verdi_core::RuleId;
 
 impl Machine {
-    /// The enabled firings of a world.
-    pub(super) fn all_choices(&self, world: &World) -> Choices {
-        self.choices_of(world, self.program().network.rules.keys())
-    }
-
-    /// The same for some of the rules.
+    /// The enabled firings of some rules in a world.
     pub(crate) fn choices_of(&self, world: &World, rules: impl Iterator<Item = RuleId>) -> Choices {
         let mut choices = Choices { enabled: self.prompt_answers(world), ..Choices::default() };
         if !choices.enabled.is_empty() {

@@ -55,7 +55,7 @@ impl Model for Machine {
     }
 
     fn choices(&self, world: &World) -> Choices {
-        self.all_choices(world)
+        self.choices_of(world, self.program().network.rules.keys())
     }
 
     fn fire(&self, world: &World, choice: &Choice) -> Fired<World> {

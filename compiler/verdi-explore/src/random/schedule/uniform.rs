@@ -4,18 +4,16 @@ use super::{Candidate, RunRng, Schedule, Scheduler, TakenStep, draw};
 pub(crate) struct Uniform;
 
 impl Scheduler for Uniform {
-    type Schedule = Drawn;
+    type Schedule = Self;
 
-    fn begin(&self, _steps: u64, _dice: &mut RunRng) -> Drawn {
-        Drawn
+    fn begin(&self, _steps: u64, _dice: &mut RunRng) -> Self {
+        Self
     }
 
-    fn learn(&mut self, _steps: u64, _schedule: Drawn) {}
+    fn learn(&mut self, _steps: u64, _schedule: Self) {}
 }
 
-pub(crate) struct Drawn;
-
-impl Schedule for Drawn {
+impl Schedule for Uniform {
     fn pick(&mut self, enabled: &[Candidate], rng: &mut RunRng) -> usize {
         draw(enabled, rng)
     }
