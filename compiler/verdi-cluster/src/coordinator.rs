@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::Program;
 use verdi_explore::{Coverage, Go, Options, Outcome, Phase, SavedLevel, Stats, StopReason};
+use verdi_search::Searcher;
 
 /// How long it may take to connect to a worker.
 const CONNECT: Duration = Duration::from_secs(5);
@@ -60,7 +61,7 @@ pub fn search(
 ) -> anyhow::Result<Searched> {
     let reports = Reports::new(&options.budget, progress);
     let (progress, gives_up) = (&mut |stats: &Stats| reports.report(stats), &|| reports.gives_up());
-    let anchors = match verdi_search::fast_if_small(program, options, progress) {
+    let anchors = match Searcher::new(program).fast_if_small(options, progress) {
         // A small search is never saved, so below, the files turn out to be missing or those of another one.
         Ok(outcome)
             if matches!(saves, Saves::From(_)) && !matches!(outcome.coverage, Coverage::Stopped(_)) =>
@@ -106,7 +107,7 @@ pub fn search(
         let begun = Instant::now();
         let outcome = match Connected::new(0, sockets, gives_up) {
             Ok(peers) => {
-                verdi_search::fast_with_peers(program, options, &job.anchors, peers, &files, progress)
+                Searcher::new(program).fast_with_peers(options, &job.anchors, peers, &files, progress)
             }
             Err(_) => without_answers(StopReason::PeerLost),
         };

@@ -11,6 +11,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 use verdi_explore::{Coverage, Go, LevelFiles, Options, StopReason, digest};
 use verdi_machine::{Budget, MemoryLimit};
+use verdi_search::Searcher;
 
 /// How long a worker waits for the connections of the others.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -166,7 +167,7 @@ impl Worker {
         };
         let (program, options) = (Arc::new(job.program), job.options.with(limits));
         let outcome =
-            verdi_search::fast_with_peers(&program, &options, &job.anchors, peers, &files, &mut |_| Go::On);
+            Searcher::new(&program).fast_with_peers(&options, &job.anchors, peers, &files, &mut |_| Go::On);
         drop(turn);
         if let Some(why) = files.failure() {
             log(&format!("`{}`: a checkpoint could not be written: {why}", job.title));

@@ -40,162 +40,169 @@ pub fn jit(program: &Arc<Program>) -> Jit {
     Jit::compiling_after(CALLS_BEFORE_CODE, Arc::clone(program))
 }
 
-fn compiled<'m>(machine: &'m Machine, program: &Arc<Program>) -> CompiledMachine<'m> {
-    CompiledMachine::new(machine, jit(program))
+/// Shortens the run that answers a property, within some limits.
+pub type Shrink<'a> = &'a dyn Fn(PropertyId, &Run, &Options, Progress<'_>) -> Run;
+
+/// The searches of a program.
+pub struct Searcher<'p> {
+    program: &'p Arc<Program>,
+    /// The program with the reference engine. Every model is built on it.
+    machine: Machine,
 }
 
-/// Makes models without ids, which share their compiled code.
-fn models<'m>(machine: &'m Machine, program: &Arc<Program>) -> impl Fn() -> CompiledMachine<'m> {
-    let jit = Arc::new(jit(program));
-    move || CompiledMachine::new(machine, Arc::clone(&jit))
-}
+impl<'p> Searcher<'p> {
+    /// Builds the machine of a program.
+    #[must_use]
+    pub fn new(program: &'p Arc<Program>) -> Self {
+        Self { program, machine: Machine::new(Interp::new(Arc::clone(program))) }
+    }
 
-/// The fast search.
-#[must_use]
-pub fn fast(program: &Arc<Program>, options: &Options, progress: Progress<'_>) -> Outcome {
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    explore_indexed(models(&machine, program), options, progress)
-}
+    fn compiled(&self) -> CompiledMachine<'_> {
+        CompiledMachine::new(&self.machine, jit(self.program))
+    }
 
-/// The same, with checkpoints.
-///
-/// # Errors
-/// The search cannot be resumed from its checkpoint.
-pub fn fast_with_checkpoints(
-    program: &Arc<Program>,
-    options: &Options,
-    checkpoints: &mut Checkpoints,
-    progress: Progress<'_>,
-) -> Result<Outcome, CheckpointError> {
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    let load = |ids: &[u8]| CompiledMachine::load(&machine, jit(program), ids);
-    explore_with_checkpoints(models(&machine, program), load, options, checkpoints, progress)
-}
+    /// Makes models without ids, which share their compiled code.
+    fn models<'m>(&'m self) -> impl Fn() -> CompiledMachine<'m> {
+        let machine = &self.machine;
+        let jit = Arc::new(jit(self.program));
+        move || CompiledMachine::new(machine, Arc::clone(&jit))
+    }
 
-/// The fast search, if it is small; see [`explore_if_small`].
-///
-/// # Errors
-/// The search is too large.
-pub fn fast_if_small(
-    program: &Arc<Program>,
-    options: &Options,
-    progress: Progress<'_>,
-) -> Result<Outcome, Vec<u32>> {
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    explore_if_small(models(&machine, program), options, progress)
-}
+    /// The fast search.
+    #[must_use]
+    pub fn fast(&self, options: &Options, progress: Progress<'_>) -> Outcome {
+        explore_indexed(self.models(), options, progress)
+    }
 
-/// The part of the fast search that this process has; see [`explore_with_peers`].
-#[must_use]
-pub fn fast_with_peers(
-    program: &Arc<Program>,
-    options: &Options,
-    anchors: &[u32],
-    peers: impl Peers,
-    files: &LevelFiles,
-    progress: Progress<'_>,
-) -> Outcome {
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    let load = |ids: &[u8]| CompiledMachine::load(&machine, jit(program), ids);
-    explore_with_peers(models(&machine, program), load, options, anchors, peers, files, progress)
-}
+    /// The fast search, with checkpoints.
+    ///
+    /// # Errors
+    /// The search cannot be resumed from its checkpoint.
+    pub fn fast_with_checkpoints(
+        &self,
+        options: &Options,
+        checkpoints: &mut Checkpoints,
+        progress: Progress<'_>,
+    ) -> Result<Outcome, CheckpointError> {
+        let load = |ids: &[u8]| CompiledMachine::load(&self.machine, jit(self.program), ids);
+        explore_with_checkpoints(self.models(), load, options, checkpoints, progress)
+    }
 
-/// The number of the first worlds of a search, and how many of them differ in more than each component. `None` if it is stopped.
-#[must_use]
-pub fn census(
-    program: &Arc<Program>,
-    options: &Options,
-    progress: Progress<'_>,
-) -> Option<(usize, Vec<(Component, usize)>)> {
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    let model = compiled(&machine, program);
-    let worlds = nearest_worlds(&model, options, progress)?;
-    Some((worlds.len(), model.indexed().census(&worlds)))
-}
+    /// The fast search, if it is small; see [`explore_if_small`].
+    ///
+    /// # Errors
+    /// The search is too large.
+    pub fn fast_if_small(&self, options: &Options, progress: Progress<'_>) -> Result<Outcome, Vec<u32>> {
+        explore_if_small(self.models(), options, progress)
+    }
 
-/// The reference search.
-#[must_use]
-pub fn reference(program: &Arc<Program>, options: &Options, progress: Progress<'_>) -> Outcome {
-    reference_with(&Machine::new(Interp::new(Arc::clone(program))), options, progress)
+    /// The part of the fast search that this process has; see [`explore_with_peers`].
+    #[must_use]
+    pub fn fast_with_peers(
+        &self,
+        options: &Options,
+        anchors: &[u32],
+        peers: impl Peers,
+        files: &LevelFiles,
+        progress: Progress<'_>,
+    ) -> Outcome {
+        let load = |ids: &[u8]| CompiledMachine::load(&self.machine, jit(self.program), ids);
+        explore_with_peers(self.models(), load, options, anchors, peers, files, progress)
+    }
+
+    /// The number of the first worlds of a search, and how many of them differ in more than each component. `None` if it is stopped.
+    #[must_use]
+    pub fn census(
+        &self,
+        options: &Options,
+        progress: Progress<'_>,
+    ) -> Option<(usize, Vec<(Component, usize)>)> {
+        let model = self.compiled();
+        let worlds = nearest_worlds(&model, options, progress)?;
+        Some((worlds.len(), model.indexed().census(&worlds)))
+    }
+
+    /// The reference search.
+    #[must_use]
+    pub fn reference(&self, options: &Options, progress: Progress<'_>) -> Outcome {
+        reference_with(&self.machine, options, progress)
+    }
+
+    /// Random runs.
+    #[must_use]
+    pub fn sample(
+        &self,
+        engine: EngineKind,
+        sampling: &SamplingOptions,
+        options: &Options,
+        progress: Progress<'_>,
+    ) -> Outcome {
+        match engine {
+            EngineKind::Jit => sample_indexed(&self.compiled(), sampling, options, progress),
+            EngineKind::Interp => {
+                sample_indexed(&IndexedMachine::new(&self.machine), sampling, options, progress)
+            }
+        }
+    }
+
+    /// Calls `shrink` with a function that shortens runs of a program; see [`shrink_within`].
+    pub fn shrinking(&self, engine: EngineKind, shrink: &mut dyn FnMut(Shrink<'_>)) {
+        match engine {
+            EngineKind::Jit => {
+                let indexed = self.compiled();
+                let model = CachedModel::new(&indexed);
+                shrink(&|property, run, limits, progress| {
+                    shrink_within(&model, property, run, limits, progress)
+                });
+            }
+            EngineKind::Interp => {
+                shrink(&|property, run, limits, progress| {
+                    shrink_within(&self.machine, property, run, limits, progress)
+                });
+            }
+        }
+    }
+
+    /// Bitstate searches.
+    #[must_use]
+    pub fn swarm(
+        &self,
+        engine: EngineKind,
+        swarm: &SwarmOptions,
+        options: &Options,
+        progress: Progress<'_>,
+    ) -> (Outcome, SwarmCoverage) {
+        match engine {
+            EngineKind::Jit => swarm_indexed(|| self.compiled(), swarm, options, progress),
+            EngineKind::Interp => {
+                swarm_indexed(|| IndexedMachine::new(&self.machine), swarm, options, progress)
+            }
+        }
+    }
+
+    /// The search for fair cycles that violate liveness properties; see [`explore_liveness`].
+    #[must_use]
+    pub fn liveness(
+        &self,
+        engine: EngineKind,
+        fairness: FairRules<'_>,
+        expected: u64,
+        options: &Options,
+        progress: Progress<'_>,
+    ) -> LivenessOutcome {
+        match engine {
+            EngineKind::Jit => explore_liveness(&self.compiled(), fairness, expected, options, progress),
+            EngineKind::Interp => {
+                explore_liveness(&IndexedMachine::new(&self.machine), fairness, expected, options, progress)
+            }
+        }
+    }
 }
 
 /// The reference search with any engine.
 #[must_use]
 pub fn reference_with(machine: &Machine, options: &Options, progress: Progress<'_>) -> Outcome {
     explore(machine, options, progress)
-}
-
-/// Random runs.
-#[must_use]
-pub fn sample(
-    program: &Arc<Program>,
-    engine: EngineKind,
-    sampling: &SamplingOptions,
-    options: &Options,
-    progress: Progress<'_>,
-) -> Outcome {
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    match engine {
-        EngineKind::Jit => sample_indexed(&compiled(&machine, program), sampling, options, progress),
-        EngineKind::Interp => sample_indexed(&IndexedMachine::new(&machine), sampling, options, progress),
-    }
-}
-
-/// Calls `shrink` with a function that shortens runs of a program; see [`shrink_within`].
-pub fn shrinking(program: &Arc<Program>, engine: EngineKind, shrink: &mut dyn FnMut(Shrink<'_>)) {
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    match engine {
-        EngineKind::Jit => {
-            let indexed = compiled(&machine, program);
-            let model = CachedModel::new(&indexed);
-            shrink(&|property, run, limits, progress| shrink_within(&model, property, run, limits, progress));
-        }
-        EngineKind::Interp => {
-            shrink(&|property, run, limits, progress| {
-                shrink_within(&machine, property, run, limits, progress)
-            });
-        }
-    }
-}
-
-/// Shortens the run that answers a property, within some limits.
-pub type Shrink<'a> = &'a dyn Fn(PropertyId, &Run, &Options, Progress<'_>) -> Run;
-
-/// Bitstate searches.
-#[must_use]
-pub fn swarm(
-    program: &Arc<Program>,
-    engine: EngineKind,
-    swarm: &SwarmOptions,
-    options: &Options,
-    progress: Progress<'_>,
-) -> (Outcome, SwarmCoverage) {
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    match engine {
-        EngineKind::Jit => swarm_indexed(|| compiled(&machine, program), swarm, options, progress),
-        EngineKind::Interp => swarm_indexed(|| IndexedMachine::new(&machine), swarm, options, progress),
-    }
-}
-
-/// The search for fair cycles that violate liveness properties; see [`explore_liveness`].
-#[must_use]
-pub fn liveness(
-    program: &Arc<Program>,
-    engine: EngineKind,
-    fairness: FairRules<'_>,
-    expected: u64,
-    options: &Options,
-    progress: Progress<'_>,
-) -> LivenessOutcome {
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    match engine {
-        EngineKind::Jit => {
-            explore_liveness(&compiled(&machine, program), fairness, expected, options, progress)
-        }
-        EngineKind::Interp => {
-            explore_liveness(&IndexedMachine::new(&machine), fairness, expected, options, progress)
-        }
-    }
 }
 
 /// The fast search for a step of a system that is no step of its subject. `refines` is the property that such a step

@@ -24,6 +24,7 @@ use verdi_explore::{Checkpoints, Go, Options, Order, Outcome, Phase, Stats};
 use verdi_hir::hir;
 use verdi_interp::Interp;
 use verdi_machine::Machine;
+use verdi_search::Searcher;
 
 /// A search, and what it is for.
 #[derive(Clone, Copy)]
@@ -147,13 +148,12 @@ impl Search<'_> {
             (Method::Fast, Some(file)) => {
                 return hosts::share(file, storage, self.title, program, options, progress);
             }
-            (Method::Fast, None) => {
-                verdi_search::fast_with_checkpoints(program, options, checkpoints, progress)
-                    .map_err(|why| checkpoint::cannot_resume(storage, &why))?
-            }
-            (Method::Reference, _) => verdi_search::reference(program, options, progress),
+            (Method::Fast, None) => Searcher::new(program)
+                .fast_with_checkpoints(options, checkpoints, progress)
+                .map_err(|why| checkpoint::cannot_resume(storage, &why))?,
+            (Method::Reference, _) => Searcher::new(program).reference(options, progress),
             (Method::Random(sampling), _) => {
-                verdi_search::sample(program, engine, &sampling, options, progress)
+                Searcher::new(program).sample(engine, &sampling, options, progress)
             }
             (Method::Bitstate { searches, bytes }, _) => {
                 let options = Options { memory_max: Some(bytes), ..options.clone() };

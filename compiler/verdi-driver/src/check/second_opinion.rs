@@ -11,6 +11,7 @@ use verdi_core::{Program, Span};
 use verdi_explore::{
     Answer, Asymmetry, Coverage, Go, Options, Outcome, SamplingOptions, StopReason, Strategy,
 };
+use verdi_search::Searcher;
 
 /// There is one random run for every so many worlds that a search has visited, within limits.
 const WORLDS_PER_RUN: u64 = 1 << 14;
@@ -62,7 +63,7 @@ fn has_missed(program: &Arc<Program>, outcome: &Outcome, request: &Request) -> b
         steps: (2 * outcome.stats.levels).min(STEPS_MAX),
     };
     let options = Options { workers: 1, count_all: true, ..request.base.clone() };
-    let sampled = verdi_search::sample(program, request.engine, &sampling, &options, &mut |_| Go::On);
+    let sampled = Searcher::new(program).sample(request.engine, &sampling, &options, &mut |_| Go::On);
     let mut answers = outcome.answers.iter().zip(&sampled.answers);
     answers.any(|answers| matches!(answers, (Answer::NotFound, Answer::Found(_))))
 }

@@ -14,6 +14,7 @@ use std::time::{Duration, Instant};
 use verdi_core::{Fire, Program, RuleId, Span};
 use verdi_explore::{Coverage, Go, Options, Outcome, Phase, Stats, StopReason};
 use verdi_machine::Component;
+use verdi_search::Searcher;
 
 /// A search that has taken so long may have no end.
 const HINT_FROM: Duration = Duration::from_secs(1);
@@ -140,7 +141,7 @@ fn growth(stats: &Stats) -> Option<Note> {
 
 /// The component of worlds that multiplies them most.
 fn multiplier(program: &Arc<Program>, limits: &Options) -> Option<Note> {
-    let (worlds, without) = verdi_search::census(program, limits, &mut |_| Go::On)?;
+    let (worlds, without) = Searcher::new(program).census(limits, &mut |_| Go::On)?;
     let (component, left) = without.into_iter().min_by_key(|(_, left)| *left)?;
     let component = match component {
         Component::Packets(tag) => {

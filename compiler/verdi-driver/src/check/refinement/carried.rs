@@ -8,6 +8,7 @@ use std::sync::Arc;
 use verdi_core::{Expect, reduce::reads_packets};
 use verdi_explore::{Answer, Coverage, Go, Options, Order, Stats, StopReason};
 use verdi_hir::lower::Refinement;
+use verdi_search::Searcher;
 
 /// The carried invariants, each with the reason why it holds; and a note if there are none because the subject is too
 /// large.
@@ -32,7 +33,7 @@ pub(super) fn invariants(
     let most = base.worlds_max.unwrap_or(u64::MAX).min(u64::try_from(refined.distinct).unwrap_or(u64::MAX));
     let options =
         Options { search: Order::BreadthFirst, worlds_max: Some(most), count_all: true, ..base.clone() };
-    let outcome = verdi_search::fast(&program, &options, progress);
+    let outcome = Searcher::new(&program).fast(&options, progress);
     let (of, under) = (&refinement.subject.name, &refinement.network);
     if !matches!(&outcome.coverage, Coverage::Complete(limits) if limits.none()) {
         let note =

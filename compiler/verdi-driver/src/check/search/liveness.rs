@@ -12,6 +12,7 @@ use verdi_explore::{
 };
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model};
+use verdi_search::Searcher;
 
 /// Adds the answers for liveness properties to an outcome. Returns notes for the reader of the verdicts.
 pub(super) fn decide(
@@ -35,7 +36,7 @@ pub(super) fn decide(
     let assumed: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
     let fairness = FairRules { assumed: &assumed, less: &fairness_without_inputs(program) };
     let worlds = outcome.stats.visited();
-    let search = || verdi_search::liveness(program, engine, fairness, worlds, options, progress);
+    let search = || Searcher::new(program).liveness(engine, fairness, worlds, options, progress);
     let result =
         options.budget.spend(search).map_err(StopReason::from).unwrap_or_else(|reason| LivenessOutcome {
             answers: live.iter().map(|id| (*id, Answer::Unknown(Unknown::Stopped(reason)))).collect(),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Instant;
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{Answer, GRACE, Go, Options, Outcome};
-use verdi_search::EngineKind;
+use verdi_search::{EngineKind, Searcher};
 
 /// Shrinks all runs within the limits of their search. If that has used up its time or was interrupted, they get a moment more.
 pub(super) fn shrink_runs(
@@ -16,7 +16,7 @@ pub(super) fn shrink_runs(
     let soon = Instant::now() + GRACE;
     let mut limits = options.clone();
     limits.budget.until = options.budget.until.map(|until| until.max(soon));
-    verdi_search::shrinking(program, engine, &mut |shrink| {
+    Searcher::new(program).shrinking(engine, &mut |shrink| {
         for (property, answer) in (0..).zip(&mut outcome.answers) {
             let Answer::Found(run) = answer else { continue };
             if limits.budget.is_interrupted() {

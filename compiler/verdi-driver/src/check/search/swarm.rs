@@ -4,7 +4,7 @@ use crate::notes::Note;
 use std::sync::Arc;
 use verdi_core::Program;
 use verdi_explore::{Coverage, Go, Options, Outcome, Stats, SwarmOptions};
-use verdi_search::EngineKind;
+use verdi_search::{EngineKind, Searcher};
 
 /// With fewer bits for each world, many worlds are missed.
 const HASH_FACTOR_MIN: f64 = 10.0;
@@ -18,7 +18,7 @@ pub(super) fn run(
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> (Outcome, Vec<Note>) {
     let swarm = SwarmOptions { rounds: searches, bytes_max: u64::MAX };
-    let (outcome, coverage) = verdi_search::swarm(program, engine, &swarm, options, progress);
+    let (outcome, coverage) = Searcher::new(program).swarm(engine, &swarm, options, progress);
     if outcome.stats.distinct == 0 {
         return (outcome, Vec::new());
     }

@@ -8,6 +8,7 @@ use crate::notes::Note;
 use std::sync::Arc;
 use verdi_core::{Program, Span};
 use verdi_explore::{Coverage, DeadPacketUse, Go, Options, Outcome, Stats, SymbolicUse};
+use verdi_search::Searcher;
 
 /// A clause is advised if it leaves at most this part of the worlds: `reduce`, which loses nothing, and a lower bound.
 const REDUCE_PART: f64 = 0.5;
@@ -85,8 +86,7 @@ impl Trials<'_> {
             options.dead_packets = DeadPacketUse::TakeOut;
         }
         let depth_max = depth.into_iter().chain(program.depth_max).min();
-        verdi_search::fast(&Arc::new(Program { depth_max, ..Program::clone(program) }), &options, &mut |_| {
-            Go::On
-        })
+        let program = Arc::new(Program { depth_max, ..Program::clone(program) });
+        Searcher::new(&program).fast(&options, &mut |_| Go::On)
     }
 }
