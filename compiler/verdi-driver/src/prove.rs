@@ -67,6 +67,15 @@ pub struct ProveOptions {
     pub work_max: Option<u64>,
 }
 
+/// What all parts of one attempt at a proof share.
+#[derive(Clone, Copy)]
+struct Prover<'a, 'w> {
+    session: &'a Session,
+    options: &'a ProveOptions,
+    external: &'a ExternalSolvers,
+    watch: &'a Watch<'w>,
+}
+
 /// Proves the invariants of all systems that the checks of a session name, each under the networks of the checks that expect
 /// no violation. If that fails for all arguments together, it is tried for those of each check.
 ///
@@ -102,7 +111,7 @@ fn prove_goal(
     let attempt = |target: &Target<'_>, hints: &[String]| {
         let mut target = target.clone();
         target.hints = hints.to_vec();
-        with_solvers(options, watch, |external| prove(session, &target, options, external, watch))
+        with_solvers(session, options, watch, |prover| prove(prover, &target))
     };
     if goal.is_switched {
         return goal.variants.iter().map(|variant| attempt(variant, &hints)).collect();
@@ -215,42 +224,30 @@ fn prove_for_check(
     Ok(report)
 }
 
-fn prove(
-    session: &Session,
-    target: &Target<'_>,
-    options: &ProveOptions,
-    external: &ExternalSolvers,
-    watch: &Watch<'_>,
-) -> anyhow::Result<ProofReport> {
-    if let Some(report) = by_hand::of_system(session, target, options, external, watch)? {
-        return Ok(described(session, target, watch, report));
-    }
-    let report = match prove_transformed(session, target, options, external, watch)? {
-        Carried::Proofs(report) => *report,
-        Carried::Nothing(why) => {
-            prove_directly(session, target, options, external, why.into_iter().collect(), watch)?
-        }
+fn prove(prover: Prover<'_, '_>, target: &Target<'_>) -> anyhow::Result<ProofReport> {
+    let report = match by_hand::of_system(prover, target)? {
+        Some(report) => report,
+        None => match prove_transformed(prover, target)? {
+            Carried::Proofs(report) => *report,
+            Carried::Nothing(why) => prove_directly(prover, target, why.into_iter().collect())?,
+        },
     };
-    Ok(described(session, target, watch, report))
+    Ok(described(prover, target, report))
 }
 
 /// Tests the proofs of a report, and adds what they cover.
-fn described(
-    session: &Session,
-    target: &Target<'_>,
-    watch: &Watch<'_>,
-    mut report: ProofReport,
-) -> ProofReport {
+fn described(prover: Prover<'_, '_>, target: &Target<'_>, mut report: ProofReport) -> ProofReport {
+    let Prover { session, watch, .. } = prover;
+    let system = &session.program.systems[target.system];
     test_proofs(session, target, watch, &mut report);
     if report.properties.iter().any(ProofRow::is_open) {
-        let has_timers = !session.program.systems[target.system].members.timers.is_empty();
+        let has_timers = !system.members.timers.is_empty();
         let unused = target.timing.assumed.and_then(|it| clocks::unused_note(it, has_timers));
         report.notes.extend(unused.filter(|note| !report.notes.contains(note)));
     }
-    let mut assumptions = assumptions(session, &session.program.systems[target.system].members);
+    let mut assumptions = assumptions(session, &system.members);
     let own: Vec<String> = report.assumptions.drain(..).filter(|it| !assumptions.contains(it)).collect();
     assumptions.extend(own);
-    let system = &session.program.systems[target.system];
     let sizes = sizes(&session.program, system);
     let is_open = |position: &usize| !sizes.contains(position) && target.arguments.get(*position).is_none();
     ProofReport {
@@ -270,13 +267,11 @@ fn assumptions(session: &Session, members: &Members) -> Vec<String> {
 
 /// Proves invariants of a system, whether or not it is transformed. There are some notes already.
 fn prove_directly(
-    session: &Session,
+    prover: Prover<'_, '_>,
     target: &Target<'_>,
-    options: &ProveOptions,
-    external: &ExternalSolvers,
     notes: Vec<String>,
-    watch: &Watch<'_>,
 ) -> anyhow::Result<ProofReport> {
+    let Prover { session, options, external, watch } = prover;
     let network = &session.program.networks[target.network];
     let system = &session.program.systems[target.system];
     let mut report = ProofReport { notes, ..ProofReport::new(&system.name, system.span, &network.name) };
@@ -314,18 +309,11 @@ fn prove_directly(
     report.certified = certified;
     let row = |name: &SmolStr, verdict| ProofRow { name: name.clone(), verdict };
     report.properties = violated.iter().map(|name| row(name, ProofVerdict::Violated)).collect();
-    let others = target.others();
-    report
-        .properties
-        .extend(others.map(|(name, span, what)| row(name, ProofVerdict::Refused(span, what.to_owned()))));
+    report.properties.extend(target.refused_rows());
     match proof {
         Err(refusal) => {
             let names = system.members.properties.iter().map(|property| &property.name);
-            let verdict = ProofVerdict::Refused(refusal.span, refusal.what.clone());
-            report
-                .properties
-                .extend(names.filter(|name| wanted(name)).map(|name| row(name, verdict.clone())));
-            report.refused = Some((refusal.span, refusal.what));
+            report.refuse(names.filter(|name| wanted(name)).cloned(), refusal);
         }
         Ok(proof) => {
             (report.found, report.search) = (proof.found, proof.search);
@@ -350,8 +338,6 @@ fn prove_directly(
             row.verdict = ProofVerdict::Violated;
         }
     }
-    let declared = &system.members.properties;
-    let position = |row: &ProofRow| declared.iter().position(|property| property.name == row.name);
-    report.properties.sort_by_key(|row| position(row).unwrap_or(declared.len()));
+    report.sort_rows(&system.members);
     Ok(report)
 }

@@ -5,8 +5,8 @@ use super::clocks::name_part;
 use super::instances::{QUICK, find_violations};
 use super::subject::Target;
 use super::text::one_line;
-use super::watch::{Checked, Watch};
-use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
+use super::watch::Checked;
+use super::{ProofReport, ProofRow, ProofVerdict, Prover};
 use crate::session::Session;
 use std::collections::BTreeSet;
 use verdi_core::Span;
@@ -14,101 +14,63 @@ use verdi_hir::hir::{self, Code, NetworkId, Program, PropertyKind, System, Trans
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder_with_calls};
 use verdi_logic::transformer::claim_of_refinement;
 use verdi_logic::{Finding, Gap, Problem, fulfils, prove_by_hand};
-use verdi_prove::{Arguments, ExternalSolvers, Limits, SearchEnd, SmtSolver, Timing, Work};
+use verdi_prove::{Arguments, Limits, SmtSolver, Timing, Work};
 
 /// A proof by hand, and all that is needed to check it.
 struct Attempt<'a, 'w> {
-    session: &'a Session,
+    prover: Prover<'a, 'w>,
     program: &'a Program,
     system: &'a System,
     network: NetworkId,
     timing: Timing<'a>,
-    options: &'a ProveOptions,
-    external: &'a ExternalSolvers,
-    watch: &'a Watch<'w>,
 }
 
 /// The report of a system's proof by hand, if it has one.
-pub(super) fn of_system(
-    session: &Session,
-    target: &Target<'_>,
-    options: &ProveOptions,
-    external: &ExternalSolvers,
-    watch: &Watch<'_>,
-) -> anyhow::Result<Option<ProofReport>> {
+pub(super) fn of_system(prover: Prover<'_, '_>, target: &Target<'_>) -> anyhow::Result<Option<ProofReport>> {
+    let session = prover.session;
     let is_declared = session.program.systems[target.system].transformed.is_none();
     let Some(program) = is_declared.then(|| session.with_proofs()).flatten() else { return Ok(None) };
     let system = &program.systems[target.system];
-    let attempt = Attempt {
-        session,
-        program,
-        system,
-        network: target.network,
-        timing: target.timing,
-        options,
-        external,
-        watch,
-    };
+    let attempt = Attempt { prover, program, system, network: target.network, timing: target.timing };
     system.members.proof.as_ref().map(|_| attempt.for_target(target, 0)).transpose()
 }
 
 /// The same for the invariants of the transformer that has made a system from a machine.
 pub(super) fn of_machine_transformer(
-    session: &Session,
+    prover: Prover<'_, '_>,
     target: &Target<'_>,
-    options: &ProveOptions,
-    external: &ExternalSolvers,
-    watch: &Watch<'_>,
 ) -> anyhow::Result<Option<ProofReport>> {
+    let session = prover.session;
     let Some((id, machine)) = session.program.systems[target.system].transformed else { return Ok(None) };
     let Some((program, system)) = &with_any_machine(session, id) else { return Ok(None) };
-    let attempt = Attempt {
-        session,
-        program,
-        system,
-        network: target.network,
-        timing: target.timing,
-        options,
-        external,
-        watch,
-    };
+    let attempt = Attempt { prover, program, system, network: target.network, timing: target.timing };
     attempt.for_target(target, session.program.systems[machine].params.len()).map(Some)
 }
 
 /// The same for a transformer alone, under its own network. With whether it refines its machine, if the proof claims so.
 pub(super) fn around_any_machine(
-    session: &Session,
+    prover: Prover<'_, '_>,
     id: TransformerId,
-    options: &ProveOptions,
-    external: &ExternalSolvers,
-    watch: &Watch<'_>,
 ) -> anyhow::Result<Option<(ProofReport, Option<bool>)>> {
-    let Some((program, system)) = &with_any_machine(session, id) else { return Ok(None) };
+    let Some((program, system)) = &with_any_machine(prover.session, id) else { return Ok(None) };
     let Some(network) = program.transformers[id].to else { return Ok(None) };
-    let attempt =
-        Attempt { session, program, system, network, timing: Timing::default(), options, external, watch };
-    let mut report = attempt.empty_report();
+    let attempt = Attempt { prover, program, system, network, timing: Timing::default() };
+    let mut report = attempt.empty_report(system);
     let refinement = claim_of_refinement(&program.transformers[id]);
     let findings = attempt.prove(&[], &|_| true, refinement.is_some(), &mut report)?;
     Ok(Some((report, refinement.map(|at| findings.get(at).is_some_and(|it| it.gap.is_none())))))
 }
 
 /// Whether the arguments of a transformed subject fulfil what the transformer's proof requires, if it has one.
-pub(super) fn covers_arguments(
-    session: &Session,
-    id: TransformerId,
-    subject: &hir::Subject,
-    options: &ProveOptions,
-    external: &ExternalSolvers,
-    watch: &Watch<'_>,
-) -> bool {
+pub(super) fn covers_arguments(prover: Prover<'_, '_>, id: TransformerId, subject: &hir::Subject) -> bool {
+    let session = prover.session;
     let Some((program, system)) = &with_any_machine(session, id) else { return true };
     let (Some(network), Some(whole)) = (program.transformers[id].to, session.program.system_of(subject))
     else {
         return true;
     };
     let others = session.program.systems[whole].params.len() - system.params.len();
-    Attempt { session, program, system, network, timing: Timing::default(), options, external, watch }
+    Attempt { prover, program, system, network, timing: Timing::default() }
         .unfulfilled(subject, others)
         .is_none()
 }
@@ -120,22 +82,18 @@ fn with_any_machine(session: &Session, id: TransformerId) -> Option<(&Program, S
 }
 
 impl Attempt<'_, '_> {
-    fn empty_report(&self) -> ProofReport {
-        let (system, network) = (self.system, &self.program.networks[self.network]);
-        ProofReport {
-            search: SearchEnd::Complete,
-            ..ProofReport::new(&system.name, system.span, &network.name)
-        }
+    fn empty_report(&self, system: &System) -> ProofReport {
+        ProofReport::new(&system.name, system.span, &self.program.networks[self.network].name)
     }
 
     /// The parameters of the proof follow so many `others` in the system of the target.
     fn for_target(&self, target: &Target<'_>, others: usize) -> anyhow::Result<ProofReport> {
-        let (session, system) = (self.session, &self.session.program.systems[target.system]);
-        let mut report =
-            ProofReport { system: system.name.clone(), span: system.span, ..self.empty_report() };
-        let search = |report: &mut ProofReport| match self.options.skips_search {
+        let Prover { session, options, watch, .. } = self.prover;
+        let system = &session.program.systems[target.system];
+        let mut report = self.empty_report(system);
+        let search = |report: &mut ProofReport| match options.skips_search {
             true => BTreeSet::new(),
-            false => find_violations(session, target, &QUICK, self.watch, report),
+            false => find_violations(session, target, &QUICK, watch, report),
         };
         // A run that the proof does not speak of is only shown if the proof fails.
         let is_limited = self.limits() != Limits::default();
@@ -160,13 +118,8 @@ impl Attempt<'_, '_> {
         report
             .properties
             .extend(violated.into_iter().map(|name| ProofRow { name, verdict: ProofVerdict::Violated }));
-        let others = target
-            .others()
-            .map(|(name, span, what)| (name.clone(), ProofVerdict::Refused(span, what.to_owned())));
-        report.properties.extend(others.map(|(name, verdict)| ProofRow { name, verdict }));
-        report.properties.sort_by_key(|row| {
-            system.members.properties.iter().position(|it| it.name == row.name).unwrap_or(usize::MAX)
-        });
+        report.properties.extend(target.refused_rows());
+        report.sort_rows(&system.members);
         Ok(report)
     }
 
@@ -200,9 +153,10 @@ impl Attempt<'_, '_> {
         arguments: &[Option<Code>],
         run: impl FnOnce(Problem<'_>) -> T,
     ) -> T {
+        let Prover { options, external, watch, .. } = self.prover;
         let arguments: Vec<_> = (0..system.params.len()).map(|at| arguments.get(at)?.as_ref()).collect();
-        let (stop, program, external) = (|| self.watch.poll(), self.program, self.external);
-        let work = &Work::new(&stop).with_parts_of_at_most(self.options.work_max);
+        let (stop, program) = (|| watch.poll(), self.program);
+        let work = &Work::new(&stop).with_parts_of_at_most(options.work_max);
         let network = &program.networks[self.network];
         run(Problem {
             program,
@@ -217,7 +171,7 @@ impl Attempt<'_, '_> {
 
     /// A requirement of the proof that the arguments of a subject are not found to fulfil.
     fn unfulfilled(&self, subject: &hir::Subject, others: usize) -> Option<&Code> {
-        let arguments = self.literals(&Arguments::all(&self.session.program, subject), others);
+        let arguments = self.literals(&Arguments::all(&self.prover.session.program, subject), others);
         let mut requires = self.system.members.proof.iter().flat_map(|proof| &proof.requires);
         requires.find(|it| !self.with_problem(self.system, &arguments, |problem| fulfils(problem, it)))
     }
@@ -264,6 +218,7 @@ impl Attempt<'_, '_> {
         is_needed: bool,
         report: &mut ProofReport,
     ) -> anyhow::Result<Vec<Finding>> {
+        let Prover { session, options, watch, .. } = self.prover;
         let (members, name) = (&self.system.members, &self.system.name);
         let Some(proof) = members.proof.as_deref() else { return Ok(Vec::new()) };
         let is_covered = |name: &str| proof.claims.iter().any(|it| it.name == name);
@@ -281,7 +236,7 @@ impl Attempt<'_, '_> {
             return Ok(Vec::new());
         }
         let title = format!("{name}.{}{}", report.network, name_part(self.timing.assumed));
-        let (findings, certified) = with_certificates(self.options, &title, self.watch, |mut certify| {
+        let (findings, certified) = with_certificates(options, &title, watch, |mut certify| {
             let findings = self.findings(arguments, certify.is_some());
             for (at, finding) in findings.iter().flatten().enumerate().filter(|it| it.1.gap.is_none()) {
                 let name = proof.claims.get(at).map_or_else(
@@ -295,7 +250,7 @@ impl Attempt<'_, '_> {
         report.certified = certified;
         let findings = findings.unwrap_or_else(|what| {
             report.notes.extend(
-                self.watch
+                watch
                     .stopped()
                     .is_none()
                     .then(|| format!("The proof of `{name}` cannot be checked, because of {what}.")),
@@ -306,9 +261,9 @@ impl Attempt<'_, '_> {
             proof.claims.iter().zip(&findings).any(|(claim, it)| claim.name == name && it.gap.is_none())
         };
         report.properties.extend(self.rows(wanted, is_proved));
-        report.assumptions = proof.requires.iter().map(|it| one_line(self.session, it.body.span)).collect();
+        report.assumptions = proof.requires.iter().map(|it| one_line(session, it.body.span)).collect();
         report.limits = self.limits();
-        if self.watch.stopped().is_none() {
+        if watch.stopped().is_none() {
             report.notes.extend(self.gaps(&findings));
         }
         Ok(findings)
@@ -320,29 +275,30 @@ impl Attempt<'_, '_> {
         arguments: &[Option<Code>],
         with_conditions: bool,
     ) -> Result<Vec<Finding>, &'static str> {
+        let Prover { external, watch, .. } = self.prover;
         let (of, is_general) =
             ((self.system.span, self.network, self.timing.assumed), arguments.iter().all(Option::is_none));
-        if let Some(known) = self.watch.checked.borrow().iter().find(|it| is_general && it.of == of) {
-            self.external.trust(&known.solvers);
+        if let Some(known) = watch.checked.borrow().iter().find(|it| is_general && it.of == of) {
+            external.trust(&known.solvers);
             return Ok(known.findings.clone());
         }
         let task = format!("checking the proof of {}", self.system.name);
-        let progress =
-            |at: usize, count: usize| self.watch.go_on_with(format!("{task}, claim {at} of {count}"));
+        let progress = |at: usize, count: usize| watch.go_on_with(format!("{task}, claim {at} of {count}"));
         let prove =
             || self.with_problem(self.system, arguments, |it| prove_by_hand(it, with_conditions, &progress));
-        let findings = self.watch.during(task.clone(), prove)?;
+        let findings = watch.during(task.clone(), prove)?;
         let checked =
-            is_general.then(|| Checked { of, findings: findings.clone(), solvers: self.external.trusted() });
-        self.watch.checked.borrow_mut().extend(checked);
+            is_general.then(|| Checked { of, findings: findings.clone(), solvers: external.trusted() });
+        watch.checked.borrow_mut().extend(checked);
         Ok(findings)
     }
 
     /// What is not proved, and what would help.
     fn gaps(&self, findings: &[Finding]) -> Vec<String> {
+        let session = self.prover.session;
         let place = |span: Span| {
-            let (line, column) = self.session.files.position(span.file, span.start);
-            format!("{}:{line}:{column}: `{}`", self.session.file_of(span), one_line(self.session, span))
+            let (line, column) = session.files.position(span.file, span.start);
+            format!("{}:{line}:{column}: `{}`", session.file_of(span), one_line(session, span))
         };
         let undecided = findings.iter().filter_map(|it| match &it.gap {
             Some(Gap::Undecided(case)) => Some(format!("{} is not proved {case}.", place(it.span))),

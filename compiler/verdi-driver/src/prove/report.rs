@@ -5,7 +5,8 @@ use crate::results::Row;
 use smol_str::SmolStr;
 use verdi_core::Span;
 use verdi_explore::StopReason;
-use verdi_prove::{Assumed, Limits, Obstacle, Outcome, SearchEnd};
+use verdi_hir::hir::Members;
+use verdi_prove::{Assumed, Limits, Obstacle, Outcome, Refusal, SearchEnd};
 
 /// Names of parameters, each with the text of its argument.
 pub type NamedArguments = Vec<(SmolStr, String)>;
@@ -131,6 +132,19 @@ impl ProofReport {
             StopReason::Memory => "the proof reached the memory limit",
             _ => "the proof was interrupted",
         })
+    }
+
+    /// Records that the system or the network cannot be translated, with a row for each of these properties.
+    pub(super) fn refuse(&mut self, names: impl Iterator<Item = SmolStr>, refusal: Refusal) {
+        let verdict = ProofVerdict::Refused(refusal.span, refusal.what.clone());
+        self.properties.extend(names.map(|name| ProofRow { name, verdict: verdict.clone() }));
+        self.refused = Some((refusal.span, refusal.what));
+    }
+
+    /// Puts the rows in source order. Those of undeclared properties come last.
+    pub(super) fn sort_rows(&mut self, members: &Members) {
+        let position = |row: &ProofRow| members.properties.iter().position(|it| it.name == row.name);
+        self.properties.sort_by_key(|row| position(row).unwrap_or(usize::MAX));
     }
 
     /// Makes everything inconclusive that is proved.

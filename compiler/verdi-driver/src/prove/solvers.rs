@@ -1,7 +1,8 @@
 //! Which solvers a proof may use, and what a report says of them.
 
 use super::watch::Watch;
-use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
+use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions, Prover};
+use crate::session::Session;
 use anyhow::ensure;
 use verdi_prove::{ExternalSolvers, Obstacle, SmtSolver};
 
@@ -24,9 +25,10 @@ pub enum SolverChoice {
 /// # Errors
 /// A solver that was asked for is not installed, or `prove` fails.
 pub(super) fn with_solvers(
+    session: &Session,
     options: &ProveOptions,
     watch: &Watch<'_>,
-    prove: impl FnOnce(&ExternalSolvers) -> anyhow::Result<ProofReport>,
+    prove: impl FnOnce(Prover<'_, '_>) -> anyhow::Result<ProofReport>,
 ) -> anyhow::Result<ProofReport> {
     let solvers: &[SmtSolver] = match options.solver {
         SolverChoice::Auto => &[SmtSolver::Z3, SmtSolver::Cvc5],
@@ -42,7 +44,7 @@ pub(super) fn with_solvers(
         );
     }
     let external = ExternalSolvers::new(solvers);
-    let mut report = prove(&external)?;
+    let mut report = prove(Prover { session, options, external: &external, watch })?;
     report.solvers = external.trusted().into_iter().map(SmtSolver::name).collect();
     let is_undecided = |row: &ProofRow| matches!(&row.verdict, ProofVerdict::Inconclusive(Some(it)) if matches!(**it, Obstacle::Undecided { .. }));
     if let Some(reason) = watch.stopped() {

@@ -1,7 +1,7 @@
 //! Which systems are proved, under which networks and for which arguments.
 
-use super::ProveOptions;
 use super::clocks::name_part;
+use super::{ProofRow, ProofVerdict, ProveOptions};
 use crate::check::prepare::{find_network, network_for};
 use crate::session::Session;
 use anyhow::bail;
@@ -105,11 +105,14 @@ impl<'a> Target<'a> {
             && check.claims.iter().any(|claim| is_wanted(&claim.kind))
     }
 
-    /// The properties that are no invariants: where each is declared, and what it is.
-    pub(super) fn others(&self) -> impl Iterator<Item = (&SmolStr, Span, &'static str)> {
+    /// A row for each property that is no invariant: where it is declared, and what it is.
+    pub(super) fn refused_rows(&self) -> impl Iterator<Item = ProofRow> {
         self.properties.iter().filter_map(|(name, provable)| match provable {
             Provable::Yes => None,
-            Provable::No(span, what) => Some((name, *span, *what)),
+            Provable::No(span, what) => Some(ProofRow {
+                name: name.clone(),
+                verdict: ProofVerdict::Refused(*span, (*what).to_owned()),
+            }),
         })
     }
 }

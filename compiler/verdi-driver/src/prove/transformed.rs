@@ -6,7 +6,7 @@ use super::instances::test_proofs;
 use super::solvers::with_solvers;
 use super::subject::{Target, inner_subject};
 use super::watch::Watch;
-use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
+use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions, Prover};
 use crate::check::refinement::claim_name;
 use crate::reporter::Reporter;
 use crate::session::Session;
@@ -17,8 +17,8 @@ use verdi_hir::hir::{
 };
 use verdi_hir::visit::{TreeNode, preorder_with_calls};
 use verdi_prove::{
-    ExternalSolvers, Limits, Outcome, Refusal, SearchEnd, Timing, TransformerProof, Work, is_within,
-    prove_transformer, small_check, speaks_of_nodes,
+    Limits, Outcome, Refusal, SearchEnd, Timing, TransformerProof, Work, is_within, prove_transformer,
+    small_check, speaks_of_nodes,
 };
 
 /// What the proof of a transformer carries over to a transformed system.
@@ -29,14 +29,8 @@ pub(super) enum Carried {
 }
 
 /// The proof of a transformed system, from those of its transformer and its subject.
-pub(super) fn prove_transformed(
-    session: &Session,
-    target: &Target<'_>,
-    options: &ProveOptions,
-    external: &ExternalSolvers,
-    watch: &Watch<'_>,
-) -> anyhow::Result<Carried> {
-    let program = &session.program;
+pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> anyhow::Result<Carried> {
+    let program = &prover.session.program;
     let system = &program.systems[target.system];
     let Some((transformer, subject)) = system.transformed else { return Ok(Carried::Nothing(None)) };
     let (declared, inner) = (&program.transformers[transformer], &program.systems[subject]);
@@ -67,10 +61,10 @@ pub(super) fn prove_transformed(
             "The proof of `{name}` for any system does not cover `clocks`."
         ))));
     }
-    let (proof, certified) = prove_for_any(program, transformer, options, external, watch)?;
+    let (proof, certified) = prove_for_any(prover, transformer)?;
     let proof = match carries(proof, &declared.name, inner) {
         Ok(proof) => proof,
-        Err(why) => return Ok(Carried::Nothing(Some(why).filter(|_| watch.stopped().is_none()))),
+        Err(why) => return Ok(Carried::Nothing(Some(why).filter(|_| prover.watch.stopped().is_none()))),
     };
     // The transformer's properties come first, then those of the subject.
     let (own, lifted) = system.members.properties.split_at(declared.members.properties.len());
@@ -78,12 +72,13 @@ pub(super) fn prove_transformed(
     let lifted: Vec<(&Property, &Property)> =
         lifted.iter().zip(&inner.members.properties).filter(|(outer, _)| target.wants(&outer.name)).collect();
     let of_transformer = match (declared.machine, own.is_empty()) {
-        (true, false) => Some(prove_own(session, target, &own, options, external, watch)?),
+        (true, false) => Some(prove_own(prover, target, &own)?),
         _ => None,
     };
     if declared.machine && lifted.is_empty() {
-        return Ok(of_transformer
-            .map_or(Carried::Nothing(None), |own| Carried::Proofs(Box::new(with_others(own, target)))));
+        let Some(mut own) = of_transformer else { return Ok(Carried::Nothing(None)) };
+        own.properties.extend(target.refused_rows());
+        return Ok(Carried::Proofs(Box::new(own)));
     }
     let check =
         Check { subject: inner_subject(program, &target.check.subject, subject), ..target.check.clone() };
@@ -92,11 +87,8 @@ pub(super) fn prove_transformed(
     let of_subject = match lifted.is_empty() {
         true => None,
         false => Some(super::prove(
-            session,
+            prover,
             &Target::of(subject, proof.from, (&check, target.timing), names).within(program, target),
-            options,
-            external,
-            watch,
         )?),
     };
     let lifted = lifted.iter().map(|(outer, inner)| ProofRow {
@@ -115,11 +107,7 @@ pub(super) fn prove_transformed(
         name: property.name.clone(),
         verdict: own_verdict(&proof, of_transformer.as_ref(), &property.name),
     });
-    let others = target.others().map(|(name, span, what)| ProofRow {
-        name: name.clone(),
-        verdict: ProofVerdict::Refused(span, what.to_owned()),
-    });
-    let properties = own.chain(lifted).chain(others).collect();
+    let properties = own.chain(lifted).chain(target.refused_rows()).collect();
     let note = note(declared, &inner.name, &program.networks[proof.from].name);
     let report = of_subject.unwrap_or_else(|| ProofReport {
         search: SearchEnd::NotTried,
@@ -144,31 +132,14 @@ pub(super) fn prove_transformed(
     })))
 }
 
-/// A report with a row for each property that is no invariant.
-fn with_others(mut report: ProofReport, target: &Target<'_>) -> ProofReport {
-    let row = |(name, span, what): (&SmolStr, _, &str)| ProofRow {
-        name: name.clone(),
-        verdict: ProofVerdict::Refused(span, what.to_owned()),
-    };
-    report.properties.extend(target.others().map(row));
-    report
-}
-
 /// Proves invariants of a transformer that takes a machine: by its proof for any machine if it has one, and otherwise for this one.
-fn prove_own(
-    session: &Session,
-    target: &Target<'_>,
-    own: &[&Property],
-    options: &ProveOptions,
-    external: &ExternalSolvers,
-    watch: &Watch<'_>,
-) -> anyhow::Result<ProofReport> {
+fn prove_own(prover: Prover<'_, '_>, target: &Target<'_>, own: &[&Property]) -> anyhow::Result<ProofReport> {
     let names = own.iter().map(|property| &property.name);
     let target = Target::of(target.system, target.network, (target.check, target.timing), names)
-        .within(&session.program, target);
-    match super::by_hand::of_machine_transformer(session, &target, options, external, watch)? {
+        .within(&prover.session.program, target);
+    match super::by_hand::of_machine_transformer(prover, &target)? {
         Some(report) => Ok(report),
-        None => super::prove_directly(session, &target, options, external, Vec::new(), watch),
+        None => super::prove_directly(prover, &target, Vec::new()),
     }
 }
 
@@ -258,16 +229,11 @@ pub fn prove_generic(
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<ProofReport> {
     let watch = &Watch::of(options, reporter);
-    with_solvers(options, watch, |external| generic_report(session, name, options, external, watch))
+    with_solvers(session, options, watch, |prover| generic_report(prover, name))
 }
 
-fn generic_report(
-    session: &Session,
-    name: &str,
-    options: &ProveOptions,
-    external: &ExternalSolvers,
-    watch: &Watch<'_>,
-) -> anyhow::Result<ProofReport> {
+fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofReport> {
+    let Prover { session, watch, .. } = prover;
     let program = &session.program;
     let found = program.transformers.iter().rfind(|(_, transformer)| transformer.name == name);
     let Some((id, transformer)) = found else { bail!("there is no transformer `{name}`") };
@@ -276,7 +242,7 @@ fn generic_report(
     let mut report = ProofReport::new(&system, transformer.span, &network);
     report.search = SearchEnd::NotTried;
     report.assumptions = super::assumptions(session, &transformer.members);
-    let (proof, certified) = prove_for_any(program, id, options, external, watch)?;
+    let (proof, certified) = prove_for_any(prover, id)?;
     report.certified = certified;
     let proof = match proof {
         Ok(proof) => proof,
@@ -284,17 +250,14 @@ fn generic_report(
             let invariants = transformer.members.properties.iter().map(|property| property.name.clone());
             let refines =
                 transformer.from.map(|from| claim_name(&transformer.subject, &program.networks[from].name));
-            let verdict = ProofVerdict::Refused(refusal.span, refusal.what.clone());
-            let rows = invariants.chain(refines).map(|name| ProofRow { name, verdict: verdict.clone() });
-            report.properties = rows.collect();
-            report.refused = Some((refusal.span, refusal.what));
+            report.refuse(invariants.chain(refines), refusal);
             return Ok(report);
         }
     };
     let row = |(name, outcome): (SmolStr, Outcome)| ProofRow { name, verdict: outcome.into() };
     report.properties = proof.invariants.into_iter().map(row).collect();
     let mut refines = proof.refines;
-    if let Some((own, claim)) = super::by_hand::around_any_machine(session, id, options, external, watch)? {
+    if let Some((own, claim)) = super::by_hand::around_any_machine(prover, id)? {
         if let (Some(is_proved), true, Outcome::Refused(_)) = (claim, proof.carries, &refines) {
             refines = if is_proved { Outcome::Proved } else { Outcome::Open(None) };
         }
@@ -307,7 +270,7 @@ fn generic_report(
     // The session has one check: that of the transformer around the most general system.
     if let Some(check) = session.checks().next()
         && let Some(system) = program.system_of(&check.subject)
-        && super::by_hand::covers_arguments(session, id, &check.subject, options, external, watch)
+        && super::by_hand::covers_arguments(prover, id, &check.subject)
     {
         let names = transformer.members.properties.iter().map(|property| &property.name);
         test_proofs(
@@ -336,12 +299,11 @@ fn generic_report(
 
 /// Proves a transformer for any system, with certificates if they are wanted.
 fn prove_for_any(
-    program: &Program,
+    prover: Prover<'_, '_>,
     id: TransformerId,
-    options: &ProveOptions,
-    external: &ExternalSolvers,
-    watch: &Watch<'_>,
 ) -> anyhow::Result<(Result<TransformerProof, Refusal>, Option<Certified>)> {
+    let Prover { session, options, external, watch } = prover;
+    let program = &session.program;
     let transformer = &program.transformers[id];
     let network = transformer.to.map(|to| program.networks[to].name.as_str()).unwrap_or_default();
     with_certificates(options, &format!("{}.{network}", transformer.name), watch, |certify| {
