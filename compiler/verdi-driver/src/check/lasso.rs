@@ -11,7 +11,6 @@ use std::collections::BTreeSet;
 use verdi_core::{Eventuality, Fairness, Program, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_explore::Lasso;
-use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model, World};
 use verdi_syntax::one_line;
 
@@ -51,9 +50,7 @@ pub(crate) fn replay_lasso(
 ) -> Option<(usize, Trace)> {
     if time::is_endless(machine.program()) {
         // A cycle closes only up to a shift of all clocks.
-        return time::forgetting(machine.program()).find_map(|program| {
-            let forgetful = Machine::new(Interp::new(program));
-            let own = time::translate((machine, choices), &forgetful, &|_| true)?;
+        return time::forgetful_runs(machine, choices).find_map(|(forgetful, own)| {
             let (case, trace) = replay_cycle(&forgetful, files, property, (&own, back), layer)?;
             Some((
                 case,

@@ -25,7 +25,7 @@ use verdi_core::{Expect, Program, Property, PropertyId, PropertyKind};
 use verdi_explore::{Answer, Coverage, Feature, Go, Options, Order, Outcome, Plan, Run, Stats, StopReason};
 use verdi_hir::lower::Refinement;
 use verdi_interp::Interp;
-use verdi_machine::{Fired, Machine, Model, RefinementMachine};
+use verdi_machine::{Fired, Machine, Model, RefinementMachine, RefinementWorld};
 use verdi_search::jit;
 
 /// The most steps of the subject that one step may correspond to. No transformer of the library needs as many.
@@ -126,17 +126,22 @@ pub(super) fn stopped(refinement: &Refinement, reason: StopReason) -> Refinement
 pub(super) fn replay(machine: &Machine, refinement: &Refinement, run: &Run, layer: Layer) -> Option<Row> {
     let subject_machine = Machine::new(Interp::new(refinement.subject.clone()));
     let refining = refining(machine, &subject_machine, refinement);
-    let mut last = refining.initial().ok()?;
-    for choice in &run.choices {
-        let Fired::World(after) = refining.fire(&last, choice) else { return None };
-        last = after;
-    }
-    last.broken.then(|| {
+    last_world(&refining, run)?.broken.then(|| {
         let mut trace = trace_of(machine, &run.choices, layer);
         trace.ending = ending("the last step", machine, &refining, run, refinement);
         let expected = refinement.expect == Expect::Violates;
         Row { trace: Some(trace), ..Row::new(&claim(refinement), Verdict::Violated, expected) }
     })
+}
+
+/// The world at the end of a run. `None` if the first world or a step fails.
+fn last_world(refining: &RefinementMachine<'_>, run: &Run) -> Option<RefinementWorld> {
+    let mut world = refining.initial().ok()?;
+    for choice in &run.choices {
+        let Fired::World(after) = refining.fire(&world, choice) else { return None };
+        world = after;
+    }
+    Some(world)
 }
 
 impl RefinementResult {
@@ -234,11 +239,7 @@ fn find_mismatch(
 /// Appends the step that violates the claim: the fast search finds only the world before it. The run stays as it is if
 /// the first world itself is at fault.
 fn append_violating_step(refining: &RefinementMachine<'_>, run: &mut Run) {
-    let Ok(mut world) = refining.initial() else { return };
-    for choice in &run.choices {
-        let Fired::World(after) = refining.fire(&world, choice) else { return };
-        world = after;
-    }
+    let Some(world) = last_world(refining, run) else { return };
     let violates = |choice: &_| matches!(refining.fire(&world, choice), Fired::World(after) if after.broken);
     run.choices.extend(refining.choices(&world).enabled.into_iter().find(violates));
 }

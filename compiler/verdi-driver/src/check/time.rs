@@ -137,14 +137,24 @@ pub(super) fn doubt(forgetful: &Program, outcome: &Outcome) -> Option<String> {
         .then(|| why.to_owned())
 }
 
+/// A run as each program of [`forgetting`] has it, with the machine of that program. Those that lack the run are left out.
+pub(crate) fn forgetful_runs(
+    machine: &Machine,
+    run: &[Choice],
+) -> impl Iterator<Item = (Machine, Vec<Choice>)> {
+    forgetting(machine.program()).filter_map(move |program| {
+        let forgetful = Machine::new(Interp::new(program));
+        let own = translate((machine, run), &forgetful, &|_| true)?;
+        Some((forgetful, own))
+    })
+}
+
 /// Whether the last world of a run is a deadlock. With endless time, ticks go on in one, but change nothing that is remembered.
 pub(crate) fn ends_in_deadlock(machine: &Machine, run: &[Choice], last: &World) -> bool {
     let is_dead = |machine: &Machine, world: &World| machine.is_dead(world, &machine.choices(world));
     is_dead(machine, last)
-        || forgetting(machine.program()).any(|program| {
-            let forgetful = Machine::new(Interp::new(program));
-            let own = translate((machine, run), &forgetful, &|_| true);
-            let worlds = own.and_then(|own| verdi_explore::replay(&forgetful, &own).ok()).unwrap_or_default();
+        || forgetful_runs(machine, run).any(|(forgetful, own)| {
+            let worlds = verdi_explore::replay(&forgetful, &own).unwrap_or_default();
             worlds.last().is_some_and(|world| is_dead(&forgetful, world))
         })
 }

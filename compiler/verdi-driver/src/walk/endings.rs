@@ -10,7 +10,6 @@ use serde_json::{Value as Json, json};
 use std::collections::BTreeSet;
 use verdi_core::{Fairness, PropertyId, PropertyKind};
 use verdi_explore::{FaultSite, Run};
-use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model};
 use verdi_syntax::one_line;
 
@@ -35,11 +34,8 @@ impl Walkable {
     /// clocks, so the worlds are compared as a search has them.
     fn loop_starts(&self, choices: &[Choice]) -> BTreeSet<usize> {
         let mut starts = visits_of_last_world(&self.machine, choices);
-        for program in time::forgetting(self.machine.program()) {
-            let forgetful = Machine::new(Interp::new(program));
-            if let Some(own) = time::translate((&self.machine, choices), &forgetful, &|_| true) {
-                starts.extend(visits_of_last_world(&forgetful, &own));
-            }
+        for (forgetful, own) in time::forgetful_runs(&self.machine, choices) {
+            starts.extend(visits_of_last_world(&forgetful, &own));
         }
         starts
     }
