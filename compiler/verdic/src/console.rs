@@ -7,6 +7,8 @@ use std::path::Path;
 use std::sync::OnceLock;
 use verdi_diagnostics::render::{Paint, Style, human_styled, is_formatting, summary};
 use verdi_diagnostics::{Diagnostic, Files};
+use verdi_driver::Error;
+use verdi_driver::report::Exit;
 
 /// Where text goes, and how it can be shown there.
 pub(crate) struct Console {
@@ -81,6 +83,12 @@ impl Console {
             self.err(&human_styled(files, diagnostics, &self.err_style));
             self.err(&format!("{}\n\n", summary(diagnostics)));
         }
+    }
+
+    /// Ends a command that has no result. Prints an error of the program, and passes on one of the environment.
+    pub(crate) fn reject(&self, files: &Files, error: Error) -> anyhow::Result<Exit> {
+        self.diagnostics(files, &error.into_diagnostics()?);
+        Ok(Exit::BadInput)
     }
 }
 

@@ -71,10 +71,7 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     });
     let package = match package {
         Ok(package) => package,
-        Err(error) => {
-            console.diagnostics(&session.files, &error.into_diagnostics()?);
-            return Ok(Exit::BadInput);
-        }
+        Err(error) => return console.reject(&session.files, error),
     };
     let is_kept = |path: &String| package.own.contains(path) && args.out.join(path).exists();
     let (kept, written): (Files, Files) = package.files.into_iter().partition(|(path, _)| is_kept(path));

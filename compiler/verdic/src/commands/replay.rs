@@ -56,10 +56,7 @@ pub(crate) fn run(args: &ReplayArgs, console: &Console) -> anyhow::Result<Exit> 
     };
     let runs = match runs {
         Ok(runs) => runs,
-        Err(error) => {
-            console.diagnostics(&session.files, &error.into_diagnostics()?);
-            return Ok(Exit::BadInput);
-        }
+        Err(error) => return console.reject(&session.files, error),
     };
     if runs.is_empty() {
         bail!("`{}` has no tests of `{system}`, which the program runs", file.display());

@@ -130,10 +130,7 @@ pub(crate) fn run(args: &RunArgs, console: &Console) -> anyhow::Result<Exit> {
     };
     match shown {
         Ok(shown) => finish(args, console, &session, &shown, live_chart),
-        Err(error) => {
-            console.diagnostics(&session.files, &error.into_diagnostics()?);
-            Ok(Exit::BadInput)
-        }
+        Err(error) => console.reject(&session.files, error),
     }
 }
 

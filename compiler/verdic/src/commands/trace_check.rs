@@ -64,9 +64,6 @@ pub(crate) fn run(args: &TraceCheckArgs, console: &Console) -> anyhow::Result<Ex
             console.out(&deployed_text(&result, &console.style));
             Ok(result.exit())
         }
-        Err(error) => {
-            console.diagnostics(&session.files, &error.into_diagnostics()?);
-            Ok(Exit::BadInput)
-        }
+        Err(error) => console.reject(&session.files, error),
     }
 }

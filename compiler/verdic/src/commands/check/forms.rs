@@ -41,10 +41,7 @@ pub(super) fn print(
             console.out(&text);
             Ok(Exit::AsExpected)
         }
-        Err(error) => {
-            console.diagnostics(&session.files, &error.into_diagnostics()?);
-            Ok(Exit::BadInput)
-        }
+        Err(error) => console.reject(&session.files, error),
     }
 }
 
