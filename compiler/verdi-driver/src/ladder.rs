@@ -162,7 +162,7 @@ pub(crate) fn climb(
         }
         // The networks of the library are always there.
         let Ok(id) = find_network(session, network) else { continue };
-        let models = rung_models(session, check, options, id, &mut ladder)?;
+        let models = rung_models(climb, id, &mut ladder)?;
         // The first model has the most bounds.
         ladder
             .bounded
@@ -219,12 +219,11 @@ struct RungModel {
 /// infinite; with one, what waits for a timeout would wait forever, which violates liveness properties. A check that
 /// has both needs two searches.
 fn rung_models(
-    session: &Session,
-    check: &hir::Check,
-    options: &CheckOptions,
+    climb: Climb<'_>,
     network: hir::NetworkId,
     ladder: &mut Ladder,
 ) -> Result<Vec<RungModel>, Vec<Diagnostic>> {
+    let Climb { session, check, options, .. } = climb;
     let mut lowering =
         lower::Options { network: Some(network), faults_max: Some(ladder.faults), ..bound_options(options) };
     let lowered = prepare(session, check, &lowering)?.lowered;
@@ -301,7 +300,7 @@ fn search_rung(
         rows,
         limits: limits(program, &result.outcome.coverage),
         assumptions: time::assumptions(program),
-        work: Work::of(&result.outcome.stats).without_start(result.machine.program()),
+        work: Work::of(&result.outcome.stats).without_start(program),
         notes: result.notes,
         ..CheckReport::new(check, &ladder.file, network, &repeat)
     };

@@ -39,6 +39,23 @@ pub struct RunReport {
     pub script: Option<TestOutcome>,
 }
 
+impl RunReport {
+    /// The report of a run of a check's system, before its first step.
+    fn new(check: &hir::Check, network: String) -> Self {
+        Self {
+            check: check.title.to_string(),
+            system: check.subject_text.to_string(),
+            network,
+            trace: Trace::default(),
+            violated: Vec::new(),
+            reached: Vec::new(),
+            stop_reason: String::new(),
+            is_cut_short: false,
+            script: None,
+        }
+    }
+}
+
 /// Called after the first world and after each step of a random run.
 pub type OnStep<'a> = &'a mut dyn FnMut(&RunReport, &Trace);
 
@@ -89,17 +106,7 @@ pub fn run_script(
     }
     let lowered = lower::lower_script(&session.program, check, other_network, &steps, &evaluate)?;
     let (outcome, trace) = play(session, lowered, options.layer);
-    Ok(RunReport {
-        check: check.title.to_string(),
-        system: check.subject_text.to_string(),
-        network: network_name(session, network),
-        trace,
-        violated: Vec::new(),
-        reached: Vec::new(),
-        stop_reason: String::new(),
-        is_cut_short: false,
-        script: Some(outcome),
-    })
+    Ok(RunReport { trace, script: Some(outcome), ..RunReport::new(check, network_name(session, network)) })
 }
 
 fn network_name(session: &Session, network: Option<hir::NetworkId>) -> String {

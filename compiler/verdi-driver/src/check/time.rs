@@ -56,7 +56,7 @@ impl Memory {
 }
 
 /// The program with each memory that is tried, the shortest first.
-pub(crate) fn forgetting(program: &Program) -> impl Iterator<Item = Program> {
+fn forgetting(program: &Program) -> impl Iterator<Item = Program> {
     std::iter::successors(Memory::shortest(program), |memory| memory.longer())
         .map(|memory| memory.applied_to(program))
 }

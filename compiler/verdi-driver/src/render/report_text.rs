@@ -2,7 +2,7 @@
 
 use super::chart::chart;
 use super::trace_text::{shown_line, trace_text};
-use crate::numbers::grouped;
+use crate::numbers::amount;
 use crate::options::SearchOrder;
 use crate::report::{CheckReport, Limit, Report, Row, TestOutcome, TestReport, Verdict, Work};
 use std::time::Duration;
@@ -152,17 +152,13 @@ fn work_text(report: &CheckReport, timed: bool) -> String {
     let Work { distinct, transitions, levels, runs, elapsed } = report.work;
     let mut parts = Vec::new();
     if runs > 0 {
-        parts.push(format!("{} {}", grouped(runs), if runs == 1 { "run" } else { "runs" }));
+        parts.push(amount(runs, "run"));
     }
     if distinct > 0 {
         let at_least = if matches!(report.options.search, SearchOrder::Swarm(_)) { "at least " } else { "" };
-        parts.push(format!(
-            "{at_least}{} {}",
-            grouped(distinct),
-            if distinct == 1 { "world" } else { "worlds" }
-        ));
+        parts.push(format!("{at_least}{}", amount(distinct, "world")));
     }
-    parts.push(format!("{} {}", grouped(transitions), if transitions == 1 { "step" } else { "steps" }));
+    parts.push(amount(transitions, "step"));
     if levels > 0 {
         parts.push(format!("depth {}", levels.saturating_sub(1)));
     }

@@ -8,7 +8,7 @@ use crate::limits::{budget, stopped_by};
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::session::Session;
-use crate::trace::{Builder, Ending, Layer, Trace, fault_text};
+use crate::trace::{Builder, Ending, Layer, fault_text};
 use verdi_core::PropertyKind;
 use verdi_explore::{Walk, WalkEnd};
 use verdi_hir::hir;
@@ -30,17 +30,6 @@ pub fn run_random(
     let lowering = lowering_options(session, options)?;
     let prepared = prepare(session, check, &lowering)?;
     let machine = Machine::new(Interp::new(prepared.lowered.program));
-    let report = RunReport {
-        check: check.title.to_string(),
-        system: check.subject_text.to_string(),
-        network: prepared.network,
-        trace: Trace::default(),
-        violated: Vec::new(),
-        reached: Vec::new(),
-        stop_reason: String::new(),
-        is_cut_short: false,
-        script: None,
-    };
     let mut budget = budget(options.time, options.memory, 1, reporter);
     // The trace gets half of what is left: its text may take as much again.
     budget.memory.iter_mut().for_each(|limit| limit.bytes = limit.ceiling.midpoint(resident_bytes()));
@@ -50,7 +39,7 @@ pub fn run_random(
         builder: Builder::new(&machine),
         ending: Ending::default(),
         meter: Meter::new(budget),
-        report,
+        report: RunReport::new(check, prepared.network),
     };
     Ok(run.finish(options, on_step))
 }
