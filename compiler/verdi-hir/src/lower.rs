@@ -222,7 +222,7 @@ pub(crate) fn value_of(
         Some((subject, name)) => Lowering::new(program, subject, name, evaluate)?,
         None => Lowering::empty(program, "", evaluate),
     };
-    let ty = lowering.ty_with(&code.body.ty, &FxHashMap::default());
+    let ty = lowering.ty(&code.body.ty);
     lowering.constant_value(code, ty).ok_or(lowering.diagnostics)
 }
 
@@ -350,7 +350,7 @@ impl<'a> Lowering<'a> {
 
     /// The value of code without parameters. If a collection in it is too large, the error has `limit` as its note.
     fn limited_value(&mut self, code: &'a hir::Code, ty: TyId, limit: &str) -> Option<Value> {
-        let function = self.function("const", core::Context::Pure, code, Some(ty));
+        let function = self.function("const", core::Context::Pure, FxHashMap::default(), code, Some(ty));
         if let [core::Stmt { kind: core::StmtKind::Return(Some(core::Operand::Const(id))), .. }] =
             function.body.stmts.as_slice()
         {

@@ -2,7 +2,7 @@
 
 use super::function::FunctionBuilder;
 use crate::hir::{Arm, Condition, Expr, ExprKind};
-use verdi_core::{Block, Label, LocalId, Operand, Rvalue, Span, StmtKind, TyId};
+use verdi_core::{Label, LocalId, Operand, Rvalue, Span, TyId};
 
 impl<'a> FunctionBuilder<'_, 'a> {
     /// Continues if a condition holds, with what it binds; otherwise leaves to `fail`.
@@ -25,12 +25,17 @@ impl<'a> FunctionBuilder<'_, 'a> {
 
     /// A condition as a `bool`.
     pub(super) fn condition_value(&mut self, expr: &'a Expr) -> Operand {
+        self.passes(expr.span, |builder, fail| builder.condition(expr, fail))
+    }
+
+    /// Emits some tests. The result is `true` unless `write` leaves to its label.
+    pub(super) fn passes(&mut self, span: Span, write: impl FnOnce(&mut Self, Label)) -> Operand {
         let result = self.temp(self.lowering.core.special.bool);
         let (fails, holds) = (self.bool(false), self.bool(true));
-        self.set(expr.span, result, Rvalue::Use(fails));
-        self.scope(expr.span, |builder, fail| {
-            builder.condition(expr, fail);
-            builder.set(expr.span, result, Rvalue::Use(holds));
+        self.set(span, result, Rvalue::Use(fails));
+        self.scope(span, |builder, fail| {
+            write(builder, fail);
+            builder.set(span, result, Rvalue::Use(holds));
         });
         Operand::Local(result)
     }
@@ -39,11 +44,10 @@ impl<'a> FunctionBuilder<'_, 'a> {
         let result = self.temp(self.lowering.core.special.bool);
         let value = self.expr(left);
         self.set(span, result, Rvalue::Use(value));
-        let otherwise = self.block(|builder| {
+        self.unless(span, Operand::Local(result), |builder| {
             let value = builder.expr(right);
             builder.set(span, result, Rvalue::Use(value));
         });
-        self.emit(span, StmtKind::If(Operand::Local(result), Block::default(), otherwise));
         Operand::Local(result)
     }
 

@@ -93,13 +93,7 @@ impl<'a> Lowering<'a> {
             ClaimKind::Violates(property) => self.property(property, Expect::Violates, claim.span, details),
             ClaimKind::Reaches(name, code) => {
                 let parts = vec![self.property_part(name, code, &code.body)];
-                self.core.properties.push(core::Property {
-                    name: name.clone(),
-                    span: claim.span,
-                    kind: PropertyKind::Reach,
-                    expect: Expect::Holds,
-                    parts,
-                });
+                self.add_property(name, claim.span, PropertyKind::Reach, Expect::Holds, parts);
             }
             ClaimKind::DeadlockFree => {
                 self.built_in_property(PropertyKind::NoDeadlock, Expect::Holds, claim.span)
@@ -152,13 +146,7 @@ impl<'a> Lowering<'a> {
     fn invariant(&mut self, property: &'a hir::Property, code: &'a Code, expect: Expect) {
         let mut parts = Vec::new();
         self.conjuncts(&property.name, code, &code.body, &mut parts);
-        self.core.properties.push(core::Property {
-            name: property.name.clone(),
-            span: property.span,
-            kind: PropertyKind::Invariant,
-            expect,
-            parts,
-        });
+        self.add_property(&property.name, property.span, PropertyKind::Invariant, expect, parts);
     }
 
     /// Splits a conjunction, so that a report can point at the part that fails. A part that binds variables for those
@@ -187,14 +175,12 @@ impl<'a> Lowering<'a> {
         let mut builder = FunctionBuilder::new(self, Context::World);
         builder.enter(code);
         let value = builder.expr(expr);
-        builder.emit(expr.span, core::StmtKind::Return(Some(value)));
-        let function = builder.finish(name, expr.span, Some(bool));
-        self.core.functions.push(function)
+        builder.finish_with(name, expr.span, value, bool)
     }
 
     /// A World function for code of any type.
     pub(super) fn probe(&mut self, code: &'a Code) -> FuncId {
-        let ty = self.ty_with(&code.body.ty, &Default::default());
+        let ty = self.ty(&code.body.ty);
         self.add_function("probe", Context::World, code, Some(ty))
     }
 
@@ -203,33 +189,32 @@ impl<'a> Lowering<'a> {
             PropertyKind::NoFault => PropertyKind::NO_FAULT,
             _ => PropertyKind::DEADLOCK_FREE,
         };
-        self.core.properties.push(core::Property {
-            name: name.into(),
-            span,
-            kind,
-            expect,
-            parts: Vec::new(),
-        });
+        self.add_property(name, span, kind, expect, Vec::new());
+    }
+
+    pub(super) fn add_property(
+        &mut self,
+        name: &str,
+        span: Span,
+        kind: PropertyKind,
+        expect: Expect,
+        parts: Vec<core::PropertyPart>,
+    ) -> core::PropertyId {
+        self.core.properties.push(core::Property { name: name.into(), span, kind, expect, parts })
     }
 
     fn constraint(&mut self, check: &'a hir::Check) {
         if check.constraints.is_empty() {
             return;
         }
-        let bool = self.core.special.bool;
-        let mut builder = FunctionBuilder::new(self, Context::World);
-        builder.scope(check.span, |builder, fails| {
+        let builder = FunctionBuilder::new(self, Context::World);
+        let func = builder.finish_test("constraint", check.span, |builder, fails| {
             for constraint in &check.constraints {
                 builder.enter(constraint);
                 builder.condition(&constraint.body, fails);
             }
-            let holds = builder.bool(true);
-            builder.emit(check.span, core::StmtKind::Return(Some(holds)));
         });
-        let fails = builder.bool(false);
-        builder.emit(check.span, core::StmtKind::Return(Some(fails)));
-        let function = builder.finish("constraint", check.span, Some(bool));
-        self.core.constraint = Some(self.core.functions.push(function));
+        self.core.constraint = Some(func);
     }
 }
 

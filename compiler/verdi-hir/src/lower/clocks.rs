@@ -7,7 +7,7 @@ use crate::visit::{TreeNode, preorder, preorder_with_calls};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
 use verdi_core::{
-    self as core, Ambient, Block, Context, FieldId, FuncId, KindId, Micros, Operand, PacketStore, RuleAction,
+    self as core, Ambient, Context, FieldId, FuncId, KindId, Micros, Operand, PacketStore, RuleAction,
     RuleId, Rvalue, Span, TyId,
 };
 use verdi_diagnostics::{Diagnostic, codes};
@@ -103,7 +103,7 @@ impl<'a> Lowering<'a> {
 
     /// The value of a duration without parameters, which must be `least` microseconds or more.
     pub(super) fn constant_duration(&mut self, code: &'a Code, what: &str, least: i64) -> Option<i64> {
-        let ty = self.ty_with(&Ty::Duration, &FxHashMap::default());
+        let ty = self.ty(&Ty::Duration);
         let value = Micros::of(&self.constant_value(code, ty)?);
         if value.us < least {
             let label = if least > 0 { "must be more than 0s" } else { "must be 0s or more" };
@@ -187,7 +187,7 @@ impl<'a> Lowering<'a> {
         if !self.has_clock(kind) {
             return;
         }
-        let time = self.ty_with(&Ty::Time, &FxHashMap::default());
+        let time = self.ty(&Ty::Time);
         self.hidden_field(id, (core::NOW, core::Durability::Durable), time, Micros::exact(0).into());
         if self.has_clocks() {
             self.countdown_field(id, core::COUNTDOWNS, self.core.special.timer);
@@ -342,8 +342,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
     pub(super) fn by_kind(&mut self, span: Span, node: Operand, mut write: impl FnMut(&mut Self, KindId)) {
         for kind in self.lowering.members().kinds.keys() {
             let is_of_kind = self.assign(span, self.lowering.core.special.bool, Rvalue::NodeIs(node, kind));
-            let then = self.block(|builder| write(builder, kind));
-            self.emit(span, core::StmtKind::If(is_of_kind, then, Block::default()));
+            self.when(span, is_of_kind, |builder| write(builder, kind));
         }
     }
 }

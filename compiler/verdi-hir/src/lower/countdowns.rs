@@ -4,8 +4,8 @@ use super::Lowering;
 use super::function::FunctionBuilder;
 use crate::hir::{Countdown, Delay, Expr, ExprKind};
 use verdi_core::{
-    self as core, Ambient, Block, Context, Durability, FieldId, KindId, Label, NodeAction, Op, Operand,
-    Rvalue, Span, StmtKind, Ty, TyId, Value,
+    self as core, Ambient, Context, Durability, FieldId, KindId, Label, NodeAction, Op, Operand, Rvalue,
+    Span, StmtKind, Ty, TyId, Value,
 };
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -93,8 +93,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
             Countdown::Clear | Countdown::EndWait(_) => Rvalue::Op(Op::MapRemove, vec![all, key]),
             Countdown::Require(_) => {
                 let is_due = self.is_due(span, all, key);
-                let otherwise = self.block(|builder| builder.disable_step(span));
-                return self.emit(span, StmtKind::If(is_due, Block::default(), otherwise));
+                return self.unless(span, is_due, |builder| builder.disable_step(span));
             }
         };
         let changed = self.assign(span, ty, changed);

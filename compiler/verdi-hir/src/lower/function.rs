@@ -170,8 +170,19 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
 
     /// Leaves a scope if `test` is false.
     pub(super) fn leave_unless(&mut self, span: Span, test: Operand, label: Label) {
-        let out = self.block(|builder| builder.leave(span, label));
-        self.emit(span, StmtKind::If(test, Block::default(), out));
+        self.unless(span, test, |builder| builder.leave(span, label));
+    }
+
+    /// Emits code that runs if `test` is true.
+    pub(super) fn when(&mut self, span: Span, test: Operand, write: impl FnOnce(&mut Self)) {
+        let then = self.block(write);
+        self.emit(span, StmtKind::If(test, then, Block::default()));
+    }
+
+    /// Emits code that runs if `test` is false.
+    pub(super) fn unless(&mut self, span: Span, test: Operand, write: impl FnOnce(&mut Self)) {
+        let otherwise = self.block(write);
+        self.emit(span, StmtKind::If(test, Block::default(), otherwise));
     }
 
     /// Emits a loop. `write` gets the local of the element.
@@ -238,13 +249,42 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
         self.blocks.last().into_iter().flatten().map(|stmt| 1 + nested(stmt)).sum()
     }
 
-    pub(super) fn finish(mut self, name: &str, span: Span, result: Option<TyId>) -> Function {
+    /// Adds the function to the program.
+    pub(super) fn finish(mut self, name: &str, span: Span, result: Option<TyId>) -> FuncId {
+        let function = self.take_function(name, span, result);
+        self.lowering.core.functions.push(function)
+    }
+
+    /// Ends the function with the return of a value, and adds it to the program.
+    pub(super) fn finish_with(mut self, name: &str, span: Span, value: Operand, result: TyId) -> FuncId {
+        self.emit(span, StmtKind::Return(Some(value)));
+        self.finish(name, span, Some(result))
+    }
+
+    /// Ends the function with some tests, and adds it to the program. It returns `true` unless `write` leaves to its label.
+    pub(super) fn finish_test(
+        mut self,
+        name: &str,
+        span: Span,
+        write: impl FnOnce(&mut Self, Label),
+    ) -> FuncId {
+        self.scope(span, |builder, fails| {
+            write(builder, fails);
+            let holds = builder.bool(true);
+            builder.emit(span, StmtKind::Return(Some(holds)));
+        });
+        let fails = self.bool(false);
+        let bool = self.lowering.core.special.bool;
+        self.finish_with(name, span, fails, bool)
+    }
+
+    fn take_function(&mut self, name: &str, span: Span, result: Option<TyId>) -> Function {
         Function {
             name: self.lowering.unique(name),
             span,
             context: self.context,
             params: self.params,
-            locals: self.locals,
+            locals: std::mem::take(&mut self.locals),
             result,
             body: Block { stmts: self.blocks.pop().unwrap_or_default() },
         }
@@ -252,19 +292,8 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
 }
 
 impl<'a> Lowering<'a> {
-    /// Lowers code as a function of its parameters.
+    /// Lowers code as a function of its parameters, with the type arguments that it needs.
     pub(super) fn function(
-        &mut self,
-        name: &str,
-        context: Context,
-        code: &'a hir::Code,
-        result: Option<TyId>,
-    ) -> Function {
-        self.function_with(name, context, Substitution::default(), code, result)
-    }
-
-    /// The same for a generic function.
-    pub(super) fn function_with(
         &mut self,
         name: &str,
         context: Context,
@@ -276,7 +305,7 @@ impl<'a> Lowering<'a> {
         builder.ty_args = ty_args;
         builder.enter_with_params(code);
         builder.code_body(code, result);
-        builder.finish(name, code.body.span, result)
+        builder.take_function(name, code.body.span, result)
     }
 
     pub(super) fn add_function(
@@ -286,7 +315,7 @@ impl<'a> Lowering<'a> {
         code: &'a hir::Code,
         result: Option<TyId>,
     ) -> FuncId {
-        let function = self.function(name, context, code, result);
+        let function = self.function(name, context, Substitution::default(), code, result);
         self.core.functions.push(function)
     }
 }

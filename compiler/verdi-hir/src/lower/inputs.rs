@@ -121,7 +121,7 @@ impl<'a> Lowering<'a> {
 
     /// The values of a domain, each once, in its order.
     fn domain(&mut self, domain: &'a hir::Domain) -> Option<Vec<Value>> {
-        let ty = self.ty_with(&domain.values.body.ty, &FxHashMap::default());
+        let ty = self.ty(&domain.values.body.ty);
         let limit = format!(
             "a collection has at most {COLLECTION_MAX} elements, and at most {INPUTS_MAX} inputs are explored: \
              give this field a smaller domain"

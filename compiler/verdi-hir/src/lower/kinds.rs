@@ -6,9 +6,7 @@ use super::inputs::Inputs;
 use super::types::Substitution;
 use crate::hir::{self, Event, EventClass, Expr, PatternKind};
 use std::collections::BTreeMap;
-use verdi_core::{
-    self as core, Context, FuncId, Function, KindId, Op, Operand, Rvalue, Span, StmtKind, TyId, Value,
-};
+use verdi_core::{self as core, Context, FuncId, KindId, Op, Operand, Rvalue, Span, StmtKind, TyId};
 
 /// The most handlers in each of the functions that replace a larger one.
 const GROUP_HANDLERS_MAX: usize = 32;
@@ -44,7 +42,7 @@ impl<'a> Lowering<'a> {
 
     fn fields(&mut self, id: KindId, kind: &'a hir::Kind) {
         for (_, field) in kind.fields.iter() {
-            let ty = self.ty_with(&field.ty, &Substitution::default());
+            let ty = self.ty(&field.ty);
             let name = format!("{}.{}", kind.name, field.name);
             let init = self.add_function(&name, Context::Node(id), &field.init, Some(ty));
             let field = core::Field {
@@ -61,10 +59,8 @@ impl<'a> Lowering<'a> {
     fn inputs_function(&mut self, id: KindId, kind: &hir::Kind, inputs: &Inputs) -> FuncId {
         let list = self.invocation_list(id, inputs);
         let ty = self.core.consts[list].ty;
-        let mut builder = FunctionBuilder::new(self, Context::Pure);
-        builder.emit(kind.span, StmtKind::Return(Some(Operand::Const(list))));
-        let function = builder.finish(&format!("{}.inputs", kind.name), kind.span, Some(ty));
-        self.core.functions.push(function)
+        let name = format!("{}.inputs", kind.name);
+        FunctionBuilder::new(self, Context::Pure).finish_with(&name, kind.span, Operand::Const(list), ty)
     }
 
     /// The function that runs the first handler that takes an event. It returns the position of that handler, or -1.
@@ -85,8 +81,7 @@ impl<'a> Lowering<'a> {
         {
             builder = self.try_groups(id, class, &handlers, &name);
         }
-        let function = builder.finish_dispatch(&name, kind.span);
-        Some(self.core.functions.push(function))
+        Some(builder.finish_dispatch(&name, kind.span))
     }
 
     /// Begins a function with the parameters for a class of events.
@@ -130,8 +125,7 @@ impl<'a> Lowering<'a> {
         for (tag, same) in by_constructor(handlers) {
             for group in same.chunks(GROUP_HANDLERS_MAX) {
                 let name = format!("{name}_{}", groups.len() + 1);
-                let function = self.try_handlers(id, class, group).finish_dispatch(&name, span);
-                groups.push((tag, self.core.functions.push(function)));
+                groups.push((tag, self.try_handlers(id, class, group).finish_dispatch(&name, span)));
             }
         }
         let (mut builder, params) = self.begin_dispatch(id, class);
@@ -150,7 +144,7 @@ impl<'a> Lowering<'a> {
         let args: Substitution = def.type_params.iter().copied().zip(ty_args.iter().copied()).collect();
         let result = self.ty_with(&def.result, &args);
         let context = if def.reads_world { Context::World } else { Context::Pure };
-        let function = self.function_with(&def.name, context, args, &def.code, Some(result));
+        let function = self.function(&def.name, context, args, &def.code, Some(result));
         let func = self.core.functions.push(function);
         self.fns.insert((id, ty_args), func);
         func
@@ -162,10 +156,9 @@ impl<'a> Lowering<'a> {
         }
         let owner = &self.members().kinds[kind];
         let proc = &owner.procs[id];
-        let result = proc.result.as_ref().map(|ty| self.ty_with(ty, &Substitution::default()));
+        let result = proc.result.as_ref().map(|ty| self.ty(ty));
         let name = format!("{}.{}", owner.name, proc.name);
-        let function: Function = self.function(&name, Context::Node(kind), &proc.code, result);
-        let func = self.core.functions.push(function);
+        let func = self.add_function(&name, Context::Node(kind), &proc.code, result);
         self.procs.insert((kind, id), func);
         func
     }
@@ -194,11 +187,10 @@ fn by_constructor<'a>(handlers: &Handlers<'a>) -> Vec<(Option<u32>, Vec<Numbered
 
 impl<'a> FunctionBuilder<'_, 'a> {
     /// Ends a function that tries handlers, with the answer that none takes the event.
-    fn finish_dispatch(mut self, name: &str, span: Span) -> Function {
+    fn finish_dispatch(mut self, name: &str, span: Span) -> FuncId {
         let none = self.int(-1);
-        self.emit(span, StmtKind::Return(Some(none)));
         let int = self.lowering.core.special.int;
-        self.finish(name, span, Some(int))
+        self.finish_with(name, span, none, int)
     }
 
     /// Returns what a group of handlers does, if it takes the event. With a `tag`, it takes only events with that constructor.
@@ -238,7 +230,10 @@ impl<'a> FunctionBuilder<'_, 'a> {
                     }
                     builder.pattern(pattern, params[1], Some(next));
                 }
-                Event::Timeout(Some(timer)) => builder.timer_is(span, params[0], *timer, next),
+                Event::Timeout(Some(timer)) => {
+                    let wanted = builder.timer(*timer);
+                    builder.leave_unless_equal(span, params[0], wanted, next);
+                }
             }
             if let Some(guard) = &handler.guard {
                 builder.condition(guard, next);
@@ -253,13 +248,6 @@ impl<'a> FunctionBuilder<'_, 'a> {
             }
             builder.returns = None;
         });
-    }
-
-    /// Leaves to `next` if another timer has fired.
-    fn timer_is(&mut self, span: Span, fired: Operand, timer: u32, next: core::Label) {
-        let wanted = self.constant(self.lowering.core.special.timer, Value::Data(timer, Vec::new().into()));
-        let same = self.test(span, Op::Eq, vec![fired, wanted]);
-        self.leave_unless(span, same, next);
     }
 
     pub(super) fn call_proc(&mut self, expr: &'a Expr, id: hir::ProcId, args: &'a [Expr]) -> Operand {

@@ -41,13 +41,7 @@ impl<'a> Lowering<'a> {
                 self.diagnostics.push(report.note(format!("{what}s are matched by their names and fields")));
             }
         }
-        let property = self.core.properties.push(core::Property {
-            name: NAME.into(),
-            span,
-            kind: PropertyKind::Invariant,
-            expect,
-            parts: Vec::new(),
-        });
+        let property = self.add_property(NAME, span, PropertyKind::Invariant, expect, Vec::new());
         let specification = core::Specification { machine: machine.into(), inputs, outputs };
         let kind = ObserverKind::Linearizable(specification);
         self.core.observers.push(core::Observer { name: NAME.into(), span, property, kind });

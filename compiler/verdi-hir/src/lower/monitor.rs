@@ -3,7 +3,6 @@
 
 use super::Lowering;
 use super::function::{FunctionBuilder, MonitorState};
-use super::types::Substitution;
 use crate::hir::{self, MonitorEvent, MonitorHandler};
 use verdi_core::{
     self as core, Context, Expect, FuncId, LocalId, ObserverKind, Operand, PropertyKind, Rvalue, Span,
@@ -17,9 +16,7 @@ const OUTPUT: u32 = 1;
 impl<'a> Lowering<'a> {
     /// Adds a monitor, and the property that it does not fail.
     pub(super) fn monitor(&mut self, monitor: &'a hir::Monitor, expect: Expect) {
-        let substitution = Substitution::default();
-        let tys: Vec<TyId> =
-            monitor.fields.values().map(|field| self.ty_with(&field.ty, &substitution)).collect();
+        let tys: Vec<TyId> = monitor.fields.values().map(|field| self.ty(&field.ty)).collect();
         let state = self.tuple(tys.clone());
         let is_event = |handler: &&MonitorHandler| !matches!(handler.event, MonitorEvent::Step);
         let (on_event, on_step): (Vec<_>, Vec<_>) = monitor.handlers.iter().partition(is_event);
@@ -30,13 +27,8 @@ impl<'a> Lowering<'a> {
             on_event: (!on_event.is_empty()).then(|| self.monitor_function(monitor, &tys, &on_event, true)),
             on_step: (!on_step.is_empty()).then(|| self.monitor_function(monitor, &tys, &on_step, false)),
         };
-        let property = self.core.properties.push(core::Property {
-            name: monitor.name.clone(),
-            span: monitor.span,
-            kind: PropertyKind::Invariant,
-            expect,
-            parts: Vec::new(),
-        });
+        let property =
+            self.add_property(&monitor.name, monitor.span, PropertyKind::Invariant, expect, Vec::new());
         self.core.observers.push(core::Observer {
             name: monitor.name.clone(),
             span: monitor.span,
@@ -53,9 +45,7 @@ impl<'a> Lowering<'a> {
             fields.push(builder.expr(&field.init.body));
         }
         let first = builder.assign(monitor.span, state, Rvalue::Make(0, fields));
-        builder.emit(monitor.span, StmtKind::Return(Some(first)));
-        let function = builder.finish(&format!("{}.init", monitor.name), monitor.span, Some(state));
-        self.core.functions.push(function)
+        builder.finish_with(&format!("{}.init", monitor.name), monitor.span, first, state)
     }
 
     /// The function that runs the first handler that takes an event or step. It takes the state before it, and the
@@ -72,17 +62,12 @@ impl<'a> Lowering<'a> {
         let mut builder = FunctionBuilder::new(self, Context::World);
         let before = Operand::Local(builder.param("before", ty));
         let event = on_event.then(|| Operand::Local(builder.param("event", special.event)));
-        let fields: Vec<LocalId> = tys
-            .iter()
-            .enumerate()
-            .map(|(at, ty)| {
-                let field = builder.temp(*ty);
-                builder.set(span, field, Rvalue::Get(before, 0, at as u32));
-                field
-            })
-            .collect();
-        for (local, field) in fields.iter().zip(monitor.fields.values()) {
-            builder.name_local(*local, field.name.clone());
+        let mut fields = Vec::new();
+        for (at, (ty, field)) in (0..).zip(tys.iter().zip(monitor.fields.values())) {
+            let local = builder.temp(*ty);
+            builder.name_local(local, field.name.clone());
+            builder.set(span, local, Rvalue::Get(before, 0, at));
+            fields.push(local);
         }
         builder.monitor = Some(MonitorState { ty, fields });
         for handler in handlers {
@@ -92,8 +77,7 @@ impl<'a> Lowering<'a> {
             builder.return_monitor_state(span);
         }
         let class = if on_event { "event" } else { "step" };
-        let function = builder.finish(&format!("{}.{class}", monitor.name), span, Some(ty));
-        self.core.functions.push(function)
+        builder.finish(&format!("{}.{class}", monitor.name), span, Some(ty))
     }
 }
 

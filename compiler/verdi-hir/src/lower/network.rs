@@ -2,7 +2,6 @@
 
 use super::Lowering;
 use super::function::FunctionBuilder;
-use super::types::Substitution;
 use crate::hir::{self, Code, Ty};
 use verdi_core::{self as core, ActsOn, Context, FuncId, Operand, Span, StmtKind, VarId};
 use verdi_diagnostics::{Diagnostic, codes};
@@ -18,7 +17,7 @@ impl<'a> Lowering<'a> {
             self.core.ordered = Some(core::Ordered { messages: ordered.to_vec(), declared: network.packets });
         }
         for var in &network.vars {
-            let ty = self.ty_with(&var.ty, &Substitution::default());
+            let ty = self.ty(&var.ty);
             let init = self.add_function(&var.name, Context::Pure, &var.init, Some(ty));
             self.core.network.vars.push(core::Var { name: var.name.clone(), ty, init });
         }
@@ -62,7 +61,7 @@ impl<'a> Lowering<'a> {
     pub(super) fn rule(&mut self, rule: &'a hir::Rule) -> core::Rule {
         let mut binders = Vec::new();
         for ((name, ty), domain) in rule.binders.iter().zip(&rule.domains) {
-            let ty = self.ty_with(ty, &Substitution::default());
+            let ty = self.ty(ty);
             let domain = self.domain_function(&format!("{}.{name}", rule.name), domain, ty);
             binders.push(core::RuleBinder { name: name.clone(), ty, domain });
         }
@@ -84,9 +83,7 @@ impl<'a> Lowering<'a> {
         let mut builder = FunctionBuilder::new(self, Context::World);
         builder.enter_with_params(domain);
         let list = builder.iterable(&domain.body);
-        builder.emit(domain.body.span, StmtKind::Return(Some(list)));
-        let function = builder.finish(name, domain.body.span, Some(result));
-        self.core.functions.push(function)
+        builder.finish_with(name, domain.body.span, list, result)
     }
 
     /// One function for the guard of a rule and all restrictions of it.
@@ -95,10 +92,9 @@ impl<'a> Lowering<'a> {
         if rule.guards.is_empty() && fired.is_none() {
             return None;
         }
-        let bool = self.core.special.bool;
         let mut builder = FunctionBuilder::new(self, Context::World);
         let params: Vec<_> = binders.iter().map(|binder| builder.param(&binder.name, binder.ty)).collect();
-        builder.scope(rule.span, |builder, fails| {
+        let func = builder.finish_test(&format!("{}.when", rule.name), rule.span, |builder, fails| {
             if let Some(positions) = fired {
                 let [node, timer] = positions.map(|at| Operand::Local(params[at]));
                 builder.leave_unless_due(rule.span, (node, timer), fails);
@@ -110,13 +106,8 @@ impl<'a> Lowering<'a> {
                 }
                 builder.condition(&guard.body, fails);
             }
-            let holds = builder.bool(true);
-            builder.emit(rule.span, StmtKind::Return(Some(holds)));
         });
-        let fails = builder.bool(false);
-        builder.emit(rule.span, StmtKind::Return(Some(fails)));
-        let function = builder.finish(&format!("{}.when", rule.name), rule.span, Some(bool));
-        Some(self.core.functions.push(function))
+        Some(func)
     }
 
     pub(super) fn net_var(&self, name: &str) -> Option<VarId> {
@@ -150,9 +141,7 @@ impl<'a> Lowering<'a> {
         let params: Vec<_> =
             binders.iter().map(|binder| Operand::Local(builder.param(&binder.name, binder.ty))).collect();
         let result = write(&mut builder, &params);
-        builder.emit(span, StmtKind::Return(Some(result)));
-        let function = builder.finish(name, span, Some(bool));
-        self.core.functions.push(function)
+        builder.finish_with(name, span, result, bool)
     }
 }
 

@@ -51,7 +51,11 @@ impl<'a> FunctionBuilder<'_, 'a> {
         let Some(fail) = fail else { return };
         let ty = self.operand_ty(value);
         let literal = self.constant(ty, literal);
-        let equal = self.test(span, Op::Eq, vec![value, literal]);
+        self.leave_unless_equal(span, value, literal, fail);
+    }
+
+    pub(super) fn leave_unless_equal(&mut self, span: Span, a: Operand, b: Operand, fail: Label) {
+        let equal = self.test(span, Op::Eq, vec![a, b]);
         self.leave_unless(span, equal, fail);
     }
 

@@ -1,8 +1,8 @@
 //! What a system requires of its parameters.
 
 use super::Lowering;
-use crate::hir::{Code, ExprKind, FnId};
-use crate::visit::{self, TreeNode};
+use crate::hir::{Code, Expr, ExprKind};
+use crate::visit::{TreeNode, preorder_with_calls};
 use std::collections::BTreeSet;
 use verdi_core::{Span, Value};
 use verdi_diagnostics::{Diagnostic, codes};
@@ -64,20 +64,11 @@ impl<'a> Lowering<'a> {
     /// The positions of the parameters that code reads, directly or through functions.
     fn params_read(&self, code: &Code) -> BTreeSet<usize> {
         let mut read = BTreeSet::new();
-        let mut seen: BTreeSet<FnId> = BTreeSet::new();
-        let mut todo = vec![&code.body];
-        while let Some(body) = todo.pop() {
-            visit::preorder(body, |node| match node {
-                TreeNode::Expr(expr) => match &expr.kind {
-                    ExprKind::Param(at) => {
-                        read.insert(*at as usize);
-                    }
-                    ExprKind::Call(id, ..) if seen.insert(*id) => todo.push(&self.hir.fns[*id].code.body),
-                    _ => {}
-                },
-                TreeNode::Stmt(_) | TreeNode::Place(_) | TreeNode::Pattern(_) => {}
-            });
-        }
+        preorder_with_calls(self.hir, [&code.body], |node| {
+            if let TreeNode::Expr(Expr { kind: ExprKind::Param(at), .. }) = node {
+                read.insert(*at as usize);
+            }
+        });
         read
     }
 }

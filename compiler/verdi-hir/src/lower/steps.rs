@@ -126,7 +126,7 @@ impl<'a> Lowering<'a> {
             }
         };
         let choosing = step.choosing.iter().map(|code| {
-            let ty = self.ty_with(&code.body.ty, &Default::default());
+            let ty = self.ty(&code.body.ty);
             self.add_function("choosing", core::Context::World, code, Some(ty))
         });
         Some(Step { span, kind, choosing: choosing.collect() })
@@ -147,7 +147,7 @@ impl<'a> Lowering<'a> {
 
     /// The position of the first binder of a rule that has this type.
     fn binder(&mut self, rule: RuleId, span: Span, ty: &Ty) -> Option<usize> {
-        let ty = self.ty_with(ty, &Default::default());
+        let ty = self.ty(ty);
         let rule = &self.core.network.rules[rule];
         let position = rule.binders.iter().position(|binder| binder.ty == ty);
         if position.is_none() {
@@ -170,17 +170,11 @@ impl<'a> FunctionBuilder<'_, 'a> {
 
     /// Whether the values of each pair are equal.
     fn all_equal(&mut self, span: Span, pairs: &[(Operand, Operand)]) -> Operand {
-        let result = self.temp(self.lowering.core.special.bool);
-        let (no, yes) = (self.bool(false), self.bool(true));
-        self.set(span, result, Rvalue::Use(no));
-        self.scope(span, |builder, differ| {
+        self.passes(span, |builder, differ| {
             for (a, b) in pairs {
-                let equal = builder.test(span, Op::Eq, vec![*a, *b]);
-                builder.leave_unless(span, equal, differ);
+                builder.leave_unless_equal(span, *a, *b, differ);
             }
-            builder.set(span, result, Rvalue::Use(yes));
-        });
-        Operand::Local(result)
+        })
     }
 
     fn input_step(
@@ -225,17 +219,10 @@ impl<'a> FunctionBuilder<'_, 'a> {
             self.set(span, local, Rvalue::Use(message));
             self.bind(parameter, local);
         }
-        let result = self.temp(self.lowering.core.special.bool);
-        let (no, yes) = (self.bool(false), self.bool(true));
-        self.set(span, result, Rvalue::Use(no));
-        self.scope(span, |builder, differs| {
-            for (a, b) in [(src, from), (dst, to)] {
-                let equal = builder.test(span, Op::Eq, vec![a, b]);
-                builder.leave_unless(span, equal, differs);
-            }
+        self.passes(span, |builder, differs| {
+            builder.leave_unless_equal(span, src, from, differs);
+            builder.leave_unless_equal(span, dst, to, differs);
             builder.condition(&matches.body, differs);
-            builder.set(span, result, Rvalue::Use(yes));
-        });
-        Operand::Local(result)
+        })
     }
 }

@@ -2,9 +2,7 @@
 
 use super::function::FunctionBuilder;
 use crate::hir::{Countdown, Expr, Pattern, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind};
-use verdi_core::{
-    self as core, Ambient, Block, Fire, NodeAction, Op, Operand, RuleAction, Rvalue, Span, Value,
-};
+use verdi_core::{self as core, Ambient, Fire, NodeAction, Op, Operand, RuleAction, Rvalue, Span, Value};
 
 /// A step into a place, with its index computed.
 enum Access {
@@ -96,10 +94,8 @@ impl<'a> FunctionBuilder<'_, 'a> {
         self.for_each(span, nodes, |builder, element| {
             let to = Operand::Local(element);
             let is_self = builder.test(span, Op::Eq, vec![to, own]);
-            let send = builder.block(|builder| {
-                builder.emit(span, core::StmtKind::Node(NodeAction::Send { to, body: message }))
-            });
-            builder.emit(span, core::StmtKind::If(is_self, Block::default(), send));
+            let send = core::StmtKind::Node(NodeAction::Send { to, body: message });
+            builder.unless(span, is_self, |builder| builder.emit(span, send));
         });
     }
 

@@ -21,30 +21,13 @@ impl<'a> Lowering<'a> {
         };
         let system = &self.hir.systems[*id];
         let ty_args: Vec<_> = ty_args.iter().map(|ty| substitute(ty, &self.ty_args)).collect();
-        let (mut params, mut arguments): (Vec<ConstId>, Vec<Span>) = (Vec::new(), Vec::new());
+        self.arguments.clear();
         let outer = std::mem::take(&mut self.params);
         let outer_types =
             std::mem::replace(&mut self.ty_args, system.type_params.iter().copied().zip(ty_args).collect());
-        for (param, arg) in system.params.iter().zip(args) {
-            let ty = self.ty_with(&param.ty, &FxHashMap::default());
-            // An argument can use the parameters of the system around it, a default those before it.
-            let value = match (arg, &param.default) {
-                (Some(arg), _) => {
-                    let inner = std::mem::replace(&mut self.params, outer.clone());
-                    let inner_types = std::mem::replace(&mut self.ty_args, outer_types.clone());
-                    let value = self.constant_value(arg, ty);
-                    (self.params, self.ty_args) = (inner, inner_types);
-                    value
-                }
-                (None, Some(default)) => self.constant_value(default, ty),
-                (None, None) => None,
-            };
-            let Some(value) = value else { return false };
-            params.push(self.constant(ty, value));
-            self.params.clone_from(&params);
-            arguments.extend(source(arg, param));
+        if !self.add_arguments(&system.params, args, &outer, &outer_types) {
+            return false;
         }
-        self.arguments = arguments;
         match &system.alias {
             Some(alias) => self.apply_subject(alias),
             None => {
@@ -75,12 +58,24 @@ impl<'a> Lowering<'a> {
             return false;
         };
         self.system = system;
-        let params = self.hir.systems[system].params.iter().skip(self.params.len());
-        for (param, arg) in params.zip(args) {
-            let ty = self.ty_with(&param.ty, &FxHashMap::default());
+        let params = &self.hir.systems[system].params[self.params.len()..];
+        self.add_arguments(params, args, &outer, &outer_types)
+    }
+
+    /// Evaluates further parameters. `false` if one has no value. An argument can use the parameters and types of the
+    /// system around it, a default the parameters before it.
+    fn add_arguments(
+        &mut self,
+        params: &'a [hir::Param],
+        args: &'a [Option<hir::Code>],
+        outer: &[ConstId],
+        outer_types: &FxHashMap<hir::TyParamId, Ty>,
+    ) -> bool {
+        for (param, arg) in params.iter().zip(args) {
+            let ty = self.ty(&param.ty);
             let value = match (arg, &param.default) {
                 (Some(arg), _) => {
-                    let own = std::mem::replace(&mut self.params, outer.clone());
+                    let own = std::mem::replace(&mut self.params, outer.to_vec());
                     let own_types = std::mem::replace(&mut self.ty_args, outer_types.clone());
                     let value = self.constant_value(arg, ty);
                     (self.params, self.ty_args) = (own, own_types);

@@ -7,7 +7,7 @@ use super::Lowering;
 use super::function::FunctionBuilder;
 use crate::hir;
 use verdi_core::{
-    Block, Context, FuncId, Micros, Op, Operand, Rvalue, SigTy, Span, StmtKind, Ty, TyId, UNDECIDED, Value,
+    Context, FuncId, Micros, Op, Operand, Rvalue, SigTy, Span, StmtKind, Ty, TyId, UNDECIDED, Value,
 };
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -50,9 +50,7 @@ impl Lowering<'_> {
             }
         }
         let no = builder.bool(false);
-        builder.emit(span, StmtKind::Return(Some(no)));
-        let function = builder.finish(&format!("#{test:?}"), span, Some(bool));
-        let func = self.core.functions.push(function);
+        let func = builder.finish_with(&format!("#{test:?}"), span, no, bool);
         self.time.tests.insert((test, ty), func);
         func
     }
@@ -244,9 +242,9 @@ impl FunctionBuilder<'_, '_> {
             self.refuse_ages(span, ty);
         }
         if let Some(differ) = self.call_test(span, Test::Differ, &both) {
-            let otherwise =
-                self.block(|builder| both.into_iter().for_each(|it| builder.assert_exact(span, it)));
-            self.emit(span, StmtKind::If(differ, Block::default(), otherwise));
+            self.unless(span, differ, |builder| {
+                both.into_iter().for_each(|it| builder.assert_exact(span, it))
+            });
         }
         self.assign(span, bool, Rvalue::Op(op, both.into()))
     }
@@ -298,8 +296,7 @@ impl FunctionBuilder<'_, '_> {
 
     fn return_true_if(&mut self, span: Span, test: Operand) {
         let yes = self.bool(true);
-        let then = self.block(|builder| builder.emit(span, StmtKind::Return(Some(yes))));
-        self.emit(span, StmtKind::If(test, then, Block::default()));
+        self.when(span, test, |builder| builder.emit(span, StmtKind::Return(Some(yes))));
     }
 
     /// Emits code for each constructor that a value may have, given its position and the number of its fields.
@@ -309,8 +306,7 @@ impl FunctionBuilder<'_, '_> {
             data.iter().flat_map(|(_, data)| &data.ctors).map(|it| it.fields.len() as u32).collect();
         for (tag, count) in (0..).zip(counts) {
             let has_tag = self.assign(span, self.lowering.core.special.bool, Rvalue::Is(value, tag));
-            let then = self.block(|builder| write(builder, tag, count));
-            self.emit(span, StmtKind::If(has_tag, then, Block::default()));
+            self.when(span, has_tag, |builder| write(builder, tag, count));
         }
     }
 

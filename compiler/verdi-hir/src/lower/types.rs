@@ -70,6 +70,11 @@ impl Lowering<'_> {
         }
     }
 
+    /// The Core type of a type outside of generic functions and types.
+    pub(super) fn ty(&mut self, ty: &Ty) -> TyId {
+        self.ty_with(ty, &Substitution::default())
+    }
+
     /// The Core type of a type. Its type parameters are in `args`, or are those of the system.
     pub(super) fn ty_with(&mut self, ty: &Ty, args: &Substitution) -> TyId {
         match ty {

@@ -93,7 +93,7 @@ impl<'a> Lowering<'a> {
             fairness: Fairness::Weak,
             binders: Vec::new(),
             guard: None,
-            body: self.core.functions.push(body),
+            body,
             acts_on: None,
         }));
         self.core.depth_max = self.core.depth_max.map(|depth| depth.saturating_add(1));
@@ -136,9 +136,7 @@ impl<'a> Lowering<'a> {
     ) -> FuncId {
         let mut builder = FunctionBuilder::new(self, context);
         let value = builder.constant(ty, value);
-        builder.emit(span, StmtKind::Return(Some(value)));
-        let function = builder.finish("#constant", span, Some(ty));
-        self.core.functions.push(function)
+        builder.finish_with("#constant", span, value, ty)
     }
 }
 
@@ -171,12 +169,11 @@ impl<'a> FunctionBuilder<'_, 'a> {
         for (id, kind) in &self.lowering.members().kinds {
             let Some(field) = kind.waits() else { continue };
             let is_of_kind = self.assign(span, special.bool, Rvalue::NodeIs(node, id));
-            let then = self.block(|builder| {
+            self.when(span, is_of_kind, |builder| {
                 let ty = builder.ty(&kind.fields[field].ty);
                 let waits = builder.assign(span, ty, Rvalue::Read(Ambient::NodeField(node, id, field)));
                 builder.set(span, count, Rvalue::Op(Op::MapLen, vec![waits]));
             });
-            self.emit(span, StmtKind::If(is_of_kind, then, Block::default()));
         }
         Operand::Local(count)
     }

@@ -3,7 +3,6 @@
 use crate::hir::{self, Binders, Code};
 use crate::lower::Lowering;
 use crate::lower::function::FunctionBuilder;
-use crate::lower::types::Substitution;
 use verdi_core::{self as core, Context, Expect, FuncId, PropertyKind, TyId, Value, show};
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -25,20 +24,14 @@ impl<'a> Lowering<'a> {
                 parts.push(core::PropertyPart { func, span: code.body.span });
             }
         }
-        self.core.properties.push(core::Property {
-            name: property.name.clone(),
-            span: property.span,
-            kind,
-            expect,
-            parts,
-        });
+        self.add_property(&property.name, property.span, kind, expect, parts);
     }
 
     /// All combinations of values for the binders, with their types.
     fn cases(&mut self, binders: &'a Binders) -> Vec<Vec<(TyId, Value)>> {
         let mut cases = vec![Vec::new()];
         for ((_, ty), domain) in binders.names.iter().zip(&binders.domains) {
-            let element = self.ty_with(ty, &Substitution::default());
+            let element = self.ty(ty);
             let list = self.list_of(element);
             let Some(value) = self.constant_value(domain, list) else { return Vec::new() };
             let values = value.as_list();
@@ -82,7 +75,6 @@ impl<'a> Lowering<'a> {
             builder.set(code.body.span, local, core::Rvalue::Use(value));
         }
         builder.code_body(code, Some(bool));
-        let function = builder.finish(&name, code.body.span, Some(bool));
-        self.core.functions.push(function)
+        builder.finish(&name, code.body.span, Some(bool))
     }
 }
