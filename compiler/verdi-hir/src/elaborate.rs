@@ -25,8 +25,8 @@ mod types;
 mod wrapped;
 
 use crate::hir::{
-    Code, FieldId, FnDef, FnId, KindId, Members, ProcId, Program, Subject, System, SystemId, Transformer,
-    TransformerId, Ty, TyParamId, TypeId,
+    Code, Expr, ExprKind, FieldId, FnDef, FnId, KindId, Members, ProcId, Program, Subject, System, SystemId,
+    Transformer, TransformerId, Ty, TyParamId, TypeId,
 };
 use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::format_smolstr;
@@ -252,40 +252,29 @@ impl Elaboration<'_> {
 
     /// The transformer's messages, and the inputs and outputs of both, the subject's first.
     fn interface(&mut self) {
-        let mut messages = self.transformer.members.messages.clone();
-        self.variants(Origin::Transformer, &mut messages);
-        let mut inputs = self.subject.members.inputs.clone();
-        self.variants(Origin::Subject, &mut inputs);
-        let mut outputs = self.subject.members.outputs.clone();
-        self.variants(Origin::Subject, &mut outputs);
-        let mut own_inputs = self.transformer.members.inputs.clone();
-        self.variants(Origin::Transformer, &mut own_inputs);
-        let mut own_outputs = self.transformer.members.outputs.clone();
-        self.variants(Origin::Transformer, &mut own_outputs);
-        inputs.extend(own_inputs);
-        outputs.extend(own_outputs);
+        let messages = self.variants(Origin::Transformer, self.transformer.members.messages.clone());
+        let mut inputs = self.variants(Origin::Subject, self.subject.members.inputs.clone());
+        let mut outputs = self.variants(Origin::Subject, self.subject.members.outputs.clone());
+        inputs.extend(self.variants(Origin::Transformer, self.transformer.members.inputs.clone()));
+        outputs.extend(self.variants(Origin::Transformer, self.transformer.members.outputs.clone()));
         let members = &mut self.program.systems[self.system].members;
         (members.messages, members.inputs, members.outputs) = (messages, inputs, outputs);
     }
 
     /// The subject's parameters, then the transformer's.
     fn parameters(&mut self) {
-        let mut params = self.subject.params.clone();
-        for param in &mut params {
-            param.ty = self.ty(Origin::Subject, &param.ty);
-            if let Some(default) = &mut param.default {
-                self.world_code(Origin::Subject, default);
+        for (origin, params) in [
+            (Origin::Subject, self.subject.params.clone()),
+            (Origin::Transformer, self.transformer.params.clone()),
+        ] {
+            for mut param in params {
+                param.ty = self.ty(origin, &param.ty);
+                if let Some(default) = &mut param.default {
+                    self.world_code(origin, default);
+                }
+                self.program.systems[self.system].params.push(param);
             }
         }
-        let mut own = self.transformer.params.clone();
-        for param in &mut own {
-            param.ty = self.ty(Origin::Transformer, &param.ty);
-            if let Some(default) = &mut param.default {
-                self.world_code(Origin::Transformer, default);
-            }
-        }
-        params.extend(own);
-        self.program.systems[self.system].params = params;
     }
 
     /// What the subject and the transformer require.
@@ -340,6 +329,32 @@ impl Elaboration<'_> {
         self.world_code(origin, &mut code);
         self.program.fns[new].code = code;
         new
+    }
+
+    /// A function that elaboration adds. It is made if it is new.
+    fn generated_fn(&mut self, which: GeneratedFn) -> FnId {
+        if let Some(known) = self.generated.get(&which) {
+            return *known;
+        }
+        let id = match which {
+            GeneratedFn::Field(kind, field) => self.add_field_fn(kind, field),
+            GeneratedFn::InnerState => self.add_inner_state(),
+            GeneratedFn::LiftedState => self.add_lifted_state(),
+            GeneratedFn::LiftedPackets => self.add_lifted_packets(),
+            GeneratedFn::Init => self.add_init(),
+            GeneratedFn::Apply => self.add_apply(),
+            GeneratedFn::Start => self.add_start(),
+            GeneratedFn::Due => self.add_due(),
+            GeneratedFn::Advance => self.add_advance(),
+            GeneratedFn::Proc(proc) => self.add_machine_proc(proc),
+        };
+        self.generated.insert(which, id);
+        id
+    }
+
+    /// A call of a function that elaboration adds.
+    fn call(&mut self, which: GeneratedFn, args: Vec<Expr>) -> ExprKind {
+        ExprKind::Call(self.generated_fn(which), Vec::new(), args)
     }
 
     /// Adds a function of the new system.

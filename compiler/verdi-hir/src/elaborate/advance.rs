@@ -30,10 +30,8 @@ impl Elaboration<'_> {
     }
 
     /// `S.due(state)`: the earliest instant at which a timer is due.
-    pub(super) fn machine_due(&mut self, time: &TimeFields) -> FnId {
-        if let Some(known) = self.generated.get(&GeneratedFn::Due) {
-            return *known;
-        }
+    pub(super) fn add_due(&mut self) -> FnId {
+        let time = &self.time_fields();
         let (span, mut locals, ty) = (self.machine().span, Locals::new(), self.option(Ty::Time));
         let param = locals.push(variable("state", span, self.state_ty(), false));
         let state = read(span, param, self.state_ty());
@@ -53,16 +51,12 @@ impl Elaboration<'_> {
         }
         let first = first.unwrap_or_else(|| self.due_after(span, origin(span), None));
         let code = Code { params: vec![param], locals, body: block_with(span, stmts, first) };
-        let id = self.add_fn("S.due", span, ty, false, code);
-        self.generated.insert(GeneratedFn::Due, id);
-        id
+        self.add_fn("S.due", span, ty, false, code)
     }
 
     /// `S.advance(state, time)`: sets the clock, and fires the timers that are due then, the earliest first.
-    pub(super) fn machine_advance(&mut self, time: &TimeFields) -> FnId {
-        if let Some(known) = self.generated.get(&GeneratedFn::Advance) {
-            return *known;
-        }
+    pub(super) fn add_advance(&mut self) -> FnId {
+        let time = &self.time_fields();
         let (span, mut locals, state_ty) = (self.machine().span, Locals::new(), self.state_ty());
         let addressed = Ty::List(Box::new(Ty::Tuple(vec![Ty::Caller, Ty::Output])));
         let params = [("before", state_ty.clone()), ("time", Ty::Time)];
@@ -97,20 +91,25 @@ impl Elaboration<'_> {
         }
         let ty = result.ty.clone();
         let code = Code { params: params.into(), locals, body: block_with(span, stmts, result) };
-        let id = self.add_fn("S.advance", span, ty, false, code);
-        self.generated.insert(GeneratedFn::Advance, id);
-        id
+        self.add_fn("S.advance", span, ty, false, code)
     }
 
     /// `S.due(state) is Some(due) && due <= state.now`.
     fn is_due(&mut self, time: &TimeFields, state: &Expr, locals: &mut Locals) -> Expr {
-        let first = self.first_due(time, state);
+        let first = self.first_due(state);
         let (is_armed, due) = self.is_some(first, "due", locals);
         and(is_armed, op(Ty::Bool, Op::Le, vec![due, self.field_of(state, time.clock, Ty::Time)]))
     }
 
-    fn first_due(&mut self, time: &TimeFields, state: &Expr) -> Expr {
-        let kind = ExprKind::Call(self.machine_due(time), Vec::new(), vec![state.clone()]);
+    fn time_fields(&self) -> TimeFields {
+        let Some(time) = &self.time else {
+            unreachable!("only a timed machine has `S.due` and `S.advance` as functions")
+        };
+        time.clone()
+    }
+
+    fn first_due(&mut self, state: &Expr) -> Expr {
+        let kind = self.call(GeneratedFn::Due, vec![state.clone()]);
         Expr { span: state.span, ty: self.option(Ty::Time), kind }
     }
 
@@ -178,7 +177,7 @@ impl Elaboration<'_> {
         if others.is_empty() {
             return Some(value(*last));
         }
-        let first = named(locals, &mut stmts, "first", self.first_due(time, state));
+        let first = named(locals, &mut stmts, "first", self.first_due(state));
         let earliest = others.iter().rfold(value(*last), |rest, (timer, field)| {
             let due = self.field_of(state, *field, first.ty.clone());
             either(ty.clone(), op(Ty::Bool, Op::Eq, vec![due, first.clone()]), value(*timer), rest)
@@ -188,8 +187,9 @@ impl Elaboration<'_> {
 
     /// The state of the machine after it has started at an instant.
     fn started_at(&mut self, time: Expr, locals: &mut Locals) -> Expr {
-        let start = self.timed_start();
-        self.state_after(time.span, ExprKind::Call(start, Vec::new(), vec![time]), locals)
+        let span = time.span;
+        let start = self.call(GeneratedFn::Start, vec![time]);
+        self.state_after(span, start, locals)
     }
 
     /// `value is Some(name)`, and the variable that this binds.

@@ -3,6 +3,7 @@
 //! If a machine can have any, its functions return each output with the caller that its statement names, if it names
 //! one. `S.apply` and `S.deferred` each select their part of that list.
 
+use super::GeneratedFn;
 use super::mapper::Mapper;
 use crate::build::{and, bind, block_with, define, is, read, tuple};
 use crate::hir::{
@@ -91,7 +92,7 @@ impl Mapper<'_, '_> {
         let (other_bound, other) = variable("other", Ty::Caller);
         let (output_bound, output) = variable("output", Ty::Output);
         let result = pair(state_bound, outputs_bound);
-        let call = ExprKind::Call(self.elaboration.machine_apply(), Vec::new(), values);
+        let call = self.elaboration.call(GeneratedFn::Apply, values);
         let call = Expr { span, ty: result.ty.clone(), kind: call };
         stmts.push(Stmt { span, kind: StmtKind::Let(result, call) });
         let some = CtorRef::Data(self.elaboration.program.builtin.option.unwrap_or_default(), 1);

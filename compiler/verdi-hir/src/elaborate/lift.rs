@@ -1,14 +1,13 @@
 //! The lifted world: the states and packets of the subject's nodes, read from a world of the new system. The subject's
 //! properties are checked there.
 
-use super::mapper::{Context, Mapper, inner_field};
+use super::mapper::{Context, inner_field};
 use super::{Elaboration, GeneratedFn, Origin};
 use crate::build::{read, variable};
 use crate::hir::{
     Binders, Code, Condition, CtorRef, Expr, ExprKind, FieldId, FnId, KindId, Lifting, Monitor, MonitorEvent,
-    Property, PropertyKind, Ty,
+    MonitorHandler, Property, PropertyKind, Ty,
 };
-use crate::visit::VisitorMut;
 use cranelift_entity::PrimaryMap;
 use smol_str::{SmolStr, format_smolstr};
 use verdi_core::TransformedSystem;
@@ -33,8 +32,8 @@ impl Elaboration<'_> {
             monitors.extend(watched);
         }
         let lifting = self.transformer.lift.is_some().then(|| Lifting {
-            state: self.lifted_state(),
-            packets: self.lifted_packets(),
+            state: self.generated_fn(GeneratedFn::LiftedState),
+            packets: self.generated_fn(GeneratedFn::LiftedPackets),
             timers: self.timers.clone(),
         });
         let system = &mut self.program.systems[self.system];
@@ -71,10 +70,8 @@ impl Elaboration<'_> {
             self.code(origin, Context::World, &mut field.init);
         }
         for handler in &mut monitor.handlers {
-            let mut mapper = Mapper::new(self, origin, Context::Monitor, handler.code.locals.len());
-            mapper.map_event(handler.event.pattern_mut(), handler.guard.as_mut());
-            mapper.visit_code(&mut handler.code);
-            mapper.finish(&mut handler.code.locals);
+            let MonitorHandler { event, guard, code, .. } = &mut *handler;
+            self.guarded_code(origin, Context::Monitor, event.pattern_mut(), guard.as_mut(), code);
             if let MonitorEvent::Input(_, kind) | MonitorEvent::Output(_, kind) = &mut handler.event {
                 *kind = kind.and_then(|kind| match origin {
                     Origin::Transformer => self.kinds_of(kind).first().copied(),
@@ -98,30 +95,24 @@ impl Elaboration<'_> {
             return ExprKind::NodeField(Box::new(node), *own, inner_field(field, self.first_field()));
         }
         let span = node.span;
-        let state = ExprKind::Call(self.lifted_state(), Vec::new(), vec![node]);
+        let state = self.call(GeneratedFn::LiftedState, vec![node]);
         let state = Expr { span, ty: self.state_ty(), kind: state };
         ExprKind::Get(Box::new(state), CtorRef::Data(self.types.state, kind.as_u32()), field.as_u32())
     }
 
     /// The function from a node to its lifted state.
-    fn lifted_state(&mut self) -> FnId {
-        if let Some(known) = self.generated.get(&GeneratedFn::LiftedState) {
-            return *known;
-        }
-        let Some((mut code, _)) = self.transformer.lift.clone() else { return self.inner_state_fn() };
+    pub(super) fn add_lifted_state(&mut self) -> FnId {
+        let Some((mut code, _)) = self.transformer.lift.clone() else {
+            return self.generated_fn(GeneratedFn::InnerState);
+        };
         let span = code.body.span;
         self.world_code(Origin::Transformer, &mut code);
         let result = self.state_ty();
-        let id = self.add_fn("lifted state", span, result, true, code);
-        self.generated.insert(GeneratedFn::LiftedState, id);
-        id
+        self.add_fn("lifted state", span, result, true, code)
     }
 
     /// The function that lists the packets of the lifted world.
-    pub(super) fn lifted_packets(&mut self) -> FnId {
-        if let Some(known) = self.generated.get(&GeneratedFn::LiftedPackets) {
-            return *known;
-        }
+    pub(super) fn add_lifted_packets(&mut self) -> FnId {
         let result = Ty::List(Box::new(Ty::Data(self.types.packet, Vec::new())));
         let code = match self.transformer.lift.clone().and_then(|(_, packets)| packets) {
             Some(mut code) => {
@@ -138,23 +129,18 @@ impl Elaboration<'_> {
                 },
             },
         };
-        let id = self.add_fn("lifted packets", code.body.span, result, true, code);
-        self.generated.insert(GeneratedFn::LiftedPackets, id);
-        id
+        self.add_fn("lifted packets", code.body.span, result, true, code)
     }
 
     /// `n.inner`, for a node of any kind that wraps one of the subject's.
-    pub(super) fn inner_state_fn(&mut self) -> FnId {
-        if let Some(known) = self.generated.get(&GeneratedFn::InnerState) {
-            return *known;
-        }
+    pub(super) fn add_inner_state(&mut self) -> FnId {
         let first = self.first_field();
         let subjects = self.subject.members.kinds.keys();
         let kinds: Vec<(KindId, KindId)> =
             subjects.filter_map(|kind| Some((kind, *self.subject_kinds.get(&kind)?))).collect();
         let state = self.types.state;
         let ty = self.state_ty();
-        let id = self.fn_by_kind("inner", ty, &kinds, |elaboration, node, subject, own| {
+        self.fn_by_kind("inner", ty, &kinds, |elaboration, node, subject, own| {
             let span = node.span;
             let fields: Vec<FieldId> = elaboration.subject.members.kinds[subject].fields.keys().collect();
             let values = fields.into_iter().map(|field| Expr {
@@ -163,9 +149,7 @@ impl Elaboration<'_> {
                 kind: ExprKind::NodeField(Box::new(node.clone()), own, inner_field(field, first)),
             });
             ExprKind::Make(CtorRef::Data(state, subject.as_u32()), values.collect())
-        });
-        self.generated.insert(GeneratedFn::InnerState, id);
-        id
+        })
     }
 
     /// A field of a node of one of the transformer's kinds, which may have become several kinds.
@@ -179,21 +163,17 @@ impl Elaboration<'_> {
         if kinds.is_empty() {
             return ExprKind::Error;
         }
-        let key = GeneratedFn::Field(kind, field);
-        let id = match self.generated.get(&key) {
-            Some(known) => *known,
-            None => {
-                let declared = self.transformer.members.kinds[kind].fields[field].clone();
-                let ty = self.ty(Origin::Transformer, &declared.ty);
-                let pairs: Vec<_> = kinds.into_iter().map(|kind| (kind, kind)).collect();
-                let id = self.fn_by_kind(&declared.name, ty, &pairs, |_, node, _, own| {
-                    ExprKind::NodeField(Box::new(node), own, field)
-                });
-                self.generated.insert(key, id);
-                id
-            }
-        };
-        ExprKind::Call(id, Vec::new(), vec![node])
+        self.call(GeneratedFn::Field(kind, field), vec![node])
+    }
+
+    /// See [`GeneratedFn::Field`].
+    pub(super) fn add_field_fn(&mut self, kind: KindId, field: FieldId) -> FnId {
+        let declared = self.transformer.members.kinds[kind].fields[field].clone();
+        let ty = self.ty(Origin::Transformer, &declared.ty);
+        let pairs: Vec<_> = self.kinds_of(kind).into_iter().map(|kind| (kind, kind)).collect();
+        self.fn_by_kind(&declared.name, ty, &pairs, |_, node, _, own| {
+            ExprKind::NodeField(Box::new(node), own, field)
+        })
     }
 
     /// `fn name(node) = if node is K1 { … } else if node is K2 { … } else { … }`. `make` is given `node` and one of

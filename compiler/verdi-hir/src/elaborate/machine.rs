@@ -3,7 +3,7 @@
 
 use super::deferred::may_defer;
 use super::mapper::{Context, MachineLocals, Mapper};
-use super::{Elaboration, GeneratedFn, Origin};
+use super::{Elaboration, Origin};
 use crate::build::{any_of, bind, block_with, define, get, read, tuple, variable};
 use crate::hir::{
     Code, CtorRef, Event, Expr, ExprKind, FieldId, FnId, Kind, KindId, Local, LocalId, MachineOp, Pattern,
@@ -21,16 +21,12 @@ impl Elaboration<'_> {
     }
 
     /// `S.init`: the initial values, changed by the start handler.
-    pub(super) fn machine_init(&mut self) -> FnId {
-        if let Some(known) = self.generated.get(&GeneratedFn::Init) {
-            return *known;
-        }
+    pub(super) fn add_init(&mut self) -> FnId {
         let id = match self.time.clone() {
             Some(time) => self.provisional_init(&time),
             None => self.untimed_init(),
         };
         self.program.fns[id].machine_op = Some((MachineOp::Init, self.subject_id));
-        self.generated.insert(GeneratedFn::Init, id);
         id
     }
 
@@ -48,17 +44,12 @@ impl Elaboration<'_> {
         self.init_fn(locals, state)
     }
 
-    /// See [`GeneratedFn::Start`].
-    pub(super) fn timed_start(&mut self) -> FnId {
-        if let Some(known) = self.generated.get(&GeneratedFn::Start) {
-            return *known;
-        }
+    /// See [`super::GeneratedFn::Start`].
+    pub(super) fn add_start(&mut self) -> FnId {
         let (span, mut locals) = (self.machine().span, PrimaryMap::new());
         let time = locals.push(variable("time", span, Ty::Time, false));
         let (stmts, machine) = self.starting(Some(read(span, time, Ty::Time)), &mut locals);
-        let id = self.machine_fn("S.start", vec![time], locals, stmts, &machine);
-        self.generated.insert(GeneratedFn::Start, id);
-        id
+        self.machine_fn("S.start", vec![time], locals, stmts, &machine)
     }
 
     /// The statements that define the fields and run the start handler. A timed machine starts at `time`.
@@ -106,10 +97,7 @@ impl Elaboration<'_> {
     }
 
     /// `S.apply(state, input, caller)`.
-    pub(super) fn machine_apply(&mut self) -> FnId {
-        if let Some(known) = self.generated.get(&GeneratedFn::Apply) {
-            return *known;
-        }
+    pub(super) fn add_apply(&mut self) -> FnId {
         let kind = self.machine();
         let span = kind.span;
         let mut locals = PrimaryMap::new();
@@ -125,7 +113,6 @@ impl Elaboration<'_> {
         }
         let id = self.machine_fn("S.apply", vec![state, input, caller], locals, stmts, &machine);
         self.program.fns[id].machine_op = Some((MachineOp::Apply, self.subject_id));
-        self.generated.insert(GeneratedFn::Apply, id);
         id
     }
 
@@ -148,10 +135,7 @@ impl Elaboration<'_> {
     }
 
     /// A proc of a machine as a function: from its state and arguments to its result, the state and the outputs.
-    pub(super) fn machine_proc_fn(&mut self, id: ProcId) -> FnId {
-        if let Some(known) = self.generated.get(&GeneratedFn::Proc(id)) {
-            return *known;
-        }
+    pub(super) fn add_machine_proc(&mut self, id: ProcId) -> FnId {
         let kind = self.machine();
         let proc = kind.procs[id].clone();
         let mut code = proc.code.clone();
@@ -168,9 +152,7 @@ impl Elaboration<'_> {
         }
         let value = self.proc_result_ty(&proc);
         let result = Ty::Tuple(vec![value, self.state_ty(), self.outputs_ty()]);
-        let new = self.add_fn(&proc.name, span, result, false, code);
-        self.generated.insert(GeneratedFn::Proc(id), new);
-        new
+        self.add_fn(&proc.name, span, result, false, code)
     }
 
     /// Adds the variables of a function that runs handlers.

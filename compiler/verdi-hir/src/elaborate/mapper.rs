@@ -2,7 +2,7 @@
 //! and what only a transformer can write becomes ordinary code.
 
 use super::machine::machine_kind;
-use super::{Elaboration, Origin};
+use super::{Elaboration, GeneratedFn, Origin};
 use crate::build::{block_with, define, read, variable};
 use crate::hir::{
     Code, CtorRef, Expr, ExprKind, KindId, Local, LocalId, MachineOp, Pattern, Place, PlaceRoot, ProcId,
@@ -130,7 +130,20 @@ impl Elaboration<'_> {
 
     /// Maps code with its variables.
     pub(super) fn code(&mut self, origin: Origin, context: Context, code: &mut Code) {
+        self.guarded_code(origin, context, None, None, code);
+    }
+
+    /// Maps the code of a handler, after the pattern and the guard that share its variables.
+    pub(super) fn guarded_code(
+        &mut self,
+        origin: Origin,
+        context: Context,
+        pattern: Option<&mut Pattern>,
+        guard: Option<&mut Expr>,
+        code: &mut Code,
+    ) {
         let mut mapper = Mapper::new(self, origin, context, code.locals.len());
+        mapper.map_event(pattern, guard);
         mapper.visit_code(code);
         mapper.finish(&mut code.locals);
     }
@@ -242,7 +255,7 @@ impl Mapper<'_, '_> {
             (ExprKind::Field(field), Origin::Subject) => self.subject_field(field),
             (ExprKind::Now(node), Origin::Subject) => self.subject_now(node),
             (ExprKind::Packets, Origin::Subject) => {
-                ExprKind::Call(self.elaboration.lifted_packets(), Vec::new(), Vec::new())
+                self.elaboration.call(GeneratedFn::LiftedPackets, Vec::new())
             }
             (ExprKind::Trace, Origin::Subject) => self.subject_trace(span),
             (ExprKind::Timers(node), Origin::Subject) => self.subject_timers(span, &node),
@@ -255,7 +268,7 @@ impl Mapper<'_, '_> {
             }
             (ExprKind::InnerState(None), Origin::Transformer) => self.inner_state(span),
             (ExprKind::InnerState(Some(node)), Origin::Transformer) => {
-                ExprKind::Call(self.elaboration.inner_state_fn(), Vec::new(), vec![*node])
+                self.elaboration.call(GeneratedFn::InnerState, vec![*node])
             }
             (ExprKind::InnerHandler(class, args), Origin::Transformer) => self.inner_handler(class, args),
             (ExprKind::Machine(op, args), Origin::Transformer) => {

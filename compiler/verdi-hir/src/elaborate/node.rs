@@ -1,6 +1,6 @@
 //! The kinds of the new system: those of the transformer, and its wrapper around each kind of the subject.
 
-use super::mapper::{Context, Mapper};
+use super::mapper::Context;
 use super::subject::any_variant;
 use super::{Elaboration, Origin};
 use crate::build::{and, block, define, is, read};
@@ -135,10 +135,8 @@ impl Elaboration<'_> {
             return;
         }
         let mut new = handler.clone();
-        let mut mapper = Mapper::new(self, Origin::Transformer, context.clone(), new.code.locals.len());
-        mapper.map_event(new.event.pattern_mut(), new.guard.as_mut());
-        mapper.visit_code(&mut new.code);
-        mapper.finish(&mut new.code.locals);
+        let Handler { event, guard, code, .. } = &mut new;
+        self.guarded_code(Origin::Transformer, context.clone(), event.pattern_mut(), guard.as_mut(), code);
         if let Event::Message(_, Some(kind)) = &mut new.event {
             *kind = self.kinds_of(*kind).first().copied().unwrap_or(*kind);
         }
@@ -167,10 +165,7 @@ impl Elaboration<'_> {
     fn inner_timeout(&mut self, handler: &Handler, timer: u32, context: &Context) -> Handler {
         let span = handler.span;
         let (mut code, mut guard) = (handler.code.clone(), handler.guard.clone());
-        let mut mapper = Mapper::new(self, Origin::Transformer, context.clone(), code.locals.len());
-        mapper.map_event(None, guard.as_mut());
-        mapper.visit_code(&mut code);
-        mapper.finish(&mut code.locals);
+        self.guarded_code(Origin::Transformer, context.clone(), None, guard.as_mut(), &mut code);
         let ty = Ty::Data(self.types.timer, Vec::new());
         let value = ExprKind::Make(CtorRef::Data(self.types.timer, timer), Vec::new());
         let value = Expr { span, ty, kind: value };

@@ -1,7 +1,7 @@
 //! The subject's code in the new system: its nodes, timers, history and procs.
 
 use super::mapper::{Context, MachineLocals, Mapper, inner_field, inner_proc};
-use super::{Elaboration, Origin};
+use super::{Elaboration, GeneratedFn, Origin};
 use crate::build::{any_of, bind, is, read, unpack, update};
 use crate::hir::{
     Clauses, CtorRef, Expr, ExprKind, FieldId, KindId, Pattern, PatternKind, ProcId, Stmt, Ty, Variant,
@@ -160,7 +160,7 @@ impl Mapper<'_, '_> {
         mut args: Vec<Expr>,
         machine: &MachineLocals,
     ) -> ExprKind {
-        let function = self.elaboration.machine_proc_fn(id);
+        let function = self.elaboration.generated_fn(GeneratedFn::Proc(id));
         args.insert(0, self.elaboration.machine_state(span, &machine.fields));
         let (state_ty, outputs_ty) = (self.elaboration.state_ty(), self.elaboration.outputs_ty());
         let result = self.fresh("result", span, ty.clone());

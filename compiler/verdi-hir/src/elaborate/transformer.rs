@@ -1,5 +1,6 @@
 //! Expressions and statements that only a transformer can write.
 
+use super::GeneratedFn;
 use super::mapper::{Context, Mapper, inner_field};
 use super::timed::origin;
 use crate::build::{bind, block, define, get, read};
@@ -40,34 +41,31 @@ impl Mapper<'_, '_> {
 
     /// `S.init`, `S.apply(…)` and the like.
     pub(super) fn machine_op(&mut self, span: Span, op: MachineOp, mut args: Vec<Expr>) -> ExprKind {
+        let is_timed = self.elaboration.time.is_some();
         match op {
-            MachineOp::Init => ExprKind::Call(self.elaboration.machine_init(), Vec::new(), args),
+            MachineOp::Init => self.elaboration.call(GeneratedFn::Init, args),
             MachineOp::Apply => {
                 if args.len() == 2 {
                     args.push(Expr { span, ty: Ty::Caller, kind: ExprKind::FirstCaller });
                 }
                 match self.elaboration.defers {
                     true => self.apply_for_caller(span, args),
-                    false => ExprKind::Call(self.elaboration.machine_apply(), Vec::new(), args),
+                    false => self.elaboration.call(GeneratedFn::Apply, args),
                 }
             }
             MachineOp::Deferred if self.elaboration.defers => self.deferred_outputs(span, args),
             MachineOp::Deferred => ExprKind::List(Vec::new()),
             MachineOp::Defers => ExprKind::Bool(self.elaboration.defers),
-            MachineOp::Timed => ExprKind::Bool(self.elaboration.time.is_some()),
+            MachineOp::Timed => ExprKind::Bool(is_timed),
             MachineOp::Now => ExprKind::Now(None),
-            MachineOp::Due => match self.elaboration.time.clone() {
-                Some(time) => ExprKind::Call(self.elaboration.machine_due(&time), Vec::new(), args),
-                None => self.elaboration.due_after(span, origin(span), None).kind,
-            },
-            MachineOp::Advance => match self.elaboration.time.clone() {
-                Some(time) => ExprKind::Call(self.elaboration.machine_advance(&time), Vec::new(), args),
-                None => {
-                    let ty = Ty::List(Box::new(Ty::Tuple(vec![Ty::Caller, Ty::Output])));
-                    args[1] = Expr { span, ty, kind: ExprKind::List(Vec::new()) };
-                    ExprKind::Tuple(args)
-                }
-            },
+            MachineOp::Due if is_timed => self.elaboration.call(GeneratedFn::Due, args),
+            MachineOp::Due => self.elaboration.due_after(span, origin(span), None).kind,
+            MachineOp::Advance if is_timed => self.elaboration.call(GeneratedFn::Advance, args),
+            MachineOp::Advance => {
+                let ty = Ty::List(Box::new(Ty::Tuple(vec![Ty::Caller, Ty::Output])));
+                args[1] = Expr { span, ty, kind: ExprKind::List(Vec::new()) };
+                ExprKind::Tuple(args)
+            }
             MachineOp::Reads => match args.pop() {
                 Some(input) => self.elaboration.machine_reads(span, input),
                 None => ExprKind::Error,

@@ -55,8 +55,7 @@ fn variant(name: impl Into<SmolStr>, span: Span, fields: Vec<(SmolStr, Ty)>) -> 
 impl Elaboration<'_> {
     pub(super) fn define_types(&mut self) {
         let span = self.subject.span;
-        let mut messages = self.subject.members.messages.clone();
-        self.variants(Origin::Subject, &mut messages);
+        let messages = self.variants(Origin::Subject, self.subject.members.messages.clone());
         self.program.types[self.types.message].ctors = messages;
         self.program.types[self.types.timer].ctors = self
             .subject
@@ -65,18 +64,15 @@ impl Elaboration<'_> {
             .iter()
             .map(|timer| variant(timer.name.clone(), span, Vec::new()))
             .collect();
-        let kinds: Vec<_> = self.subject.members.kinds.values().cloned().collect();
-        let mut states: Vec<Variant> = kinds
-            .iter()
-            .map(|kind| {
-                let fields = kind.fields.values().map(|field| (field.name.clone(), field.ty.clone()));
-                variant(kind.name.clone(), kind.span, fields.collect())
-            })
-            .collect();
-        self.variants(Origin::Subject, &mut states);
+        let states = self.subject.members.kinds.values().map(|kind| {
+            let fields = kind.fields.values().map(|field| (field.name.clone(), field.ty.clone()));
+            variant(kind.name.clone(), kind.span, fields.collect())
+        });
+        let states = states.collect();
+        let states = self.variants(Origin::Subject, states);
         self.program.types[self.types.state].ctors = states;
         let message = Ty::Data(self.types.message, Vec::new());
-        let sends = Ty::List(Box::new(Ty::Tuple(vec![message.clone(), Ty::Node])));
+        let sends = self.sends_ty();
         let outputs = Ty::List(Box::new(self.output_ty()));
         self.program.types[self.types.effects].ctors =
             vec![variant("Effects", span, vec![("sends".into(), sends), ("outputs".into(), outputs)])];
@@ -113,10 +109,12 @@ impl Elaboration<'_> {
         self.ty(Origin::Subject, &ty)
     }
 
-    pub(super) fn variants(&mut self, origin: Origin, variants: &mut [Variant]) {
+    /// The variants with the types that those of their fields have become.
+    pub(super) fn variants(&mut self, origin: Origin, mut variants: Vec<Variant>) -> Vec<Variant> {
         for (_, ty) in variants.iter_mut().flat_map(|variant| &mut variant.fields) {
             *ty = self.ty(origin, ty);
         }
+        variants
     }
 
     /// The type that a type has become.
@@ -179,7 +177,7 @@ impl Elaboration<'_> {
         if origin == Origin::Transformer && self.shortened.contains(&id) {
             after.pop();
         }
-        self.variants(origin, &mut after);
+        let after = self.variants(origin, after);
         let same = before.iter().zip(&after).all(|(a, b)| a.fields == b.fields);
         if same {
             return id;
