@@ -1,7 +1,7 @@
 //! Constructors for pieces of code that the compiler adds.
 
 use crate::hir::{
-    Condition, CtorRef, Expr, ExprKind, Local, LocalId, Pattern, PatternKind, Place, PlaceRoot, Stmt,
+    Code, Condition, CtorRef, Expr, ExprKind, Local, LocalId, Pattern, PatternKind, Place, PlaceRoot, Stmt,
     StmtKind, Ty,
 };
 use cranelift_entity::PrimaryMap;
@@ -9,6 +9,24 @@ use verdi_core::{Op, Span};
 
 pub(crate) fn variable(name: &str, span: Span, ty: Ty, mutable: bool) -> Local {
     Local { name: name.into(), span, ty, mutable }
+}
+
+/// Code without parameters and variables.
+pub(crate) fn code(body: Expr) -> Code {
+    Code { params: Vec::new(), locals: PrimaryMap::new(), body }
+}
+
+pub(crate) fn int(span: Span, value: i64) -> Expr {
+    Expr { span, ty: Ty::Int, kind: ExprKind::Int(value) }
+}
+
+pub(crate) fn boolean(span: Span, value: bool) -> Expr {
+    Expr { span, ty: Ty::Bool, kind: ExprKind::Bool(value) }
+}
+
+/// `()`.
+pub(crate) fn nothing(span: Span) -> Expr {
+    tuple(span, Vec::new())
 }
 
 /// The value of a variable.
@@ -67,10 +85,20 @@ pub(crate) fn bind(span: Span, local: LocalId, ty: Ty) -> Pattern {
     Pattern { span, ty, kind: PatternKind::Bind(local) }
 }
 
+/// The pattern `(first, second)`.
+pub(crate) fn pair(first: Pattern, second: Pattern) -> Pattern {
+    let ty = Ty::Tuple(vec![first.ty.clone(), second.ty.clone()]);
+    Pattern { span: first.span, ty, kind: PatternKind::Tuple(vec![first, second]) }
+}
+
+/// The pattern `C(fields)`.
+pub(crate) fn ctor_pattern(span: Span, ty: Ty, ctor: CtorRef, fields: Vec<Pattern>) -> Pattern {
+    Pattern { span, ty, kind: PatternKind::Ctor(ctor, fields) }
+}
+
 /// `C(..)`: a pattern for any value of a constructor.
 pub(crate) fn any_of(span: Span, ctor: CtorRef, fields: usize, ty: Ty) -> Pattern {
-    let any = Pattern { span, ty: Ty::Error, kind: PatternKind::Wildcard };
-    Pattern { span, ty, kind: PatternKind::Ctor(ctor, vec![any; fields]) }
+    ctor_pattern(span, ty, ctor, vec![wildcard(span, Ty::Error); fields])
 }
 
 pub(crate) fn unit() -> Ty {

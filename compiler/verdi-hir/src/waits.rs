@@ -16,11 +16,11 @@ mod reach;
 mod rest;
 mod split;
 
-use crate::build::{self, unit};
+use crate::build::{self};
 use crate::hir::{
     Call, Code, Countdown, CtorRef, Durability, Expr, ExprKind, Field, FieldId, Fire, Kind, KindId, Local,
-    Members, Network, NetworkId, Pattern, PatternKind, Place, PlaceRoot, ProcId, Program, Rule, Span, Stmt,
-    StmtKind, Subject, System, SystemId, Timer, Ty, TypeDef, TypeId, Variant, Wait, WaitFor, Written,
+    Members, Network, NetworkId, Pattern, Place, PlaceRoot, ProcId, Program, Rule, Span, Stmt, StmtKind,
+    Subject, System, SystemId, Timer, Ty, TypeDef, TypeId, Variant, Wait, WaitFor, Written,
 };
 use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
@@ -95,7 +95,7 @@ impl System {
             doc: String::new(),
             fairness: Fairness::Weak,
             binders: vec![("n".into(), Ty::Node)],
-            domains: vec![Code { params: Vec::new(), locals: PrimaryMap::new(), body: nodes }],
+            domains: vec![build::code(nodes)],
             guards: Vec::new(),
             body: Code { params: locals.keys().collect(), locals, body },
         })
@@ -155,13 +155,10 @@ pub(crate) fn hides_packets(program: &Program, network: &Network) -> bool {
     let mut hides = network.vars.iter().any(|var| has_packets(program, &var.ty));
     for code in network.rules.iter().flat_map(|rule| rule.domains.iter().chain([&rule.body])) {
         preorder(&code.body, |node| {
-            if let TreeNode::Expr(Expr {
-                kind: ExprKind::Make(..) | ExprKind::Copy(..) | ExprKind::Call(..),
-                ty,
-                ..
-            }) = node
+            if let TreeNode::Expr(expr) = node
+                && let ExprKind::Make(..) | ExprKind::Copy(..) | ExprKind::Call(..) = expr.kind
             {
-                hides |= has_packets(program, ty);
+                hides |= has_packets(program, &expr.ty);
             }
         });
     }
@@ -316,6 +313,11 @@ impl Shared {
         Ty::Data(self.wait, Vec::new())
     }
 
+    /// A wait at a place, with the fields of that place.
+    fn wait_at(&self, span: Span, place: u32, fields: Vec<Expr>) -> Expr {
+        Expr { span, ty: self.wait_ty(), kind: ExprKind::Make(CtorRef::Data(self.wait, place), fields) }
+    }
+
     fn option_of(&self, ty: Ty) -> Ty {
         Ty::Data(self.option, vec![ty])
     }
@@ -330,8 +332,8 @@ impl Shared {
     }
 
     fn is_some(&self, value: Expr, content: Pattern) -> Expr {
-        let kind = PatternKind::Ctor(CtorRef::Data(self.option, 1), vec![content]);
-        let pattern = Pattern { span: value.span, ty: value.ty.clone(), kind };
+        let pattern =
+            build::ctor_pattern(value.span, value.ty.clone(), CtorRef::Data(self.option, 1), vec![content]);
         build::is(value, pattern)
     }
 
@@ -458,7 +460,7 @@ impl Rewriter<'_> {
         let (span, ty) = (init.span, init.ty.clone());
         let known = self.kind.fields.iter().find(|(_, field)| field.name == name).map(|(id, _)| id);
         let id = known.unwrap_or_else(|| {
-            let init = Code { params: Vec::new(), locals: PrimaryMap::new(), body: init };
+            let init = build::code(init);
             let field = Field { name: name.into(), span, ty: ty.clone(), durability, init, is_chosen: false };
             self.kind.fields.push(field)
         });
@@ -515,16 +517,4 @@ fn send(ctor: CtorRef, fields: Vec<Expr>, to: Expr) -> Stmt {
 
 fn countdown(span: Span, timer: u32, change: Countdown) -> Stmt {
     Stmt { span, kind: StmtKind::Countdown(timer, change) }
-}
-
-fn int(span: Span, value: i64) -> Expr {
-    Expr { span, ty: Ty::Int, kind: ExprKind::Int(value) }
-}
-
-fn boolean(span: Span, value: bool) -> Expr {
-    Expr { span, ty: Ty::Bool, kind: ExprKind::Bool(value) }
-}
-
-fn nothing(span: Span) -> Expr {
-    Expr { span, ty: unit(), kind: ExprKind::Tuple(Vec::new()) }
 }

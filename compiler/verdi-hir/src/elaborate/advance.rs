@@ -4,12 +4,11 @@ use super::mapper::Context;
 use super::timed::{TimeFields, assign, origin};
 use super::{Elaboration, GeneratedFn};
 use crate::build::{
-    and, any_of, bind, block, block_with, define, either, fresh, get, is, named, op, read, tuple, unpack,
-    update, variable, when, wildcard,
+    and, any_of, block, block_with, boolean, ctor_pattern, define, either, fresh, get, int, is, named, op,
+    pair, read, tuple, unpack, update, variable, when, wildcard,
 };
 use crate::hir::{
-    Clauses, Code, CtorRef, Event, Expr, ExprKind, FieldId, FnId, Local, LocalId, Pattern, PatternKind, Stmt,
-    StmtKind, Ty,
+    Clauses, Code, CtorRef, Event, Expr, ExprKind, FieldId, FnId, Local, LocalId, Stmt, StmtKind, Ty,
 };
 use cranelift_entity::PrimaryMap;
 use verdi_core::{Op, Span};
@@ -24,8 +23,7 @@ impl Elaboration<'_> {
     pub(super) fn provisional_init(&mut self, time: &TimeFields) -> FnId {
         let (span, mut locals) = (self.machine().span, Locals::new());
         let state = self.started_at(origin(span), &mut locals);
-        let state =
-            self.with_field(state, time.started, Expr { span, ty: Ty::Bool, kind: ExprKind::Bool(false) });
+        let state = self.with_field(state, time.started, boolean(span, false));
         self.init_fn(locals, state)
     }
 
@@ -84,7 +82,7 @@ impl Elaboration<'_> {
             let mut round = self.fire(time, (state, outputs), &mut locals);
             let is_still_due = self.is_due(time, &read(span, state, self.state_ty()), &mut locals);
             round.push(when(op(Ty::Bool, Op::Not, vec![is_still_due]), vec![done], Vec::new()));
-            let ends = [0, TIMEOUTS_MAX].map(|end| Expr { span, ty: Ty::Int, kind: ExprKind::Int(end) });
+            let ends = [0, TIMEOUTS_MAX].map(|end| int(span, end));
             let rounds = op(Ty::List(Box::new(Ty::Int)), Op::Range, ends.into());
             let kind = StmtKind::For(wildcard(span, Ty::Int), rounds, block(span, round));
             stmts.push(when(is_due, vec![Stmt { span, kind }], Vec::new()));
@@ -130,10 +128,8 @@ impl Elaboration<'_> {
         if self.defers {
             let (to, to_bound) = fresh(locals, "to", span, self.option(Ty::Caller));
             let (output, output_bound) = fresh(locals, "output", span, Ty::Output);
-            let (is_addressed, caller) = self.is_some(to.clone(), "caller", locals);
-            let ty = Ty::Tuple(vec![to.ty, Ty::Output]);
-            let pair = Pattern { span, ty, kind: PatternKind::Tuple(vec![to_bound, output_bound]) };
-            let binders = vec![(pair, read(span, given, self.outputs_ty()))];
+            let (is_addressed, caller) = self.is_some(to, "caller", locals);
+            let binders = vec![(pair(to_bound, output_bound), read(span, given, self.outputs_ty()))];
             let clauses = Clauses { binders, filter: Some(Box::new(is_addressed)) };
             let (ty, element) = (locals[outputs].ty.clone(), Box::new(tuple(span, vec![caller, output])));
             let more = Expr { span, ty: ty.clone(), kind: ExprKind::Comprehension(element, clauses) };
@@ -195,11 +191,10 @@ impl Elaboration<'_> {
     /// `value is Some(name)`, and the variable that this binds.
     fn is_some(&self, value: Expr, name: &str, locals: &mut Locals) -> (Expr, Expr) {
         let (span, ty): (Span, Ty) = (value.span, value.ty.parts().next().cloned().unwrap_or(Ty::Error));
-        let local = locals.push(variable(name, span, ty.clone(), false));
+        let (content, bound) = fresh(locals, name, span, ty);
         let some = CtorRef::Data(self.program.builtin.option.unwrap_or_default(), 1);
-        let kind = PatternKind::Ctor(some, vec![bind(span, local, ty.clone())]);
-        let some = Pattern { span, ty: value.ty.clone(), kind };
-        (is(value, some), read(span, local, ty))
+        let some = ctor_pattern(span, value.ty.clone(), some, vec![bound]);
+        (is(value, some), content)
     }
 
     fn field_of(&self, state: &Expr, field: FieldId, ty: Ty) -> Expr {

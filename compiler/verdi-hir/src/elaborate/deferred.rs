@@ -5,7 +5,7 @@
 
 use super::GeneratedFn;
 use super::mapper::Mapper;
-use crate::build::{and, bind, block_with, define, is, read, tuple};
+use crate::build::{and, bind, block_with, define, is, pair, read, tuple};
 use crate::hir::{
     Clauses, CtorRef, Event, Expr, ExprKind, Handler, Kind, LocalId, Pattern, PatternKind, ProcId, Stmt,
     StmtKind, System, Ty,
@@ -108,12 +108,6 @@ impl Mapper<'_, '_> {
             output,
         }
     }
-}
-
-/// The pattern `(first, second)`.
-fn pair(first: Pattern, second: Pattern) -> Pattern {
-    let ty = Ty::Tuple(vec![first.ty.clone(), second.ty.clone()]);
-    Pattern { span: first.span, ty, kind: PatternKind::Tuple(vec![first, second]) }
 }
 
 /// `[element for binder if filter]`.

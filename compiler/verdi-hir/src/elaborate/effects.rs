@@ -3,8 +3,8 @@
 
 use super::Elaboration;
 use super::mapper::{Context, EffectSink, Mapper};
-use crate::build::{bind, block, define, get, read, tuple, update, variable};
-use crate::hir::{Condition, CtorRef, Expr, ExprKind, Local, LocalId, PlaceRoot, Stmt, StmtKind, Ty};
+use crate::build::{bind, block, define, get, op, read, tuple, update, variable, when};
+use crate::hir::{CtorRef, Expr, ExprKind, Local, LocalId, PlaceRoot, Stmt, StmtKind, Ty};
 use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
 use verdi_core::{Op, Span};
@@ -77,13 +77,9 @@ impl Mapper<'_, '_> {
         let node = self.fresh("to", span, Ty::Node);
         let receiver = read(span, node, Ty::Node);
         let own = Expr { span, ty: Ty::Node, kind: ExprKind::SelfNode };
-        let is_other = ExprKind::Op(Op::Ne, vec![receiver.clone(), own]);
-        let is_other = Condition::Expr(Box::new(Expr { span, ty: Ty::Bool, kind: is_other }));
+        let is_other = op(Ty::Bool, Op::Ne, vec![receiver.clone(), own]);
         let send = self.gather_send(span, sink, read(span, held, ty), receiver);
-        let send = block(span, vec![Stmt { span, kind: send }]);
-        let send = ExprKind::If(is_other, Box::new(send), None);
-        let send = Expr { span, ty: Ty::Tuple(Vec::new()), kind: send };
-        let each = block(span, vec![Stmt { span, kind: StmtKind::Expr(send) }]);
+        let each = block(span, vec![when(is_other, vec![Stmt { span, kind: send }], Vec::new())]);
         let each = StmtKind::For(bind(span, node, Ty::Node), to, each);
         StmtKind::Expr(block(span, vec![define(span, held, message), Stmt { span, kind: each }]))
     }

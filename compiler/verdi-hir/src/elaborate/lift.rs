@@ -3,9 +3,9 @@
 
 use super::mapper::{Context, inner_field};
 use super::{Elaboration, GeneratedFn, Origin};
-use crate::build::{read, variable};
+use crate::build::{self, either, read, variable};
 use crate::hir::{
-    Binders, Code, Condition, CtorRef, Expr, ExprKind, FieldId, FnId, KindId, Lifting, Monitor, MonitorEvent,
+    Binders, Code, CtorRef, Expr, ExprKind, FieldId, FnId, KindId, Lifting, Monitor, MonitorEvent,
     MonitorHandler, Property, PropertyKind, Ty,
 };
 use cranelift_entity::PrimaryMap;
@@ -119,15 +119,10 @@ impl Elaboration<'_> {
                 self.world_code(Origin::Transformer, &mut code);
                 code
             }
-            None => Code {
-                params: Vec::new(),
-                locals: PrimaryMap::new(),
-                body: Expr {
-                    span: self.transformer.span,
-                    ty: result.clone(),
-                    kind: ExprKind::List(Vec::new()),
-                },
-            },
+            None => {
+                let span = self.transformer.span;
+                build::code(Expr { span, ty: result.clone(), kind: ExprKind::List(Vec::new()) })
+            }
         };
         self.add_fn("lifted packets", code.body.span, result, true, code)
     }
@@ -196,9 +191,7 @@ impl Elaboration<'_> {
                 None => value,
                 Some(rest) => {
                     let is = ExprKind::NodeIs(Box::new(node.clone()), *own);
-                    let is = Condition::Expr(Box::new(Expr { span, ty: Ty::Bool, kind: is }));
-                    let kind = ExprKind::If(is, Box::new(value), Some(Box::new(rest)));
-                    Expr { span, ty: ty.clone(), kind }
+                    either(ty.clone(), Expr { span, ty: Ty::Bool, kind: is }, value, rest)
                 }
             });
         }

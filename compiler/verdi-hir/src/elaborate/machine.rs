@@ -4,7 +4,7 @@
 use super::deferred::may_defer;
 use super::mapper::{Context, MachineLocals, Mapper};
 use super::{Elaboration, Origin};
-use crate::build::{any_of, bind, block_with, define, get, read, tuple, variable};
+use crate::build::{any_of, block_with, define, fresh, get, pair, read, tuple, variable, wildcard};
 use crate::hir::{
     Code, CtorRef, Event, Expr, ExprKind, FieldId, FnId, Kind, KindId, Local, LocalId, MachineOp, Pattern,
     PatternKind, Place, PlaceRoot, ProcId, Stmt, StmtKind, Ty,
@@ -82,14 +82,10 @@ impl Elaboration<'_> {
         start: ExprKind,
         locals: &mut PrimaryMap<LocalId, Local>,
     ) -> Expr {
-        let tys = vec![self.state_ty(), self.outputs_ty()];
-        let state = locals.push(variable("state", span, self.state_ty(), false));
-        let outputs = Pattern { span, ty: self.outputs_ty(), kind: PatternKind::Wildcard };
-        let parts = PatternKind::Tuple(vec![bind(span, state, self.state_ty()), outputs]);
-        let parts = Pattern { span, ty: Ty::Tuple(tys.clone()), kind: parts };
-        let call = Expr { span, ty: Ty::Tuple(tys), kind: start };
-        let stmts = vec![Stmt { span, kind: StmtKind::Let(parts, call) }];
-        block_with(span, stmts, read(span, state, self.state_ty()))
+        let (state, bound) = fresh(locals, "state", span, self.state_ty());
+        let parts = pair(bound, wildcard(span, self.outputs_ty()));
+        let call = Expr { span, ty: parts.ty.clone(), kind: start };
+        block_with(span, vec![Stmt { span, kind: StmtKind::Let(parts, call) }], state)
     }
 
     pub(super) fn init_fn(&mut self, locals: PrimaryMap<LocalId, Local>, body: Expr) -> FnId {

@@ -2,7 +2,7 @@
 
 use super::mapper::{Context, MachineLocals, Mapper, inner_field, inner_proc};
 use super::{Elaboration, GeneratedFn, Origin};
-use crate::build::{any_of, bind, is, read, unpack, update};
+use crate::build::{any_of, bind, ctor_pattern, int, is, op, read, unpack, update, wildcard};
 use crate::hir::{
     Clauses, CtorRef, Expr, ExprKind, FieldId, KindId, Pattern, PatternKind, ProcId, Stmt, Ty, Variant,
 };
@@ -66,8 +66,7 @@ impl Elaboration<'_> {
     /// it.
     fn some_node(&self, span: Span) -> Expr {
         let all = Expr { span, ty: Ty::List(Box::new(Ty::Node)), kind: ExprKind::Nodes(None) };
-        let zero = Expr { span, ty: Ty::Int, kind: ExprKind::Int(0) };
-        Expr { span, ty: Ty::Node, kind: ExprKind::Op(Op::ListIndex, vec![all, zero]) }
+        op(Ty::Node, Op::ListIndex, vec![all, int(span, 0)])
     }
 }
 
@@ -115,10 +114,9 @@ impl Mapper<'_, '_> {
         }
         let local = self.fresh("event", span, Ty::Event);
         let members = &self.elaboration.subject.members;
-        let any = |ty| Pattern { span, ty, kind: PatternKind::Wildcard };
         let event = |at, body| {
-            let fields = vec![any(Ty::Node), any(Ty::Caller), body];
-            Pattern { span, ty: Ty::Event, kind: PatternKind::Ctor(CtorRef::Event(at), fields) }
+            let fields = vec![wildcard(span, Ty::Node), wildcard(span, Ty::Caller), body];
+            ctor_pattern(span, Ty::Event, CtorRef::Event(at), fields)
         };
         let inputs = any_variant(span, &members.inputs, CtorRef::Input, &Ty::Input);
         let outputs = any_variant(span, &members.outputs, CtorRef::Output, &Ty::Output);

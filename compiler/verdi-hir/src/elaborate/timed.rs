@@ -6,13 +6,12 @@
 use super::machine::machine_kind;
 use super::mapper::{MachineLocals, Mapper};
 use super::{Elaboration, Origin};
-use crate::build::{any_of, block, either, is, op, read, when};
+use crate::build::{any_of, block, boolean, code, either, is, op, read, when};
 use crate::hir::{
-    Code, Countdown, CtorRef, Delay, Event, Expr, ExprKind, Field, FieldId, LocalId, Members, Place,
-    PlaceRoot, Stmt, StmtKind, Ty,
+    Countdown, CtorRef, Delay, Event, Expr, ExprKind, Field, FieldId, LocalId, Members, Place, PlaceRoot,
+    Stmt, StmtKind, Ty,
 };
 use crate::reads::clock_read_by;
-use cranelift_entity::PrimaryMap;
 use verdi_core::{Durability, Op, Span};
 
 /// `S.timed`.
@@ -51,7 +50,7 @@ impl Elaboration<'_> {
         let Some(place) = time_use(&self.subject.members) else { return };
         let span = self.subject.members.kinds[machine_kind()].span;
         let clock = self.add_field("now", origin(span));
-        let started = self.add_field("started", Expr { span, ty: Ty::Bool, kind: ExprKind::Bool(true) });
+        let started = self.add_field("started", boolean(span, true));
         let mut due = Vec::new();
         for timer in self.subject.members.kinds[machine_kind()].timers.clone() {
             let now = Expr { span, ty: Ty::Time, kind: ExprKind::Now(None) };
@@ -74,7 +73,7 @@ impl Elaboration<'_> {
             span: value.span,
             ty: value.ty.clone(),
             durability: Durability::Volatile,
-            init: Code { params: Vec::new(), locals: PrimaryMap::new(), body: value },
+            init: code(value),
             is_chosen: false,
         })
     }

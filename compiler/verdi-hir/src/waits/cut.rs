@@ -4,9 +4,8 @@
 //! wait: a summary takes the place of its other statements. The summary mentions the variables that these need, and returns if they do.
 //! It never runs, because [`prune`](super::rest::prune) removes it once the wait before it has become a `return`.
 
-use super::nothing;
 use super::rest::{Locals, Variables, operands, stmt_operands, with_own_variables};
-use crate::build::{self, block, run};
+use crate::build::{self, block, nothing, run};
 use crate::check::diverges_stmt;
 use crate::hir::{Expr, ExprKind, Span, Stmt, StmtKind, WaitFor};
 use std::ops::Range;

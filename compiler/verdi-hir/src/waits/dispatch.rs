@@ -1,8 +1,10 @@
 //! The handlers that end waits: those of answers, timeouts and releases.
 
 use super::rest::Locals;
-use super::{RESUME, Rest, Rewriter, assign, boolean, countdown, nothing, send, update};
-use crate::build::{self, block, fresh, named, op, run, unit, when, wildcard};
+use super::{RESUME, Rest, Rewriter, assign, countdown, send, update};
+use crate::build::{
+    self, block, boolean, ctor_pattern, fresh, named, nothing, op, pair, run, unit, when, wildcard,
+};
 use crate::hir::{
     Arm, Clauses, Code, Countdown, CtorRef, Event, Expr, ExprKind, Handler, Pattern, PatternKind, Span, Stmt,
     StmtKind, Ty, WaitFor,
@@ -38,12 +40,7 @@ impl Received {
         fresh(&mut locals, "", span, Ty::Message);
         let (fields, patterns) =
             fields.into_iter().map(|(name, ty)| fresh(&mut locals, name, span, ty)).unzip();
-        Self {
-            locals,
-            source,
-            fields,
-            pattern: Pattern { span, ty: Ty::Message, kind: PatternKind::Ctor(ctor, patterns) },
-        }
+        Self { locals, source, fields, pattern: ctor_pattern(span, Ty::Message, ctor, patterns) }
     }
 
     fn handler(self, name: SmolStr, guard: Option<Expr>, stmts: Vec<Stmt>) -> Handler {
@@ -145,12 +142,8 @@ impl Rewriter<'_> {
             );
             stmts.extend(self.release(&ticket, source.clone()));
             found.asked = vec![asked, answers.clone(), needed.clone()];
-            let place = CtorRef::Data(self.system.wait, self.sites[site].ctor);
-            let later = Expr {
-                span,
-                ty: self.system.wait_ty(),
-                kind: ExprKind::Make(place, [&found.saved[..], &found.asked].concat()),
-            };
+            let fields = [&found.saved[..], &found.asked].concat();
+            let later = self.system.wait_at(span, self.sites[site].ctor, fields);
             let goes_on = update(&self.waits(span), Op::MapInsert, vec![ticket.clone(), later]);
             let is_short =
                 op(Ty::Bool, Op::Lt, vec![op(Ty::Int, Op::MapLen, vec![answers.clone()]), needed.clone()]);
@@ -180,8 +173,7 @@ impl Rewriter<'_> {
         let mut arms: Vec<Arm> = sites.iter().map(|site| self.is_due(*site, &ticket, &mut locals)).collect();
         arms.push(is_not_due);
         let is_due = Expr { span, ty: Ty::Bool, kind: ExprKind::Match(Box::new(wait), arms) };
-        let kind = PatternKind::Tuple(vec![binds_ticket, binds_wait]);
-        let entry = Pattern { span, ty: Ty::Tuple(vec![ticket_ty.clone(), wait_ty.clone()]), kind };
+        let entry = pair(binds_ticket, binds_wait);
         let all = Clauses { binders: vec![(entry, waits.clone())], filter: Some(Box::new(is_due)) };
         let due = Expr { kind: ExprKind::Comprehension(Box::new(ticket), all), ..due };
 
@@ -284,20 +276,13 @@ impl Rewriter<'_> {
         }
         let ty = self.system.wait_ty();
         let places = self.sites.iter().filter(|site| site.timer == Some(timer)).map(|site| {
-            let fields = self.system.places[site.ctor as usize]
-                .fields
-                .iter()
-                .map(|(_, ty)| wildcard(span, ty.clone()));
-            Pattern {
-                span,
-                ty: ty.clone(),
-                kind: PatternKind::Ctor(CtorRef::Data(self.system.wait, site.ctor), fields.collect()),
-            }
+            let fields = self.system.places[site.ctor as usize].fields.iter();
+            let fields = fields.map(|(_, ty)| wildcard(span, ty.clone())).collect();
+            ctor_pattern(span, ty.clone(), CtorRef::Data(self.system.wait, site.ctor), fields)
         });
         let places = Pattern { span, ty: ty.clone(), kind: PatternKind::Or(places.collect()) };
-        let (wait, binds) = fresh(locals, "#wait", span, ty.clone());
-        let kind = PatternKind::Tuple(vec![wildcard(span, self.system.ticket_ty()), binds]);
-        let entry = Pattern { span, ty: Ty::Tuple(vec![self.system.ticket_ty(), ty]), kind };
+        let (wait, binds) = fresh(locals, "#wait", span, ty);
+        let entry = pair(wildcard(span, self.system.ticket_ty()), binds);
         let all = Clauses { binders: vec![(entry, self.waits(span))], filter: None };
         let is_needed = Expr {
             span,
@@ -333,13 +318,7 @@ impl Rewriter<'_> {
         let Received { locals, source, fields, .. } = &mut received;
         let [(own, binds_own), (asker, binds_asker), (ticket, binds_ticket)] =
             [ticket_ty.clone(), Ty::Node, ticket_ty.clone()].map(|ty| fresh(locals, "#part", span, ty));
-        let reply =
-            Pattern { span, ty: self.asker_ty(), kind: PatternKind::Tuple(vec![binds_asker, binds_ticket]) };
-        let entry = Pattern {
-            span,
-            ty: Ty::Tuple(vec![ticket_ty.clone(), self.asker_ty()]),
-            kind: PatternKind::Tuple(vec![binds_own, reply]),
-        };
+        let entry = pair(binds_own, pair(binds_asker, binds_ticket));
         let kept = build::tuple(span, vec![asker, ticket.clone()]);
         let released = build::tuple(
             span,

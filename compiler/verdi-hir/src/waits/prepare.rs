@@ -1,11 +1,11 @@
 //! Makes explicit what the rest of a handler needs after a wait: the call that it answers, its caller, and the timer that it runs for.
 
 use super::rest::{Locals, change_exprs, change_stmts, prune, waits, with_own_variables};
-use super::{REPLY, Rewriter, assign, boolean, countdown, send};
-use crate::build::{self, block, fresh, named, op, run, unit, when, wildcard};
+use super::{REPLY, Rewriter, assign, countdown, send};
+use crate::build::{self, block, boolean, fresh, named, op, run, unit, when, wildcard};
 use crate::hir::{
-    Call, Code, Countdown, Durability, Event, Expr, ExprKind, Handler, KindId, Pattern, PatternKind, ProcId,
-    Stmt, StmtKind, Ty, Wait, WaitFor,
+    Call, Code, Countdown, Durability, Event, Expr, ExprKind, Handler, KindId, Pattern, ProcId, Stmt,
+    StmtKind, Ty, Wait, WaitFor,
 };
 use crate::visit::{TreeNode, preorder};
 use smol_str::format_smolstr;
@@ -63,8 +63,7 @@ impl Rewriter<'_> {
             let mut stmts = Vec::new();
             let value = value.map(|value| named(locals, &mut stmts, "#answer", value));
             let (ticket, binds) = fresh(locals, "#ticket", span, system.ticket_ty());
-            let kind = PatternKind::Tuple(vec![wildcard(span, Ty::Node), binds]);
-            let is_awaited = system.is_some(reply.clone(), Pattern { span, ty: self.asker_ty(), kind });
+            let is_awaited = system.is_some(reply.clone(), build::pair(wildcard(span, Ty::Node), binds));
             let answer = send(system.answer(at), value.into_iter().chain([ticket]).collect(), asker.clone());
             stmts.push(when(is_awaited, vec![answer], Vec::new()));
             stmts
@@ -80,8 +79,7 @@ impl Rewriter<'_> {
             None => stmts.push(run(code.body)),
         }
         code.body = block(span, stmts);
-        let pattern =
-            Pattern { span, ty: Ty::Message, kind: PatternKind::Ctor(system.request(at), patterns) };
+        let pattern = build::ctor_pattern(span, Ty::Message, system.request(at), patterns);
         Handler {
             name: format_smolstr!("on call {}", request.name),
             span,

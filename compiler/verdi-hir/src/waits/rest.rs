@@ -1,7 +1,7 @@
 //! Changes of code around its waits: its operands, its variables, and what it cannot reach.
 
-use super::{assign, boolean, int};
-use crate::build::{self, block_with, either, named, run};
+use super::assign;
+use crate::build::{self, block_with, boolean, either, int, named, run};
 use crate::check::{diverges, diverges_stmt};
 use crate::hir::{
     Code, Condition, Expr, ExprKind, Local, LocalId, Pattern, PatternKind, PlaceStepKind, Stmt, StmtKind, Ty,

@@ -7,12 +7,12 @@ use super::rest::{
 };
 use super::{
     Failure, HANDLER_PLACES_MAX, REPLY, RESUME, Rest, Rewriter, SYSTEM_PLACES_MAX, Site, Tickets, assign,
-    countdown, int, nothing, send, update,
+    countdown, send, update,
 };
-use crate::build::{self, block, block_with, either, fresh, named, op, run, unit, when};
+use crate::build::{self, block, block_with, either, fresh, int, named, nothing, op, run, unit, when};
 use crate::hir::{
     Arm, Clauses, Code, Countdown, CtorRef, Delay, Durability, Expr, ExprKind, FoldKind, Local, LocalId,
-    Pattern, PatternKind, Proc, ProcId, Quorum, Span, Stmt, StmtKind, Timer, Ty, Variant, Wait, WaitFor,
+    Proc, ProcId, Quorum, Span, Stmt, StmtKind, Timer, Ty, Variant, Wait, WaitFor,
 };
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeMap;
@@ -273,10 +273,8 @@ impl Rewriter<'_> {
     fn or_leave(&self, call: Expr, ty: Ty, leave: Stmt, locals: &mut Locals) -> Expr {
         let span = call.span;
         let (value, binds) = fresh(locals, "#value", span, ty.clone());
-        let ctor = |tag, fields| Pattern {
-            span,
-            ty: call.ty.clone(),
-            kind: PatternKind::Ctor(CtorRef::Data(self.system.option, tag), fields),
+        let ctor = |tag, fields| {
+            build::ctor_pattern(span, call.ty.clone(), CtorRef::Data(self.system.option, tag), fields)
         };
         let waiting = Expr { ty: ty.clone(), ..block(span, vec![leave]) };
         let arms = vec![
@@ -357,12 +355,7 @@ impl Rewriter<'_> {
             if self.is_in_place(local) { fields.push(value) } else { reply = Some(value) }
         }
         fields.extend(asked);
-        let wait = Expr {
-            span,
-            ty: self.system.wait_ty(),
-            kind: ExprKind::Make(CtorRef::Data(self.system.wait, ctor), fields),
-        };
-        let wait = named(locals, stmts, "#wait", wait);
+        let wait = named(locals, stmts, "#wait", self.system.wait_at(span, ctor, fields));
         let place = self.system.timeless(ctor, &wait);
         let ticket = self.new_ticket(&place, (locals, stmts));
         let ticket = named(locals, stmts, "#ticket", ticket);
@@ -438,7 +431,7 @@ fn who_is_asked(
 }
 
 fn no_code(span: Span) -> Code {
-    Code { params: Vec::new(), locals: Locals::new(), body: block(span, Vec::new()) }
+    build::code(block(span, Vec::new()))
 }
 
 /// Numbers the waits of some code in postorder. Returns them, without their saved variables.
