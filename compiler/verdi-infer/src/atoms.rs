@@ -136,7 +136,7 @@ impl Atoms {
         if is_quorum(a) || is_quorum(b) {
             for (part, all) in [(a, b), (b, a)] {
                 if matches!(*all.term, Term::Count(_)) && all.shape.takes(&part.shape) {
-                    self.add_shares(&part.term, all, cost, &mut Self::add);
+                    self.add_shares(&part.term, all, cost, Self::add);
                 }
             }
             return;
@@ -176,7 +176,7 @@ impl Atoms {
             self.add_orders(a, b, cost, is_int && uses.is_counter);
         }
         for (part, all) in [(a, b), (b, a)].into_iter().filter(|it| matches!(*it.1.term, Term::Count(_))) {
-            self.add_shares(&part.term, all, cost, &mut Self::add);
+            self.add_shares(&part.term, all, cost, Self::add);
         }
     }
 
@@ -190,13 +190,7 @@ impl Atoms {
     }
 
     /// That a number is more than a part of all nodes, such as a majority, also with one more.
-    fn add_shares(
-        &mut self,
-        part: &Rc<Term>,
-        all: &Typed,
-        cost: u32,
-        add: &mut dyn FnMut(&mut Self, Term, u32),
-    ) {
+    fn add_shares(&mut self, part: &Rc<Term>, all: &Typed, cost: u32, add: fn(&mut Self, Term, u32)) {
         for whole in all.shape.uses.factors.iter().copied().filter(|it| (2..=4).contains(it)) {
             for (share, more) in (1..whole)
                 .flat_map(|it| [(it, 0), (it, 1)])
@@ -271,7 +265,7 @@ impl Atoms {
                 tests.add_tests(own);
                 for count in context.terms.iter().filter(|it| matches!(*it.term, Term::Count(_))) {
                     if own.cost_with(count).is_some() && own.shape.takes(&count.shape) {
-                        tests.add_shares(&own.term, count, 0, &mut Self::add);
+                        tests.add_shares(&own.term, count, 0, Self::add);
                     }
                 }
             }
@@ -291,7 +285,7 @@ impl Atoms {
                     let (binder, filter) = (Binder::Node(kind), Some((atom.term, true)));
                     let total = Total { binder, filter, weight: None, outer: Some(term(outer)) };
                     self.add_conclusion(Term::Exists(total.clone()), 2);
-                    self.add_shares(&Rc::new(Term::Total(total)), &all, 3, &mut Self::add_conclusion);
+                    self.add_shares(&Rc::new(Term::Total(total)), &all, 3, Self::add_conclusion);
                 }
             }
         }

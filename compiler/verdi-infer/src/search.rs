@@ -179,6 +179,11 @@ impl Candidate {
     fn new(code: Code, clause: Option<(Clause, String)>, cost: u32) -> Self {
         Self { code, clause, cost, is_given_up: false, supports: Vec::new() }
     }
+
+    /// The text of its clause. `None` for a declared invariant.
+    fn text(&self) -> Option<String> {
+        self.clause.as_ref().map(|(_, text)| text.clone())
+    }
 }
 
 struct Search<'s> {
@@ -260,26 +265,10 @@ impl Search<'_> {
                 || stage.nodes == STAGES[STAGES.len() - 1].nodes;
             let proposal = Proposal { is_likely, ..self.proposal(finite) };
             let is_accepted = accept(&proposal)
-                || is_likely && {
-                    let ordered = exclusion.ordered(Examples { reached: &self.runs.worlds, conceded: &[] });
-                    self.add(
-                        finite,
-                        ordered
-                            .into_iter()
-                            .map(|it| {
-                                let text = text(&it, problem);
-                                (it, text, 0)
-                            })
-                            .collect(),
-                    );
-                    let more = self
-                        .helpers(finite, &vocabulary)
-                        .into_iter()
-                        .filter(|it| !proposal.found.contains(it));
-                    let found = [proposal.found.clone(), more.collect()].concat();
-                    found.len() > proposal.found.len()
-                        && accept(&Proposal { found, uses: Vec::new(), ..proposal.clone() })
-                };
+                || is_likely
+                    && self
+                        .with_helpers(&proposal, finite, exclusion, &vocabulary)
+                        .is_some_and(|it| accept(&it));
             if !is_accepted {
                 best.rejected = Some(proposal).filter(|_| !is_likely);
                 return End::Rejected;
@@ -287,6 +276,26 @@ impl Search<'_> {
             *best = Best { proved: reached, rejected: None };
         }
         if reached == goals { End::Accepted } else { End::Failed }
+    }
+
+    /// A proposal with the [helpers](Self::helpers) that it lacks, among them clauses about the order of nodes. `None` if it has all.
+    fn with_helpers(
+        &mut self,
+        proposal: &Proposal,
+        finite: &mut Finite<'_>,
+        exclusion: &Exclusion<'_>,
+        vocabulary: &Vocabulary<'_>,
+    ) -> Option<Proposal> {
+        let problem = self.task.problem;
+        let ordered = exclusion.ordered(Examples { reached: &self.runs.worlds, conceded: &[] });
+        let ordered = ordered.into_iter().map(|clause| {
+            let text = text(&clause, problem);
+            (clause, text, 0)
+        });
+        self.add(finite, ordered.collect());
+        let more = self.helpers(finite, vocabulary).into_iter().filter(|it| !proposal.found.contains(it));
+        let found = [proposal.found.clone(), more.collect()].concat();
+        (found.len() > proposal.found.len()).then(|| Proposal { found, uses: Vec::new(), ..proposal.clone() })
     }
 
     /// Simple clauses that the scope does not need: those that are inductive in it, and the signs of ints. With any number of nodes, a goal may
@@ -304,7 +313,7 @@ impl Search<'_> {
                 (0..finite.steps()).all(|step| matches!(finite.check(step, *at, &assumed), Checked::Holds(_)))
             });
         }
-        let spare = spare.iter().filter_map(|at| Some(candidates[*at].clause.as_ref()?.1.clone()));
+        let spare = spare.iter().filter_map(|at| candidates[*at].text());
         let signs = signs(vocabulary, &self.runs.worlds).into_iter().map(|it| text(&it, self.task.problem));
         BTreeSet::from_iter(spare.chain(signs)).into_iter().collect()
     }
@@ -388,7 +397,7 @@ impl Search<'_> {
         if step == 0 {
             return Some(after);
         }
-        let known = self.candidates.iter().filter_map(|it| Some(it.clause.as_ref()?.1.clone())).collect();
+        let known = self.candidates.iter().filter_map(Candidate::text).collect();
         let found = exclusion.exclude(
             (&before, &relevance),
             Examples { reached: &self.runs.worlds, conceded },
@@ -433,8 +442,7 @@ impl Search<'_> {
         }
         let mut needed = self.needed();
         needed.sort_by_key(|at| (self.candidates[*at].cost, *at));
-        let found =
-            needed.iter().filter_map(|at| Some(self.candidates[*at].clause.as_ref()?.1.clone())).collect();
+        let found = needed.iter().filter_map(|at| self.candidates[*at].text()).collect();
         let count = self.task.declared.len();
         let all = Vec::from_iter((0..count).chain(needed.iter().copied().filter(|at| *at >= count)));
         let position = |at: &usize| all.iter().position(|it| it == at);

@@ -61,6 +61,11 @@ pub(crate) struct Typed {
 }
 
 impl Typed {
+    /// A term of some items that costs nothing.
+    fn new(term: Term, shape: &Rc<Shape>, items: u8) -> Self {
+        Self { term: Rc::new(term), shape: Rc::clone(shape), cost: 0, items, is_remote: false }
+    }
+
     pub(crate) fn with(&self, term: Term, shape: &Rc<Shape>, cost: u32) -> Self {
         Self { term: Rc::new(term), shape: Rc::clone(shape), cost: self.cost + cost, ..self.clone() }
     }
@@ -157,9 +162,7 @@ impl<'p> Vocabulary<'p> {
     fn world(&self) -> Context {
         let mut context = Context::default();
         let mut add = |term: Term, shape: &Rc<Shape>, cost: u32| {
-            let typed =
-                Typed { term: Rc::new(term), shape: Rc::clone(shape), cost, items: 0, is_remote: false };
-            self.add_term(&mut context, typed, true);
+            self.add_term(&mut context, Typed { cost, ..Typed::new(term, shape, 0) }, true);
         };
         for (id, kind) in &self.problem.system.members.kinds {
             match kind.count {
@@ -188,18 +191,14 @@ impl<'p> Vocabulary<'p> {
     /// Returns the collections that came with its last binder.
     fn add_item(&self, context: &mut Context, item: &Item, items: u8) -> Vec<Typed> {
         let (binder, mut first) = (context.binders.len(), context.terms.len());
-        let typed = |term: Term, shape: &Rc<Shape>| Typed {
-            term: Rc::new(term),
-            shape: Rc::clone(shape),
-            cost: 0,
-            items,
-            is_remote: false,
+        let add = |context: &mut Context, term: Term, shape: &Rc<Shape>| {
+            self.add_term(context, Typed::new(term, shape, items), true);
         };
         match &item.root {
             Root::World => first = 0,
             Root::Node(kind) => {
                 context.binders.push(Binder::Node(*kind));
-                self.add_term(context, typed(Term::Key(binder), &self.shapes.kind(*kind).node), true);
+                add(context, Term::Key(binder), &self.shapes.kind(*kind).node);
             }
             Root::Packet(message, ends) => {
                 context.binders.push(Binder::Packet(
@@ -208,18 +207,10 @@ impl<'p> Vocabulary<'p> {
                 ));
                 for (end, (kind, _)) in ends.iter().enumerate().filter(|it| self.kind(it.1.0).count.is_some())
                 {
-                    self.add_term(
-                        context,
-                        typed(Term::End(binder, end, *kind), &self.shapes.kind(*kind).node),
-                        true,
-                    );
+                    add(context, Term::End(binder, end, *kind), &self.shapes.kind(*kind).node);
                 }
                 for (at, (_, shape)) in message.fields.iter().enumerate() {
-                    self.add_term(
-                        context,
-                        typed(Term::Part(Rc::new(Term::Body(binder)), Rc::clone(message), at), shape),
-                        true,
-                    );
+                    add(context, Term::Part(Rc::new(Term::Body(binder)), Rc::clone(message), at), shape);
                 }
             }
         }
@@ -238,11 +229,10 @@ impl<'p> Vocabulary<'p> {
                 collection.is_list,
                 collection.value.is_some(),
             ));
-            self.add_term(context, typed(Term::Key(binder), &collection.key), true);
-            collection
-                .value
-                .iter()
-                .for_each(|shape| self.add_term(context, typed(Term::Entry(binder), shape), true));
+            add(context, Term::Key(binder), &collection.key);
+            if let Some(shape) = &collection.value {
+                add(context, Term::Entry(binder), shape);
+            }
             last = collections(&context.terms[first..], items);
         }
         last
