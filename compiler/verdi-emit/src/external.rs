@@ -163,7 +163,7 @@ impl<'a> Emitter<'a> {
             (self.model_function(machine.model_init), self.model_function(machine.model_apply));
         let borrowed = |at: usize| if apply.borrows.get(at) == Some(&true) { "&" } else { "" };
         let (whole, input) = (borrowed(0), borrowed(1));
-        let fault = if apply.faults { "?" } else { "" };
+        let fault = apply.question_mark();
         let apply = format!("{}({whole}std::mem::take(state), {input}input, caller){fault}", apply.name);
         let fault = if init.faults { ".unwrap_or_else(|fault| panic!(\"{fault}\"))" } else { "" };
         let init = format!("{}(){fault}", init.name);

@@ -29,11 +29,7 @@ impl Emitter<'_> {
                     .iter()
                     .map(|(k, v)| format!("({}, {})", self.value(key, k), self.value(of, v)))
                     .collect();
-                if pairs.is_empty() {
-                    "Map::new()".into()
-                } else {
-                    format!("Map::from([{}])", pairs.join(", "))
-                }
+                collection_literal("Map", &pairs)
             }
             (Ty::Tuple(tys), Value::Data(_, fields)) => {
                 let parts = self.values(tys, fields);
@@ -73,7 +69,7 @@ impl Emitter<'_> {
 
     fn collection(&mut self, of: &str, ty: &Ty, items: &[Value]) -> String {
         let items: Vec<String> = items.iter().map(|item| self.value(ty, item)).collect();
-        if items.is_empty() { format!("{of}::new()") } else { format!("{of}::from([{}])", items.join(", ")) }
+        collection_literal(of, &items)
     }
 
     /// A constructor with its fields.
@@ -109,6 +105,11 @@ impl Emitter<'_> {
     pub(crate) fn timer(&self, timer: u32) -> String {
         format!("Timer::{}", self.names.timers[timer as usize])
     }
+}
+
+/// A `List`, `Set` or `Map` with these items.
+fn collection_literal(of: &str, items: &[String]) -> String {
+    if items.is_empty() { format!("{of}::new()") } else { format!("{of}::from([{}])", items.join(", ")) }
 }
 
 /// A `Text`.

@@ -2,6 +2,7 @@
 
 use crate::Emitter;
 use crate::data::Shape;
+use crate::external::fill;
 use crate::members::fields;
 use crate::system::is_node;
 use verdi_core::Durability;
@@ -12,21 +13,13 @@ impl<'a> Emitter<'a> {
     pub(crate) fn replicated_log(&mut self) -> String {
         let kinds: Vec<_> = self.system.members.kinds.iter().collect();
         let [(id, kind)] = kinds[..] else { return String::new() };
-        let Some(Shape::Variant(command, _)) = self.command(kind).map(|ctor| self.shape(ctor)) else {
-            return String::new();
-        };
-        let changes = match self
-            .command(kind)
-            .and_then(|command| self.change_of_members(command))
-            .map(|ctor| self.shape(ctor))
-        {
-            Some(Shape::Variant(members, _)) => crate::external::fill(CHANGES, &[("members", &members)]),
+        let Some(ctor) = self.command(kind) else { return String::new() };
+        let Shape::Variant(command, _) = self.shape(ctor) else { return String::new() };
+        let changes = match self.change_of_members(ctor).map(|ctor| self.shape(ctor)) {
+            Some(Shape::Variant(members, _)) => fill(CHANGES, &[("members", &members)]),
             _ => String::new(),
         };
-        crate::external::fill(
-            &(TEXT.to_owned() + &changes),
-            &[("command", &command), ("kind", &self.names.kinds[&id].ty)],
-        )
+        fill(&(TEXT.to_owned() + &changes), &[("command", &command), ("kind", &self.names.kinds[&id].ty)])
     }
 
     /// The constructor beside that for requests whose entries change the members, if there is one.

@@ -130,8 +130,8 @@ impl Emitter<'_> {
     fn member(&self, parameters: &str, methods: &str) -> String {
         let core = &self.applied.core;
         let kinds: Vec<&str> = self.names.kinds.values().map(|kind| kind.ty.as_str()).collect();
-        let each = |code: &dyn Fn(&str) -> String| -> String {
-            kinds.iter().map(|kind| format!("Self::{kind}(node) => {},\n", code(kind))).collect()
+        let each = |code: &str| -> String {
+            kinds.iter().map(|kind| format!("Self::{kind}(node) => {code},\n")).collect()
         };
         let variants: String = core
             .kinds
@@ -139,26 +139,15 @@ impl Emitter<'_> {
             .zip(&kinds)
             .map(|(kind, ty)| format!("/// A `{}`.\n{}{ty}({ty}),\n", kind.name, renamed(&kind.name, ty)))
             .collect();
-        let makes: String = self
-            .names
-            .kinds
-            .values()
-            .map(|kind| {
-                format!(
-                    "if node.{}() {{ return Ok(Self::{ty}({ty}::new(node)?)); }}\n",
-                    kind.is(),
-                    ty = kind.ty
-                )
-            })
-            .collect();
-        // The last kind needs no test.
-        let makes = match kinds.last() {
-            Some(last) => {
-                let at = makes.trim_end().rfind("if node").unwrap_or(0);
-                format!("{}Ok(Self::{last}({last}::new(node)?))", &makes[..at])
-            }
-            None => makes,
-        };
+        let mut makes = String::new();
+        for (at, kind) in self.names.kinds.values().enumerate() {
+            let make = format!("Ok(Self::{ty}({ty}::new(node)?))", ty = kind.ty);
+            // The last kind needs no test.
+            let _ = match at + 1 == kinds.len() {
+                true => write!(makes, "{make}"),
+                false => writeln!(makes, "if node.{}() {{ return {make}; }}", kind.is()),
+            };
+        }
         // A clock must not go back, so it is durable too.
         let has_durable = self.reads_clock()
             || self
@@ -180,13 +169,13 @@ impl Emitter<'_> {
                 None => "",
             },
             kinds.iter().map(|kind| format!("Self::{kind}(_) => {kind}::TIMERS,\n")).collect::<String>(),
-            each(&|_| "node.start(fx)".into()),
-            each(&|_| "node.input(input, caller, fx)".into()),
-            each(&|_| "node.message(message, source, fx)".into()),
-            each(&|_| "node.timeout(timer, fx)".into()),
-            each(&|_| "node.reboot(fx)".into()),
-            each(&|_| "node.crash()".into()),
-            each(&|_| "node.take_changed()".into()),
+            each("node.start(fx)"),
+            each("node.input(input, caller, fx)"),
+            each("node.message(message, source, fx)"),
+            each("node.timeout(timer, fx)"),
+            each("node.reboot(fx)"),
+            each("node.crash()"),
+            each("node.take_changed()"),
             self.recorded() + &self.may_answer() + &self.summary() + &self.relies_on() + methods,
         )
     }

@@ -1,7 +1,7 @@
 //! Conditions, `if`, `match` and blocks.
 
 use super::Body;
-use super::pattern::{RustPattern, ScrutineeKind, binds_whole, needs_tests};
+use super::pattern::{ScrutineeKind, binds_whole, needs_tests};
 use super::rust_expr::{Ownership, Precedence, RustExpr};
 use super::uses::ReadSet;
 use crate::forms::{Form, bound_variables, is_empty};
@@ -92,9 +92,7 @@ impl<'a> Body<'_, 'a> {
         let scrutinee = self.scrutinee(value, binds_whole(pattern), &[]);
         let rust_pattern = self.pattern(pattern, scrutinee.kind);
         if rust_pattern.binds || !rust_pattern.tests.is_empty() {
-            let mut all = vec![format!("let {} = {}", rust_pattern.text, scrutinee.text)];
-            all.extend(rust_pattern.tests);
-            return all.join(" && ");
+            return rust_pattern.condition(&scrutinee.text);
         }
         let text = scrutinee.text.strip_prefix('&').filter(|_| scrutinee.kind == ScrutineeKind::Reference);
         format!("matches!({}, {})", text.unwrap_or(&scrutinee.text), rust_pattern.text)
@@ -136,10 +134,7 @@ impl<'a> Body<'_, 'a> {
 
     fn let_condition(&mut self, pattern: &'a Pattern, value: &'a Expr, inner: &[&'a Expr]) -> String {
         let scrutinee = self.scrutinee(value, binds_whole(pattern), inner);
-        let rust_pattern = self.pattern(pattern, scrutinee.kind);
-        let mut all = vec![format!("let {} = {}", rust_pattern.text, scrutinee.text)];
-        all.extend(rust_pattern.tests);
-        all.join(" && ")
+        self.pattern(pattern, scrutinee.kind).condition(&scrutinee.text)
     }
 
     /// An `if`, `match` or block with a value.
@@ -234,7 +229,7 @@ impl<'a> Body<'_, 'a> {
         format!("match {} {{ {} }}", without_parentheses(&scrutinee.text), arms.join("\n"))
     }
 
-    /// A `match` as `if let … else if let …`, for patterns with [tests](RustPattern::tests).
+    /// A `match` as `if let … else if let …`, for patterns with [tests](super::pattern::RustPattern::tests).
     fn if_let_chain(
         &mut self,
         value: &'a Expr,
@@ -245,11 +240,9 @@ impl<'a> Body<'_, 'a> {
         let variable = self.fresh("value");
         let mut text = format!("{{ let {variable} = &{};\n", owned.operand(Precedence::Unary));
         for arm in arms {
-            let RustPattern { text: pattern, tests, .. } =
-                self.pattern(&arm.pattern, ScrutineeKind::Reference);
+            let condition = self.pattern(&arm.pattern, ScrutineeKind::Reference).condition(&variable);
             let body = end(self, &arm.body);
-            let tests: String = tests.iter().map(|test| format!(" && {test}")).collect();
-            let _ = write!(text, "if let {pattern} = {variable}{tests} {{ {body} }} else ");
+            let _ = write!(text, "if {condition} {{ {body} }} else ");
         }
         text + "{ unreachable!(\"one of the patterns matches\") } }"
     }
@@ -305,7 +298,11 @@ impl<'a> Body<'_, 'a> {
                 let before = self.stmts(before);
                 before + &self.tail(value)
             }
-            (Some((last, before)), Some(_)) if returns(last) => self.tail_block_end(before, last),
+            (Some((last, before)), Some(_)) if returns(last) => {
+                // The last statement always returns, so the result is never evaluated.
+                let before = self.stmts(before);
+                before + &self.tail_block(std::slice::from_ref(last), None)
+            }
             (_, Some(result)) => {
                 let before = self.stmts(stmts);
                 before + &self.tail(result)
@@ -328,12 +325,6 @@ impl<'a> Body<'_, 'a> {
                 if self.returns.has_value { text } else { self.with_unit_result(text) }
             }
         }
-    }
-
-    /// The end of a block whose last statement always returns, so that its result is never evaluated.
-    fn tail_block_end(&mut self, before: &'a [Stmt], last: &'a Stmt) -> String {
-        let before = self.stmts(before);
-        before + &self.tail_block(std::slice::from_ref(last), None)
     }
 
     /// A value as the function returns it.

@@ -34,6 +34,12 @@ impl RustPattern {
     fn new(text: impl Into<String>) -> Self {
         Self { text: text.into(), tests: Vec::new(), binds: false }
     }
+
+    /// The condition that a value matches: `let pattern = value && tests`.
+    pub(super) fn condition(&self, value: &str) -> String {
+        let tests: String = self.tests.iter().map(|test| format!(" && {test}")).collect();
+        format!("let {} = {value}{tests}", self.text)
+    }
 }
 
 impl<'a> Body<'_, 'a> {
@@ -202,23 +208,13 @@ impl<'a> Body<'_, 'a> {
         }
         let value = self.fresh("value");
         let reference = if scrutinee == ScrutineeKind::Value { format!("&{value}") } else { value.clone() };
-        let tests = |alternative: &RustPattern| {
-            alternative.tests.iter().map(|test| format!(" && {test}")).collect::<String>()
-        };
+        let conditions = all.iter().map(|alternative| alternative.condition(&reference));
         let mut bound = Vec::new();
         crate::forms::bound_variables(&alternatives[0], &mut bound);
         bound.retain(|local| self.uses.is_used(*local));
         if bound.is_empty() {
-            let any: Vec<String> = all
-                .iter()
-                .map(|alternative| {
-                    format!(
-                        "(if let {} = {reference}{} {{ true }} else {{ false }})",
-                        alternative.text,
-                        tests(alternative)
-                    )
-                })
-                .collect();
+            let any: Vec<String> =
+                conditions.map(|it| format!("(if {it} {{ true }} else {{ false }})")).collect();
             return RustPattern {
                 tests: vec![format!("({})", any.join(" || "))],
                 binds,
@@ -239,17 +235,8 @@ impl<'a> Body<'_, 'a> {
             })
             .collect();
         self.references.retain(|local| !bound.contains(local));
-        let each: String = all
-            .iter()
-            .map(|alternative| {
-                format!(
-                    "if let {} = {reference}{} {{ Some(({})) }} else ",
-                    alternative.text,
-                    tests(alternative),
-                    values.concat()
-                )
-            })
-            .collect();
+        let values = values.concat();
+        let each: String = conditions.map(|it| format!("if {it} {{ Some(({values})) }} else ")).collect();
         let test = format!("let Some(({})) = ({each}{{ None }})", names.concat());
         RustPattern { tests: vec![test], binds: true, ..RustPattern::new(value) }
     }
