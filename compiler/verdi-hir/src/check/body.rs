@@ -5,7 +5,7 @@ use super::build::unit;
 use super::ghost_code::GhostCode;
 use super::infer::{Infer, PARTS_MAX, subst};
 use super::owner::Owner;
-use super::summaries::Effects;
+use super::summaries::{BodyId, Effects};
 use super::types::{TypeScope, size};
 use super::usefulness;
 use crate::editor::KnownLocal;
@@ -313,35 +313,27 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
     // ---- the end ----
 
     /// Finishes the body: replaces inference variables, runs deferred checks, and reports unused variables.
-    pub(super) fn finish(mut self, params: Vec<LocalId>, mut body: Expr) -> (Code, Effects) {
-        self.settle(&mut [&mut body], &mut []);
-        self.unused();
-        self.known_locals();
-        self.complete([&mut body]);
-        let code = Code { params, locals: self.locals, body };
-        (code, self.effects)
+    /// Its effects are recorded under `id`.
+    pub(super) fn finish(self, id: BodyId, params: Vec<LocalId>, body: Expr) -> Code {
+        self.finish_handler(id, params, body, None, None).0
     }
 
     /// The same for a handler, whose pattern and guard share its variables.
     pub(super) fn finish_handler(
         mut self,
+        id: BodyId,
         params: Vec<LocalId>,
         mut body: Expr,
         mut guard: Option<Expr>,
         pattern: Option<&mut Pattern>,
-    ) -> (Code, Option<Expr>, Effects) {
-        {
-            let mut exprs: Vec<&mut Expr> = vec![&mut body];
-            exprs.extend(guard.as_mut());
-            let mut patterns: Vec<&mut Pattern> = Vec::new();
-            patterns.extend(pattern);
-            self.settle(&mut exprs, &mut patterns);
-        }
+    ) -> (Code, Option<Expr>) {
+        let mut exprs: Vec<&mut Expr> = std::iter::once(&mut body).chain(&mut guard).collect();
+        self.settle(&mut exprs, pattern);
         self.unused();
         self.known_locals();
-        self.complete(std::iter::once(&mut body).chain(&mut guard));
-        let code = Code { params, locals: self.locals, body };
-        (code, guard, self.effects)
+        self.complete(exprs);
+        self.checker.effects.bodies.push((id, self.effects));
+        (Code { params, locals: self.locals, body }, guard)
     }
 
     /// Makes the operands in the code and its ghost code run as they are written, and hands the ghost code to its proof.
@@ -364,27 +356,20 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         self.checker.uses.locals(known);
     }
 
-    fn settle(&mut self, exprs: &mut [&mut Expr], patterns: &mut [&mut Pattern]) {
-        {
-            let mut resolver = TypeResolver { infer: &mut self.infer, too_large: None };
-            for local in self.locals.values_mut() {
-                resolver.at(local.span, &mut local.ty);
-            }
-            exprs.iter_mut().for_each(|expr| resolver.visit_expr(expr));
-            patterns.iter_mut().for_each(|pattern| resolver.visit_pattern(pattern));
-            let Annotations { statements, loops } = &mut self.ghost.annotations;
-            statements.values_mut().flatten().for_each(|(_, stmt)| resolver.visit_stmt(stmt));
-            for Keeps { conditions, olds, .. } in loops.values_mut() {
-                olds.iter_mut().map(|it| &mut it.1).chain(conditions).for_each(|it| resolver.visit_expr(it));
-            }
-            if let Some(span) = resolver.too_large {
-                self.checker.report(Diagnostic::error(
-                    codes::V0318,
-                    span,
-                    "the type of this expression is too large",
-                ));
-                return;
-            }
+    fn settle(&mut self, exprs: &mut [&mut Expr], pattern: Option<&mut Pattern>) {
+        let mut resolver = TypeResolver { infer: &mut self.infer, too_large: None };
+        for local in self.locals.values_mut() {
+            resolver.visit_ty(local.span, &mut local.ty);
+        }
+        exprs.iter_mut().for_each(|expr| resolver.visit_expr(expr));
+        pattern.into_iter().for_each(|pattern| resolver.visit_pattern(pattern));
+        let Annotations { statements, loops } = &mut self.ghost.annotations;
+        statements.values_mut().flatten().for_each(|(_, stmt)| resolver.visit_stmt(stmt));
+        for Keeps { conditions, olds, .. } in loops.values_mut() {
+            olds.iter_mut().map(|it| &mut it.1).chain(conditions).for_each(|it| resolver.visit_expr(it));
+        }
+        if let Some(span) = resolver.too_large {
+            return self.error(codes::V0318, span, "the type of this expression is too large");
         }
         self.check_deferred();
         self.checker.pattern_owner = self.env.owner;
@@ -410,16 +395,12 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         if !root || self.holes || self.checker.diagnostics[self.reported..].iter().any(Diagnostic::is_error) {
             return;
         }
-        let mut found = Vec::new();
         for (id, local) in &self.locals {
             let info = &self.info[id];
             if !info.used && !info.exempt && local.ty != Ty::Error {
                 let what = if info.parameter { "parameter" } else { "variable" };
-                found.push((local.name.clone(), local.span, what));
+                self.checker.report(super::lints::unused(&local.name, local.span, what));
             }
-        }
-        for (name, span, what) in found {
-            self.report(super::lints::unused(&name, span, what));
         }
     }
 }
@@ -450,8 +431,8 @@ struct TypeResolver<'i> {
     too_large: Option<Span>,
 }
 
-impl TypeResolver<'_> {
-    fn at(&mut self, span: Span, ty: &mut Ty) {
+impl VisitorMut for TypeResolver<'_> {
+    fn visit_ty(&mut self, span: Span, ty: &mut Ty) {
         *ty = self.infer.resolve(ty);
         if self.infer.exhausted() {
             self.too_large.get_or_insert(span);
@@ -460,12 +441,6 @@ impl TypeResolver<'_> {
         // An inference variable that is still free belongs to a value that never exists, such as an element of a list
         // that stays empty, or the value of a block that always returns. Any type will do.
         ty.replace(&|ty| matches!(ty, Ty::Infer(_)).then(unit));
-    }
-}
-
-impl VisitorMut for TypeResolver<'_> {
-    fn visit_ty(&mut self, span: Span, ty: &mut Ty) {
-        self.at(span, ty);
     }
 }
 

@@ -69,7 +69,7 @@ impl<'a> Checker<'a> {
             None => body.expr(value, None),
         };
         let is_open = ty.is_none() && is_open(&body.infer.resolve(&expr.ty));
-        let (code, effects) = body.finish(Vec::new(), expr);
+        let code = body.finish(BodyId::Fn(id), Vec::new(), expr);
         if is_open {
             let message = format!("the value of `{name}` does not determine its type");
             let note = format!("state it, as in `let {name}: List<int> = []`");
@@ -78,7 +78,6 @@ impl<'a> Checker<'a> {
         let result = if is_open { Ty::Error } else { ty.unwrap_or_else(|| code.body.ty.clone()) };
         let def = &mut self.program.fns[id];
         (def.result, def.code) = (result, code);
-        self.effects.bodies.push((BodyId::Fn(id), effects));
     }
 
     /// What a function is declared as.

@@ -24,8 +24,8 @@ impl<'a> Checker<'a> {
         let mut event = body.event(&decl.event, kind, &mut params)?;
         let guard = decl.guard.as_ref().map(|guard| body.guard(guard));
         let expr = body.action(&decl.body);
-        let (code, guard, effects) = body.finish_handler(params, expr, guard, event.pattern_mut());
-        self.effects.bodies.push((BodyId::Other(Context::Handler.class()), effects));
+        let id = BodyId::Other(Context::Handler.class());
+        let (code, guard) = body.finish_handler(id, params, expr, guard, event.pattern_mut());
         let (span, fairness) = (self.head_of(decl), decl.fairness.map(super::network::fairness));
         if let (Event::Start, Some(_)) = (&event, fairness) {
             self.report(Diagnostic::error(

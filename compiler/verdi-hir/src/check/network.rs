@@ -5,7 +5,7 @@ use super::body::{BodyChecker, Context, Env};
 use super::collect::DeclaredNetwork;
 use super::owner::Owner;
 use super::suggest::did_you_mean;
-use super::summaries::{BodyId, Effects};
+use super::summaries::BodyId;
 use crate::hir::{Code, Expr, ExprKind, NetVar, Network, NetworkId, Rule, Stmt, StmtKind, Ty};
 use smol_str::SmolStr;
 use verdi_core::{Fairness, PacketStore};
@@ -162,12 +162,6 @@ impl<'a> Checker<'a> {
         });
     }
 
-    fn rule_env(id: NetworkId, module: usize) -> Env {
-        let mut env = Env::new(module, Owner::Network(id), Context::Rule);
-        env.network = Some(id);
-        env
-    }
-
     fn rule(&mut self, id: NetworkId, module: usize, decl: &'a ast::RuleDecl) {
         self.capital(&decl.name, "rule", false);
         let known =
@@ -184,7 +178,12 @@ impl<'a> Checker<'a> {
         let mut binders: Vec<(SmolStr, Span, Ty)> = Vec::new();
         let mut domains = Vec::new();
         for (pattern, domain) in &decl.binders {
-            let (code, element) = self.rule_domain(id, module, &binders, domain);
+            let mut element = Ty::Error;
+            let code = self.rule_code(id, module, &binders, |body| {
+                let (expr, ty) = body.rule_domain(domain);
+                element = ty;
+                expr
+            });
             let (name, span) = match &pattern.kind {
                 ast::PatternKind::Bind(name) => (name.text.clone(), name.span),
                 ast::PatternKind::Wildcard => ("_".into(), pattern.span),
@@ -199,8 +198,12 @@ impl<'a> Checker<'a> {
             binders.push((name, span, element));
             domains.push(code);
         }
-        let guards = decl.guard.iter().map(|guard| self.rule_guard(id, module, &binders, guard)).collect();
-        let body = self.rule_body(id, module, &binders, decl);
+        let guards = decl
+            .guard
+            .iter()
+            .map(|guard| self.rule_code(id, module, &binders, |body| body.guard(guard)))
+            .collect();
+        let body = self.rule_code(id, module, &binders, |body| body.rule_body(&decl.body));
         let rule = Rule {
             name: decl.name.text.clone(),
             span: decl.name.span,
@@ -214,42 +217,26 @@ impl<'a> Checker<'a> {
         self.program.networks[id].rules.push(rule);
     }
 
-    /// The domain of a binder, and the type of its elements.
-    fn rule_domain(
+    /// Checks a domain, a guard or the body of a rule, which may read these binders.
+    fn rule_code(
         &mut self,
         id: NetworkId,
         module: usize,
         binders: &[(SmolStr, Span, Ty)],
-        domain: &ast::Expr,
-    ) -> (Code, Ty) {
-        let mut body = BodyChecker::new(self, Self::rule_env(id, module));
+        check: impl FnOnce(&mut BodyChecker<'_, 'a>) -> Expr,
+    ) -> Code {
+        let mut env = Env::new(module, Owner::Network(id), Context::Rule);
+        env.network = Some(id);
+        let mut body = BodyChecker::new(self, env);
         let params = body.binders(binders);
-        let mut expr = body.without_effects(|b| b.expr(domain, None));
-        if let ExprKind::Packets = expr.kind {
-            expr.kind = ExprKind::DistinctPackets;
-        }
-        let element = body.element_ty(&expr, "draw from");
-        if let Ty::Map(..) = body.infer.shallow(&expr.ty) {
-            body.error(
-                codes::V0316,
-                expr.span,
-                "a rule draws from a list or a set; for a map, use `keys()` or `values()`",
-            );
-        }
-        let mut element = body.infer.resolve(&element);
-        // `finish` reports what is not known.
-        element.replace(&|ty| matches!(ty, Ty::Infer(_)).then_some(Ty::Error));
-        let (code, effects) = body.finish(params, expr);
-        self.rule_effects(id, effects);
-        (code, element)
-    }
-
-    fn rule_effects(&mut self, id: NetworkId, effects: Effects) {
-        if let Some(span) = effects.heads {
+        let expr = check(&mut body);
+        let heads = body.effects.heads;
+        let code = body.finish(BodyId::Other(Context::Rule.class()), params, expr);
+        if let Some(span) = heads {
             self.declared.heads.push((id, span));
             self.heads_of_queues(id, span);
         }
-        self.effects.bodies.push((BodyId::Other(Context::Rule.class()), effects));
+        code
     }
 
     fn heads_of_queues(&mut self, id: NetworkId, span: Span) {
@@ -269,42 +256,6 @@ impl<'a> Checker<'a> {
             self.declared.heads.push((id, span));
             self.heads_of_queues(id, self.program.networks[id].span);
         }
-    }
-
-    fn rule_guard(
-        &mut self,
-        id: NetworkId,
-        module: usize,
-        binders: &[(SmolStr, Span, Ty)],
-        guard: &ast::Expr,
-    ) -> Code {
-        let mut body = BodyChecker::new(self, Self::rule_env(id, module));
-        let params = body.binders(binders);
-        let expr = body.guard(guard);
-        let (code, effects) = body.finish(params, expr);
-        self.rule_effects(id, effects);
-        code
-    }
-
-    fn rule_body(
-        &mut self,
-        id: NetworkId,
-        module: usize,
-        binders: &[(SmolStr, Span, Ty)],
-        decl: &'a ast::RuleDecl,
-    ) -> Code {
-        let mut body = BodyChecker::new(self, Self::rule_env(id, module));
-        let params = body.binders(binders);
-        let expr = body.action(&decl.body);
-        if let Err(event) = events(&expr, false) {
-            body.report(
-                Diagnostic::error(codes::V0416, event.span, event.why)
-                    .note("a step consists of one event: write a rule for each event"),
-            );
-        }
-        let (code, effects) = body.finish(params, expr);
-        self.rule_effects(id, effects);
-        code
     }
 
     fn restrict(&mut self, id: NetworkId, module: usize, decl: &'a ast::RestrictDecl) {
@@ -336,7 +287,7 @@ impl<'a> Checker<'a> {
             .zip(drawn)
             .map(|(name, (_, ty))| (name.text.clone(), name.span, ty))
             .collect();
-        let code = self.rule_guard(id, module, &binders, &decl.guard);
+        let code = self.rule_code(id, module, &binders, |body| body.guard(&decl.guard));
         self.program.networks[id].rules[at].guards.push(code);
     }
 }
@@ -348,6 +299,37 @@ pub(super) fn acts_on(rule: &Rule) -> Option<usize> {
 }
 
 impl BodyChecker<'_, '_> {
+    /// The domain of a binder, and the type of its elements.
+    fn rule_domain(&mut self, domain: &ast::Expr) -> (Expr, Ty) {
+        let mut expr = self.without_effects(|b| b.expr(domain, None));
+        if let ExprKind::Packets = expr.kind {
+            expr.kind = ExprKind::DistinctPackets;
+        }
+        let element = self.element_ty(&expr, "draw from");
+        if let Ty::Map(..) = self.infer.shallow(&expr.ty) {
+            self.error(
+                codes::V0316,
+                expr.span,
+                "a rule draws from a list or a set; for a map, use `keys()` or `values()`",
+            );
+        }
+        let mut element = self.infer.resolve(&element);
+        // `finish` reports what is not known.
+        element.replace(&|ty| matches!(ty, Ty::Infer(_)).then_some(Ty::Error));
+        (expr, element)
+    }
+
+    fn rule_body(&mut self, block: &ast::Block) -> Expr {
+        let expr = self.action(block);
+        if let Err(event) = events(&expr, false) {
+            self.report(
+                Diagnostic::error(codes::V0416, event.span, event.why)
+                    .note("a step consists of one event: write a rule for each event"),
+            );
+        }
+        expr
+    }
+
     /// Declares the binders of a rule. Code that does not use one of them is not a mistake.
     pub(super) fn binders(&mut self, binders: &[(SmolStr, Span, Ty)]) -> Vec<crate::hir::LocalId> {
         let declare = |(name, span, ty): &(SmolStr, Span, Ty)| {

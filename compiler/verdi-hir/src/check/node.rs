@@ -7,8 +7,8 @@ use super::collect::{DeclaredNode, DeclaredSystem, DeclaredTransformer};
 use super::expr::ValueUse;
 use super::owner::Owner;
 use super::signatures::param_tys;
-use super::summaries::{BodyId, Effects};
-use crate::hir::{Code, FieldId, KindId, LocalId, ProcId, Ty};
+use super::summaries::BodyId;
+use crate::hir::{Code, FieldId, KindId, LocalId, Ty};
 use cranelift_entity::EntityRef;
 use indexmap::IndexMap;
 use rustc_hash::FxHashSet;
@@ -65,9 +65,7 @@ impl<'a> Checker<'a> {
                 b.check(e, ty, format_args!("{what}"))
             }
         });
-        let (code, effects) = body.finish(Vec::new(), expr);
-        self.effects.bodies.push((body_id, effects));
-        code
+        body.finish(body_id, Vec::new(), expr)
     }
 
     fn default_bodies(&mut self, module: usize, owner: Owner, params: &'a [ast::Param]) {
@@ -97,9 +95,7 @@ impl<'a> Checker<'a> {
             let ids = body.parameters(&params, &item.decl.params);
             let what = format!("the function `{}`", item.decl.name.text);
             let expr = body.body_of(&item.decl.body, &result, item.decl.name.span, &what);
-            let (code, effects) = body.finish(ids, expr);
-            self.program.fns[item.id].code = code;
-            self.effects.bodies.push((BodyId::Fn(item.id), effects));
+            self.program.fns[item.id].code = body.finish(BodyId::Fn(item.id), ids, expr);
         }
         self.declared.fns = fns;
     }
@@ -225,16 +221,11 @@ impl<'a> Checker<'a> {
             Some(result) => body.body_of(&decl.body, result, decl.name.span, &what),
             None => body.block(&decl.body, ValueUse::Discarded),
         };
-        let (code, effects) = body.finish(ids, expr);
+        body.checker.effects.procs.insert((owner, kind, id), body.effects.clone());
+        let code = body.finish(BodyId::Proc(owner, kind, id), ids, expr);
         if let Some(members) = self.members_mut(owner) {
             members.kinds[kind].procs[id].code = code;
         }
-        self.note_proc(owner, kind, id, effects);
-    }
-
-    fn note_proc(&mut self, owner: Owner, kind: KindId, id: ProcId, effects: Effects) {
-        self.effects.procs.insert((owner, kind, id), effects.clone());
-        self.effects.bodies.push((BodyId::Proc(owner, kind, id), effects));
     }
 
     /// Whether a kind is declared without a count.

@@ -295,9 +295,7 @@ impl<'a> Checker<'a> {
         }
         let expr = body.cond(e);
         body.expect(&expr, &Ty::Bool, format_args!("the claim `{}`", decl.name.text));
-        let (code, effects) = body.finish(params, expr);
-        self.effects.bodies.push((BodyId::Other(Context::World.class()), effects));
-        code
+        body.finish(BodyId::Other(Context::World.class()), params, expr)
     }
 
     /// The names of a list of `uses`. They are checked when all claims are known.

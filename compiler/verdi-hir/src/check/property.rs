@@ -104,8 +104,7 @@ impl<'a> Checker<'a> {
             let mut body = BodyChecker::new(self, Env::new(module, owner, Context::World));
             let expr = body.domain(domain);
             let element = body.list_element(&expr);
-            let (code, effects) = body.finish(Vec::new(), expr);
-            self.effects.bodies.push((BodyId::Property(owner, at), effects));
+            let code = body.finish(BodyId::Property(owner, at), Vec::new(), expr);
             let (name, span) = match &pattern.kind {
                 ast::PatternKind::Bind(name) => (name.text.clone(), name.span),
                 ast::PatternKind::Wildcard => ("_".into(), pattern.span),
@@ -135,9 +134,7 @@ impl<'a> Checker<'a> {
         let params = body.binders(binders);
         let expr = body.cond(e);
         body.expect(&expr, &Ty::Bool, format_args!("the property `{name}`"));
-        let (code, effects) = body.finish(params, expr);
-        self.effects.bodies.push((BodyId::Property(owner, at), effects));
-        code
+        body.finish(BodyId::Property(owner, at), params, expr)
     }
 
     // ---- monitors ----
@@ -196,8 +193,8 @@ impl<'a> Checker<'a> {
         };
         let guard = decl.guard.as_ref().map(|guard| body.guard(guard));
         let expr = body.action(&decl.body);
-        let (code, guard, effects) = body.finish_handler(params, expr, guard, event.pattern_mut());
-        self.effects.bodies.push((BodyId::Other(Context::Monitor.class()), effects));
+        let id = BodyId::Other(Context::Monitor.class());
+        let (code, guard) = body.finish_handler(id, params, expr, guard, event.pattern_mut());
         MonitorHandler { event, guard, code }
     }
 }

@@ -114,8 +114,7 @@ impl<'a> Checker<'a> {
         let mut body = BodyChecker::new(self, Env::new(module, Owner::Module, Context::Const));
         let expr = body.expr(domain, None);
         body.element_ty(&expr, "draw from");
-        let (code, effects) = body.finish(Vec::new(), expr);
-        self.effects.bodies.push((BodyId::Other(Context::Const.class()), effects));
+        let code = body.finish(BodyId::Other(Context::Const.class()), Vec::new(), expr);
         let (values, ty): (Vec<Value>, Ty) = match (self.value(None, &code, before, evaluate)?, &code.body.ty)
         {
             (Value::List(values) | Value::Set(values), Ty::List(ty) | Ty::Set(ty)) => {

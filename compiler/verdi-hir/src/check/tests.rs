@@ -111,9 +111,7 @@ impl<'a> Checker<'a> {
     pub(super) fn chosen(&mut self, scope: &CheckScope, e: &ast::Expr) -> Code {
         let mut body = BodyChecker::new(self, scope.world());
         let expr = body.expr(e, None);
-        let (code, effects) = body.finish(Vec::new(), expr);
-        self.effects.bodies.push((BodyId::Other(super::body::Context::World.class()), effects));
-        code
+        body.finish(BodyId::Other(super::body::Context::World.class()), Vec::new(), expr)
     }
 
     /// Whether the network has a rule of this name with a binder of this type; reports if not.
@@ -214,9 +212,7 @@ impl<'a> Checker<'a> {
         matched.span = pattern.span;
         let subject = make(pattern.span, Ty::Message, ExprKind::Local(message));
         let expr = make(pattern.span, Ty::Bool, ExprKind::Is(Box::new(subject), matched));
-        let (code, effects) = body.finish(vec![message], expr);
-        self.effects.bodies.push((BodyId::Other(super::body::Context::World.class()), effects));
-        code
+        body.finish(BodyId::Other(super::body::Context::World.class()), vec![message], expr)
     }
 
     fn timeout_step(

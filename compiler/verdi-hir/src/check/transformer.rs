@@ -102,8 +102,6 @@ impl<'a> Checker<'a> {
         body.info[node].exempt = true;
         let expr =
             body.check(state, &Ty::Subject(SubjectTy::State), format_args!("the state of a lifted node"));
-        let (code, effects) = body.finish(vec![node], expr);
-        self.effects.bodies.push((BodyId::Other(Context::RefinementMapping.class()), effects));
-        code
+        body.finish(BodyId::Other(Context::RefinementMapping.class()), vec![node], expr)
     }
 }

@@ -101,10 +101,11 @@ impl<'a> Checker<'a> {
             Box::new(value),
             Clauses { binders: vec![(binds, source)], filter: None },
         );
-        let (code, effects) = body
-            .finish(Vec::new(), make(span, ty.clone(), ExprKind::Choose(Box::new(make(span, list, all)))));
-        self.effects.bodies.push((BodyId::Other(Context::Const.class()), effects));
-        code
+        body.finish(
+            BodyId::Other(Context::Const.class()),
+            Vec::new(),
+            make(span, ty.clone(), ExprKind::Choose(Box::new(make(span, list, all)))),
+        )
     }
 
     /// Checks the guard and the body of `on call`.
@@ -135,8 +136,8 @@ impl<'a> Checker<'a> {
             None => body.block(&decl.body, ValueUse::Discarded),
         };
         body.real_value(call.span, body.effects.ghost_result, "the answer of this call");
-        let (code, guard, effects) = body.finish_handler(params, expr, guard, None);
-        self.effects.bodies.push((BodyId::Other(Context::Handler.class()), effects));
+        let id = BodyId::Other(Context::Handler.class());
+        let (code, guard) = body.finish_handler(id, params, expr, guard, None);
         if let Some(members) = self.members_mut(owner) {
             (members.calls[at].guard, members.calls[at].code) = (guard, code);
         }
