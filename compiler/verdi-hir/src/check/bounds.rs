@@ -33,7 +33,7 @@ impl Checker<'_> {
             "depth" => &mut check.depth_max,
             "packets" => &mut check.packets_max,
             _ => {
-                let rule = self.bounded_rule(scope, what, OF_WORLD);
+                let rule = self.rule_named(scope, what, OF_WORLD);
                 if per_node && rule.as_ref().is_some_and(|rule| acts_on(rule).is_none()) {
                     let message = format!(
                         "the rule `{}` does not act on a node, so it cannot be counted per node",
@@ -78,7 +78,7 @@ impl Checker<'_> {
             );
             return self.report(Diagnostic::error(codes::V0502, rule.span, message).note(note));
         }
-        self.bounded_rule(scope, rule, &[]);
+        self.rule_named(scope, rule, &[]);
         let limit = Code { body: make(rule.span, Ty::Int, ExprKind::Int(0)), ..no_code() };
         check.bounds.push(Bound {
             rule: rule.text.clone(),
@@ -125,7 +125,12 @@ impl Checker<'_> {
     }
 
     /// The rule of the check's network with this name; reports if there is none. The `further` names could stand there, too.
-    fn bounded_rule(&mut self, scope: &CheckScope, name: &ast::Name, further: &[&str]) -> Option<Rule> {
+    pub(super) fn rule_named(
+        &mut self,
+        scope: &CheckScope,
+        name: &ast::Name,
+        further: &[&str],
+    ) -> Option<Rule> {
         let network = scope.network?;
         self.offer_rules(name, network, further);
         let rule = self.rule_of(scope, &name.text);
@@ -216,7 +221,7 @@ impl Checker<'_> {
         }
     }
 
-    pub(super) fn unknown_rule(&mut self, network: NetworkId, what: &ast::Name, further: &[&str]) {
+    fn unknown_rule(&mut self, network: NetworkId, what: &ast::Name, further: &[&str]) {
         // After another error, waits have not been given their rule.
         if what.text == "resume" && self.diagnostics.iter().any(Diagnostic::is_error) {
             return;

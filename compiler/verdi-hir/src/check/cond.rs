@@ -29,10 +29,15 @@ impl BodyChecker<'_, '_> {
         }
     }
 
-    fn operand(&mut self, e: &ast::Expr, op: BinaryOp) -> Expr {
+    /// The same, which must be a `bool`. `what` describes its role in messages.
+    pub(super) fn check_cond(&mut self, e: &ast::Expr, what: std::fmt::Arguments<'_>) -> Expr {
         let expr = self.cond(e);
-        self.expect(&expr, &Ty::Bool, format_args!("an operand of `{}`", op.symbol()));
+        self.expect(&expr, &Ty::Bool, what);
         expr
+    }
+
+    fn operand(&mut self, e: &ast::Expr, op: BinaryOp) -> Expr {
+        self.check_cond(e, format_args!("an operand of `{}`", op.symbol()))
     }
 
     #[inline(never)]

@@ -163,15 +163,10 @@ impl BodyChecker<'_, '_> {
                 report = report.note(format!("there is {}", listed(known.iter().map(SmolStr::as_str))));
             }
         }
-        if self.is_type_name(&name.text) {
+        if self.checker.find_type(&self.env.types(), &name.text).is_some() {
             report = report.note(format!("`{}` is a type, not a value", name.text));
         }
         report
-    }
-
-    fn is_type_name(&self, name: &str) -> bool {
-        self.checker.owner(self.env.owner).is_some_and(|owner| owner.types.contains_key(name))
-            || self.checker.visible(self.env.module).any(|module| module.types.contains_key(name))
     }
 
     fn names_of_hint(&self, hint: Option<&Ty>) -> Vec<SmolStr> {
@@ -268,10 +263,7 @@ impl BodyChecker<'_, '_> {
     /// The data type that a name refers to, through aliases.
     pub(super) fn type_named(&self, name: &str) -> Option<TypeId> {
         use super::scope::TypeName;
-        let own = self.checker.owner(self.env.owner).and_then(|owner| owner.types.get(name).copied());
-        let found =
-            own.or_else(|| self.checker.visible(self.env.module).find_map(|m| m.types.get(name).copied()));
-        match found {
+        match self.checker.find_type(&self.env.types(), name) {
             Some(TypeName::Data(id)) => Some(id),
             Some(TypeName::Alias(index)) => match &self.checker.aliases.list[index].ty {
                 Some(Ty::Data(id, _)) => Some(*id),

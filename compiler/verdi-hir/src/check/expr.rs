@@ -213,22 +213,19 @@ impl BodyChecker<'_, '_> {
     pub(super) fn clauses(&mut self, clauses: &ast::Clauses) -> Clauses {
         let mut binders = Vec::new();
         for (pattern, domain) in &clauses.binders {
-            let domain = self.domain(domain);
+            let domain = self.expr(domain, None);
             let element = self.element_ty(&domain, "draw from");
             let pattern = self.bind_pattern(pattern, &element, None);
             binders.push((pattern, domain));
         }
-        let filter = clauses.filter.as_ref().map(|filter| {
-            let filter = self.cond(filter);
-            self.expect(&filter, &Ty::Bool, format_args!("a filter"));
-            Box::new(filter)
-        });
+        let filter =
+            clauses.filter.as_ref().map(|it| Box::new(self.check_cond(it, format_args!("a filter"))));
         Clauses { binders, filter }
     }
 
-    /// The collection that a `for` or a binder iterates over.
-    pub(super) fn domain(&mut self, e: &ast::Expr) -> Expr {
-        self.expr(e, None)
+    /// Checks clauses, and runs `f` where their names are in scope. Neither may have effects.
+    fn with_clauses<R>(&mut self, clauses: &ast::Clauses, f: impl FnOnce(&mut Self) -> R) -> (Clauses, R) {
+        self.without_effects(|b| b.scoped(|b| (b.clauses(clauses), f(b))))
     }
 
     /// The element type of a collection that must be a list.
@@ -282,13 +279,7 @@ impl BodyChecker<'_, '_> {
         hint: Option<&Ty>,
     ) -> Expr {
         let hint = self.element_hint(hint);
-        let (clauses, body) = self.without_effects(|b| {
-            b.scoped(|b| {
-                let clauses = b.clauses(clauses);
-                let body = b.expr(body, hint.as_ref());
-                (clauses, body)
-            })
-        });
+        let (clauses, body) = self.with_clauses(clauses, |b| b.expr(body, hint.as_ref()));
         let element = Box::new(body.ty.clone());
         let ty = match kind {
             ast::CollectionKind::List => Ty::List(element),
@@ -307,42 +298,25 @@ impl BodyChecker<'_, '_> {
         hint: Option<&Ty>,
     ) -> Expr {
         let (key_hint, value_hint) = self.entry_hints(hint);
-        let (clauses, k, v) = self.without_effects(|b| {
-            b.scoped(|b| {
-                let clauses = b.clauses(clauses);
-                let k = b.expr(k, key_hint.as_ref());
-                let v = b.expr(v, value_hint.as_ref());
-                (clauses, k, v)
-            })
-        });
+        let (clauses, (k, v)) =
+            self.with_clauses(clauses, |b| (b.expr(k, key_hint.as_ref()), b.expr(v, value_hint.as_ref())));
         let ty = Ty::Map(Box::new(k.ty.clone()), Box::new(v.ty.clone()));
         make(span, ty, ExprKind::MapComprehension(Box::new(k), Box::new(v), clauses))
     }
 
     #[inline(never)]
     fn count(&mut self, span: Span, clauses: &ast::Clauses) -> Expr {
-        let clauses = self.without_effects(|b| {
-            b.scoped(|b| {
-                let clauses = b.clauses(clauses);
-                // `count(x in xs)` does not use its names.
-                let names: Vec<_> =
-                    b.scopes.last().map(|s| s.values().copied().collect()).unwrap_or_default();
-                names.into_iter().for_each(|id| b.info[id].exempt = true);
-                clauses
-            })
+        let (clauses, ()) = self.with_clauses(clauses, |b| {
+            // `count(x in xs)` does not use its names.
+            let names: Vec<_> = b.scopes.last().map(|s| s.values().copied().collect()).unwrap_or_default();
+            names.into_iter().for_each(|id| b.info[id].exempt = true);
         });
         make(span, Ty::Int, ExprKind::Count(clauses))
     }
 
     #[inline(never)]
     fn fold(&mut self, span: Span, kind: ast::FoldKind, body: &ast::Expr, clauses: &ast::Clauses) -> Expr {
-        let (clauses, body) = self.without_effects(|b| {
-            b.scoped(|b| {
-                let clauses = b.clauses(clauses);
-                let body = b.expr(body, None);
-                (clauses, body)
-            })
-        });
+        let (clauses, body) = self.with_clauses(clauses, |b| b.expr(body, None));
         let (kind, name) = match kind {
             ast::FoldKind::Sum => (FoldKind::Sum, "sum"),
             ast::FoldKind::Max => (FoldKind::Max, "max"),
@@ -366,13 +340,8 @@ impl BodyChecker<'_, '_> {
         clauses: &ast::Clauses,
         body: &ast::Expr,
     ) -> Expr {
-        let (clauses, body) = self.without_effects(|b| {
-            b.scoped(|b| {
-                let clauses = b.clauses(clauses);
-                let body = b.cond(body);
-                b.expect(&body, &Ty::Bool, format_args!("the claim of a `forall` or `exists`"));
-                (clauses, body)
-            })
+        let (clauses, body) = self.with_clauses(clauses, |b| {
+            b.check_cond(body, format_args!("the claim of a `forall` or `exists`"))
         });
         make(span, Ty::Bool, ExprKind::Quantifier(kind == QuantifierKind::Forall, clauses, Box::new(body)))
     }

@@ -286,10 +286,8 @@ impl BodyChecker<'_, '_> {
         let report =
             Diagnostic::error(codes::V0207, name.span, format!("`{shown}` has no field `{}`", name.text));
         let mut report = did_you_mean(report, name.span, &name.text, known.iter().map(SmolStr::as_str));
-        let is_method = self.methods_of(ty).iter().any(|op| match op.info().surface {
-            Surface::Method(method) | Surface::Mutator(method) => method == name.text,
-            _ => false,
-        });
+        let is_method =
+            self.methods_of(ty).iter().any(|op| super::method::method_name(*op) == Some(name.text.as_str()));
         let operands = Operands { texts: vec![String::new()], form: self.form(ty), function: None };
         let meant =
             foreign_words::template(&name.text, &operands).and_then(|template| template.strip_prefix("$0."));

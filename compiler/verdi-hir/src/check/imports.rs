@@ -75,23 +75,16 @@ impl<'a> Checker<'a> {
         let (ty, function) = (source.types.get(key).copied(), source.fns.get(key).copied());
         let (system, network) = (source.systems.get(key).copied(), source.networks.get(key).copied());
         let transformer = source.transformers.get(key).copied();
-        if ty.is_none()
-            && function.is_none()
-            && system.is_none()
-            && network.is_none()
-            && transformer.is_none()
-        {
+        let Some(declaration) = self.declared_span(from, key) else {
             let names: Vec<String> = self.exported(from);
             let error = Diagnostic::error(codes::V0209, name.span, format!("that file declares no `{key}`"));
             self.report(did_you_mean(error, name.span, key, names.iter().map(String::as_str)));
             return;
-        }
+        };
         if from != module && !self.is_new(known, name, "name") {
             return;
         }
-        if let Some(declaration) = self.declared_span(from, key) {
-            self.refer(name.span, declaration);
-        }
+        self.refer(name.span, declaration);
         let scope = &mut self.modules[module];
         ty.map(|ty| scope.types.insert(key.clone(), ty));
         function.map(|id| scope.fns.insert(key.clone(), id));

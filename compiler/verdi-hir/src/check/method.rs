@@ -145,13 +145,16 @@ impl BodyChecker<'_, '_> {
             Err(None) => return self.failed(span, args),
         };
         self.checker.refer_to_operation(name.span, op);
-        let mut all = vec![receiver];
-        let receiver_ty = self.infer.shallow(&all[0].ty);
-        for (arg, sig) in args.iter().zip(&op.info().params[1..]) {
-            let hint = self.hint_for(sig, op, &receiver_ty);
-            all.push(self.positional(arg, hint.as_ref()));
-        }
+        let mut all = self.method_args(op, &receiver.ty, args);
+        all.insert(0, receiver);
         self.apply(op, span, all, &format!("the argument of `{}`", name.text))
+    }
+
+    /// The arguments of a method, without the receiver.
+    pub(super) fn method_args(&mut self, op: Op, receiver: &Ty, args: &[ast::Arg]) -> Vec<Expr> {
+        let receiver = self.infer.shallow(receiver);
+        let params = args.iter().zip(&op.info().params[1..]);
+        params.map(|(arg, sig)| self.positional(arg, self.hint_for(sig, op, &receiver).as_ref())).collect()
     }
 
     /// The expected type of a method's argument, given the type of the receiver.

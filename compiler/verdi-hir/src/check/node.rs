@@ -58,9 +58,7 @@ impl<'a> Checker<'a> {
         let mut body = BodyChecker::new(self, env);
         let expr = body.scoped(|b| {
             if *ty == Ty::Bool {
-                let expr = b.cond(e);
-                b.expect(&expr, ty, format_args!("{what}"));
-                expr
+                b.check_cond(e, format_args!("{what}"))
             } else {
                 b.check(e, ty, format_args!("{what}"))
             }

@@ -269,15 +269,7 @@ impl BodyChecker<'_, '_> {
             });
             return error_stmt(span);
         };
-        let receiver_ty = self.infer.shallow(&target.ty);
-        let (rest, ghost) = self.tracking_ghost(|b| {
-            let mut rest = Vec::new();
-            for (arg, sig) in args.iter().zip(&op.info().params[1..]) {
-                let hint = b.hint_for(sig, op, &receiver_ty);
-                rest.push(b.positional(arg, hint.as_ref()));
-            }
-            rest
-        });
+        let (rest, ghost) = self.tracking_ghost(|b| b.method_args(op, &target.ty, args));
         self.checker.refer_to_operation(name.span, op);
         self.change(span, &target, ghost);
         if !matches!(op.info().surface, Surface::Mutator(_)) {

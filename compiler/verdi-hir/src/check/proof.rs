@@ -293,8 +293,7 @@ impl<'a> Checker<'a> {
             }
             params.push(body.declare_param(&param.name.text, param.name.span, ty));
         }
-        let expr = body.cond(e);
-        body.expect(&expr, &Ty::Bool, format_args!("the claim `{}`", decl.name.text));
+        let expr = body.check_cond(e, format_args!("the claim `{}`", decl.name.text));
         body.finish(BodyId::Other(Context::World.class()), params, expr)
     }
 

@@ -102,7 +102,7 @@ impl<'a> Checker<'a> {
         let (mut domains, mut binders) = (Vec::new(), Vec::new());
         for (pattern, domain) in &decl.binders {
             let mut body = BodyChecker::new(self, Env::new(module, owner, Context::World));
-            let expr = body.domain(domain);
+            let expr = body.expr(domain, None);
             let element = body.list_element(&expr);
             let code = body.finish(BodyId::Property(owner, at), Vec::new(), expr);
             let (name, span) = match &pattern.kind {
@@ -132,8 +132,7 @@ impl<'a> Checker<'a> {
     ) -> Code {
         let mut body = BodyChecker::new(self, Env::new(module, owner, Context::World));
         let params = body.binders(binders);
-        let expr = body.cond(e);
-        body.expect(&expr, &Ty::Bool, format_args!("the property `{name}`"));
+        let expr = body.check_cond(e, format_args!("the property `{name}`"));
         body.finish(BodyId::Property(owner, at), params, expr)
     }
 

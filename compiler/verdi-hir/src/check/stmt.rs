@@ -375,7 +375,7 @@ impl BodyChecker<'_, '_> {
     }
 
     fn for_stmt(&mut self, span: Span, pattern: &ast::Pattern, e: &ast::Expr, body: &ast::Block) -> StmtKind {
-        let (domain, ghost) = self.tracking_ghost(|b| b.domain(e));
+        let (domain, ghost) = self.tracking_ghost(|b| b.expr(e, None));
         let element = self.element_ty(&domain, "loop over");
         self.keeps(span, &domain, body);
         let control = self.ghost_control;
@@ -401,13 +401,8 @@ impl BodyChecker<'_, '_> {
             self.report(report.fix(format!("write `assert{fixed}`"), e.span, fixed));
             return error_stmt(e.span);
         }
-        let (expr, ghost) = self.tracking_ghost(|b| {
-            b.scoped(|b| {
-                let expr = b.cond(e);
-                b.expect(&expr, &Ty::Bool, format_args!("an assertion"));
-                expr
-            })
-        });
+        let (expr, ghost) =
+            self.tracking_ghost(|b| b.scoped(|b| b.check_cond(e, format_args!("an assertion"))));
         if matches!(self.env.context, Context::Handler | Context::Proc(_)) && !self.ghost.is_current {
             self.real_effect(e.span, "an assertion");
             self.real_value(e.span, ghost, "an assertion");

@@ -177,7 +177,7 @@ impl<'a> Checker<'a> {
         from: &ast::Expr,
         to: &ast::Expr,
     ) -> Option<TestStepKind> {
-        let found = self.rule_named(scope, rule);
+        let found = self.rule_named(scope, rule, &[]);
         if let Some(found) = &found
             && !matches!(found.binders.as_slice(), [(_, Ty::Packet)])
         {
@@ -251,24 +251,13 @@ impl<'a> Checker<'a> {
         None
     }
 
-    fn rule_named(&mut self, scope: &CheckScope, name: &ast::Name) -> Option<Rule> {
-        let network = scope.network?;
-        self.offer_rules(name, network, &[]);
-        let found = self.rule_of(scope, &name.text);
-        match &found {
-            Some(rule) => self.refer(name.span, rule.span),
-            None => self.unknown_rule(network, name, &[]),
-        }
-        found
-    }
-
     fn rule_step(
         &mut self,
         scope: &CheckScope,
         name: &ast::Name,
         args: &[ast::Expr],
     ) -> Option<TestStepKind> {
-        let rule = self.rule_named(scope, name)?;
+        let rule = self.rule_named(scope, name, &[])?;
         if rule.binders.len() != args.len() || rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation) {
             let message = format!("the rule `{}` cannot be written this way", name.text);
             self.report(Diagnostic::error(codes::V0509, name.span, message).note(usage(&rule)));

@@ -70,15 +70,9 @@ impl Checker<'_> {
             fits
         };
         self.offer_types(name, scope);
-        if let Some((_, id)) = scope.params.iter().find(|(param, _)| param == key) {
-            self.refer_to_ty_param(name.span, *id);
-            return if wants(self, 0, &args) { Ty::Param(*id) } else { Ty::Error };
-        }
-        if let Some((id, _)) = self
-            .owner(scope.owner)
-            .and_then(|o| o.ty_params.iter().find(|(p, _)| p == key))
-            .map(|(p, id)| (*id, p))
-        {
+        let of_owner = self.owner(scope.owner).into_iter().flat_map(|owner| &owner.ty_params);
+        let param = scope.params.iter().chain(of_owner).find(|(param, _)| param == key).map(|(_, id)| *id);
+        if let Some(id) = param {
             self.refer_to_ty_param(name.span, id);
             return if wants(self, 0, &args) { Ty::Param(id) } else { Ty::Error };
         }
@@ -145,7 +139,7 @@ impl Checker<'_> {
         }
     }
 
-    fn find_type(&self, scope: &TypeScope, key: &str) -> Option<TypeName> {
+    pub(super) fn find_type(&self, scope: &TypeScope, key: &str) -> Option<TypeName> {
         let own = self.owner(scope.owner).and_then(|owner| owner.types.get(key).copied());
         own.or_else(|| self.visible(scope.module).find_map(|module| module.types.get(key).copied()))
     }
@@ -156,11 +150,8 @@ impl Checker<'_> {
             1 => "one type argument".to_string(),
             n => format!("{n} type arguments"),
         };
-        let message = format!(
-            "`{}` takes {expected}, but {given} {} given",
-            name.text,
-            if given == 1 { "is" } else { "are" }
-        );
+        let message =
+            format!("`{}` takes {expected}, but {given} {} given", name.text, super::args::are(given));
         self.report(Diagnostic::error(codes::V0307, span, message));
     }
 

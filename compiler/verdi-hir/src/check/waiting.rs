@@ -445,7 +445,7 @@ impl BodyChecker<'_, '_> {
     ) -> StmtKind {
         let is_allowed = self.node_action(span, "`choose`", "whether a value is chosen");
         let ((source, element), ghost) = self.tracking_ghost(|b| {
-            let source = b.domain(e);
+            let source = b.expr(e, None);
             let element = b.element_ty(&source, "choose from");
             (source, element)
         });
