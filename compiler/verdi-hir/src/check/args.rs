@@ -31,9 +31,8 @@ impl BodyChecker<'_, '_> {
         let mut position = 0;
         // Labels are mostly written in the order of the fields, so the search begins after the last one.
         let mut next = 0;
-        let mut given = 0;
+        let given = args.len();
         for arg in args {
-            given += 1;
             let slot = match &arg.label {
                 None => {
                     position += 1;

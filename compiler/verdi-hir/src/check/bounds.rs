@@ -1,9 +1,7 @@
 //! The clauses of a check that limit its steps: `bound`, `without` and `only`.
 
 use super::Checker;
-use super::build::make;
 use super::checks::CheckScope;
-use super::collect::no_code;
 use super::cond::is_capital;
 use super::network::acts_on;
 use super::owner::Owner;
@@ -79,7 +77,7 @@ impl Checker<'_> {
             return self.report(Diagnostic::error(codes::V0502, rule.span, message).note(note));
         }
         self.rule_named(scope, rule, &[]);
-        let limit = Code { body: make(rule.span, Ty::Int, ExprKind::Int(0)), ..no_code() };
+        let limit = crate::build::code(crate::build::int(rule.span, 0));
         check.bounds.push(Bound {
             rule: rule.text.clone(),
             only: None,

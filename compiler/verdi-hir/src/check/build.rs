@@ -3,9 +3,7 @@
 use crate::hir::{Expr, ExprKind, Ty};
 use verdi_diagnostics::Span;
 
-pub(super) fn unit() -> Ty {
-    Ty::Tuple(Vec::new())
-}
+pub(super) use crate::build::unit;
 
 pub(super) fn make(span: Span, ty: Ty, kind: ExprKind) -> Expr {
     Expr { span, ty, kind }

@@ -4,8 +4,8 @@ use super::owner::Owner;
 use super::scope::{Alias, ModuleScope, OwnerScope, TypeName};
 use super::{Checker, Role};
 use crate::hir::{
-    self, Code, Expr, ExprKind, FnDef, FnId, KindId, Members, Network, NetworkId, System, SystemId,
-    Transformer, TransformerId, Ty, TyParamId, TypeDef, TypeId,
+    self, Code, FnDef, FnId, KindId, Members, Network, NetworkId, System, SystemId, Transformer,
+    TransformerId, Ty, TyParamId, TypeDef, TypeId,
 };
 use cranelift_entity::PrimaryMap;
 use indexmap::IndexMap;
@@ -79,11 +79,7 @@ pub(super) struct DeclaredNode<'a> {
 
 /// A placeholder until the body has been checked.
 pub(super) fn no_code() -> Code {
-    Code {
-        params: Vec::new(),
-        locals: PrimaryMap::new(),
-        body: Expr { span: Span::default(), ty: Ty::Error, kind: ExprKind::Error },
-    }
+    crate::build::code(super::build::error(Span::default()))
 }
 
 const BUILTIN_TYPES: &[&str] = &[

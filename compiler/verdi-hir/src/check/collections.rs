@@ -31,8 +31,7 @@ impl BodyChecker<'_, '_> {
         };
         let parts: Vec<Expr> =
             parts.iter().enumerate().map(|(i, part)| self.expr(part, hints.get(i))).collect();
-        let ty = Ty::Tuple(parts.iter().map(|part| part.ty.clone()).collect());
-        make(span, ty, ExprKind::Tuple(parts))
+        crate::build::tuple(span, parts)
     }
 
     /// The elements of a list or set, and their common type.

@@ -23,20 +23,7 @@ impl<'a> Checker<'a> {
     }
 
     pub(super) fn new_constant(&mut self, name: &ast::Name, doc: &str) -> FnId {
-        self.program.fns.push(FnDef {
-            name: name.text.clone(),
-            span: name.span,
-            doc: doc.to_owned(),
-            system: None,
-            transformer: None,
-            of_node: false,
-            is_constant: true,
-            type_params: Vec::new(),
-            result: Ty::Error,
-            reads_world: false,
-            machine_op: None,
-            code: no_code(),
-        })
+        self.program.fns.push(FnDef { doc: doc.to_owned(), ..constant_def(name.text.clone(), name.span) })
     }
 
     /// Checks each constant after those that its text names, since its type may depend on theirs.
@@ -87,6 +74,24 @@ impl<'a> Checker<'a> {
             true => "constant",
             false => "function",
         }
+    }
+}
+
+/// A constant of a file, without its type and code.
+pub(super) fn constant_def(name: smol_str::SmolStr, span: verdi_diagnostics::Span) -> FnDef {
+    FnDef {
+        name,
+        span,
+        doc: String::new(),
+        system: None,
+        transformer: None,
+        of_node: false,
+        is_constant: true,
+        type_params: Vec::new(),
+        result: Ty::Error,
+        reads_world: false,
+        machine_op: None,
+        code: no_code(),
     }
 }
 

@@ -61,10 +61,7 @@ impl BodyChecker<'_, '_> {
             );
             return make(span, ty, ExprKind::Error);
         }
-        let receiver = self.expr(
-            &ast::Expr { span: qualifier.span, depth: 1, kind: ast::ExprKind::Name(qualifier.clone()) },
-            None,
-        );
+        let receiver = self.name(qualifier, None);
         self.field_of(span, receiver, name)
     }
 

@@ -159,9 +159,7 @@ impl BodyChecker<'_, '_> {
                 (Ty::Error, None)
             }
         };
-        let id = self.new_local(&binder.name.text, binder.name.span, ty, false);
-        self.name_local(&binder.name.text, id);
-        (id, kind)
+        (self.declare(&binder.name, ty, false), kind)
     }
 
     /// `when e`. It has no effects, and for a handler it does not depend on ghost state.

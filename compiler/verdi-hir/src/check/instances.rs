@@ -72,18 +72,11 @@ impl<'a> Checker<'a> {
                     Copier { instance: &instance, arguments: &arguments, fns: &FxHashMap::default() };
                 let code = given.or(param.default.map(|code| copier.copied(code))).unwrap_or_else(no_code);
                 arguments.push(self.program.fns.push(FnDef {
-                    name: param.name,
-                    span: param.span,
-                    doc: String::new(),
                     system: Some(system),
-                    transformer: None,
                     of_node: true,
-                    is_constant: true,
-                    type_params: Vec::new(),
                     result: subst(&param.ty, &instance.type_args),
-                    reads_world: false,
-                    machine_op: None,
                     code,
+                    ..super::constants::constant_def(param.name, param.span)
                 }));
             }
             self.copy_node(&instance, arguments);

@@ -160,8 +160,7 @@ impl BodyChecker<'_, '_> {
 
     fn no_such_place(&mut self, name: &ast::Name) {
         let before = self.checker.diagnostics.len();
-        let expr = self
-            .expr(&ast::Expr { span: name.span, depth: 1, kind: ast::ExprKind::Name(name.clone()) }, None);
+        let expr = self.name(name, None);
         if self.checker.diagnostics.len() > before {
             return;
         }

@@ -219,11 +219,7 @@ impl BodyChecker<'_, '_> {
             node_ty = stated;
         }
         let node = match at {
-            Some(binder) => {
-                let id = self.new_local(&binder.name.text, binder.name.span, node_ty, false);
-                self.name_local(&binder.name.text, id);
-                id
-            }
+            Some(binder) => self.declare(&binder.name, node_ty, false),
             None => self.new_local("", pattern.span, node_ty, false),
         };
         params.push(node);

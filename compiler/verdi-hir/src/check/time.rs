@@ -3,7 +3,6 @@
 use super::Checker;
 use super::body::{BodyChecker, Context, Env};
 use super::build::{error, make};
-use super::collect::no_code;
 use super::owner::Owner;
 use super::place::error_stmt;
 use crate::build::block;
@@ -34,18 +33,11 @@ impl<'a> Checker<'a> {
             return Delay::Computed(known.constant);
         }
         let constant = self.program.fns.push(FnDef {
-            name: "timer_duration".into(),
-            span: source.span,
-            doc: String::new(),
             system: owner.system(),
-            transformer: if let Owner::Transformer(id) = owner { Some(id) } else { None },
+            transformer: owner.transformer(),
             of_node: true,
-            is_constant: true,
-            type_params: Vec::new(),
             result: Ty::Duration,
-            reads_world: false,
-            machine_op: None,
-            code: no_code(),
+            ..super::constants::constant_def("timer_duration".into(), source.span)
         });
         let module = self.declared_node(owner, kind).map_or(0, |node| node.module);
         self.delays.push(ComputedDelay { module, owner, source, constant });

@@ -307,10 +307,6 @@ fn strip(pattern: &Pattern) -> Option<Pat> {
     })
 }
 
-fn owner_of(checker: &Checker<'_>) -> super::owner::Owner {
-    checker.pattern_owner
-}
-
 /// The most values that are found which no pattern matches.
 const MISSING_MAX: usize = 20;
 
@@ -329,7 +325,7 @@ struct Missing {
 fn uncovered(checker: &Checker<'_>, ty: &Ty, patterns: &[Pat]) -> Vec<Missing> {
     let mut rows: Vec<Vec<Pat>> = patterns.iter().map(|pat| vec![pat.clone()]).collect();
     let mut found = Vec::new();
-    let mut matrix = Matrix { checker, owner: owner_of(checker), work: WORK_MAX };
+    let mut matrix = Matrix { checker, owner: checker.pattern_owner, work: WORK_MAX };
     while found.len() < MISSING_MAX {
         let Some(witness) = matrix.useful(&rows, &[Pat::Any], std::slice::from_ref(ty)) else { break };
         let Some(first) = witness.into_iter().next() else { break };
@@ -382,7 +378,7 @@ pub(super) fn shadowing(
         let near: Vec<&(usize, Pat)> = earlier.iter().flat_map(|earlier| earlier.near(&pat)).collect();
         let first = near.iter().map(|(at, _)| *at).min()?;
         let rows: Vec<Vec<Pat>> = near.iter().map(|(_, pat)| vec![pat.clone()]).collect();
-        let mut matrix = Matrix { checker, owner: owner_of(checker), work: WORK_MAX };
+        let mut matrix = Matrix { checker, owner: checker.pattern_owner, work: WORK_MAX };
         (matrix.useful(&rows, &[pat], std::slice::from_ref(ty)).is_none() && matrix.work > 0).then_some(first)
     };
     let firsts: Option<Vec<usize>> = alternatives(strip(pattern)?).into_iter().map(first_over).collect();
