@@ -240,10 +240,7 @@ impl BodyChecker<'_, '_> {
         let values = self.call_args(&format!("`{}`", name.text), span, &params, args);
         self.infer.harden(&vars);
         let ty = self.infer.resolve(&result);
-        match values {
-            Some(values) => make(span, ty, ExprKind::Call(id, vars, values)),
-            None => make(span, ty, ExprKind::Error),
-        }
+        make(span, ty, values.map_or(ExprKind::Error, |values| ExprKind::Call(id, vars, values)))
     }
 
     fn call_proc(&mut self, span: Span, name: &ast::Name, id: ProcId, args: &[ast::Arg]) -> Expr {
@@ -272,10 +269,7 @@ impl BodyChecker<'_, '_> {
             self.tracking_ghost(|b| b.call_args(&format!("`{}`", name.text), span, &params, args));
         self.proc_call_effects(name, kind, id, ghost);
         let ty = result.unwrap_or_else(unit);
-        match values {
-            Some(values) => make(span, ty, ExprKind::CallProc(id, values)),
-            None => make(span, ty, ExprKind::Error),
-        }
+        make(span, ty, values.map_or(ExprKind::Error, |values| ExprKind::CallProc(id, values)))
     }
 
     /// `max(a, b)`, `packet(…)`, `inputs(n)`, `timers(n)`.

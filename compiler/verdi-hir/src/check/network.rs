@@ -184,17 +184,9 @@ impl<'a> Checker<'a> {
                 element = ty;
                 expr
             });
-            let (name, span) = match &pattern.kind {
-                ast::PatternKind::Bind(name) => (name.text.clone(), name.span),
-                ast::PatternKind::Wildcard => ("_".into(), pattern.span),
-                ast::PatternKind::Error => continue,
-                _ => {
-                    let message = "a rule can only draw a value into a name; take the value apart in the body of the \
-                                   rule";
-                    self.report(Diagnostic::error(codes::V0311, pattern.span, message));
-                    ("_".into(), pattern.span)
-                }
-            };
+            let message =
+                "a rule can only draw a value into a name; take the value apart in the body of the rule";
+            let Some((name, span)) = self.drawn_name(pattern, message) else { continue };
             binders.push((name, span, element));
             domains.push(code);
         }
@@ -215,6 +207,17 @@ impl<'a> Checker<'a> {
             body,
         };
         self.program.networks[id].rules.push(rule);
+    }
+
+    /// The name of a binder; reports `message` for any other pattern. `None` after a syntax error.
+    pub(super) fn drawn_name(&mut self, pattern: &ast::Pattern, message: &str) -> Option<(SmolStr, Span)> {
+        match &pattern.kind {
+            ast::PatternKind::Bind(name) => return Some((name.text.clone(), name.span)),
+            ast::PatternKind::Error => return None,
+            ast::PatternKind::Wildcard => {}
+            _ => self.report(Diagnostic::error(codes::V0311, pattern.span, message)),
+        }
+        Some(("_".into(), pattern.span))
     }
 
     /// Checks a domain, a guard or the body of a rule, which may read these binders.

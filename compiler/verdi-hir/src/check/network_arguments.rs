@@ -66,8 +66,7 @@ impl<'a> Checker<'a> {
         if matched.failed {
             return Some(id);
         }
-        let slots: Vec<_> = matched.slots.iter().map(|slot| slot.map(|arg| &arg.value)).collect();
-        let arguments = self.argument_codes(module, owner, used.span, &what, &params, &slots, &[]);
+        let arguments = self.argument_codes(module, owner, used.span, &what, &params, &matched.slots, &[]);
         let key = (id, module, owner, self.text_with_values(used.span));
         if let Some(known) = self.declared.applied_networks.get(&key) {
             return Some(*known);

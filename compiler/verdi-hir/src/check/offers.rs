@@ -76,9 +76,7 @@ impl Checker<'_> {
     /// Remembers the signature of a call if the cursor is in its arguments.
     fn signature_of(&mut self, call: Span, args: &[&ast::Arg], signature: impl FnOnce(&Self) -> Signature) {
         let Some(cursor) = &self.cursor else { return };
-        let within = |outer: Span| {
-            outer.file == cursor.name.file && outer.start <= cursor.name.start && cursor.name.end <= outer.end
-        };
+        let within = |outer: Span| super::proof::contains(outer, cursor.name);
         let inner = cursor
             .signature
             .as_ref()

@@ -105,16 +105,8 @@ impl<'a> Checker<'a> {
             let expr = body.expr(domain, None);
             let element = body.list_element(&expr);
             let code = body.finish(BodyId::Property(owner, at), Vec::new(), expr);
-            let (name, span) = match &pattern.kind {
-                ast::PatternKind::Bind(name) => (name.text.clone(), name.span),
-                ast::PatternKind::Wildcard => ("_".into(), pattern.span),
-                ast::PatternKind::Error => continue,
-                _ => {
-                    let message = "a liveness property can only draw a value into a name";
-                    self.report(Diagnostic::error(codes::V0311, pattern.span, message));
-                    ("_".into(), pattern.span)
-                }
-            };
+            let message = "a liveness property can only draw a value into a name";
+            let Some((name, span)) = self.drawn_name(pattern, message) else { continue };
             domains.push(code);
             binders.push((name, span, element));
         }

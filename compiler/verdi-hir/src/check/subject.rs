@@ -90,13 +90,11 @@ impl<'a> Checker<'a> {
         if matched.failed {
             return Subject::Error;
         }
-        let slots: Vec<Option<&ast::Expr>> =
-            matched.slots.iter().map(|slot| slot.map(|arg| &arg.value)).collect();
         let mut tys = Vec::new();
         if !vars.is_empty() {
-            for (slot, (_, ty)) in slots.iter().zip(&fields) {
-                if let Some(value) = slot {
-                    let value = body.expr(value, Some(ty));
+            for (slot, (_, ty)) in matched.slots.iter().zip(&fields) {
+                if let Some(arg) = slot {
+                    let value = body.expr(&arg.value, Some(ty));
                     body.infer.coerce(&value.ty, ty);
                 }
             }
@@ -110,7 +108,7 @@ impl<'a> Checker<'a> {
             return Subject::Error;
         }
         let known: Vec<(TyParamId, Ty)> = map.iter().map(|(p, _)| *p).zip(tys.iter().cloned()).collect();
-        let codes = self.argument_codes(module, owner, span, &what, &params, &slots, &known);
+        let codes = self.argument_codes(module, owner, span, &what, &params, &matched.slots, &known);
         Subject::System(id, tys, codes)
     }
 
@@ -133,10 +131,8 @@ impl<'a> Checker<'a> {
             body.error(codes::V0321, spread.span, "only a record can be copied with `..`");
         }
         let matched = body.match_args(&what, &fields, &decl.args);
-        let slots: Vec<Option<&ast::Expr>> =
-            matched.slots.iter().map(|slot| slot.map(|arg| &arg.value)).collect();
         (!matched.failed)
-            .then(|| self.argument_codes(module, owner, decl.span, &what, &params, &slots, type_args))
+            .then(|| self.argument_codes(module, owner, decl.span, &what, &params, &matched.slots, type_args))
     }
 
     /// The arguments of an application; reports missing ones without a default.
@@ -148,13 +144,13 @@ impl<'a> Checker<'a> {
         span: Span,
         what: &str,
         params: &[Param],
-        slots: &[Option<&ast::Expr>],
+        slots: &[Option<&ast::Arg>],
         map: &[(TyParamId, Ty)],
     ) -> Vec<Option<Code>> {
         let mut missing: Vec<&str> = Vec::new();
         let mut codes_ = Vec::new();
         for (param, slot) in params.iter().zip(slots) {
-            let Some(value) = slot else {
+            let Some(ast::Arg { value, .. }) = slot else {
                 if param.default.is_none() {
                     missing.push(&param.name);
                 }
@@ -198,34 +194,17 @@ impl<'a> Checker<'a> {
             return Subject::Error;
         }
         let what = format!("`{}`", name.text);
-        let Some(values) = self.declared_args(module, owner, span, &what, id, rest) else {
-            return Subject::Error;
-        };
-        self.applications.push((id, subject.clone(), first.value.span));
-        Subject::Transformed(id, Box::new(subject), values)
-    }
-
-    fn declared_args(
-        &mut self,
-        module: usize,
-        owner: Owner,
-        span: Span,
-        what: &str,
-        id: TransformerId,
-        args: &[ast::Arg],
-    ) -> Option<Vec<Option<Code>>> {
         let params = self.program.transformers[id].params.clone();
         let fields: Vec<(SmolStr, Ty)> = params.iter().map(|p| (p.name.clone(), p.ty.clone())).collect();
         let mut body = BodyChecker::new(self, Env::new(module, owner, Context::Const));
-        body.call_span = span;
-        body.callee = body.checker.program.transformers[id].span;
-        let matched = body.match_args(what, &fields, args);
+        (body.call_span, body.callee) = (span, body.checker.program.transformers[id].span);
+        let matched = body.match_args(&what, &fields, rest);
         if matched.failed {
-            return None;
+            return Subject::Error;
         }
-        let slots: Vec<Option<&ast::Expr>> =
-            matched.slots.iter().map(|slot| slot.map(|arg| &arg.value)).collect();
-        Some(self.argument_codes(module, owner, span, what, &params, &slots, &[]))
+        let values = self.argument_codes(module, owner, span, &what, &params, &matched.slots, &[]);
+        self.applications.push((id, subject.clone(), first.value.span));
+        Subject::Transformed(id, Box::new(subject), values)
     }
 
     /// Elaborates all applications of transformers, innermost first, once all bodies are checked. A subject that a

@@ -3,6 +3,7 @@
 use super::super::body::{BodyChecker, Context};
 use super::super::cond::is_capital;
 use super::super::method::method_name;
+use super::super::proof::contains;
 use super::super::signatures::param_tys;
 use crate::editor::{Offer, OfferKind, Signature};
 use crate::hir::{CtorRef, KindId, SubjectTy, Ty, TypeId, Variant};
@@ -11,7 +12,7 @@ use verdi_core::SigTy;
 use verdi_diagnostics::Span;
 use verdi_syntax::ast;
 
-use super::{Cursor, declared, plain};
+use super::{declared, plain};
 
 /// Words that begin an expression.
 const WORDS: [&str; 12] =
@@ -365,13 +366,7 @@ impl BodyChecker<'_, '_> {
 
     /// Puts the messages first that the receiver handles.
     pub(in crate::check) fn offer_handled_first(&mut self, message: Span, to: &Ty) {
-        let here = |cursor: &Cursor| cursor.name.start >= message.start && cursor.name.end <= message.end;
-        if !self
-            .checker
-            .cursor
-            .as_ref()
-            .is_some_and(|cursor| cursor.name.file == message.file && here(cursor))
-        {
+        if !self.checker.cursor.as_ref().is_some_and(|cursor| contains(message, cursor.name)) {
             return;
         }
         let to = match self.infer.resolve(to) {
@@ -403,7 +398,7 @@ impl BodyChecker<'_, '_> {
     pub(in crate::check) fn offer_missing_first(&mut self, arms: &[ast::Arm]) {
         let Some(cursor) = &mut self.checker.cursor else { return };
         let at = cursor.name;
-        let holds = |span: Span| span.file == at.file && span.start <= at.start && at.end <= span.end;
+        let holds = |span: Span| contains(span, at);
         if !arms.iter().any(|arm| holds(arm.pattern.span)) {
             return;
         }
