@@ -37,12 +37,13 @@ const LARGE_MAX: usize = 3 << 19;
 const UNKNOWN: u64 = u64::MAX;
 
 impl AnswerCache {
+    /// Each node is a group of its own, until [`Self::set_groups`] is called.
     pub(crate) fn new(predicate: &Predicate) -> Self {
-        let (groups, key_parts) = (Vec::new(), Vec::new());
+        let alone = |(slot, node): (usize, &u32)| (*node as usize, slot..slot + 1);
         Self {
             predicate: predicate.clone(),
-            groups,
-            key_parts,
+            groups: predicate.nodes.iter().enumerate().map(alone).collect(),
+            key_parts: vec![Vec::new(); predicate.nodes.len()],
             bits: 1,
             sequences: (predicate.packet_contents || predicate.trace).then(Sequences::default),
             format: 0,

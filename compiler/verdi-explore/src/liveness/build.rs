@@ -139,8 +139,6 @@ impl Builder<'_> {
     fn run(&mut self, options: &Options, progress: &mut Progress<'_>) -> ControlFlow<StopReason> {
         // Without an initial world there is no run. The search for faults reports it.
         let Ok(mut sampler) = Sampler::new(self.model) else { return ControlFlow::Continue(()) };
-        // Each node is a group of its own.
-        self.predicates.set_groups(&(0..self.shape.kinds.len()).collect::<Vec<_>>());
         append(sampler.world(), &mut self.next.records);
         let initial = Fingerprint::of(self.shape, Record::first_of(self.layout, &self.next.records));
         self.numbers.number(initial);

@@ -48,12 +48,9 @@ impl<'p> Runner<'p> {
     /// There is no initial world.
     pub(crate) fn new(model: &'p dyn IndexedModel) -> Result<Self, Fault> {
         let shape = model.shape();
-        let mut predicates = PredicateCache::new(shape);
-        // Each node is a group of its own.
-        predicates.set_groups(&(0..shape.kinds.len()).collect::<Vec<_>>());
         Ok(Self {
             sampler: Sampler::new(model)?,
-            predicates,
+            predicates: PredicateCache::new(shape),
             model,
             tally: Tally::new(shape),
             choices: Vec::new(),

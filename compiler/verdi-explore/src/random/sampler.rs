@@ -72,10 +72,6 @@ impl<'p> Sampler<'p> {
     /// There is no initial world.
     pub fn new(model: &'p dyn IndexedModel) -> Result<Self, Fault> {
         let initial = model.initial()?;
-        let mut observers = ObserverCache::new(model.shape());
-        // Each node is a group of its own.
-        let groups: Vec<usize> = (0..initial.nodes.len()).collect();
-        observers.iter_mut().for_each(|observers| observers.set_groups(&groups));
         Ok(Self {
             model,
             cache: CandidateCache::default(),
@@ -88,7 +84,7 @@ impl<'p> Sampler<'p> {
             first_moves: None,
             mover: Mover::default(),
             conditions: Conditions::new(model.shape()),
-            observers,
+            observers: ObserverCache::new(model.shape()),
         })
     }
 

@@ -78,9 +78,7 @@ impl<'m> SymbolicSearch<'m> {
         let is_counted = shape.packets_max.is_some() || shape.predicates.iter().any(|it| it.packets);
         let (mut controls, mut diagram) = (Controls::new(shape), Diagram::new());
         let after = Controls::words_of(&initial, is_counted);
-        let mut predicates = PredicateCache::new(shape);
-        // Each node is a group of its own.
-        predicates.set_groups(&(0..shape.kinds.len()).collect::<Vec<_>>());
+        let predicates = PredicateCache::new(shape);
         let mut search = Self {
             next: vec![controls.number(&after, controls.hash(&after))],
             reached: vec![Reached {
