@@ -38,6 +38,7 @@ pub struct RefinementMachine<'a> {
 }
 
 /// The interned worlds of the subject, and the cached reachability between them.
+#[derive(Default)]
 struct SubjectWorlds {
     ids: FxHashMap<Box<[u32]>, u32>,
     worlds: Vec<World>,
@@ -49,12 +50,7 @@ struct SubjectWorlds {
 
 impl SubjectWorlds {
     fn new() -> Self {
-        Self {
-            ids: FxHashMap::default(),
-            worlds: Vec::new(),
-            events: IndexSet::from_iter([Vec::new()]),
-            matched: FxHashMap::default(),
-        }
+        Self { events: IndexSet::from_iter([Vec::new()]), ..Self::default() }
     }
 
     /// The id of a step's events. The id of no events is 0.

@@ -14,7 +14,7 @@ pub(crate) struct Finding {
 }
 
 /// The counts and findings of a worker.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Tally {
     /// Steps that led to a world.
     pub(crate) transitions: u128,
@@ -40,18 +40,8 @@ pub(crate) struct Tally {
 
 impl Tally {
     pub(crate) fn new(shape: &Shape) -> Self {
-        Self {
-            transitions: 0,
-            dead_packets: 0,
-            omitted: 0,
-            answers: vec![None; shape.properties.len()],
-            undecided: vec![false; shape.properties.len()],
-            fault: None,
-            held_back: Vec::new(),
-            packets: false,
-            depth: false,
-            constraint: false,
-        }
+        let count = shape.properties.len();
+        Self { answers: vec![None; count], undecided: vec![false; count], ..Self::default() }
     }
 
     #[inline]

@@ -7,7 +7,7 @@ use verdi_core::Value;
 
 /// A bidirectional map between the ids of this model and those of the machine's interner. With it, worlds are
 /// converted without hashing their values.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct MachineIds {
     /// By kind of node.
     states: Vec<IdPair<Interned<NodeState>>>,
@@ -47,12 +47,7 @@ impl<T: Clone> IdPair<T> {
 
 impl MachineIds {
     pub(super) fn new(kinds: usize) -> Self {
-        Self {
-            states: (0..kinds).map(|_| IdPair::default()).collect(),
-            packets: IdPair::default(),
-            vars: IdPair::default(),
-            observers: IdPair::default(),
-        }
+        Self { states: (0..kinds).map(|_| IdPair::default()).collect(), ..Self::default() }
     }
 
     pub(super) fn bytes(&self) -> u64 {

@@ -8,6 +8,7 @@ use std::sync::{PoisonError, RwLock};
 type Target = Option<u32>;
 
 /// A permutation of the nodes, with the renamed ids that take long to compute.
+#[derive(Default)]
 pub(super) struct Renaming {
     /// By node: its new name.
     pub(super) names: Vec<u32>,
@@ -28,13 +29,7 @@ impl Renaming {
         for (node, name) in group.iter().zip(renamed) {
             (names[*node as usize], inverse[*name as usize]) = (*name, *node);
         }
-        Self {
-            names,
-            inverse,
-            states: Cache::default(),
-            choices: Cache::default(),
-            firings: Cache::default(),
-        }
+        Self { names, inverse, ..Self::default() }
     }
 
     /// The approximate size in bytes.
