@@ -28,10 +28,7 @@ impl Packets {
     }
 
     pub(crate) fn add(&mut self, packet: Value, id: u32) {
-        match self {
-            Self::Bag(bag) => bag.add(packet, id),
-            Self::Queues(queues) => queues.push(packet, id),
-        }
+        self.insert(self.queue(&packet).len(), packet, id);
     }
 
     /// Removes one copy, if there is one.

@@ -11,7 +11,8 @@ mod steps;
 
 pub use steps::{IndexedRefinement, StepRelation};
 
-use crate::{Choice, Choices, Effect, Event, Fault, Fired, Machine, Model, NodeEvent, NodeState, World};
+use crate::machine::event::{input_event, output_event};
+use crate::{Choice, Choices, Fault, Fired, Machine, Model, NodeEvent, NodeState, World};
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use std::sync::{Mutex, PoisonError};
@@ -216,23 +217,10 @@ impl<'a> RefinementMachine<'a> {
 /// The inputs and outputs at a node as values of the event type, limited to the first `inputs` and `outputs`
 /// constructors.
 fn events(ran: &NodeEvent, inputs: u32, outputs: u32) -> Vec<Value> {
-    let event_value = |tag: u32, caller: u32, body: &Value| {
-        Value::data(tag, vec![Value::Node(ran.node), Value::Caller(caller), body.clone()])
-    };
-    let input = match &ran.event {
-        Event::Input { caller, body } if body.tag() < inputs => Some(event_value(0, *caller, body)),
-        Event::Start | Event::Input { .. } | Event::Message { .. } => None,
-        Event::Timeout(_) | Event::Crash | Event::Reboot => None,
-    };
-    let out = ran.effects.iter().filter_map(|effect| match effect {
-        Effect::Output { to, body } if body.tag() < outputs => Some(event_value(1, to.unwrap_or(0), body)),
-        Effect::Output { .. }
-        | Effect::Send { .. }
-        | Effect::Release { .. }
-        | Effect::StartTimer(_)
-        | Effect::StopTimer(_) => None,
-    });
-    input.into_iter().chain(out).collect()
+    let constructor = |event: &Value| event.fields()[2].tag();
+    let input = input_event(ran.node, &ran.event).filter(|event| constructor(event) < inputs);
+    let out = ran.effects.iter().filter_map(|effect| output_event(ran.node, effect));
+    input.into_iter().chain(out.filter(|event| constructor(event) < outputs)).collect()
 }
 
 impl Model for RefinementMachine<'_> {

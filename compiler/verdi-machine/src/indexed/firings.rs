@@ -113,12 +113,12 @@ impl IndexedMachine<'_> {
             if times == 0 {
                 continue;
             }
-            let (firings, new_faults) =
-                self.draw_from(position, vars, &values, Value::Node(node), Some(&state));
-            faults.extend(new_faults);
+            let drawn = self.draw(position, &[Value::Node(node)], &values, Some(&state));
+            let listed = self.firings_of(position, vars, &values, drawn);
+            faults.extend(listed.faults);
             let id = self.rules[position].id;
             for _ in 0..times {
-                found.extend(firings.iter().map(|firing| (id, firing.clone())));
+                found.extend(listed.firings.iter().map(|firing| (id, firing.clone())));
             }
         }
         found.sort_by_key(|(rule, _)| *rule);
@@ -135,7 +135,8 @@ impl IndexedMachine<'_> {
                     && delivers(program, &program.network.rules[classified.id])
             };
             if head || !heads && !overtakes() {
-                let (firings, faults) = self.draw_from(position, vars, &values, Value::clone(&packet), None);
+                let drawn = self.draw(position, &[Value::clone(&packet)], &values, None);
+                let Firings { firings, faults } = self.firings_of(position, vars, &values, drawn);
                 found.firings.extend(firings);
                 found.faults.extend(faults);
             }
@@ -143,20 +144,11 @@ impl IndexedMachine<'_> {
         found
     }
 
-    /// The firings of a rule with a given first binder, and the faults of its domains and guard.
-    fn draw_from(
-        &self,
-        position: usize,
-        vars: u32,
-        values: &[Value],
-        first: Value,
-        state: Option<&NodeState>,
-    ) -> (Vec<Firing>, Vec<(RuleId, Fault)>) {
-        let id = self.rules[position].id;
-        let drawn = self.draw(position, &[first], values, state);
-        let firings =
-            drawn.enabled.into_iter().map(|args| self.firing(position, vars, values, args)).collect();
-        (firings, drawn.faults.into_iter().map(|fault| (id, fault)).collect())
+    /// The firings that were drawn for a rule, and the faults of its domains and guard.
+    pub(super) fn firings_of(&self, position: usize, vars: u32, values: &[Value], drawn: Drawn) -> Firings {
+        let firings = drawn.enabled.into_iter().map(|args| self.firing(position, vars, values, args));
+        let faults = drawn.faults.into_iter().map(|fault| (self.rules[position].id, fault));
+        Firings { firings: firings.collect(), faults: faults.collect() }
     }
 
     /// Enumerates the values of a rule's binders, given the first ones. A deferred guard counts as true.
@@ -199,7 +191,7 @@ impl IndexedMachine<'_> {
 
     /// The firing of a rule whose body reads at most the variables. The body runs unless its effect is
     /// cached.
-    pub(super) fn firing(&self, position: usize, vars: u32, values: &[Value], args: Vec<Value>) -> Firing {
+    fn firing(&self, position: usize, vars: u32, values: &[Value], args: Vec<Value>) -> Firing {
         let classified = &self.rules[position];
         let counters = self.machine.tables.bounds.counters(classified.id, &args);
         let counters = counters.map(|(bound, counter)| (bound as u32, counter as u32)).collect();

@@ -136,12 +136,7 @@ impl Expansion<'_> {
         let (indexed, world, machine) = (self.indexed, self.world, self.indexed.machine);
         let rule = &indexed.rules[position];
         let firings = |drawn: Drawn| {
-            let vars = indexed.vars.get(world.vars);
-            let firing = |args| indexed.firing(position, world.vars, &vars, args);
-            Arc::new(Firings {
-                firings: drawn.enabled.into_iter().map(firing).collect(),
-                faults: drawn.faults.into_iter().map(|fault| (rule.id, fault)).collect(),
-            })
+            Arc::new(indexed.firings_of(position, world.vars, &indexed.vars.get(world.vars), drawn))
         };
         match rule.listing {
             Listing::OnValues => Err(NeedsValues),

@@ -93,7 +93,7 @@ impl<'m> IndexedMachine<'m> {
         }
         for kind in 0..self.machine.program().kinds.len() as u32 {
             let states = (0..self.states.count(kind)).map(|id| self.states.get(kind, id)).collect::<Vec<_>>();
-            bytes.extend(rows(&states, write_state));
+            bytes.extend(rows(&states, |writer, state| write_state(writer, state)));
         }
         for projections in self.projection_tables() {
             bytes.extend(table(projections, |writer, values| writer.values(values)));
@@ -105,14 +105,10 @@ impl<'m> IndexedMachine<'m> {
 
     /// The effects of firings are not saved. They are computed again from the variables and the choice.
     fn write_firings(&self) -> Vec<u8> {
-        let keys = self.scripts.keys();
-        let mut writer = Writer::default();
-        writer.number(keys.len() as u64);
-        for (vars, choice) in keys {
+        rows(&self.scripts.keys(), |writer, &(vars, choice)| {
             writer.number(vars.map_or(0, |vars| u64::from(vars) + 1));
             writer.number(u64::from(choice));
-        }
-        writer.bytes
+        })
     }
 
     fn read(&self, reader: &mut Reader<'_>) -> Option<()> {
@@ -196,11 +192,11 @@ pub(super) fn read_state(reader: &mut Reader<'_>) -> Option<NodeState> {
 }
 
 fn table<T: Hash + Eq + HeapSize>(table: &Table<T>, write: impl Fn(&mut Writer, &T)) -> Vec<u8> {
-    rows(&table.rows(), write)
+    rows(&table.rows(), |writer, row| write(writer, row.as_ref()))
 }
 
 /// The number of rows, then each row.
-fn rows<T>(rows: &[Arc<T>], write: impl Fn(&mut Writer, &T)) -> Vec<u8> {
+fn rows<T>(rows: &[T], write: impl Fn(&mut Writer, &T)) -> Vec<u8> {
     let mut writer = Writer::default();
     writer.number(rows.len() as u64);
     rows.iter().for_each(|row| write(&mut writer, row));

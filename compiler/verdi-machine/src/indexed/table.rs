@@ -1,5 +1,6 @@
 //! Thread-safe tables that map values to ids, and caches with ids as keys.
 
+use super::mover::slot;
 use crate::{Choice, NodeState};
 use indexmap::{IndexMap, IndexSet};
 use rustc_hash::FxBuildHasher;
@@ -222,10 +223,7 @@ impl<T: Clone> Memo<T> {
     /// Adds a value of size `bytes`, unless there is one already. Returns the cached value.
     pub(super) fn insert(&self, id: u32, found: T, bytes: u64) -> T {
         let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
-        if rows.len() <= id as usize {
-            rows.resize(id as usize + 1, None);
-        }
-        let row = &mut rows[id as usize];
+        let row = slot(&mut *rows, id, None);
         if row.is_none() {
             self.bytes.fetch_add(bytes + size_of::<Option<T>>() as u64, Ordering::Relaxed);
         }

@@ -23,10 +23,6 @@ impl Queues {
         self.find(packet).map_or(&[], |at| &self.0[at].packets)
     }
 
-    pub(crate) fn push(&mut self, packet: Value, id: u32) {
-        self.insert(self.of(&packet).len(), packet, id);
-    }
-
     pub(crate) fn insert(&mut self, place: usize, packet: Value, id: u32) {
         let found = self.find(&packet);
         let queues = Arc::make_mut(&mut self.0);
