@@ -2,6 +2,7 @@
 //!
 //! A machine is the sequential specification for histories of concurrent operations.
 
+use crate::machine::chooser::Chooser;
 use crate::{Effect, Engine, Event, Fault, Machine, NodeState};
 use std::sync::Arc;
 use verdi_core::{FaultKind, FuncId, Program, Value};
@@ -49,12 +50,8 @@ impl Sequential {
     /// The fault of the handler. An output to another caller is a fault too: it would answer an operation
     /// that has ended, or none.
     pub fn apply(&self, state: Arc<NodeState>, caller: u32, input: Value) -> Result<Applied, Fault> {
-        let reaction = self.machine.react(
-            0,
-            &Event::Input { caller, body: input },
-            state,
-            &mut crate::machine::chooser::Chooser::default(),
-        )?;
+        let event = Event::Input { caller, body: input };
+        let reaction = self.machine.react(0, &event, state, &mut Chooser::default())?;
         let mut outputs = Vec::new();
         for effect in reaction.effects {
             match effect {

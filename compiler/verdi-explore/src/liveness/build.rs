@@ -52,7 +52,7 @@ pub(super) fn build(
         new: Vec::new(),
         predicates: PredicateCache::new(shape),
         evaluated: EvaluatedGraph {
-            graph: Graph::with_room(room).with_tick(shape.endless_tick.map(|_| UNKNOWN)),
+            graph: Graph::new(room, shape.endless_tick.map(|_| UNKNOWN)),
             truth: properties.iter().map(|_| Vec::with_capacity(room)).collect(),
             properties,
             faulted: Vec::new(),

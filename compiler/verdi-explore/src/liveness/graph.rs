@@ -42,14 +42,9 @@ pub(super) struct Graph {
 }
 
 impl Graph {
-    /// An empty graph with room for some number of worlds.
-    pub(super) fn with_room(worlds: usize) -> Self {
-        Self { ends: Vec::with_capacity(worlds), ..Self::default() }
-    }
-
-    /// The same with [`Self::tick`].
-    pub(super) fn with_tick(self, tick: Option<u32>) -> Self {
-        Self { tick, ..self }
+    /// An empty graph with room for some number of worlds, and with this [`Self::tick`].
+    pub(super) fn new(worlds: usize, tick: Option<u32>) -> Self {
+        Self { ends: Vec::with_capacity(worlds), tick, ..Self::default() }
     }
 
     /// The number of expanded worlds. Worlds after them are known to exist, but have no edges.
@@ -202,10 +197,6 @@ pub(super) struct EvaluatedGraph {
 impl EvaluatedGraph {
     /// The positions of a property's predicates in [`Self::truth`].
     pub(super) fn predicates_of(&self, property: PropertyId) -> impl Iterator<Item = usize> {
-        self.properties
-            .iter()
-            .enumerate()
-            .filter(move |(_, properties)| **properties == property)
-            .map(|(at, _)| at)
+        (0..self.properties.len()).filter(move |at| self.properties[*at] == property)
     }
 }

@@ -26,7 +26,7 @@ impl<'a, 'c> NodeEnv<'a, 'c> {
 
 impl Env for NodeEnv<'_, '_> {
     fn choose(&mut self, ty: verdi_core::TyId, among: &[Value], fuel: u64) -> Option<Value> {
-        self.chooser.choose_at_cost(ty, among, fuel)
+        self.chooser.choose(ty, among, fuel)
     }
 
     fn repeat_choice(&mut self, ty: verdi_core::TyId) -> Option<(Value, u64)> {

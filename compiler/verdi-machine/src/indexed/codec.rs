@@ -85,15 +85,9 @@ pub(super) struct Reader<'a> {
     pub(super) bytes: &'a [u8],
 }
 
-impl<'a> Reader<'a> {
-    fn take(&mut self, count: usize) -> Option<&'a [u8]> {
-        let (taken, rest) = self.bytes.split_at_checked(count)?;
-        self.bytes = rest;
-        Some(taken)
-    }
-
+impl Reader<'_> {
     fn byte(&mut self) -> Option<u8> {
-        self.take(1).map(|byte| byte[0])
+        self.bytes.split_off_first().copied()
     }
 
     pub(super) fn number(&mut self) -> Option<u64> {
@@ -138,7 +132,7 @@ impl<'a> Reader<'a> {
             }
             STR => {
                 let count = self.count()?;
-                Value::text(std::str::from_utf8(self.take(count)?).ok()?)
+                Value::text(std::str::from_utf8(self.bytes.split_off(..count)?).ok()?)
             }
             NODE => Value::Node(self.number_u32()?),
             CALLER => Value::Caller(self.number_u32()?),

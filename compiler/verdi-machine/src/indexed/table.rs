@@ -80,10 +80,7 @@ pub(super) struct TableView<'a, T>(RwLockReadGuard<'a, Rows<T>>);
 impl<T> TableView<'_, T> {
     /// The value with an id.
     pub(super) fn get(&self, id: u32) -> &Arc<T> {
-        match self.0.get_index(id as usize) {
-            Some(value) => value,
-            None => unreachable!("ids come from here"),
-        }
+        &self.0[id as usize]
     }
 }
 
@@ -189,11 +186,7 @@ impl<T: HeapSize> Scripts<T> {
     }
 
     pub(super) fn at(&self, id: u32) -> Arc<T> {
-        let rows = self.rows.read().unwrap_or_else(PoisonError::into_inner);
-        match rows.get_index(id as usize) {
-            Some((_, script)) => Arc::clone(script),
-            None => unreachable!("ids come from here"),
-        }
+        Arc::clone(&self.rows.read().unwrap_or_else(PoisonError::into_inner)[id as usize])
     }
 
     pub(super) fn bytes(&self) -> u64 {
@@ -223,7 +216,7 @@ impl<T: Clone> Memo<T> {
     /// Adds a value of size `bytes`, unless there is one already. Returns the cached value.
     pub(super) fn insert(&self, id: u32, found: T, bytes: u64) -> T {
         let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
-        let row = slot(&mut *rows, id, None);
+        let row = slot(&mut rows, id, None);
         if row.is_none() {
             self.bytes.fetch_add(bytes + size_of::<Option<T>>() as u64, Ordering::Relaxed);
         }

@@ -44,10 +44,6 @@ impl<'a> Chooser<'a> {
         Self { logged: positions, ..Self::first() }
     }
 
-    pub(crate) fn choose(&mut self, ty: TyId, among: &[Value]) -> Option<Value> {
-        self.choose_at_cost(ty, among, 0)
-    }
-
     /// See [`crate::Env::repeat_choice`].
     pub(crate) fn repeat(&mut self, ty: TyId) -> Option<(Value, u64)> {
         let (element, fuel) = self.alternatives.as_mut()?.repeat()?;
@@ -56,7 +52,7 @@ impl<'a> Chooser<'a> {
     }
 
     /// See [`crate::Env::choose`].
-    pub(crate) fn choose_at_cost(&mut self, ty: TyId, among: &[Value], fuel: u64) -> Option<Value> {
+    pub(crate) fn choose(&mut self, ty: TyId, among: &[Value], fuel: u64) -> Option<Value> {
         if let Some(alternatives) = &mut self.alternatives {
             let element = &alternatives.choose(among, among.len(), fuel)?[0];
             self.chosen.push(Choice::typed(ty, element.clone()));

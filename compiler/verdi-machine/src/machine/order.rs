@@ -43,7 +43,7 @@ impl Machine {
         let place = match &places[..] {
             [] => return None,
             [only] => only.clone(),
-            [first, ..] => chooser.choose(self.program().special.int, &places).unwrap_or(first.clone()),
+            [first, ..] => chooser.choose(self.program().special.int, &places, 0).unwrap_or(first.clone()),
         };
         Some(place.as_int() as usize - 1)
     }

@@ -120,7 +120,7 @@ impl Machine {
             let is_free = has_slowest || node + 1 < world.node_count();
             let zero = [Micros::exact(0).into()];
             let among = if is_free { self.clock_offsets() } else { &zero };
-            let Some(offset) = chooser.choose(kind.fields[now].ty, among) else {
+            let Some(offset) = chooser.choose(kind.fields[now].ty, among, 0) else {
                 return Err(Fault { kind: FaultKind::NothingToChoose, span: clocks.span, detail: "".into() });
             };
             has_slowest |= offset == zero[0];
