@@ -9,6 +9,7 @@ mod coverage_text;
 mod findings;
 mod junit;
 mod ladder;
+mod lines;
 mod mermaid;
 mod progress;
 mod proof;

@@ -5,10 +5,11 @@ mod step;
 pub(super) use step::{labelled, step_chart};
 
 use super::canvas::{Canvas, Symbols};
+use super::lines::{indented, wrap_painted};
 use super::trace_text::shown_line;
 use crate::trace::{Act, Event, Packet, Step, Trace};
 use std::collections::BTreeSet;
-use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
+use verdi_diagnostics::render::{Paint, Style, clip, width};
 
 /// The range of the distance between lanes, in columns.
 const SPACING: std::ops::RangeInclusive<usize> = 7..=24;
@@ -181,7 +182,7 @@ impl Chart<'_> {
     /// The packets in flight at the end, and the legend.
     fn footer(&self) -> String {
         let mut out = String::new();
-        let blank = " ".repeat(self.layout.gutter);
+        let gutter = self.layout.gutter;
         let mut drawn: Vec<(usize, usize, &str, usize)> = Vec::new();
         for packet in &self.trace.in_flight {
             let like = (packet.src, packet.dst, packet.body.as_str(), packet.sent_in);
@@ -190,19 +191,15 @@ impl Chart<'_> {
             }
             drawn.push(like);
             let row = self.arrow(packet, End::InFlight).render(&self.style);
-            out.push_str(&format!("{blank}{}\n", row.trim_end()));
+            out.push_str(&format!("{}{}\n", " ".repeat(gutter), row.trim_end()));
         }
         if let Some(text) = self.trace.continuation() {
-            for line in wrap(&text, self.style.width.saturating_sub(self.layout.gutter)) {
-                out.push_str(&format!("{blank}{}\n", self.style.paint(Paint::Doubt, &line)));
-            }
+            out.push_str(&indented(&wrap_painted(&text, gutter, Paint::Doubt, &self.style), gutter, 0));
         }
         let legend = self.legend();
         if !legend.is_empty() {
             let line = shown_line(&legend.join(" · "), &self.style);
-            for line in wrap(&line, self.style.width.saturating_sub(self.layout.gutter)) {
-                out.push_str(&format!("{blank}{}\n", self.style.paint(Paint::Faint, &line)));
-            }
+            out.push_str(&indented(&wrap_painted(&line, gutter, Paint::Faint, &self.style), gutter, 0));
         }
         out
     }

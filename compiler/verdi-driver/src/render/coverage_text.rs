@@ -2,6 +2,7 @@
 
 mod source;
 
+use super::lines::{indented, wrap_painted};
 use crate::coverage::{Branch, CoverageReport, FunctionKind, RuleState, TrafficKind};
 use crate::numbers::grouped;
 use source::file_text;
@@ -12,16 +13,12 @@ use verdi_diagnostics::{Files, Span};
 pub fn coverage_text(files: &Files, report: &CoverageReport, style: &Style) -> String {
     let mut out = format!("{}\n", style.paint(Paint::Strong, "coverage"));
     let intro = "of all checks together; runs that read the same values count once";
-    for line in wrap(intro, style.width.saturating_sub(2)) {
-        out.push_str(&format!("  {}\n", style.paint(Paint::Faint, &line)));
-    }
+    out.push_str(&indented(&wrap_painted(intro, 2, Paint::Faint, style), 2, 0));
     for title in &report.partial {
         let note = format!(
             "the search of check \"{title}\" is incomplete: code that never ran in it might still run"
         );
-        for (i, line) in wrap(&format!("note: {note}"), style.width.saturating_sub(8)).iter().enumerate() {
-            out.push_str(&format!("  {}{line}\n", if i == 0 { "" } else { "      " }));
-        }
+        out.push_str(&indented(&wrap(&format!("note: {note}"), style.width.saturating_sub(8)), 2, 6));
     }
     out.push('\n');
     totals(&mut out, report, style);

@@ -1,9 +1,11 @@
 //! Fault ladders as text and JSON.
 
+use super::lines::{indented, wrap_painted};
 use super::trace_text::shown_line;
 use crate::ladder::RUNGS;
 use crate::notes::texts;
 use crate::report::{Cell, Ladder, LadderRow, Strain, Tolerance, Verdict};
+use indexmap::IndexSet;
 use serde_json::{Value as Json, json};
 use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
 
@@ -24,9 +26,7 @@ pub fn ladder_text(ladder: &Ladder, style: &Style) -> String {
     let bounded = bounded_text(ladder);
     let findings = rows.iter().filter(|row| !row.cells.is_empty()).map(finding);
     for line in bounded.into_iter().chain(findings).chain(texts(&ladder.notes)) {
-        for (i, text) in wrap(&shown_line(&line, style), style.width.saturating_sub(6)).iter().enumerate() {
-            out.push_str(&format!("  {}{text}\n", if i == 0 { "" } else { "    " }));
-        }
+        out.push_str(&indented(&wrap(&shown_line(&line, style), style.width.saturating_sub(6)), 2, 4));
     }
     out.push_str(&commands(&rows, style));
     out.push_str(&tolerances_text(&ladder.tolerances, style));
@@ -48,11 +48,9 @@ fn tolerances_text(tolerances: &[Tolerance], style: &Style) -> String {
                 (None, Some(_)) => Paint::Doubt,
                 (None, None) => Paint::Good,
             };
-            for (i, line) in
-                wrap(&tolerance_text(tolerance), style.width.saturating_sub(11)).iter().enumerate()
-            {
+            for (i, line) in wrap_painted(&tolerance_text(tolerance), 11, paint, style).iter().enumerate() {
                 let strain = if i == 0 { tolerance.strain.name() } else { "" };
-                out.push_str(&format!("    {strain:<5}  {}\n", style.paint(paint, line)));
+                out.push_str(&format!("    {strain:<5}  {line}\n"));
             }
             if let Some(breach) = &tolerance.broken_by {
                 out.push_str(&format!("           {}\n", style.paint(Paint::Faint, &breach.again)));
@@ -98,13 +96,10 @@ fn tolerance_json(tolerance: &Tolerance) -> Json {
 fn commands(rows: &[LadderRow<'_>], style: &Style) -> String {
     let mut out = String::new();
     for (at, rung) in RUNGS.iter().enumerate() {
-        let broken = rows.iter().filter_map(|row| row.cells.get(at));
-        if let Some(cell) = broken.into_iter().find(|cell| cell.row.verdict == Verdict::Violated) {
-            out.push_str(&format!(
-                "  {} {}\n",
-                style.paint(Paint::Faint, &format!("{rung}:")),
-                cell.run.again
-            ));
+        let mut cells = rows.iter().filter_map(|row| row.cells.get(at));
+        if let Some(cell) = cells.find(|cell| cell.row.verdict == Verdict::Violated) {
+            let label = style.paint(Paint::Faint, &format!("{rung}:"));
+            out.push_str(&format!("  {label} {}\n", cell.run.again));
         }
     }
     out
@@ -221,12 +216,8 @@ fn finding(row: &LadderRow<'_>) -> String {
 
 /// The rules that got a bound because the check has none for them.
 fn bounded_text(ladder: &Ladder) -> Option<String> {
-    let mut rules: Vec<&str> = Vec::new();
-    for rule in ladder.bounded.iter().flatten() {
-        if !rules.contains(&rule.as_str()) {
-            rules.push(rule);
-        }
-    }
+    let rules: IndexSet<&str> = ladder.bounded.iter().flatten().map(|rule| rule.as_str()).collect();
+    let rules = Vec::from_iter(rules);
     let (last, others) = rules.split_last()?;
     let (named, each) = match others {
         [] => ((*last).to_owned(), "it"),

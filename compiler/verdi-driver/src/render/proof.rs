@@ -1,6 +1,7 @@
 //! Results of proofs as text and JSON.
 
 use super::chart::{chart, labelled, step_chart};
+use super::lines::indented;
 use super::report_json::add_run;
 use super::trace_text::{ascii_symbols, trace_text};
 use crate::check::evidence::place;
@@ -179,10 +180,7 @@ fn refusal(files: &Files, span: Span, what: &str) -> String {
 }
 
 fn lines(out: &mut String, text: &str, indent: &str, style: &Style) {
-    for (position, line) in wrap(text, style.width.saturating_sub(indent.len() + 2)).iter().enumerate() {
-        let more = if position == 0 { "" } else { "  " };
-        out.push_str(&format!("{indent}{more}{line}\n"));
-    }
+    out.push_str(&indented(&wrap(text, style.width.saturating_sub(indent.len() + 2)), indent.len(), 2));
 }
 
 /// The results as one JSON object.

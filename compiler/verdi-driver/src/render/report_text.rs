@@ -1,6 +1,7 @@
 //! Results of checks and tests as text.
 
 use super::chart::chart;
+use super::lines::{indented, wrap_painted};
 use super::trace_text::{shown_line, trace_text};
 use crate::numbers::amount;
 use crate::options::SearchOrder;
@@ -25,9 +26,7 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
         out.push_str(if line.is_empty() { "" } else { "\n" });
     }
     for note in &report.notes {
-        for (i, line) in wrap(&format!("note: {note}"), style.width.saturating_sub(9)).iter().enumerate() {
-            out.push_str(&format!("  {}{line}\n", if i == 0 { "" } else { "      " }));
-        }
+        out.push_str(&indented(&wrap(&format!("note: {note}"), style.width.saturating_sub(9)), 2, 6));
     }
     for row in report.rows.iter().filter(|row| shows_trace(row)) {
         if let Some(trace) = &row.trace {
@@ -43,22 +42,16 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
 
 /// The title of a check and what it is about.
 pub(super) fn heading(title: &str, subject: &str, style: &Style) -> String {
-    let mut out = String::new();
     let name = format!("\"{}\"", printable(title));
     let title = format!("{} {}", style.paint(Paint::Faint, "check"), style.paint(Paint::Strong, &name));
     let plain = format!("check {name}");
     let subject = printable(subject);
     if width(&plain) + width(&subject) + 2 <= style.width {
-        out.push_str(&format!("{title}  {}\n", style.paint(Paint::Faint, &subject)));
+        format!("{title}  {}\n", style.paint(Paint::Faint, &subject))
     } else {
-        for line in wrap(&plain, style.width.saturating_sub(4)) {
-            out.push_str(&format!("{}\n", style.paint(Paint::Strong, &line)));
-        }
-        for line in wrap(&subject, style.width.saturating_sub(6)) {
-            out.push_str(&format!("      {}\n", style.paint(Paint::Faint, &line)));
-        }
+        let title = indented(&wrap_painted(&plain, 4, Paint::Strong, style), 0, 0);
+        title + &indented(&wrap_painted(&subject, 6, Paint::Faint, style), 6, 0)
     }
-    out
 }
 
 /// A `reaches` claim that is satisfied needs no explanation.
@@ -193,20 +186,10 @@ pub fn test_text(files: &Files, report: &TestReport, style: &Style) -> String {
         TestOutcome::Failed { span, message, details } => {
             let mut out = head(if style.ascii { "X" } else { "✗" }, Paint::Bad, "failed");
             let (line, _) = files.position(span.file, span.start);
-            let place = format!("{}:{line}: ", files.name(span.file));
-            for (i, text) in
-                wrap(&format!("{place}{message}"), style.width.saturating_sub(6)).iter().enumerate()
-            {
-                out.push_str(&format!(
-                    "  {}{}\n",
-                    if i == 0 { "" } else { "    " },
-                    style.paint(Paint::Bad, text)
-                ));
-            }
+            let failure = format!("{}:{line}: {message}", files.name(span.file));
+            out.push_str(&indented(&wrap_painted(&failure, 6, Paint::Bad, style), 2, 4));
             for detail in details {
-                for text in wrap(detail, style.width.saturating_sub(6)) {
-                    out.push_str(&format!("    {text}\n"));
-                }
+                out.push_str(&indented(&wrap(detail, style.width.saturating_sub(6)), 4, 0));
             }
             out.push('\n');
             out.push_str(&trace_text(&report.trace, style));

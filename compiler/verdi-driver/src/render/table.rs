@@ -1,10 +1,11 @@
 //! The results of a check with `for`, as one table.
 
+use super::lines::{indented, wrap_painted};
 use super::report_text::{check_text, heading, shows_trace, sign};
 use crate::numbers::grouped;
 use crate::report::{CheckReport, Limit, Verdict};
 use indexmap::IndexSet;
-use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
+use verdi_diagnostics::render::{Paint, Style, printable, width};
 use verdi_hir::hir::Check;
 
 type Cell = (String, Option<Paint>);
@@ -41,14 +42,8 @@ fn table(rows: &[(&Check, CheckReport)], style: &Style) -> Option<String> {
         out.push_str(columns.iter().zip(&widths).map(cell).collect::<String>().trim_end());
         out.push('\n');
     }
-    for line in limits(rows)
-        .into_iter()
-        .chain(assumptions(rows))
-        .collect::<Vec<_>>()
-        .iter()
-        .flat_map(|text| wrap(&printable(text), style.width.saturating_sub(2)))
-    {
-        out.push_str(&format!("  {}\n", style.paint(Paint::Faint, &line)));
+    for text in limits(rows).into_iter().chain(assumptions(rows)) {
+        out.push_str(&indented(&wrap_painted(&printable(&text), 2, Paint::Faint, style), 2, 0));
     }
     Some(out + "\n")
 }

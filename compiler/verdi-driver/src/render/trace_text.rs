@@ -1,5 +1,6 @@
 //! Runs as numbered lists: the event of each step, and what it changed.
 
+use super::lines::{indented, wrap_painted};
 use crate::trace::{Act, Event, Step, Trace};
 use std::borrow::Cow;
 use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
@@ -101,9 +102,7 @@ fn effect_lines(out: &mut String, effects: &[Effect], column: usize, style: &Sty
         out.push_str(format!("{head}{first}").trim_end());
         out.push('\n');
     }
-    for line in lines {
-        out.push_str(&format!("{}{line}\n", " ".repeat(column)));
-    }
+    out.push_str(&indented(&lines, column, 0));
 }
 
 struct Effect {
@@ -163,24 +162,17 @@ fn ending(out: &mut String, trace: &Trace, style: &Style) {
     let room = style.width.saturating_sub(4);
     if !trace.ending.headline.is_empty() {
         out.push('\n');
-        for line in wrap(&trace.ending.headline, room) {
-            out.push_str(&format!("  {}\n", style.paint(Paint::Bad, &line)));
-        }
+        out.push_str(&indented(&wrap_painted(&trace.ending.headline, 4, Paint::Bad, style), 2, 0));
     }
     for detail in &trace.ending.details {
-        for (i, line) in limited(wrap(detail, room.saturating_sub(6)), style).iter().enumerate() {
-            out.push_str(&format!("    {}{line}\n", if i == 0 { "" } else { "  " }));
-        }
+        out.push_str(&indented(&limited(wrap(detail, room.saturating_sub(6)), style), 4, 2));
     }
     let packets: Vec<String> = grouped(trace);
     let what = if packets.is_empty() { "nothing".to_owned() } else { packets.join("; ") };
-    for (i, line) in
-        limited(wrap(&shown_line(&format!("in flight: {what}"), style), room.saturating_sub(2)), style)
-            .iter()
-            .enumerate()
-    {
-        out.push_str(&format!("  {}{}\n", if i == 0 { "" } else { "  " }, style.paint(Paint::Faint, line)));
-    }
+    let lines =
+        limited(wrap(&shown_line(&format!("in flight: {what}"), style), room.saturating_sub(2)), style);
+    let lines: Vec<String> = lines.iter().map(|line| style.paint(Paint::Faint, line)).collect();
+    out.push_str(&indented(&lines, 2, 2));
 }
 
 /// The packets in flight, with the number of equal ones. Those between two nodes keep their order.
