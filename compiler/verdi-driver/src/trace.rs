@@ -171,6 +171,19 @@ pub enum Event {
     },
 }
 
+impl Event {
+    /// The node at which it happens, if it happens at one.
+    pub(crate) fn node(&self) -> Option<usize> {
+        match self {
+            Self::Input { at, .. } | Self::Timeout { at, .. } | Self::Crash { at } | Self::Reboot { at } => {
+                Some(*at)
+            }
+            Self::Deliver(packet) => Some(packet.dst),
+            Self::Start | Self::Network | Self::Folded { .. } => None,
+        }
+    }
+}
+
 /// A copy of a packet, from the step that put it in flight to the step that removed it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Packet {

@@ -254,16 +254,7 @@ impl Chart<'_> {
     }
 
     fn fault_row(&self, step: &Step, fault: &str) -> Canvas {
-        let at = match &step.event {
-            Event::Input { at, .. }
-            | Event::Timeout { at, .. }
-            | Event::Reboot { at }
-            | Event::Crash { at } => *at,
-            Event::Deliver(packet) => packet.dst,
-            Event::Start | Event::Network | Event::Folded { .. } => {
-                step.handlers.last().map_or(0, |(at, _)| *at)
-            }
-        };
+        let at = step.event.node().or(step.handlers.last().map(|(at, _)| *at)).unwrap_or(0);
         self.mark(at, self.symbols.lost, fault, Paint::Bad)
     }
 
@@ -383,26 +374,15 @@ enum End {
 /// The nodes that take part in the run.
 fn taking_part(trace: &Trace) -> Vec<usize> {
     let mut nodes = BTreeSet::new();
-    let mut packet = |p: &Packet| nodes.extend([p.src, p.dst]);
     for step in &trace.steps {
-        if let Event::Deliver(p) = &step.event {
-            packet(p);
+        nodes.extend(step.event.node());
+        if let Event::Deliver(packet) = &step.event {
+            nodes.insert(packet.src);
         }
         for act in &step.acts {
-            if let Act::Send(p) | Act::Add(p) | Act::Lose(p) = act {
-                packet(p);
+            if let Act::Send(packet) | Act::Add(packet) | Act::Lose(packet) = act {
+                nodes.extend([packet.src, packet.dst]);
             }
-        }
-    }
-    for step in &trace.steps {
-        match &step.event {
-            Event::Input { at, .. }
-            | Event::Timeout { at, .. }
-            | Event::Crash { at }
-            | Event::Reboot { at } => {
-                nodes.insert(*at);
-            }
-            _ => {}
         }
         nodes.extend(step.changes.iter().filter_map(|change| change.node));
     }

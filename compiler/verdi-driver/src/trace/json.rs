@@ -6,14 +6,8 @@ use serde_json::{Value as Json, json};
 /// The steps after the start. `rule` and `args` are enough to replay a step; the rest is for people.
 pub fn steps_json(trace: &Trace) -> Json {
     // The start is a step only if the nodes have chosen how to begin.
-    trace
-        .steps
-        .iter()
-        .enumerate()
-        .filter(|(at, step)| *at > 0 || !step.choice.is_empty())
-        .map(|(_, step)| step)
-        .map(|step| step_json(trace, step))
-        .collect()
+    let steps = trace.steps.iter().enumerate().filter(|(at, step)| *at > 0 || !step.choice.is_empty());
+    steps.map(|(_, step)| step_json(trace, step)).collect()
 }
 
 /// The steps of the view of one layer, if there is one. They cannot be replayed.
@@ -29,26 +23,21 @@ fn step_json(trace: &Trace, step: &Step) -> Json {
         "text": trace.headline(step),
         "event": event_name(&step.event),
     });
+    if let Some(node) = step.event.node() {
+        value["node"] = trace.node(node).into();
+    }
     match &step.event {
-        Event::Input { at, caller, body } => {
-            value["node"] = trace.node(*at).into();
+        Event::Input { caller, body, .. } => {
             value["body"] = body.clone().into();
             value["caller"] = caller.unwrap_or(0).into();
         }
-        Event::Deliver(packet) => {
-            value["node"] = trace.node(packet.dst).into();
-            value["packet"] = packet_json(trace, packet);
-        }
-        Event::Timeout { at, timer } => {
-            value["node"] = trace.node(*at).into();
-            value["timer"] = timer.clone().into();
-        }
-        Event::Crash { at } | Event::Reboot { at } => value["node"] = trace.node(*at).into(),
+        Event::Deliver(packet) => value["packet"] = packet_json(trace, packet),
+        Event::Timeout { timer, .. } => value["timer"] = timer.clone().into(),
         Event::Folded { steps, of } => {
             value["steps"] = (*steps).into();
             value["of"] = of.clone().into();
         }
-        Event::Start | Event::Network => {}
+        Event::Start | Event::Crash { .. } | Event::Reboot { .. } | Event::Network => {}
     }
     value["handlers"] = step
         .handlers
