@@ -66,13 +66,10 @@ fn event(out: &mut String, trace: &Trace, step: &Step) {
         Event::Timeout { at, timer } => writeln!(out, "  Note over n{at}: {} fires", escape(timer)),
         Event::Crash { at } => writeln!(out, "  Note over n{at}: ⚡ {}", escape(&step.rule)),
         Event::Reboot { at } => writeln!(out, "  Note over n{at}: ↻ {}", escape(&step.rule)),
-        Event::Folded { .. } => {
+        Event::Network if !step.acts.is_empty() => Ok(()),
+        Event::Network | Event::Folded { .. } => {
             writeln!(out, "  Note {}: {}", over_all(trace), escape(&trace.headline(step)))
         }
-        Event::Network if step.acts.is_empty() => {
-            writeln!(out, "  Note {}: {}", over_all(trace), escape(&trace.headline(step)))
-        }
-        Event::Network => Ok(()),
     };
 }
 

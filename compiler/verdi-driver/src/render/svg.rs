@@ -59,14 +59,11 @@ struct Rows {
 impl Rows {
     fn new(trace: &Trace) -> Self {
         let mut at = TOP + 30;
-        let mut y = Vec::new();
+        let (mut y, mut of) = (Vec::new(), BTreeMap::new());
         for step in &trace.steps {
             y.push(at);
+            of.entry(step.number).or_insert(at);
             at += ROW.max(note_lines(trace, step).len() * NOTE_LINE + 12);
-        }
-        let mut of = BTreeMap::new();
-        for (step, y) in trace.steps.iter().zip(&y) {
-            of.entry(step.number).or_insert(*y);
         }
         Self { y, of, end: at + 10 }
     }

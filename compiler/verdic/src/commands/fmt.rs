@@ -23,13 +23,8 @@ pub(crate) struct FmtArgs {
 pub(crate) fn run(args: &FmtArgs, console: &Console) -> anyhow::Result<Exit> {
     let mut exit = Exit::AsExpected;
     for path in &programs(&args.files)? {
-        let result = if path == Path::new("-") {
-            format_stdin(args, console)
-        } else {
-            format_file(path, args, console)
-        };
         // An error in one file does not stop the others from being formatted.
-        let result = result.unwrap_or_else(|error| {
+        let result = format_file(path, args, console).unwrap_or_else(|error| {
             console.error(&error);
             Exit::BadInput
         });
@@ -38,45 +33,28 @@ pub(crate) fn run(args: &FmtArgs, console: &Console) -> anyhow::Result<Exit> {
     Ok(exit)
 }
 
-fn format_stdin(args: &FmtArgs, console: &Console) -> anyhow::Result<Exit> {
-    let bytes = read_source(std::io::stdin().lock()).context("cannot read standard input")?;
-    Ok(match format_text("<stdin>", &bytes) {
-        Formatted::Same if args.check => Exit::AsExpected,
-        Formatted::Same => {
-            console.out_unchanged(&String::from_utf8_lossy(&bytes));
-            Exit::AsExpected
-        }
-        Formatted::Different(_) if args.check => {
-            console.out("<stdin>\n");
-            Exit::Failed
-        }
-        Formatted::Different(text) => {
-            console.out_unchanged(&text);
-            Exit::AsExpected
-        }
-        Formatted::Refused(files, diagnostics) => {
-            console.diagnostics(&files, &diagnostics);
-            Exit::BadInput
-        }
-    })
-}
-
+/// Formats a file in place, or standard input to standard output if the path is `-`.
 fn format_file(path: &Path, args: &FmtArgs, console: &Console) -> anyhow::Result<Exit> {
-    let name = path.display().to_string();
-    let bytes = Disk.read(path).with_context(|| format!("cannot read `{name}`"))?;
-    Ok(match format_text(&name, &bytes) {
-        Formatted::Same => Exit::AsExpected,
+    let is_stdin = path == Path::new("-");
+    let name = if is_stdin { "<stdin>".to_owned() } else { path.display().to_string() };
+    let bytes = if is_stdin {
+        read_source(std::io::stdin().lock()).context("cannot read standard input")?
+    } else {
+        Disk.read(path).with_context(|| format!("cannot read `{name}`"))?
+    };
+    match format_text(&name, &bytes) {
+        Formatted::Same if is_stdin && !args.check => console.out_unchanged(&String::from_utf8_lossy(&bytes)),
+        Formatted::Same => {}
         Formatted::Different(_) if args.check => {
             console.out(&format!("{name}\n"));
-            Exit::Failed
+            return Ok(Exit::Failed);
         }
-        Formatted::Different(text) => {
-            replace(path, &text)?;
-            Exit::AsExpected
-        }
+        Formatted::Different(text) if is_stdin => console.out_unchanged(&text),
+        Formatted::Different(text) => replace(path, &text)?,
         Formatted::Refused(files, diagnostics) => {
             console.diagnostics(&files, &diagnostics);
-            Exit::BadInput
+            return Ok(Exit::BadInput);
         }
-    })
+    }
+    Ok(Exit::AsExpected)
 }

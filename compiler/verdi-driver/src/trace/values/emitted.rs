@@ -79,30 +79,21 @@ fn plain(program: &Program, ty: TyId, value: &Value) -> Json {
         (Ty::Data(id), Value::Data(tag, fields)) => {
             let data = program.types.data(*id);
             let ctor = &data.ctors[*tag as usize];
-            let object = || -> Json { object(program, ctor, fields).into() };
+            let parts = ctor.fields.iter().zip(fields.iter());
+            let parts = parts.map(|((label, ty), field)| (label.to_string(), to_plain(program, *ty, field)));
             match form(program, ty, data) {
                 Form::Option => {
                     fields.first().map_or(Json::Null, |inner| to_plain(program, ctor.fields[0].1, inner))
                 }
                 Form::Tuple if fields.is_empty() => Json::Null,
-                Form::Tuple => ctor
-                    .fields
-                    .iter()
-                    .zip(fields.iter())
-                    .map(|((_, ty), f)| to_plain(program, *ty, f))
-                    .collect(),
-                Form::Record => object(),
+                Form::Tuple => parts.map(|(_, field)| field).collect(),
+                Form::Record => parts.collect::<Map<_, _>>().into(),
                 Form::Variants if fields.is_empty() => ctor.name.as_str().into(),
-                Form::Variants => json!({ (ctor.name.as_str()): object() }),
+                Form::Variants => json!({ (ctor.name.as_str()): parts.collect::<Map<String, Json>>() }),
             }
         }
         _ => Json::Null,
     }
-}
-
-fn object(program: &Program, ctor: &Ctor, fields: &[Value]) -> Map<String, Json> {
-    let parts = ctor.fields.iter().zip(fields);
-    parts.map(|((label, ty), field)| (label.to_string(), to_plain(program, *ty, field))).collect()
 }
 
 /// Maps the callers of a running program, which have 64 bits, to callers of the model.
@@ -176,11 +167,10 @@ fn data_from(
         Form::Variants => {
             let (name, inner) = match (json.as_str(), json.as_object()) {
                 (Some(name), _) => (name, None),
-                (_, Some(object)) if object.len() == 1 => object
-                    .iter()
-                    .next()
-                    .map(|(name, inner)| (name.as_str(), Some(inner)))
-                    .ok_or_else(wrong)?,
+                (_, Some(object)) if object.len() == 1 => {
+                    let (name, inner) = object.iter().next().ok_or_else(wrong)?;
+                    (name.as_str(), Some(inner))
+                }
                 _ => return Err(wrong()),
             };
             let tag = data.ctors.iter().position(|ctor| ctor.name == name).ok_or_else(wrong)?;
