@@ -1,4 +1,4 @@
-use cranelift_entity::{PrimaryMap, entity_impl};
+use cranelift_entity::{EntitySet, PrimaryMap, entity_impl};
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
@@ -119,6 +119,29 @@ impl Types {
         self.data.iter()
     }
 
+    /// Whether values of a type can contain nodes.
+    pub fn holds_nodes(&self, ty: TyId) -> bool {
+        let (mut seen, mut todo) = (EntitySet::<TyId>::new(), vec![ty]);
+        while let Some(ty) = todo.pop() {
+            if !seen.insert(ty) {
+                continue;
+            }
+            match self.tys[ty] {
+                Ty::Node => return true,
+                Ty::Bool | Ty::Int | Ty::Str | Ty::Caller => {}
+                Ty::List(item) | Ty::Set(item) => todo.push(item),
+                Ty::Map(key, value) => todo.extend([key, value]),
+                Ty::Data(id) => todo.extend(self.field_types(id)),
+            }
+        }
+        false
+    }
+
+    /// The types of the fields of all constructors.
+    fn field_types(&self, id: DataId) -> impl Iterator<Item = TyId> {
+        self.data[id].ctors.iter().flat_map(|ctor| &ctor.fields).map(|(_, ty)| *ty)
+    }
+
     /// Whether a data type contains itself, directly or through other types.
     pub fn is_recursive(&self, id: DataId) -> bool {
         let mut inside = self.data_in(id);
@@ -139,8 +162,7 @@ impl Types {
 
     /// The data types that occur in the fields of another, but not those that occur only inside these.
     fn data_in(&self, id: DataId) -> Vec<DataId> {
-        let mut todo: Vec<TyId> =
-            self.data[id].ctors.iter().flat_map(|ctor| &ctor.fields).map(|(_, ty)| *ty).collect();
+        let mut todo: Vec<TyId> = self.field_types(id).collect();
         let mut found = Vec::new();
         while let Some(ty) = todo.pop() {
             match self.tys[ty] {

@@ -65,10 +65,7 @@ impl Layouts {
     pub(crate) fn new(program: &Program) -> Self {
         let types = &program.types;
         let mut known = DataLayouts::new();
-        let all = types.all().map(|ty| layout_of(types, ty, &mut known)).collect();
-        let mut layouts = Self { all };
-        layouts.find_nodes(types);
-        layouts
+        Self { all: types.all().map(|ty| layout_of(types, ty, &mut known)).collect() }
     }
 
     pub(crate) fn get(&self, ty: TyId) -> &Layout {
@@ -92,38 +89,6 @@ impl Layouts {
     pub(crate) fn is_collection(&self, ty: TyId) -> bool {
         matches!(self.all[ty].kind, Kind::Str | Kind::List(_) | Kind::Set(_) | Kind::Map(..))
     }
-
-    /// Finds the types that may contain a node. They may contain each other, so this is repeated until no more are
-    /// found.
-    fn find_nodes(&mut self, types: &Types) {
-        loop {
-            let found: Vec<TyId> = self
-                .all
-                .iter()
-                .filter(|(ty, layout)| !layout.has_node && self.reaches_node(types, *ty))
-                .map(|(ty, _)| ty)
-                .collect();
-            if found.is_empty() {
-                break;
-            }
-            for ty in found {
-                self.all[ty].has_node = true;
-            }
-        }
-    }
-
-    fn reaches_node(&self, types: &Types, ty: TyId) -> bool {
-        match types.get(ty) {
-            Ty::Node => true,
-            Ty::Bool | Ty::Int | Ty::Str | Ty::Caller => false,
-            Ty::List(item) | Ty::Set(item) => self.all[*item].has_node,
-            Ty::Map(key, value) => self.all[*key].has_node || self.all[*value].has_node,
-            Ty::Data(id) => {
-                let mut fields = types.data(*id).ctors.iter().flat_map(|ctor| &ctor.fields);
-                fields.any(|(_, ty)| self.all[*ty].has_node)
-            }
-        }
-    }
 }
 
 /// The layouts of data types that have been determined.
@@ -142,7 +107,7 @@ fn layout_of(types: &Types, ty: TyId, known: &mut DataLayouts) -> Layout {
         }
     };
     let words = if let Kind::Flat(data) = &kind { data.words } else { 1 };
-    Layout { words, kind, has_node: false }
+    Layout { words, kind, has_node: types.holds_nodes(ty) }
 }
 
 fn is_boxed(data: &Data) -> bool {

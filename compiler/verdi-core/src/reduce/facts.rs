@@ -2,7 +2,7 @@
 
 use crate::{
     Ambient, FaultKind, FuncId, Function, LocalId, Op, Operand, Program, PropertyId, Rvalue, Span, Stmt,
-    StmtKind, Ty, TyId, Types, Value,
+    StmtKind, Value,
 };
 use cranelift_entity::{EntitySet, SecondaryMap};
 
@@ -154,29 +154,6 @@ pub fn may_fault(program: &Program, func: FuncId) -> bool {
         }
         if facts.fault.is_some() {
             return true;
-        }
-    }
-    false
-}
-
-/// Whether values of a type can contain nodes.
-pub(super) fn holds_nodes(types: &Types, ty: TyId) -> bool {
-    let (mut seen, mut next) = (vec![ty], 0);
-    while let Some(&ty) = seen.get(next) {
-        next += 1;
-        let inside: Vec<TyId> = match types.get(ty) {
-            Ty::Node => return true,
-            Ty::Bool | Ty::Int | Ty::Str | Ty::Caller => Vec::new(),
-            Ty::List(item) | Ty::Set(item) => vec![*item],
-            Ty::Map(key, value) => vec![*key, *value],
-            Ty::Data(id) => {
-                types.data(*id).ctors.iter().flat_map(|ctor| &ctor.fields).map(|(_, ty)| *ty).collect()
-            }
-        };
-        for part in inside {
-            if !seen.contains(&part) {
-                seen.push(part);
-            }
         }
     }
     false

@@ -35,7 +35,6 @@ mod transfer;
 mod writes;
 
 use super::Reason;
-use super::facts::holds_nodes;
 use crate::{
     FuncId, KindId, LocalId, Observer, ObserverKind, Operand, PacketStore, Program, RefinementMapping, Span,
     Specification,
@@ -157,7 +156,7 @@ pub fn symmetry_of_refinement(program: &Program, lift: &RefinementMapping, subje
     // The one node of a machine may have the same state under all renamings.
     let is_invariant = lift.machine
         && !state.body.walk().any(|stmt| stmt.operands().contains(&node))
-        && state.result.is_some_and(|ty| !holds_nodes(&program.types, ty))
+        && state.result.is_some_and(|ty| !program.types.holds_nodes(ty))
         && subject.network.vars.is_empty();
     let of_subject = symmetry(subject).groups;
     let is_shared = |nodes: &Vec<u32>| {
@@ -214,7 +213,7 @@ impl ProgramCheck<'_> {
         let program = self.analysis.program;
         // Until the start, such a field has the first of its values.
         let fields = program.kinds.values().flat_map(|kind| kind.fields.values());
-        for field in fields.filter(|field| field.is_chosen && holds_nodes(&program.types, field.ty)) {
+        for field in fields.filter(|field| field.is_chosen && program.types.holds_nodes(field.ty)) {
             let text = "this first value is chosen among nodes: choose it in `on start` instead";
             self.reasons.push(Reason::new(program.functions[field.init].span, text));
         }
@@ -256,7 +255,7 @@ impl ProgramCheck<'_> {
         if let ObserverKind::Monitor(monitor) = &observer.kind {
             self.function(monitor.init, false);
             // Searches do not rename the states of observers.
-            if holds_nodes(&self.analysis.program.types, monitor.state) {
+            if self.analysis.program.types.holds_nodes(monitor.state) {
                 let text = format!("`{}` remembers nodes by their names", observer.name);
                 self.reasons.push(Reason::new(observer.span, text));
             }
@@ -280,7 +279,7 @@ impl ProgramCheck<'_> {
         };
         let inputs = fields(program.special.input, &specification.inputs);
         let outputs = fields(program.special.output, &specification.outputs);
-        inputs.into_iter().chain(outputs).any(|ty| holds_nodes(&program.types, ty))
+        inputs.into_iter().chain(outputs).any(|ty| program.types.holds_nodes(ty))
     }
 
     /// Analyses a function. `draws` says that its result is a list whose order does not matter.

@@ -1,7 +1,6 @@
 //! How renaming the nodes of one kind changes constants.
 
 use super::domain::Distinct;
-use crate::reduce::facts::holds_nodes;
 use crate::{ConstId, KindId, Program, TyId, Value};
 use cranelift_entity::SecondaryMap;
 
@@ -63,12 +62,7 @@ impl<'a> Renaming<'a> {
 
     /// Whether values of a type can contain nodes.
     pub(super) fn holds_nodes(&mut self, ty: TyId) -> bool {
-        if let Some(known) = self.holds_nodes[ty] {
-            return known;
-        }
-        let found = holds_nodes(&self.program.types, ty);
-        self.holds_nodes[ty] = Some(found);
-        found
+        *self.holds_nodes[ty].get_or_insert_with(|| self.program.types.holds_nodes(ty))
     }
 }
 
