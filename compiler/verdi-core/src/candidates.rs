@@ -3,8 +3,9 @@
 //! A step runs once for each element that it can choose. If each run made the list again, that would take quadratic time. So engines skip this
 //! code where a run repeats a list of the last one.
 
-use crate::{FuncId, Function, Label, LocalId, Operand, Program, Rvalue, Stmt, StmtKind};
-use std::collections::{BTreeMap, BTreeSet};
+use crate::walk::is_closed;
+use crate::{Function, LocalId, Operand, Program, Rvalue, Stmt, StmtKind};
+use std::collections::BTreeMap;
 use std::iter::once;
 
 impl Function {
@@ -65,28 +66,13 @@ fn count_mentions<'s>(stmts: impl Iterator<Item = &'s Stmt>) -> BTreeMap<LocalId
 
 /// Whether some code, with all that it calls, has no effect, chooses nothing, and is left only at its end.
 fn only_computes<'s, I: Iterator<Item = &'s Stmt>>(program: &'s Program, code: impl Fn() -> I) -> bool {
-    let labels: BTreeSet<Label> = code()
-        .filter_map(|stmt| match stmt.kind {
-            StmtKind::For { label, .. } | StmtKind::Scope(label, _) => Some(label),
-            _ => None,
-        })
-        .collect();
-    let stays = |stmt: &Stmt| match stmt.kind {
-        StmtKind::Return(_) => false,
-        StmtKind::Leave(label) => labels.contains(&label),
-        _ => true,
+    let has_no_effect = |stmt: &Stmt| match stmt.kind {
+        StmtKind::Node(_) | StmtKind::Rule(_) | StmtKind::Assign(_, Rvalue::Choose(_)) => false,
+        StmtKind::Assign(..) | StmtKind::Call(..) => true,
+        StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => true,
+        StmtKind::Leave(_) | StmtKind::Return(_) | StmtKind::Assert(..) => true,
     };
-    let (mut called, mut todo) = (BTreeSet::<FuncId>::new(), code().collect::<Vec<&Stmt>>());
-    while let Some(stmt) = todo.pop() {
-        match stmt.kind {
-            StmtKind::Node(_) | StmtKind::Rule(_) | StmtKind::Assign(_, Rvalue::Choose(_)) => return false,
-            StmtKind::Assign(..) | StmtKind::Call(..) => {
-                let callee = stmt.callee().filter(|callee| called.insert(*callee));
-                todo.extend(callee.into_iter().flat_map(|callee| program.functions[callee].body.walk()));
-            }
-            StmtKind::If(..) | StmtKind::For { .. } | StmtKind::Scope(..) => {}
-            StmtKind::Leave(_) | StmtKind::Return(_) | StmtKind::Assert(..) => {}
-        }
-    }
-    code().all(stays)
+    let called = program.with_callees(code().filter_map(Stmt::callee));
+    let in_callees = called.into_iter().flat_map(|func| program.functions[func].body.walk());
+    code().chain(in_callees).all(has_no_effect) && is_closed(code(), None)
 }

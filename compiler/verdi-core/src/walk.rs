@@ -5,7 +5,8 @@
 //! and its `match` lists every kind of statement, so that a new kind is a compile error there.
 
 use crate::StmtKind::*;
-use crate::{Block, Fire, FuncId, Function, LocalId, Operand, RuleAction, Rvalue, Stmt};
+use crate::{Block, Fire, FuncId, Function, Label, LocalId, Operand, Program, RuleAction, Rvalue, Stmt};
+use std::collections::BTreeSet;
 use std::iter;
 
 impl Block {
@@ -36,6 +37,36 @@ impl Block {
             Rule(RuleAction::Fire(fire)) => Some(fire),
             _ => None,
         })
+    }
+}
+
+/// Whether every path that begins in some code reaches its end, or the end of the scope or loop `own` whose body it is.
+/// `code` has all its statements, in the order of [`Block::walk`].
+pub(crate) fn is_closed<'s>(code: impl Iterator<Item = &'s Stmt>, own: Option<Label>) -> bool {
+    let mut inside = BTreeSet::from_iter(own);
+    for stmt in code {
+        match &stmt.kind {
+            Scope(label, _) | For { label, .. } => {
+                inside.insert(*label);
+            }
+            Leave(label) if inside.contains(label) => {}
+            Leave(_) | Return(_) => return false,
+            Assign(..) | Call(..) | If(..) | Assert(..) | Node(_) | Rule(_) => {}
+        }
+    }
+    true
+}
+
+impl Program {
+    /// Some functions and all that they call, directly or not.
+    pub(crate) fn with_callees(&self, from: impl IntoIterator<Item = FuncId>) -> BTreeSet<FuncId> {
+        let (mut found, mut todo) = (BTreeSet::new(), Vec::from_iter(from));
+        while let Some(func) = todo.pop() {
+            if found.insert(func) {
+                todo.extend(self.functions[func].body.walk().filter_map(Stmt::callee));
+            }
+        }
+        found
     }
 }
 

@@ -143,18 +143,12 @@ pub fn reads_packets(program: &Program, property: PropertyId) -> bool {
 
 /// Whether a function may fault, other than by a limit on work or size.
 pub fn may_fault(program: &Program, func: FuncId) -> bool {
-    let (mut called, mut next) = (vec![func], 0);
-    while let Some(&func) = called.get(next) {
-        next += 1;
+    program.with_callees([func]).into_iter().any(|func| {
         let function = &program.functions[func];
         let (counters, mut facts) = (counters(program, function), Facts::default());
         for stmt in function.body.walk() {
             facts.add(program, &counters, stmt);
-            called.extend(stmt.callee().filter(|callee| !called.contains(callee)));
         }
-        if facts.fault.is_some() {
-            return true;
-        }
-    }
-    false
+        facts.fault.is_some()
+    })
 }

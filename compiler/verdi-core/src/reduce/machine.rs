@@ -2,8 +2,7 @@
 //! and an input to the next state and the outputs.
 
 use super::Reason;
-use crate::{FuncId, LocalId, NodeAction, Operand, Program, Stmt, StmtKind};
-use cranelift_entity::EntitySet;
+use crate::{LocalId, NodeAction, Operand, Program, Stmt, StmtKind};
 
 /// What keeps a program of one node from being a machine: messages that it sends, timers that it uses, and outputs that
 /// no input asked for.
@@ -17,7 +16,7 @@ pub fn not_a_machine(program: &Program) -> Vec<Reason> {
             format!("the timer `{}` is armed at start", timer.name),
         ));
     }
-    let at_start = reached(program, program.kinds.values().filter_map(|kind| kind.on_start));
+    let at_start = program.with_callees(program.kinds.values().filter_map(|kind| kind.on_start));
     for (id, function) in &program.functions {
         for stmt in function.body.walk() {
             if let StmtKind::Assign(_, crate::Rvalue::Choose(_)) = stmt.kind {
@@ -27,7 +26,7 @@ pub fn not_a_machine(program: &Program) -> Vec<Reason> {
             let why = match action {
                 NodeAction::Send { .. } => "this sends a message",
                 NodeAction::StartTimer(_) => "this starts a timer",
-                NodeAction::Output { .. } if at_start.contains(id) => {
+                NodeAction::Output { .. } if at_start.contains(&id) => {
                     "this is an output at start, which no input asked for"
                 }
                 NodeAction::Output { .. } | NodeAction::StopTimer(_) | NodeAction::StoreField(..) => continue,
@@ -52,16 +51,4 @@ fn computes_with(stmt: &Stmt, operand: Operand) -> bool {
         return *body == operand;
     }
     stmt.assigns().map(Operand::Local) == Some(operand) || stmt.operands().contains(&operand)
-}
-
-/// Some functions and all that they call, directly or not.
-fn reached(program: &Program, from: impl Iterator<Item = FuncId>) -> EntitySet<FuncId> {
-    let mut found = EntitySet::with_capacity(program.functions.len());
-    let mut todo: Vec<FuncId> = from.collect();
-    while let Some(func) = todo.pop() {
-        if found.insert(func) {
-            todo.extend(program.functions[func].body.walk().filter_map(Stmt::callee));
-        }
-    }
-    found
 }

@@ -6,6 +6,7 @@
 //! path records which of the two may be on it without the other. Where paths join, the values that such runs bring are
 //! compared.
 
+use crate::walk::is_closed;
 use crate::*;
 use cranelift_entity::{EntityRef, SecondaryMap};
 use std::collections::BTreeSet;
@@ -178,7 +179,8 @@ impl<'a> Walk<'_, 'a> {
             }
             StmtKind::If(cond, then, other) => self.branch(*cond, then, other, state),
             StmtKind::Scope(label, body) => {
-                let (written, before) = (written(body), begin_region(&mut state, closed(body, Some(*label))));
+                let (written, before) =
+                    (written(body), begin_region(&mut state, is_closed(body.walk(), Some(*label))));
                 self.targets.push(Target { label: Some(*label), arrivals: Vec::new() });
                 let end = self.block(body, state)?;
                 Ok(self.close(end, &written, before))
@@ -211,7 +213,7 @@ impl<'a> Walk<'_, 'a> {
             Change::Increasing => (MORE, FEWER),
             Change::MorePackets | Change::OtherRounds | Change::Unknown => return Err(GaveUp),
         };
-        let before = begin_region(&mut state, closed(then, None) && closed(other, None));
+        let before = begin_region(&mut state, is_closed(then.walk(), None) && is_closed(other.walk(), None));
         let side = |alone: u8, value: bool| {
             let mut side = state.clone();
             side.alone |= alone;
@@ -271,7 +273,7 @@ impl<'a> Walk<'_, 'a> {
     /// Follows a loop over a list that is equal in both runs.
     fn in_order(&mut self, label: Label, element: LocalId, body: &'a Block, mut state: State) -> Path {
         let written = &written(body) | &BTreeSet::from([element.index()]);
-        let before = begin_region(&mut state, closed(body, Some(label)));
+        let before = begin_region(&mut state, is_closed(body.walk(), Some(label)));
         let mut head = state;
         for _ in 0..ROUNDS_MAX {
             self.targets.push(Target { label: Some(label), arrivals: Vec::new() });
@@ -299,7 +301,7 @@ impl<'a> Walk<'_, 'a> {
     /// rounds assigned is unknown.
     fn over_packets(&mut self, label: Label, element: LocalId, body: &'a Block, mut state: State) -> Path {
         let written = &written(body) | &BTreeSet::from([element.index()]);
-        let before = begin_region(&mut state, closed(body, Some(label)));
+        let before = begin_region(&mut state, is_closed(body.walk(), Some(label)));
         self.targets.push(Target { label: Some(label), arrivals: Vec::new() });
         let targets = self.targets.len();
         let mut start = state.clone();
@@ -388,21 +390,4 @@ fn compared(fewer: Option<bool>, more: Option<bool>) -> Change {
 /// The locals that a block assigns.
 fn written(block: &Block) -> BTreeSet<usize> {
     block.walk().filter_map(Stmt::assigns).map(LocalId::index).collect()
-}
-
-/// Whether every path that begins in a block reaches its end, or the end of the scope or loop `own` whose body it is.
-fn closed(block: &Block, own: Option<Label>) -> bool {
-    let (mut inside, mut left) = (BTreeSet::from_iter(own.map(|label| label.0)), Vec::new());
-    for stmt in block.walk() {
-        match &stmt.kind {
-            StmtKind::Scope(label, _) | StmtKind::For { label, .. } => {
-                inside.insert(label.0);
-            }
-            StmtKind::Leave(label) => left.push(label.0),
-            StmtKind::Return(_) => return false,
-            StmtKind::Assign(..) | StmtKind::Call(..) | StmtKind::If(..) | StmtKind::Assert(..) => {}
-            StmtKind::Node(_) | StmtKind::Rule(_) => {}
-        }
-    }
-    left.iter().all(|label| inside.contains(label))
 }

@@ -1,7 +1,7 @@
 //! The call graph.
 
 use super::Verifier;
-use crate::{Block, FuncId, RuleAction, StmtKind};
+use crate::{FuncId, Stmt};
 use cranelift_entity::SecondaryMap;
 
 impl Verifier<'_> {
@@ -9,16 +9,17 @@ impl Verifier<'_> {
     pub(super) fn calls(&mut self) -> SecondaryMap<FuncId, bool> {
         let functions = &self.program.functions;
         let mut fires = SecondaryMap::with_capacity(functions.len());
-        let mut waiting: Vec<(FuncId, Body)> =
-            functions.iter().map(|(id, f)| (id, Body::of(&f.body))).collect();
+        let mut waiting: Vec<(FuncId, Vec<FuncId>)> =
+            functions.iter().map(|(id, f)| (id, f.body.walk().filter_map(Stmt::callee).collect())).collect();
         let mut done: SecondaryMap<FuncId, bool> = SecondaryMap::with_capacity(functions.len());
         loop {
             let before = waiting.len();
-            waiting.retain(|(id, found)| {
-                let ready = found.calls.iter().all(|callee| done[*callee] || !functions.is_valid(*callee));
+            waiting.retain(|(id, calls)| {
+                let ready = calls.iter().all(|callee| done[*callee] || !functions.is_valid(*callee));
                 if ready {
                     done[*id] = true;
-                    fires[*id] = found.fires || found.calls.iter().any(|callee| fires[*callee]);
+                    let fires_itself = functions[*id].body.fires().next().is_some();
+                    fires[*id] = fires_itself || calls.iter().any(|callee| fires[*callee]);
                 }
                 !ready
             });
@@ -31,23 +32,5 @@ impl Verifier<'_> {
             self.error("it calls itself, directly or through others, or a function that does");
         }
         fires
-    }
-}
-
-/// The calls of a function, and whether it fires events itself.
-#[derive(Default)]
-struct Body {
-    calls: Vec<FuncId>,
-    fires: bool,
-}
-
-impl Body {
-    fn of(body: &Block) -> Self {
-        let mut found = Self::default();
-        for stmt in body.walk() {
-            found.calls.extend(stmt.callee());
-            found.fires |= matches!(stmt.kind, StmtKind::Rule(RuleAction::Fire(_)));
-        }
-        found
     }
 }

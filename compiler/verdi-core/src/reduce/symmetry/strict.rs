@@ -6,6 +6,7 @@
 
 use super::domain::TERM_BITS;
 use super::{Group, Hazard};
+use crate::walk::is_closed;
 use crate::*;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -121,17 +122,11 @@ fn only_sets_flag(function: &Function, label: Label) -> bool {
             .iter()
             .any(|operand| matches!(operand, Operand::Local(local) if others.contains(local)))
     };
-    let declares = |target: Label, stmt: &Stmt| matches!(stmt.kind, StmtKind::For { label, .. } | StmtKind::Scope(label, _) if label == target);
-    let escapes = |stmt: &Stmt| match stmt.kind {
-        StmtKind::Leave(target) => target != label && !scope.walk().any(|stmt| declares(target, stmt)),
-        StmtKind::Return(_) => true,
-        _ => false,
-    };
     settings.iter().all(|setting| *setting == (flag, value))
         && count(scope, &leaves) == settings.len()
         && count(scope, &|stmt| stmt.assigns() == Some(flag)) == settings.len()
         && count(&function.body, &reads_other) == count(scope, &reads_other)
-        && count(scope, &escapes) == 0
+        && is_closed(scope.walk(), Some(label))
 }
 
 /// Lets the loops of a block go on with their next round instead of leaving a scope. `round` is the label that ends the innermost one.
