@@ -149,7 +149,7 @@ impl Compiler {
         let module = self.module.as_mut()?;
         module.clear_context(&mut self.context);
         self.context.func.name = ir::UserFuncName::user(0, func.as_u32());
-        let compiled = emit(
+        let frame = emit(
             shared,
             func,
             &mut self.links,
@@ -167,7 +167,7 @@ impl Compiler {
             self.context = Context::new();
         }
         let deepest = uses[func].callees.iter().map(|callee| self.stacks[*callee]).max();
-        self.stacks[func] = compiled.frame + deepest.unwrap_or(HELPERS);
+        self.stacks[func] = frame + deepest.unwrap_or(HELPERS);
         Some(id)
     }
 }

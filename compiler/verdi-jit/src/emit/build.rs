@@ -7,13 +7,6 @@ use cranelift_codegen::isa::{CallConv, TargetFrontendConfig};
 use cranelift_frontend::{FunctionBuilder, FunctionBuilderContext};
 use verdi_core::FuncId;
 
-/// Facts about a compiled function.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Compiled {
-    /// The most bytes of the stack that its own frame needs.
-    pub(crate) frame: usize,
-}
-
 fn signature(call_conv: CallConv, params: usize) -> Signature {
     let mut signature = Signature::new(call_conv);
     signature.params.extend(std::iter::repeat_n(AbiParam::new(I64), params));
@@ -22,6 +15,7 @@ fn signature(call_conv: CallConv, params: usize) -> Signature {
 }
 
 /// Compiles a function to `(context, arguments, place of the result) -> status`. What it refers to is added to `links`.
+/// Returns the most bytes of the stack that its own frame needs.
 pub(crate) fn emit(
     shared: &Shared,
     func: FuncId,
@@ -29,7 +23,7 @@ pub(crate) fn emit(
     to: &mut ir::Function,
     builder: &mut FunctionBuilderContext,
     target: TargetFrontendConfig,
-) -> Compiled {
+) -> usize {
     let function = &shared.program.functions[func];
     let call_conv = target.default_call_conv;
     to.signature = signature(call_conv, 3);
@@ -88,7 +82,7 @@ impl Emit<'_, '_> {
         }
     }
 
-    fn finish(mut self, target: TargetFrontendConfig) -> Compiled {
+    fn finish(mut self, target: TargetFrontendConfig) -> usize {
         if self.reachable {
             // The end of the body costs as much as a `Return`.
             self.pending += 1;
@@ -106,6 +100,6 @@ impl Emit<'_, '_> {
         // In the worst case, every value is spilled.
         let frame = slots as usize + 8 * self.b.func.dfg.num_values() + 256;
         self.b.finalize(target);
-        Compiled { frame }
+        frame
     }
 }

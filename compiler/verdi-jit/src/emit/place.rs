@@ -5,7 +5,7 @@ use crate::shared::Shared;
 use cranelift_codegen::ir::{self, InstBuilder, StackSlot, StackSlotData, StackSlotKind, types::I64};
 use cranelift_entity::{EntitySet, SecondaryMap};
 use cranelift_frontend::{FunctionBuilder, Variable};
-use verdi_core::{Ambient, Function, LocalId, Operand, Rvalue, StmtKind};
+use verdi_core::{Ambient, ConstId, Function, LocalId, Operand, Rvalue, StmtKind};
 
 /// Values of more words are kept in the frame.
 const VARIABLES_MAX: usize = 6;
@@ -104,12 +104,11 @@ impl Emit<'_, '_> {
                     self.load_words(base, from, words)
                 }
             },
-            Operand::Const(_) => self.constant(operand, from, words),
+            Operand::Const(id) => self.constant(id, from, words),
         }
     }
 
-    fn constant(&mut self, operand: Operand, from: usize, words: usize) -> Words {
-        let Operand::Const(id) = operand else { return Words::new() };
+    fn constant(&mut self, id: ConstId, from: usize, words: usize) -> Words {
         let constant = &self.shared.program.consts[id];
         let all = self.shared.to_words(constant.ty, &constant.value);
         let objects = self.shared.objects_in(constant.ty, &all);
