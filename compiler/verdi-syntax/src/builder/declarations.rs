@@ -15,14 +15,8 @@ use crate::slips::initial_value;
 impl Builder<'_> {
     /// Reports a name that should start with a capital.
     pub(crate) fn capital(&mut self, mut name: Name, what: &str) -> Name {
-        let mut chars = name.text.chars();
-        if let Some(first) = chars.next().filter(|c| !c.is_ascii_uppercase()) {
-            let rest: String = chars.collect();
-            let fixed = if first == '_' {
-                capitalised(rest.trim_start_matches('_'))
-            } else {
-                capitalised(&name.text)
-            };
+        if name.text.starts_with(|c: char| !c.is_ascii_uppercase()) {
+            let fixed = capitalised(name.text.trim_start_matches('_'));
             let mut error = Diagnostic::error(
                 V0116,
                 name.span,
@@ -62,11 +56,7 @@ impl Builder<'_> {
         body: SystemBody,
     ) -> Item {
         let name = self.capital(name, "a system");
-        for param in &params {
-            if param.ty.is_none() {
-                self.untyped(param);
-            }
-        }
+        let params = self.typed_params(params);
         let (span, doc) = (self.span(l, r), self.doc(l));
         Item::System(SystemDecl { span, doc, external, is_node: false, name, type_params, params, body })
     }
@@ -82,7 +72,7 @@ impl Builder<'_> {
         items: Vec<crate::ast::NodeItem>,
     ) -> Item {
         let (span, doc, name) = (self.span(l, r), self.doc(l), self.capital(name, "a node kind"));
-        params.iter().filter(|param| param.ty.is_none()).for_each(|param| self.untyped(param));
+        let params = self.typed_params(params);
         let head = crate::ast::NodeHead::Kind(name.clone(), None);
         let node = crate::ast::NodeDecl { span, doc: doc.clone(), head, items, instance: None };
         let body = SystemBody::Members(vec![SystemItem::Node(node)]);
@@ -147,12 +137,7 @@ impl Builder<'_> {
                 return Item::Error(span);
             }
         };
-        let params: Vec<_> = params.collect();
-        for param in &params {
-            if param.ty.is_none() {
-                self.untyped(param);
-            }
-        }
+        let params = self.typed_params(params.collect());
         let (from, to) = claim.unzip();
         Item::Transformer(TransformerDecl { span, doc: self.doc(l), name, subject, params, from, to, items })
     }
@@ -168,22 +153,16 @@ impl Builder<'_> {
         Param { span: self.span(l, r), name, ty, default }
     }
 
-    /// Reports parameters of a function or proc without types.
+    /// Reports parameters without types.
     pub(crate) fn typed_params(&mut self, params: Vec<Param>) -> Vec<Param> {
-        for param in &params {
-            if param.ty.is_none() {
-                self.untyped(param);
-            }
+        for param in params.iter().filter(|param| param.ty.is_none()) {
+            let message = format!("parameter `{}` has no type", param.name.text);
+            self.report(
+                Diagnostic::error(V0117, param.name.span, message)
+                    .label(format!("write `{}: int`, or whatever its type is", param.name.text)),
+            );
         }
         params
-    }
-
-    fn untyped(&mut self, param: &Param) {
-        let message = format!("parameter `{}` has no type", param.name.text);
-        self.report(
-            Diagnostic::error(V0117, param.name.span, message)
-                .label(format!("write `{}: int`, or whatever its type is", param.name.text)),
-        );
     }
 
     pub(crate) fn variant(&mut self, l: u32, r: u32, name: Name, fields: Vec<FieldDecl>) -> VariantDecl {

@@ -84,22 +84,13 @@ impl Builder<'_> {
     }
 
     pub(crate) fn fold(&mut self, l: u32, r: u32, callee: Expr, e: Expr, clauses: Clauses) -> Expr {
-        let kind = match &callee.kind {
-            ExprKind::Name(name) => match name.text.as_str() {
-                "sum" => Some(FoldKind::Sum),
-                "max" => Some(FoldKind::Max),
-                "min" => Some(FoldKind::Min),
-                _ => None,
-            },
+        let name = if let ExprKind::Name(name) = &callee.kind { name.text.as_str() } else { "" };
+        let all = match name {
+            "all" => Some((QuantifierKind::Forall, "forall")),
+            "any" => Some((QuantifierKind::Exists, "exists")),
             _ => None,
         };
-        let all = match &callee.kind {
-            ExprKind::Name(name) if name.text == "all" => Some(QuantifierKind::Forall),
-            ExprKind::Name(name) if name.text == "any" => Some(QuantifierKind::Exists),
-            _ => None,
-        };
-        if let Some(quantifier) = all {
-            let word = if quantifier == QuantifierKind::Forall { "forall" } else { "exists" };
+        if let Some((quantifier, word)) = all {
             let drawn = self.slice(clauses.binders.first().map_or(l, |(p, _)| p.span.start), r - 1);
             let fixed = format!("({word} {drawn}: {})", self.slice(e.span.start, e.span.end));
             let error = Diagnostic::error(
@@ -110,6 +101,12 @@ impl Builder<'_> {
             self.report(error.fix(format!("write `{fixed}`"), self.span(l, r), fixed));
             return self.quantifier(l, r, quantifier, clauses, e);
         }
+        let kind = match name {
+            "sum" => Some(FoldKind::Sum),
+            "max" => Some(FoldKind::Max),
+            "min" => Some(FoldKind::Min),
+            _ => None,
+        };
         let Some(kind) = kind else {
             self.report(
                 Diagnostic::error(V0118, callee.span, "a comprehension needs brackets to be an argument")
