@@ -40,6 +40,12 @@ fn message(info: &PanicHookInfo<'_>, version: &str) -> String {
     )
 }
 
+/// Panics if the verifier rejects a lowered program: that is a bug in lowering and must not look like a verdict.
+pub fn assert_verified(program: &verdi_core::Program) {
+    let verified = verdi_core::verify(program);
+    assert!(verified.is_ok(), "the verifier rejects the Core of {}: {verified:?}", program.name);
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -52,10 +58,4 @@ mod tests {
         }
         assert_eq!(on_large_stack(|| deep(100_000)), Some((0..=100_000).sum()));
     }
-}
-
-/// Panics if the verifier rejects a lowered program: that is a bug in lowering and must not look like a verdict.
-pub fn assert_verified(program: &verdi_core::Program) {
-    let verified = verdi_core::verify(program);
-    assert!(verified.is_ok(), "the verifier rejects the Core of {}: {verified:?}", program.name);
 }

@@ -1,24 +1,25 @@
 //! Removes ghost state from a kind of node. The type checker guarantees that nothing real depends on it, so all code that
-//! computes with ghost state, or only writes it, is removed as well.
+//! computes with ghost state, or only writes it, is removed as well. The real effects of its operands stay, as in `ghost_field := next()`.
 
 use crate::forms::{Form, bound_variables, is_empty};
+use crate::procs::Procs;
 use crate::simplify::simplify;
 use rustc_hash::FxHashSet;
-use verdi_core::{Durability, Span};
+use verdi_core::Span;
 use verdi_hir::hir::{
-    Condition, Expr, ExprKind, FieldId, Kind, LocalId, PlaceRoot, ProcId, Stmt, StmtKind, Ty,
+    Condition, Expr, ExprKind, FieldId, Kind, LocalId, Pattern, PatternKind, PlaceRoot, ProcId, Stmt,
+    StmtKind, Ty,
 };
-use verdi_hir::visit::{self, TreeNode, VisitorMut};
+use verdi_hir::visit::{self, TreeNode, Visitor, VisitorMut};
 
 /// Returns a kind without its ghost state.
 ///
 /// # Errors
-/// The place of a wait that keeps a ghost variable.
-pub(crate) fn without_ghosts(kind: &Kind) -> Result<Kind, Span> {
+/// A place where ghost state cannot be removed, and what is there.
+pub(crate) fn without_ghosts(kind: &Kind) -> Result<Kind, (Span, &'static str)> {
     let mut kind = kind.clone();
-    let ghosts = kind.fields.iter().filter(|(_, field)| field.durability == Durability::Ghost);
     let mut remover = GhostRemover {
-        fields: ghosts.map(|(id, _)| id).collect(),
+        procs: Procs::unnamed(&kind),
         idle_procs: FxHashSet::default(),
         locals: FxHashSet::default(),
         waits: kind.waits(),
@@ -47,14 +48,15 @@ pub(crate) fn without_ghosts(kind: &Kind) -> Result<Kind, Span> {
 
 struct GhostRemover {
     /// The ghost fields of the kind.
-    fields: FxHashSet<FieldId>,
+    procs: Procs,
     /// Procs that do nothing without ghost state.
     idle_procs: FxHashSet<ProcId>,
     /// Variables of the current body that hold ghost state.
     locals: FxHashSet<LocalId>,
-    /// The field with the waits, and a wait that keeps ghost state there.
+    /// The field with the waits.
     waits: Option<FieldId>,
-    kept: Option<Span>,
+    /// The first place where ghost state cannot be removed.
+    kept: Option<(Span, &'static str)>,
 }
 
 impl GhostRemover {
@@ -67,7 +69,9 @@ impl GhostRemover {
                 break;
             }
         }
-        self.kept = self.kept.or(self.wait_with_ghost(body));
+        self.kept = self
+            .kept
+            .or(self.wait_with_ghost(body).map(|span| (span, "a wait after which a ghost variable is read")));
         self.visit_expr(body);
     }
 
@@ -152,7 +156,7 @@ impl GhostRemover {
         visit::preorder(e, |node| {
             if let TreeNode::Expr(e) = node {
                 ghost |= match Form::of(e) {
-                    Form::Field(field) => self.fields.contains(&field),
+                    Form::Field(field) => self.procs.is_ghost(field),
                     Form::Local(local) => self.locals.contains(&local),
                     Form::Proc(..) | Form::If(..) | Form::Match(..) | Form::Block(..) | Form::Value => false,
                 };
@@ -163,7 +167,7 @@ impl GhostRemover {
 
     fn is_ghost_place(&self, root: &PlaceRoot) -> bool {
         match root {
-            PlaceRoot::Field(field) => self.fields.contains(field),
+            PlaceRoot::Field(field) => self.procs.is_ghost(*field),
             PlaceRoot::Local(local) => self.locals.contains(local),
             PlaceRoot::NetVar(_) => false,
         }
@@ -194,7 +198,46 @@ impl GhostRemover {
         }
     }
 
-    /// Whether a statement does nothing, after ghost state was removed from it.
+    /// Replaces some statements by the real effects of their operands.
+    fn remove(&mut self, stmts: &mut Vec<Stmt>, is_removed: impl Fn(&Self, &Stmt) -> bool) {
+        for stmt in std::mem::take(stmts) {
+            if is_removed(self, &stmt) {
+                let mut operands = Operands::default();
+                match &stmt.kind {
+                    StmtKind::Expr(e) => operands.walk_expr(e),
+                    _ => operands.walk_stmt(&stmt),
+                }
+                operands.0.into_iter().for_each(|operand| self.keep_effects(operand, stmts));
+            } else {
+                stmts.push(stmt);
+            }
+        }
+    }
+
+    /// Adds statements with the real effects of an expression whose value is not needed.
+    fn keep_effects(&mut self, e: Expr, stmts: &mut Vec<Stmt>) {
+        if !self.procs.has_effects(&e) {
+            return;
+        }
+        let span = e.span;
+        if !self.is_ghost(&e) {
+            let unused = Pattern { span, ty: e.ty.clone(), kind: PatternKind::Wildcard };
+            stmts.push(Stmt { span, kind: StmtKind::Let(unused, e) });
+        } else if let ExprKind::Op(_, operands)
+        | ExprKind::Call(_, _, operands)
+        | ExprKind::Make(_, operands)
+        | ExprKind::Tuple(operands)
+        | ExprKind::List(operands) = e.kind
+        {
+            // Each of these is evaluated once, in this order.
+            operands.into_iter().for_each(|operand| self.keep_effects(operand, stmts));
+        } else {
+            self.kept =
+                self.kept.or(Some((span, "an expression that both reads ghost state and has real effects")));
+        }
+    }
+
+    /// Whether a statement does nothing itself, after ghost state was removed from it.
     fn is_idle(&self, stmt: &Stmt) -> bool {
         if let StmtKind::For(_, source, body) = &stmt.kind {
             return is_empty(body) && !calls(source);
@@ -214,11 +257,11 @@ impl GhostRemover {
 impl VisitorMut for GhostRemover {
     fn visit_expr(&mut self, e: &mut Expr) {
         if let ExprKind::Block(stmts, _) = &mut e.kind {
-            stmts.retain(|stmt| !self.is_ghost_stmt(stmt));
+            self.remove(stmts, Self::is_ghost_stmt);
         }
         self.walk_expr(e);
         if let ExprKind::Block(stmts, _) = &mut e.kind {
-            stmts.retain(|stmt| !self.is_idle(stmt));
+            self.remove(stmts, Self::is_idle);
         }
         if let ExprKind::If(_, _, otherwise) = &mut e.kind
             && e.ty == Ty::Tuple(Vec::new())
@@ -226,6 +269,16 @@ impl VisitorMut for GhostRemover {
         {
             *otherwise = None;
         }
+    }
+}
+
+/// The expressions that are directly inside another one, or inside a statement.
+#[derive(Default)]
+struct Operands(Vec<Expr>);
+
+impl Visitor for Operands {
+    fn visit_expr(&mut self, e: &Expr) {
+        self.0.push(e.clone());
     }
 }
 

@@ -88,8 +88,8 @@ pub fn modules(
     }
     let kinds: Vec<hir::Kind> = match kinds {
         Ok(kinds) => kinds,
-        Err(span) => {
-            emitter.unsupported(span, "a wait after which a ghost variable is read");
+        Err((span, what)) => {
+            emitter.unsupported(span, what);
             return Err(emitter.errors);
         }
     };

@@ -3,7 +3,8 @@
 use crate::forms::Form;
 use crate::names::{NameScope, snake};
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_hir::hir::{Effect, Expr, Kind, PlaceRoot, ProcId, Stmt};
+use verdi_core::Durability;
+use verdi_hir::hir::{Effect, Expr, FieldId, Kind, PlaceRoot, ProcId, Stmt};
 use verdi_hir::visit::{self, TreeNode};
 
 /// The procs of the current kind.
@@ -14,12 +15,20 @@ pub(crate) struct Procs {
     pub(crate) called: Vec<ProcId>,
     /// The procs that have no effects.
     read_only: BTreeSet<ProcId>,
+    /// The fields that deployed nodes do not have. Changing them is no effect.
+    ghosts: BTreeSet<FieldId>,
 }
 
 impl Procs {
     pub(crate) fn new(kind: &Kind, methods: &mut NameScope) -> Self {
         let names = kind.procs.iter().map(|(id, proc)| (id, methods.unique(snake(&proc.name)))).collect();
-        let mut procs = Self { names, called: Vec::new(), read_only: BTreeSet::new() };
+        Self { names, ..Self::unnamed(kind) }
+    }
+
+    /// The procs of a kind, only to ask for effects.
+    pub(crate) fn unnamed(kind: &Kind) -> Self {
+        let ghosts = kind.fields.iter().filter(|(_, field)| field.durability == Durability::Ghost);
+        let mut procs = Self { ghosts: ghosts.map(|(id, _)| id).collect(), ..Self::default() };
         // A proc has the effects of the procs that it calls, so this repeats until nothing changes.
         loop {
             let known = procs.read_only.len();
@@ -37,12 +46,18 @@ impl Procs {
         visit::preorder(e, |node| {
             has_effects |= match node {
                 TreeNode::Expr(e) => matches!(Form::of(e), Form::Proc(id, _) if !self.is_read_only(id)),
-                TreeNode::Place(place) => matches!(place.root, PlaceRoot::Field(_)),
+                TreeNode::Place(place) => {
+                    matches!(place.root, PlaceRoot::Field(field) if !self.is_ghost(field))
+                }
                 TreeNode::Stmt(stmt) => stmt_has_effects(stmt),
                 TreeNode::Pattern(_) => false,
             };
         });
         has_effects
+    }
+
+    pub(crate) fn is_ghost(&self, field: FieldId) -> bool {
+        self.ghosts.contains(&field)
     }
 
     /// Whether a proc neither changes the state of the node nor has effects outside it.

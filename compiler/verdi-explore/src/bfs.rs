@@ -8,7 +8,7 @@
 //! | --- | --- |
 //! | `run`, `levels`, `worker`, `work_queue`, `crew`, `pace` | expands one level after the other, each on all cores |
 //! | `setups`, `encodings`, `outgrown` | the encodings and reductions that are tried, and the change from one to the next |
-//! | `space`, `overflow` | what an encoding of worlds has to offer |
+//! | `space`, `overflow`, `bit_moves` | what an encoding of worlds has to offer |
 //! | `words` | worlds packed into words; the visited set is exact |
 //! | `records` | worlds as records of ids; the visited set stores fingerprints |
 //! | `steps`, `slow` | classifies steps, and takes those that are no precomputed delta, for both encodings |
@@ -20,6 +20,7 @@
 //! Answers, counts and counterexamples are the same for any number of workers. A search begins sequentially and records
 //! the parent of each world, for longer if its check claims that some run exists. If it finds something later, a second, sequential search over a fresh model rebuilds the runs.
 
+mod bit_moves;
 mod counterexamples;
 mod crew;
 pub(crate) mod encodings;

@@ -21,9 +21,7 @@ impl Conditions {
     pub(crate) fn new(shape: &Shape) -> Self {
         let keys = shape.guards.clone().map(|at| AnswerCache::new(&shape.predicates[at as usize])).collect();
         let (open, guards) = Default::default();
-        let mut conditions = Self { open, first_guard: shape.guards.start, keys, guards };
-        conditions.set_groups(&(0..shape.kinds.len()).collect::<Vec<_>>());
-        conditions
+        Self { open, first_guard: shape.guards.start, keys, guards }
     }
 
     /// See [`AnswerCache::set_groups`].

@@ -93,7 +93,7 @@ pub(super) fn compare(subject: &Subject, tally: &mut Tally) {
     let machine = machine(whole.clone());
     tally.count(STEPS, compare_steps(place, &machine, 4, 30) > 4);
     let strategy = STRATEGIES[reference.stats.visited() as usize % STRATEGIES.len()];
-    let sampling = SamplingOptions { strategy, runs: 150, steps: 40 };
+    let sampling = SamplingOptions { strategy, runs: verdi_tests::effort(40, 150), steps: 40 };
     let [alone, together] = [1, 2].map(|workers| {
         let Outcome { answers, coverage, stats, undecided, untraced, fault } =
             sample(&machine, &sampling, &Options { seed: 3, workers, ..Options::default() });

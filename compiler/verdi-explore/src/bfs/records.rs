@@ -30,6 +30,7 @@ pub(crate) mod steps;
 mod take;
 mod view;
 
+use super::bit_moves::BitMoves;
 use super::crew::Crew;
 use super::memo::Memo;
 use super::overflow::Overflow;
@@ -39,7 +40,6 @@ use super::setups::{self, SymmetryStrategy};
 use super::space::{Arrival, INITIAL_HOMES, Interruption, LevelEnd, LevelWorker, RestartReason, StateSpace};
 use super::steps::Usage;
 use super::visited::{Slots, VisitedSet};
-use super::words::BitMoves;
 use super::worker::{SharedState, WorkerExit, WorkerState};
 use crate::cache::Tally;
 use crate::progress::Progress;

@@ -1,10 +1,10 @@
 //! What the level-by-level search needs from a representation of worlds. There are two: `words` and `records`.
 
+use super::bit_moves::BitMoves;
 use super::crew::Crew;
 use super::memo::Memo;
 use super::overflow::Overflow;
 use super::visited::VisitedSet;
-use super::words::BitMoves;
 use super::worker::{SharedState, WorkerExit, WorkerState};
 use crate::StopReason;
 use crate::cache::Tally;

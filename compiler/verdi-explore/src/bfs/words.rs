@@ -29,8 +29,7 @@ mod sleep;
 mod slow;
 pub(super) mod wide;
 
-pub(super) use layout::BitMoves;
-
+use super::bit_moves::BitMoves;
 use super::crew::Crew;
 use super::memo::Memo;
 use super::overflow::Overflow;

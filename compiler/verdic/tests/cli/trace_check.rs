@@ -217,12 +217,8 @@ fn handlers_read_the_clock_that_was_recorded() {
 }
 
 #[test]
-fn a_check_of_logs_ends_at_its_limit_on_memory() {
-    let folder = Folder::new();
-    let first = log_without_duplicate(&folder);
-    let logs = [SERVER, &first, SECOND];
-    assert_eq!(trace_check(&logs, &["--under", "async", "--time", "600", "--memory", "4G"]).code, 0);
-    let ended = trace_check(&logs, &["--under", "async", "--memory", "1M"]);
+fn a_check_of_logs_that_is_out_of_time_claims_nothing() {
+    let ended = trace_check(&[SERVER, FIRST, SECOND], &["--time", "0.000000001", "--memory", "4G"]);
     assert_eq!(ended.code, 3, "{}{}", ended.out, ended.err);
-    assert!(ended.out.contains("memory"), "{}", ended.out);
+    assert!(ended.out.contains("reached the time limit") && !ended.out.contains("held"), "{}", ended.out);
 }

@@ -1,5 +1,5 @@
-use super::layout::BitMoves;
 use super::sleep::SleepId;
+use crate::bfs::bit_moves::BitMoves;
 use crate::bfs::space::LevelChunk;
 use crate::bfs::word::{mix, unmix};
 use crate::storage::checkpoint::{CheckpointError, WordReader, WordWriter};

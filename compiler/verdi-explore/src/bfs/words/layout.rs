@@ -2,13 +2,12 @@
 
 mod census;
 mod field;
-mod moves;
 mod saved;
 
 pub(crate) use census::Census;
 pub(crate) use field::{Field, FieldReader};
-pub(crate) use moves::BitMoves;
 
+use crate::bfs::bit_moves::BitMoves;
 use crate::bfs::overflow::Overflow;
 use crate::bfs::word::{each_bit, low_bits};
 use verdi_core::PacketStore;

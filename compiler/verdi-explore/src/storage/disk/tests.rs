@@ -136,7 +136,7 @@ fn merged_runs_still_contain_every_key() {
         let files = fs::read_dir(&path).unwrap().count();
         assert!((1..=8).contains(&files), "{files} files of {remainders} runs");
         let expected: Vec<u32> = (0..60_000).filter(|n| n % 20 >= remainders).collect();
-        assert_eq!(unknown(&runs, 60_000, |n| mix(n)), expected);
+        assert_eq!(unknown(&runs, 60_000, mix), expected);
     }
     fs::remove_dir(path).unwrap();
 }
