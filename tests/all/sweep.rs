@@ -106,14 +106,14 @@ impl FromIterator<Self> for Tally {
     }
 }
 
-/// Applies comparisons to the checks that `lower` finds in this shard of the programs in some folders.
+/// Applies comparisons to this shard of the checks that `lower` finds in the programs in some folders.
 fn sweep(
     folders: &[&str],
     lower: impl Fn(&Path) -> Vec<(String, Program)>,
     worlds_max: u64,
     comparisons: &[Comparison],
 ) -> Tally {
-    let paths = folders.iter().flat_map(|folder| shard(programs(folder)));
+    let paths = folders.iter().flat_map(|folder| programs(folder));
     let place = |path: &Path, title: String| format!("{}: {title}", shown(path));
     let checks: Vec<(String, Program)> = paths
         .flat_map(|path| lower(&path).into_iter().map(move |(title, program)| (place(&path, title), program)))
@@ -121,7 +121,7 @@ fn sweep(
     let compare = |(place, program): &(String, Program)| {
         Subject::new(place.clone(), program.clone(), worlds_max).compare(comparisons)
     };
-    on_all_cores(&checks, compare).into_iter().collect()
+    on_all_cores(&shard(checks), compare).into_iter().collect()
 }
 
 /// The machine of a check that other tools were run on.

@@ -72,7 +72,7 @@ fn counterexamples_of_generic_refinements_show_the_lifted_worlds() {
     assert_ne!(wrong, library);
     let folder = Folder::new();
     let file = folder.file("careless.verdi", &wrong);
-    let ended = verdic(&["check", &file, "--generic", "careless"]);
+    let ended = verdic(&["check", &file, "--generic", "careless", "--depth", "5"]);
     assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("the last step does not correspond to any sequence"), "{}", ended.out);
     assert!(ended.out.contains("the lifted world changes:"), "{}", ended.out);
