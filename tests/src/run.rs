@@ -8,10 +8,12 @@ use verdi_driver::commands::check_all;
 use verdi_driver::coverage::CoverageReport;
 use verdi_driver::fs::{Disk, FileSystem, Memory};
 use verdi_driver::internal::on_large_stack;
+use verdi_driver::notes::Note;
 use verdi_driver::options::CheckOptions;
 use verdi_driver::render::{coverage_json, coverage_text, lcov};
 use verdi_driver::report::{Exit, Report, TestOutcome};
 use verdi_driver::{Reporter, Session};
+use verdi_explore::Asymmetry;
 
 use crate::expect::Reported;
 
@@ -29,7 +31,7 @@ pub struct Checked {
 }
 
 impl Checked {
-    /// Describes errors, unexpected verdicts and failed tests, each on its own line.
+    /// Describes errors, unexpected verdicts, failed tests and reductions that turned out to be wrong, each on its own line.
     pub fn surprises(&self) -> Vec<String> {
         let errors =
             self.diagnostics.iter().filter(|reported| reported.severity == "error").map(ToString::to_string);
@@ -40,7 +42,15 @@ impl Checked {
         });
         let tests = self.report.tests.iter().filter(|test| !matches!(test.outcome, TestOutcome::Passed));
         let tests = tests.map(|test| format!("{:?}: {:?}", test.name, test.outcome));
-        errors.chain(rows).chain(tests).collect()
+        let is_bug = |note: &&Note| {
+            matches!(
+                note,
+                Note::RestartedWithoutReductions | Note::RestartedWithoutSymmetry(Asymmetry::Distinguished)
+            )
+        };
+        let bugs =
+            self.report.checks.iter().flat_map(|check| &check.notes).filter(is_bug).map(Note::to_string);
+        errors.chain(rows).chain(tests).chain(bugs).collect()
     }
 }
 

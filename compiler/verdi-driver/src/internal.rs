@@ -41,6 +41,7 @@ fn message(info: &PanicHookInfo<'_>, version: &str) -> String {
 }
 
 /// Panics if the verifier rejects a lowered program: that is a bug in lowering and must not look like a verdict.
+#[track_caller]
 pub fn assert_verified(program: &verdi_core::Program) {
     let verified = verdi_core::verify(program);
     assert!(verified.is_ok(), "the verifier rejects the Core of {}: {verified:?}", program.name);

@@ -207,6 +207,12 @@ impl GhostRemover {
                     StmtKind::Expr(e) => operands.walk_expr(e),
                     _ => operands.walk_stmt(&stmt),
                 }
+                // The body that ghost state decides about has no real effects.
+                let has_body = match &stmt.kind {
+                    StmtKind::Expr(e) => !matches!(Form::of(e), Form::Proc(..)),
+                    other => matches!(other, StmtKind::For(..)),
+                };
+                operands.0.truncate(if has_body { 1 } else { usize::MAX });
                 operands.0.into_iter().for_each(|operand| self.keep_effects(operand, stmts));
             } else {
                 stmts.push(stmt);
@@ -216,7 +222,7 @@ impl GhostRemover {
 
     /// Adds statements with the real effects of an expression whose value is not needed.
     fn keep_effects(&mut self, e: Expr, stmts: &mut Vec<Stmt>) {
-        if !self.procs.has_effects(&e) {
+        if !self.procs.has_effects(&e) && !returns(&e) {
             return;
         }
         let span = e.span;
@@ -256,6 +262,18 @@ impl GhostRemover {
 
 impl VisitorMut for GhostRemover {
     fn visit_expr(&mut self, e: &mut Expr) {
+        // An `else if` or an arm without braces is a statement too.
+        if e.ty == Ty::Tuple(Vec::new())
+            && matches!(Form::of(e), Form::If(..) | Form::Match(..) | Form::Proc(..))
+        {
+            let is_call = matches!(Form::of(e), Form::Proc(..));
+            let is_removed = if is_call { Self::is_idle } else { Self::is_ghost_stmt };
+            let mut stmts = vec![Stmt { span: e.span, kind: StmtKind::Expr(e.clone()) }];
+            if is_removed(self, &stmts[0]) {
+                self.remove(&mut stmts, is_removed);
+                e.kind = ExprKind::Block(stmts, None);
+            }
+        }
         if let ExprKind::Block(stmts, _) = &mut e.kind {
             self.remove(stmts, Self::is_ghost_stmt);
         }
@@ -280,6 +298,15 @@ impl Visitor for Operands {
     fn visit_expr(&mut self, e: &Expr) {
         self.0.push(e.clone());
     }
+}
+
+/// Whether computing a value may end its handler or proc.
+fn returns(e: &Expr) -> bool {
+    let mut returns = false;
+    visit::preorder(e, |node| {
+        returns |= matches!(node, TreeNode::Stmt(Stmt { kind: StmtKind::Return(_), .. }))
+    });
+    returns
 }
 
 /// Whether computing a value runs a proc.

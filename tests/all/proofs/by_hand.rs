@@ -10,7 +10,7 @@ use verdi_driver::{
 };
 use verdi_logic::{Problem, Time, around_any_machine, sample_by_hand};
 use verdi_prove::{ExternalSolvers, SmtSolver, Work};
-use verdi_tests::{effort, on_all_cores, programs, root, shard, shown};
+use verdi_tests::{on_all_cores, programs, root, shard, shown};
 
 /// The built-in solver with little work for each condition. It is enough for the right proofs.
 fn quick() -> ProveOptions {
@@ -47,7 +47,7 @@ fn right_proofs_need_no_other_solver() {
 fn proofs_that_cheat_are_not_accepted() {
     on_all_cores(&programs("tests/by_hand/false"), |path| {
         let session = load(path);
-        let options = ProveOptions { skips_search: true, ..effort(quick(), ProveOptions::default()) };
+        let options = ProveOptions { skips_search: true, ..ProveOptions::default() };
         assert!(session.with_proofs().is_some(), "{}: there is no proof", shown(path));
         assert_eq!(exit_of_checks(&session), Exit::AsExpected, "{}", shown(path));
         let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
