@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use verdi_core::{Fairness, Program, PropertyKind};
 use verdi_explore::{
-    Answer, Coverage, FairRules, FaultSite, Go, Options, Outcome, Stats, StopReason, SymbolicUse, explore,
-    explore_indexed, explore_liveness, replay,
+    Answer, Coverage, FaultSite, Go, LivenessQuestion, Options, Outcome, Stats, StopReason, SymbolicUse,
+    explore, explore_indexed, explore_liveness, replay,
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
@@ -139,12 +139,10 @@ pub fn assert_symbolic_search(place: &str, program: &Program, reference: &Outcom
 /// If they differ.
 pub fn assert_liveness_search(place: &str, program: &Program, reference: &Outcome) {
     let machine = Machine::new(Interp::new(program.clone()));
-    let fairness: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
     let model = IndexedMachine::new(&machine);
     let outcome = explore_liveness(
         &model,
-        FairRules { assumed: &fairness, less: &fairness },
-        reference.stats.visited() / 2,
+        LivenessQuestion { expected: reference.stats.visited() / 2, ..LivenessQuestion::default() },
         &Options::default(),
         &mut |_| Go::On,
     );

@@ -1,6 +1,6 @@
 //! What is left of calls and waits in Core, where they are ordinary messages, fields and handlers.
 
-use crate::{Ctor, Fairness, KindId, Program, RuleId, Rvalue, StmtKind, Ty, TyId, Value};
+use crate::{Ctor, Fairness, Fire, KindId, Program, RuleId, Rvalue, StmtKind, Ty, TyId, Value};
 use serde::{Deserialize, Serialize};
 
 /// Begins the names of the fields and types that the compiler adds. No source has such a name, and no report shows one.
@@ -159,6 +159,16 @@ impl Program {
     /// Whether the result of an event can be anything but one new state of its node, and some more packets at the end of their queues.
     pub fn chooses_or_releases(&self) -> bool {
         self.calls.is_some() || self.ordered.is_some() || self.chooses()
+    }
+
+    /// Whether a handler can wait.
+    pub fn waits(&self) -> bool {
+        self.kinds.values().flat_map(|kind| kind.fields.values()).any(|field| field.name.ends_with(WAITS))
+    }
+
+    /// Whether the body of a rule causes an event for which `is_match` is true.
+    pub fn fires(&self, rule: RuleId, is_match: fn(&Fire) -> bool) -> bool {
+        self.functions[self.network.rules[rule].body].body.fires().any(is_match)
     }
 
     /// The number of steps with which each run begins, and that are not counted: that of [`Program::start`].

@@ -52,6 +52,8 @@ pub struct Clocks {
     pub memory: Option<i64>,
     /// Why no instant may be forgotten, if that is so.
     pub needs_all_instants: Option<(Span, String)>,
+    /// Whether code has an instant as a constant, so that worlds cannot even be shifted in time.
+    pub has_fixed_instant: bool,
 }
 
 impl Clocks {
@@ -232,6 +234,39 @@ impl Program {
     /// Whether packets have an age; see [`Clocks::delay`].
     pub fn has_packet_ages(&self) -> bool {
         self.clocks.as_ref().is_some_and(|clocks| clocks.delay.is_some())
+    }
+
+    /// The *stream* of a packet: what it has in common with those that differ from it only in their
+    /// instants, their ages and the waits that they belong to.
+    pub fn stream_of(&self, packet: &Value) -> Value {
+        let [src, dst, body] = [0, 1, 2].map(|at| &packet.fields()[at]);
+        self.new_packet(src.as_node(), dst.as_node(), self.without_identity(self.special.message, body))
+    }
+
+    /// A value in which all instants are equal, and all tickets.
+    fn without_identity(&self, ty: TyId, value: &Value) -> Value {
+        let each = |ty: TyId, items: &[Value]| items.iter().map(|it| self.without_identity(ty, it)).collect();
+        match (self.types.get(ty), value) {
+            (Ty::List(item), Value::List(items)) => Value::list(each(*item, items)),
+            (Ty::Set(item), Value::Set(items)) => Value::set(each(*item, items)),
+            (Ty::Map(key, item), Value::Map(entries)) => {
+                let entry = |(at, it): &(Value, Value)| {
+                    Value::tuple(vec![self.without_identity(*key, at), self.without_identity(*item, it)])
+                };
+                Value::set(entries.iter().map(entry).collect())
+            }
+            (Ty::Data(id), Value::Data(tag, fields)) => {
+                let data = self.types.data(*id);
+                let is_optional_ticket = data.ctors.len() == 2
+                    && matches!(self.types.parts(ty)[..], [part] if self.is_ticket(part));
+                if data.style == DataStyle::Time || self.is_ticket(ty) || is_optional_ticket {
+                    return Value::unit(0);
+                }
+                let fields = data.ctors[*tag as usize].fields.iter().zip(fields.iter());
+                Value::data(*tag, fields.map(|((_, ty), it)| self.without_identity(*ty, it)).collect())
+            }
+            _ => value.clone(),
+        }
     }
 
     /// Whether a world may have other instants than its clocks.

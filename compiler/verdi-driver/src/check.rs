@@ -168,8 +168,13 @@ fn add_results(
     if let (Coverage::Stopped(reason), false) = (&outcome.coverage, outcome.untraced.is_empty()) {
         report.again = report.options.without(*reason).command(&report.file, &report.name);
     }
+    let mut shows_standstill = false;
     for id in program.properties.keys() {
-        let row = row(session, result, id, layer);
+        let mut row = row(session, result, id, layer);
+        if row.verdict == Verdict::Inconclusive && row.trace.is_some() && Some(id) != implicit {
+            // One run is enough to show that time stops.
+            row.trace.take_if(|_| std::mem::replace(&mut shows_standstill, true));
+        }
         // The implicit `no_fault` gets a row only if it is violated or is the only property.
         if Some(id) != implicit || row.verdict == Verdict::Violated || program.properties.len() == 1 {
             report.rows.push(row);
@@ -181,15 +186,22 @@ fn add_results(
 pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, layer: Layer) -> Row {
     let SearchResult { machine, outcome, .. } = result;
     let PropertyVerdict { verdict, expected, reason } = verdict_of(machine.program(), outcome, id);
+    let property = &machine.program().properties[id];
+    let found_nothing =
+        matches!(verdict, Verdict::Exhaustive | Verdict::Bounded | Verdict::Sampled | Verdict::Unreached);
+    if let Some(standstill) = result.standstill.as_ref().filter(|_| found_nothing) {
+        let (reason, trace) = (Some(standstill.reason()), standstill.trace(machine, layer));
+        return Row { reason, trace, ..Row::new(property, Verdict::Inconclusive, false) };
+    }
     let doubt = result.forgetful.as_ref().and_then(|forgetful| time::doubt(forgetful.program(), outcome));
     let reason = doubt.filter(|_| verdict == Verdict::Inconclusive).or(reason);
     let trace = match &outcome.answers[id.as_u32() as usize] {
         Answer::Found(run) => Some(trace_for(machine, &session.files, id, run, layer)),
         Answer::Lasso(lasso) => {
-            let searched = result.forgetful.as_ref().unwrap_or(machine);
-            Some(trace_of_lasso((searched, machine), &session.files, id, lasso, layer))
+            let searched = result.looping.as_ref().or(result.forgetful.as_ref()).unwrap_or(machine);
+            Some(trace_of_lasso(searched, &session.files, id, lasso, layer))
         }
         Answer::NotFound | Answer::Unknown(_) => None,
     };
-    Row { reason, trace, ..Row::new(&machine.program().properties[id], verdict, expected) }
+    Row { reason, trace, ..Row::new(property, verdict, expected) }
 }

@@ -128,14 +128,14 @@ pub enum Note {
         bound: String,
         limit: &'static str,
     },
-    TimeStops {
-        steps: String,
-    },
     LivenessNotBegun,
     NeedsFairInputs {
         property: String,
         network: String,
         inputs: Option<String>,
+    },
+    NeedsDisconnect {
+        property: String,
     },
     Vacuous {
         property: String,

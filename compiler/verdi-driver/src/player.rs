@@ -76,7 +76,7 @@ fn keep_oldest(program: &verdi_core::Program, choices: &mut Vec<&Choice>) {
         choices.truncate(1);
     }
     let mut seen = std::collections::BTreeSet::new();
-    choices.retain(|choice| !program.chooses_or_releases() || seen.insert(choice.as_promised(program)));
+    choices.retain(|choice| !program.chooses_or_releases() || seen.insert(choice.without_tickets(program)));
 }
 
 fn expectation(func: FuncId, span: Span) -> Property {

@@ -105,7 +105,7 @@ impl Walkable {
         let found = session.checks().nth(check).context("there is no such check")?;
         let Prepared { lowered, network, .. } = prepare(&session, found, &lowering)?;
         let claims = lowered.refinements.into_iter().map(Claim::new).collect();
-        let machine = Machine::new(Interp::new(lowered.program));
+        let machine = Machine::new(Interp::new(crate::check::time::for_infinite_runs(lowered.program)));
         Ok(Self { session, check, lowering, machine, claims, network })
     }
 

@@ -8,6 +8,7 @@
 //! | `random` | seeded random runs, and the walk behind `verdic run` |
 //! | `bitstate` | several incomplete searches that store three bits for each world |
 //! | `liveness` | fair cycles, for properties of infinite runs |
+//! | `standstill` | a world in which time stops for ever |
 //! | `refinement` | whether every step of a system is a step of another system |
 //! | `shrink` | a shorter run that shows the same |
 //!
@@ -34,6 +35,7 @@ mod refinement;
 mod reorder;
 mod replay;
 mod shrink;
+mod standstill;
 mod storage;
 mod symbolic;
 mod tuning;
@@ -41,7 +43,7 @@ mod vec_map;
 
 pub use bfs::{expected_collisions, explore_indexed, explore_with_checkpoints, renaming_count};
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
-pub use liveness::{FairRules, LivenessOutcome, explore_liveness};
+pub use liveness::{Doubt, LivenessOutcome, LivenessQuestion, explore_liveness};
 pub use options::{DeadPacketUse, Options, Order, SymbolicUse};
 pub use outcome::*;
 pub use plan::{Feature, LeftOut, Plan};
@@ -55,6 +57,7 @@ pub use refinement::RefinementModel;
 pub use reorder::reorder;
 pub use replay::{ReplayError, ReplayFailure, replay, step};
 pub use shrink::{CachedModel, shrink, shrink_within};
+pub use standstill::{Among, find_standstill};
 pub use storage::checkpoint::{CheckpointError, Checkpoints, LevelFiles, SavedLevel, SearchIdentity, digest};
 pub use storage::disk::{DiskFolder, FolderError};
 pub use storage::hosts::{explore_if_small, explore_with_peers};

@@ -5,6 +5,9 @@
 //! waiting (`pending`). This is the algorithm of Emerson and Lei, "Modalities for model checking" (1987). Most worlds
 //! are ruled out beforehand (`suspects`). The counterexample is a path to the component and a cycle in it (`lasso`).
 //!
+//! Fairness is defined on runs without any reduction. The label of each edge says which promises of fairness
+//! its step keeps (`labels`).
+//!
 //! `always eventually p` is `true ~> p`. `eventually always p` is violated if `p` is false somewhere in a fair component.
 //!
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
@@ -13,6 +16,8 @@ mod build;
 mod fair;
 mod fingerprint;
 mod graph;
+mod labeller;
+mod labels;
 mod lasso;
 mod numbers;
 mod pending;
@@ -28,19 +33,23 @@ use crate::{Answer, FaultSite, Lasso, Options, Phase, Run, Stats, StopReason, Un
 use build::build;
 use fair::FairComponents;
 use graph::{EvaluatedGraph, Graph, OUTSIDE};
-use pending::Promise;
+use pending::Obligation;
 use std::ops::ControlFlow;
-use suspects::{PROMISES_MAX, Suspects};
+use suspects::{OBLIGATIONS_MAX, Suspects};
 use verdi_core::{Eventuality, Fairness, PropertyId, PropertyKind};
-use verdi_machine::{IndexedModel, Predicate};
+use verdi_machine::{Choice, IndexedModel, Predicate, Promise};
 
 /// The results for the properties of infinite runs.
 #[derive(Clone, Debug)]
 pub struct LivenessOutcome {
     /// An answer for each of them, by id; never [`Answer::Found`].
     pub answers: Vec<(PropertyId, Answer)>,
-    /// Properties that hold, but not under [`FairRules::less`], each with a run that violates it then.
-    pub with_less_fairness: Vec<(PropertyId, Lasso)>,
+    /// Properties that hold, but not under one of the [doubts](LivenessQuestion::doubts): each with the position
+    /// of the doubt, and a run that violates it then.
+    pub doubted: Vec<(PropertyId, usize, Lasso)>,
+    /// Whether the search has met a result that depends on a forgotten instant. With a horizon of ticks, it then
+    /// has no answers.
+    pub has_forgotten: bool,
     /// Properties `p ~> q` whose `p` is true in no world.
     pub vacuous: Vec<PropertyId>,
     /// The first fault of such a property.
@@ -51,49 +60,65 @@ pub struct LivenessOutcome {
     pub stats: Stats,
 }
 
-/// The fairness of each rule.
-#[derive(Clone, Copy, Debug)]
-pub struct FairRules<'a> {
-    /// That under which properties are decided.
-    pub assumed: &'a [Fairness],
-    /// The same, except that some rules may not be fair at all. If it differs, properties that hold are decided under it too.
-    pub less: &'a [Fairness],
+/// What a search for liveness is asked, besides the properties of its model.
+#[derive(Clone, Copy, Default)]
+pub struct LivenessQuestion<'a> {
+    /// Properties that hold are also decided under each of these.
+    pub doubts: &'a [Doubt<'a>],
+    /// If it is given, only worlds that a run reaches with so many ticks are explored.
+    pub ticks_max: Option<u64>,
+    /// The probable number of worlds. Room is made for them in advance.
+    pub expected: u64,
 }
 
-/// Decides the properties of infinite runs. The search is sequential and deterministic. It makes room for `expected`
-/// worlds in advance.
+/// Some fair firings that a real system may never take.
+#[derive(Clone, Copy)]
+pub struct Doubt<'a> {
+    /// Whether a firing is among them.
+    pub covers: &'a dyn Fn(&Choice) -> bool,
+    /// Whether they may be what time waits for. A run that waits with it then counts.
+    pub holds_time: bool,
+}
+
+/// Decides the properties of infinite runs. The search is sequential and deterministic. A model with clocks
+/// must have no bound on ticks.
 ///
-/// A firing that a bound on its rule holds back is not enabled. A firing that another limit of the check
-/// forbids (a constraint, the bound on depth, the bound on packets) is enabled, but the runs that take it are
-/// not explored. If a run may have to take it, the answer is unknown.
+/// A firing that a bound on its rule holds back is not enabled. The other limits of a check are *horizons*: the
+/// constraint, the bounds on depth, packets and ticks, and a bound on a step that time waits for. The runs
+/// beyond them are not explored. If a run gets there while a property is pending, the answer is unknown.
 pub fn explore_liveness(
     model: &dyn IndexedModel,
-    fairness: FairRules<'_>,
-    expected: u64,
+    question: LivenessQuestion<'_>,
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> LivenessOutcome {
     let mut progress = Progress::new(options, progress);
     progress.begin_phase(Phase::Liveness);
-    let mut evaluated = build(model, fairness.assumed, expected, options, &mut progress);
+    let mut evaluated = build(model, question, options, &mut progress);
     // Even a part of the graph may have a counterexample.
     progress.grant_grace(evaluated.stopped);
     let is_live = |property: PropertyId| model.shape().properties[property.as_u32() as usize].is_live();
     let may_fault = |predicate: &Predicate| predicate.faults && predicate.property.is_some_and(is_live);
     let mut outcome = LivenessOutcome {
         answers: Vec::new(),
-        with_less_fairness: Vec::new(),
+        doubted: Vec::new(),
+        has_forgotten: evaluated.has_forgotten,
         vacuous: Vec::new(),
-        fault: evaluated.fault.as_ref().map(|(property, world, fault)| Run {
-            choices: choices(model, &evaluated.graph.path_to(*world)),
-            fault: Some((fault.clone(), FaultSite::Property(*property))),
+        fault: evaluated.fault.as_ref().map(|(property, world, fault)| {
+            let labels = evaluated.graph.path_to(*world).into_iter();
+            Run {
+                choices: labels.map(|label| model.choice(evaluated.graph.labels.choice(label))).collect(),
+                fault: Some((fault.clone(), FaultSite::Property(*property))),
+            }
         }),
         stopped: evaluated.stopped.filter(|_| model.shape().predicates.iter().any(may_fault)),
         stats: evaluated.stats,
     };
+    if evaluated.has_forgotten && question.ticks_max.is_some() {
+        return outcome;
+    }
     for property in (0..model.shape().properties.len() as u32).map(PropertyId::from_u32) {
-        let Some((answer, trigger)) = answer(model, fairness.assumed, &evaluated, property, &mut progress)
-        else {
+        let Some((answer, trigger)) = answer(model, &evaluated, None, property, &mut progress) else {
             continue;
         };
         if !trigger && answer == Answer::NotFound {
@@ -101,15 +126,22 @@ pub fn explore_liveness(
         }
         outcome.answers.push((property, answer));
     }
-    if fairness.less != fairness.assumed {
-        for (label, of_label) in (0..).zip(&mut evaluated.graph.fairness) {
-            *of_label = fairness_of(model, fairness.less, label);
+    let assumed = evaluated.graph.labels.fairness.clone();
+    for (at, doubt) in question.doubts.iter().enumerate() {
+        let labels = &mut evaluated.graph.labels;
+        let is_doubted = |it: &usize| assumed[*it] != Fairness::None && (doubt.covers)(&labels.firings[*it]);
+        let doubted: Vec<u32> = (0..assumed.len()).filter(is_doubted).map(|it| it as u32).collect();
+        if doubted.is_empty() {
+            continue;
         }
+        labels.fairness.clone_from(&assumed);
+        doubted.iter().for_each(|promise| labels.fairness[*promise as usize] = Fairness::None);
+        labels.hold_time = if doubt.holds_time { doubted } else { Vec::new() };
         for (property, _) in outcome.answers.iter().filter(|(_, answer)| *answer == Answer::NotFound) {
             if let Some((Answer::Lasso(lasso), _)) =
-                answer(model, fairness.less, &evaluated, *property, &mut progress)
+                answer(model, &evaluated, Some(doubt), *property, &mut progress)
             {
-                outcome.with_less_fairness.push((*property, lasso));
+                outcome.doubted.push((*property, at, lasso));
             }
         }
     }
@@ -120,8 +152,8 @@ pub fn explore_liveness(
 /// The answer to a property, and whether its trigger is true in some world. `None` if it is not one of infinite runs.
 fn answer(
     model: &dyn IndexedModel,
-    rules: &[Fairness],
     evaluated: &EvaluatedGraph,
+    doubt: Option<&Doubt<'_>>,
     property: PropertyId,
     progress: &mut Progress<'_>,
 ) -> Option<(Answer, bool)> {
@@ -130,41 +162,53 @@ fn answer(
     let is_repeated = kind == PropertyKind::Eventually(Eventuality::Repeatedly);
     let everywhere = is_repeated.then(|| vec![Some(true); evaluated.graph.len()]);
     let predicates: Vec<usize> = evaluated.predicates_of(property).collect();
-    let promise = |predicates: &[usize]| Promise {
+    let obligation = |predicates: &[usize]| Obligation {
         trigger: (each == 2).then(|| evaluated.truth[predicates[0]].as_slice()).or(everywhere.as_deref()),
         goal: &evaluated.truth[predicates[each - 1]],
     };
-    let promises: Vec<Promise<'_>> = predicates.chunks_exact(each).map(promise).collect();
+    let obligations: Vec<Obligation<'_>> = predicates.chunks_exact(each).map(obligation).collect();
     let finding = match kind {
-        PropertyKind::Eventually(Eventuality::Forever) => find_relapse(&evaluated.graph, &promises, progress),
-        _ => find_violation(&evaluated.graph, &promises, progress),
+        PropertyKind::Eventually(Eventuality::Forever) => {
+            find_relapse(&evaluated.graph, &obligations, progress)
+        }
+        _ => find_violation(&evaluated.graph, &obligations, progress),
     };
     let leaves = match finding {
         ControlFlow::Break(reason) => {
             return Some((Answer::Unknown(Unknown::Stopped(evaluated.stopped.unwrap_or(reason))), true));
         }
-        ControlFlow::Continue(Finding::Violation { case, mut labels, back }) => {
-            lasso::add_self_loops(model, rules, &mut labels, back);
-            return Some((Answer::Lasso(Lasso { choices: choices(model, &labels), back, case }), true));
+        ControlFlow::Continue(Finding::Violation { case, labels, back }) => {
+            let mut ids: Vec<u32> =
+                labels.iter().map(|label| evaluated.graph.labels.choice(*label)).collect();
+            if !build::keeps_all_self_loops(model) {
+                let is_weak = |choice: u32| {
+                    let is_doubted = |it: &Promise| doubt.is_some_and(|doubt| (doubt.covers)(&it.firing));
+                    let promises = model.promises().of_choice(choice);
+                    promises.iter().any(|it| it.fairness == Fairness::Weak && !is_doubted(it))
+                };
+                lasso::add_self_loops(model, is_weak, &mut ids, back);
+            }
+            let choices = ids.into_iter().map(|id| model.choice(id)).collect();
+            return Some((Answer::Lasso(Lasso { choices, back, case }), true));
         }
         ControlFlow::Continue(Finding::None { leaves }) => leaves,
     };
-    let is_made = |promise: &Promise<'_>| promise.trigger.is_none_or(|trigger| trigger.contains(&Some(true)));
-    let trigger = promises.is_empty() || promises.iter().any(is_made);
+    let arises =
+        |obligation: &Obligation<'_>| obligation.trigger.is_none_or(|trigger| trigger.contains(&Some(true)));
+    let trigger = obligations.is_empty() || obligations.iter().any(arises);
     let open = match evaluated.stopped {
         Some(stopped) => Some(Unknown::Stopped(stopped)),
         None if evaluated.faulted.contains(&property) => Some(Unknown::Faults),
         None if leaves => Some(Unknown::Leaves),
-        None if evaluated.graph.time_stops() => Some(Unknown::TimeStops),
         None => None,
     };
     Some((open.map_or(Answer::NotFound, Answer::Unknown), trigger))
 }
 
-/// Whether there is a fair run on which one of some promises is never kept.
+/// Whether there is a fair run on which one of some obligations is never met.
 #[derive(Debug, PartialEq, Eq)]
 enum Finding {
-    /// The position of the first such promise, the labels of the run, and how many of them come before the cycle.
+    /// The position of the first such obligation, the labels of the run, and how many of them come before the cycle.
     Violation { case: usize, labels: Vec<u32>, back: usize },
     /// `leaves`: whether a step that is not explored is enabled while one is pending.
     None { leaves: bool },
@@ -172,17 +216,17 @@ enum Finding {
 
 fn find_violation(
     graph: &Graph,
-    promises: &[Promise<'_>],
+    obligations: &[Obligation<'_>],
     progress: &mut Progress<'_>,
 ) -> ControlFlow<StopReason, Finding> {
     let mut leaves = false;
-    for (batch, promises) in promises.chunks(PROMISES_MAX).enumerate() {
-        let suspects = Suspects::of(graph, promises, progress)?;
-        for (at, promise) in promises.iter().enumerate() {
+    for (batch, obligations) in obligations.chunks(OBLIGATIONS_MAX).enumerate() {
+        let suspects = Suspects::of(graph, obligations, progress)?;
+        for (at, obligation) in obligations.iter().enumerate() {
             leaves |= suspects.leaves(at);
-            if let Some((labels, back)) = fair_run(graph, *promise, &suspects.worlds(at), progress)? {
+            if let Some((labels, back)) = fair_run(graph, *obligation, &suspects.worlds(at), progress)? {
                 return ControlFlow::Continue(Finding::Violation {
-                    case: batch * PROMISES_MAX + at,
+                    case: batch * OBLIGATIONS_MAX + at,
                     labels,
                     back,
                 });
@@ -195,13 +239,13 @@ fn find_violation(
 /// The same for goals that have to stay true from some time on. A run may visit all worlds of a fair component again and again.
 fn find_relapse(
     graph: &Graph,
-    promises: &[Promise<'_>],
+    obligations: &[Obligation<'_>],
     progress: &mut Progress<'_>,
 ) -> ControlFlow<StopReason, Finding> {
     let worlds: Vec<u32> = (0..graph.len() as u32).collect();
     let fair = FairComponents::of(graph, &worlds, progress)?;
-    for (case, promise) in promises.iter().enumerate() {
-        let relapses = |world: &&u32| promise.is_pending(**world) && fair.component_of(**world).is_some();
+    for (case, obligation) in obligations.iter().enumerate() {
+        let relapses = |world: &&u32| obligation.is_pending(**world) && fair.component_of(**world).is_some();
         if let Some(&world) = worlds.iter().find(relapses) {
             let mut labels = graph.path_to(world);
             let back = labels.len();
@@ -210,13 +254,13 @@ fn find_relapse(
         }
     }
     let leaves = worlds.iter().flat_map(|world| graph.edges(*world)).any(|edge| edge.to == OUTSIDE);
-    ControlFlow::Continue(Finding::None { leaves: leaves && !promises.is_empty() })
+    ControlFlow::Continue(Finding::None { leaves: leaves && !obligations.is_empty() })
 }
 
-/// A fair run that stays among some worlds in which a promise is pending: its labels, and how many of them come before the cycle.
+/// A fair run that stays among some worlds in which an obligation is pending: its labels, and how many of them come before the cycle.
 fn fair_run(
     graph: &Graph,
-    promise: Promise<'_>,
+    obligation: Obligation<'_>,
     among: &[u32],
     progress: &mut Progress<'_>,
 ) -> ControlFlow<StopReason, Option<(Vec<u32>, usize)>> {
@@ -228,19 +272,8 @@ fn fair_run(
         return ControlFlow::Continue(None);
     }
     let (world, mut labels) =
-        pending::nearest(graph, promise, |world| fair.component_of(world).is_some(), progress)?;
+        pending::nearest(graph, obligation, |world| fair.component_of(world).is_some(), progress)?;
     let back = labels.len();
     labels.extend(lasso::cycle(graph, &fair, world, progress)?);
     ControlFlow::Continue(Some((labels, back)))
-}
-
-/// The fairness of a label, given that of each rule.
-#[cold]
-fn fairness_of(model: &dyn IndexedModel, rules: &[Fairness], label: u32) -> Fairness {
-    let of_rule = || rules.get(model.choice(label).rule.as_u32() as usize).copied();
-    model.own_fairness(label).or_else(of_rule).unwrap_or(Fairness::None)
-}
-
-fn choices(model: &dyn IndexedModel, labels: &[u32]) -> Vec<verdi_machine::Choice> {
-    labels.iter().map(|label| model.choice(*label)).collect()
 }

@@ -84,8 +84,6 @@ pub enum Unknown {
     Leaves,
     /// Its evaluation faults in some world.
     Faults,
-    /// In some world, no time can pass ever again, so no run through it is fair.
-    TimeStops,
 }
 
 /// A run from the initial world.
@@ -136,12 +134,15 @@ pub struct Limits {
     pub depth: bool,
     /// `constraint`.
     pub constraint: bool,
+    /// Whether `late` or `delay` [may forbid](verdi_machine::TimeFlow::MayStop) every further tick in some world.
+    /// [`find_standstill`](crate::find_standstill) decides whether they do.
+    pub time_may_stop: bool,
 }
 
 impl Limits {
     /// Whether no limit forbade a step.
     pub fn none(&self) -> bool {
-        *self == Self::default()
+        self.held_back.is_empty() && !(self.packets || self.depth || self.constraint)
     }
 }
 
@@ -237,6 +238,8 @@ pub enum Phase {
     Retrace(Option<PropertyId>),
     /// Exploring worlds and steps for the properties of runs.
     Liveness,
+    /// Looking for a world in which time stops.
+    Standstill,
     /// Waiting until another process can be reached again.
     Reconnect,
 }

@@ -156,6 +156,14 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
         self.model.open(trace)
     }
 
+    fn promises(&self) -> &dyn verdi_machine::Promises {
+        self.model.promises()
+    }
+
+    fn differ_only_in_waits(&self, node: u32, one: u32, other: u32) -> bool {
+        self.model.differ_only_in_waits(node, one, other)
+    }
+
     fn is_stuck(&self, world: &IndexedWorld) -> bool {
         self.model.is_stuck(world)
     }

@@ -245,6 +245,14 @@ impl IndexedModel for CompiledMachine<'_> {
         self.indexed.open(trace)
     }
 
+    fn promises(&self) -> &dyn verdi_machine::Promises {
+        self.indexed.promises()
+    }
+
+    fn differ_only_in_waits(&self, node: u32, one: u32, other: u32) -> bool {
+        self.indexed.differ_only_in_waits(node, one, other)
+    }
+
     fn is_stuck(&self, world: &IndexedWorld) -> bool {
         self.indexed.is_stuck(world)
     }
@@ -300,14 +308,6 @@ impl IndexedModel for CompiledMachine<'_> {
 
     fn choice(&self, choice: u32) -> Choice {
         self.indexed.choice(choice)
-    }
-
-    fn own_fairness(&self, choice: u32) -> Option<verdi_core::Fairness> {
-        self.indexed.own_fairness(choice)
-    }
-
-    fn promised(&self, choice: u32) -> Choice {
-        self.indexed.promised(choice)
     }
 
     fn counter_nodes(&self) -> Vec<Option<u32>> {

@@ -53,6 +53,14 @@ impl Bounds {
         nodes
     }
 
+    /// Lets the rules that are meant fire as often as they like.
+    pub(crate) fn lift(&self, remaining: &mut [u32], is_meant: impl Fn(RuleId) -> bool) {
+        for (at, slot) in self.slots.iter().enumerate().filter(|(_, slot)| is_meant(slot.rule)) {
+            let end = self.slots.get(at + 1).map_or(self.initial.len(), |next| next.first);
+            remaining[slot.first..end].fill(u32::MAX);
+        }
+    }
+
     /// The counters that a firing decrements, each with the position of its bound.
     pub(crate) fn counters(&self, rule: RuleId, args: &[Value]) -> impl Iterator<Item = (usize, usize)> {
         let of_rule = self.slots.iter().enumerate().filter(move |(_, slot)| {

@@ -30,6 +30,7 @@ mod mover;
 mod moves;
 mod portable;
 mod predicates;
+mod promises;
 mod renaming;
 mod saved;
 mod states;
@@ -45,12 +46,13 @@ pub use firings::Script;
 pub use footprint::{Footprint, NodeRef, StatePart};
 pub use machine::IndexedMachine;
 pub use mover::Mover;
+pub use promises::{Ending, Promise, Promises};
 pub use saved::BadSave;
 pub use states::States;
 pub use tickets::{Release, Ticket, Tickets};
 pub use views::{Renaming, Storage};
 
-use crate::{Choice, Fault};
+use crate::{Choice, Fault, TimeFlow};
 use std::ops::Range;
 use std::sync::Arc;
 use verdi_core::{PacketStore, PropertyId, PropertyKind, RuleId};
@@ -95,10 +97,12 @@ pub struct Shape {
     pub has_clocks: bool,
     /// Whether a world can be [stuck](IndexedModel::is_stuck).
     pub may_get_stuck: bool,
-    /// Whether several choices can keep the same promise of fairness; see [`IndexedModel::promised`].
+    /// The rules that send inputs, if handlers can wait. An input may then leave a world stuck.
+    pub input_rules: Vec<RuleId>,
+    /// Whether handlers choose, waits are released or time passes. Several choices can then keep one [`Promise`].
     pub shares_promises: bool,
-    /// The rule in which time passes, if it does so for ever. A run is fair only if that fires again and again.
-    pub endless_tick: Option<RuleId>,
+    /// The rule in which time passes. A run counts only if that fires again and again.
+    pub tick: Option<RuleId>,
     /// The kinds of the properties, by id.
     pub properties: Vec<PropertyKind>,
     /// Everything that is evaluated in worlds: the parts of all properties, grouped by property, then
@@ -315,6 +319,8 @@ pub struct WorldMoves {
     pub outputs: bool,
     /// The positions of the bounds that hold back an enabled firing, ascending.
     pub held_back: Vec<u32>,
+    /// Whether time can pass.
+    pub time: TimeFlow,
     /// The faults of domains and guards.
     pub faults: Vec<(RuleId, Fault)>,
 }
@@ -399,11 +405,17 @@ pub trait IndexedModel: Sync {
     /// Which parts of worlds have which tickets.
     fn tickets(&self) -> &dyn Tickets;
 
+    /// What fairness is owed to.
+    fn promises(&self) -> &dyn Promises;
+
     /// How many of the packets of a queue stay ahead of a new one.
     fn place_in_queue(&self, queue: &[u32], packet: u32) -> usize;
 
     /// See [`crate::Model::is_stuck`]. It is slow, so rule out worlds first in which a step changes the packets.
     fn is_stuck(&self, world: &IndexedWorld) -> bool;
+
+    /// Whether two states of a node are equal apart from its handlers that wait, and its countdowns.
+    fn differ_only_in_waits(&self, node: u32, one: u32, other: u32) -> bool;
 
     /// The part of a node's state that a predicate reads, as an id. States with equal ids are
     /// indistinguishable for the predicate. For each predicate and kind of node, the ids count up from 0.
@@ -430,16 +442,6 @@ pub trait IndexedModel: Sync {
     /// Whether a choice leads to a first world; see [`Shape::start`].
     fn is_start(&self, choice: u32) -> bool {
         self.shape().start.is_some_and(|start| self.choice(choice).rule == start)
-    }
-
-    /// Its [`Choice::own_fairness`].
-    fn own_fairness(&self, _choice: u32) -> Option<verdi_core::Fairness> {
-        None
-    }
-
-    /// The choice [as fairness sees it](Choice::as_promised).
-    fn promised(&self, choice: u32) -> Choice {
-        self.choice(choice)
     }
 
     /// The node of each counter; `None` for a counter that all nodes share. The counters of one bound are

@@ -39,13 +39,14 @@ pub use engine::{Effect, Engine, Env, Fault};
 pub use explain::{Binding, Explanation, Read, Source};
 pub use hash::{Encoding, hash_words, splitmix64};
 pub use indexed::{
-    BadSave, Component, Firing, Firings, Footprint, Guard, IndexedMachine, IndexedModel, IndexedWorld,
-    Mentions, Mover, Needs, NodeRef, Outcome, PacketOp, Predicate, Release, Renaming, Script, Shape,
-    StatePart, States, Storage, Ticket, Tickets, Update, WorldMoves, WorldPart, what_sees_dead_packets,
+    BadSave, Component, Ending, Firing, Firings, Footprint, Guard, IndexedMachine, IndexedModel,
+    IndexedWorld, Mentions, Mover, Needs, NodeRef, Outcome, PacketOp, Predicate, Promise, Promises, Release,
+    Renaming, Script, Shape, StatePart, States, Storage, Ticket, Tickets, Update, WorldMoves, WorldPart,
+    what_sees_dead_packets,
 };
 pub use machine::{Machine, TooManyFirstWorlds};
 pub use memory::resident_bytes;
-pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step};
+pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step, TimeFlow};
 pub use refinement::{IndexedRefinement, Mismatch, RefinementMachine, RefinementWorld, StepRelation};
 pub use replay::{NotEnabled, Refusal};
 pub use sequential::{Applied, Sequential};

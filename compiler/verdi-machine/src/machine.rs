@@ -12,6 +12,7 @@ mod model;
 mod observers;
 pub(crate) mod order;
 mod releases;
+mod standstill;
 mod time;
 
 use crate::bounds::Bounds;
@@ -113,6 +114,17 @@ impl Machine {
         let mut after = world.clone();
         let (moved, ran, result) = self.run_rule(&mut after, choice);
         Step { choice: choice.clone(), moved, ran, after: result.map(|()| after) }
+    }
+
+    /// What a step makes of a packet that was in flight before it, and that its rule leaves there: it ages,
+    /// or its wait ends. `None` if it leaves the network with that wait.
+    pub fn packet_after(&self, before: &World, step: &Step<World>, packet: &Value) -> Option<Value> {
+        if self.program().passes_time(step.choice.rule) {
+            let aging = self.aging(aging::Slip::of(&step.choice), |node| self.clock(before, node))?;
+            return aging.packet(packet).ok();
+        }
+        let released = |packet, ran: &NodeEvent| self.after_releases(ran.node, &ran.effects, packet);
+        step.ran.iter().try_fold(packet.clone(), released)
     }
 
     /// Evaluates a World function in a world.

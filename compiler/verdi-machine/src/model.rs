@@ -46,23 +46,48 @@ impl Choice {
         Self { rule: self.rule, args: [&self.args, chosen].concat() }
     }
 
-    /// What fairness promises of this choice: that its rule fires with these values, and ends this wait or runs this handler if it is about one. It promises
-    /// nothing about what a handler chooses, or about the wait that a packet belongs to, or its age.
-    pub fn as_promised(&self, program: &Program) -> Self {
-        let binders = program.network.rules[self.rule].binders.iter();
-        let drawn = binders.zip(&self.args).map(|(binder, value)| {
-            if binder.ty != program.special.packet {
-                return value.clone();
-            }
-            let [src, dst, body] = [0, 1, 2].map(|at| &value.fields()[at]);
+    /// The firing that this is an outcome of: its rule and what that draws, and the wait that it ends or the
+    /// handler that declares its fairness. What the program itself chooses is left out.
+    pub fn firing(&self, program: &Program) -> Self {
+        let hidden = self.chosen(program).filter(|(ty, _)| program.is_hidden_ty(*ty));
+        let hidden = hidden.map(|(ty, it)| Self::typed(ty, it.clone()));
+        Self { rule: self.rule, args: self.drawn(program).iter().cloned().chain(hidden).collect() }
+    }
+
+    /// The packets that it draws.
+    pub fn packets<'a>(&'a self, program: &'a Program) -> impl Iterator<Item = &'a Value> {
+        let drawn = program.network.rules[self.rule].binders.iter().zip(&self.args);
+        drawn.filter(|(binder, _)| binder.ty == program.special.packet).map(|(_, packet)| packet)
+    }
+
+    /// The ticket of the wait that it ends by a timeout or a `resume`.
+    pub fn ticket<'a>(&'a self, program: &Program) -> Option<&'a Value> {
+        self.chosen(program).find(|(ty, _)| program.is_ticket(*ty)).map(|(_, ticket)| ticket)
+    }
+
+    /// Its [firing](Self::firing) with the [stream](Program::stream_of) of each packet. That is only a name: it
+    /// can be neither taken nor shown.
+    pub fn for_streams(&self, program: &Program) -> Self {
+        self.with_packets(program, |packet| program.stream_of(packet))
+    }
+
+    /// Its [firing](Self::firing) with packets that have no age and belong to no wait.
+    pub fn without_tickets(&self, program: &Program) -> Self {
+        self.with_packets(program, |packet| {
+            let [src, dst, body] = [0, 1, 2].map(|at| &packet.fields()[at]);
             let packet = program.new_packet(src.as_node(), dst.as_node(), body.clone());
             program.calls.iter().fold(packet, |packet, calls| calls.without_ticket(&packet))
-        });
-        let wait = self.chosen(program).take(1).filter(|(ty, _)| program.is_hidden_ty(*ty));
-        Self {
-            rule: self.rule,
-            args: drawn.chain(wait.map(|(ty, it)| Self::typed(ty, it.clone()))).collect(),
+        })
+    }
+
+    fn with_packets(&self, program: &Program, change: impl Fn(&Value) -> Value) -> Self {
+        let mut firing = self.firing(program);
+        for (binder, value) in program.network.rules[self.rule].binders.iter().zip(&mut firing.args) {
+            if binder.ty == program.special.packet {
+                *value = change(value);
+            }
         }
+        firing
     }
 }
 
@@ -75,6 +100,23 @@ pub struct Choices {
     pub held_back: Vec<usize>,
     /// The faults of domains and guards.
     pub faults: Vec<(RuleId, Fault)>,
+}
+
+/// Whether time can pass in a world. It waits while a delivery, timeout or `resume` is at its limit.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum TimeFlow {
+    /// No such step is enabled, or there are no clocks.
+    #[default]
+    Passes,
+    /// No short run of such steps lowers the number of packets and countdowns that are at their limit.
+    ///
+    /// If time stops for ever in some world, it does so in all that follow, and one of these has the least
+    /// such number. So a search that meets no world of this kind has shown that time never stops.
+    MayStop,
+    /// Some short run does.
+    Waits,
+    /// It waits for a step that a bound forbids. That is a limit of the check, and no stop of time.
+    Horizon,
 }
 
 /// The result of a firing.
@@ -128,10 +170,16 @@ pub trait Model {
             || self.is_stuck(world)
     }
 
-    /// Whether a world is a deadlock although a timer counts down, or a bound keeps a packet from being lost or copied. Only programs
-    /// that choose or have clocks have such worlds.
+    /// Whether a world is a deadlock although a timer counts down, a bound keeps a packet from being lost or
+    /// copied, or an input could start one more handler that cannot go on. Only programs that wait, choose or
+    /// have clocks have such worlds.
     fn is_stuck(&self, _world: &Self::World) -> bool {
         false
+    }
+
+    /// Whether time can pass in a world, and if not, why.
+    fn time_flow(&self, _world: &Self::World) -> TimeFlow {
+        TimeFlow::Passes
     }
 
     /// Whether the successors of a world are explored: the check's `constraint`.

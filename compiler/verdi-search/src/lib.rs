@@ -9,10 +9,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{
-    CachedModel, CheckpointError, Checkpoints, FairRules, Go, LevelFiles, LivenessOutcome, Options, Outcome,
-    Peers, RefinementModel, Run, SamplingOptions, Stats, SwarmCoverage, SwarmOptions, explore,
-    explore_if_small, explore_indexed, explore_liveness, explore_with_checkpoints, explore_with_peers,
-    nearest_worlds, sample_indexed, shrink_within, swarm_indexed,
+    Among, CachedModel, CheckpointError, Checkpoints, Go, LevelFiles, LivenessOutcome, LivenessQuestion,
+    Options, Outcome, Peers, RefinementModel, Run, SamplingOptions, Stats, StopReason, SwarmCoverage,
+    SwarmOptions, explore, explore_if_small, explore_indexed, explore_liveness, explore_with_checkpoints,
+    explore_with_peers, find_standstill, nearest_worlds, sample_indexed, shrink_within, swarm_indexed,
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
@@ -180,20 +180,38 @@ impl<'p> Searcher<'p> {
         }
     }
 
+    /// A run to a world in which time stops; see [`find_standstill`].
+    ///
+    /// # Errors
+    /// A limit of the search came first.
+    pub fn standstill(
+        &self,
+        engine: EngineKind,
+        among: Among,
+        options: &Options,
+        progress: Progress<'_>,
+    ) -> Result<Option<Vec<verdi_machine::Choice>>, StopReason> {
+        match engine {
+            EngineKind::Jit => find_standstill(&self.compiled(), among, options, progress),
+            EngineKind::Interp => {
+                find_standstill(&IndexedMachine::new(&self.machine), among, options, progress)
+            }
+        }
+    }
+
     /// The search for fair cycles that violate liveness properties; see [`explore_liveness`].
     #[must_use]
     pub fn liveness(
         &self,
         engine: EngineKind,
-        fairness: FairRules<'_>,
-        expected: u64,
+        question: LivenessQuestion<'_>,
         options: &Options,
         progress: Progress<'_>,
     ) -> LivenessOutcome {
         match engine {
-            EngineKind::Jit => explore_liveness(&self.compiled(), fairness, expected, options, progress),
+            EngineKind::Jit => explore_liveness(&self.compiled(), question, options, progress),
             EngineKind::Interp => {
-                explore_liveness(&IndexedMachine::new(&self.machine), fairness, expected, options, progress)
+                explore_liveness(&IndexedMachine::new(&self.machine), question, options, progress)
             }
         }
     }

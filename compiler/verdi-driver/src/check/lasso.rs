@@ -1,13 +1,18 @@
 //! Counterexamples to liveness properties: fair runs that repeat a cycle forever (lassos).
 //!
-//! A lasso that a search found is replayed with the reference engine, checked against the definition of fairness, and
-//! explained.
+//! A lasso that a search found is replayed with the reference engine, and explained. Before that, `unrolled` repeats
+//! its cycle without any reduction, and `fairness` checks that run against the definition.
+
+mod fairness;
+mod unrolled;
 
 use super::evidence::place;
 use super::time;
 use super::verdict::bound_text;
 use crate::trace::{Ending, Layer, Trace, describe, is_ignored, trace_of};
+use fairness::Reason;
 use std::collections::BTreeSet;
+use unrolled::Unrolled;
 use verdi_core::{Eventuality, Fairness, Program, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_explore::Lasso;
@@ -17,26 +22,20 @@ use verdi_syntax::one_line;
 /// The most fair firings that are listed.
 const FIRINGS_MAX: usize = 16;
 
-/// The trace of a lasso that a search found. `shown` differs from `machine` if that forgets instants.
+/// The trace of a lasso that a search of `machine` found.
 pub(crate) fn trace_of_lasso(
-    (machine, shown): (&Machine, &Machine),
+    machine: &Machine,
     files: &Files,
     property: PropertyId,
     lasso: &Lasso,
     layer: Layer,
 ) -> Trace {
-    let case = Case::new(machine, property, lasso.case);
-    let run = InfiniteRun::new(machine, &lasso.choices, lasso.back);
+    let (case, real) = (Case::new(machine, property, lasso.case), time::with_all_instants(machine.program()));
+    let run = InfiniteRun::new(machine, &real, &lasso.choices, lasso.back);
     let Some(violation) = run.as_ref().and_then(|run| run.violates(&case)) else {
-        unreachable!("the reference engine does not find `{}` violated by this run: {lasso:?}", case.name)
+        unreachable!("this is no fair run that violates `{}`, if nothing is reduced: {lasso:?}", case.name)
     };
-    let trace = violation.trace(machine, files, &case, layer);
-    if std::ptr::eq(machine, shown) {
-        return trace;
-    }
-    let choices = time::translate((machine, &lasso.choices), shown, &|_| true)
-        .unwrap_or_else(|| unreachable!("this is no run if no instant is forgotten: {lasso:?}"));
-    Trace { back: trace.back, ending: trace.ending, ..trace_of(shown, &choices, layer) }
+    violation.trace(files, &case, layer)
 }
 
 /// The trace of an infinite run, if it is fair and violates a property, with the position of the first case that it violates.
@@ -48,33 +47,21 @@ pub(crate) fn replay_lasso(
     back: usize,
     layer: Layer,
 ) -> Option<(usize, Trace)> {
-    if time::is_endless(machine.program()) {
-        // A cycle closes only up to a shift of all clocks.
-        return time::forgetful_runs(machine, choices).find_map(|(forgetful, own)| {
-            let (case, trace) = replay_cycle(&forgetful, files, property, (&own, back), layer)?;
-            Some((
-                case,
-                Trace { back: trace.back, ending: trace.ending, ..trace_of(machine, choices, layer) },
-            ))
-        });
-    }
-    replay_cycle(machine, files, property, (choices, back), layer)
-}
-
-fn replay_cycle(
-    machine: &Machine,
-    files: &Files,
-    property: PropertyId,
-    (choices, back): (&[Choice], usize),
-    layer: Layer,
-) -> Option<(usize, Trace)> {
     let info = &machine.program().properties[property];
     let cases = info.parts.len() / info.kind.case_parts()?;
-    let run = InfiniteRun::new(machine, choices, back)?;
-    (0..cases).find_map(|at| {
-        let case = Case::new(machine, property, at);
-        Some((at, run.violates(&case)?.trace(machine, files, &case, layer)))
-    })
+    let replay = |searched: &Machine, own: &[Choice]| {
+        let run = InfiniteRun::new(searched, machine, own, back)?;
+        (0..cases).find_map(|at| {
+            let case = Case::new(searched, property, at);
+            let Trace { back, ending, .. } = run.violates(&case)?.trace(files, &case, layer);
+            Some((at, Trace { back, ending, ..trace_of(machine, choices, layer) }))
+        })
+    };
+    match machine.program().clocks {
+        // A cycle closes only up to a shift of all clocks.
+        Some(_) => time::forgetful_runs(machine, choices).find_map(|(searched, own)| replay(&searched, &own)),
+        None => replay(machine, choices),
+    }
 }
 
 /// One instance of a liveness property: its quantifiers have drawn their values. It is `trigger ~> goal`, or
@@ -120,17 +107,18 @@ impl<'a> Case<'a> {
     }
 }
 
-/// A run whose last world is one that it has visited before, so that it can repeat the steps between them forever.
+/// A fair run whose last world is one that it has visited before, so that it can repeat the steps between them forever.
 struct InfiniteRun<'a> {
+    /// The machine in which the cycle closes, and its program.
+    machine: &'a Machine,
     program: &'a Program,
+    /// The one that neither shifts nor forgets instants.
+    real: &'a Machine,
     choices: &'a [Choice],
     /// The number of steps before the cycle.
     back: usize,
     worlds: Vec<World>,
-    /// The enabled choices in each world of the cycle, as fairness sees them.
-    enabled: Vec<BTreeSet<Choice>>,
-    /// The bounds that hold back a fair rule in the cycle.
-    bounds: BTreeSet<usize>,
+    unrolled: Unrolled,
 }
 
 /// An infinite run that violates a property.
@@ -141,31 +129,25 @@ struct LassoViolation<'a> {
 }
 
 impl<'a> InfiniteRun<'a> {
-    /// `None` if a step is not possible, or if the last world is not the one after `back` steps.
-    fn new(machine: &'a Machine, choices: &'a [Choice], back: usize) -> Option<Self> {
+    /// `None` if a step is not possible, if the last world is not the one after `back` steps, or if the run is not fair.
+    fn new(machine: &'a Machine, real: &'a Machine, choices: &'a [Choice], back: usize) -> Option<Self> {
         let worlds = verdi_explore::replay(machine, choices).ok()?;
-        let last = worlds.last()?;
-        if machine.key(worlds.get(back)?) != machine.key(last) {
+        if machine.key(worlds.get(back)?) != machine.key(worlds.last()?) {
             return None;
         }
-        let (mut enabled, mut bounds) = (Vec::new(), BTreeSet::new());
-        let program = machine.program();
-        for world in &worlds[back..] {
-            let choices = machine.choices(world);
-            // It is unknown what a guard that faults would allow.
-            if !choices.faults.is_empty() || machine.expandable(world).is_err() {
-                return None;
-            }
-            enabled.push(choices.enabled.iter().map(|choice| choice.as_promised(program)).collect());
-            bounds.extend(choices.held_back.into_iter().filter(|at| {
-                let rule = program.bounds.get(*at).map(|bound| &program.network.rules[bound.rule]);
-                rule.is_some_and(|rule| rule.fairness != Fairness::None)
-            }));
-        }
-        Some(Self { program, choices, back, worlds, enabled, bounds })
+        let (program, unrolled) = (machine.program(), Unrolled::new(machine, real, choices, back)?);
+        fairness::is_fair(program, &unrolled).then_some(Self {
+            machine,
+            program,
+            real,
+            choices,
+            back,
+            worlds,
+            unrolled,
+        })
     }
 
-    /// Whether the run is fair and violates a case.
+    /// Whether the run violates a case.
     fn violates(&self, case: &Case<'_>) -> Option<LassoViolation<'_>> {
         let since = match case.kind {
             PropertyKind::Eventually(Eventuality::Forever) => {
@@ -173,10 +155,7 @@ impl<'a> InfiniteRun<'a> {
             }
             _ => self.waits_since(case)?,
         };
-        let is_fair = self.fair_firings().into_iter().all(|firing| self.fairness_to(firing).is_some());
-        let tick = self.program.clocks.as_ref().filter(|it| it.memory.is_some()).map(|it| it.tick);
-        let time_passes = tick.is_none_or(|tick| self.choices[self.back..].iter().any(|it| it.rule == tick));
-        (is_fair && time_passes).then_some(LassoViolation { run: self, since })
+        Some(LassoViolation { run: self, since })
     }
 
     /// The first step after which the goal of a case has to become true and never does.
@@ -192,37 +171,48 @@ impl<'a> InfiniteRun<'a> {
         world.saturating_sub(self.program.uncounted_steps())
     }
 
-    /// The firings of fair rules that are enabled in some world of the cycle.
-    fn fair_firings(&self) -> BTreeSet<&Choice> {
-        let all = self.enabled.iter().flatten();
-        all.filter(|choice| choice.fairness(self.program) != Fairness::None).collect()
+    /// Why the cycle is fair to each firing that is enabled in it.
+    fn fairness_lines(&self) -> Vec<String> {
+        let reasons = fairness::reasons(self.program, &self.unrolled);
+        let step = |at: usize| self.number(self.back + at + 1);
+        let line = |(firing, reason): &(Choice, Reason)| {
+            let reason = match *reason {
+                Reason::Taken(at) => format!("is taken in step {}", step(at)),
+                Reason::Disabled(at) => format!("is not enabled after step {}", self.number(self.back + at)),
+                Reason::WaitEnds(at) => format!("is no longer needed: its wait ends in step {}", step(at)),
+            };
+            format!("fair: {} {reason}", describe(self.program, firing))
+        };
+        let mut lines: Vec<String> = reasons.iter().take(FIRINGS_MAX).map(line).collect();
+        if reasons.is_empty() {
+            lines.push("the run is fair: no fair step is enabled in the part that repeats".to_owned());
+        }
+        if reasons.len() > FIRINGS_MAX {
+            lines.push(format!("the same is true of {} more fair steps", reasons.len() - FIRINGS_MAX));
+        }
+        lines
     }
 
-    /// Why the cycle is fair to a firing: it is taken or, for weak fairness, disabled somewhere. `None` if the cycle is
-    /// not fair.
-    fn fairness_to(&self, firing: &Choice) -> Option<String> {
-        if let Some(at) =
-            self.choices[self.back..].iter().position(|choice| choice.as_promised(self.program) == *firing)
-        {
-            return Some(format!("is taken in step {}", self.number(self.back + at + 1)));
-        }
-        let disabled = self.enabled.iter().position(|enabled| !enabled.contains(firing));
-        let is_weak = firing.fairness(self.program) == Fairness::Weak;
-        disabled
-            .filter(|_| is_weak)
-            .map(|at| format!("is not enabled after step {}", self.number(self.back + at)))
+    /// The bounds that hold back a fair rule in the cycle.
+    fn bounds(&self) -> BTreeSet<usize> {
+        let held_back = self.worlds[self.back..].iter().flat_map(|it| self.machine.choices(it).held_back);
+        let rule = |bound: usize| &self.program.network.rules[self.program.bounds[bound].rule];
+        held_back.filter(|bound| rule(*bound).fairness != Fairness::None).collect()
     }
 
     /// A note about a firing that the cycle takes only where no handler accepts the event, though a handler would
     /// accept it elsewhere in the cycle. This is fair and surprises readers.
-    fn ignored_firing(&self, machine: &Machine, firings: &BTreeSet<&Choice>) -> Option<String> {
+    fn ignored_firing(&self) -> Option<String> {
         // A firing as fairness sees it cannot be taken if it leaves open what is chosen.
         let cycle = Some(&self.worlds[self.back..])
             .filter(|_| !self.program.chooses_or_releases() && !self.program.has_packet_ages())?;
+        let enabled: Vec<Vec<Choice>> =
+            cycle.iter().map(|world| self.machine.choices(world).enabled).collect();
         let is_handled = |at: usize, firing: &Choice| {
-            self.enabled[at].contains(firing) && !is_ignored(&machine.step(&cycle[at], firing).ran)
+            enabled[at].contains(firing) && !is_ignored(&self.machine.step(&cycle[at], firing).ran)
         };
-        firings.iter().find_map(|firing| {
+        let fair = self.choices[self.back..].iter().filter(|it| it.fairness(self.program) != Fairness::None);
+        fair.collect::<BTreeSet<&Choice>>().iter().find_map(|firing| {
             let mut taken = (0..).zip(&self.choices[self.back..]).filter(|(_, choice)| choice == firing);
             let (first, _) = taken.clone().next()?;
             let elsewhere = (0..cycle.len()).find(|at| is_handled(*at, firing))?;
@@ -240,9 +230,9 @@ impl<'a> InfiniteRun<'a> {
 
 impl LassoViolation<'_> {
     /// The trace of the run, with an explanation of why it is fair and what never becomes true.
-    fn trace(&self, machine: &Machine, files: &Files, case: &Case<'_>, layer: Layer) -> Trace {
+    fn trace(&self, files: &Files, case: &Case<'_>, layer: Layer) -> Trace {
         let (run, program) = (self.run, self.run.program);
-        let mut trace = trace_of(machine, run.choices, layer);
+        let mut trace = trace_of(run.real, &run.unrolled.choices, layer);
         trace.back = Some(run.number(run.back));
         let mut details = Vec::new();
         details.extend(case.bindings().map(|bindings| format!("for {bindings}")));
@@ -261,21 +251,10 @@ impl LassoViolation<'_> {
             (None, _) if step == 0 => format!("`{goal}` is never true"),
             (None, _) => format!("`{goal}` is false {since}, and never true again"),
         });
-        let firings = run.fair_firings();
-        if firings.is_empty() {
-            details.push("the run is fair: no fair step is enabled in the part that repeats".to_owned());
-        }
-        for firing in firings.iter().take(FIRINGS_MAX) {
-            if let Some(reason) = run.fairness_to(firing) {
-                details.push(format!("fair: {} {reason}", describe(program, firing)));
-            }
-        }
-        if firings.len() > FIRINGS_MAX {
-            details.push(format!("the same is true of {} more fair steps", firings.len() - FIRINGS_MAX));
-        }
-        details.extend(run.ignored_firing(machine, &firings));
-        for bound in &run.bounds {
-            let bound = bound_text(program, &program.bounds[*bound]);
+        details.extend(run.fairness_lines());
+        details.extend(run.ignored_firing());
+        for bound in run.bounds() {
+            let bound = bound_text(program, &program.bounds[bound]);
             details.push(format!(
                 "`bound {bound}` prevents a fair rule from firing here, so the rule counts as not enabled"
             ));

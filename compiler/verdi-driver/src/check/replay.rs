@@ -80,7 +80,11 @@ pub(crate) fn replay_steps(
 ) -> Result<ReplayedRun, Error> {
     let lowering = lowering_options(session, options)?;
     let Prepared { lowered, network, .. } = prepare(session, check, &lowering)?;
-    let machine = Machine::new(Interp::new(lowered.program));
+    let program = match file.back {
+        Some(_) => super::time::for_infinite_runs(lowered.program),
+        None => lowered.program,
+    };
+    let machine = Machine::new(Interp::new(program));
     let mut choices = Vec::new();
     if machine.program().start.is_some() {
         let start = choice_from(machine.program(), "start", &file.start);

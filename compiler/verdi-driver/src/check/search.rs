@@ -11,6 +11,7 @@ mod swarm;
 use super::reductions::Reductions;
 use super::request::{Method, Request};
 use super::size::Adviser;
+use super::time::standstill::Standstill;
 use super::{plan, time};
 use crate::notes::Note;
 use crate::reporter::Reporter;
@@ -42,6 +43,10 @@ pub(crate) struct SearchResult {
     pub(crate) machine: Machine,
     /// The engine for the program that was searched instead, if that forgets instants. Lassos are runs of this one.
     pub(crate) forgetful: Option<Machine>,
+    /// The engine whose runs the lassos are, if the check has a bound on ticks.
+    pub(crate) looping: Option<Machine>,
+    /// Why no property can be said to hold, although the search found nothing. Its run is one of `machine`.
+    pub(crate) standstill: Option<Standstill>,
     /// The answers. Their runs are runs of `machine`.
     pub(crate) outcome: Outcome,
     pub(crate) notes: Vec<Note>,
@@ -93,10 +98,11 @@ impl Search<'_> {
             Ok((Outcome::stopped(program.properties.len(), limit.into(), stats), Vec::new()))
         })?;
         let machine = Machine::new(Interp::new(Arc::clone(program)));
-        let liveness_notes = match time::undecided(&machine, &outcome) {
-            Some(_) => Vec::new(),
-            None => liveness::decide(reduced, request.engine, &options, &mut outcome, &mut progress),
-        };
+        let (mut live, mut standstill) = (liveness::Decided::default(), None);
+        if time::undecided(&machine, &outcome).is_none() {
+            live = liveness::decide(reduced, request.engine, &options, &mut outcome, &mut progress);
+            standstill = Standstill::find(program, &outcome, request.engine, &options, &mut progress);
+        }
         reporter.done();
         let finds_shortest = request.is_exhaustive() && options.search == Order::BreadthFirst;
         if reductions.restore_runs(&mut outcome) || !finds_shortest {
@@ -106,13 +112,13 @@ impl Search<'_> {
         }
         let mut notes = reductions.notes(program, &outcome.stats);
         notes.extend(idle_bounds(program, request));
-        notes.extend(time::standstill::notes(&machine, &outcome.coverage));
+        notes.extend(time::standstill::notes(program, &outcome.coverage));
         notes.extend(method_notes);
-        notes.extend(liveness_notes);
+        notes.extend(live.notes);
         notes.extend(adviser.notes(&outcome));
         notes.extend((outcome.stats.on_disk > 0).then_some(Note::OnDisk { worlds: outcome.stats.on_disk }));
         notes.extend(checkpoint::note(&request.storage, &checkpoints, outcome.is_stopped()));
-        Ok(SearchResult { machine, forgetful: None, outcome, notes })
+        Ok(SearchResult { machine, forgetful: None, looping: live.looping, standstill, outcome, notes })
     }
 
     fn options(self, program: &Program, reductions: &Reductions) -> anyhow::Result<Options> {
@@ -189,6 +195,7 @@ fn phase_title(title: &str, program: &Program, phase: Phase) -> String {
         Phase::Retrace(property) => property
             .map_or_else(|| format!("{title}: a step has a runtime error; reconstructing the run"), retrace),
         Phase::Liveness => format!("{title}: liveness"),
+        Phase::Standstill => format!("{title}: can time stop?"),
         Phase::Reconnect => format!("{title}: waiting for a worker that was lost"),
     }
 }

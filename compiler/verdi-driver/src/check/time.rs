@@ -4,9 +4,9 @@
 //! memory. What it finds is then run again with all instants, which checks it and gives the times that reports show.
 
 mod runs;
-pub(super) mod standstill;
+pub(crate) mod standstill;
 
-pub(crate) use runs::{differ_only_in_time, translate};
+pub(crate) use runs::{differ_only_in_time, matching_choices, translate};
 
 use verdi_core::{Clocks, Micros, Program, PropertyId, PropertyKind, Span, UNDECIDED};
 use verdi_diagnostics::{Diagnostic, codes};
@@ -55,10 +55,39 @@ impl Memory {
     }
 }
 
-/// The program with each memory that is tried, the shortest first.
-fn forgetting(program: &Program) -> impl Iterator<Item = Program> {
-    std::iter::successors(Memory::shortest(program), |memory| memory.longer())
-        .map(|memory| memory.applied_to(program))
+/// A program with endless time as it is searched for loops: with each memory, the shortest first, and then
+/// with one in which instants only shift. If they cannot even do that, it is the program itself.
+pub(super) fn shifting(program: &Program) -> impl Iterator<Item = Program> {
+    let forgetting = std::iter::successors(Memory::shortest(program), |memory| memory.longer());
+    let last =
+        std::iter::once_with(|| match program.clocks.as_ref().is_some_and(|it| it.has_fixed_instant) {
+            true => program.clone(),
+            false => Memory { ticks: i64::MAX, ticks_max: i64::MAX }.applied_to(program),
+        });
+    forgetting.map(|memory| memory.applied_to(program)).chain(last)
+}
+
+/// The number of ticks that `bound tick` allows.
+pub(super) fn ticks_max(program: &Program) -> Option<u64> {
+    program.bounds_on(program.clocks.as_ref()?.tick).map(|bound| bound.limit).min()
+}
+
+/// The program whose runs liveness is about. To these, `bound tick` is only a horizon of the search: a loop goes
+/// on beyond it.
+pub(crate) fn for_infinite_runs(mut program: Program) -> Program {
+    if let Some(clocks) = &program.clocks
+        && program.properties.values().any(|property| property.kind.is_live())
+    {
+        program.bounds.retain(|bound| bound.rule != clocks.tick);
+    }
+    program
+}
+
+/// The machine of a program that neither shifts nor forgets instants.
+pub(super) fn with_all_instants(program: &Program) -> Machine {
+    let mut program = program.clone();
+    program.clocks.iter_mut().for_each(|clocks| clocks.memory = None);
+    Machine::new(Interp::new(program))
 }
 
 /// The error for a check with endless time for which no memory is long enough. `forgotten` is where the longest one was too short.
@@ -137,12 +166,14 @@ pub(super) fn doubt(forgetful: &Program, outcome: &Outcome) -> Option<String> {
         .then(|| why.to_owned())
 }
 
-/// A run as each program of [`forgetting`] has it, with the machine of that program. Those that lack the run are left out.
+/// A run as each program of [`shifting`] has it, with the machine of that program. Those that lack the run are left out.
 pub(crate) fn forgetful_runs(
     machine: &Machine,
     run: &[Choice],
 ) -> impl Iterator<Item = (Machine, Vec<Choice>)> {
-    forgetting(machine.program()).filter_map(move |program| {
+    let programs =
+        Some(machine.program()).filter(|program| is_endless(program)).into_iter().flat_map(shifting);
+    programs.filter_map(move |program| {
         let forgetful = Machine::new(Interp::new(program));
         let own = translate((machine, run), &forgetful, &|_| true)?;
         Some((forgetful, own))
@@ -172,6 +203,12 @@ pub(crate) fn assumptions(program: &Program) -> Vec<String> {
         0 => "timers on time".to_owned(),
         late => format!("timers at most {} late", Micros::exact(late)),
     }));
+    // What a reader would not expect of `delay` and `skew`.
+    let has_timers = program.timers.iter().any(|timer| !verdi_core::is_hidden(&timer.name));
+    let may_pause = clocks.delay.is_some() && clocks.late.is_none();
+    all.extend(may_pause.then(|| "no pauses except at timers and `yield`".to_owned()));
+    let has_phases = has_timers && clocks.skew > 0 && program.nodes.len() > 1;
+    all.extend(has_phases.then(|| "timers in phase at the start".to_owned()));
     let slips =
         clocks.slip.iter().flat_map(|slip| program.bounds_on(*slip)).min_by_key(|it| (it.per_node, it.limit));
     all.extend(slips.filter(|bound| bound.limit > 0).map(|bound| {

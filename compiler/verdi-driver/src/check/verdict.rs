@@ -1,5 +1,6 @@
 //! From the outcome of a search to the verdict on a property.
 
+use super::time::standstill::limit_that_waits_for;
 use crate::notes::stop_reason;
 use crate::results::{Limit, Verdict};
 use verdi_core::{Bound, Expect, Program, PropertyId, PropertyKind};
@@ -103,13 +104,16 @@ fn unknown_reason(why: &Unknown, program: &Program) -> String {
     match why {
         Unknown::Stopped(reason) => stop_reason(*reason),
         Unknown::Faults => "it has a runtime error in some world: see `no_fault`".to_owned(),
-        Unknown::TimeStops => {
-            "time stops for ever in some runs: a bound forbids a step that `late` or `delay` demands, or a \
-                               timer is always due at once"
-                .to_owned()
-        }
         Unknown::Leaves => {
-            let limits = Limit::list(other_limits(program).iter().flatten());
+            let is_horizon = |bound: &&Bound| {
+                program.clocks.as_ref().is_some_and(|clocks| clocks.tick == bound.rule)
+                    || limit_that_waits_for(program, bound).is_some()
+            };
+            let bounds = program.bounds.iter().filter(is_horizon);
+            let bounds =
+                bounds.map(|bound| Limit::Bound { text: bound_text(program, bound), is_on_slips: false });
+            let limits =
+                Limit::list(&Vec::from_iter(bounds.chain(other_limits(program).into_iter().flatten())));
             format!("some runs on which it is not yet true continue beyond {limits}")
         }
     }

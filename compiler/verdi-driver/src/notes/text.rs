@@ -173,9 +173,6 @@ fn text(note: &Note) -> String {
             "`bound {bound}` can stop time, because `{limit}` waits for the step that it forbids: \
              use `reaches` to confirm that the check gets far enough"
         ),
-        Note::TimeStops { steps } => {
-            format!("in some runs time stops for ever, because a step is due again and again: {steps}")
-        }
         Note::LivenessNotBegun => {
             "liveness is decided after the search: with `--max-worlds 100000`, a violation is looked \
              for in the first worlds"
@@ -185,6 +182,10 @@ fn text(note: &Note) -> String {
             "`{property}` depends on the fairness of inputs under `{network}`: it fails if clients may stop \
              sending {}",
             inputs.as_deref().unwrap_or("them")
+        ),
+        Note::NeedsDisconnect { property } => format!(
+            "`{property}` depends on the timer `disconnect`, which rolls back every transaction that stays \
+             open: a real database does so if the client has crashed, but waits for ever for a living one"
         ),
         Note::Vacuous { property } => {
             format!("`{property}` claims nothing: the left side of its `~>` is true in no world")

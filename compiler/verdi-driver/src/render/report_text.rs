@@ -54,9 +54,9 @@ pub(super) fn heading(title: &str, subject: &str, style: &Style) -> String {
     }
 }
 
-/// A `reaches` claim that is satisfied needs no explanation.
+/// A `reaches` claim that is satisfied needs no explanation. An inconclusive one may have a run after which time stops.
 pub(super) fn shows_trace(row: &Row) -> bool {
-    row.verdict == Verdict::Violated || row.kind.is_none()
+    matches!(row.verdict, Verdict::Violated | Verdict::Inconclusive) || row.kind.is_none()
 }
 
 /// Whether a verdict is as expected.
@@ -73,7 +73,9 @@ fn row_text(out: &mut String, report: &CheckReport, row: &Row, longest: usize, s
     let pad = " ".repeat(longest.saturating_sub(width(&row.property)));
     let verdict = format!("{:<12}", row.verdict.name());
     let mut tail = Vec::new();
-    if let Some(trace) = row.trace.as_ref().filter(|_| row.kind.is_some()) {
+    if let Some(trace) =
+        row.trace.as_ref().filter(|_| row.kind.is_some() && row.verdict != Verdict::Inconclusive)
+    {
         tail.push(match trace.len() {
             1 => "in 1 step".to_owned(),
             n => format!("in {n} steps"),

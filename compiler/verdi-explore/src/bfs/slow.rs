@@ -175,6 +175,7 @@ pub(super) trait SlowPath {
         let kinds = &self.shared().properties;
         let local = Self::local(sink);
         local.enabled |= !moves.held_back.is_empty() || !moves.moves.is_empty();
+        local.note_time(moves.time);
         for bound in moves.held_back {
             local.note_held_back(bound);
         }

@@ -152,6 +152,11 @@ impl WorkerState {
         }
     }
 
+    #[inline]
+    pub(crate) fn note_time(&mut self, flow: verdi_machine::TimeFlow) {
+        self.tally.time_may_stop |= flow == verdi_machine::TimeFlow::MayStop && !self.constrained;
+    }
+
     /// Records that some bounds, a bit for each, hold back enabled firings.
     #[inline(always)]
     pub(crate) fn note_all_held_back(&mut self, bounds: u64) {

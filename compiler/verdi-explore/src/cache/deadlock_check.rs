@@ -3,7 +3,9 @@ use crate::conditions::Conditions;
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use verdi_core::PacketStore;
-use verdi_machine::{Firing, Firings, IndexedModel, IndexedWorld, Mover, Outcome, PacketOp, Shape, Update};
+use verdi_machine::{
+    Fault, Firing, Firings, IndexedModel, IndexedWorld, Mover, Outcome, PacketOp, Shape, Update,
+};
 
 /// Decides which worlds are dead: nothing is enabled there, or only steps without effect. The remaining
 /// firings of bounds are no effect. A firing that a bound holds back might have one, so its world is not
@@ -27,7 +29,7 @@ pub(crate) struct DeadlockCheck {
 enum Activity {
     /// Nothing.
     Idle,
-    /// One is held back, or changes what may be no more than a countdown. The world may be stuck.
+    /// One is held back, or changes what may be no more than a countdown or one more wait. The world may be stuck.
     Faint,
     /// One faults, or changes more.
     Busy,
@@ -96,6 +98,9 @@ impl DeadlockCheck {
 
     fn effect(&mut self, model: &dyn IndexedModel, firing: &Firing, state: u32) -> Option<Effect> {
         let find = || match model.outcomes(firing.id, state) {
+            Ok(outcomes) if only_starts_handler(model, firing, state, &outcomes) => {
+                Some(Effect { certain: Activity::Faint, updates: Arc::default(), are_too_many: false })
+            }
             Ok(outcomes) => Effect::of(model.shape(), outcomes),
             Err(_) => Some(Effect { certain: Activity::Busy, updates: Arc::default(), are_too_many: true }),
         };
@@ -180,6 +185,24 @@ impl Effect {
     }
 }
 
+/// Whether a firing is an input that has some effect, but at most starts a handler which then waits.
+fn only_starts_handler(model: &dyn IndexedModel, firing: &Firing, state: u32, outcomes: &[Outcome]) -> bool {
+    let Some(node) = firing.target.filter(|_| is_input(model, firing.choice)) else { return false };
+    let only_starts = |update: &Update| {
+        !update.outputs
+            && update.vars.is_none()
+            && update.state.is_none_or(|after| model.differ_only_in_waits(node, state, after))
+    };
+    outcomes.iter().all(|it| it.update.as_ref().is_ok_and(only_starts))
+        && outcomes.iter().any(|it| it.update != Ok(Update::default()))
+}
+
+/// Whether a choice is an input of a system whose handlers can wait.
+fn is_input(model: &dyn IndexedModel, choice: u32) -> bool {
+    let rules = &model.shape().input_rules;
+    !rules.is_empty() && rules.contains(&model.choice(choice).rule)
+}
+
 /// What an update does in every world.
 fn certain(shape: &Shape, update: &Update) -> Activity {
     // Another copy of a packet makes another world, except in a set.
@@ -214,10 +237,10 @@ fn of_world_rules(model: &dyn IndexedModel, world: &IndexedWorld) -> Activity {
         true => Activity::Faint,
         false => Activity::Idle,
     };
-    let of_move = |after: &IndexedWorld| difference(world, after);
-    moves
-        .moves
-        .iter()
-        .map(|(_, after)| after.as_ref().map_or(Activity::Busy, of_move))
-        .fold(besides, Ord::max)
+    let of_move = |(choice, after): &(u32, Result<IndexedWorld, Fault>)| match after {
+        Ok(after) if is_input(model, *choice) => difference(world, after).min(Activity::Faint),
+        Ok(after) => difference(world, after),
+        Err(_) => Activity::Busy,
+    };
+    moves.moves.iter().map(of_move).fold(besides, Ord::max)
 }

@@ -36,6 +36,8 @@ pub(crate) struct Tally {
     pub(crate) depth: bool,
     /// Whether the constraint did.
     pub(crate) constraint: bool,
+    /// See [`Limits::time_may_stop`].
+    pub(crate) time_may_stop: bool,
 }
 
 impl Tally {
@@ -100,6 +102,7 @@ impl Tally {
         self.packets |= other.packets;
         self.depth |= other.depth;
         self.constraint |= other.constraint;
+        self.time_may_stop |= other.time_may_stop;
     }
 
     /// Whether anything was found.
@@ -135,6 +138,7 @@ impl Tally {
             packets: self.packets,
             depth: self.depth,
             constraint: self.constraint,
+            time_may_stop: self.time_may_stop,
         }
     }
 }

@@ -2,21 +2,21 @@
 //!
 //! Most worlds have only steps that are deltas, and a successor is built only if it is new. Other worlds take their steps one by one.
 
-use super::fairness_of;
+use super::LivenessQuestion;
 use super::fingerprint::Fingerprint;
-use super::graph::{Edge, EvaluatedGraph, Graph, NOWHERE, OUTSIDE, UNKNOWN};
+use super::graph::{Edge, EvaluatedGraph, Graph, HORIZON, NOWHERE, OUTSIDE, UNKNOWN};
+use super::labeller::Labeller;
 use super::numbers::Numbers;
 use super::record::{Record, append};
 use super::truth::{Change, Evaluator};
-use crate::bfs::{Deltas, ListedWorlds, RecordLayout, WorldSteps, prefetch};
+use crate::bfs::{Deltas, ListedWorlds, NONE, RecordLayout, WorldSteps, prefetch};
 use crate::cache::{PredicateCache, WorldView};
 use crate::progress::Progress;
 use crate::reference::visited::WORLDS_MAX;
 use crate::{Options, Sampler, Stats, StepOutcome, StopReason};
-use rustc_hash::FxHashMap;
 use std::ops::ControlFlow;
-use verdi_core::Fairness;
-use verdi_machine::{IndexedModel, IndexedWorld, Shape};
+use verdi_core::{Fairness, UNDECIDED};
+use verdi_machine::{Fault, IndexedModel, IndexedWorld, Shape, TimeFlow};
 
 /// The memory that `fair` needs for each world, in bytes.
 const SEARCHED_BYTES: u64 = 48;
@@ -24,11 +24,15 @@ const SEARCHED_BYTES: u64 = 48;
 /// Room is made in advance only for as many worlds as fit into the memory if each takes so many bytes.
 const WORLD_BYTES: u64 = 512;
 
-/// Builds the graph of all worlds within the limits. `expected` is their probable number.
+/// Whether every self-loop gets an edge; see [`Graph`].
+pub(super) fn keeps_all_self_loops(model: &dyn IndexedModel) -> bool {
+    model.shape().shares_promises || model.promises().are_for_singles()
+}
+
+/// Builds the graph of all worlds within the limits.
 pub(super) fn build(
     model: &dyn IndexedModel,
-    fairness: &[Fairness],
-    expected: u64,
+    LivenessQuestion { ticks_max, expected, .. }: LivenessQuestion<'_>,
     options: &Options,
     progress: &mut Progress<'_>,
 ) -> EvaluatedGraph {
@@ -40,11 +44,14 @@ pub(super) fn build(
     let mut builder = Builder {
         model,
         shape,
-        rules: fairness,
-        promises: FxHashMap::default(),
+        labeller: Labeller::new(model),
+        keeps_all_self_loops: keeps_all_self_loops(model),
+        // A bound on depth needs the worlds in the order of their depth, and is a horizon by itself.
+        ticks_left: ticks_max.filter(|_| shape.depth_max.is_none()),
+        after_tick: AfterTick::default(),
         numbers: Numbers::with_room(room),
         layout: RecordLayout::new(shape),
-        deltas: Deltas::new(model, fairness.contains(&Fairness::Strong) || shape.shares_promises),
+        deltas: Deltas::new(model, model.promises().has_strong_rule() || keeps_all_self_loops(model)),
         simple: Vec::new(),
         next: Level::default(),
         pending: Vec::new(),
@@ -52,12 +59,13 @@ pub(super) fn build(
         new: Vec::new(),
         predicates: PredicateCache::new(shape),
         evaluated: EvaluatedGraph {
-            graph: Graph::new(room, shape.endless_tick.map(|_| UNKNOWN)),
+            graph: Graph::new(room, shape.tick.is_some()),
             truth: properties.iter().map(|_| Vec::with_capacity(room)).collect(),
             properties,
             faulted: Vec::new(),
             fault: None,
             stopped: None,
+            has_forgotten: false,
             stats: Stats::default(),
         },
         evaluator,
@@ -104,6 +112,15 @@ enum Origin {
     Delta { at: usize, from: u32, step: u32 },
 }
 
+/// With a horizon of ticks, the successors by a tick wait until all worlds that need fewer ticks are expanded.
+#[derive(Debug, Default)]
+struct AfterTick {
+    /// One after the other.
+    records: Vec<u32>,
+    /// The fingerprint of each, and the position of the edge that leads to it.
+    worlds: Vec<(Fingerprint, usize)>,
+}
+
 /// The world that is being expanded.
 struct Current<'w> {
     /// Where its record is in the level.
@@ -115,10 +132,11 @@ struct Current<'w> {
 struct Builder<'a> {
     model: &'a dyn IndexedModel,
     shape: &'a Shape,
-    /// The fairness of each rule.
-    rules: &'a [Fairness],
-    /// The first label that keeps each promise, if labels share them.
-    promises: FxHashMap<verdi_machine::Choice, u32>,
+    labeller: Labeller<'a>,
+    keeps_all_self_loops: bool,
+    /// How many more ticks a run may have than the worlds that are being expanded need.
+    ticks_left: Option<u64>,
+    after_tick: AfterTick,
     numbers: Numbers,
     layout: RecordLayout,
     deltas: Deltas<'a>,
@@ -144,7 +162,10 @@ impl Builder<'_> {
         self.numbers.number(initial);
         self.next.worlds.push((initial, Change::ANY));
         let (mut level, mut listed) = (Level::default(), ListedWorlds::default());
-        while !self.next.worlds.is_empty() {
+        while !self.next.worlds.is_empty() || self.tick() {
+            if self.evaluated.has_forgotten && self.ticks_left.is_some() {
+                break;
+            }
             self.evaluated.stats.levels += 1;
             level.records.clear();
             level.worlds.clear();
@@ -174,6 +195,25 @@ impl Builder<'_> {
             self.number_pending(records);
         }
         ControlFlow::Continue(())
+    }
+
+    /// Makes the new successors by a tick the next level, if the horizon allows it. Returns whether there are any.
+    fn tick(&mut self) -> bool {
+        let AfterTick { records, worlds } = std::mem::take(&mut self.after_tick);
+        let is_allowed = self.ticks_left != Some(0);
+        self.ticks_left = self.ticks_left.map(|left| left.saturating_sub(1));
+        for ((fingerprint, edge), record) in worlds.into_iter().zip(self.layout.records(&records)) {
+            let (number, is_new) = match is_allowed {
+                true => self.numbers.number(fingerprint),
+                false => (self.numbers.find(fingerprint).unwrap_or(OUTSIDE), false),
+            };
+            self.evaluated.graph.set_target(edge, number);
+            if is_new {
+                self.next.records.extend_from_slice(record);
+                self.next.worlds.push((fingerprint, Change::ANY));
+            }
+        }
+        !self.next.worlds.is_empty()
     }
 
     /// Lists the steps of the first few of some records, except where a limit of the check forbids them.
@@ -214,9 +254,7 @@ impl Builder<'_> {
             Some(steps) if steps.ids.iter().all(|id| self.simple[*id as usize].is_some()) => {
                 self.take_simple(current, steps);
             }
-            Some(steps)
-                if steps.ids.iter().all(|id| self.deltas.is_enabled(*id, current.record.words).is_some()) =>
-            {
+            Some(steps) if steps.ids.iter().all(|id| self.is_delta(*id, current)) => {
                 self.take_deltas(current, steps);
             }
             _ => {
@@ -228,6 +266,14 @@ impl Builder<'_> {
             self.take_world_moves(current);
         }
         self.evaluated.graph.end_world();
+    }
+
+    /// Whether a step is a delta that tells what it ends. One that removes a packet and adds it again does not.
+    fn is_delta(&mut self, step: u32, current: &Current<'_>) -> bool {
+        self.deltas.is_enabled(step, current.record.words).is_some_and(|is_enabled| {
+            let delta = self.deltas.get(step).0;
+            !is_enabled || delta.removed != NONE || !self.labeller.may_end_packets(delta.choice)
+        })
     }
 
     /// Takes steps all of which are known to be simple.
@@ -262,7 +308,10 @@ impl Builder<'_> {
                 continue;
             }
             let delta = self.deltas.get(step);
-            let (change, label) = (Fingerprint::change(self.shape, current.record, delta), delta.0.choice);
+            let change = Fingerprint::change(self.shape, current.record, delta);
+            let removed = Some(delta.0.removed).filter(|packet| *packet != NONE);
+            let labels = &mut self.evaluated.graph.labels;
+            let label = self.labeller.label(labels, delta.0.choice, removed, self.deltas.releases(step));
             if !self.take_releasing(current, step, label) {
                 let origin = Origin::Delta { at: current.at, from, step };
                 self.add_step(current, label, current.fingerprint + change, origin);
@@ -282,6 +331,8 @@ impl Builder<'_> {
         let start = self.staged.len();
         let is_staged = self.deltas.append_if_released(step, current.record.words, &mut self.staged);
         if is_staged {
+            let (labels, releases) = (&mut self.evaluated.graph.labels, self.deltas.releases(step));
+            let label = self.labeller.with_answers(labels, label, releases, current.record.packets());
             self.add_staged(current, label, start);
         }
         is_staged
@@ -289,16 +340,16 @@ impl Builder<'_> {
 
     /// Takes the steps of world rules.
     fn take_world_moves(&mut self, current: &Current<'_>) {
-        let moves = self.model.world_moves(&current.record.indexed());
-        if !moves.faults.is_empty() {
-            self.evaluated.graph.push_edge(Edge { label: UNKNOWN, to: NOWHERE });
-        }
-        for (label, after) in moves.moves {
-            let max = self.shape.packets_max.filter(|_| !self.model.is_start(label));
+        let world = current.record.indexed();
+        let moves = self.model.world_moves(&world);
+        self.add_unknowns(moves.faults.iter().map(|(_, fault)| fault), moves.time);
+        for (choice, after) in moves.moves {
+            let label = self.labeller.label_in(&mut self.evaluated.graph.labels, &world, choice, None);
+            let max = self.shape.packets_max.filter(|_| !self.model.is_start(choice));
             match after {
-                Err(_) => self.add_edge(label, NOWHERE),
+                Err(fault) => self.add_fault(label, &fault),
                 Ok(after) if max.is_some_and(|max| after.packets.len() as u64 > max) => {
-                    self.add_edge(label, OUTSIDE)
+                    self.add_outside(label)
                 }
                 Ok(after) => self.add_step_to(current, label, &after),
             }
@@ -311,36 +362,43 @@ impl Builder<'_> {
         let world = current.record.indexed();
         sampler.set_world(&world);
         sampler.find_enabled();
-        if constraint.is_err() || !sampler.faults().is_empty() {
-            self.evaluated.graph.push_edge(Edge { label: UNKNOWN, to: NOWHERE });
-        }
+        let faults = sampler.faults().iter().map(|(_, fault)| fault).chain(constraint.as_ref().err());
+        self.add_unknowns(faults, sampler.time_flow());
         let closed = deep || constraint != Ok(true);
-        (0..sampler.enabled().len()).for_each(|step| self.take(sampler, (current, &world), step, closed));
-    }
-
-    /// Takes one of the steps that a sampler has found, unless the world is `closed`.
-    fn take(
-        &mut self,
-        sampler: &mut Sampler<'_>,
-        (current, world): (&Current<'_>, &IndexedWorld),
-        step: usize,
-        closed: bool,
-    ) {
-        let label = sampler.enabled()[step].choice;
-        match (!closed).then(|| sampler.take(step)) {
-            None | Some(StepOutcome::TooManyPackets) => self.add_edge(label, OUTSIDE),
-            Some(StepOutcome::Fault(_)) => self.add_edge(label, NOWHERE),
-            Some(StepOutcome::Moved(_)) => {
-                self.add_step_to(current, label, sampler.world());
-                sampler.set_world(world);
+        for step in 0..sampler.enabled().len() {
+            let (labels, choice) = (&mut self.evaluated.graph.labels, sampler.enabled()[step].choice);
+            let update = (!closed).then(|| sampler.update_of(step)).flatten();
+            let label = match closed {
+                true => self.labeller.label(labels, choice, None, &[]),
+                false => self.labeller.label_in(labels, &world, choice, update),
+            };
+            match (!closed).then(|| sampler.take(step)) {
+                None | Some(StepOutcome::TooManyPackets) => self.add_outside(label),
+                Some(StepOutcome::Fault(fault)) => self.add_fault(label, &fault),
+                Some(StepOutcome::Moved(_)) => {
+                    self.add_step_to(current, label, sampler.world());
+                    sampler.set_world(&world);
+                }
             }
         }
     }
 
-    /// Adds a step that leads to no world of the graph.
-    fn add_edge(&mut self, label: u32, to: u32) {
-        self.learn_fairness(label);
-        self.evaluated.graph.push_edge(Edge { label, to });
+    /// Adds edges for what is unknown of a world: what guards that fault would allow, and what follows a horizon.
+    fn add_unknowns<'f>(&mut self, faults: impl Iterator<Item = &'f Fault>, time: TimeFlow) {
+        faults.for_each(|fault| self.add_fault(UNKNOWN, fault));
+        if time == TimeFlow::Horizon {
+            self.add_outside(HORIZON);
+        }
+    }
+
+    fn add_fault(&mut self, label: u32, fault: &Fault) {
+        self.evaluated.has_forgotten |= fault.detail == UNDECIDED;
+        self.evaluated.graph.push_edge(Edge { label, to: NOWHERE });
+    }
+
+    /// Adds a step that a limit of the check forbids.
+    fn add_outside(&mut self, label: u32) {
+        self.evaluated.graph.push_edge(Edge { label, to: OUTSIDE });
     }
 
     fn add_step_to(&mut self, current: &Current<'_>, label: u32, after: &IndexedWorld) {
@@ -352,8 +410,14 @@ impl Builder<'_> {
     /// Adds a step to the last staged world, which begins at `start`.
     fn add_staged(&mut self, current: &Current<'_>, label: u32, start: usize) {
         let after = Fingerprint::of(self.shape, Record::first_of(self.layout, &self.staged[start..]));
+        let labels = &self.evaluated.graph.labels;
         if after == current.fingerprint {
             self.staged.truncate(start);
+        } else if self.ticks_left.is_some() && labels.enabled_by(label).any(|it| labels.tick == Some(it)) {
+            self.evaluated.stats.transitions += 1;
+            let edge = self.evaluated.graph.push_edge(Edge { label, to: NOWHERE });
+            self.after_tick.records.extend(self.staged.drain(start..));
+            return self.after_tick.worlds.push((after, edge));
         }
         self.add_step(current, label, after, Origin::Staged(self.staged.len()));
     }
@@ -361,7 +425,6 @@ impl Builder<'_> {
     /// Adds a step that leads to a world. The number of another world is set later.
     #[inline(always)]
     fn add_step(&mut self, current: &Current<'_>, label: u32, fingerprint: Fingerprint, origin: Origin) {
-        self.learn_fairness(label);
         self.evaluated.stats.transitions += 1;
         if fingerprint != current.fingerprint {
             self.add_pending(label, fingerprint, origin);
@@ -375,7 +438,9 @@ impl Builder<'_> {
     /// Whether a self-loop gets an edge; see [`Graph`].
     #[inline(always)]
     fn keeps_self_loop(&self, label: u32) -> bool {
-        self.shape.shares_promises || self.evaluated.graph.promises(label) == Fairness::Strong
+        let labels = &self.evaluated.graph.labels;
+        self.keeps_all_self_loops
+            || labels.enabled_by(label).any(|it| labels.fairness_of(it) == Fairness::Strong)
     }
 
     #[inline(always)]
@@ -418,22 +483,6 @@ impl Builder<'_> {
         self.staged.clear();
     }
 
-    /// Stores the fairness of a label.
-    #[inline(always)]
-    fn learn_fairness(&mut self, label: u32) {
-        let Graph { fairness, promise, tick, .. } = &mut self.evaluated.graph;
-        while fairness.len() <= label as usize {
-            let next = fairness.len() as u32;
-            fairness.push(fairness_of(self.model, self.rules, next));
-            if self.shape.endless_tick.is_some_and(|rule| self.model.choice(next).rule == rule) {
-                *tick = Some(next);
-            }
-            if self.shape.shares_promises {
-                promise.push(*self.promises.entry(self.model.promised(next)).or_insert(next));
-            }
-        }
-    }
-
     fn stats(&self) -> Stats {
         Stats {
             distinct: self.numbers.len() as u128,
@@ -447,6 +496,8 @@ impl Builder<'_> {
         let worlds = self.numbers.len() as u64 * (SEARCHED_BYTES + self.evaluated.truth.len() as u64);
         // The level that is being expanded is about as large as the next one.
         let levels = 2 * (4 * self.next.records.capacity() + 24 * self.next.worlds.capacity()) as u64;
+        let levels =
+            levels + (4 * self.after_tick.records.capacity() + 24 * self.after_tick.worlds.capacity()) as u64;
         let steps = self.deltas.bytes() + size_of_val(self.simple.as_slice()) as u64;
         self.evaluated.graph.bytes() + steps + self.numbers.bytes() + worlds + levels
     }

@@ -1,8 +1,10 @@
 //! The parts of the graph in which a fair run may stay forever.
 
 use super::graph::{Graph, UNKNOWN};
+use super::labels::Labels;
 use crate::StopReason;
 use crate::progress::Progress;
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use verdi_core::Fairness;
 
@@ -28,7 +30,7 @@ impl FairComponents {
             components: vec![NONE; graph.len()],
             owner: vec![0; graph.len()],
             index: vec![0; graph.len()],
-            labels: LabelUses::new(graph.fairness.len()),
+            promises: PromiseUses::new(graph),
         };
         let mut remaining: Vec<Vec<u32>> = vec![worlds.iter().copied().filter(knows).collect()];
         let (mut owner, mut found) = (0, 0);
@@ -67,11 +69,11 @@ impl FairComponents {
 enum ComponentFairness {
     /// It may, and visit all of it.
     Fair,
-    /// It may not: some weakly fair label is enabled everywhere and never taken, or no time passes.
+    /// It may not: some weak promise is enabled everywhere and never kept, or no time passes.
     Unfair,
-    /// It may only if it avoids these worlds from some point on: a strongly fair label is enabled there and
-    /// never taken.
-    FairWithout(std::collections::BTreeSet<u32>),
+    /// It may only if it avoids these worlds from some point on: a strong promise is enabled there and
+    /// never kept.
+    FairWithout(BTreeSet<u32>),
 }
 
 struct CycleSearch<'g> {
@@ -81,7 +83,7 @@ struct CycleSearch<'g> {
     owner: Vec<u32>,
     /// The order of the visit, counted from 1; [`DONE`] once the world's component is known.
     index: Vec<u32>,
-    labels: LabelUses,
+    promises: PromiseUses,
 }
 
 const DONE: u32 = u32::MAX;
@@ -157,77 +159,92 @@ impl CycleSearch<'_> {
         let inside = self.components.len() as u32;
         // Any number that is no owner will do.
         component.iter().for_each(|world| self.owner[*world as usize] = u32::MAX - inside);
+        let (graph, labels) = (self.graph, &self.graph.labels);
         for &world in component {
             progress.poll()?;
-            for edge in self.graph.edges(world) {
-                let stays = self.owner.get(edge.to as usize) == Some(&(u32::MAX - inside));
-                self.labels.add(self.graph.promise(edge.label), world, stays);
+            for edge in graph.edges(world) {
+                labels.enabled_by(edge.label).for_each(|promise| self.promises.enable(promise, world));
+                if self.owner.get(edge.to as usize) == Some(&(u32::MAX - inside)) {
+                    self.promises.take(edge.label);
+                }
             }
         }
         component.iter().for_each(|world| self.owner[*world as usize] = 0);
-        let uses = self.labels.finish();
-        let missed = |label_use: &&LabelUse| !label_use.taken;
-        let unfair = |label_use: &LabelUse| {
-            self.graph.promises(label_use.label) == Fairness::Weak
-                && label_use.enabled as usize == component.len()
+        let uses = self.promises.finish(labels);
+        let excuses_time = |it: &PromiseUse| {
+            it.is_kept && labels.tick == Some(it.promise) || labels.hold_time.contains(&it.promise)
         };
-        let stops_time =
-            self.graph.tick.is_some_and(|tick| !uses.iter().any(|it| it.label == tick && it.taken));
-        if stops_time || uses.iter().filter(missed).any(unfair) {
+        let missed = |fairness: Fairness| {
+            uses.iter().filter(move |it| !it.is_kept && labels.fairness_of(it.promise) == fairness)
+        };
+        if labels.has_clocks && !uses.iter().any(excuses_time)
+            || missed(Fairness::Weak).any(|it| it.enabled as usize == component.len())
+        {
             return ControlFlow::Continue(ComponentFairness::Unfair);
         }
-        let strong = |label_use: &&LabelUse| self.graph.promises(label_use.label) == Fairness::Strong;
-        let strong: Vec<u32> =
-            uses.iter().filter(missed).filter(strong).map(|label_use| label_use.label).collect();
+        let strong: BTreeSet<u32> = missed(Fairness::Strong).map(|it| it.promise).collect();
         if strong.is_empty() {
             return ControlFlow::Continue(ComponentFairness::Fair);
         }
-        let bad = |world: &u32| {
-            self.graph.edges(*world).iter().any(|edge| strong.contains(&self.graph.promise(edge.label)))
-        };
+        let bad = |world: &u32| graph.enabled(*world).any(|promise| strong.contains(&promise));
         ControlFlow::Continue(ComponentFairness::FairWithout(component.iter().copied().filter(bad).collect()))
     }
 }
 
-/// How the labels of a component are used.
-struct LabelUses {
-    uses: Vec<LabelUse>,
-    /// By label: its position in `uses`, plus one.
+/// What becomes of the promises that are enabled in a component.
+struct PromiseUses {
+    uses: Vec<PromiseUse>,
+    /// By promise: its position in `uses`, plus one.
     places: Vec<u32>,
+    /// The labels of the steps that stay in the component, and by label whether it is among them.
+    taken: Vec<u32>,
+    is_taken: Vec<bool>,
 }
 
-struct LabelUse {
-    label: u32,
+struct PromiseUse {
+    promise: u32,
     /// The last world in which it is enabled.
     last: u32,
     /// The number of worlds in which it is enabled.
     enabled: u32,
-    /// Whether a step with it stays in the component.
-    taken: bool,
+    /// Whether a step that stays in the component keeps it.
+    is_kept: bool,
 }
 
-impl LabelUses {
-    fn new(count: usize) -> Self {
-        Self { uses: Vec::new(), places: vec![0; count] }
+impl PromiseUses {
+    fn new(graph: &Graph) -> Self {
+        let (places, is_taken) = (vec![0; graph.labels.fairness.len()], vec![false; graph.labels.len()]);
+        Self { uses: Vec::new(), places, taken: Vec::new(), is_taken }
     }
 
-    /// Adds an edge. All edges of a world have to be added in a row.
-    fn add(&mut self, label: u32, world: u32, stays: bool) {
-        let place = &mut self.places[label as usize];
+    /// All promises of a world have to be enabled in a row.
+    fn enable(&mut self, promise: u32, world: u32) {
+        let place = &mut self.places[promise as usize];
         if *place == 0 {
-            self.uses.push(LabelUse { label, last: world, enabled: 1, taken: stays });
+            self.uses.push(PromiseUse { promise, last: world, enabled: 1, is_kept: false });
             *place = self.uses.len() as u32;
             return;
         }
-        let label_use = &mut self.uses[*place as usize - 1];
-        label_use.enabled += u32::from(label_use.last != world);
-        label_use.last = world;
-        label_use.taken |= stays;
+        let known = &mut self.uses[*place as usize - 1];
+        known.enabled += u32::from(known.last != world);
+        known.last = world;
     }
 
-    fn finish(&mut self) -> Vec<LabelUse> {
-        let uses = std::mem::take(&mut self.uses);
-        uses.iter().for_each(|label_use| self.places[label_use.label as usize] = 0);
+    fn take(&mut self, label: u32) {
+        if !std::mem::replace(&mut self.is_taken[label as usize], true) {
+            self.taken.push(label);
+        }
+    }
+
+    fn finish(&mut self, labels: &Labels) -> Vec<PromiseUse> {
+        let mut uses = std::mem::take(&mut self.uses);
+        for label in self.taken.drain(..) {
+            self.is_taken[label as usize] = false;
+            for place in labels.kept_by(label).filter_map(|it| self.places[it as usize].checked_sub(1)) {
+                uses[place as usize].is_kept = true;
+            }
+        }
+        uses.iter().for_each(|it| self.places[it.promise as usize] = 0);
         uses
     }
 }

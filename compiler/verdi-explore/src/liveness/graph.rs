@@ -1,5 +1,6 @@
 //! The graph of all worlds and steps.
 
+use super::labels::Labels;
 use crate::{Stats, StopReason};
 use std::cell::OnceCell;
 use verdi_core::{Fairness, PropertyId};
@@ -14,37 +15,39 @@ pub(super) const NOWHERE: u32 = u32::MAX - 1;
 /// The label of an edge that stands for a faulting guard or domain: what is enabled there is unknown.
 pub(super) const UNKNOWN: u32 = u32::MAX;
 
+/// The label of an edge to [`OUTSIDE`] from a world in which time waits for a step that a bound forbids.
+pub(super) const HORIZON: u32 = u32::MAX - 1;
+
 /// A step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Edge {
-    /// The id of its choice.
+    /// One of [`Graph::labels`], [`UNKNOWN`] or [`HORIZON`].
     pub(super) label: u32,
     /// The world that it leads to, [`OUTSIDE`] or [`NOWHERE`].
     pub(super) to: u32,
 }
 
-/// The worlds in breadth-first order, beginning with the initial world 0, and their enabled steps.
+/// The worlds in breadth-first order, beginning with the initial world 0, and their enabled steps. With a
+/// horizon of ticks, those that need fewer ticks come first.
 ///
-/// Self-loops are often the majority, and are left out unless they are strongly fair. A run may stay in any world. And one that returns to a
-/// world for ever is weakly fair to a step that changes nothing there, because it can take it, just as if the step were not enabled.
+/// Self-loops are often the majority. If each choice has a promise of its own, they are left out unless they are
+/// strongly fair. A run may stay in any world. And one that returns to a world for ever is weakly fair to a step
+/// that changes nothing there, because it can take it, just as if the step were not enabled.
 #[derive(Debug, Default)]
 pub(super) struct Graph {
     edges: Vec<Edge>,
     /// For each world, where its edges end.
     ends: Vec<usize>,
     depths: OnceCell<Vec<u32>>,
-    /// By label.
-    pub(super) fairness: Vec<Fairness>,
-    /// By label: the first label that keeps the same promise. Empty if each has its own; otherwise all fair self-loops are edges.
-    pub(super) promise: Vec<u32>,
-    /// If time passes for ever, the label that every fair cycle has. It is [`UNKNOWN`] as long as no step has it.
-    pub(super) tick: Option<u32>,
+    pub(super) labels: Labels,
 }
 
 impl Graph {
-    /// An empty graph with room for some number of worlds, and with this [`Self::tick`].
-    pub(super) fn new(worlds: usize, tick: Option<u32>) -> Self {
-        Self { ends: Vec::with_capacity(worlds), tick, ..Self::default() }
+    /// An empty graph with room for some number of worlds.
+    pub(super) fn new(worlds: usize, has_clocks: bool) -> Self {
+        let mut graph = Self { ends: Vec::with_capacity(worlds), ..Self::default() };
+        graph.labels.has_clocks = has_clocks;
+        graph
     }
 
     /// The number of expanded worlds. Worlds after them are known to exist, but have no edges.
@@ -60,49 +63,24 @@ impl Graph {
         &self.edges[start..*end]
     }
 
-    /// The label that stands for all that keep the same promise of fairness as this one.
-    #[inline]
-    pub(super) fn promise(&self, label: u32) -> u32 {
-        self.promise.get(label as usize).copied().unwrap_or(label)
+    /// The promises that are enabled in a world, some of them several times.
+    pub(super) fn enabled(&self, world: u32) -> impl Iterator<Item = u32> {
+        self.edges(world).iter().flat_map(|edge| self.labels.enabled_by(edge.label))
     }
 
     pub(super) fn is_enabled(&self, world: u32, promise: u32) -> bool {
-        self.edges(world).iter().any(|edge| self.promise(edge.label) == promise)
+        self.enabled(world).any(|enabled| enabled == promise)
     }
 
-    /// Whether a fair label is enabled in a world, and no step with it stays there.
+    /// Whether a fair promise is enabled in a world, and no step that stays there keeps it.
     pub(super) fn has_to_leave(&self, world: u32) -> bool {
-        let edges = self.edges(world);
-        let stays = |label: u32| {
-            edges.iter().any(|edge| edge.to == world && self.promise(edge.label) == self.promise(label))
+        let (edges, labels) = (self.edges(world), &self.labels);
+        let stays = |promise: u32| {
+            edges.iter().any(|edge| edge.to == world && labels.kept_by(edge.label).any(|it| it == promise))
         };
-        edges
-            .iter()
-            .any(|edge| edge.to != world && self.promises(edge.label) != Fairness::None && !stays(edge.label))
-    }
-
-    /// Whether time has to pass for ever, but no run from some world has a tick. A step out of the graph may lead to one.
-    pub(super) fn time_stops(&self) -> bool {
-        let Some(tick) = self.tick else { return false };
-        let mut is_stuck = vec![true; self.len()];
-        let mut stuck: Vec<u32> = (0..self.len() as u32).rev().collect();
-        loop {
-            let before = stuck.len();
-            stuck.retain(|world| {
-                let is_in_vain =
-                    |edge: &Edge| edge.label != tick && is_stuck.get(edge.to as usize) == Some(&true);
-                is_stuck[*world as usize] = self.edges(*world).iter().all(is_in_vain);
-                is_stuck[*world as usize]
-            });
-            if stuck.len() == before {
-                return before > 0;
-            }
-        }
-    }
-
-    /// The fairness of a label.
-    pub(super) fn promises(&self, label: u32) -> Fairness {
-        self.fairness.get(label as usize).copied().unwrap_or(Fairness::None)
+        let mut leaving =
+            edges.iter().filter(|edge| edge.to != world).flat_map(|it| labels.enabled_by(it.label));
+        leaving.any(|promise| labels.fairness_of(promise) != Fairness::None && !stays(promise))
     }
 
     /// Adds an edge to the next world, and returns its position.
@@ -173,8 +151,8 @@ impl Graph {
     }
 
     pub(super) fn bytes(&self) -> u64 {
-        let (edges, labels) = (self.edges.len() * size_of::<Edge>(), self.fairness.capacity());
-        (edges + self.ends.capacity() * size_of::<usize>() + labels) as u64
+        let edges = self.edges.len() * size_of::<Edge>();
+        (edges + self.ends.capacity() * size_of::<usize>()) as u64 + self.labels.bytes()
     }
 }
 
@@ -191,6 +169,8 @@ pub(super) struct EvaluatedGraph {
     pub(super) fault: Option<(PropertyId, u32, Fault)>,
     /// Why not all worlds were explored.
     pub(super) stopped: Option<StopReason>,
+    /// Whether something has depended on an instant that was forgotten.
+    pub(super) has_forgotten: bool,
     pub(super) stats: Stats,
 }
 

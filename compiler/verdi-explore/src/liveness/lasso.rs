@@ -1,7 +1,6 @@
 //! A cycle that a fair run may repeat forever.
 
 use super::fair::FairComponents;
-use super::fairness_of;
 use super::graph::{Edge, Graph};
 use crate::progress::Progress;
 use crate::{Sampler, StepOutcome, StopReason};
@@ -25,7 +24,7 @@ pub(super) fn cycle(
         if open.is_empty() && walk.at == start {
             return ControlFlow::Continue(walk.labels);
         }
-        // In a fair component, every missing label can be served, and the start can be reached.
+        // In a fair component, every open promise can be kept, and the start can be reached.
         let Some(path) = walk.nearest(&open, progress)? else { return ControlFlow::Continue(walk.labels) };
         for edge in path {
             walk.labels.push(edge.label);
@@ -35,41 +34,39 @@ pub(super) fn cycle(
     }
 }
 
-/// Adds the weakly fair self-loops that the cycle of a run has to take, and that the graph lacks. The cycle begins after `back` labels.
+/// Adds the weakly fair self-loops that the cycle of a run has to take, and that the graph lacks. `choices`
+/// are the ids of its choices, of which `back` come before the cycle.
 pub(super) fn add_self_loops(
     model: &dyn IndexedModel,
-    rules: &[Fairness],
-    labels: &mut Vec<u32>,
+    is_weak: impl Fn(u32) -> bool,
+    choices: &mut Vec<u32>,
     back: usize,
 ) {
-    if model.shape().shares_promises {
-        return;
-    }
     let Ok(mut sampler) = Sampler::new(model) else { return };
-    let taken: BTreeSet<u32> = labels[back..].iter().copied().collect();
-    // The labels that are enabled all along and never taken, and the positions at which they change nothing.
+    let taken: BTreeSet<u32> = choices[back..].iter().copied().collect();
+    // The choices that are enabled all along and never taken, and the positions at which they change nothing.
     let (mut missing, mut self_loops) = (BTreeSet::new(), Vec::new());
-    for at in 0..=labels.len() {
+    for at in 0..=choices.len() {
         sampler.find_enabled();
         let enabled: Vec<u32> = sampler.enabled().iter().map(|step| step.choice).collect();
         if at == back {
-            let is_weak = |label: &u32| fairness_of(model, rules, *label) == Fairness::Weak;
-            missing.extend(enabled.iter().copied().filter(|label| is_weak(label) && !taken.contains(label)));
+            missing
+                .extend(enabled.iter().copied().filter(|choice| is_weak(*choice) && !taken.contains(choice)));
         }
-        missing = enabled.iter().copied().filter(|label| missing.contains(label)).collect();
+        missing = enabled.iter().copied().filter(|choice| missing.contains(choice)).collect();
         let world = sampler.world().clone();
-        for (step, label) in enabled.iter().enumerate().filter(|(_, label)| missing.contains(label)) {
+        for (step, choice) in enabled.iter().enumerate().filter(|(_, choice)| missing.contains(choice)) {
             if matches!(sampler.take(step), StepOutcome::Moved(_)) && *sampler.world() == world {
-                self_loops.push((at, *label));
+                self_loops.push((at, *choice));
             }
             sampler.set_world(&world);
         }
-        if let Some(step) = enabled.iter().position(|label| labels.get(at) == Some(label)) {
+        if let Some(step) = enabled.iter().position(|choice| choices.get(at) == Some(choice)) {
             sampler.take(step);
         }
     }
-    self_loops.retain(|(_, label)| missing.remove(label));
-    self_loops.into_iter().rev().for_each(|(at, label)| labels.insert(at, label));
+    self_loops.retain(|(_, choice)| missing.remove(choice));
+    self_loops.into_iter().rev().for_each(|(at, choice)| choices.insert(at, choice));
 }
 
 struct Walk<'a> {
@@ -83,40 +80,35 @@ struct Walk<'a> {
 }
 
 impl Walk<'_> {
-    /// The labels that an endless repetition of the cycle would be unfair to.
+    /// The promises that an endless repetition of the cycle would break.
     fn open(&self) -> BTreeSet<u32> {
-        let everywhere = |label: u32| self.worlds.iter().all(|world| self.graph.is_enabled(*world, label));
-        let enabled = self
-            .worlds
-            .iter()
-            .flat_map(|world| self.graph.edges(*world))
-            .map(|edge| self.graph.promise(edge.label));
-        let is_taken = |label: &u32| self.labels.iter().any(|taken| self.graph.promise(*taken) == *label);
-        let wanted = |label: &u32| match self.graph.promises(*label) {
+        let (graph, labels) = (self.graph, &self.graph.labels);
+        let kept: BTreeSet<u32> = self.labels.iter().flat_map(|label| labels.kept_by(*label)).collect();
+        let enabled: BTreeSet<u32> = self.worlds.iter().flat_map(|world| graph.enabled(*world)).collect();
+        let is_owed = |promise: &u32| match labels.fairness_of(*promise) {
             Fairness::None => false,
-            Fairness::Weak => everywhere(*label),
+            Fairness::Weak => self.worlds.iter().all(|world| graph.is_enabled(*world, *promise)),
             Fairness::Strong => true,
         };
-        let enabled: BTreeSet<u32> = enabled.collect();
-        enabled.into_iter().filter(wanted).chain(self.graph.tick).filter(|label| !is_taken(label)).collect()
+        enabled.into_iter().filter(is_owed).chain(labels.tick).filter(|it| !kept.contains(it)).collect()
     }
 
-    /// The shortest path to a step that serves an open label; to the start if there is none.
+    /// The shortest path to a step that keeps an open promise; to the start if there is none.
     fn nearest(
         &self,
         open: &BTreeSet<u32>,
         progress: &mut Progress<'_>,
     ) -> ControlFlow<StopReason, Option<Vec<Edge>>> {
         let component_of = self.fair.component_of(self.start);
+        let labels = &self.graph.labels;
         let meets = |edge: &Edge| {
-            let weak = |label: &&u32| {
-                self.graph.promises(**label) == Fairness::Weak && Some(**label) != self.graph.tick
-            };
-            let disabled = |label: &u32| !self.graph.is_enabled(edge.to, *label);
+            let is_weak = |it: &&u32| labels.fairness_of(**it) == Fairness::Weak && Some(**it) != labels.tick;
+            let is_disabled = |promise: &u32| !self.graph.is_enabled(edge.to, *promise);
             if open.is_empty() {
                 edge.to == self.start
             } else {
-                open.contains(&self.graph.promise(edge.label)) || open.iter().filter(weak).any(disabled)
+                labels.kept_by(edge.label).any(|it| open.contains(&it))
+                    || open.iter().filter(is_weak).any(is_disabled)
             }
         };
         let mut parents: BTreeMap<u32, Option<(u32, Edge)>> = BTreeMap::from([(self.at, None)]);

@@ -31,6 +31,12 @@ impl Numbers {
         }
     }
 
+    /// The number of a world, if it has one.
+    pub(super) fn find(&self, fingerprint: Fingerprint) -> Option<u32> {
+        let (first, second) = stored(fingerprint);
+        self.slots[self.slot_of(first, second)].2.checked_sub(1)
+    }
+
     /// The number of a world, and whether it is new.
     #[inline]
     pub(super) fn number(&mut self, fingerprint: Fingerprint) -> (u32, bool) {

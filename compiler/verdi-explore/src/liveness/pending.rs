@@ -1,4 +1,4 @@
-//! Promises, and the paths on which they are pending.
+//! Obligations, and the paths on which they are pending.
 
 use super::graph::{Edge, Graph};
 use crate::StopReason;
@@ -6,15 +6,15 @@ use crate::progress::Progress;
 use std::collections::VecDeque;
 use std::ops::ControlFlow;
 
-/// `trigger ~> goal`. Without a trigger, the promise is made in the initial world only.
+/// `trigger ~> goal`. Without a trigger, the obligation arises in the initial world only.
 #[derive(Clone, Copy)]
-pub(super) struct Promise<'a> {
+pub(super) struct Obligation<'a> {
     pub(super) trigger: Option<&'a [Option<bool>]>,
     pub(super) goal: &'a [Option<bool>],
 }
 
-impl Promise<'_> {
-    /// Whether the promise is made in a world and not kept at once. A trigger that faults counts as false, a
+impl Obligation<'_> {
+    /// Whether the obligation arises in a world and not met at once. A trigger that faults counts as false, a
     /// goal that faults as true.
     #[inline]
     pub(super) fn is_triggered(&self, world: u32) -> bool {
@@ -31,25 +31,25 @@ impl Promise<'_> {
     }
 }
 
-/// How a world was first reached while the promise was pending.
+/// How a world was first reached while the obligation was pending.
 #[derive(Clone, Copy)]
 enum Parent {
-    /// The promise is made in this world.
+    /// The obligation arises in this world.
     Triggered,
     Waiting(u32, u32),
 }
 
-/// The nearest of some suspects that is reached from one in which the promise is made, through worlds in which it is pending. Returns it, and
+/// The nearest of some suspects that is reached from one in which the obligation arises, through worlds in which it is pending. Returns it, and
 /// the labels of the path to it.
 pub(super) fn nearest(
     graph: &Graph,
-    promise: Promise<'_>,
+    obligation: Obligation<'_>,
     is_wanted: impl Fn(u32) -> bool,
     progress: &mut Progress<'_>,
 ) -> ControlFlow<StopReason, (u32, Vec<u32>)> {
     let (depths, mut parents) = (graph.depths(), vec![None; graph.len()]);
     // Both lists are ordered by depth, so the world that is taken first is the nearest.
-    let mut triggered = (0..graph.len() as u32).filter(|world| promise.is_triggered(*world)).peekable();
+    let mut triggered = (0..graph.len() as u32).filter(|world| obligation.is_triggered(*world)).peekable();
     let mut reached: VecDeque<(u32, u32)> = VecDeque::new();
     loop {
         progress.poll()?;
@@ -61,15 +61,15 @@ pub(super) fn nearest(
                 parents[world as usize] = Some(Parent::Triggered);
                 (world, depths[world as usize])
             }
-            None => reached
-                .pop_front()
-                .unwrap_or_else(|| unreachable!("a run reaches each suspect while the promise is pending")),
+            None => reached.pop_front().unwrap_or_else(|| {
+                unreachable!("a run reaches each suspect while the obligation is pending")
+            }),
         };
         if is_wanted(world) {
             return ControlFlow::Continue((world, path_to(graph, &parents, world)));
         }
         for &Edge { label, to } in graph.edges(world) {
-            if promise.is_pending(to) && parents.get(to as usize).is_some_and(Option::is_none) {
+            if obligation.is_pending(to) && parents.get(to as usize).is_some_and(Option::is_none) {
                 parents[to as usize] = Some(Parent::Waiting(world, label));
                 reached.push_back((to, depth + 1));
             }
@@ -77,7 +77,7 @@ pub(super) fn nearest(
     }
 }
 
-/// The labels of a shortest path to a pending world, on which the promise is made.
+/// The labels of a shortest path to a pending world, on which the obligation arises.
 fn path_to(graph: &Graph, parents: &[Option<Parent>], world: u32) -> Vec<u32> {
     let (mut labels, mut at) = (Vec::new(), world);
     while let Some(Parent::Waiting(from, label)) = parents[at as usize] {

@@ -2,7 +2,8 @@
 
 use super::Finding;
 use super::graph::{Edge, Graph, OUTSIDE};
-use super::pending::Promise;
+use super::labels::Labels;
+use super::pending::Obligation;
 use crate::progress::Progress;
 use crate::{Go, Options, StopReason};
 use proptest::prelude::*;
@@ -14,7 +15,7 @@ use verdi_core::Fairness::{self, None as Unfair, Strong, Weak};
 /// A graph of worlds with these steps: from, label, to.
 fn graph(worlds: u32, steps: &[(u32, u32, u32)], fairness: &[Fairness]) -> Graph {
     let mut graph = Graph::default();
-    graph.fairness = fairness.to_vec();
+    graph.labels = Labels::plain(fairness);
     for world in 0..worlds {
         let outgoing = steps.iter().filter(|(from, ..)| *from == world);
         graph.push(outgoing.map(|&(_, label, to)| Edge { label, to }));
@@ -30,7 +31,7 @@ fn truth(worlds: u32, is: &[u32]) -> Vec<Option<bool>> {
 fn found(graph: &Graph, p: &[u32], q: &[u32]) -> Option<(Vec<u32>, usize)> {
     let worlds = graph.len() as u32;
     let (p, q) = (truth(worlds, p), truth(worlds, q));
-    match find_violation(graph, &[Promise { trigger: Some(&p), goal: &q }]) {
+    match find_violation(graph, &[Obligation { trigger: Some(&p), goal: &q }]) {
         Finding::Violation { labels, back, .. } => Some((labels, back)),
         Finding::None { .. } => None,
     }
@@ -68,7 +69,7 @@ fn the_goal_may_hold_at_once_but_not_before() {
     assert_eq!(found(&graph, &[1], &[1]), None, "in the same world");
     assert_eq!(found(&graph, &[1], &[0]), Some((vec![0, 0], 2)), "`q` came before");
     assert_eq!(found(&graph, &[2], &[]), Some((vec![0, 0], 2)), "in the last world");
-    assert_eq!(found(&graph, &[], &[]), None, "it is never promised");
+    assert_eq!(found(&graph, &[], &[]), None, "it is never triggered");
 }
 
 #[test]
@@ -85,22 +86,22 @@ fn a_cycle_takes_all_that_must_be_taken() {
 #[test]
 fn unexplored_steps_are_enabled_and_reported() {
     let mut graph = graph(1, &[(0, 0, OUTSIDE)], &[Weak]);
-    let promises = [Promise { trigger: None, goal: &[Some(false)] }];
-    assert_eq!(find_violation(&graph, &promises), Finding::None { leaves: true });
-    graph.fairness = vec![Unfair];
-    assert_eq!(find_violation(&graph, &promises), Finding::Violation { case: 0, labels: vec![], back: 0 });
+    let obligations = [Obligation { trigger: None, goal: &[Some(false)] }];
+    assert_eq!(find_violation(&graph, &obligations), Finding::None { leaves: true });
+    graph.labels = Labels::plain(&[Unfair]);
+    assert_eq!(find_violation(&graph, &obligations), Finding::Violation { case: 0, labels: vec![], back: 0 });
 }
 
 #[test]
-fn the_first_of_many_promises_that_is_broken_is_found() {
+fn the_first_of_many_obligations_that_is_broken_is_found() {
     let graph = graph(3, &[(0, 0, 1), (1, 0, 2)], &[Weak]);
     let (early, late) = (truth(3, &[0]), truth(3, &[1]));
-    let mut promises = vec![Promise { trigger: Some(&early), goal: &late }; 40];
-    assert_eq!(find_violation(&graph, &promises), Finding::None { leaves: false });
+    let mut obligations = vec![Obligation { trigger: Some(&early), goal: &late }; 40];
+    assert_eq!(find_violation(&graph, &obligations), Finding::None { leaves: false });
     for case in [39, 32, 31, 16, 15, 0] {
-        promises[case] = Promise { trigger: Some(&late), goal: &early };
+        obligations[case] = Obligation { trigger: Some(&late), goal: &early };
         assert_eq!(
-            find_violation(&graph, &promises),
+            find_violation(&graph, &obligations),
             Finding::Violation { case, labels: vec![0, 0], back: 2 }
         );
     }
@@ -242,14 +243,14 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 4000, ..ProptestConfig::default() })]
 
     #[test]
-    fn promises_do_not_disturb_each_other(case in cases(), other in cases()) {
+    fn obligations_do_not_disturb_each_other(case in cases(), other in cases()) {
         let case = case.in_order();
         let graph = graph(case.worlds, &case.steps, &case.fairness);
         let [p, q, r, s] = [&case.p, &case.q, &other.p, &other.q].map(|worlds| truth(case.worlds, worlds));
-        let promises = [Promise { trigger: Some(&r), goal: &s }, Promise { trigger: Some(&p), goal: &q }];
+        let obligations = [Obligation { trigger: Some(&r), goal: &s }, Obligation { trigger: Some(&p), goal: &q }];
         let alone = [found(&graph, &other.p, &other.q), found(&graph, &case.p, &case.q)];
         let first = (0..).zip(alone).find_map(|(case, run)| run.map(|(labels, back)| Finding::Violation { case, labels, back }));
-        prop_assert_eq!(find_violation(&graph, &promises), first.unwrap_or(Finding::None { leaves: false }));
+        prop_assert_eq!(find_violation(&graph, &obligations), first.unwrap_or(Finding::None { leaves: false }));
     }
 
     #[test]
@@ -265,14 +266,16 @@ proptest! {
 
 fn find_violation_within(
     graph: &Graph,
-    promises: &[Promise<'_>],
+    obligations: &[Obligation<'_>],
     options: &Options,
 ) -> ControlFlow<StopReason, Finding> {
-    super::find_violation(graph, promises, &mut Progress::new(options, &mut |_| Go::On))
+    super::find_violation(graph, obligations, &mut Progress::new(options, &mut |_| Go::On))
 }
 
-fn find_violation(graph: &Graph, promises: &[Promise<'_>]) -> Finding {
-    find_violation_within(graph, promises, &Options::default()).continue_value().expect("there is no limit")
+fn find_violation(graph: &Graph, obligations: &[Obligation<'_>]) -> Finding {
+    find_violation_within(graph, obligations, &Options::default())
+        .continue_value()
+        .expect("there is no limit")
 }
 
 #[test]
@@ -283,7 +286,7 @@ fn the_analysis_ends_with_the_time() {
     };
     let mut graph = Graph::default();
     graph.push([]);
-    let promises = [Promise { trigger: None, goal: &[Some(false)] }];
-    assert!(matches!(find_violation(&graph, &promises), Finding::Violation { .. }));
-    assert_eq!(find_violation_within(&graph, &promises, &options), ControlFlow::Break(StopReason::Time));
+    let obligations = [Obligation { trigger: None, goal: &[Some(false)] }];
+    assert!(matches!(find_violation(&graph, &obligations), Finding::Violation { .. }));
+    assert_eq!(find_violation_within(&graph, &obligations, &options), ControlFlow::Break(StopReason::Time));
 }

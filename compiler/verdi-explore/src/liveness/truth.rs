@@ -78,6 +78,7 @@ impl Evaluator {
             evaluated.truth[at][world] = match cache.evaluate(predicate, model, view) {
                 Ok(holds) => Some(holds),
                 Err(fault) => {
+                    evaluated.has_forgotten |= fault.detail == verdi_core::UNDECIDED;
                     if !evaluated.faulted.contains(&property) {
                         evaluated.faulted.push(property);
                     }

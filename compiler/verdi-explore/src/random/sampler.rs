@@ -4,7 +4,7 @@ use crate::cache::ObserverCache;
 use crate::conditions::Conditions;
 use std::sync::Arc;
 use verdi_core::{PacketStore, RuleId};
-use verdi_machine::{Fault, IndexedModel, IndexedWorld, Mover, WorldMoves};
+use verdi_machine::{Fault, IndexedModel, IndexedWorld, Mover, TimeFlow, Update, WorldMoves};
 
 /// A world that is changed in place, one step at a time.
 ///
@@ -143,6 +143,25 @@ impl<'p> Sampler<'p> {
         &self.faults
     }
 
+    /// How time flows in the world of the last [`Self::find_enabled`].
+    pub(crate) fn time_flow(&self) -> TimeFlow {
+        self.moves.time
+    }
+
+    /// The update of an enabled step, unless it faults or is a step of a world rule.
+    pub(crate) fn update_of(&mut self, at: usize) -> Option<&Update> {
+        let candidate = Some(self.enabled[at]).filter(|it| it.firing != NONE)?;
+        let update = self.position_of_update(&candidate);
+        self.cache.updated(update).as_ref().ok()
+    }
+
+    fn position_of_update(&mut self, candidate: &Candidate) -> usize {
+        match candidate.update {
+            NONE => self.cache.update(self.model, candidate.firing, self.target_state(candidate)),
+            update => update as usize,
+        }
+    }
+
     /// Removes a step that leads nowhere. Another one takes its position.
     pub fn discard(&mut self, at: usize) {
         self.enabled.swap_remove(at);
@@ -270,10 +289,7 @@ impl<'p> Sampler<'p> {
             if max.is_some() {
                 self.previous.clone_from(&self.world);
             }
-            let update = match candidate.update {
-                NONE => self.cache.update(self.model, candidate.firing, self.target_state(&candidate)),
-                update => update as usize,
-            };
+            let update = self.position_of_update(&candidate);
             if let Err(fault) = self.cache.updated(update) {
                 return StepOutcome::Fault(fault.clone());
             }

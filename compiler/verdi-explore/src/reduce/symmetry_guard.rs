@@ -176,6 +176,14 @@ impl IndexedModel for SymmetryGuard<'_> {
         after
     }
 
+    fn promises(&self) -> &dyn verdi_machine::Promises {
+        self.model.promises()
+    }
+
+    fn differ_only_in_waits(&self, node: u32, one: u32, other: u32) -> bool {
+        self.model.differ_only_in_waits(node, one, other)
+    }
+
     fn is_stuck(&self, world: &IndexedWorld) -> bool {
         self.model.is_stuck(world)
     }

@@ -92,6 +92,7 @@ impl<'a> Lowering<'a> {
             slip: None,
             memory: None,
             needs_all_instants: None,
+            has_fixed_instant: false,
         });
         let core::SpecialTypes { node, message, int, packet, .. } = self.core.special;
         if delay.is_some() {

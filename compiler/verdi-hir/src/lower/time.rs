@@ -68,6 +68,7 @@ impl FunctionBuilder<'_, '_> {
         if let Some(clocks) = &mut self.lowering.core.clocks {
             let why = "this machine gets its time from a transformer, which may keep instants for any time";
             clocks.needs_all_instants.get_or_insert_with(|| (span, why.to_owned()));
+            clocks.has_fixed_instant = true;
         }
         let ty = self.ty(&hir::Ty::Time);
         self.constant(ty, Micros::exact(us).into())

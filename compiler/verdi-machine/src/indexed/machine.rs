@@ -7,7 +7,7 @@ use super::states::{States, Values};
 use super::table::{Memo, Scripts, Table};
 use super::traces::TraceTables;
 use super::{
-    Firings, Guard, IndexedModel, IndexedWorld, Outcome, Renaming, Shape, Storage, Tickets, Update,
+    Firings, Guard, IndexedModel, IndexedWorld, Outcome, Promises, Renaming, Shape, Storage, Tickets, Update,
     WorldMoves,
 };
 use crate::machine::order::stays_ahead;
@@ -26,6 +26,7 @@ pub struct IndexedMachine<'m> {
     pub(super) vars: Table<Vec<Value>>,
     pub(super) events: Table<Value>,
     pub(super) tickets: Table<Value>,
+    pub(super) streams: Table<Value>,
     pub(super) traces: TraceTables,
     pub(super) choices: Table<Choice>,
     /// The choices of deferred guards, without the values that these do not read.
@@ -34,6 +35,8 @@ pub struct IndexedMachine<'m> {
     pub(super) vars_firings: Memo<Arc<VarsFirings>>,
     pub(super) machine_ids: MachineIds,
     pub(super) move_caches: MoveCaches,
+    /// Whether a bound may forbid a step that time waits for.
+    pub(super) bounds_urgent_steps: bool,
 }
 
 impl<'m> IndexedMachine<'m> {
@@ -65,6 +68,9 @@ impl<'m> IndexedMachine<'m> {
         shape.has_world_rules = world_rules.clone().next().is_some();
         shape.has_later_world_rules = world_rules.any(|rule| program.start != Some(rule.id));
         shape.may_get_stuck = machine.may_get_stuck();
+        if program.waits() {
+            shape.input_rules = program.network.rules.keys().filter(|rule| machine.is_input(*rule)).collect();
+        }
         shape.guards = (shapes.len() - guards.len()) as u32..shapes.len() as u32;
         shape.predicates = shapes;
         shape.constraint = position(|evaluator| matches!(evaluator, Evaluator::Constraint(_)));
@@ -83,6 +89,7 @@ impl<'m> IndexedMachine<'m> {
             vars,
             events: Table::default(),
             tickets: Table::default(),
+            streams: Table::default(),
             traces: TraceTables::default(),
             choices: Table::default(),
             guard_instances: Table::default(),
@@ -90,6 +97,10 @@ impl<'m> IndexedMachine<'m> {
             vars_firings: Memo::default(),
             machine_ids: MachineIds::new(program.kinds.len()),
             move_caches: MoveCaches::default(),
+            bounds_urgent_steps: program
+                .bounds
+                .iter()
+                .any(|bound| machine.timed_subject(bound.rule).is_some()),
         }
     }
 
@@ -131,12 +142,9 @@ fn shape(program: &Program, counters: Vec<u32>) -> Shape {
         sorts_queues: program.ordered.as_ref().is_some_and(|ordered| ordered.declared != PacketStore::Fifo),
         has_clocks: program.clocks.is_some(),
         may_get_stuck: false,
+        input_rules: Vec::new(),
         shares_promises: program.chooses_or_releases() || program.clocks.is_some(),
-        endless_tick: program
-            .clocks
-            .as_ref()
-            .filter(|clocks| clocks.memory.is_some())
-            .map(|clocks| clocks.tick),
+        tick: program.clocks.as_ref().map(|clocks| clocks.tick),
         properties: program.properties.values().map(|property| property.kind).collect(),
         predicates: Vec::new(),
         constraint: None,
@@ -206,6 +214,14 @@ impl IndexedModel for IndexedMachine<'_> {
         self
     }
 
+    fn promises(&self) -> &dyn Promises {
+        self
+    }
+
+    fn differ_only_in_waits(&self, node: u32, one: u32, other: u32) -> bool {
+        self.machine.differ_only_in_waits(node, &self.state(node, one), &self.state(node, other))
+    }
+
     fn place_in_queue(&self, queue: &[u32], packet: u32) -> usize {
         let Some(ordered) = &self.machine.program().ordered else { return queue.len() };
         let values = self.packets.view();
@@ -238,14 +254,6 @@ impl IndexedModel for IndexedMachine<'_> {
         Choice::clone(&self.choices.get(choice))
     }
 
-    fn own_fairness(&self, choice: u32) -> Option<verdi_core::Fairness> {
-        self.choices.get(choice).own_fairness(self.machine.program())
-    }
-
-    fn promised(&self, choice: u32) -> Choice {
-        self.choices.get(choice).as_promised(self.machine.program())
-    }
-
     fn counter_nodes(&self) -> Vec<Option<u32>> {
         self.machine.tables.bounds.nodes()
     }
@@ -256,6 +264,7 @@ impl IndexedModel for IndexedMachine<'_> {
             + self.vars.bytes()
             + self.events.bytes()
             + self.tickets.bytes()
+            + self.streams.bytes()
             + self.traces.bytes();
         let firings = self.choices.bytes()
             + self.guard_instances.bytes()

@@ -15,7 +15,7 @@ use super::{Firing, Firings, IndexedMachine, IndexedModel, IndexedWorld, Update,
 use crate::machine::draw::{Drawn, draw};
 use crate::machine::event::sends_output;
 use crate::machine::result;
-use crate::{Fault, World};
+use crate::{Fault, Model, TimeFlow, World};
 pub(super) use cache::MoveCaches;
 use cache::{Cache, Outcomes};
 use std::cell::{LazyCell, RefCell};
@@ -34,6 +34,8 @@ struct Expansion<'a> {
     cache: &'a mut Cache,
     world: &'a IndexedWorld,
     found: WorldMoves,
+    /// Whether `found` says how time flows.
+    knows_time: bool,
 }
 
 impl IndexedMachine<'_> {
@@ -60,15 +62,27 @@ impl IndexedMachine<'_> {
         add: impl FnOnce(&mut Expansion<'_>),
     ) -> WorldMoves {
         self.move_caches.with(|cache| {
-            let mut expansion =
-                Expansion { indexed: self, model, cache, world, found: WorldMoves::default() };
+            let mut expansion = Expansion {
+                indexed: self,
+                model,
+                cache,
+                world,
+                found: WorldMoves::default(),
+                knows_time: false,
+            };
             add(&mut expansion);
             expansion.found
         })
     }
 
     fn add_moves(&self, world: &World, rules: impl Iterator<Item = RuleId>, found: &mut WorldMoves) {
-        let choices = self.machine.choices_of(world, rules);
+        let rules: Vec<RuleId> = rules.collect();
+        let choices = self.machine.choices_of(world, rules.iter().copied());
+        if let Some(tick) = self.shape.tick.filter(|tick| rules.contains(tick))
+            && choices.enabled.iter().all(|choice| choice.rule != tick)
+        {
+            found.time = self.machine.time_flow(world);
+        }
         found.held_back.extend(choices.held_back.into_iter().map(|bound| bound as u32));
         found.faults.extend(choices.faults);
         for (done, choice) in choices.enabled.into_iter().enumerate() {
@@ -111,7 +125,7 @@ impl Expansion<'_> {
     fn add_rule(&mut self, position: usize) -> Result<(), NeedsValues> {
         let rule = self.indexed.rules[position].id;
         let passes_time = self.indexed.machine.program().passes_time(rule);
-        if passes_time && self.is_time_held()? {
+        if passes_time && self.time_flow()? != TimeFlow::Passes {
             return Ok(());
         }
         let listed = self.list(position)?;

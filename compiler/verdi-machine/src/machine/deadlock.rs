@@ -1,32 +1,118 @@
-//! Deadlocks in which something seems to be left to do: a request that is never taken could be lost, or an idle timer counts down.
+//! Deadlocks in which something seems to be left to do: a request that is never taken could be lost, an idle
+//! timer counts down, or an input could start one more handler that waits in vain.
 
 use super::Machine;
 use super::event::sends_output;
-use crate::{Choice, Model, World};
-use verdi_core::{Operand, PacketStore, RuleAction, RuleId, Stmt, StmtKind};
+use crate::{Choice, Model, NodeState, World};
+use verdi_core::{
+    COUNTDOWNS, DEADLINES, Fire, Operand, PAUSES, PacketStore, RuleAction, RuleId, Stmt, StmtKind, TICKETS,
+    WAITS,
+};
+
+/// A handler that an input has started counts as able to go on if time still changes it after so many ticks.
+const TICKS_MAX: usize = 1 << 12;
 
 impl Machine {
     /// Whether a program can have such deadlocks.
     pub(crate) fn may_get_stuck(&self) -> bool {
-        self.tables.chooses || self.tables.time.is_some()
+        self.tables.chooses || self.tables.time.is_some() || self.program().waits()
     }
 
-    /// Whether nothing but countdowns changes in a world, even if all timers are due.
-    pub(super) fn only_counts_down(&self, world: &World) -> bool {
-        let (program, world) = (self.program(), self.with_timers_due(world.clone()));
-        let is_idle = |choice: &Choice| {
-            let mut after = world.clone();
-            let (_, ran, result) = self.run_rule(&mut after, choice);
-            result.is_ok() && !sends_output(&ran) && self.with_timers_due(after).has_same_system_state(&world)
-        };
-        // A timer that is due may keep the tick from being among the choices.
-        if !program.clocks.iter().all(|clocks| is_idle(&Choice { rule: clocks.tick, args: Vec::new() })) {
+    /// Whether nothing but countdowns changes in a world, even if all timers are due. Where a handler waits,
+    /// inputs may also start others that cannot go on. Handlers cannot read waits, so what is true of one
+    /// input is true of any number.
+    pub(super) fn is_frozen(&self, world: &World) -> bool {
+        let world = self.with_timers_due(world.clone());
+        if self.after_tick(&world).is_none_or(|after| !after.has_same_system_state(&world)) {
             return false;
         }
-        let choices = self.choices(&world);
+        if !self.has_waits(&world) {
+            return self.is_still(&world, &|input| self.changes_nothing(&world, input));
+        }
+        let world = self.without_bounds_on_inputs(world);
+        let starts_in_vain = |input: &Choice| {
+            self.after_quiet_step(&world, input).is_some_and(|after| {
+                let mut nodes = 0..world.node_count();
+                after.vars.value == world.vars.value
+                    && nodes.all(|node| self.differ_only_in_waits(node, world.node(node), after.node(node)))
+                    && self.stays_still(after)
+            })
+        };
+        self.is_still(&world, &starts_in_vain)
+    }
+
+    /// Whether only inputs can change a world, however much time passes.
+    fn stays_still(&self, world: World) -> bool {
+        let mut world = self.without_bounds_on_inputs(world);
+        for _ in 0..TICKS_MAX {
+            let Some(after) = self.after_tick(&world).filter(|_| self.is_still(&world, &|_| true)) else {
+                break;
+            };
+            if after.has_same_system_state(&world) {
+                return true;
+            }
+            world = after;
+        }
+        false
+    }
+
+    /// Whether every input of a world is harmless, and no other step changes it, apart from the tick.
+    fn is_still(&self, world: &World, is_harmless: &dyn Fn(&Choice) -> bool) -> bool {
+        let (program, choices) = (self.program(), self.choices(world));
+        let is_tick = |choice: &Choice| program.clocks.as_ref().is_some_and(|it| it.tick == choice.rule);
+        let (inputs, others): (Vec<&Choice>, Vec<&Choice>) =
+            choices.enabled.iter().partition(|choice| self.is_input(choice.rule));
         choices.faults.is_empty()
-            && choices.enabled.iter().all(is_idle)
             && choices.held_back.iter().all(|bound| self.only_loses_or_copies(program.bounds[*bound].rule))
+            && others.into_iter().all(|choice| is_tick(choice) || self.changes_nothing(world, choice))
+            && inputs.into_iter().all(is_harmless)
+    }
+
+    fn changes_nothing(&self, world: &World, choice: &Choice) -> bool {
+        self.after_quiet_step(world, choice).is_some_and(|after| after.has_same_system_state(world))
+    }
+
+    /// The world after a tick, even if a timer that is due keeps that from being among the choices.
+    fn after_tick(&self, world: &World) -> Option<World> {
+        match &self.program().clocks {
+            Some(clocks) => self.after_quiet_step(world, &Choice { rule: clocks.tick, args: Vec::new() }),
+            None => Some(world.clone()),
+        }
+    }
+
+    /// The world after a step, with all timers due. `None` if the step faults or has an output.
+    fn after_quiet_step(&self, world: &World, choice: &Choice) -> Option<World> {
+        let mut after = world.clone();
+        let (_, ran, result) = self.run_rule(&mut after, choice);
+        (result.is_ok() && !sends_output(&ran)).then(|| self.with_timers_due(after))
+    }
+
+    pub(crate) fn is_input(&self, rule: RuleId) -> bool {
+        self.program().fires(rule, |fire| matches!(fire, Fire::Input { .. }))
+    }
+
+    fn without_bounds_on_inputs(&self, mut world: World) -> World {
+        let remaining = std::sync::Arc::make_mut(&mut world.remaining);
+        self.tables.bounds.lift(remaining, |rule| self.is_input(rule));
+        world
+    }
+
+    fn has_waits(&self, world: &World) -> bool {
+        (0..world.node_count()).any(|node| {
+            let mut fields = self.program().kind_of(node).fields.iter();
+            fields.any(|(id, it)| it.name.ends_with(WAITS) && !world.node(node).field(id).as_map().is_empty())
+        })
+    }
+
+    /// Whether two states of a node are equal apart from its handlers that wait, and its countdowns.
+    pub(crate) fn differ_only_in_waits(&self, node: u32, one: &NodeState, other: &NodeState) -> bool {
+        let program = self.program();
+        let is_of_waits =
+            |name: &str| [WAITS, TICKETS, DEADLINES, PAUSES, COUNTDOWNS].iter().any(|it| name.ends_with(it));
+        let is_declared = |timer: &&u32| !program.timers[**timer as usize].ends_waits;
+        let mut fields = program.kind_of(node).fields.iter();
+        fields.all(|(id, field)| is_of_waits(&field.name) || one.field(id) == other.field(id))
+            && one.armed().iter().filter(is_declared).eq(other.armed().iter().filter(is_declared))
     }
 
     /// Whether a rule only loses packets or copies those that it draws, and no packet waits behind another.

@@ -1,6 +1,6 @@
 use super::Machine;
 use super::event::sends_output;
-use crate::{Choice, Choices, Fault, Fired, Model, World};
+use crate::{Choice, Choices, Fault, Fired, Model, TimeFlow, World};
 use verdi_core::{PropertyId, PropertyKind};
 
 impl Machine {
@@ -74,7 +74,15 @@ impl Model for Machine {
     }
 
     fn is_stuck(&self, world: &World) -> bool {
-        self.may_get_stuck() && self.only_counts_down(world)
+        self.may_get_stuck() && self.is_frozen(world)
+    }
+
+    fn time_flow(&self, world: &World) -> TimeFlow {
+        if self.tables.time.is_some() && self.has_started(world) {
+            self.probe(world)
+        } else {
+            TimeFlow::Passes
+        }
     }
 
     fn expandable(&self, world: &World) -> Result<bool, Fault> {

@@ -227,7 +227,7 @@ impl Machine {
     }
 
     /// The timers and the tickets of waits that are as late as they may be.
-    fn at_limit<'a>(&'a self, node: u32, state: &'a NodeState) -> impl Iterator<Item = &'a Value> {
+    pub(crate) fn at_limit<'a>(&'a self, node: u32, state: &'a NodeState) -> impl Iterator<Item = &'a Value> {
         let late = self.program().clocks.as_ref().and_then(|clocks| clocks.late);
         let fields = [COUNTDOWNS, DEADLINES, PAUSES].into_iter().filter(move |_| late.is_some());
         let entries = fields.flat_map(move |name| countdowns(self.program().kind_of(node), state, name));
@@ -252,13 +252,24 @@ impl Machine {
 
     /// Whether an enabled delivery, timeout or `resume` is at its limit, so that no time may pass.
     pub(super) fn is_time_held(&self, world: &World) -> bool {
+        self.urgent_steps(world, |steps| steps.next().is_some())
+    }
+
+    /// Gives `read` the steps that are at their limit, whatever the bounds are.
+    pub(super) fn urgent_steps<T>(
+        &self,
+        world: &World,
+        read: impl FnOnce(&mut dyn Iterator<Item = Choice>) -> T,
+    ) -> T {
         let mut has_old_packet = false;
         world.packets.each(&mut |packet, _| has_old_packet |= self.is_old(packet));
         let is_pressed = |node: u32| self.is_pressed(node, world.node(node));
-        (has_old_packet || (0..world.node_count()).any(is_pressed))
-            && self
-                .pending(world, &|packet| self.is_old(packet), &is_pressed)
-                .any(|it| self.holds_time(&it, world.node(it.node)))
+        if !has_old_packet && !(0..world.node_count()).any(is_pressed) {
+            return read(&mut std::iter::empty());
+        }
+        let is_old = |packet: &Value| self.is_old(packet);
+        let pending = self.pending(world, &is_old, &is_pressed);
+        read(&mut pending.filter(|(_, it)| self.holds_time(it, world.node(it.node))).map(|(step, _)| step))
     }
 
     /// The enabled deliveries of some packets, and the timeouts at some nodes.
@@ -267,7 +278,7 @@ impl Machine {
         world: &'a World,
         is_packet_meant: &'a dyn Fn(&Value) -> bool,
         is_node_meant: &'a dyn Fn(u32) -> bool,
-    ) -> impl Iterator<Item = Pending> + 'a {
+    ) -> impl Iterator<Item = (Choice, Pending)> + 'a {
         let rules = self.program().network.rules.iter();
         let rules = rules.filter_map(|(id, rule)| Some((id, rule, self.timed_subject(id)?)));
         let firings = rules.flat_map(move |(id, rule, subject)| {
@@ -281,7 +292,8 @@ impl Machine {
         firings.filter(|firing| !self.overtakes(world, firing)).flat_map(move |firing| {
             let found = self.outcomes(|chooser| self.run_body(&mut world.clone(), &firing, chooser).1);
             found.into_iter().flatten().filter_map(move |(chosen, ran)| {
-                ran.first().and_then(|ran| self.as_pending(&firing, &chosen, ran.node, &ran.event))
+                let ran = ran.first()?;
+                Some((firing.choosing(&chosen), self.as_pending(&firing, &chosen, ran.node, &ran.event)?))
             })
         })
     }
@@ -327,7 +339,8 @@ impl Machine {
         if paused.is_empty() {
             return;
         }
-        let ready: Vec<Pending> = self.pending(world, &|_| false, &|node| paused.contains(&node)).collect();
+        let ready: Vec<Pending> =
+            self.pending(world, &|_| false, &|node| paused.contains(&node)).map(|(_, it)| it).collect();
         for node in paused {
             let mut state = world.node(node).clone();
             change_countdowns(self.program().kind_of(node), &mut state, PAUSES, |entries| {

@@ -1,97 +1,147 @@
 //! Decides liveness properties, after the search for all others.
 
 use crate::check::rules::fires;
+use crate::check::time;
 use crate::notes::Note;
 use crate::options::EngineKind;
 use crate::trace::{is_ignored, list};
 use std::sync::Arc;
-use verdi_core::{Fairness, Fire, Program, PropertyId, PropertyKind};
+use verdi_core::{Fairness, Fire, INTERNAL, Program, PropertyId, PropertyKind};
 use verdi_explore::{
-    Answer, Coverage, FairRules, Go, Lasso, LivenessOutcome, Options, Outcome, Stats, StopReason, Unknown,
-    replay,
+    Answer, Coverage, Doubt, Go, Lasso, LivenessOutcome, LivenessQuestion, Options, Outcome, Stats,
+    StopReason, Unknown, replay,
 };
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model};
 use verdi_search::Searcher;
 
-/// Adds the answers for liveness properties to an outcome. Returns notes for the reader of the verdicts.
+/// What the search for liveness has found besides its answers.
+#[derive(Default)]
+pub(super) struct Decided {
+    /// For the reader of the verdicts.
+    pub(super) notes: Vec<Note>,
+    /// The engine whose runs the lassos are, if that is not the program's own.
+    pub(super) looping: Option<Machine>,
+}
+
+/// The position of the doubt about inputs. The other one is about `disconnect`.
+const INPUTS: usize = 0;
+
+/// Adds the answers for liveness properties to an outcome.
 pub(super) fn decide(
     program: &Arc<Program>,
     engine: EngineKind,
     options: &Options,
     outcome: &mut Outcome,
     progress: &mut dyn FnMut(&Stats) -> Go,
-) -> Vec<Note> {
+) -> Decided {
     let live = program.properties.iter().filter(|(_, property)| property.kind.is_live());
     let live: Vec<PropertyId> = live.map(|(id, _)| id).collect();
     if live.is_empty() {
-        return Vec::new();
+        return Decided::default();
     }
     if let Coverage::Stopped(reason @ (StopReason::Time | StopReason::Interrupted)) = outcome.coverage {
         for id in live {
             outcome.answers[id.as_u32() as usize] = Answer::Unknown(Unknown::Stopped(reason));
         }
-        return vec![Note::LivenessNotBegun];
+        return Decided { notes: vec![Note::LivenessNotBegun], looping: None };
     }
-    let assumed: Vec<Fairness> = program.network.rules.values().map(|rule| rule.fairness).collect();
-    let fairness = FairRules { assumed: &assumed, less: &fairness_without_inputs(program) };
-    let worlds = outcome.stats.visited();
-    let search = || Searcher::new(program).liveness(engine, fairness, worlds, options, progress);
-    let result =
-        options.budget.spend(search).map_err(StopReason::from).unwrap_or_else(|reason| LivenessOutcome {
-            answers: live.iter().map(|id| (*id, Answer::Unknown(Unknown::Stopped(reason)))).collect(),
-            with_less_fairness: Vec::new(),
-            vacuous: Vec::new(),
-            fault: None,
-            stopped: Some(reason),
-            stats: Stats::default(),
-        });
-    let of_inputs = input_fairness_notes(program, &result);
+    let doubts = [
+        Doubt { covers: &|firing| is_fair_by_input_rule(program, firing), holds_time: false },
+        Doubt { covers: &|firing| is_disconnect(program, firing), holds_time: is_punctual(program) },
+    ];
+    let ticks_max = time::ticks_max(program);
+    let question = LivenessQuestion { doubts: &doubts, ticks_max, expected: outcome.stats.visited() };
+    let mut search = |searched: &Arc<Program>| {
+        let search = || Searcher::new(searched).liveness(engine, question, options, progress);
+        options.budget.spend(search).unwrap_or_else(|limit| stopped(&live, limit.into()))
+    };
+    let (searched, mut result) = match ticks_max {
+        None => (Arc::clone(program), search(program)),
+        Some(_) => {
+            let endless = time::for_infinite_runs(Program::clone(program));
+            let mut attempts = time::shifting(&endless).map(Arc::new).map(|it| (search(&it), it));
+            let (result, searched) = attempts
+                .find(|(result, _)| !result.has_forgotten)
+                .unwrap_or_else(|| unreachable!("the last attempt forgets nothing"));
+            (searched, result)
+        }
+    };
+    let machine = Machine::new(Interp::new(searched));
+    if let Some(fault) = result.fault.as_mut().filter(|_| ticks_max.is_some()) {
+        let exact = time::with_all_instants(machine.program());
+        fault.choices = time::translate((&machine, &fault.choices), &exact, &|_| true)
+            .unwrap_or_else(|| unreachable!("this is no run if no instant is forgotten: {fault:?}"));
+    }
+    let doubted: Vec<Note> = result.doubted.iter().map(|doubted| doubt_note(&machine, doubted)).collect();
     let mut notes = merge(program, outcome, result);
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
     if answers.any(is_stopped) && !outcome.is_stopped() {
         notes.extend(crate::check::size::bounds_note(program));
     }
-    notes.extend(of_inputs);
-    notes
+    notes.extend(doubted);
+    Decided { notes, looping: ticks_max.map(|_| machine) }
+}
+
+fn stopped(live: &[PropertyId], reason: StopReason) -> LivenessOutcome {
+    LivenessOutcome {
+        answers: live.iter().map(|id| (*id, Answer::Unknown(Unknown::Stopped(reason)))).collect(),
+        doubted: Vec::new(),
+        has_forgotten: false,
+        vacuous: Vec::new(),
+        fault: None,
+        stopped: Some(reason),
+        stats: Stats::default(),
+    }
 }
 
 fn is_stopped(answer: &Answer) -> bool {
     matches!(answer, Answer::Unknown(Unknown::Stopped(_)))
 }
 
-/// The fairness of each rule if clients may stop sending inputs at any time.
-fn fairness_without_inputs(program: &Program) -> Vec<Fairness> {
-    let rules = program.network.rules.iter();
-    rules
-        .map(|(id, rule)| match fires(program, id, |fire| matches!(fire, Fire::Input { .. })) {
-            true => Fairness::None,
-            false => rule.fairness,
-        })
-        .collect()
+/// Whether a firing is an input that is fair only because its rule is. Clients may stop sending it.
+fn is_fair_by_input_rule(program: &Program, firing: &Choice) -> bool {
+    program.network.rules[firing.rule].fairness != Fairness::None
+        && fires(program, firing.rule, |fire| matches!(fire, Fire::Input { .. }))
+        && firing.own_fairness(program).is_none()
 }
 
-/// A note for each property that holds only because clients send inputs.
-fn input_fairness_notes(program: &Arc<Program>, result: &LivenessOutcome) -> Vec<Note> {
-    let machine = Machine::new(Interp::new(Arc::clone(program)));
-    let note = |(id, lasso): &(PropertyId, Lasso)| Note::NeedsFairInputs {
-        property: program.properties[*id].name.to_string(),
-        network: program.network.name.to_string(),
-        inputs: missing_inputs(&machine, lasso),
-    };
-    result.with_less_fairness.iter().map(note).collect()
+/// Whether a firing is the timeout by which the library's `Database` ends a transaction. That cannot tell a client
+/// that has crashed from one that has forgotten to commit.
+fn is_disconnect(program: &Program, firing: &Choice) -> bool {
+    let rule = &program.network.rules[firing.rule];
+    let mut drawn = rule.binders.iter().zip(&firing.args);
+    let is_library_node =
+        |node: u32| program.kind_of(node).fields.values().any(|it| it.name.contains(INTERNAL));
+    drawn.any(|(binder, timer)| {
+        binder.ty == program.special.timer && program.timers[timer.tag() as usize].name == "disconnect"
+    }) && rule.acts_on.is_some_and(|acts_on| is_library_node(acts_on.node(&firing.args)))
+}
+
+/// Whether time waits for timers.
+fn is_punctual(program: &Program) -> bool {
+    program.clocks.as_ref().is_some_and(|clocks| clocks.late.is_some())
+}
+
+/// The note for a property that holds only because of some fairness that is in doubt.
+fn doubt_note(machine: &Machine, (id, doubt, lasso): &(PropertyId, usize, Lasso)) -> Note {
+    let program = machine.program();
+    let property = program.properties[*id].name.to_string();
+    if *doubt != INPUTS {
+        return Note::NeedsDisconnect { property };
+    }
+    let (network, inputs) = (program.network.name.to_string(), missing_inputs(machine, lasso));
+    Note::NeedsFairInputs { property, network, inputs }
 }
 
 /// The inputs that are enabled at the end of a lasso and that some handler would accept, but that its cycle does not
 /// have.
 fn missing_inputs(machine: &Machine, lasso: &Lasso) -> Option<String> {
     let program = machine.program();
-    let without_inputs = fairness_without_inputs(program);
     let worlds = replay(machine, &lasso.choices).ok()?;
     let last = worlds.last()?;
     let is_missing = |choice: &Choice| {
-        let rule = choice.rule.as_u32() as usize;
-        program.network.rules[choice.rule].fairness != without_inputs[rule]
+        is_fair_by_input_rule(program, choice)
             && !lasso.choices[lasso.back..].contains(choice)
             && !is_ignored(&machine.step(last, choice).ran)
     };

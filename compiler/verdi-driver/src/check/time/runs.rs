@@ -23,11 +23,7 @@ pub(crate) fn translate(
         worlds.extend(from.step(worlds.last()?, choice).after.ok());
     }
     let attempt = |at: usize, world: World| -> Option<Attempt> {
-        let shift = to.clock(&world, 0).unwrap_or(0) - from.clock(worlds.get(at)?, 0).unwrap_or(0);
-        let mut choices = to.choices(&world).enabled;
-        choices.retain(|choice| {
-            Matching { program: to.program(), shift: Some(shift) }.choices(&run[at], choice)
-        });
+        let mut choices = matching_choices((from, worlds.get(at)?), &run[at], (to, &world));
         choices.sort_unstable();
         Some((world, choices))
     };
@@ -50,9 +46,21 @@ pub(crate) fn translate(
     None
 }
 
+/// The enabled choices of a world of `to` that may be the same step as a choice in the same world of `from`.
+pub(crate) fn matching_choices(
+    (from, its_world): (&Machine, &World),
+    choice: &Choice,
+    (to, world): (&Machine, &World),
+) -> Vec<Choice> {
+    let shift = to.clock(world, 0).unwrap_or(0) - from.clock(its_world, 0).unwrap_or(0);
+    let mut choices = to.choices(world).enabled;
+    choices.retain(|other| Matching { program: to.program(), shift: Some(shift) }.choices(choice, other));
+    choices
+}
+
 /// Whether two choices are equal but for their instants and durations, and the ages and waits of their packets.
 pub(crate) fn differ_only_in_time(program: &Program, one: &Choice, other: &Choice) -> bool {
-    Matching { program, shift: None }.choices(&one.as_promised(program), &other.as_promised(program))
+    Matching { program, shift: None }.choices(&one.without_tickets(program), &other.without_tickets(program))
 }
 
 /// Compares values in two worlds.

@@ -1,70 +1,89 @@
-//! Time waits for a step that `late` or `delay` makes urgent. If it waits for ever, a check covers less than its author expects.
+//! Time waits for a step that `late` or `delay` makes urgent. If it waits for ever, a pass would say nothing
+//! about the time after that.
 
 use crate::check::rules::fires;
 use crate::check::verdict::bound_text;
-use crate::notes::Note;
-use crate::trace::list;
-use indexmap::IndexMap;
-use verdi_core::{Clocks, Fire, Program};
-use verdi_explore::{Coverage, Limits};
-use verdi_machine::{Choice, Fired, Machine, Model, World};
+use crate::notes::{Note, stop_reason};
+use crate::options::EngineKind;
+use crate::trace::{Ending, Layer, Trace, list, trace_of};
+use std::sync::Arc;
+use verdi_core::{Bound, Fire, Program};
+use verdi_explore::{Among, Coverage, Go, Options, Outcome, Stats, StopReason};
+use verdi_machine::{Choice, Machine};
+use verdi_search::Searcher;
 
-/// A loop in which no time passes is looked for among so many worlds.
-const WORLDS_MAX: usize = 500;
-
-/// Notes on what can stop time in a search that has visited every world.
-pub(in crate::check) fn notes(machine: &Machine, coverage: &Coverage) -> Vec<Note> {
-    let program = machine.program();
-    let (Some(clocks), Coverage::Complete(limits)) = (&program.clocks, coverage) else { return Vec::new() };
-    let mut notes = bounds(program, clocks, limits);
-    if notes.is_empty() && clocks.late.is_some() && !limits.depth {
-        notes.extend(endless_instant(machine).map(|steps| Note::TimeStops { steps: list(program, &steps) }));
-    }
-    notes
+/// Why it is not certain that time goes on in every run.
+#[derive(Clone, Debug)]
+pub(crate) enum Standstill {
+    /// It stops after this run.
+    After(Vec<Choice>),
+    /// It may, and the search for such a run did not end.
+    Undecided(StopReason),
 }
 
-/// A note for each bound that has held back a step which time waits for.
-fn bounds(program: &Program, clocks: &Clocks, limits: &Limits) -> Vec<Note> {
+impl Standstill {
+    /// Decides whether time can stop, unless the outcome of a search has no pass or shows that it cannot.
+    pub(in crate::check) fn find(
+        program: &Arc<Program>,
+        outcome: &Outcome,
+        engine: EngineKind,
+        options: &Options,
+        progress: &mut dyn FnMut(&Stats) -> Go,
+    ) -> Option<Self> {
+        program.clocks.as_ref().filter(|clocks| clocks.late.is_some() || clocks.delay.is_some())?;
+        let among = match &outcome.coverage {
+            Coverage::Complete(limits) if limits.time_may_stop => Among::All,
+            Coverage::Sampled => Among::Samples,
+            Coverage::Complete(_) | Coverage::Decided | Coverage::Stopped(_) => return None,
+        };
+        let search = || Searcher::new(program).standstill(engine, among, options, progress);
+        match options.budget.spend(search).map_err(StopReason::from).flatten() {
+            Ok(run) => run.map(Self::After),
+            Err(reason) => Some(Self::Undecided(reason)),
+        }
+    }
+
+    /// Why a property that nothing violates is undecided.
+    pub(in crate::check) fn reason(&self) -> String {
+        match self {
+            Self::After(_) => "time stops for ever in some runs".to_owned(),
+            Self::Undecided(reason) => {
+                format!("time may stop for ever in some runs: {}", stop_reason(*reason))
+            }
+        }
+    }
+
+    /// The run to the world in which time stops.
+    pub(in crate::check) fn trace(&self, machine: &Machine, layer: Layer) -> Option<Trace> {
+        let Self::After(run) = self else { return None };
+        let (program, worlds) = (machine.program(), verdi_explore::replay(machine, run).ok()?);
+        let steps = machine.steps_at_limit(worlds.last()?);
+        let details = vec![
+            format!("time waits for {}", list(program, &steps)),
+            "whatever happens next, a step is at its limit again, so no run from here has a tick".to_owned(),
+            "a timer that is started after `0s` or less is due at once, and so is a `yield`".to_owned(),
+        ];
+        let ending = Ending { headline: "time stops here".to_owned(), details };
+        Some(Trace { ending, ..trace_of(machine, run, layer) })
+    }
+}
+
+/// The argument of `clocks` that makes time wait for the steps that a bound forbids, if there is one.
+pub(in crate::check) fn limit_that_waits_for(program: &Program, bound: &Bound) -> Option<&'static str> {
+    let clocks = program.clocks.as_ref()?;
+    let late = clocks.late.is_some() && fires(program, bound.rule, |it| matches!(it, Fire::Timeout { .. }));
+    let delay = clocks.delay.is_some() && fires(program, bound.rule, |it| matches!(it, Fire::Deliver(_)));
+    late.then_some("late").or(delay.then_some("delay"))
+}
+
+/// A note for each bound that has held back a step which time waits for, in a search that has visited every world.
+pub(in crate::check) fn notes(program: &Program, coverage: &Coverage) -> Vec<Note> {
+    let Coverage::Complete(limits) = coverage else { return Vec::new() };
     let notes = limits.held_back.iter().map(|at| &program.bounds[*at]).filter_map(|bound| {
-        let late =
-            clocks.late.is_some() && fires(program, bound.rule, |it| matches!(it, Fire::Timeout { .. }));
-        let delay = clocks.delay.is_some() && fires(program, bound.rule, |it| matches!(it, Fire::Deliver(_)));
-        let limit = late.then_some("late").or(delay.then_some("delay"))?;
-        Some(Note::BoundStopsTime { bound: bound_text(program, bound), limit })
+        Some(Note::BoundStopsTime {
+            bound: bound_text(program, bound),
+            limit: limit_that_waits_for(program, bound)?,
+        })
     });
     notes.collect()
-}
-
-/// The timeouts that are enabled in a world from which no run leads to a tick. It may miss such a world.
-fn endless_instant(machine: &Machine) -> Option<Vec<Choice>> {
-    let (program, first) = (machine.program(), machine.initial().ok()?);
-    let mut worlds: IndexMap<_, World> = IndexMap::from([(machine.key(&first), first)]);
-    // By world: its successors, or `None` if time may go on from there.
-    let mut timeless: Vec<Option<Vec<usize>>> = Vec::new();
-    while timeless.len() < worlds.len() && worlds.len() < WORLDS_MAX {
-        let world = worlds[timeless.len()].clone();
-        if machine.expandable(&world) != Ok(true) {
-            timeless.push(None);
-            continue;
-        }
-        let choices = machine.choices(&world);
-        let held_back = choices.held_back.iter().map(|bound| program.bounds[*bound].rule);
-        let may_tick =
-            choices.enabled.iter().map(|it| it.rule).chain(held_back).any(|it| program.passes_time(it));
-        let successors =
-            Vec::from_iter(choices.enabled.iter().map(|choice| match machine.fire(&world, choice) {
-                Fired::World(after) => Some(worlds.insert_full(machine.key(&after), after).0),
-                Fired::Fault(_) | Fired::TooManyPackets => None,
-            }));
-        timeless.push(if may_tick { None } else { successors.into_iter().collect() });
-    }
-    let leads_out = |timeless: &[Option<Vec<usize>>], at: usize| {
-        timeless[at].iter().flatten().any(|next| timeless.get(*next).is_none_or(Option::is_none))
-    };
-    while let Some(at) = (0..timeless.len()).rfind(|at| leads_out(&timeless, *at)) {
-        timeless[at] = None;
-    }
-    let mut steps = machine.choices(&worlds[timeless.iter().rposition(Option::is_some)?]).enabled;
-    steps.retain(|step| fires(program, step.rule, |it| matches!(it, Fire::Timeout { .. })));
-    Some(steps).filter(|steps| !steps.is_empty())
 }

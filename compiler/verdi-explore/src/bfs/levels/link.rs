@@ -111,13 +111,14 @@ impl Results {
             packets,
             depth,
             constraint,
+            time_may_stop,
         } = &self.tally;
         let Elsewhere { visited, queue, bytes } = self.elsewhere;
         let interruption = self.interruption.map_or(0, |interruption| u64::from(number(interruption)) + 1);
         let small = [*dead_packets, visited, queue, bytes, interruption].map(u64::to_le_bytes);
         let large = [*transitions, *omitted].map(u128::to_le_bytes);
         let flags = answers.iter().map(Option::is_some).chain(undecided.iter().copied());
-        let flags = flags.chain([fault.is_some(), *packets, *depth, *constraint, self.saves]);
+        let flags = flags.chain([fault.is_some(), *packets, *depth, *constraint, *time_may_stop, self.saves]);
         let flags = flags.chain(held_back.iter().copied());
         small.into_iter().flatten().chain(large.into_iter().flatten()).chain(flags.map(u8::from)).collect()
     }
@@ -146,6 +147,7 @@ impl Results {
         }
         tally.fault = found(flags.next()?);
         (tally.packets, tally.depth, tally.constraint) = (flags.next()?, flags.next()?, flags.next()?);
+        tally.time_may_stop = flags.next()?;
         let saves = flags.next()?;
         tally.held_back = flags.collect();
         Some(Self { tally, elsewhere, interruption, saves })

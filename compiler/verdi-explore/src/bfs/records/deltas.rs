@@ -7,7 +7,7 @@ use super::steps::{Delta, NONE, StepBuilder, StepKind, StepTable};
 use crate::Options;
 use crate::bfs::memo::Memo;
 use verdi_core::PacketStore;
-use verdi_machine::{IndexedModel, Mover, Shape};
+use verdi_machine::{IndexedModel, Mover, Release, Shape};
 
 /// Finds the steps of records whose packets are in a bag or set. Steps have small ids.
 pub(crate) struct Deltas<'m> {
@@ -109,6 +109,15 @@ impl<'m> Deltas<'m> {
     pub(crate) fn get(&self, id: u32) -> (&Delta, &[u32]) {
         let delta = &self.steps.deltas[self.steps.listed[id as usize].delta as usize];
         (delta, self.steps.added_by(delta))
+    }
+
+    /// The waits that a step ends.
+    #[inline]
+    pub(crate) fn releases(&self, id: u32) -> &[Release] {
+        match self.get(id).0.releases {
+            NONE => &[],
+            at => &self.steps.releases[at as usize],
+        }
     }
 
     /// Appends the record that a step leads to, if its releases make that another one than its delta says. Returns whether they do.

@@ -7,6 +7,9 @@ use std::io;
 use std::time::Duration;
 use verdi_machine::Shape;
 
+/// Says that time stops in none of the worlds so far. Releases that did not look have a count in its place.
+const TIME_GOES_ON: u64 = u64::MAX;
+
 /// The progress of a search.
 pub(crate) struct SearchState<'a, C> {
     /// The time it took so far.
@@ -77,8 +80,7 @@ pub(crate) fn restore<C>(
 fn save_tally(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
     // The upper half is left to `save_large_counts`.
     out.word(tally.transitions as u64)?;
-    // The format has a word here that is not used.
-    out.word(0)?;
+    out.word(if tally.time_may_stop { 0 } else { TIME_GOES_ON })?;
     out.flags(&tally.answers.iter().map(Option::is_some).collect::<Vec<_>>())?;
     out.flags(&tally.undecided)?;
     out.word(tally.held_back.len() as u64)?;
@@ -90,7 +92,7 @@ fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointE
     let found = |saved: bool| saved.then_some(Finding { world: 0, choice: None, fault: None });
     let properties = shape.properties.len();
     let transitions = from.word()?.into();
-    let _unused = from.word()?;
+    let time_may_stop = from.word()? != TIME_GOES_ON && shape.has_clocks;
     let answers = from.flags(properties)?.into_iter().map(found).collect();
     let undecided = from.flags(properties)?;
     let bounds = from.count(2)?;
@@ -108,6 +110,7 @@ fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointE
         packets: rest[1],
         depth: rest[2],
         constraint: rest[3],
+        time_may_stop,
     })
 }
 

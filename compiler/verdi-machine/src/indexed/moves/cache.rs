@@ -1,9 +1,9 @@
 //! What a thread remembers of the parts of steps.
 
 use super::time::{NodeTime, Source};
-use crate::Fault;
 use crate::indexed::{Firing, Firings, IndexedModel, Mover, Outcome};
 use crate::machine::aging::Slip;
+use crate::{Fault, TimeFlow};
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
 use std::collections::hash_map::Entry;
@@ -64,8 +64,8 @@ pub(super) struct Cache {
     pub(super) is_old: FxHashMap<u32, bool>,
     /// By variables and source: the firings that may keep time from passing.
     pub(super) timed: FxHashMap<(u32, Source), Arc<[Firing]>>,
-    /// By firing, and the state of its node: whether it does.
-    pub(super) holds_time: FxHashMap<(u32, u32), bool>,
+    /// By firing, and the state of its node: how time flows where it is enabled.
+    pub(super) flows: FxHashMap<(u32, u32), TimeFlow>,
     /// By kind and state.
     pub(super) times: Vec<Vec<Option<NodeTime>>>,
     /// By the choice of a step of time.
@@ -98,7 +98,7 @@ impl Cache {
             map.capacity() * size_of::<(K, V)>()
         }
         let listed = of(&self.has_started) + of(&self.by_vars) + of(&self.outcomes) + of(&self.prompt);
-        let timed = of(&self.is_old) + of(&self.timed) + of(&self.holds_time) + of(&self.slips);
+        let timed = of(&self.is_old) + of(&self.timed) + of(&self.flows) + of(&self.slips);
         let times: usize = self.times.iter().map(|by_state| size_of_val(by_state.as_slice())).sum();
         let aged = of(&self.aged_states) + of(&self.aged_packets) + of(&self.aged_records);
         self.mover.bytes() + (self.owned_bytes + listed + timed + times + aged) as u64

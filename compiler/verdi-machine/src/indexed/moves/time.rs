@@ -2,11 +2,11 @@
 
 use super::cache::cached;
 use super::{Expansion, NeedsValues};
-use crate::Fault;
 use crate::indexed::classes::Class;
 use crate::indexed::mover::slot;
-use crate::indexed::{Firing, IndexedMachine, IndexedWorld};
+use crate::indexed::{Firing, IndexedMachine, IndexedWorld, PacketOp, Update};
 use crate::machine::aging::{Aging, Slip};
+use crate::{Fault, Model, TimeFlow};
 use std::sync::Arc;
 use verdi_core::{ActsOn, PacketStore};
 
@@ -42,6 +42,15 @@ impl NodeTime {
     }
 }
 
+/// Whether an update leaves fewer packets and countdowns at their limit, in every world.
+fn relieves(indexed: &IndexedMachine<'_>, node: u32, state: u32, update: &Update) -> bool {
+    let countdowns = |state: u32| indexed.machine.at_limit(node, &indexed.state(node, state)).count();
+    let is_old = |packet: &u32| indexed.machine.is_old(&indexed.packets.get(*packet));
+    let removes = update.packets.iter().any(|op| matches!(op, PacketOp::Remove(it) if is_old(it)));
+    let added = update.packets.iter().filter(|op| matches!(op, PacketOp::Add(it) if is_old(it))).count();
+    countdowns(update.state.unwrap_or(state)) + added < countdowns(state) + usize::from(removes)
+}
+
 impl Expansion<'_> {
     #[inline]
     fn time_at(&mut self, node: u32) -> &mut NodeTime {
@@ -50,8 +59,20 @@ impl Expansion<'_> {
         slot(times, state, None).get_or_insert_with(|| NodeTime::of(indexed, node, state))
     }
 
-    /// Whether an enabled delivery, timeout or `resume` is at its limit, so that no time may pass.
-    pub(super) fn is_time_held(&mut self) -> Result<bool, NeedsValues> {
+    /// Whether time can pass. The answer is also stored with the moves.
+    pub(super) fn time_flow(&mut self) -> Result<TimeFlow, NeedsValues> {
+        if !self.knows_time {
+            self.found.time = match self.flow_by_single_steps()? {
+                TimeFlow::MayStop => self.indexed.machine.time_flow(&self.indexed.ids_to_world(self.world)),
+                flow => flow,
+            };
+            self.knows_time = true;
+        }
+        Ok(self.found.time)
+    }
+
+    /// What the steps that are at their limit say, each by itself.
+    fn flow_by_single_steps(&mut self) -> Result<TimeFlow, NeedsValues> {
         let (indexed, world) = (self.indexed, self.world);
         let mut may_be_held = indexed.machine.program().has_packet_ages()
             && world.packets.iter().any(|packet| self.is_old(*packet));
@@ -62,7 +83,12 @@ impl Expansion<'_> {
             }
             may_be_held |= time.is_pressed;
         }
-        Ok(may_be_held && (self.ordinary_rule_holds_time() || self.world_rule_holds_time()?))
+        if !may_be_held {
+            return Ok(TimeFlow::Passes);
+        }
+        let enough = if indexed.bounds_urgent_steps { TimeFlow::Horizon } else { TimeFlow::Waits };
+        let flow = self.flow_by_ordinary_rules(enough);
+        Ok(if flow >= enough { flow } else { flow.max(self.flow_by_world_rules()?) })
     }
 
     fn is_old(&mut self, packet: u32) -> bool {
@@ -71,22 +97,29 @@ impl Expansion<'_> {
         *self.cache.is_old.entry(packet).or_insert_with(find)
     }
 
-    fn ordinary_rule_holds_time(&mut self) -> bool {
+    /// The greatest flow that a firing of an ordinary rule gives, or one that is enough.
+    fn flow_by_ordinary_rules(&mut self, enough: TimeFlow) -> TimeFlow {
         let (model, world) = (self.model, self.world);
         let is_queued = self.indexed.shape.packets == PacketStore::Fifo;
-        let mut last_ends = None;
-        let at_packets = world.packets.iter().any(|&packet| {
+        let (mut last_ends, mut flow) = (None, TimeFlow::Passes);
+        for &packet in &world.packets {
             let ends = is_queued.then(|| self.cache.mover.ends(model, packet));
             let is_head = !is_queued || std::mem::replace(&mut last_ends, ends) != ends;
-            self.source_holds_time(Source::Packet { packet, is_head })
-        });
-        at_packets
-            || (0..)
-                .zip(&world.nodes)
-                .any(|(node, &state)| self.source_holds_time(Source::Node { node, state }))
+            flow = flow.max(self.flow_by_source(Source::Packet { packet, is_head }));
+            if flow >= enough {
+                return flow;
+            }
+        }
+        for (node, &state) in (0..).zip(&world.nodes) {
+            flow = flow.max(self.flow_by_source(Source::Node { node, state }));
+            if flow >= enough {
+                break;
+            }
+        }
+        flow
     }
 
-    fn source_holds_time(&mut self, source: Source) -> bool {
+    fn flow_by_source(&mut self, source: Source) -> TimeFlow {
         let (indexed, model, vars) = (self.indexed, self.model, self.world.vars);
         let may_hold_time = |firing: &Firing| {
             let choice = indexed.choices.get(firing.choice);
@@ -102,37 +135,52 @@ impl Expansion<'_> {
             };
             all.into_iter().filter(may_hold_time).collect()
         });
-        !firings.is_empty() && Arc::clone(firings).iter().any(|firing| self.holds_time(firing))
+        if firings.is_empty() {
+            return TimeFlow::Passes;
+        }
+        let firings = Arc::clone(firings);
+        self.flow_by_firings(&firings)
     }
 
-    fn world_rule_holds_time(&mut self) -> Result<bool, NeedsValues> {
-        let indexed = self.indexed;
+    fn flow_by_world_rules(&mut self) -> Result<TimeFlow, NeedsValues> {
+        let (indexed, mut flow) = (self.indexed, TimeFlow::Passes);
         for (position, rule) in indexed.rules.iter().enumerate() {
-            if rule.class == Class::World
-                && indexed.machine.timed_subject(rule.id).is_some()
-                && self.list(position)?.firings.iter().any(|firing| self.holds_time(firing))
-            {
-                return Ok(true);
+            if rule.class == Class::World && indexed.machine.timed_subject(rule.id).is_some() {
+                let listed = self.list(position)?;
+                flow = flow.max(self.flow_by_firings(&listed.firings));
             }
         }
-        Ok(false)
+        Ok(flow)
     }
 
-    /// Whether a firing is enabled and at its limit.
-    fn holds_time(&mut self, firing: &Firing) -> bool {
+    fn flow_by_firings(&mut self, firings: &[Firing]) -> TimeFlow {
+        firings.iter().map(|firing| self.flow_by_firing(firing)).max().unwrap_or_default()
+    }
+
+    /// How time would flow if this were the only firing of a world, and no other could follow it.
+    fn flow_by_firing(&mut self, firing: &Firing) -> TimeFlow {
         let (indexed, model, state) = (self.indexed, self.model, self.target_state(firing));
         let find = || {
             let (script, machine) = (indexed.id_to_script(firing.id), indexed.machine);
-            let Some((node, event)) = &script.event else { return false };
+            let Some((node, event)) = &script.event else { return TimeFlow::Passes };
             let (drawn, values) = (indexed.choices.get(firing.choice), indexed.state(*node, state));
-            model.outcomes(firing.id, state).into_iter().flatten().any(|outcome| {
+            let urgent = model.outcomes(firing.id, state).into_iter().flatten().filter(|outcome| {
                 let chosen = &indexed.choices.get(outcome.choice).args[drawn.args.len()..];
                 let pending = machine.as_pending(&drawn, chosen, *node, event);
                 pending.is_some_and(|pending| machine.holds_time(&pending, &values))
-            })
+            });
+            let flows = urgent.map(|outcome| match outcome.update {
+                Ok(update) if !relieves(indexed, *node, state, &update) => TimeFlow::MayStop,
+                Ok(_) | Err(_) => TimeFlow::Waits,
+            });
+            flows.max().unwrap_or_default()
         };
-        *self.cache.holds_time.entry((firing.id, state)).or_insert_with(find)
-            && self.guard_holds(firing) == Ok(true)
+        let flow = *self.cache.flows.entry((firing.id, state)).or_insert_with(find);
+        if flow == TimeFlow::Passes || self.guard_holds(firing) != Ok(true) {
+            return TimeFlow::Passes;
+        }
+        let is_used_up = |(_, counter): &(u32, u32)| self.world.remaining[*counter as usize] == 0;
+        if firing.counters.iter().any(is_used_up) { TimeFlow::Horizon } else { flow }
     }
 
     /// The world after a tick or a slip.

@@ -1,0 +1,80 @@
+//! What the edges of the graph mean for fairness; see [`verdi_machine::Promises`].
+//!
+//! The label of an edge stands for its choice and for what the step ends. Labels, promises and endings have
+//! small ids.
+
+use verdi_core::Fairness;
+use verdi_machine::Choice;
+
+/// No promise, or no label.
+pub(super) const NONE: u32 = u32::MAX;
+
+/// The labels of a graph, and their promises. An id that is no label has no promise.
+#[derive(Debug, Default)]
+pub(super) struct Labels {
+    pub(super) labels: Vec<Label>,
+    /// By promise.
+    pub(super) fairness: Vec<Fairness>,
+    /// By promise: its firing.
+    pub(super) firings: Vec<Choice>,
+    /// By ending: the promises that it keeps.
+    pub(super) kept: Vec<Vec<u32>>,
+    /// Whether a run counts only if it has ticks again and again.
+    pub(super) has_clocks: bool,
+    /// The promise of the tick, once a step has it.
+    pub(super) tick: Option<u32>,
+    /// The promises that a run may wait for instead of ticking.
+    pub(super) hold_time: Vec<u32>,
+}
+
+#[derive(Debug)]
+pub(super) struct Label {
+    pub(super) choice: u32,
+    /// The second may be [`NONE`].
+    pub(super) promises: [u32; 2],
+    pub(super) endings: Box<[u32]>,
+}
+
+impl Labels {
+    /// Labels that are their own choices and promises, and end nothing.
+    #[cfg(test)]
+    pub(super) fn plain(fairness: &[Fairness]) -> Self {
+        let label = |choice: u32| Label { choice, promises: [choice, NONE], endings: Box::default() };
+        let labels = (0..fairness.len() as u32).map(label).collect();
+        Self { labels, fairness: fairness.to_vec(), ..Self::default() }
+    }
+
+    /// The id of the choice of a label.
+    pub(super) fn choice(&self, label: u32) -> u32 {
+        self.labels[label as usize].choice
+    }
+
+    /// The promises that are enabled where a label is.
+    #[inline]
+    pub(super) fn enabled_by(&self, label: u32) -> impl Iterator<Item = u32> + use<> {
+        let promises = self.labels.get(label as usize).map_or([NONE; 2], |label| label.promises);
+        promises.into_iter().filter(|promise| *promise != NONE)
+    }
+
+    /// The promises that a step with a label keeps.
+    pub(super) fn kept_by(&self, label: u32) -> impl Iterator<Item = u32> {
+        let endings = self.labels.get(label as usize).into_iter().flat_map(|label| &label.endings);
+        self.enabled_by(label).chain(endings.flat_map(|ending| &self.kept[*ending as usize]).copied())
+    }
+
+    /// The number of labels.
+    pub(super) fn len(&self) -> usize {
+        self.labels.len()
+    }
+
+    /// The fairness of a promise.
+    #[inline]
+    pub(super) fn fairness_of(&self, promise: u32) -> Fairness {
+        self.fairness[promise as usize]
+    }
+
+    /// The approximate size in bytes, with that of the tables that find them.
+    pub(super) fn bytes(&self) -> u64 {
+        (128 * self.labels.len() + 256 * self.fairness.len()) as u64
+    }
+}

@@ -1,0 +1,175 @@
+//! Looks for a world in which time stops: no run from it leads to a tick.
+//!
+//! Only worlds in which time [may stop](TimeFlow::MayStop) have to be asked. From each of them, a search goes
+//! on until time passes or a limit of the check is met.
+
+use crate::cache::{IndexedView, PredicateCache};
+use crate::hash::splitmix64;
+use crate::progress::{Go, Progress};
+use crate::{Options, Phase, Sampler, Stats, StepOutcome, StopReason};
+use indexmap::IndexSet;
+use rustc_hash::FxBuildHasher;
+use std::ops::ControlFlow::{self, Break, Continue};
+use verdi_machine::{Choice, IndexedModel, IndexedWorld, TimeFlow};
+
+/// The number of random runs, and of the steps of each.
+const RUNS: u64 = 64;
+const STEPS: u64 = 1000;
+
+/// The most worlds that follow one of a random run. There may be no end to them.
+const SAMPLED_WORLDS_MAX: u64 = 100_000;
+
+/// The worlds in which a stop of time is looked for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Among {
+    /// All that are reachable, the nearest first.
+    All,
+    /// Those of some random runs.
+    Samples,
+}
+
+/// A run to a world in which time stops, if there is one.
+///
+/// # Errors
+/// A limit of the search came first.
+pub fn find_standstill(
+    model: &dyn IndexedModel,
+    among: Among,
+    options: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Result<Option<Vec<Choice>>, StopReason> {
+    let Ok(sampler) = Sampler::new(model) else { return Ok(None) };
+    let mut progress = Progress::new(options, progress);
+    progress.begin_phase(Phase::Standstill);
+    let mut search = Search {
+        model,
+        sampler,
+        predicates: PredicateCache::new(model.shape()),
+        progress,
+        worlds_max: if among == Among::All { u64::MAX } else { SAMPLED_WORLDS_MAX },
+        memory_max: options.memory_max.unwrap_or(u64::MAX),
+    };
+    let found = match among {
+        Among::All => search.breadth_first(),
+        Among::Samples => search.at_random(),
+    };
+    match found {
+        Continue(run) => Ok(run.map(|run| run.into_iter().map(|choice| model.choice(choice)).collect())),
+        Break(reason) => Err(reason),
+    }
+}
+
+type Worlds = IndexSet<IndexedWorld, FxBuildHasher>;
+
+/// What can happen in a world.
+struct Successors {
+    time: TimeFlow,
+    /// Each with its choice.
+    worlds: Vec<(u32, IndexedWorld)>,
+    /// Whether there may be others, beyond a limit of the check or a fault.
+    are_open: bool,
+}
+
+struct Search<'a> {
+    model: &'a dyn IndexedModel,
+    sampler: Sampler<'a>,
+    predicates: PredicateCache,
+    progress: Progress<'a>,
+    worlds_max: u64,
+    memory_max: u64,
+}
+
+impl Search<'_> {
+    fn breadth_first(&mut self) -> ControlFlow<StopReason, Option<Vec<u32>>> {
+        let mut worlds = Worlds::from_iter([self.sampler.world().clone()]);
+        // By world: the one that it was reached from, the choice, and its depth.
+        let mut links: Vec<(usize, u32, u64)> = vec![(0, 0, 0)];
+        let mut at = 0;
+        while let Some(world) = worlds.get_index(at) {
+            self.check_limits(&worlds)?;
+            let depth = links[at].2;
+            let next = self.successors(world, depth);
+            if next.time == TimeFlow::MayStop && self.stops(world, depth)? {
+                let path = std::iter::successors(Some(at), |at| Some(links[*at].0)).take(depth as usize);
+                let mut run: Vec<u32> = path.map(|at| links[at].1).collect();
+                run.reverse();
+                return Continue(Some(run));
+            }
+            for (choice, after) in next.worlds {
+                if worlds.insert(after) {
+                    links.push((at, choice, depth + 1));
+                }
+            }
+            at += 1;
+        }
+        Continue(None)
+    }
+
+    fn at_random(&mut self) -> ControlFlow<StopReason, Option<Vec<u32>>> {
+        for number in 0..RUNS {
+            self.sampler.restart();
+            let (mut world, mut run) = (self.sampler.world().clone(), Vec::new());
+            for depth in 0..STEPS {
+                self.progress.poll()?;
+                let mut next = self.successors(&world, depth);
+                if next.time == TimeFlow::MayStop && self.stops(&world, depth)? {
+                    return Continue(Some(run));
+                }
+                let roll = splitmix64(number * STEPS + depth);
+                let Some(at) = roll.checked_rem(next.worlds.len() as u64) else { break };
+                let (choice, after) = next.worlds.swap_remove(at as usize);
+                run.push(choice);
+                world = after;
+            }
+        }
+        Continue(None)
+    }
+
+    /// Whether no run from a world leads to a tick or beyond a limit of the check.
+    fn stops(&mut self, world: &IndexedWorld, depth: u64) -> ControlFlow<StopReason, bool> {
+        let (mut worlds, mut depths) = (Worlds::from_iter([world.clone()]), vec![depth]);
+        let mut at = 0;
+        while let Some(world) = worlds.get_index(at) {
+            self.check_limits(&worlds)?;
+            let next = self.successors(world, depths[at]);
+            if next.are_open || matches!(next.time, TimeFlow::Passes | TimeFlow::Horizon) {
+                return Continue(false);
+            }
+            worlds.extend(next.worlds.into_iter().map(|(_, after)| after));
+            depths.resize(worlds.len(), depths[at] + 1);
+            at += 1;
+        }
+        Continue(true)
+    }
+
+    fn successors(&mut self, world: &IndexedWorld, depth: u64) -> Successors {
+        self.sampler.set_world(world);
+        self.sampler.find_enabled();
+        let is_closed = self.model.shape().depth_max.is_some_and(|max| depth >= max)
+            || self.predicates.expandable(self.model, &IndexedView(world)) != Ok(true);
+        let are_open = is_closed || !self.sampler.faults().is_empty();
+        let mut found = Successors { time: self.sampler.time_flow(), worlds: Vec::new(), are_open };
+        for step in 0..if is_closed { 0 } else { self.sampler.enabled().len() } {
+            let choice = self.sampler.enabled()[step].choice;
+            match self.sampler.take(step) {
+                StepOutcome::Moved(_) => found.worlds.push((choice, self.sampler.world().clone())),
+                StepOutcome::TooManyPackets | StepOutcome::Fault(_) => found.are_open = true,
+            }
+            self.sampler.set_world(world);
+        }
+        found
+    }
+
+    fn check_limits(&mut self, worlds: &Worlds) -> ControlFlow<StopReason> {
+        let ids = worlds.last().map_or(0, |it| it.nodes.len() + it.remaining.len() + it.packets.len());
+        // Each world also has a slot in the table, a link, and three allocations.
+        let bytes = (worlds.len() * (size_of::<IndexedWorld>() + 4 * ids + 96)) as u64;
+        if worlds.len() as u64 > self.worlds_max {
+            return Break(StopReason::Worlds);
+        }
+        if bytes > self.memory_max {
+            return Break(StopReason::Memory);
+        }
+        self.progress.tick(|| Stats { distinct: worlds.len() as u128, bytes, ..Stats::default() })
+    }
+}
