@@ -91,6 +91,7 @@ pub(crate) fn replay_steps(
             .map_err(|why| anyhow!("step {} of the trace is not possible: {why}", position + 1))?;
         choices.push(choice);
     }
+    complete_choices(&machine, &mut choices);
     let fault = match machine.replay(&choices) {
         Ok(_) => None,
         Err(stop) => match stop.why {
@@ -102,6 +103,21 @@ pub(crate) fn replay_steps(
     };
     let run = Run { choices, fault };
     Ok(ReplayedRun { machine, run, network, refinements: lowered.refinements })
+}
+
+/// Lets a handler that chooses more than the trace says take the first elements, as a test does. So a trace
+/// stays valid if the program or the library gains a choice.
+fn complete_choices(machine: &Machine, choices: &mut [Choice]) {
+    let Ok(mut world) = machine.initial() else { return };
+    for choice in choices {
+        let mut enabled = machine.choices(&world).enabled.into_iter();
+        let found = enabled.find(|it| it.rule == choice.rule && it.args.starts_with(&choice.args));
+        let Some(complete) = found else { return };
+        let after = machine.step(&world, &complete).after;
+        *choice = complete;
+        let Ok(after) = after else { return };
+        world = after;
+    }
 }
 
 /// Replays a trace and reports which properties its last world violates or reaches.
