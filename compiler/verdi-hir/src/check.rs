@@ -262,6 +262,8 @@ impl<'a> Checker<'a> {
             delays: Vec::new(),
             line_ends: FxHashMap::default(),
         };
+        let library = sources.iter().filter(|source| source.role != Role::User);
+        checker.program.library_files = library.map(|source| source.file).collect();
         checker.declare_builtins();
         checker
     }

@@ -73,6 +73,8 @@ pub struct Program {
     pub builtin: Builtin,
     /// The places at which nodes of the library read their clock. In a check without `clocks`, time stands still for them.
     pub library_clocks: Vec<Span>,
+    /// The files of the library.
+    pub library_files: Vec<verdi_diagnostics::FileId>,
     /// For each transformed system whose machine has no time: the statements and arms of its transformer that it lacks for this reason.
     pub left_out: FxHashMap<SystemId, Vec<Span>>,
 }

@@ -50,7 +50,12 @@ impl<'a> Lowering<'a> {
         let inner = |system: &SystemId| self.hir.systems[*system].transformed.map(|(_, subject)| subject);
         let kinds = std::iter::successors(inner(&self.system), inner)
             .flat_map(|it| self.hir.systems[it].members.kinds.values());
-        let declared = kinds.flat_map(|kind| &kind.handlers).find(|handler| handler.fairness.is_some());
+        // Users cannot change the library, and a handler that loses its strong fairness only adds runs.
+        let is_optional = |handler: &hir::Handler| {
+            handler.fairness == Some(Fairness::Strong) && self.hir.library_files.contains(&handler.span.file)
+        };
+        let mut handlers = kinds.flat_map(|kind| &kind.handlers);
+        let declared = handlers.find(|handler| handler.fairness.is_some() && !is_optional(handler));
         if let Some(handler) = declared.filter(|_| self.has_liveness) {
             let message = "the fairness of a handler has no meaning under a transformer";
             let error = Diagnostic::error(codes::V0419, handler.span, message);

@@ -4,6 +4,7 @@
 //! its server is not installed.
 
 mod cache;
+mod compatibility;
 mod database;
 mod postgres;
 mod schedules;
