@@ -49,6 +49,7 @@ mod proof;
 mod property;
 mod recursion;
 mod scope;
+mod services;
 mod signatures;
 mod stmt;
 mod subject;

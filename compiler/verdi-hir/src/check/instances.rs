@@ -18,11 +18,11 @@ use verdi_syntax::ast::{self, NodeItem};
 /// A kind that is an instance.
 #[derive(Clone)]
 pub(super) struct Instance<'a> {
-    decl: &'a ast::Instance,
+    pub(super) decl: &'a ast::Instance,
     module: usize,
-    system: SystemId,
-    kind: KindId,
-    node: SystemId,
+    pub(super) system: SystemId,
+    pub(super) kind: KindId,
+    pub(super) node: SystemId,
     type_args: Vec<(TyParamId, Ty)>,
     /// Where the calls and the timers of the node begin among those of the system.
     first_call: u32,

@@ -11,13 +11,24 @@ use super::suggest::{did_you_mean, listed};
 use super::summaries::BodyId;
 use crate::build;
 use crate::hir::{
-    Call, Check, Clauses, Code, CtorRef, Expr, ExprKind, Fire, KindId, LocalId, Pattern, PatternKind, Quorum,
-    Stmt, StmtKind, Ty, Wait, WaitFor,
+    Call, Check, Clauses, Code, CtorRef, Expr, ExprKind, Fire, KindId, LocalId, Network, Pattern,
+    PatternKind, Quorum, Stmt, StmtKind, Ty, Wait, WaitFor,
 };
 use crate::visit::{TreeNode, preorder};
 use crate::waits::{self, Failure, HANDLER_PLACES_MAX, SYSTEM_PLACES_MAX};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
+
+/// Whether a rule of a network can fire a timer.
+pub(super) fn fires_timers(network: &Network) -> bool {
+    let mut fires = false;
+    for rule in &network.rules {
+        preorder(&rule.body.body, |node| {
+            fires |= matches!(node, TreeNode::Stmt(Stmt { kind: StmtKind::Fire(Fire::Timeout { .. }), .. }));
+        });
+    }
+    fires
+}
 
 impl<'a> Checker<'a> {
     /// Rewrites the systems that have calls or waits.
@@ -46,18 +57,11 @@ impl<'a> Checker<'a> {
             (self.program.system_of(&check.subject)?, &self.program.networks[check.network?]);
         let wait =
             waits::reached(&self.program, system, check).into_iter().find(|it| it.timeout_us.is_some())?;
-        let mut fires = false;
-        for rule in &network.rules {
-            preorder(&rule.body.body, |node| {
-                fires |=
-                    matches!(node, TreeNode::Stmt(Stmt { kind: StmtKind::Fire(Fire::Timeout { .. }), .. }));
-            });
-        }
         let word = if wait.until == WaitFor::Step { "sleep" } else { "within" };
         let message =
             format!("the time of a `{word}` is never over: under `{}` no timer fires", network.name);
         let note = "to let timers fire and lose no packet, write `under flaky` and `without drop`";
-        (!fires && check.clocks.is_none()).then(|| {
+        (!fires_timers(network) && check.clocks.is_none()).then(|| {
             Diagnostic::warning(codes::V0736, Span { end: check.span.start + 5, ..check.span }, message)
                 .note(note)
         })
