@@ -49,6 +49,7 @@ mod proof;
 mod property;
 mod recursion;
 mod scope;
+mod services;
 mod signatures;
 mod stmt;
 mod subject;
@@ -262,6 +263,8 @@ impl<'a> Checker<'a> {
             delays: Vec::new(),
             line_ends: FxHashMap::default(),
         };
+        let library = sources.iter().filter(|source| source.role != Role::User);
+        checker.program.library_files = library.map(|source| source.file).collect();
         checker.declare_builtins();
         checker
     }
