@@ -59,7 +59,7 @@ pub(crate) fn is_closed<'s>(code: impl Iterator<Item = &'s Stmt>, own: Option<La
 
 impl Program {
     /// Some functions and all that they call, directly or not.
-    pub(crate) fn with_callees(&self, from: impl IntoIterator<Item = FuncId>) -> BTreeSet<FuncId> {
+    pub fn with_callees(&self, from: impl IntoIterator<Item = FuncId>) -> BTreeSet<FuncId> {
         let (mut found, mut todo) = (BTreeSet::new(), Vec::from_iter(from));
         while let Some(func) = todo.pop() {
             if found.insert(func) {

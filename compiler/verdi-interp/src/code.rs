@@ -43,6 +43,8 @@ pub(crate) enum Instr {
         chosen: LocalId,
         end: At,
     },
+    /// Sets the flag at a position of the interpreter's milestones. It costs no fuel.
+    SetFlag(usize),
     /// Opens a loop over a list.
     LoopStart(Operand),
     /// Assigns the next element. If there is none, closes the loop and continues at `end`.

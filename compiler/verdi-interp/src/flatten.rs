@@ -1,11 +1,17 @@
 use crate::code::{At, Code, Instr, NO_STMT};
 use crate::last;
 use std::collections::BTreeMap;
-use verdi_core::{Block, Function, Label, LocalId, Operand, Program, Rvalue, Span, Stmt, StmtKind};
+use verdi_core::{Block, FuncId, Label, LocalId, Operand, Program, Rvalue, Span, Stmt, StmtKind};
+use verdi_machine::Milestones;
 
 /// Turns the body of a function into instructions.
-pub(crate) fn flatten(program: &Program, function: &Function) -> Code {
-    let mut layout = Layout { candidate_lists: function.candidate_lists(program), ..Layout::default() };
+pub(crate) fn flatten(program: &Program, func: FuncId, milestones: Option<&Milestones>) -> Code {
+    let function = &program.functions[func];
+    let mut layout = Layout {
+        candidate_lists: function.candidate_lists(program),
+        milestones: milestones.map(|milestones| (milestones, func)),
+        ..Layout::default()
+    };
     layout.todo.push(Todo::Stmts(&function.body.stmts));
     while let Some(todo) = layout.todo.pop() {
         layout.resume(todo);
@@ -30,6 +36,8 @@ struct Layout<'a> {
     candidate_lists: BTreeMap<LocalId, LocalId>,
     /// The [`Instr::RepeatChoice`] whose `choose` is the next one.
     repeat: Option<At>,
+    /// The milestones to record, and the function that is laid out.
+    milestones: Option<(&'a Milestones, FuncId)>,
 }
 
 /// Something that remains to be done.
@@ -123,6 +131,9 @@ impl<'a> Layout<'a> {
     fn stmt(&mut self, stmt: &'a Stmt) {
         if let Some(&chosen) = stmt.empties().and_then(|list| self.candidate_lists.get(&list)) {
             self.repeat = Some(self.add(stmt.span, NO_STMT, Instr::RepeatChoice { chosen, end: LATER }));
+        }
+        if let Some(flag) = self.milestones.and_then(|(milestones, func)| milestones.flag_at(func, stmt)) {
+            self.add(stmt.span, NO_STMT, Instr::SetFlag(flag));
         }
         let first = self.here();
         self.stmts += 1;

@@ -102,6 +102,7 @@ impl Live {
             // `after` handles what these assign and where they lead.
             Instr::Jump { .. } | Instr::Branch { .. } | Instr::LoopNext { .. } | Instr::Return(_) => {}
             Instr::RepeatChoice { .. } => {}
+            Instr::SetFlag(_) => {}
             Instr::LoopStart(_) | Instr::Assert(..) | Instr::Node(_) | Instr::Rule(_) => {}
         }
         code.last[at].iter().for_each(|local| add(bits, local.as_u32()));
@@ -127,6 +128,7 @@ impl Live {
             Instr::Assign(..)
             | Instr::TakeField(..)
             | Instr::Call(..)
+            | Instr::SetFlag(_)
             | Instr::LoopStart(_)
             | Instr::Assert(..)
             | Instr::Node(_)

@@ -14,6 +14,7 @@ mod ops;
 mod run;
 mod tracer;
 
+pub use ops::apply;
 pub use tracer::Tracer;
 
 use code::Code;
@@ -21,7 +22,7 @@ use cranelift_entity::PrimaryMap;
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 use verdi_core::{DataId, FuncId, Program, Value};
-use verdi_machine::{Engine, Env, Fault};
+use verdi_machine::{Engine, Env, Fault, Milestones};
 
 /// The interpreter of one verified program.
 #[derive(Clone, Debug)]
@@ -31,6 +32,7 @@ pub struct Interp {
     code: PrimaryMap<FuncId, OnceLock<Code>>,
     /// The data types that contain themselves. The nesting of their values is checked whenever one is constructed.
     recursive: BTreeSet<DataId>,
+    milestones: Option<Arc<Milestones>>,
 }
 
 impl Interp {
@@ -40,12 +42,17 @@ impl Interp {
         let code = program.functions.values().map(|_| OnceLock::new()).collect();
         let types = &program.types;
         let recursive = types.all_data().map(|(id, _)| id).filter(|id| types.is_recursive(*id)).collect();
-        Self { program, code, recursive }
+        Self { program, code, recursive, milestones: None }
+    }
+
+    /// The interpreter of the program of some milestones, which records those that it passes.
+    pub fn recording(milestones: &Arc<Milestones>) -> Self {
+        Self { milestones: Some(Arc::clone(milestones)), ..Self::new(Arc::clone(milestones.program())) }
     }
 
     /// The instructions of a function.
     fn code(&self, func: FuncId) -> &Code {
-        self.code[func].get_or_init(|| flatten::flatten(&self.program, &self.program.functions[func]))
+        self.code[func].get_or_init(|| flatten::flatten(&self.program, func, self.milestones.as_deref()))
     }
 
     /// As [`Engine::call`], and reports every statement that runs and every function that another calls to `tracer`.
@@ -74,5 +81,9 @@ impl Engine for Interp {
 
     fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine> {
         Arc::new(Self::new(Arc::clone(program)))
+    }
+
+    fn milestones(&self) -> Option<&Arc<Milestones>> {
+        self.milestones.as_ref()
     }
 }

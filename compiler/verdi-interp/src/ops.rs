@@ -5,6 +5,15 @@ use verdi_values::{OpResult, Value, compare, int, list, map, option, set, text};
 /// The most parameters of any operation.
 pub(crate) const PARAMS_MAX: usize = 3;
 
+/// The result of an operation on arguments of the right types; `None` if it faults.
+pub fn apply(program: &Program, op: Op, given: Vec<Value>) -> Option<Value> {
+    let mut args: [Value; PARAMS_MAX] = [const { Value::Bool(false) }; PARAMS_MAX];
+    for (arg, value) in args.iter_mut().zip(given) {
+        *arg = value;
+    }
+    eval(program, op, &mut args).ok()
+}
+
 /// The result of an operation. If it faults, the arguments keep their values.
 pub(crate) fn eval(program: &Program, op: Op, args: &mut [Value; PARAMS_MAX]) -> OpResult<Value> {
     let [x, y, z] = args;

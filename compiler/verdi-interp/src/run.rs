@@ -133,6 +133,7 @@ impl<'a, F: Tracer> Run<'a, F> {
                 return Ok(if self.get(*cond).as_bool() { Flow::Next } else { Flow::To(*otherwise) });
             }
             Instr::RepeatChoice { chosen, end } => return Ok(self.repeat_choice(*chosen, *end)),
+            Instr::SetFlag(flag) => self.set_flag(*flag),
             Instr::LoopStart(list) => {
                 let list = self.get(*list).as_list().clone();
                 self.release();
@@ -148,6 +149,13 @@ impl<'a, F: Tracer> Run<'a, F> {
             Instr::Rule(action) => self.rule_action(action)?,
         }
         Ok(Flow::Next)
+    }
+
+    fn set_flag(&mut self, flag: usize) {
+        self.fuel += 1;
+        if let Some(milestones) = &self.interp.milestones {
+            milestones.set_flag(flag);
+        }
     }
 
     fn repeat_choice(&mut self, chosen: LocalId, end: At) -> Flow {

@@ -25,7 +25,7 @@ use cranelift_entity::{EntitySet, PrimaryMap};
 use cranelift_frontend::FunctionBuilder;
 use place::Place;
 use std::collections::BTreeMap;
-use verdi_core::{Function, Label, LocalId, Operand, TyId};
+use verdi_core::{FuncId, Function, Label, LocalId, Operand, TyId};
 
 /// The words of a value.
 type Words = Vec<ir::Value>;
@@ -33,6 +33,7 @@ type Words = Vec<ir::Value>;
 /// A function that is being compiled.
 struct Emit<'a, 'b> {
     shared: &'a Shared,
+    func: FuncId,
     function: &'a Function,
     links: &'a mut Links,
     b: FunctionBuilder<'b>,

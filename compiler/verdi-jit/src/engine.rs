@@ -13,7 +13,7 @@ use std::sync::Arc;
 use surroundings::Surroundings;
 use verdi_core::{FuncId, Program, TyId, Value, VarId};
 use verdi_interp::Interp;
-use verdi_machine::{Effect, Engine, Env, Fault};
+use verdi_machine::{Effect, Engine, Env, Fault, Milestones};
 
 /// The native engine of one verified program. The reference engine runs the calls that fault, and those of environments
 /// that watch loops.
@@ -46,9 +46,17 @@ impl Jit {
     /// Compiling takes as long as hundreds of calls, which a short search does not make.
     pub fn compiling_after(calls: u32, program: impl Into<Arc<Program>>) -> Self {
         let program = program.into();
-        let interp = Interp::new(Arc::clone(&program));
+        Self::beside(Interp::new(Arc::clone(&program)), calls, program)
+    }
+
+    /// As [`Jit::compiling_after`] for the program of some milestones. It records those that it passes.
+    pub fn recording(calls: u32, milestones: &Arc<Milestones>) -> Self {
+        Self::beside(Interp::recording(milestones), calls, Arc::clone(milestones.program()))
+    }
+
+    fn beside(interp: Interp, calls: u32, program: Arc<Program>) -> Self {
         let uses = Uses::of_all(&program);
-        let shared = Arc::new(Shared::new(program));
+        let shared = Arc::new(Shared::new(program, interp.milestones().cloned()));
         Self { functions: Functions::new(&shared, calls), shared, uses, interp }
     }
 
@@ -185,5 +193,9 @@ impl Engine for Jit {
 
     fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine> {
         self.interp.another(program)
+    }
+
+    fn milestones(&self) -> Option<&Arc<Milestones>> {
+        self.interp.milestones()
     }
 }

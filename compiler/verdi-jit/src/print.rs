@@ -11,7 +11,7 @@ use verdi_core::Program;
 /// The functions of a program in Cranelift's intermediate language, the same text on every machine that has a backend.
 /// A number stands for whatever lies outside of a function; the lines before the function explain each.
 pub fn print_clif(program: &Program) -> String {
-    let shared = Shared::new(Arc::new(program.clone()));
+    let shared = Shared::new(Arc::new(program.clone()), None);
     let flags = settings::Flags::new(settings::builder());
     let isa = cranelift_native::builder().ok().and_then(|isa| isa.finish(flags).ok());
     let Some(mut target) = isa.map(|isa| isa.frontend_config()) else {

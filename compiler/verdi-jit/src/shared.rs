@@ -8,12 +8,15 @@ use cranelift_entity::PrimaryMap;
 use std::cmp::Ordering;
 use std::sync::Arc;
 use verdi_core::{FieldId, KindId, Program, TyId, VarId};
+use verdi_machine::Milestones;
 
 /// A program, the layouts of its types, and the interned objects.
 pub(crate) struct Shared {
     pub(crate) program: Arc<Program>,
     pub(crate) layouts: Layouts,
     pub(crate) heap: Heap,
+    /// Those that compiled code records. It has the addresses of their flags.
+    pub(crate) milestones: Option<Arc<Milestones>>,
     /// For each node, its position in its kind, and its kind.
     pub(crate) node_index: Box<[u64]>,
     pub(crate) node_kind: Box<[u64]>,
@@ -24,7 +27,7 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
-    pub(crate) fn new(program: Arc<Program>) -> Self {
+    pub(crate) fn new(program: Arc<Program>, milestones: Option<Arc<Milestones>>) -> Self {
         let nodes = program.nodes.values();
         let node_index = nodes.clone().map(|node| u64::from(node.index)).collect();
         let node_kind = nodes.map(|node| u64::from(node.kind.as_u32())).collect();
@@ -35,7 +38,7 @@ impl Shared {
             .map(|kind| positions(&layouts, kind.fields.values().map(|field| field.ty)))
             .collect();
         let var_from = positions(&layouts, program.network.vars.values().map(|var| var.ty));
-        Self { layouts, heap: Heap::new(), node_index, node_kind, field_from, var_from, program }
+        Self { layouts, heap: Heap::new(), milestones, node_index, node_kind, field_from, var_from, program }
     }
 
     /// The first word of a field in its kind's state, and its number of words.

@@ -1,3 +1,4 @@
+use crate::Milestones;
 use smol_str::SmolStr;
 use std::sync::Arc;
 use verdi_core::{FaultKind, FieldId, FuncId, KindId, Program, Span, Value, VarId};
@@ -33,6 +34,11 @@ pub trait Engine: Send + Sync {
     fn counts_calls(&self) -> bool {
         false
     }
+
+    /// Where it records the milestones that its calls pass, if it does.
+    fn milestones(&self) -> Option<&Arc<Milestones>> {
+        None
+    }
 }
 
 impl<E: Engine + ?Sized> Engine for Arc<E> {
@@ -50,6 +56,10 @@ impl<E: Engine + ?Sized> Engine for Arc<E> {
 
     fn counts_calls(&self) -> bool {
         (**self).counts_calls()
+    }
+
+    fn milestones(&self) -> Option<&Arc<Milestones>> {
+        (**self).milestones()
     }
 }
 

@@ -24,6 +24,7 @@ mod indexed;
 mod intern;
 mod machine;
 mod memory;
+mod milestones;
 mod model;
 mod packets;
 mod refinement;
@@ -45,6 +46,7 @@ pub use indexed::{
 };
 pub use machine::{Machine, TooManyFirstWorlds};
 pub use memory::resident_bytes;
+pub use milestones::{Milestone, Milestones};
 pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step};
 pub use refinement::{IndexedRefinement, Mismatch, RefinementMachine, RefinementWorld, StepRelation};
 pub use replay::{NotEnabled, Refusal};

@@ -16,7 +16,7 @@ use verdi_explore::{
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
-use verdi_machine::{Component, IndexedMachine, IndexedRefinement, Machine, RefinementMachine};
+use verdi_machine::{Component, IndexedMachine, IndexedRefinement, Machine, Milestones, RefinementMachine};
 
 /// What runs the functions of a program, and which search explores its worlds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -57,14 +57,28 @@ impl<'p> Searcher<'p> {
         Self { program, machine: Machine::new(Interp::new(Arc::clone(program))) }
     }
 
+    /// Builds the machine of the program of some milestones. Its searches record those that they pass.
+    #[must_use]
+    pub fn recording(milestones: &'p Arc<Milestones>) -> Self {
+        Self { program: milestones.program(), machine: Machine::new(Interp::recording(milestones)) }
+    }
+
+    /// The fast engine, which records what the reference engine does.
+    fn jit(&self) -> Jit {
+        match self.machine.engine().milestones() {
+            Some(milestones) => Jit::recording(CALLS_BEFORE_CODE, milestones),
+            None => jit(self.program),
+        }
+    }
+
     fn compiled(&self) -> CompiledMachine<'_> {
-        CompiledMachine::new(&self.machine, jit(self.program))
+        CompiledMachine::new(&self.machine, self.jit())
     }
 
     /// Makes models without ids, which share their compiled code.
     fn models<'m>(&'m self) -> impl Fn() -> CompiledMachine<'m> {
         let machine = &self.machine;
-        let jit = Arc::new(jit(self.program));
+        let jit = Arc::new(self.jit());
         move || CompiledMachine::new(machine, Arc::clone(&jit))
     }
 
@@ -84,7 +98,7 @@ impl<'p> Searcher<'p> {
         checkpoints: &mut Checkpoints,
         progress: Progress<'_>,
     ) -> Result<Outcome, CheckpointError> {
-        let load = |ids: &[u8]| CompiledMachine::load(&self.machine, jit(self.program), ids);
+        let load = |ids: &[u8]| CompiledMachine::load(&self.machine, self.jit(), ids);
         explore_with_checkpoints(self.models(), load, options, checkpoints, progress)
     }
 
@@ -106,7 +120,7 @@ impl<'p> Searcher<'p> {
         files: &LevelFiles,
         progress: Progress<'_>,
     ) -> Outcome {
-        let load = |ids: &[u8]| CompiledMachine::load(&self.machine, jit(self.program), ids);
+        let load = |ids: &[u8]| CompiledMachine::load(&self.machine, self.jit(), ids);
         explore_with_peers(self.models(), load, options, anchors, peers, files, progress)
     }
 

@@ -6,6 +6,7 @@ use crate::layout::deeper;
 use crate::object;
 use cranelift_codegen::ir::condcodes::IntCC;
 use cranelift_codegen::ir::{self, InstBuilder, types::I64};
+use std::sync::atomic::Ordering;
 use verdi_core::{Block, FuncId, Label, LocalId, NodeAction, Operand, RuleAction, Stmt, StmtKind};
 
 impl Emit<'_, '_> {
@@ -25,6 +26,7 @@ impl Emit<'_, '_> {
         if let Some(&chosen) = stmt.empties().and_then(|list| self.candidate_lists.get(&list)) {
             self.repeat_choice(chosen);
         }
+        self.record_milestone(stmt);
         if !matches!(stmt.kind, StmtKind::Scope(..)) {
             self.pending += 1;
         }
@@ -54,6 +56,25 @@ impl Emit<'_, '_> {
                 RuleAction::Fire(fire) => self.fire(fire),
             },
         }
+    }
+
+    /// Sets the flag of the milestone that a statement stands for. Most are set before their function is
+    /// compiled, and need no code.
+    fn record_milestone(&mut self, stmt: &Stmt) {
+        let shared = self.shared;
+        let Some(milestones) = &shared.milestones else { return };
+        let Some(position) = milestones.flag_at(self.func, stmt) else { return };
+        let flag = milestones.flag(position);
+        if flag.load(Ordering::Relaxed) != 0 {
+            return;
+        }
+        let there = self.address(Address::Flag(flag.as_ptr() as usize));
+        let is_set = self.load(there, 0);
+        // All threads share the flags, so one that is set is only read.
+        let nowhere = self.b.ins().iadd_imm_s(self.ctx, i64::from(at::NOTHING));
+        let place = self.b.ins().select(is_set, nowhere, there);
+        let one = self.int(1);
+        self.store(one, place, 0);
     }
 
     fn branch(&mut self, cond: Operand, then: &Block, other: &Block) {

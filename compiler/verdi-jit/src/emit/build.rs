@@ -49,6 +49,7 @@ pub(crate) fn emit(
     let (args_slot, out_slot) = (place::slot(&mut b, 0), place::slot(&mut b, 0));
     let mut emit = Emit {
         shared,
+        func,
         function,
         links,
         b,

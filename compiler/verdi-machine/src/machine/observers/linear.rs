@@ -11,7 +11,7 @@
 //! linearizable.
 
 use crate::world::ObserverState;
-use crate::{Effect, Engine, Event, Fault, Machine, Model, NodeState};
+use crate::{Effect, Engine, Event, Fault, Machine, Milestones, Model, NodeState};
 use smol_str::format_smolstr;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -30,6 +30,7 @@ const UNANSWERED: u32 = 2;
 pub(crate) struct LinearizableObserver {
     specification: Specification,
     machine: Machine,
+    milestones: Option<Arc<Milestones>>,
 }
 
 /// A possible state of the machine, and the open operations by caller.
@@ -69,7 +70,7 @@ impl fmt::Debug for LinearizableObserver {
 impl LinearizableObserver {
     pub(super) fn new(engine: &dyn Engine, specification: &Specification) -> Self {
         let machine = Machine::new(engine.another(&specification.machine));
-        Self { specification: specification.clone(), machine }
+        Self { specification: specification.clone(), machine, milestones: engine.milestones().cloned() }
     }
 
     /// The state before the first event.
@@ -96,6 +97,11 @@ impl LinearizableObserver {
         let body = Value::Data(tag, body.fields().into());
         let configurations = state.as_set().iter().map(Configuration::of);
         if is_input {
+            if let Some(milestones) = &self.milestones
+                && !open_callers(state).is_empty()
+            {
+                milestones.note_overlap();
+            }
             let opened = configurations.map(|mut configuration| {
                 configuration.open.entry(caller).or_insert_with(|| Value::data(PENDING, vec![body.clone()]));
                 configuration.value()
