@@ -3,6 +3,7 @@
 //! `prepare` lowers a check to a closed program, and `request` says what the flags ask of its search. `decide` makes one `attempt` after the
 //! other: `plan` and `reductions` say what it may leave out, `search` runs it, and `second_opinion` and `time` say whether it has to begin again.
 //! `verdict` turns the outcome into verdicts; `evidence` and `lasso` explain counterexamples, and `size` says why a search is large.
+//! `never` and `unclaimed` say what a pass does not cover.
 
 mod attempt;
 mod beginning;
@@ -10,6 +11,7 @@ pub(crate) mod decide;
 pub(crate) mod evidence;
 pub mod generic;
 pub(crate) mod lasso;
+mod never;
 mod plan;
 pub mod prepare;
 pub(crate) mod reductions;
@@ -22,6 +24,7 @@ mod second_opinion;
 mod size;
 pub(crate) mod time;
 mod unbounded;
+pub(crate) mod unclaimed;
 pub(crate) mod verdict;
 
 use crate::Error;
@@ -96,6 +99,7 @@ pub(crate) fn run(
         let search = Search { request, check, title: &check.title, network: &network };
         let result = decide_properties(search, &remaining, &reductions, reporter)?;
         add_results(session, &result, implicit, request.layer, &mut report);
+        report.notes.extend(never::notes(session, check, &result, &report.rows));
         clocks = result.forgetful.and_then(|machine| machine.program().clocks.clone());
     }
     refinements.into_iter().for_each(|refinement| refinement.add_to_report(&program, &mut report));

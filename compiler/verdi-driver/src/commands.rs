@@ -3,7 +3,7 @@
 use crate::check::prepare::{lowering_options, prepare};
 use crate::check::replay::{TracedCheck, find_traced_check, replay};
 use crate::check::request::Request;
-use crate::check::{self, search};
+use crate::check::{self, search, unclaimed};
 use crate::coverage::{check_warnings, record_checks, warnings};
 use crate::options::CheckOptions;
 use crate::prove::prove_claims;
@@ -66,6 +66,10 @@ pub fn check_all(
                 .for_each(|warning| reporter.warn(&session.files, warning));
             result.report.checks.push(report);
         }
+    }
+    let reports = runs.iter().map(|(check, ..)| *check).zip(&result.report.checks);
+    if let Some(warning) = unclaimed::warning(session, reports) {
+        reporter.warn(&session.files, warning);
     }
     let collector = record_checks(session, options, runs, reporter);
     for warning in warnings(session, &collector) {

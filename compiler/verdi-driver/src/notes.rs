@@ -1,7 +1,9 @@
 //! What the reader of a check's verdicts should know. Notes are values; `text` has their words.
 
+mod never;
 mod text;
 
+pub use never::{Cause, Gap, WaitGap};
 pub(crate) use text::{feature_name, stop_reason};
 
 use std::path::PathBuf;
@@ -30,6 +32,12 @@ pub enum Note {
     },
     Replayed {
         steps: usize,
+    },
+
+    // What a pass does not cover.
+    NeverHappened {
+        gaps: Vec<Gap>,
+        cause: Option<Cause>,
     },
 
     // Reductions that were used.

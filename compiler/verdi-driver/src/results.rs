@@ -33,6 +33,11 @@ pub enum Verdict {
 }
 
 impl Verdict {
+    /// Whether it says that a property holds.
+    pub(crate) fn is_pass(self) -> bool {
+        matches!(self, Self::Proved | Self::Exhaustive | Self::Bounded | Self::Sampled)
+    }
+
     /// The verdict's name in text and JSON.
     pub fn name(self) -> &'static str {
         match self {

@@ -308,9 +308,10 @@ fn what_takes_long_is_not_run_twice() {
         invariant told: !A.idle ==> A.n > 0 }\n\
         check \"slow\" Slow { under async\n bound input <= 9\n violates small }\n";
     let slow = slow.replace("invariant told", "invariant small: A.n < 500000\n invariant told");
-    assert_eq!(warned(&slow.replace("violates small", "holds told")), []);
+    let whole = slow.replace("violates small", "violates small\n holds told");
+    assert_eq!(warned(&whole), []);
     let asked = CheckOptions { coverage: true, ..CheckOptions::default() };
-    let (_, _, warnings) = run(&slow.replace("violates small", "holds told"), &asked);
+    let (_, _, warnings) = run(&whole, &asked);
     assert_eq!(warnings.len(), 2, "{warnings:?}");
     let (_, report, _) = run(&slow, &asked);
     assert!(report.is_some_and(|report| report.partial == ["slow"]), "it ends with the violation");

@@ -76,4 +76,17 @@ check "timers are not tried" S {
 Add a check under a network that has such events. In the library, timers fire under `flaky`, `busy` and
 `crash`, and nodes crash and reboot under `crash`.
 "#;
+    V0737 "property that no check claims" r#"
+A check that names properties with `holds`, `violates` or `proves` looks at those alone. No check names this
+one, so it may be false although every check passes:
+
+```verdi
+check "the account is sound" Bank {
+  under async
+  holds capped   // `never_negative` is skipped
+}
+```
+
+Add it to `holds` in a check of its system, or remove it. A check that names no property claims all of them.
+"#;
 }

@@ -142,10 +142,10 @@ fn keep_findings(outcome: &mut Outcome, other: &Outcome, is_kept: impl Fn(&Run) 
 
 /// Turns the result for a program that forgets instants into one for the same program that does not.
 fn with_all_instants(result: SearchResult, program: &Arc<Program>) -> SearchResult {
-    let SearchResult { machine: forgetful, mut outcome, notes, .. } = result;
+    let SearchResult { machine: forgetful, mut outcome, notes, recording, .. } = result;
     let machine = Machine::new(Interp::new(Arc::clone(program)));
     time::restore_instants(&forgetful, &machine, &mut outcome);
-    SearchResult { machine, forgetful: Some(forgetful), outcome, notes }
+    SearchResult { machine, forgetful: Some(forgetful), outcome, notes, recording }
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ mod order;
 mod shrinking;
 mod swarm;
 
+use super::never::Recording;
 use super::reductions::Reductions;
 use super::request::{Method, Request};
 use super::size::Adviser;
@@ -45,6 +46,8 @@ pub(crate) struct SearchResult {
     /// The answers. Their runs are runs of `machine`.
     pub(crate) outcome: Outcome,
     pub(crate) notes: Vec<Note>,
+    /// What the search has come to, if it can tell.
+    pub(crate) recording: Option<Recording>,
 }
 
 /// Checks that a request can be carried out for a number of checks.
@@ -84,7 +87,9 @@ impl Search<'_> {
             }
             Go::On
         };
-        let mut run = || self.run_method(reduced, &options, &mut checkpoints, &mut progress);
+        let recording = Recording::of(reduced, request, &options);
+        let mut run =
+            || self.run_method(reduced, recording.as_ref(), &options, &mut checkpoints, &mut progress);
         // Other hosts would wait for one that abandons its part, and a checkpoint needs all steps of a world or none.
         let may_be_abandoned = request.storage.hosts.is_none() && request.storage.save_to.is_none();
         let searched = if may_be_abandoned { options.budget.spend(run) } else { Ok(run()) };
@@ -112,7 +117,7 @@ impl Search<'_> {
         notes.extend(adviser.notes(&outcome));
         notes.extend((outcome.stats.on_disk > 0).then_some(Note::OnDisk { worlds: outcome.stats.on_disk }));
         notes.extend(checkpoint::note(&request.storage, &checkpoints, outcome.is_stopped()));
-        Ok(SearchResult { machine, forgetful: None, outcome, notes })
+        Ok(SearchResult { machine, forgetful: None, outcome, notes, recording })
     }
 
     fn options(self, program: &Program, reductions: &Reductions) -> anyhow::Result<Options> {
@@ -139,22 +144,25 @@ impl Search<'_> {
     fn run_method(
         self,
         program: &Arc<Program>,
+        recording: Option<&Recording>,
         options: &Options,
         checkpoints: &mut Checkpoints,
         progress: &mut dyn FnMut(&Stats) -> Go,
     ) -> anyhow::Result<(Outcome, Vec<Note>)> {
         let Request { method, engine, ref storage, .. } = *self.request;
+        let searcher = || match recording {
+            Some(recording) => Searcher::recording(&recording.milestones),
+            None => Searcher::new(program),
+        };
         let outcome = match (method, &storage.hosts) {
             (Method::Fast, Some(file)) => {
                 return hosts::share(file, storage, self.title, program, options, progress);
             }
-            (Method::Fast, None) => Searcher::new(program)
+            (Method::Fast, None) => searcher()
                 .fast_with_checkpoints(options, checkpoints, progress)
                 .map_err(|why| checkpoint::cannot_resume(storage, &why))?,
-            (Method::Reference, _) => Searcher::new(program).reference(options, progress),
-            (Method::Random(sampling), _) => {
-                Searcher::new(program).sample(engine, &sampling, options, progress)
-            }
+            (Method::Reference, _) => searcher().reference(options, progress),
+            (Method::Random(sampling), _) => searcher().sample(engine, &sampling, options, progress),
             (Method::Bitstate { searches, bytes }, _) => {
                 let options = Options { memory_max: Some(bytes), ..options.clone() };
                 return Ok(swarm::run(program, engine, searches, &options, progress));

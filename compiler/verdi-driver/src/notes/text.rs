@@ -47,6 +47,8 @@ fn text(note: &Note) -> String {
         }
         Note::Replayed { steps } => format!("replayed {steps} steps"),
 
+        Note::NeverHappened { gaps, cause } => super::never::text(gaps, cause.as_ref()),
+
         Note::CountedAsOne(swapped) => {
             format!("worlds that differ only by swapping {swapped} are counted as one")
         }

@@ -2,6 +2,7 @@
 
 use super::lines::{indented, wrap_painted};
 use super::report_text::{check_text, heading, shows_trace, sign};
+use crate::notes::Note;
 use crate::numbers::grouped;
 use crate::report::{CheckReport, Limit, Verdict};
 use indexmap::IndexSet;
@@ -14,13 +15,15 @@ type Cell = (String, Option<Paint>);
 /// all reports take its place. For `timed`, see [`check_text`].
 pub fn table_text(rows: &[(&Check, CheckReport)], timed: bool, style: &Style) -> String {
     let table = table(rows, style);
-    let says_more = |report: &CheckReport| {
-        !report.notes.is_empty()
-            || report.rows.iter().any(|row| shows_trace(row) || !row.expected || row.reason.is_some())
-    };
     let reports = rows.iter().map(|(_, report)| report).filter(|report| table.is_none() || says_more(report));
     let reports: String = reports.map(|report| check_text(report, timed, style) + "\n").collect();
     table.unwrap_or_default() + &reports
+}
+
+/// Whether a report has more to say than the table shows.
+fn says_more(report: &CheckReport) -> bool {
+    report.notes.iter().any(|note| !matches!(note, Note::NeverHappened { .. }))
+        || report.rows.iter().any(|row| shows_trace(row) || !row.expected || row.reason.is_some())
 }
 
 fn table(rows: &[(&Check, CheckReport)], style: &Style) -> Option<String> {
@@ -42,7 +45,7 @@ fn table(rows: &[(&Check, CheckReport)], style: &Style) -> Option<String> {
         out.push_str(columns.iter().zip(&widths).map(cell).collect::<String>().trim_end());
         out.push('\n');
     }
-    for text in limits(rows).into_iter().chain(assumptions(rows)) {
+    for text in limits(rows).into_iter().chain(assumptions(rows)).chain(notes(rows)) {
         out.push_str(&indented(&wrap_painted(&printable(&text), 2, Paint::Faint, style), 2, 0));
     }
     Some(out + "\n")
@@ -95,6 +98,20 @@ fn assumptions(rows: &[(&Check, CheckReport)]) -> Vec<String> {
         format!("time{values}: {}", report.assumptions.join(", "))
     };
     timed().take(if is_shared { 1 } else { rows.len() }).map(line).collect()
+}
+
+/// The notes of the lines whose reports do not follow: once if all lines have them, or else for each line.
+fn notes(rows: &[(&Check, CheckReport)]) -> IndexSet<String> {
+    let mut lines = IndexSet::new();
+    for (check, report) in rows.iter().filter(|(_, report)| !says_more(report)) {
+        for note in &report.notes {
+            let is_shared = rows.iter().all(|(_, other)| other.notes.contains(note));
+            let values =
+                check.title.strip_prefix(check.declared_title()).filter(|_| !is_shared).unwrap_or_default();
+            lines.insert(format!("note{values}: {note}"));
+        }
+    }
+    lines
 }
 
 /// What the verdicts `bounded` cover: once, or for each line if that differs.

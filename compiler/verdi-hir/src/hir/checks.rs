@@ -91,6 +91,11 @@ pub struct Beginning {
 }
 
 impl super::Program {
+    /// What the system of a subject declares, with transformers applied and aliases followed.
+    pub fn members_of(&self, subject: &Subject) -> Option<&super::Members> {
+        crate::elaborate::resolve(self, subject).map(|(system, _)| &self.systems[system].members)
+    }
+
     /// The test of that title in the file of the check.
     pub fn test_of(&self, from: &Beginning) -> Option<&Test> {
         self.tests.iter().find(|test| test.title == from.title && test.span.file == from.span.file)

@@ -32,6 +32,7 @@ mod lost_output;
 mod lsp;
 mod malformed_input;
 mod many_waits;
+mod never;
 mod new;
 mod prove;
 mod prove_arguments;

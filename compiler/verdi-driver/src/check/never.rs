@@ -1,0 +1,141 @@
+//! Says what never happened in a search that has a pass.
+//!
+//! The engines of the search record the [milestones](Milestones) that they pass. `gaps` selects those of the
+//! others that are worth mentioning: `live` tells it what constants switch off, and `events` what the check
+//! excludes.
+
+mod events;
+mod gaps;
+mod live;
+
+use super::request::Request;
+use super::search::SearchResult;
+use crate::notes::{Cause, Gap, Note};
+use crate::results::Row;
+use crate::session::Session;
+use indexmap::{IndexMap, IndexSet};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use verdi_core::{Program, PropertyKind, Ty};
+use verdi_explore::{Coverage, DeadPacketUse, Limits, Options};
+use verdi_hir::hir;
+use verdi_machine::{Milestone, Milestones};
+
+/// What a search records for its notes.
+pub(crate) struct Recording {
+    pub(super) milestones: Arc<Milestones>,
+    /// Whether the search may ask which packets are dead. It then delivers them in states that they never
+    /// meet, and which ones depends on its threads.
+    tries_packets: bool,
+}
+
+impl Recording {
+    /// `None` unless all code that the search needs runs in this process, from the first world on.
+    pub(super) fn of(program: &Arc<Program>, request: &Request, options: &Options) -> Option<Self> {
+        let is_whole = request.storage.hosts.is_none() && request.storage.resume_from.is_none();
+        (is_whole && request.is_exhaustive()).then(|| Self {
+            milestones: Arc::new(Milestones::new(Arc::clone(program))),
+            tries_packets: request.is_fast() && options.dead_packets != DeadPacketUse::Keep,
+        })
+    }
+}
+
+/// What is known of the milestones after a search.
+struct Record<'a> {
+    milestones: &'a Milestones,
+    passed: BTreeSet<Milestone>,
+    /// Those whose flags may depend on the threads. They count neither as passed nor as missed.
+    unknown: BTreeSet<Milestone>,
+}
+
+impl<'a> Record<'a> {
+    fn new(recording: &'a Recording) -> Self {
+        let milestones: &Milestones = &recording.milestones;
+        let program = milestones.program();
+        let mut unknown = BTreeSet::new();
+        if recording.tries_packets {
+            for func in program.with_callees(program.kinds.values().filter_map(|kind| kind.on_message)) {
+                let stmts = program.functions[func].body.walk();
+                unknown.extend(stmts.filter_map(|stmt| milestones.at(func, stmt)));
+            }
+            for (id, rule) in &program.network.rules {
+                if rule.binders.iter().any(|binder| binder.ty == program.special.packet) {
+                    unknown.extend([Milestone::GuardHeld(id), Milestone::RuleRan(id)]);
+                }
+            }
+        }
+        Self { milestones, passed: &milestones.passed() - &unknown, unknown }
+    }
+
+    fn has_missed(&self, milestone: Milestone) -> bool {
+        !self.passed.contains(&milestone) && !self.unknown.contains(&milestone)
+    }
+}
+
+/// A note for each cause of what never happened. `rows` are the verdicts of the search.
+pub(super) fn notes(session: &Session, check: &hir::Check, result: &SearchResult, rows: &[Row]) -> Vec<Note> {
+    let (Some(recording), Coverage::Complete(limits)) = (&result.recording, &result.outcome.coverage) else {
+        return Vec::new();
+    };
+    let program: &Program = recording.milestones.program();
+    let passes = || rows.iter().filter(|row| row.verdict.is_pass());
+    // A handler that faults has run, but has not come to its milestone.
+    if passes().next().is_none() || result.outcome.has_fault(program) {
+        return Vec::new();
+    }
+    let record = Record::new(recording);
+    let mut found = Vec::new();
+    let linearizable = program.observers.values().filter(|observer| observer.specification().is_some());
+    let mut linearizable = linearizable.map(|observer| &program.properties[observer.property]);
+    if linearizable.any(|property| passes().any(|row| property.name == row.property))
+        && record.has_missed(Milestone::Overlap)
+    {
+        match (callers(program), &check.clients) {
+            (2.., _) => found.push((Gap::Overlap, None)),
+            (_, None) => found.push((Gap::Overlap, Some(Cause::OneCaller))),
+            // The check asks for this.
+            (_, Some(_)) => {}
+        }
+    }
+    if is_repeatable(program, limits) {
+        found.extend(gaps::find(session, check, &record));
+    }
+    let general = tight_bounds(program, limits);
+    let mut by_cause: IndexMap<Option<Cause>, IndexSet<Gap>> = IndexMap::new();
+    for (gap, cause) in found {
+        by_cause.entry(cause.or_else(|| general.clone())).or_default().insert(gap);
+    }
+    let note = |(cause, gaps): (Option<Cause>, IndexSet<Gap>)| Note::NeverHappened {
+        gaps: gaps.into_iter().collect(),
+        cause,
+    };
+    by_cause.into_iter().map(note).collect()
+}
+
+/// The number of callers that send inputs.
+fn callers(program: &Program) -> usize {
+    let offered = Ty::List(program.special.invocation);
+    let lists = program.consts.values().filter(|constant| *program.types.get(constant.ty) == offered);
+    let invocations = lists.flat_map(|list| list.value.as_list().iter());
+    invocations.map(|invocation| invocation.fields()[0].as_caller()).collect::<BTreeSet<u32>>().len()
+}
+
+/// Whether the search runs the same code with any number of threads. In worlds that it does not expand, it
+/// only runs code until it knows that they have a step.
+fn is_repeatable(program: &Program, limits: &Limits) -> bool {
+    let seeks_deadlocks = program.properties.values().any(|it| it.kind == PropertyKind::NoDeadlock);
+    !(limits.constraint || limits.depth && seeks_deadlocks)
+}
+
+/// The bounds other than 0 that have prevented steps, if there are any.
+fn tight_bounds(program: &Program, limits: &Limits) -> Option<Cause> {
+    let bounds = limits.held_back.iter().map(|at| &program.bounds[*at]).filter(|bound| bound.limit > 0);
+    let rules = bounds.map(|bound| {
+        let only = bound.only.as_ref().map(|only| format!(" {}", only.name)).unwrap_or_default();
+        format!("{}{only}", program.network.rules[bound.rule].name)
+    });
+    let mut names: IndexSet<String> = rules.collect();
+    names.extend(limits.packets.then(|| "packets".to_owned()));
+    names.extend(limits.depth.then(|| "depth".to_owned()));
+    (!names.is_empty()).then(|| Cause::Bounds(names.into_iter().collect()))
+}
