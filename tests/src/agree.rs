@@ -1,7 +1,7 @@
 //! Comparisons of searches. All of them must count the same worlds and find the same results.
 
 use std::sync::Arc;
-use verdi_core::{Fairness, Program, PropertyKind};
+use verdi_core::{Program, PropertyKind};
 use verdi_explore::{
     Answer, Coverage, FaultSite, Go, LivenessQuestion, Options, Outcome, Stats, StopReason, SymbolicUse,
     explore, explore_indexed, explore_liveness, replay,

@@ -24,6 +24,7 @@ mod indexed;
 mod intern;
 mod machine;
 mod memory;
+mod milestones;
 mod model;
 mod packets;
 mod refinement;
@@ -46,6 +47,7 @@ pub use indexed::{
 };
 pub use machine::{Machine, TooManyFirstWorlds};
 pub use memory::resident_bytes;
+pub use milestones::{Milestone, Milestones};
 pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step, TimeFlow};
 pub use refinement::{IndexedRefinement, Mismatch, RefinementMachine, RefinementWorld, StepRelation};
 pub use replay::{NotEnabled, Refusal};

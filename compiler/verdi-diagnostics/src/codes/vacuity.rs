@@ -80,4 +80,17 @@ An unordered `Broker` of the library gets this warning too if a check fires no t
 timer `redeliver` then cannot repeat a message at any time, as a standard SQS queue may. Give it the argument
 `repeats: 1` to try this, or `repeats: 0` to state that your broker never does.
 "#;
+    V0737 "property that no check claims" r#"
+A check that names properties with `holds`, `violates` or `proves` looks at those alone. No check names this
+one, so it may be false although every check passes:
+
+```verdi
+check "the account is sound" Bank {
+  under async
+  holds capped   // `never_negative` is skipped
+}
+```
+
+Add it to `holds` in a check of its system, or remove it. A check that names no property claims all of them.
+"#;
 }
