@@ -100,7 +100,7 @@ pub enum PorUse {
 /// `RULE=N` or `RULE=N/node`; the rule may be `depth` or `packets`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BoundFlag {
-    /// The rule.
+    /// The rule, or the name of a bound of the check that counts only some firings, such as `crash Db`.
     pub rule: SmolStr,
     /// The most times.
     pub limit: u64,
@@ -115,6 +115,11 @@ impl BoundFlag {
     /// Whether it bounds a rule, and not the depth or the packets.
     pub(crate) fn is_on_rule(&self) -> bool {
         self.rule != Self::DEPTH && self.rule != Self::PACKETS
+    }
+
+    /// Whether it is for a bound of the check that counts only some firings.
+    pub(crate) fn is_selective(&self) -> bool {
+        self.rule.contains(' ')
     }
 }
 
@@ -161,6 +166,7 @@ pub struct CheckOptions {
     /// Bound a rule, as in `drop=1` or `input=2/node`
     ///
     /// This replaces the bound of a check on the same rule, or adds one. `depth` and `packets` can be bounded too.
+    /// `'crash Db=1'` replaces the limit of the check's `bound crash Db`.
     #[arg(long = "bound", value_name = "RULE=N[/node]", help_heading = SUBJECT)]
     pub bounds: Vec<BoundFlag>,
     /// Replace arguments of the checks' `clocks`, as in `skew=2s,delay=500ms`

@@ -91,7 +91,8 @@ pub struct ClockArguments {
 /// A bound on a rule.
 #[derive(Clone, Debug)]
 pub struct ExtraBound {
-    /// The name of the rule.
+    /// The name of the rule. Or the [name](hir::Bound::name) of a bound of the check that counts only some
+    /// firings: then it changes the limit of that bound, and adds none.
     pub rule: SmolStr,
     /// How often it can fire.
     pub limit: u64,

@@ -10,6 +10,7 @@ mod swarm;
 
 use super::reductions::Reductions;
 use super::request::{Method, Request};
+use super::rules::bound_name;
 use super::size::Adviser;
 use super::{plan, time};
 use crate::notes::Note;
@@ -172,8 +173,10 @@ fn is_expected_run(property: &Property) -> bool {
 /// A note for each `--bound` on a rule that the check lacks. It is no error, because the flag is for all checks and networks.
 fn idle_bounds(program: &Program, request: &Request) -> Vec<Note> {
     let is_rule = |name: &str| program.network.rules.values().any(|rule| rule.name == name);
-    let idle =
-        request.bounds.iter().filter(|bound| bound.is_on_rule() && bound.limit > 0 && !is_rule(&bound.rule));
+    let idle = request.bounds.iter().filter(|bound| match bound.is_selective() {
+        true => program.bounds.iter().all(|own| bound_name(program, own) != bound.rule),
+        false => bound.is_on_rule() && bound.limit > 0 && !is_rule(&bound.rule),
+    });
     idle.map(|bound| Note::IdleBound { rule: bound.rule.to_string() }).collect()
 }
 

@@ -35,7 +35,8 @@ fn text(note: &Note) -> String {
                 .into()
         }
         Note::IdleBound { rule } => {
-            format!("`--bound` has no effect on `{rule}`: this check has no such rule")
+            let what = if rule.contains(' ') { "bound" } else { "rule" };
+            format!("`--bound` has no effect on `{rule}`: this check has no such {what}")
         }
         Note::LeftOut { features, obstacle, reason } => {
             let features: Vec<&str> = features.iter().copied().map(feature_name).collect();

@@ -52,7 +52,7 @@ impl CheckOptions {
             }
         }
         line.flag("under", under.as_deref().map(quote));
-        bounds.iter().for_each(|bound| line.flag("bound", Some(bound)));
+        bounds.iter().for_each(|bound| line.flag("bound", Some(quote(&bound.to_string()))));
         line.flag("clocks", *clocks);
         line.flag("depth", *depth);
         if *reduce {

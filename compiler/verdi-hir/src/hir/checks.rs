@@ -134,6 +134,14 @@ pub enum Counted {
 }
 
 impl Bound {
+    /// Its rule and what it counts, as in `drop` or `crash Db`.
+    pub fn name(&self) -> SmolStr {
+        match &self.only {
+            Some((only, _)) => smol_str::format_smolstr!("{} {only}", self.rule),
+            None => self.rule.clone(),
+        }
+    }
+
     /// Whether it counts all firings of its rule that draw the input at a position.
     pub fn counts_input(&self, input: u32) -> bool {
         self.only.as_ref().is_none_or(|(_, only)| *only == Counted::Input(input))

@@ -57,6 +57,16 @@ impl<'a> Lowering<'a> {
     }
 
     fn extra_bound(&mut self, extra: &ExtraBound, span: Span) {
+        if let Some((name, only)) = extra.rule.split_once(' ') {
+            let rule = self.rule_named(name);
+            for bound in &mut self.core.bounds {
+                if Some(bound.rule) == rule && bound.only.as_ref().is_some_and(|it| it.name == only) {
+                    bound.limit = extra.limit;
+                    bound.per_node = extra.per_node;
+                }
+            }
+            return;
+        }
         let Some(rule) = self.rule_named(&extra.rule) else { return };
         self.core.bounds.retain(|bound| bound.rule != rule || bound.only.is_some());
         self.core.bounds.push(core::Bound {
@@ -82,6 +92,11 @@ impl<'a> Lowering<'a> {
             self.core.bounds.push(core::Bound { rule, only: None, limit, per_node: false, span });
             details.faults_bounded.push(name);
         }
+    }
+
+    /// The limit that the run sets in the place of a bound of this [name](hir::Bound::name).
+    pub(super) fn replaced_limit(&self, name: &str) -> Option<u64> {
+        self.replaced_bounds.iter().rev().find(|it| it.rule == name).map(|it| it.limit)
     }
 
     pub(super) fn rule_named(&self, name: &str) -> Option<RuleId> {

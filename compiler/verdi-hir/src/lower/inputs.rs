@@ -101,12 +101,12 @@ impl<'a> Lowering<'a> {
         let rules = self.hir.networks[self.network].rules.iter();
         let mut draw_inputs = rules.filter(|rule| rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation));
         draw_inputs.all(|rule| {
-            let replaced =
-                self.replaced_bounds.iter().rev().find(|it| it.rule == rule.name).map(|it| it.limit);
-            let own = check.bounds.iter().filter(|it| it.rule == rule.name && it.counts_input(input));
-            let mut own = own.filter(|it| replaced.is_none() || it.only.is_some());
-            replaced == Some(0)
-                || own.any(|it| self.constant_count(&it.limit, "a bound", u64::MAX) == Some(0))
+            let mut own = check.bounds.iter().filter(|it| it.rule == rule.name && it.counts_input(input));
+            self.replaced_limit(&rule.name) == Some(0)
+                || own.any(|it| {
+                    let replaced = self.replaced_limit(&it.name());
+                    replaced.or_else(|| self.constant_count(&it.limit, "a bound", u64::MAX)) == Some(0)
+                })
         })
     }
 

@@ -145,6 +145,18 @@ fn reductions_are_applied_or_rejected() {
 }
 
 #[test]
+fn a_flag_replaces_a_bound_on_some_firings() {
+    let folder = Folder::new();
+    let file = folder.file("a.verdi", counter("  bound input <= 4\n  bound input Up <= 0\n  holds low"));
+    let with = |bound: &str| verdic(&["check", &file, "--bound", bound, "--width", "200"]);
+    assert_eq!(with("input Up=2").code, 0);
+    let broken = with("input Up=3");
+    assert!(broken.code == 1 && broken.out.contains("--bound \"input Up=3\""), "{}", broken.out);
+    let idle = with("input Down=0");
+    assert!(idle.out.contains("no effect on `input Down`: this check has no such bound"), "{}", idle.out);
+}
+
+#[test]
 fn the_ladder_names_the_first_network_with_a_violation() {
     let folder = Folder::new();
     let file = folder.file(
