@@ -1,30 +1,34 @@
-//! The fault ladder: a check under networks with more and more kinds of faults, all with the same bounds.
+//! The fault ladder: a check under networks with more and more kinds of faults.
+//!
+//! `faults` says which bounds the ladder sets, `rung` searches one network, and `tolerance` varies the
+//! assumptions about time.
 
+mod faults;
+mod rung;
 mod tolerance;
 
 pub use tolerance::{Breach, Strain, Tolerance};
 
 use crate::Error;
 use crate::check::decide::decide_properties;
-use crate::check::prepare::{bound_options, find_network, prepare};
+use crate::check::prepare::{Prepared, bound_options, find_network, lowering_options, prepare};
 use crate::check::reductions::Reductions;
 use crate::check::request::Request;
-use crate::check::rules::fires;
 use crate::check::search::{Search, SearchResult};
 use crate::check::verdict::limits;
 use crate::check::{row, time};
 use crate::notes::Note;
-use crate::options::{BoundFlag, CheckOptions};
+use crate::options::CheckOptions;
 use crate::prove::prove_claims;
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict, Work};
 use crate::session::Session;
 use crate::trace::Trace;
-use smol_str::SmolStr;
+use indexmap::IndexSet;
+use rung::Rung;
 use std::sync::Arc;
-use verdi_core::{Fire, Program, PropertyKind, Span};
-use verdi_diagnostics::Diagnostic;
-use verdi_hir::{hir, lower};
+use verdi_core::{Program, PropertyKind, Span};
+use verdi_hir::hir;
 
 /// The networks, each with one kind of fault more than the one before.
 pub(crate) const RUNGS: [&str; 5] = ["sync", "async", "flaky", "busy", "crash"];
@@ -43,12 +47,20 @@ pub struct Ladder {
     pub file: String,
     /// The properties, in order.
     properties: Vec<PropertyKey>,
-    /// The searches, from the first rung on. A rung can have a second one, for liveness properties.
+    /// The networks of the columns: the rungs, and then the check's own if it is none of them.
+    pub networks: Vec<String>,
+    /// The searches, from the first rung on. Of those under one network, one has the row of each property.
     pub runs: Vec<CheckReport>,
     /// For each rung, the rules that got a bound because the check has none for them.
     pub bounded: Vec<Vec<String>>,
-    /// The bound on each of these rules.
+    /// The faults that the check excludes, and that were tried all the same.
+    pub raised: IndexSet<String>,
+    /// The faults that were not tried, because the flags exclude them.
+    pub untried: IndexSet<String>,
+    /// The limit of each bound that was added or raised.
     pub faults: u64,
+    /// Whether the check has a `refines` claim, which the ladder does not search.
+    pub has_refinement: bool,
     /// With `clocks`: how much each property tolerates, under the check's own network.
     pub tolerances: Vec<Tolerance>,
     /// Notes for the reader of the verdicts.
@@ -63,9 +75,7 @@ type PropertyKey = (String, Option<PropertyKind>);
 pub struct LadderRow<'l> {
     /// The property's name.
     pub property: &'l str,
-    /// Whether it is a `reaches` claim.
-    pub is_reach: bool,
-    /// One cell for each rung.
+    /// One cell for each network.
     pub cells: Vec<Cell<'l>>,
 }
 
@@ -79,26 +89,69 @@ pub struct Cell<'l> {
 }
 
 impl Ladder {
+    /// A ladder without any search. `own` is the check as it is written.
+    fn new(climb: Climb<'_>, own: &Prepared, faults: u64) -> Self {
+        let Climb { session, check, request, .. } = climb;
+        let properties = own.lowered.program.properties.values();
+        let mut networks: Vec<String> = RUNGS.iter().map(|name| (*name).to_owned()).collect();
+        if !networks.contains(&own.network) {
+            networks.push(own.network.clone());
+        }
+        Self {
+            check: check.title.to_string(),
+            system: check.subject_text.to_string(),
+            file: session.file_of(check.span).to_owned(),
+            properties: properties.map(|it| (it.name.to_string(), Some(it.kind))).collect(),
+            networks,
+            runs: Vec::new(),
+            bounded: Vec::new(),
+            raised: IndexSet::new(),
+            untried: IndexSet::new(),
+            faults,
+            has_refinement: !own.lowered.refinements.is_empty(),
+            tolerances: Vec::new(),
+            notes: request.notes.clone(),
+        }
+    }
+
     /// The results for each property.
     pub fn rows(&self) -> Vec<LadderRow<'_>> {
         let rows = self.properties.iter().map(|key| LadderRow {
             property: &key.0,
-            is_reach: key.1 == Some(PropertyKind::Reach),
-            cells: RUNGS.iter().filter_map(|network| self.cell(network, key)).collect(),
+            cells: self.networks.iter().filter_map(|network| self.cell(network, key)).collect(),
         });
         rows.collect()
     }
 
-    /// Drops the `no_fault` that every check implies, unless it is violated or nothing else is claimed. It is declared
-    /// `at` the check itself.
-    fn drop_implicit(&mut self, at: Span) {
-        let is_implicit = |row: &Row| row.kind == Some(PropertyKind::NoFault) && row.span == at;
-        let mut rows = self.runs.iter().flat_map(|run| &run.rows);
-        if self.properties.len() == 1 || rows.any(|row| is_implicit(row) && row.verdict == Verdict::Violated)
-        {
+    /// Whether a verdict or a tolerance is missing or inconclusive.
+    pub fn is_undecided(&self) -> bool {
+        let is_open = |row: &LadderRow<'_>| {
+            row.cells.len() < self.networks.len()
+                || row.cells.iter().any(|cell| cell.row.verdict == Verdict::Inconclusive)
+        };
+        self.runs.is_empty()
+            || self.rows().iter().any(is_open)
+            || self.tolerances.iter().any(|tolerance| tolerance.undecided_with.is_some())
+    }
+
+    /// Adds a search. If an earlier one under its network has a row for the same property, `replaces` is asked
+    /// with the new row and the earlier one.
+    fn add(&mut self, mut run: CheckReport, replaces: impl Fn(&Row, &Row) -> bool) {
+        let network = run.network.clone();
+        run.rows.retain(|row| self.cell(&network, &key(row)).is_none_or(|known| replaces(row, known.row)));
+        for earlier in self.runs.iter_mut().filter(|earlier| earlier.network == network) {
+            earlier.rows.retain(|known| run.rows.iter().all(|row| key(row) != key(known)));
+        }
+        self.runs.push(run);
+    }
+
+    /// Drops the implicit `no_fault` of a check, unless it is violated or nothing else is claimed.
+    fn drop_implicit(&mut self, check: Span) {
+        let is_violated = |row: &Row| is_implicit(row, check) && row.verdict == Verdict::Violated;
+        if self.properties.len() == 1 || self.runs.iter().flat_map(|run| &run.rows).any(is_violated) {
             return;
         }
-        self.runs.iter_mut().for_each(|run| run.rows.retain(|row| !is_implicit(row)));
+        self.runs.iter_mut().for_each(|run| run.rows.retain(|row| !is_implicit(row, check)));
         let rows: Vec<PropertyKey> = self.runs.iter().flat_map(|run| &run.rows).map(key).collect();
         self.properties.retain(|key| rows.contains(key));
     }
@@ -116,8 +169,13 @@ fn key(row: &Row) -> PropertyKey {
     (row.property.clone(), row.kind)
 }
 
+/// Whether a row is of the `no_fault` that every check implies. The check itself is its declaration.
+fn is_implicit(row: &Row, check: Span) -> bool {
+    row.kind == Some(PropertyKind::NoFault) && row.span == check
+}
+
 impl LadderRow<'_> {
-    /// The first rung on which the property is violated.
+    /// The first column in which the property is violated.
     pub fn weakest(&self) -> Option<usize> {
         self.cells.iter().position(|cell| cell.row.verdict == Verdict::Violated)
     }
@@ -145,30 +203,18 @@ pub(crate) fn climb(
     let mut request = Request::new(options, reporter).for_check(check);
     request.base.worlds_max.get_or_insert(WORLDS_MAX);
     let climb = Climb { session, check, options, request: &request };
-    let mut ladder = Ladder {
-        check: check.title.to_string(),
-        system: check.subject_text.to_string(),
-        file: session.file_of(check.span).to_owned(),
-        properties: Vec::new(),
-        runs: Vec::new(),
-        bounded: Vec::new(),
-        faults,
-        tolerances: Vec::new(),
-        notes: request.notes.clone(),
-    };
-    for network in RUNGS {
+    let own = prepare(session, check, &bound_options(options))?;
+    let mut ladder = Ladder::new(climb, &own, faults);
+    for at in 0..ladder.networks.len() {
         if request.base.budget.is_interrupted() {
             break;
         }
-        // The networks of the library are always there.
-        let Ok(id) = find_network(session, network) else { continue };
-        let models = rung_models(climb, id, &mut ladder)?;
-        // The first model has the most bounds.
-        ladder
-            .bounded
-            .extend(models.first().map(|model| model.bounded.iter().map(SmolStr::to_string).collect()));
-        for model in models {
-            search_rung(climb, network, model, &mut ladder, reporter)?;
+        if at < RUNGS.len() {
+            Rung::new(climb, at, &own, faults)?.search(&mut ladder, reporter)?;
+        } else {
+            let (mut run, program) = climb.run(options, reporter)?;
+            climb.prove(&mut run, &program, reporter)?;
+            ladder.runs.push(run);
         }
     }
     ladder.drop_implicit(check.span);
@@ -204,115 +250,48 @@ impl Climb<'_> {
         let properties = result.machine.program().properties.keys();
         properties.map(|id| row(self.session, result, id, self.request.layer)).collect()
     }
-}
 
-/// A check under the network of a rung, with bounds on the network's faults.
-struct RungModel {
-    program: Arc<Program>,
-    /// The rules that got a bound.
-    bounded: Vec<SmolStr>,
-    /// Whether only the verdicts on liveness properties count.
-    liveness_only: bool,
-}
+    /// Searches the check with some options, so that the command in the report repeats the search. Also returns
+    /// the program.
+    fn run(
+        self,
+        options: &CheckOptions,
+        reporter: &mut dyn Reporter,
+    ) -> Result<(CheckReport, Arc<Program>), Error> {
+        let Self { session, check, .. } = self;
+        let Prepared { lowered, network, .. } =
+            prepare(session, check, &lowering_options(session, options)?)?;
+        let program = Arc::new(lowered.program);
+        let result =
+            self.search(&program, &format!("{} under {network}", check.title), &network, reporter)?;
+        let report = CheckReport {
+            rows: self.rows(&result),
+            limits: limits(&program, &result.outcome.coverage),
+            assumptions: time::assumptions(&program),
+            work: Work::of(&result.outcome.stats).without_start(&program),
+            notes: result.notes,
+            ..CheckReport::new(check, session.file_of(check.span), &network, options)
+        };
+        Ok((report, program))
+    }
 
-/// The programs to search for a rung. Without a bound on timeouts, a timer that resends makes the number of worlds
-/// infinite; with one, what waits for a timeout would wait forever, which violates liveness properties. A check that
-/// has both needs two searches.
-fn rung_models(
-    climb: Climb<'_>,
-    network: hir::NetworkId,
-    ladder: &mut Ladder,
-) -> Result<Vec<RungModel>, Vec<Diagnostic>> {
-    let Climb { session, check, options, .. } = climb;
-    let mut lowering =
-        lower::Options { network: Some(network), faults_max: Some(ladder.faults), ..bound_options(options) };
-    let lowered = prepare(session, check, &lowering)?.lowered;
-    let (program, bounded) = (Arc::new(lowered.program), lowered.faults_bounded);
-    let timeouts = unbounded_timeouts(&program);
-    if timeouts.is_empty() {
-        return Ok(vec![RungModel { program, bounded, liveness_only: false }]);
-    }
-    let has_liveness = program.properties.values().any(|property| property.kind.is_live());
-    let with_all_timeouts = has_liveness.then_some(RungModel { program, bounded, liveness_only: true });
-    lowering.bounds.extend(timeouts.iter().map(|rule| lower::ExtraBound {
-        rule: rule.clone(),
-        limit: ladder.faults,
-        per_node: false,
-    }));
-    let lowered = prepare(session, check, &lowering)?.lowered;
-    let bounded = lowered.faults_bounded.into_iter().chain(timeouts).collect();
-    if has_liveness && !ladder.notes.contains(&Note::TimeoutsUnlimited) {
-        ladder.notes.push(Note::TimeoutsUnlimited);
-    }
-    let with_few_timeouts = RungModel { program: Arc::new(lowered.program), bounded, liveness_only: false };
-    Ok([with_few_timeouts].into_iter().chain(with_all_timeouts).collect())
-}
-
-/// The rules without a bound that fire timers.
-fn unbounded_timeouts(program: &Program) -> Vec<SmolStr> {
-    program
-        .network
-        .rules
-        .iter()
-        .filter(|(id, _)| {
-            fires(program, *id, |fire| matches!(fire, Fire::Timeout { .. }))
-                && !program.is_resume(*id)
-                // A timer that must fire in time and may not would stop the clocks.
-                && program.clocks.as_ref().is_none_or(|clocks| clocks.late.is_none())
-                && program.timers.iter().any(|timer| !verdi_core::is_hidden(&timer.name))
-                && program.bounds_on(*id).next().is_none()
-        })
-        .map(|(_, rule)| rule.name.clone())
-        .collect()
-}
-
-/// Searches a model and adds the results.
-fn search_rung(
-    climb: Climb<'_>,
-    network: &str,
-    model: RungModel,
-    ladder: &mut Ladder,
-    reporter: &mut dyn Reporter,
-) -> Result<(), Error> {
-    let Climb { session, check, options, request } = climb;
-    let mut repeat = CheckOptions { under: Some(network.to_owned()), ..options.clone() };
-    repeat.bounds.extend(model.bounded.iter().map(|rule| BoundFlag {
-        rule: rule.clone(),
-        limit: ladder.faults,
-        per_node: false,
-    }));
-    let result =
-        climb.search(&model.program, &format!("{} under {network}", check.title), network, reporter)?;
-    let program = result.machine.program();
-    let mut rows = climb.rows(&result);
-    if ladder.properties.is_empty() {
-        ladder.properties = rows.iter().map(key).collect();
-    }
-    if model.liveness_only {
-        let is_live = |row: &Row| row.kind.is_some_and(PropertyKind::is_live);
-        rows.retain(is_live);
-        // These replace the verdicts that were found with few timeouts.
-        ladder.runs.iter_mut().filter(|run| run.network == network).for_each(|run| {
-            run.rows.retain(|row| !is_live(row));
-        });
-    }
-    let mut report = CheckReport {
-        rows,
-        limits: limits(program, &result.outcome.coverage),
-        assumptions: time::assumptions(program),
-        work: Work::of(&result.outcome.stats).without_start(program),
-        notes: result.notes,
-        ..CheckReport::new(check, &ladder.file, network, &repeat)
-    };
-    let mut proved = report.clone();
-    let network = find_network(session, network).ok();
-    prove_claims(session, check, network, program, &request.base.budget, &mut proved, reporter)?;
-    // `proves` is a claim about the check's own network. Under the others, what was found without a proof counts.
-    for (row, proved) in report.rows.iter_mut().zip(proved.rows) {
-        if proved.verdict == Verdict::Proved {
-            *row = proved;
+    /// Tries to prove what the check names with `proves`. That is a claim about the check's own network, so a
+    /// row without a proof stays as it is.
+    fn prove(
+        self,
+        run: &mut CheckReport,
+        program: &Program,
+        reporter: &mut dyn Reporter,
+    ) -> Result<(), Error> {
+        let Self { session, check, request, .. } = self;
+        let network = run.options.under.as_deref().and_then(|name| find_network(session, name).ok());
+        let mut proved = run.clone();
+        prove_claims(session, check, network, program, &request.base.budget, &mut proved, reporter)?;
+        for (row, proved) in run.rows.iter_mut().zip(proved.rows) {
+            if proved.verdict == Verdict::Proved {
+                *row = proved;
+            }
         }
+        Ok(())
     }
-    ladder.runs.push(report);
-    Ok(())
 }

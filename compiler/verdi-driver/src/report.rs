@@ -24,7 +24,8 @@ impl Report {
         let rows = || self.checks.iter().flat_map(|check| &check.rows);
         let failed = rows().any(|row| !row.expected && row.verdict != Verdict::Inconclusive)
             || self.tests.iter().any(|test| matches!(test.outcome, TestOutcome::Failed { .. }));
-        let undecided = rows().any(|row| row.verdict == Verdict::Inconclusive);
+        let undecided = rows().any(|row| row.verdict == Verdict::Inconclusive)
+            || self.ladders.iter().any(Ladder::is_undecided);
         match (failed, undecided) {
             (true, _) => Exit::Failed,
             (false, true) => Exit::Inconclusive,

@@ -107,8 +107,6 @@ pub struct LoweredCheck {
     pub program: core::Program,
     /// Notes for the reader of the verdict.
     pub notes: Vec<String>,
-    /// The names of the rules that [`Options::faults_max`] bounds.
-    pub faults_bounded: Vec<SmolStr>,
     /// The claims that the system refines its subject.
     pub refinements: Vec<Refinement>,
     /// A World function for each of [`Options::probes`].
@@ -159,13 +157,7 @@ pub fn lower_check(
     let program = lowering.finish()?;
     symmetric::refuse_liveness(&program)?;
     symmetric::refuse(&program)?;
-    Ok(LoweredCheck {
-        program,
-        notes: details.notes,
-        faults_bounded: details.faults_bounded,
-        refinements: details.refinements,
-        probes,
-    })
+    Ok(LoweredCheck { program, notes: details.notes, refinements: details.refinements, probes })
 }
 
 /// Lowers a test and its steps.

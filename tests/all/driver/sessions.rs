@@ -250,6 +250,22 @@ fn both_searches_climb_the_ladder_alike() {
 }
 
 #[test]
+fn a_cell_of_the_ladder_without_its_run_has_no_length() {
+    let session = session(
+        "check \"c\" LockServ { under async; bound input <= 2 per node; reaches held: Client[0].held }",
+    );
+    let found = ladder_all(&session, &CheckOptions::default(), 1, &mut SilentReporter).unwrap();
+    let mut ladder = found.report.ladders[0].clone();
+    // A search that a limit stops can know a verdict before its run.
+    ladder.runs.iter_mut().flat_map(|run| &mut run.rows).for_each(|row| row.trace = None);
+    for width in [40, 100] {
+        let text = ladder_text(&ladder, &Style { width, ..Style::PLAIN });
+        assert!(!text.contains("in 0") && !text.contains("X 0"), "{text}");
+        assert!(text.contains("broken") && text.contains("reached"), "{text}");
+    }
+}
+
+#[test]
 fn the_ladder_says_which_network_breaks_what() {
     let check = "check \"safe\" LockServ(clients: 2) {\n  under async\n  bound input <= 2 per node\n  holds mutual_exclusion\n}\n";
     let session = session(check);

@@ -9,6 +9,7 @@ use crate::options::{BoundFlag, CheckOptions, ClocksFlag};
 use crate::reporter::Reporter;
 use crate::results::{Row, Verdict};
 use crate::trace::Trace;
+use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use verdi_core::{Ambient, Clocks, Micros, NOW, Program, PropertyKind, Rvalue, SLIP, StmtKind, is_hidden};
@@ -91,8 +92,8 @@ pub struct Tolerance {
 pub struct Breach {
     /// The amount of the strain.
     pub amount: i64,
-    /// The length of the counterexample.
-    pub steps: usize,
+    /// The length of the counterexample; `None` if the search was stopped before it had found one.
+    pub steps: Option<usize>,
     /// The command that repeats the search.
     pub again: String,
 }
@@ -176,7 +177,7 @@ impl Probe<'_> {
             undecided_with: beyond.filter(|count| Some(*count) != broken.map(|it| it.0)).map(amount),
             broken_by: broken.map(|(count, row)| Breach {
                 amount: amount(count),
-                steps: row.trace.as_ref().map_or(0, Trace::len),
+                steps: row.trace.as_ref().map(Trace::len),
                 again: self
                     .options_for(Some(count))
                     .command(self.climb.session.file_of(self.climb.check.span), &self.climb.check.title),
@@ -194,12 +195,12 @@ impl Probe<'_> {
             Strain::Delay => given.delay = Some(count * self.clocks.step),
             Strain::Late => given.late = Some(count * self.clocks.step),
             Strain::Slips => {
-                options.bounds.retain(|bound| bound.rule != SLIP);
-                options.bounds.push(BoundFlag {
-                    rule: SLIP.into(),
-                    limit: count.unsigned_abs(),
-                    per_node: false,
-                });
+                // The bounds on the slips of single kinds grow too, or fewer slips would be tried.
+                let own = self.climb.check.bounds.iter().filter(|it| it.rule == SLIP && it.only.is_some());
+                for rule in std::iter::once(SmolStr::new(SLIP)).chain(own.map(|it| it.name())) {
+                    options.bounds.retain(|bound| bound.rule != rule);
+                    options.bounds.push(BoundFlag { rule, limit: count.unsigned_abs(), per_node: false });
+                }
                 return options;
             }
         }

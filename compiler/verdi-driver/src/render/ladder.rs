@@ -4,7 +4,8 @@ use super::lines::{indented, wrap_painted};
 use super::trace_text::shown_line;
 use crate::ladder::RUNGS;
 use crate::notes::texts;
-use crate::report::{Cell, Ladder, LadderRow, Strain, Tolerance, Verdict};
+use crate::numbers::amount;
+use crate::report::{Cell, Ladder, LadderRow, Limit, Strain, Tolerance, Verdict};
 use indexmap::IndexSet;
 use serde_json::{Value as Json, json};
 use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
@@ -18,17 +19,16 @@ pub fn ladder_text(ladder: &Ladder, style: &Style) -> String {
         style.paint(Paint::Strong, &format!("\"{}\"", verdi_diagnostics::render::printable(&ladder.check))),
         style.paint(Paint::Faint, &ladder.system)
     );
-    if rows.is_empty() {
+    if ladder.runs.is_empty() {
         out.push_str("  nothing was searched\n");
     } else {
         table(&mut out, &rows, style);
     }
-    let bounded = bounded_text(ladder);
-    let findings = rows.iter().filter(|row| !row.cells.is_empty()).map(finding);
-    for line in bounded.into_iter().chain(findings).chain(texts(&ladder.notes)) {
+    let findings = rows.iter().filter(|row| !row.cells.is_empty()).map(|row| finding(ladder, row));
+    for line in remarks(ladder).into_iter().chain(findings).chain(texts(&ladder.notes)) {
         out.push_str(&indented(&wrap(&shown_line(&line, style), style.width.saturating_sub(6)), 2, 4));
     }
-    out.push_str(&commands(&rows, style));
+    out.push_str(&commands(ladder, style));
     out.push_str(&tolerances_text(&ladder.tolerances, style));
     out
 }
@@ -71,10 +71,14 @@ fn tolerance_text(tolerance: &Tolerance) -> String {
         tolerance.undecided_with.map(|least| format!("not decided with {}", tolerance.show(least)));
     let broken = tolerance.broken_by.as_ref().map(|breach| {
         let even = if holds.is_none() && undecided.is_none() { "even with" } else { "by" };
-        let word = if breach.steps == 1 { "step" } else { "steps" };
-        format!("broken {even} {}, in {} {word}", tolerance.show(breach.amount), breach.steps)
+        format!("broken {even} {}{}", tolerance.show(breach.amount), in_steps(breach.steps))
     });
     [holds, undecided, broken].into_iter().flatten().collect::<Vec<_>>().join("; ")
+}
+
+/// The length of a run, after a verdict. A search that was stopped may have the verdict without the run.
+fn in_steps(steps: Option<usize>) -> String {
+    steps.map_or_else(String::new, |steps| format!(", in {}", amount(steps as u64, "step")))
 }
 
 fn tolerance_json(tolerance: &Tolerance) -> Json {
@@ -87,38 +91,39 @@ fn tolerance_json(tolerance: &Tolerance) -> Json {
         "holds_with": tolerance.holds_with,
         "undecided_with": tolerance.undecided_with,
         "broken_by": breach.map(|it| it.amount),
-        "steps": breach.map(|it| it.steps),
+        "steps": breach.and_then(|it| it.steps),
         "again": breach.map(|it| &it.again),
     })
 }
 
-/// For each rung with a violation, the command that repeats it.
-fn commands(rows: &[LadderRow<'_>], style: &Style) -> String {
+/// For each search with a violation, the command that repeats it.
+fn commands(ladder: &Ladder, style: &Style) -> String {
     let mut out = String::new();
-    for (at, rung) in RUNGS.iter().enumerate() {
-        let mut cells = rows.iter().filter_map(|row| row.cells.get(at));
-        if let Some(cell) = cells.find(|cell| cell.row.verdict == Verdict::Violated) {
-            let label = style.paint(Paint::Faint, &format!("{rung}:"));
-            out.push_str(&format!("  {label} {}\n", cell.run.again));
-        }
+    for run in ladder.runs.iter().filter(|run| run.rows.iter().any(|row| row.verdict == Verdict::Violated)) {
+        let label = style.paint(Paint::Faint, &shown_line(&format!("{}:", run.network), style));
+        out.push_str(&format!("  {label} {}\n", run.again));
     }
     out
 }
 
 fn table(out: &mut String, rows: &[LadderRow<'_>], style: &Style) {
-    let rungs = rows.iter().map(|row| row.cells.len()).max().unwrap_or(0).min(RUNGS.len());
+    let fullest = rows.iter().map(|row| row.cells.as_slice()).max_by_key(|cells| cells.len());
+    let heads: Vec<String> =
+        fullest.unwrap_or_default().iter().map(|cell| shown_line(&cell.run.network, style)).collect();
     let longest = rows.iter().map(|row| width(row.property)).max().unwrap_or(0);
     let widest = |cell_of: CellText| {
-        let cells = rows.iter().flat_map(|row| row.cells.iter().map(move |cell| cell_of(row, cell)));
-        cells.map(|cell| width(&cell)).max().unwrap_or(0).max(5)
+        let cells = rows.iter().flat_map(|row| &row.cells);
+        cells.map(|cell| width(&cell_of(cell))).max().unwrap_or(0).max(5)
     };
-    let fits = |cell_of: CellText| longest.min(20) + rungs * (widest(cell_of) + 2) + 2 <= style.width;
-    let cell_of: CellText = if fits(cell_text) { cell_text } else { short_cell };
+    // Only the last head can be wider than the cells: that of the check's own network.
+    let columns = |widest: usize| heads.iter().map(|head| width(head).max(widest) + 2).sum::<usize>() + 2;
+    let fits = longest.min(20) + columns(widest(cell_text)) <= style.width;
+    let cell_of: CellText = if fits { cell_text } else { short_cell };
     let widest = widest(cell_of);
-    let first = longest.min(style.width.saturating_sub(rungs * (widest + 2) + 2)).max(3);
+    let first = longest.min(style.width.saturating_sub(columns(widest))).max(3);
     let mut head = format!("  {}", " ".repeat(first));
-    for rung in &RUNGS[..rungs] {
-        head.push_str(&format!("  {rung:<widest$}"));
+    for network in &heads {
+        head.push_str(&format!("  {network:<widest$}"));
     }
     out.push_str(&style.paint(Paint::Faint, head.trim_end()));
     out.push('\n');
@@ -126,9 +131,9 @@ fn table(out: &mut String, rows: &[LadderRow<'_>], style: &Style) {
         let name = clip(row.property, first, style.ascii);
         let mut line = format!("  {}{}", style.paint(Paint::Strong, &name), " ".repeat(first - width(&name)));
         for cell in &row.cells {
-            let text = cell_of(row, cell);
+            let text = cell_of(cell);
             let pad = " ".repeat(widest - width(&text));
-            line.push_str(&format!("  {}{pad}", style.paint(cell_paint(row, cell), &text)));
+            line.push_str(&format!("  {}{pad}", style.paint(cell_paint(cell), &text)));
         }
         out.push_str(line.trim_end());
         out.push('\n');
@@ -136,97 +141,107 @@ fn table(out: &mut String, rows: &[LadderRow<'_>], style: &Style) {
     out.push('\n');
 }
 
-type CellText = fn(&LadderRow<'_>, &Cell<'_>) -> String;
+type CellText = fn(&Cell<'_>) -> String;
 
-fn cell_text(row: &LadderRow<'_>, cell: &Cell<'_>) -> String {
-    let steps = cell.steps().unwrap_or(0);
-    match cell.row.verdict {
-        Verdict::Violated => format!("broken in {steps}"),
-        Verdict::Reached => format!("reached in {steps}"),
-        Verdict::Unreached => "not reached".into(),
-        Verdict::Inconclusive => "inconclusive".into(),
-        Verdict::Exhaustive | Verdict::Bounded if row.is_reach => "not reached".into(),
-        Verdict::Proved => "proved".into(),
-        Verdict::Exhaustive | Verdict::Bounded => "holds".into(),
-        Verdict::Sampled => "sampled".into(),
+fn cell_text(cell: &Cell<'_>) -> String {
+    match (cell.row.verdict, cell.steps()) {
+        (Verdict::Violated, Some(steps)) => format!("broken in {steps}"),
+        (Verdict::Violated, None) => "broken".into(),
+        (Verdict::Reached, Some(steps)) => format!("reached in {steps}"),
+        (Verdict::Reached, None) => "reached".into(),
+        (Verdict::Unreached, _) => "not reached".into(),
+        (Verdict::Inconclusive, _) => "inconclusive".into(),
+        (Verdict::Proved, _) => "proved".into(),
+        (Verdict::Exhaustive | Verdict::Bounded, _) => "holds".into(),
+        (Verdict::Sampled, _) => "sampled".into(),
     }
 }
 
 /// The text of a cell on a narrow terminal.
-fn short_cell(_: &LadderRow<'_>, cell: &Cell<'_>) -> String {
-    let steps = cell.steps().unwrap_or(0);
-    match cell.row.verdict {
-        Verdict::Violated => format!("X {steps}"),
-        Verdict::Reached => format!("in {steps}"),
-        Verdict::Unreached => "never".into(),
-        Verdict::Inconclusive | Verdict::Sampled => "?".into(),
-        Verdict::Proved => "proved".into(),
-        Verdict::Exhaustive | Verdict::Bounded => "holds".into(),
+fn short_cell(cell: &Cell<'_>) -> String {
+    match (cell.row.verdict, cell.steps()) {
+        (Verdict::Violated, Some(steps)) => format!("X {steps}"),
+        (Verdict::Violated, None) => "X".into(),
+        (Verdict::Reached, Some(steps)) => format!("in {steps}"),
+        (Verdict::Reached, None) => "yes".into(),
+        (Verdict::Unreached, _) => "never".into(),
+        (Verdict::Inconclusive | Verdict::Sampled, _) => "?".into(),
+        (Verdict::Proved | Verdict::Exhaustive | Verdict::Bounded, _) => cell_text(cell),
     }
 }
 
-fn cell_paint(row: &LadderRow<'_>, cell: &Cell<'_>) -> Paint {
+fn cell_paint(cell: &Cell<'_>) -> Paint {
     match cell.row.verdict {
         Verdict::Violated => Paint::Bad,
-        Verdict::Inconclusive | Verdict::Sampled => Paint::Doubt,
-        Verdict::Unreached if row.is_reach => Paint::Doubt,
-        _ => Paint::Good,
+        Verdict::Inconclusive | Verdict::Sampled | Verdict::Unreached => Paint::Doubt,
+        Verdict::Proved | Verdict::Exhaustive | Verdict::Bounded | Verdict::Reached => Paint::Good,
     }
 }
 
-/// A sentence about a property: the networks under which it holds, and from which on it is violated.
-fn finding(row: &LadderRow<'_>) -> String {
-    let names = |is_match: &dyn Fn(&Cell<'_>) -> bool| -> Vec<&str> {
-        RUNGS.iter().zip(&row.cells).filter(|(_, cell)| is_match(cell)).map(|(name, _)| *name).collect()
+/// A sentence about a property: the networks under which it holds, is violated, and is undecided.
+fn finding(ladder: &Ladder, row: &LadderRow<'_>) -> String {
+    let with = |verdicts: &[Verdict]| {
+        Vec::from_iter(row.cells.iter().copied().filter(|cell| verdicts.contains(&cell.row.verdict)))
     };
-    let mut parts = Vec::new();
-    if row.is_reach {
-        let reached = names(&|cell| cell.row.verdict == Verdict::Reached);
-        let text = if reached.is_empty() {
-            "not reached".into()
-        } else {
-            format!("reached under {}", reached.join(", "))
-        };
-        return format!("{}: {text}", row.property);
-    }
-    let is_safe = |cell: &Cell<'_>| {
-        matches!(cell.row.verdict, Verdict::Proved | Verdict::Exhaustive | Verdict::Bounded)
+    let under = |verdicts: &[Verdict]| {
+        let cells = with(verdicts);
+        (!cells.is_empty()).then(|| format!("under {}", networks(&cells)))
     };
-    let holds = names(&is_safe);
-    if !holds.is_empty() {
-        parts.push(format!("safe under {}", holds.join(", ")));
-    }
+    let without = alternatives(ladder.untried.iter()).map(|names| format!(", without {names}"));
+    let without = without.unwrap_or_default();
+    let safe = under(&[Verdict::Proved, Verdict::Exhaustive, Verdict::Bounded]);
+    let mut parts = Vec::from_iter(safe.map(|under| format!("safe {under}{without}")));
+    parts.extend(under(&[Verdict::Reached]).map(|under| format!("reached {under}")));
+    parts.extend(under(&[Verdict::Unreached]).map(|under| format!("not reached {under}{without}")));
     if let Some(at) = row.weakest() {
-        let cell = &row.cells[at];
-        let steps = cell.steps().unwrap_or(0);
-        let word = if steps == 1 { "step" } else { "steps" };
         // Some liveness properties hold only under the later networks, which have timeouts.
-        let where_ = match row.cells[at..].iter().any(is_safe) {
-            true => format!("under {}", names(&|cell| cell.row.verdict == Verdict::Violated).join(", ")),
-            false => format!("from {} on", RUNGS[at]),
+        let broken = with(&[Verdict::Violated]);
+        let place = match RUNGS.get(at).filter(|_| at + broken.len() == ladder.networks.len()) {
+            Some(rung) => format!("from {rung} on"),
+            None => format!("under {}", networks(&broken)),
         };
-        parts.push(format!("broken {where_}, in {steps} {word}"));
+        parts.push(format!("broken {place}{}", in_steps(row.cells[at].steps())));
     }
-    let open = names(&|cell| matches!(cell.row.verdict, Verdict::Inconclusive | Verdict::Sampled));
-    if !open.is_empty() {
-        parts.push(format!("not decided under {}", open.join(", ")));
+    let open = with(&[Verdict::Inconclusive, Verdict::Sampled]);
+    for cells in open.chunk_by(|one, next| one.row.reason == next.row.reason) {
+        let reason = cells[0].row.reason.as_ref().map(|reason| format!(" ({reason})"));
+        parts.push(format!("not decided under {}{}", networks(cells), reason.unwrap_or_default()));
     }
     format!("{}: {}", row.property, parts.join("; "))
 }
 
-/// The rules that got a bound because the check has none for them.
-fn bounded_text(ladder: &Ladder) -> Option<String> {
-    let rules: IndexSet<&str> = ladder.bounded.iter().flatten().map(|rule| rule.as_str()).collect();
-    let rules = Vec::from_iter(rules);
-    let (last, others) = rules.split_last()?;
-    let (named, each) = match others {
-        [] => ((*last).to_owned(), "it"),
-        others => (format!("{} or {last}", others.join(", ")), "each of them"),
-    };
+fn networks(cells: &[Cell<'_>]) -> String {
+    cells.iter().map(|cell| cell.run.network.as_str()).collect::<Vec<_>>().join(", ")
+}
+
+/// `a, b or c`; `None` without names.
+fn alternatives<'n>(names: impl Iterator<Item = &'n String>) -> Option<String> {
+    let names: Vec<&str> = names.map(String::as_str).collect();
+    let (last, others) = names.split_last()?;
+    Some(if others.is_empty() { (*last).to_owned() } else { format!("{} or {last}", others.join(", ")) })
+}
+
+/// What the cells cover: the bounds that the ladder has set, and what it has left out.
+fn remarks(ladder: &Ladder) -> Vec<String> {
     let times = if ladder.faults == 1 { "once".to_owned() } else { format!("{} times", ladder.faults) };
-    Some(format!(
-        "the check does not bound {named}, so {each} happens at most {times} in a run (change this with --faults N)"
-    ))
+    let each = |count: usize| if count == 1 { "it" } else { "each of them" };
+    let bounded: IndexSet<&String> = ladder.bounded.iter().flatten().collect();
+    let mut out = Vec::from_iter(alternatives(bounded.iter().copied()).map(|names| {
+        format!(
+            "the check does not bound {names}, so {} happens at most {times} in a run (change this with --faults N)",
+            each(bounded.len())
+        )
+    }));
+    out.extend(alternatives(ladder.raised.iter()).map(|names| {
+        let each = each(ladder.raised.len());
+        format!("the check allows no {names}, but here {each} happens at most {times} in a run")
+    }));
+    let limits = ladder.runs.iter().flat_map(|run| &run.limits);
+    let limits = limits.filter(|it| matches!(it, Limit::Packets(_) | Limit::Depth(_) | Limit::Constraint));
+    let limits: IndexSet<String> = limits.map(Limit::to_string).collect();
+    out.extend(alternatives(limits.iter()).map(|limits| format!("faults beyond {limits} were not tried")));
+    out.extend(ladder.has_refinement.then(|| "the ladder does not check `refines`".to_owned()));
+    out
 }
 
 /// The ladder as JSON.
@@ -235,12 +250,12 @@ pub fn ladder_json(ladder: &Ladder) -> Json {
         .rows()
         .iter()
         .map(|row| {
-            let cells: Vec<Json> = RUNGS
+            let cells: Vec<Json> = row
+                .cells
                 .iter()
-                .zip(&row.cells)
-                .map(|(network, cell)| {
+                .map(|cell| {
                     json!({
-                        "network": network,
+                        "network": cell.run.network,
                         "verdict": cell.row.verdict.name(),
                         "steps": cell.steps(),
                         "distinct": super::count_json(cell.run.work.distinct),
@@ -248,16 +263,22 @@ pub fn ladder_json(ladder: &Ladder) -> Json {
                     })
                 })
                 .collect();
-            json!({ "property": row.property, "weakest": row.weakest().map(|at| RUNGS[at]), "cells": cells })
+            let weakest = row.weakest().map(|at| row.cells[at].run.network.as_str());
+            json!({ "property": row.property, "weakest": weakest, "cells": cells })
         })
         .collect();
+    let notes = [remarks(ladder), texts(&ladder.notes)].concat();
+    let raised: Vec<&String> = ladder.raised.iter().collect();
+    let untried: Vec<&String> = ladder.untried.iter().collect();
     let mut value = json!({
         "name": ladder.check,
         "system": ladder.system,
         "file": ladder.file,
         "faults": ladder.faults,
         "held": ladder.bounded,
-        "notes": texts(&ladder.notes),
+        "raised": raised,
+        "untried": untried,
+        "notes": notes,
         "properties": rows,
     });
     if !ladder.tolerances.is_empty() {

@@ -1,12 +1,11 @@
 //! The bounds of a check: its own, and those that a run adds.
 
-use super::claims::CheckDetails;
 use super::{ExtraBound, Lowering, Options};
 use crate::hir::{self, Counted};
 use verdi_core::{self as core, Fairness, RuleId, Selection, Selector, Span};
 
 impl<'a> Lowering<'a> {
-    pub(super) fn bounds(&mut self, check: &'a hir::Check, options: &Options, details: &mut CheckDetails) {
+    pub(super) fn bounds(&mut self, check: &'a hir::Check, options: &Options) {
         for bound in &check.bounds {
             let what = format!("the bound on `{}`", bound.rule);
             let Some(limit) = self.constant_count(&bound.limit, &what, u64::from(u32::MAX)) else { continue };
@@ -16,7 +15,7 @@ impl<'a> Lowering<'a> {
             self.extra_bound(extra, check.span);
         }
         if let Some(limit) = options.faults_max {
-            self.bound_faults(limit, check.span, details);
+            self.bound_faults(limit, check.span);
         }
         let packets = check
             .packets_max
@@ -79,18 +78,17 @@ impl<'a> Lowering<'a> {
     }
 
     /// Bounds every rule that is not fair and has no bound.
-    fn bound_faults(&mut self, limit: u64, span: Span, details: &mut CheckDetails) {
+    fn bound_faults(&mut self, limit: u64, span: Span) {
         let faults: Vec<_> = self
             .core
             .network
             .rules
             .iter()
             .filter(|(id, rule)| rule.fairness == Fairness::None && self.core.bounds_on(*id).next().is_none())
-            .map(|(id, rule)| (id, rule.name.clone()))
+            .map(|(id, _)| id)
             .collect();
-        for (rule, name) in faults {
+        for rule in faults {
             self.core.bounds.push(core::Bound { rule, only: None, limit, per_node: false, span });
-            details.faults_bounded.push(name);
         }
     }
 

@@ -4,7 +4,6 @@ use super::function::FunctionBuilder;
 use super::inputs::Inputs;
 use super::{Lowering, Options};
 use crate::hir::{self, ClaimKind, Code, Expr, ExprKind, PropertyRef};
-use smol_str::SmolStr;
 use verdi_core::{self as core, Context, Expect, FuncId, PropertyKind, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -14,7 +13,6 @@ mod liveness;
 #[derive(Default)]
 pub(super) struct CheckDetails {
     pub(super) notes: Vec<String>,
-    pub(super) faults_bounded: Vec<SmolStr>,
     pub(super) refinements: Vec<super::Refinement>,
 }
 
@@ -29,7 +27,7 @@ impl<'a> Lowering<'a> {
         let mut details = CheckDetails::default();
         self.properties(check, inputs.callers(), &mut details);
         self.constraint(check);
-        self.bounds(check, options, &mut details);
+        self.bounds(check, options);
         self.core.symmetric.clone_from(&check.symmetric);
         details
     }

@@ -51,7 +51,7 @@ struct SubjectArgs {
         conflicts_with_all = ["under", "replay", "print", "simulate", "swarm", "hosts", "disk", "checkpoint", "resume"]
     )]
     ladder: bool,
-    /// With `--ladder`, how often a fault can happen that the check does not bound
+    /// With `--ladder`, how often a fault can happen that the check lacks or excludes
     #[arg(long, value_name = "N", default_value_t = 1, requires = "ladder", hide_short_help = true)]
     faults: u64,
     /// Check that a transformer refines the most general system

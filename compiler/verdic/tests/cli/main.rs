@@ -21,6 +21,7 @@ mod histories;
 mod hosts;
 #[cfg(unix)]
 mod interrupts;
+mod ladder;
 mod large_programs;
 mod large_searches;
 mod layer;
