@@ -64,6 +64,7 @@ impl RecordingEngine {
         let functions = program.functions.len();
         let counts = Counts {
             ran: vec![0; sites],
+            put_off: vec![0; sites],
             entered: vec![0; sites],
             happened: BTreeMap::new(),
             called: vec![0; functions],
@@ -105,7 +106,7 @@ impl Engine for RecordingEngine {
     fn call(&self, func: FuncId, args: &[Value], env: &mut dyn Env) -> Result<Option<Value>, Fault> {
         let Some(mut steps) = self.begin() else { return self.interp.call(func, args, env) };
         let is_trial = env.is_trial();
-        let mut reads = RecordingEnv::new(self.distinct && !is_trial, func, args, env);
+        let mut reads = RecordingEnv::new(self.distinct, func, args, env);
         let result = self.interp.call_traced(func, args, &mut reads, &mut steps);
         let answered = matches!(&result, Ok(Some(value)) if is_something(value));
         let (key, mut happened) = reads.finish();
@@ -118,6 +119,10 @@ impl Engine for RecordingEngine {
         if is_trial {
             let is_put_off = matches!(&result, Err(fault) if fault.kind == FaultKind::NothingToChoose);
             *tally.counts.tried.entry(func).or_default() |= !is_put_off;
+            // The inverted key keeps it apart from a step that reads the same values and faults.
+            if is_put_off && tally.is_new(!key) {
+                tally.counts.add_put_off(&steps.executed);
+            }
         } else if tally.is_new(key) {
             tally.counts.add(func, &steps.executed, &happened, answered);
         }

@@ -7,7 +7,8 @@ use verdi_diagnostics::render::{Style, width};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::commands::{check_all, core_of};
 use verdi_driver::coverage::{
-    CoverageCollector, CoverageReport, Exploration, FunctionKind, Mark, RuleState, StatementBudget, record,
+    Branch, CoverageCollector, CoverageReport, Exploration, FunctionKind, Mark, RuleState, StatementBudget,
+    record,
 };
 use verdi_driver::fs::{Disk, Memory};
 use verdi_driver::options::CheckOptions;
@@ -152,6 +153,145 @@ fn a_step_that_is_not_enabled_counts_for_nothing() {
     assert!(report.rules.iter().all(|rule| !is_hidden(&rule.name)));
     assert_eq!(ran(&session, &report, "on timeout pick"), Some(0));
     assert_eq!(warned(text), [pair("V0732", "on timeout pick")], "the user has not written `resume`");
+}
+
+/// A system whose node `App` starts with some statements, and has further members.
+fn starting_with(stmts: &str, members: &str, subject: &str) -> String {
+    format!(
+        "system S {{
+          node Store {{
+            on call Get(n: int): int {{ n }}
+          }}
+          node App {{
+            state seen: int = 0
+            on start {{
+              {stmts}
+            }}
+            {members}
+          }}
+        }}
+        check \"c\" {subject} {{ under async }}"
+    )
+}
+
+/// Each branch as its keyword and how often each side was taken.
+fn sides(report: &CoverageReport) -> Vec<(&'static str, Vec<u64>)> {
+    let taken = |branch: &Branch| branch.sides.iter().map(|side| side.taken).collect::<Vec<_>>();
+    report.branches.iter().map(|branch| (branch.word, taken(branch))).collect()
+}
+
+#[test]
+fn waits_change_no_count_of_a_branch() {
+    // `WAIT` stands for a statement, and `VALUE(e)` for the value of `e`.
+    for (stmts, members) in [
+        ("for i in 0..3 { if i > 0 { seen += 1 }; WAIT }", ""),
+        ("for i in 0..3 { WAIT; if i > 0 { seen += 1 } }", ""),
+        ("for i in 0..4 { if i == 1 { WAIT }; if i > 2 { seen += 1 } else { WAIT } }", ""),
+        ("for i in 0..2 { for j in 0..3 { if i == j { WAIT } }; if i > 5 { WAIT } }", ""),
+        ("for i in 0..3 { match i { 0 => { WAIT }, 7 => { WAIT }, _ => { seen += 1; WAIT } } }", ""),
+        ("for i in 0..3 { if VALUE(i) > 0 { seen += 1 } }", ""),
+        ("for i in 0..4 { if i > 0 && VALUE(i) > 1 { seen += 1 } }", ""),
+        ("for i in 0..4 { if i == 0 || VALUE(i) > 2 { seen += 1 } }", ""),
+        ("for i in 0..4 { if (i > 0 ==> VALUE(i) > 2) { seen += 1 } }", ""),
+        (
+            "AWAIT step(0); AWAIT step(1); AWAIT step(2)",
+            "proc step(n: int) { if n > 0 { WAIT }; WAIT; if n > 1 { seen += 1 } }",
+        ),
+    ] {
+        let with = |wait: &str, value: &str, before_proc: &str| {
+            let text = starting_with(stmts, members, "S").replace("AWAIT ", before_proc);
+            sides(&covered(&text.replace("WAIT", wait).replace("VALUE", value)).1)
+        };
+        let expected = with("seen += 1", "", "");
+        assert!(!expected.is_empty(), "{stmts}");
+        for wait in ["yield", "let _ = await Store.Get(0)", "await until seen >= 0"] {
+            assert_eq!(with(wait, "await Store.Get", "await "), expected, "{stmts} with {wait}");
+        }
+    }
+}
+
+#[test]
+fn a_wait_that_never_begins_never_ran() {
+    let stmts = "if seen > 0 {
+        yield // first
+        seen += await Store.Get(1)
+      }
+      for i in 0..3 {
+        yield // second
+        seen += await Store.Get(i)
+      }";
+    for subject in ["S", "seq_num(S)"] {
+        let (session, report) = covered(&starting_with(stmts, "", subject));
+        let ran = |text: &str| ran(&session, &report, text);
+        assert_eq!((ran("// first"), ran("Get(1)")), (Some(0), Some(0)), "{subject}");
+        assert_eq!((ran("on start"), ran("// second")), (Some(1), Some(3)), "{subject}");
+        assert_eq!(sides(&report), [("if", vec![0, 1]), ("for", vec![3])], "{subject}");
+        assert_eq!(report.functions.len(), 2, "{subject}: {:?}", report.functions);
+    }
+}
+
+#[test]
+fn both_sides_of_a_guard_count_where_code_waits() {
+    let (_, report) = covered(
+        r#"system S {
+      node Lock {
+        state holder: Option<Node> = None
+        on call Take from n when holder == None { holder := Some(n) }
+        on call Give when holder != None { holder := None }
+      }
+      node App[2] {
+        input Go
+        state is_done: bool = false
+        on input Go when !is_done { is_done := true; await Lock.Take; await Lock.Give }
+      }
+    }
+    check "c" S { under async }"#,
+    );
+    let is_taken = |(_, sides): &(&str, Vec<u64>)| (sides[0] > 0, sides[1] > 0);
+    let taken: Vec<_> = sides(&report).iter().map(is_taken).collect();
+    assert_eq!(taken, [(true, true), (true, false), (true, true)], "only `Give` is never put off");
+}
+
+#[test]
+fn a_timer_is_started_while_its_handler_waits() {
+    let (session, report) = covered(
+        r#"system S {
+      node App {
+        timer again after 1s
+        on start { start again }
+        on timeout again {
+          start again // held
+          yield
+        }
+      }
+    }
+    check "c" S { under flaky }"#,
+    );
+    assert!(ran(&session, &report, "// held") > Some(0));
+    assert!(ran(&session, &report, "on timeout again") > Some(0));
+}
+
+#[test]
+fn a_kind_without_nodes_is_warned_of() {
+    let pool = |sizes: &str| {
+        format!(
+            "system Pool(size: int) {{
+              node Worker[size] {{ state is_busy: bool = false }}
+              invariant idle: forall w in Worker: !w.is_busy
+              invariant numbered: forall i in 0..size: i >= 0
+              liveness rests(w in Worker): eventually !w.is_busy
+              liveness all_rest: eventually forall w in Worker: !w.is_busy
+            }}
+            check \"c\" Pool(n) for n in {sizes} {{ under async; holds PROPERTY }}"
+        )
+    };
+    for (property, source) in
+        [("idle", "Worker"), ("numbered", "0..size"), ("rests", "Worker"), ("all_rest", "Worker")]
+    {
+        let is_warned =
+            |sizes: &str| warned(&pool(sizes).replace("PROPERTY", property)).contains(&pair("V0731", source));
+        assert!(is_warned("[0]") && !is_warned("[0, 1]"), "{property}");
+    }
 }
 
 #[test]

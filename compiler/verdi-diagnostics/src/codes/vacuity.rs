@@ -24,7 +24,8 @@ evaluated, or none of its elements passed the `if`, so `p` was never evaluated:
 invariant answered: forall r in Server.requests: r.answered   // and nothing is ever put in `requests`
 ```
 
-Check that this is the collection you meant, and that the bounds of the check allow elements in it.
+Check that this is the collection you meant, and that the bounds and arguments of the check allow elements in
+it. A kind with 0 nodes is empty too, also in a liveness property.
 "#;
     V0732 "handler never ran" r#"
 No check ran this handler, although the networks of the checks allow events of its kind. What the handler does

@@ -58,7 +58,7 @@ impl CoverageCollector {
         program: &Program,
         explored: Exploration<'_>,
     ) {
-        let index = Index::new(program, explored.counts());
+        let index = Index::new(program, &self.points, explored.counts());
         if !matches!(explored, Exploration::Whole(_)) {
             self.partial.push(check.title.to_string());
         }
@@ -70,7 +70,8 @@ impl CoverageCollector {
 
     /// Adds only the counts of a check that warnings depend on.
     pub(super) fn add_for_warnings(&mut self, program: &Program, explored: Exploration<'_>) {
-        self.add_tallies(&Index::new(program, explored.counts()), program, explored);
+        let index = Index::new(program, &self.points, explored.counts());
+        self.add_tallies(&index, program, explored);
     }
 
     fn add_tallies(&mut self, index: &Index, program: &Program, explored: Exploration<'_>) {

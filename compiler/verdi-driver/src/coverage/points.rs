@@ -7,13 +7,14 @@ use super::report::{FunctionKind, Mark};
 use super::rules::{Trigger, trigger};
 use crate::session::Session;
 use smol_str::SmolStr;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
-use verdi_core::{FileId, Program, RuleId, Span};
+use verdi_core::{FileId, Program, RuleId, Span, TransformedSystem};
 use verdi_hir::hir::{
     self, ClaimKind, Code, CtorRef, Event, Expr, ExprKind, PatternKind, PropertyKind, Subject, SystemId,
+    WaitFor,
 };
-use verdi_hir::visit::Visitor;
+use verdi_hir::visit::{TreeNode, Visitor, preorder};
 use walk::{CodeRole, Walk};
 
 /// The places to count in a session.
@@ -29,6 +30,10 @@ pub(super) struct Points {
     pub(super) synthetic: BTreeSet<Span>,
     /// The formulas of liveness properties. They are evaluated after the search, which nothing counts.
     pub(super) uncounted: Vec<Span>,
+    /// Every `await`, `sleep` and `yield`, with what it waits for.
+    pub(super) waits: BTreeMap<Span, WaitFor>,
+    /// The guards of calls and the conditions of `await until`. If one is false, its step is not enabled.
+    pub(super) enabling: BTreeSet<Span>,
     pub(super) implications: Vec<Implication>,
     pub(super) draws: Vec<DrawPoint>,
 }
@@ -79,15 +84,25 @@ pub(super) struct Implication {
     pub(super) applied: CountSource,
 }
 
-/// `forall x in xs: p` in an invariant.
+/// `forall x in xs: p` in a property, or a binder of a liveness property.
 #[derive(Clone, Debug)]
 pub(super) struct DrawPoint {
     /// The collection or the filter.
     pub(super) source: Span,
     pub(super) evaluated: CountSource,
     pub(super) drawn: CountSource,
-    /// Whether it is the filter.
-    pub(super) is_filter: bool,
+    pub(super) kind: DrawKind,
+}
+
+/// What the source of a [`DrawPoint`] is.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum DrawKind {
+    /// A collection of a `forall`.
+    Collection,
+    /// The filter of a `forall`.
+    Filter,
+    /// The collection of a binder of a liveness property.
+    Binder,
 }
 
 impl Points {
@@ -103,12 +118,10 @@ impl Points {
                 points.kind(members, kind);
             }
             for call in &members.calls {
-                let name = format!("{}: on call {}", members.kinds[call.kind].name, call.request.name);
-                points.heads.push((call.span, call.guard.as_ref().map(|guard| guard.span)));
-                points.function(FunctionKind::Handler, name, call.span, &call.code);
+                points.call(members, call);
             }
             for property in &system.members.properties {
-                points.property(property);
+                points.property(&system.members, property);
             }
         }
         for network in program.networks.values() {
@@ -139,6 +152,8 @@ impl Points {
         functions.retain(|it| self.is_own(it.span) && known_functions.insert((it.span, it.whole, it.kind)));
         branches.retain(|it| self.is_own(it.span) && known_branches.insert((it.span, it.word)));
         (self.functions, self.branches) = (functions, branches);
+        let mut known_draws = BTreeSet::new();
+        self.draws.retain(|it| known_draws.insert(it.source));
     }
 
     fn function(&mut self, kind: FunctionKind, name: String, span: Span, code: &Code) {
@@ -165,7 +180,8 @@ impl Points {
         for field in kind.fields.values() {
             self.code(&field.init.body, CodeRole::Action);
         }
-        for proc in kind.procs.values() {
+        // Those of a wrapped node have been rewritten. Its own system has them as they are written.
+        for proc in kind.procs.values().filter(|proc| !proc.name.starts_with(TransformedSystem::INNER)) {
             let name = format!("{}: proc {}", kind.name, proc.name);
             self.function(FunctionKind::Proc, name, proc.span, &proc.code);
         }
@@ -176,8 +192,7 @@ impl Points {
 
     fn handler(&mut self, members: &hir::Members, kind: &hir::Kind, handler: &hir::Handler) {
         let (head, body) = (handler.span, handler.code.body.span);
-        // The only statement of an empty body is the return.
-        let counter = CountSource::First(vec![CountSource::Within(body), CountSource::Return(head)]);
+        let counter = handler_counter(head, body);
         let guard = handler.guard.as_ref().map(|guard| guard.span);
         self.heads.push((head, guard));
         self.functions.push(FunctionPoint {
@@ -190,27 +205,73 @@ impl Points {
             subject: subject(members, &handler.event),
         });
         if let Some(guard) = &handler.guard {
-            let failed =
-                CountSource::Less(Box::new(CountSource::Within(guard.span)), Box::new(counter.clone()));
-            self.branches.push(BranchPoint {
-                word: "when",
-                span: guard.span,
-                sides: vec![
-                    SidePoint { span: guard.span, counter, mark: Mark::NeverHolds },
-                    SidePoint { span: guard.span, counter: failed, mark: Mark::AlwaysHolds },
-                ],
-            });
-            self.code(guard, CodeRole::Action);
+            self.guard(guard, counter);
         }
         self.code(&handler.code.body, CodeRole::Action);
     }
 
-    fn property(&mut self, property: &hir::Property) {
-        match &property.kind {
-            PropertyKind::Invariant { code, .. } => self.invariant(property, code),
-            PropertyKind::LeadsTo(.., code) | PropertyKind::Eventually(.., code) => {
-                self.uncounted.push(property.span.to(code.body.span));
+    fn call(&mut self, members: &hir::Members, call: &hir::Call) {
+        let (head, body) = (call.span, call.code.body.span);
+        let counter = handler_counter(head, body);
+        self.heads.push((head, call.guard.as_ref().map(|guard| guard.span)));
+        self.functions.push(FunctionPoint {
+            kind: FunctionKind::Handler,
+            name: format!("{}: on call {}", members.kinds[call.kind].name, call.request.name),
+            span: head,
+            whole: head.to(body),
+            counter: counter.clone(),
+            trigger: None,
+            subject: None,
+        });
+        if let Some(guard) = &call.guard {
+            self.enabling.insert(guard.span);
+            // The guard was true even if the body then had nothing to choose from.
+            self.guard(guard, CountSource::First(vec![CountSource::Tried(body), counter]));
+        }
+        self.code(&call.code.body, CodeRole::Action);
+    }
+
+    /// The guard of a handler, which was true as often as `passed` says.
+    fn guard(&mut self, guard: &Expr, passed: CountSource) {
+        let failed = CountSource::Less(Box::new(CountSource::Within(guard.span)), Box::new(passed.clone()));
+        self.branches.push(BranchPoint {
+            word: "when",
+            span: guard.span,
+            sides: vec![
+                SidePoint { span: guard.span, counter: passed, mark: Mark::NeverHolds },
+                SidePoint { span: guard.span, counter: failed, mark: Mark::AlwaysHolds },
+            ],
+        });
+        self.code(guard, CodeRole::Action);
+    }
+
+    fn property(&mut self, members: &hir::Members, property: &hir::Property) {
+        let (binders, premise, goal) = match &property.kind {
+            PropertyKind::Invariant { code, .. } => return self.invariant(property, code),
+            PropertyKind::LeadsTo(binders, premise, goal) => (binders, Some(premise), goal),
+            PropertyKind::Eventually(_, binders, goal) => (binders, None, goal),
+        };
+        self.uncounted.push(property.span.to(goal.body.span));
+        if !self.is_own(property.span) {
+            return;
+        }
+        // Its code is not counted, but the number of nodes of a kind is known without that.
+        let mut draw = |source: &Expr, kind: DrawKind| {
+            if let ExprKind::Nodes(Some(id)) = source.kind {
+                let evaluated = CountSource::Claimed(property.span);
+                // In a transformed system, the kind may have another name. Then it does not count as empty.
+                let nodes = CountSource::Nodes(members.kinds[id].name.clone());
+                let drawn = CountSource::First(vec![nodes, evaluated.clone()]);
+                self.draws.push(DrawPoint { source: source.span, evaluated, drawn, kind });
             }
+        };
+        binders.domains.iter().for_each(|domain| draw(&domain.body, DrawKind::Binder));
+        for code in premise.into_iter().chain([goal]) {
+            preorder(&code.body, |node| {
+                if let TreeNode::Expr(Expr { kind: ExprKind::Quantifier(true, clauses, _), .. }) = node {
+                    clauses.binders.iter().for_each(|(_, source)| draw(source, DrawKind::Collection));
+                }
+            });
         }
     }
 
@@ -249,6 +310,11 @@ impl Points {
             }
         }
     }
+}
+
+/// How often a handler ran. The only statement of an empty body is the return.
+fn handler_counter(head: Span, body: Span) -> CountSource {
+    CountSource::First(vec![CountSource::Within(body), CountSource::Return(head)])
 }
 
 /// The system that a subject is applied to, aliases resolved; `None` for a transformed system.

@@ -2,7 +2,7 @@
 
 use super::collector::CoverageCollector;
 use super::index::{CountSource, Index};
-use super::points::FunctionPoint;
+use super::points::{DrawKind, FunctionPoint};
 use super::report::{FunctionKind, RuleState};
 use super::rules::{self, Trigger};
 use crate::results::{CheckReport, Limit, Verdict};
@@ -29,7 +29,8 @@ pub fn warnings(session: &Session, collector: &CoverageCollector) -> Vec<Diagnos
 
 /// Whether everything in a program whose absence is warned of has happened: in earlier checks, or according to these counts.
 pub(super) fn rules_out_warnings(earlier: &CoverageCollector, program: &Program, counts: &Counts) -> bool {
-    let (index, points) = (Index::new(program, Some(counts)), &earlier.points);
+    let points = &earlier.points;
+    let index = Index::new(program, points, Some(counts));
     let happened = |before: u64, place: &CountSource, event: &CountSource| {
         before > 0 || index.count(place).is_none() || index.count(event) > Some(0)
     };
@@ -81,16 +82,19 @@ fn draws(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
     empty
         .map(|(point, _)| {
             let source = one_line(session, point.source);
-            let (message, label) = if point.is_filter {
-                (
-                    format!("`{source}` is never true, so this `forall` claims nothing"),
-                    "no element passes this filter",
-                )
-            } else {
-                (
+            let (message, label) = match point.kind {
+                DrawKind::Collection => (
                     format!("`{source}` is always empty, so this `forall` claims nothing"),
                     "nothing is drawn here",
-                )
+                ),
+                DrawKind::Filter => (
+                    format!("`{source}` is never true, so this `forall` claims nothing"),
+                    "no element passes this filter",
+                ),
+                DrawKind::Binder => (
+                    format!("`{source}` is always empty, so this property claims nothing"),
+                    "nothing is drawn here",
+                ),
             };
             Diagnostic::warning(codes::V0731, point.source, message).label(label)
         })

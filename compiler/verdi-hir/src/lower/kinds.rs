@@ -159,6 +159,8 @@ impl<'a> Lowering<'a> {
         let result = proc.result.as_ref().map(|ty| self.ty(ty));
         let name = format!("{}.{}", owner.name, proc.name);
         let func = self.add_function(&name, Context::Node(kind), &proc.code, result);
+        // For the code that follows a wait, this is the wait. Coverage tells such code by it.
+        self.core.functions[func].span = proc.span;
         self.procs.insert((kind, id), func);
         func
     }

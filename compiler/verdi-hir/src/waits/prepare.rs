@@ -133,7 +133,9 @@ impl Rewriter<'_> {
                     if let StmtKind::Start(it) | StmtKind::Stop(it) = stmt.kind
                         && it == timer
                     {
-                        let is_held = system.is_some(held.clone(), wildcard(span, Ty::Bool));
+                        // The test has the place of the statement, which has run whatever the outcome is.
+                        let tested = Expr { span: stmt.span, ..held.clone() };
+                        let is_held = system.is_some(tested, wildcard(span, Ty::Bool));
                         let starts = matches!(stmt.kind, StmtKind::Start(_));
                         let change = if starts { Countdown::Begin } else { Countdown::Clear };
                         *stmt = when(

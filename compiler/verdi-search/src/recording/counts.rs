@@ -8,6 +8,8 @@ use verdi_core::FuncId;
 pub struct Counts {
     /// How often each statement ran, function by function.
     pub ran: Vec<u64>,
+    /// How often each statement ran in a step that then turned out not to be enabled.
+    pub put_off: Vec<u64>,
     /// How often the condition of each `if` was true, and how many elements each loop took.
     pub entered: Vec<u64>,
     /// How often each event happened.
@@ -49,6 +51,12 @@ pub(super) struct ExecutedStatements {
 }
 
 impl Counts {
+    pub(super) fn add_put_off(&mut self, steps: &ExecutedStatements) {
+        for site in &steps.ran {
+            self.put_off[*site as usize] += 1;
+        }
+    }
+
     pub(super) fn add(
         &mut self,
         func: FuncId,

@@ -1,6 +1,6 @@
 //! Core's statements as positions for counters.
 
-use verdi_core::{FuncId, Function, Program, Span, Stmt, StmtKind};
+use verdi_core::{Block, FuncId, Function, Program, Span, Stmt, StmtKind};
 
 /// The kind of a statement, as far as counting is concerned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,11 +26,22 @@ pub struct Site {
     pub span: Span,
     /// What sort of statement it is.
     pub class: Class,
+    /// The position of the statement that directly contains it.
+    pub parent: Option<usize>,
 }
 
 /// The statements of a function, at the positions that [`verdi_interp::Tracer`] reports.
 pub fn sites(function: &Function) -> Vec<Site> {
-    function.body.walk().map(|stmt| Site { span: stmt.span, class: class(stmt) }).collect()
+    let count = |block: &Block| block.stmts.len();
+    let mut sites = Vec::new();
+    // The parent of each statement that is still to come in the open blocks, the next one last.
+    let mut parents = vec![None; count(&function.body)];
+    for stmt in function.body.walk() {
+        let parent = parents.pop().flatten();
+        parents.extend(std::iter::repeat_n(Some(sites.len()), stmt.blocks().map(count).sum()));
+        sites.push(Site { span: stmt.span, class: class(stmt), parent });
+    }
+    sites
 }
 
 fn class(stmt: &Stmt) -> Class {

@@ -1,6 +1,6 @@
 //! From counts of statements to counts of lines, and to code that never ran.
 
-use crate::coverage::index::Index;
+use crate::coverage::index::{Index, covers};
 use crate::coverage::points::Points;
 use crate::coverage::report::{Branch, FileCoverage, Function, FunctionKind, Mark};
 use crate::session::Session;
@@ -13,17 +13,12 @@ pub(super) fn regions(
     points: &Points,
     heads: &BTreeMap<Span, Option<Span>>,
 ) -> BTreeMap<Span, u64> {
-    let mut regions = BTreeMap::new();
-    for entry in index.stmts() {
-        let span = entry.site.span;
+    let mut regions = index.by_span();
+    regions.retain(|span, _| {
         let is_left_out =
-            points.synthetic.contains(&span) || points.uncounted.iter().any(|it| covers(*it, span));
-        if !points.is_own(span) || is_left_out || is_test_of_head(heads, span) {
-            continue;
-        }
-        let ran: &mut u64 = regions.entry(span).or_default();
-        *ran = (*ran).max(entry.ran);
-    }
+            points.synthetic.contains(span) || points.uncounted.iter().any(|it| covers(*it, *span));
+        points.is_own(*span) && !is_left_out && !is_test_of_head(heads, *span)
+    });
     regions
 }
 
@@ -32,10 +27,6 @@ fn is_test_of_head(heads: &BTreeMap<Span, Option<Span>>, span: Span) -> bool {
     let last = Span { end: u32::MAX, ..span };
     let Some((head, guard)) = heads.range(..=last).next_back() else { return false };
     covers(*head, span) && !guard.is_some_and(|guard| covers(guard, span))
-}
-
-fn covers(outer: Span, inner: Span) -> bool {
-    outer.file == inner.file && outer.start <= inner.start && inner.end <= outer.end
 }
 
 /// The coverage of each file that contains code.

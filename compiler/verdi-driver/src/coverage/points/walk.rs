@@ -1,10 +1,10 @@
 //! Finds the places to count within expressions and statements.
 
-use super::{BranchPoint, DrawPoint, Implication, Points, SidePoint, is_fixed};
+use super::{BranchPoint, DrawKind, DrawPoint, Implication, Points, SidePoint, is_fixed};
 use crate::coverage::index::CountSource;
 use crate::coverage::report::Mark;
 use verdi_core::Span;
-use verdi_hir::hir::{Clauses, Condition, Expr, ExprKind, Stmt, StmtKind};
+use verdi_hir::hir::{Clauses, Condition, Expr, ExprKind, Stmt, StmtKind, WaitFor};
 use verdi_hir::visit::Visitor;
 
 /// The role of a piece of code, which decides what it means if a part of it never runs.
@@ -52,6 +52,11 @@ impl Visitor for Walk<'_> {
                 let sides = sides.collect();
                 self.points.branches.push(BranchPoint { word: "match", span: expr.span, sides });
             }
+            ExprKind::Wait(wait, operands) => {
+                self.points.waits.insert(expr.span, wait.until);
+                let condition = operands.first().filter(|_| wait.until == WaitFor::Condition);
+                self.points.enabling.extend(condition.map(|condition| condition.span));
+            }
             // Only their parts can have places to count.
             _ => {}
         }
@@ -80,16 +85,26 @@ impl Walk<'_> {
         let mut evaluated = CountSource::Within(span);
         for (_, source) in &clauses.binders {
             let drawn = CountSource::Elements(source.span);
-            // If a check has no nodes of a kind, its parameters show that.
-            if !is_fixed(source) {
+            // The library may have kinds and ranges that are empty with the usual arguments.
+            if !is_fixed(source) || self.points.is_own(source.span) {
                 let (evaluated, drawn) = (evaluated.clone(), drawn.clone());
-                self.points.draws.push(DrawPoint { source: source.span, evaluated, drawn, is_filter: false });
+                self.points.draws.push(DrawPoint {
+                    source: source.span,
+                    evaluated,
+                    drawn,
+                    kind: DrawKind::Collection,
+                });
             }
             evaluated = drawn;
         }
         if let Some(filter) = &clauses.filter {
             let drawn = CountSource::Within(property.span);
-            self.points.draws.push(DrawPoint { source: filter.span, evaluated, drawn, is_filter: true });
+            self.points.draws.push(DrawPoint {
+                source: filter.span,
+                evaluated,
+                drawn,
+                kind: DrawKind::Filter,
+            });
         }
     }
 
@@ -97,8 +112,11 @@ impl Walk<'_> {
         // Lowering assigns the value of the right side to the result, after the initial assignment.
         let kept = CountSource::Assign(span, 1);
         let is_implies = word == "==>";
-        let counter =
-            if is_implies { kept } else { CountSource::First(vec![CountSource::Within(right.span), kept]) };
+        // If the right side waits, the assignment is missing.
+        let counter = match self.role {
+            CodeRole::Action => CountSource::First(vec![CountSource::Within(right.span), kept]),
+            CodeRole::Claim | CodeRole::Query => kept,
+        };
         if is_implies && self.role == CodeRole::Claim && !is_fixed(left) && !is_false(right) {
             let (evaluated, applied) = (CountSource::Assign(span, 0), counter.clone());
             self.points.implications.push(Implication { left: left.span, evaluated, applied });
