@@ -2,7 +2,7 @@
 
 mod file;
 
-pub use file::{TraceFile, trace_file};
+pub use file::{TraceFile, test_trace_file, trace_file};
 
 use super::evidence::trace_for;
 use super::lasso::replay_lasso;

@@ -219,3 +219,42 @@ fn every_kind_of_counterexample_can_be_replayed() {
         assert_eq!(verdic(&["check", &file, "--replay", &printed]).code, 1, "{clauses}");
     }
 }
+
+const LAMP: &str = r#"system Lamp {
+  node Switch {
+    input Press | Break
+    state is_lit: bool = false
+    state is_broken: bool = false
+    on input Press { is_lit := true }
+    on input Break { is_broken := true }
+  }
+  invariant whole: !Switch.is_broken
+}
+check "a known violation" Lamp { under async; violates whole }
+"#;
+
+#[test]
+fn the_run_of_a_failed_test_is_written_before_an_expected_one() {
+    let folder = Folder::new();
+    let test = "test \"dark\" for Lamp under async { input Press at Switch; expect !Switch.is_lit }";
+    let file = folder.file("a.verdi", format!("{LAMP}{test}"));
+    for name in ["run.txt", "run.json", "run.itf.json", "run.mmd", "run.html"] {
+        let ended =
+            verdic(&["check", &file, "--out", &folder.path(name), "--chart", &folder.path("run.svg")]);
+        assert_eq!(ended.code, 1, "{}", ended.err);
+        let written = folder.read(name);
+        assert!(written.contains("input Press") && !written.contains("input Break at"), "{name}: {written}");
+    }
+    assert!(folder.read("run.svg").contains("dark: test failed"));
+    assert_eq!(verdic(&["check", &file, "--replay", &folder.path("run.json")]).code, 0);
+}
+
+#[test]
+fn a_run_that_does_not_show_the_failure_has_a_note() {
+    let folder = Folder::new();
+    let check = "check \"never\" Lamp { under async; only Press; violates whole }";
+    let file = folder.file("a.verdi", format!("{LAMP}{check}"));
+    let ended = verdic(&["check", &file, "--out", &folder.path("run.txt")]);
+    assert_eq!(ended.code, 1, "{}", ended.err);
+    assert!(ended.err.contains("what failed has no run, so this one is written: a known"), "{}", ended.err);
+}

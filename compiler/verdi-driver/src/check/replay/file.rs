@@ -1,7 +1,7 @@
 //! Trace files: a run in JSON with what is needed to replay it.
 
 use crate::options::{BoundFlag, ClocksFlag};
-use crate::results::{CheckReport, Row};
+use crate::results::{CheckReport, Row, TestReport};
 use crate::trace::steps_json;
 use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
@@ -55,6 +55,19 @@ pub fn trace_file(report: &CheckReport, row: &Row) -> Json {
         file["clocks"] = clocks.to_string().into();
     }
     file
+}
+
+/// The trace file for the steps that a test has taken. It names no check, so a replay has to select one.
+pub fn test_trace_file(report: &TestReport) -> Json {
+    json!({
+        "format": FORMAT,
+        "version": 1,
+        "file": report.file,
+        "test": report.name,
+        "system": report.system,
+        "network": report.network,
+        "steps": steps_json(&report.trace),
+    })
 }
 
 impl TraceFile {

@@ -9,7 +9,8 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use verdi_diagnostics::render::{Style, printable};
-use verdi_driver::report::{CheckReport, Report, Row, Verdict};
+use verdi_driver::report::{CheckReport, Exit, Report, Row, TestOutcome, TestReport, Verdict};
+use verdi_driver::trace::Trace;
 use verdi_driver::{Session, render, replay};
 
 /// The formats of `--out`.
@@ -78,35 +79,104 @@ pub(super) fn write_trace(
     }
     let out =
         args.reports.out.as_ref().map(|path| (path, args.reports.format.unwrap_or_else(|| Format::of(path))));
-    let Some((check, row)) = main_trace(report, matches!(out, Some((_, Format::Html)))) else {
+    let Some(Run { trace, origin }) = main_run(report, matches!(out, Some((_, Format::Html)))) else {
         console.err("note: there is no trace to write\n");
         return Ok(());
     };
-    let Some(trace) = &row.trace else { return Ok(()) };
-    let title = format!("{}: {} {}", check.name, row.property, row.verdict.name());
+    let title = match origin {
+        Origin::Check(check, row) => format!("{}: {} {}", check.name, row.property, row.verdict.name()),
+        Origin::Test(test) => format!("{}: test failed", test.name),
+    };
+    if report.exit() == Exit::Failed && origin.urgency() > Urgency::FailedTest {
+        console
+            .err(&format!("note: what failed has no run, so this one is written: {}\n", printable(&title)));
+    }
     let chart = args.trace.chart.iter().try_for_each(|path| write_file(path, &render::svg(trace, &title)));
     if let Some((path, format)) = out {
-        let text = match format {
-            Format::Text => {
+        let text = match (format, origin) {
+            (Format::Text, _) => {
                 let plain = &Style::PLAIN;
                 let title = printable(&title);
                 format!("{title}\n\n{}\n{}", render::trace_text(trace, plain), render::chart(trace, plain))
             }
-            Format::Json => format!("{:#}\n", replay::trace_file(check, row)),
-            Format::Itf => format!("{:#}\n", render::trace_itf(trace, &title)),
-            Format::Mermaid => render::mermaid(trace),
-            Format::Html => verdi_page::saved_run(session, check, row)?,
+            (Format::Json, Origin::Check(check, row)) => format!("{:#}\n", replay::trace_file(check, row)),
+            (Format::Json, Origin::Test(test)) => format!("{:#}\n", replay::test_trace_file(test)),
+            (Format::Itf, _) => format!("{:#}\n", render::trace_itf(trace, &title)),
+            (Format::Mermaid, _) => render::mermaid(trace),
+            (Format::Html, Origin::Check(check, row)) => verdi_page::saved_run(session, check, row)?,
+            (Format::Html, Origin::Test(test)) => {
+                let Some(page) = page_of_test(session, report, test) else {
+                    console.err(
+                        "note: no page is written, because no check allows the run of the failed test\n",
+                    );
+                    return chart;
+                };
+                page
+            }
         };
         write_file(path, &text)?;
     }
     chart
 }
 
-/// The first trace that shows an unexpected result, or else the first trace. A page `prefers_violations` to the runs of
-/// `reaches` claims, as `verdic explore` does.
-fn main_trace(report: &Report, prefers_violations: bool) -> Option<(&CheckReport, &Row)> {
-    let checks = report.checks.iter().chain(report.ladders.iter().flat_map(|ladder| &ladder.runs));
-    let rows = checks.flat_map(|check| check.rows.iter().map(move |row| (check, row)));
-    let traced = rows.filter(|(_, row)| row.trace.is_some());
-    traced.min_by_key(|(_, row)| (row.expected, prefers_violations && row.verdict != Verdict::Violated))
+/// A run of a report.
+#[derive(Clone, Copy)]
+struct Run<'r> {
+    trace: &'r Trace,
+    origin: Origin<'r>,
+}
+
+/// What a run shows.
+#[derive(Clone, Copy)]
+enum Origin<'r> {
+    /// The verdict on a property.
+    Check(&'r CheckReport, &'r Row),
+    /// That a test fails.
+    Test(&'r TestReport),
+}
+
+/// The order in which runs are preferred.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Urgency {
+    FailedCheck,
+    FailedTest,
+    Undecided,
+    Expected,
+}
+
+impl Origin<'_> {
+    fn urgency(self) -> Urgency {
+        match self {
+            Self::Check(_, row) if row.expected => Urgency::Expected,
+            Self::Check(_, row) if row.verdict == Verdict::Inconclusive => Urgency::Undecided,
+            Self::Check(..) => Urgency::FailedCheck,
+            Self::Test(_) => Urgency::FailedTest,
+        }
+    }
+}
+
+/// The first run of what failed, or else the first run. A page `prefers_violations` to the runs of `reaches`
+/// claims, as `verdic explore` does.
+fn main_run(report: &Report, prefers_violations: bool) -> Option<Run<'_>> {
+    let mut runs = Vec::new();
+    for check in report.checks.iter().chain(report.ladders.iter().flat_map(|ladder| &ladder.runs)) {
+        for row in &check.rows {
+            runs.extend(row.trace.as_ref().map(|trace| Run { trace, origin: Origin::Check(check, row) }));
+        }
+    }
+    let failed = report.tests.iter().filter(|test| matches!(test.outcome, TestOutcome::Failed { .. }));
+    runs.extend(failed.map(|test| Run { trace: &test.trace, origin: Origin::Test(test) }));
+    runs.into_iter().min_by_key(|run| {
+        let is_no_violation = matches!(run.origin, Origin::Check(_, row) if row.verdict != Verdict::Violated);
+        (run.origin.urgency(), prefers_violations && is_no_violation)
+    })
+}
+
+/// A page shows the worlds of a check. So it has the run of a test in the first check that allows its steps.
+fn page_of_test(session: &Arc<Session>, report: &Report, test: &TestReport) -> Option<String> {
+    let mut checks = report.checks.iter().filter(|it| it.system == test.system && it.network == test.network);
+    checks.find_map(|check| {
+        let row = Row { trace: Some(test.trace.clone()), ..check.rows.first()?.clone() };
+        verdi_page::saved_run(session, check, &row).ok()
+    })
 }
