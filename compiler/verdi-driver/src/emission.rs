@@ -5,10 +5,11 @@ pub mod script;
 
 pub use regressions::{Regression, regressions};
 
+use crate::options::quote;
 use crate::session::constants::evaluate;
 use crate::session::{Session, stdlib};
 use smol_str::SmolStr;
-use verdi_diagnostics::Diagnostic;
+use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_emit::Source;
 pub use verdi_emit::{Earlier, Layout, Package, Runtime, crate_name};
 pub use verdi_hir::hir::Check;
@@ -82,6 +83,42 @@ pub fn is_same_system(
     let one = applied(session, one, one_text)?;
     let other = applied(session, other, other_text)?;
     Ok((one.system, one.ty_args, one.params) == (other.system, other.ty_args, other.params))
+}
+
+/// A warning if the system of a check is a variant that its file claims to be broken: in that check, or under
+/// a network under which another system is claimed to be right.
+pub fn broken_variant(session: &Session, chosen: &hir::Check) -> Option<Diagnostic> {
+    let is_same = |one: &hir::Check, other: &hir::Check| {
+        let (one, other) = ((&one.subject, &one.subject_text), (&other.subject, &other.subject_text));
+        is_same_system(session, one, other).unwrap_or(false)
+    };
+    let broken = || session.checks().filter(|check| violation(check).is_some());
+    let claiming = broken().find(|check| is_same(check, chosen))?;
+    let is_right = |check: &&hir::Check| {
+        !is_same(check, chosen) && !broken().any(|it| it.network == check.network && is_same(it, check))
+    };
+    let other = session.checks().filter(is_right).min_by_key(|check| check.network != claiming.network);
+    if violation(chosen).is_none() && other.is_none_or(|other| other.network != claiming.network) {
+        return None;
+    }
+    let message = format!("`{}` is emitted, but the file claims that it is broken", chosen.subject_text);
+    let advice = match other {
+        Some(other) => format!("choose another with `--system {}`", quote(&other.subject_text)),
+        None => "choose the system and its arguments with `--system`".to_owned(),
+    };
+    let warning = Diagnostic::warning(codes::V0763, violation(claiming)?, message);
+    Some(warning.label("claimed here").note(format!("it is the system of the first check; {advice}")))
+}
+
+/// The first clause of a check that claims a violation.
+fn violation(check: &hir::Check) -> Option<Span> {
+    let is_violation = |claim: &&hir::Claim| {
+        matches!(
+            claim.kind,
+            hir::ClaimKind::Violates(_) | hir::ClaimKind::Refines(_, _, hir::Expect::Violates)
+        )
+    };
+    check.claims.iter().find(is_violation).map(|claim| claim.span)
 }
 
 fn applied(

@@ -42,6 +42,7 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     (codes::V0760, "compiler/verdic/tests/cli/codes.rs"),
     (codes::V0761, "compiler/verdic/tests/cli/extern_machines.rs"),
     (codes::V0762, "compiler/verdic/tests/cli/upgrades.rs"),
+    (codes::V0763, "compiler/verdic/tests/cli/emit.rs"),
 ];
 
 /// The codes of lowering for programs that the checker already rejects with another code: no input leads to them.

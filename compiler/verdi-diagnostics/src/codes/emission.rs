@@ -21,4 +21,10 @@ inputs, outputs and state, types can have more constructors, and there can be mo
 no field can change its type.
 
 Without `--upgrade-from`, the new program is for a new cluster."#;
+    V0763 "the emitted system is claimed to be broken" r#"Without `--system`, `verdic emit` writes the system of
+the first check, with its arguments. A file that shows a bug and its fix often begins with the bug, and here a
+check says `violates` about the system that was written.
+
+Name the system that you want to deploy: `verdic emit store.verdi --system 'Store(fixed: true)'`. A system that
+is named in this way gets no warning."#;
 }

@@ -14,7 +14,7 @@ use std::process::{Command, Stdio};
 use verdi_driver::Error;
 use verdi_driver::Session;
 use verdi_driver::emission::{
-    Check, Earlier, PackageOptions, Regression, Runtime, crate_name, emit, regressions,
+    Check, Earlier, PackageOptions, Regression, Runtime, broken_variant, crate_name, emit, regressions,
 };
 use verdi_driver::report::Exit;
 
@@ -73,6 +73,9 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         Ok(package) => package,
         Err(error) => return console.reject(&session.files, error),
     };
+    if args.system.system.is_none() {
+        console.diagnostics(&session.files, broken_variant(&session, check).as_slice());
+    }
     let is_kept = |path: &String| package.own.contains(path) && args.out.join(path).exists();
     let (kept, written): (Files, Files) = package.files.into_iter().partition(|(path, _)| is_kept(path));
     // The record comes first, so that an `emit` that was interrupted can be repeated.

@@ -22,6 +22,37 @@ fn tests_and_counterexamples_are_emitted_as_tests() {
 }
 
 #[test]
+fn a_variant_that_the_file_calls_broken_is_warned_of() {
+    let system = "system S(fixed: bool) {
+      node App {
+        input Add
+        state n: int = 0
+        on input Add when !fixed || n < 1 { n += 1 }
+      }
+      invariant once: App.n <= 1
+    }";
+    let emit = |checks: &[&str], flags: &[&str]| {
+        let folder = Folder::new();
+        let file = folder.file("a.verdi", format!("{system}\n{}\n", checks.join("\n")));
+        let command = ["emit", &file, "--out", &folder.path("s"), "--runtime", "."];
+        let ended = verdic(&[&command[..], flags].concat());
+        assert_eq!(ended.code, 0, "{}", ended.err);
+        ended.err
+    };
+    let table = "check \"both\" S(it) for it in [false, true] { under async; violates once if !it }";
+    let goal = "check \"goal\" S(false) { under async; holds no_fault; reaches one: App.n == 1 }";
+    let bug = "check \"bug\" S(false) { under async; violates once }";
+    let fix = "check \"fix\" S(true) { under async }";
+    for checks in [&[table][..], &[goal, bug, fix]] {
+        let warned = emit(checks, &[]);
+        assert!(warned.contains("V0763") && warned.contains("\"S(true)\""), "{warned}");
+    }
+    assert!(emit(&[bug], &[]).contains("V0763"));
+    assert!(!emit(&[fix, bug], &[]).contains("V0763"));
+    assert!(!emit(&[bug, fix], &["--system", "S(false)"]).contains("V0763"));
+}
+
+#[test]
 fn a_folder_without_a_crate_is_rejected() {
     let folder = Folder::new();
     let path = folder.path("nothing");
