@@ -13,6 +13,7 @@ use std::time::Duration;
 use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::render::{Style, human_styled};
 use verdi_driver::fs::Disk;
+use verdi_driver::numbers::amount;
 use verdi_driver::report::Exit;
 use verdi_driver::{Session, SilentReporter};
 use verdi_logs::conformance::{ConformanceOptions, check_logs, deployed_text};
@@ -180,7 +181,9 @@ impl<'a> Judge<'a> {
                 check_logs(&session, check, &run.events, &ConformanceOptions::default(), &mut SilentReporter);
             let mut result = result.or_else(|wrong| Err(error(&wrong.into_diagnostics()?)))?;
             if result.unlogged > 0 {
-                result.undecided.push(format!("{} nodes wrote no event log", result.unlogged));
+                result
+                    .undecided
+                    .push(format!("{} wrote no event log", amount(result.unlogged as u64, "node")));
             }
             if result.exit() != Exit::AsExpected {
                 verdict.exit = result.exit();

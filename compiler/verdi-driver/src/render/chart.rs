@@ -7,6 +7,7 @@ pub(super) use step::{labelled, step_chart};
 use super::canvas::{Canvas, Symbols};
 use super::lines::{indented, wrap_painted};
 use super::trace_text::shown_line;
+use crate::numbers::amount;
 use crate::trace::{Act, Event, Packet, Step, Trace};
 use std::collections::BTreeSet;
 use verdi_diagnostics::render::{Paint, Style, clip, width};
@@ -57,8 +58,10 @@ pub fn chart(trace: &Trace, style: &Style) -> String {
 
 fn no_room(trace: &Trace, style: &Style) -> String {
     let count = trace.nodes.len();
+    let (verb, pronoun) = if count == 1 { ("does", "it") } else { ("do", "them") };
     format!(
-        "{count} nodes do not fit into a chart of {} columns; `--chart FILE.svg` has room for them\n",
+        "{} {verb} not fit into a chart of {} columns; `--chart FILE.svg` has room for {pronoun}\n",
+        amount(count as u64, "node"),
         style.width
     )
 }
@@ -224,7 +227,10 @@ impl Chart<'_> {
             out.push(format!("{} still in flight", symbols.dashed));
         }
         if self.layout.lanes.len() < self.trace.nodes.len() {
-            out.push(format!("{} nodes take no part", self.trace.nodes.len() - self.layout.lanes.len()));
+            out.push(match self.trace.nodes.len() - self.layout.lanes.len() {
+                1 => "1 node takes no part".to_owned(),
+                idle => format!("{idle} nodes take no part"),
+            });
         }
         out
     }

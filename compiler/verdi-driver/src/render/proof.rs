@@ -32,7 +32,7 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
     for row in &report.properties {
         let (mark, paint) = match &row.verdict {
             ProofVerdict::Proved => (if style.ascii { "+" } else { "✓" }, Paint::Good),
-            ProofVerdict::Violated => (if style.ascii { "x" } else { "✗" }, Paint::Bad),
+            ProofVerdict::Violated => (if style.ascii { "X" } else { "✗" }, Paint::Bad),
             ProofVerdict::Inconclusive(_) | ProofVerdict::Refused(..) => ("?", Paint::Name),
         };
         let space = " ".repeat(longest - width(&row.name));

@@ -1,6 +1,7 @@
 //! Choices of a rule and its arguments: as text, and as JSON that can be read back.
 
 use super::values::{is_name, json_name, json_to_value, value_to_json};
+use crate::numbers::amount;
 use serde_json::Value as Json;
 use verdi_core::{Program, RuleId, Value, show};
 use verdi_machine::Choice;
@@ -53,8 +54,8 @@ pub fn choice_from(program: &Program, rule: &str, args: &[Json]) -> Result<Choic
     let (args, chosen) = args.split_at(args.len() - args.iter().rev().take_while(|it| is_chosen(it)).count());
     if binders.len() != args.len() {
         return Err(format!(
-            "the rule `{rule}` takes {} values, but the trace has {}",
-            binders.len(),
+            "the rule `{rule}` takes {}, but the trace has {}",
+            amount(binders.len() as u64, "value"),
             args.len()
         ));
     }

@@ -314,6 +314,16 @@ fn a_check_can_ask_for_proofs() {
 }
 
 #[test]
+fn a_violation_has_the_same_mark_in_checks_and_proofs() {
+    let folder = Folder::new();
+    let file = folder.file("counter.verdi", counter("", "invariant small: Server.n < 2", ""));
+    for command in ["check", "prove"] {
+        let out = verdic(&[command, &file, "--ascii"]).out;
+        assert!(out.lines().any(|line| line.starts_with("  X ")), "{command}: {out}");
+    }
+}
+
+#[test]
 fn the_ladder_shows_what_is_proved() {
     let folder = Folder::new();
     let invariants = "invariant positive: Server.n >= 0\n  invariant small: Server.n < 9";

@@ -243,7 +243,8 @@ fn the_run_of_a_failed_test_is_written_before_an_expected_one() {
             verdic(&["check", &file, "--out", &folder.path(name), "--chart", &folder.path("run.svg")]);
         assert_eq!(ended.code, 1, "{}", ended.err);
         let written = folder.read(name);
-        assert!(written.contains("input Press") && !written.contains("input Break at"), "{name}: {written}");
+        let has_break = written.contains("input Break at") || written.contains("n0: Break");
+        assert!(written.contains("Press") && !has_break, "{name}: {written}");
     }
     assert!(folder.read("run.svg").contains("dark: test failed"));
     assert_eq!(verdic(&["check", &file, "--replay", &folder.path("run.json")]).code, 0);
@@ -257,4 +258,13 @@ fn a_run_that_does_not_show_the_failure_has_a_note() {
     let ended = verdic(&["check", &file, "--out", &folder.path("run.txt")]);
     assert_eq!(ended.code, 1, "{}", ended.err);
     assert!(ended.err.contains("what failed has no run, so this one is written: a known"), "{}", ended.err);
+}
+
+#[test]
+fn one_of_something_is_singular() {
+    let folder = Folder::new();
+    let file = folder.file("a.verdi", LAMP);
+    let trace = folder.file("trace.json", r#"[{"rule": "deliver", "args": []}]"#);
+    let refused = verdic(&["check", &file, "--replay", &trace]);
+    assert!(refused.err.contains("takes 1 value, but"), "{}", refused.err);
 }
