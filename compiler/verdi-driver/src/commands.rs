@@ -127,8 +127,8 @@ pub fn core_of(session: &Session, options: &CheckOptions) -> Result<Vec<TitledPr
     Ok(programs)
 }
 
-/// Runs the selected checks on the fault ladder, with at most `faults` firings of each fault that a check lacks or
-/// excludes.
+/// Runs the selected checks on the fault ladder, with at most `faults` firings of each fault that a check
+/// lacks or excludes.
 ///
 /// # Errors
 /// An option names a check that does not exist, or does not apply to the search.

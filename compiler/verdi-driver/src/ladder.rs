@@ -134,8 +134,8 @@ impl Ladder {
             || self.tolerances.iter().any(|tolerance| tolerance.undecided_with.is_some())
     }
 
-    /// Adds a search. If an earlier one under its network has a row for the same property, `replaces` is asked
-    /// with the new row and the earlier one.
+    /// Adds a search. If an earlier one under its network has a row for the same property, `replaces` is
+    /// asked with the new row and the earlier one.
     fn add(&mut self, mut run: CheckReport, replaces: impl Fn(&Row, &Row) -> bool) {
         let network = run.network.clone();
         run.rows.retain(|row| self.cell(&network, &key(row)).is_none_or(|known| replaces(row, known.row)));
@@ -251,8 +251,8 @@ impl Climb<'_> {
         properties.map(|id| row(self.session, result, id, self.request.layer)).collect()
     }
 
-    /// Searches the check with some options, so that the command in the report repeats the search. Also returns
-    /// the program.
+    /// Searches the check with some options, so that the command in the report repeats the search. Also
+    /// returns the program.
     fn run(
         self,
         options: &CheckOptions,
