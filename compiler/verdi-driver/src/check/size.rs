@@ -4,7 +4,6 @@ mod remedies;
 
 use super::reductions::Reductions;
 use super::request::Request;
-use super::rules::fires;
 use super::unbounded::{causes_handled_event, rules_to_bound};
 use super::verdict::bound_text;
 use crate::notes::{Note, Remedy};
@@ -119,7 +118,7 @@ impl<'a> Adviser<'a> {
 pub(super) fn bounds_note(program: &Program) -> Option<Note> {
     let rules = rules_to_bound(program);
     let name = |rule: &RuleId| program.network.rules[*rule].name.to_string();
-    let fires_timers = |rule: &RuleId| fires(program, *rule, |fire| matches!(fire, Fire::Timeout { .. }));
+    let fires_timers = |rule: &RuleId| program.fires(*rule, |fire| matches!(fire, Fire::Timeout { .. }));
     let is_live = program.properties.values().any(|property| property.kind.is_live());
     // A bound on timeouts ends the retries that liveness needs, and with `late`, it stops time.
     let needs_timers = is_live || program.clocks.as_ref().is_some_and(|clocks| clocks.late.is_some());

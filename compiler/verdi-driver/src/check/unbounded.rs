@@ -1,7 +1,6 @@
 //! Rules that make the number of worlds infinite or large. They are found in the program, before a search fills the
 //! memory.
 
-use super::rules::fires;
 use indexmap::{IndexMap, IndexSet};
 use std::sync::Arc;
 use verdi_core::{Block, Fire, FuncId, NodeAction, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind};
@@ -161,12 +160,12 @@ fn packets_moved(block: &Block, moved: Move) -> usize {
 
 /// Whether a rule causes inputs or timeouts that some node handles.
 pub(super) fn causes_handled_event(program: &Program, rule: RuleId) -> bool {
-    let inputs = fires(program, rule, |fire| matches!(fire, Fire::Input { .. }));
-    let timeouts = fires(program, rule, |fire| matches!(fire, Fire::Timeout { .. }));
+    let inputs = program.fires(rule, |fire| matches!(fire, Fire::Input { .. }));
+    let timeouts = program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }));
     let mut kinds = program.kinds.values();
     kinds.any(|kind| (inputs && kind.on_input.is_some()) || (timeouts && kind.on_timeout.is_some()))
 }
 
 fn delivers(program: &Program, rule: RuleId) -> bool {
-    fires(program, rule, |fire| matches!(fire, Fire::Deliver(_)))
+    program.fires(rule, |fire| matches!(fire, Fire::Deliver(_)))
 }

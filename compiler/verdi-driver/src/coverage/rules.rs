@@ -1,7 +1,6 @@
 //! What the rules of a network do in one check.
 
 use super::report::{RuleCount, RuleState};
-use crate::check::rules::fires;
 use crate::check::verdict::bound_text;
 use std::collections::BTreeSet;
 use verdi_core::{Fire, Program, Rule, RuleId};
@@ -70,9 +69,9 @@ fn is_enabled(counts: &Counts, rule: &Rule) -> bool {
 pub(super) fn is_ruled_out(program: &Program, rule: RuleId) -> bool {
     let bounded = program.never_fires(rule);
     let inputs = program.types.as_data(program.special.input).map_or(0, |(_, data)| data.ctors.len());
-    let no_inputs = inputs == 0 && fires(program, rule, |fire| matches!(fire, Fire::Input { .. }));
+    let no_inputs = inputs == 0 && program.fires(rule, |fire| matches!(fire, Fire::Input { .. }));
     let no_timers =
-        program.timers.is_empty() && fires(program, rule, |fire| matches!(fire, Fire::Timeout { .. }));
+        program.timers.is_empty() && program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }));
     bounded || no_inputs || no_timers
 }
 
@@ -82,10 +81,10 @@ pub(super) fn triggers(program: &Program, only_possible: bool) -> BTreeSet<Trigg
     let mut triggers = BTreeSet::from([Trigger::Start]);
     for id in program.network.rules.keys().filter(|id| !only_possible || !is_ruled_out(program, *id)) {
         let found = [
-            (Trigger::Input, fires(program, id, |fire| matches!(fire, Fire::Input { .. }))),
-            (Trigger::Message, fires(program, id, |fire| matches!(fire, Fire::Deliver(_)))),
-            (Trigger::Timeout, fires(program, id, |fire| matches!(fire, Fire::Timeout { .. }))),
-            (Trigger::Reboot, fires(program, id, |fire| matches!(fire, Fire::Reboot(_)))),
+            (Trigger::Input, program.fires(id, |fire| matches!(fire, Fire::Input { .. }))),
+            (Trigger::Message, program.fires(id, |fire| matches!(fire, Fire::Deliver(_)))),
+            (Trigger::Timeout, program.fires(id, |fire| matches!(fire, Fire::Timeout { .. }))),
+            (Trigger::Reboot, program.fires(id, |fire| matches!(fire, Fire::Reboot(_)))),
         ];
         triggers.extend(found.into_iter().filter(|(_, fires)| *fires).map(|(trigger, _)| trigger));
     }

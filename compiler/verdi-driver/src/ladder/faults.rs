@@ -1,6 +1,6 @@
 //! Which bounds the ladder sets, so that a rung tries each of its faults and its search ends.
 
-use crate::check::rules::{bound_name, fires};
+use crate::check::rules::bound_name;
 use crate::options::BoundFlag;
 use smol_str::SmolStr;
 use verdi_core::{Fairness, Fire, Program, RuleId};
@@ -37,7 +37,7 @@ impl FaultBounds {
         for (id, rule) in rung.network.rules.iter().take(declared_rules) {
             let is_unfair = rule.fairness == Fairness::None;
             let is_timeout = fires_timers(rung, id);
-            if !is_unfair && !is_timeout && !fires(rung, id, |fire| matches!(fire, Fire::Reboot(_))) {
+            if !is_unfair && !is_timeout && !rung.fires(id, |fire| matches!(fire, Fire::Reboot(_))) {
                 continue;
             }
             for bound in rung.bounds.iter().filter(|bound| bound.rule == id && bound.limit == 0) {
@@ -64,6 +64,6 @@ impl FaultBounds {
 
 /// Whether a rule fires timers, and the program has some.
 fn fires_timers(program: &Program, rule: RuleId) -> bool {
-    fires(program, rule, |fire| matches!(fire, Fire::Timeout { .. }))
+    program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }))
         && program.timers.iter().any(|timer| !verdi_core::is_hidden(&timer.name))
 }

@@ -13,7 +13,6 @@ use super::faults::{FaultBounds, Programs};
 use super::{Climb, Ladder, RUNGS, is_implicit, key};
 use crate::Error;
 use crate::check::prepare::{Prepared, lowering_options, network_for, prepare};
-use crate::check::rules::fires;
 use crate::notes::Note;
 use crate::options::{BoundFlag, CheckOptions};
 use crate::reporter::Reporter;
@@ -123,7 +122,7 @@ impl<'a> Rung<'a> {
 
 /// Where nodes crash, some step is possible in every world. That no deadlock was found then shows nothing.
 fn doubt_deadlocks(run: &mut CheckReport, program: &Program) {
-    let crashes = |id| fires(program, id, |fire| matches!(fire, Fire::Crash(_)));
+    let crashes = |id| program.fires(id, |fire| matches!(fire, Fire::Crash(_)));
     if !program.network.rules.keys().any(crashes) {
         return;
     }

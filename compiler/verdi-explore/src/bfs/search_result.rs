@@ -62,6 +62,7 @@ mod tests {
             undecided: vec![false; 2],
             fault: None,
             held_back: Vec::new(),
+            time_may_stop: false,
             packets: false,
             depth: false,
             constraint: false,

@@ -1,6 +1,5 @@
 //! Which events a handler takes, and whether a check lets them happen.
 
-use crate::check::rules::fires;
 use verdi_core::{
     Bound, Fire, FuncId, KindId, Op, Operand, Program, RuleId, Rvalue, Selector, Stmt, StmtKind, TyId,
     is_hidden,
@@ -139,16 +138,16 @@ pub(super) fn support(program: &Program, kind: KindId, event: Event) -> Support 
     };
     match event {
         Event::Start => Support::Allowed,
-        Event::Input(_) => of(&|rule| fires(program, rule, |fire| matches!(fire, Fire::Input { .. }))),
+        Event::Input(_) => of(&|rule| program.fires(rule, |fire| matches!(fire, Fire::Input { .. }))),
         Event::Message(_) => of(&|rule| delivers(program, rule)),
         Event::Timeout(timer) => of(&|rule| {
-            fires(program, rule, |fire| matches!(fire, Fire::Timeout { .. }))
+            program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }))
                 && program.is_resume(rule) == is_hidden(&program.timers[timer as usize].name)
         }),
-        Event::Reboot => match of(&|rule| fires(program, rule, |fire| matches!(fire, Fire::Crash(_)))) {
+        Event::Reboot => match of(&|rule| program.fires(rule, |fire| matches!(fire, Fire::Crash(_)))) {
             Support::Excluded => Support::Excluded,
             Support::Allowed | Support::Missing => {
-                of(&|rule| fires(program, rule, |fire| matches!(fire, Fire::Reboot(_))))
+                of(&|rule| program.fires(rule, |fire| matches!(fire, Fire::Reboot(_))))
             }
         },
     }
@@ -156,7 +155,7 @@ pub(super) fn support(program: &Program, kind: KindId, event: Event) -> Support 
 
 /// Whether a rule delivers packets.
 pub(super) fn delivers(program: &Program, rule: RuleId) -> bool {
-    fires(program, rule, |fire| matches!(fire, Fire::Deliver(_)))
+    program.fires(rule, |fire| matches!(fire, Fire::Deliver(_)))
 }
 
 /// Whether a bound allows no firing of its rule that causes an event at the nodes of a kind.

@@ -7,7 +7,6 @@
 use super::Record;
 use super::events::{Event, HandlerCode, Support, delivers, handlers, has_zero_bound, support};
 use super::live::{Known, LiveCode};
-use crate::check::rules::fires;
 use crate::notes::{Cause, Gap, WaitGap};
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
@@ -225,7 +224,7 @@ impl Gaps<'_> {
             || rule.guard.is_some() && self.record.has_missed(Milestone::GuardHeld(id));
         let is_fault = rule.fairness == Fairness::None
             && !program.passes_time(id)
-            && !fires(program, id, |fire| matches!(fire, Fire::Input { .. } | Fire::Timeout { .. }));
+            && !program.fires(id, |fire| matches!(fire, Fire::Input { .. } | Fire::Timeout { .. }));
         if !is_missed || !is_fault || has_zero_bound(program, id) || waits_for_excluded_rule(program, rule) {
             return None;
         }

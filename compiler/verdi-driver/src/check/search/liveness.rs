@@ -1,6 +1,5 @@
 //! Decides liveness properties, after the search for all others.
 
-use crate::check::rules::fires;
 use crate::check::time;
 use crate::notes::Note;
 use crate::options::EngineKind;
@@ -102,7 +101,7 @@ fn is_stopped(answer: &Answer) -> bool {
 /// Whether a firing is an input that is fair only because its rule is. Clients may stop sending it.
 fn is_fair_by_input_rule(program: &Program, firing: &Choice) -> bool {
     program.network.rules[firing.rule].fairness != Fairness::None
-        && fires(program, firing.rule, |fire| matches!(fire, Fire::Input { .. }))
+        && program.fires(firing.rule, |fire| matches!(fire, Fire::Input { .. }))
         && firing.own_fairness(program).is_none()
 }
 

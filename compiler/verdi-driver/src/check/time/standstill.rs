@@ -1,7 +1,6 @@
 //! Time waits for a step that `late` or `delay` makes urgent. If it waits for ever, a pass would say nothing
 //! about the time after that.
 
-use crate::check::rules::fires;
 use crate::check::verdict::bound_text;
 use crate::notes::{Note, stop_reason};
 use crate::options::EngineKind;
@@ -71,8 +70,8 @@ impl Standstill {
 /// The argument of `clocks` that makes time wait for the steps that a bound forbids, if there is one.
 pub(in crate::check) fn limit_that_waits_for(program: &Program, bound: &Bound) -> Option<&'static str> {
     let clocks = program.clocks.as_ref()?;
-    let late = clocks.late.is_some() && fires(program, bound.rule, |it| matches!(it, Fire::Timeout { .. }));
-    let delay = clocks.delay.is_some() && fires(program, bound.rule, |it| matches!(it, Fire::Deliver(_)));
+    let late = clocks.late.is_some() && program.fires(bound.rule, |it| matches!(it, Fire::Timeout { .. }));
+    let delay = clocks.delay.is_some() && program.fires(bound.rule, |it| matches!(it, Fire::Deliver(_)));
     late.then_some("late").or(delay.then_some("delay"))
 }
 
