@@ -73,6 +73,9 @@ pub struct Options {
     pub probes: Vec<hir::Code>,
     /// Every node has a clock that is set from outside, as a deployed one recorded it. The check must have no `clocks`.
     pub recorded_clocks: bool,
+    /// A request whose guard is false is delivered, and waits in its node. The logs of deployed nodes have such
+    /// events: of all without a transformer, and of those that earlier releases emitted.
+    pub keeps_requests: bool,
 }
 
 /// Some arguments of `clocks`, in microseconds; see [`core::Clocks`].
@@ -133,6 +136,7 @@ pub fn lower_check(
     let slips = clocks::may_slip(program, check, options);
     lowering.define_clocks(check.clocks.as_ref(), options.clocks, slips);
     (lowering.time.is_real, lowering.time.is_recorded) = (options.recorded_clocks, options.recorded_clocks);
+    lowering.keeps_requests = options.keeps_requests;
     lowering.define_surroundings(network, &check.ordered);
     lowering.without.clone_from(&options.without);
     lowering.replaced_bounds.clone_from(&options.bounds);
@@ -255,6 +259,8 @@ struct Lowering<'a> {
     names: FxHashMap<SmolStr, u32>,
     /// Whether the check has a liveness property.
     has_liveness: bool,
+    /// See [`Options::keeps_requests`].
+    keeps_requests: bool,
     /// See [`Options::without`].
     without: Vec<SmolStr>,
     /// The bounds of [`Options::bounds`].
@@ -309,6 +315,7 @@ impl<'a> Lowering<'a> {
             procs: FxHashMap::default(),
             names: FxHashMap::default(),
             has_liveness: false,
+            keeps_requests: false,
             without: Vec::new(),
             replaced_bounds: Vec::new(),
             time: clocks::TimeInLowering::default(),

@@ -8,6 +8,10 @@
 //! - [`rest`] names what has been computed when a wait begins, and [`cut`] finds the code that follows it.
 //! - [`split`] cuts handlers and procs at their waits. A proc that waits is copied for each place that awaits it.
 //! - [`dispatch`] adds the handlers that end waits.
+//!
+//! A request whose guard is false stays in flight: its step is [not enabled](Stmt::is_not_enabled). With numbered
+//! tickets, a wait for the guard follows, which no check, test or proof reaches. It gives the model the fields and
+//! places of deployed nodes, which can [keep such a request](crate::lower::Options::keeps_requests).
 
 mod cut;
 mod dispatch;
@@ -52,8 +56,8 @@ const REPLY: &str = "#reply";
 /// How waits are told apart.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Tickets {
-    /// Each has a new number, also after a crash. Old answers stay in flight and are ignored, and a request that cannot be taken yet waits
-    /// in its node. This is what is deployed, proved and transformed.
+    /// Each has a new number, also after a crash. Old answers stay in flight and are ignored. This is what is
+    /// deployed, proved and transformed.
     #[default]
     Numbered,
     /// Each is named by its place and variables, and is [released](verdi_core::Calls) at its end. This has the fewest worlds.
@@ -106,6 +110,21 @@ impl Program {
     /// Whether this is a type of tickets.
     pub fn is_ticket(&self, ty: &Ty) -> bool {
         matches!(ty, Ty::Data(id, _) if self.types[*id].name == TICKET)
+    }
+}
+
+impl Stmt {
+    /// A choice from nothing.
+    fn not_enabled(span: Span) -> Self {
+        let nothing = Expr { span, ty: Ty::List(Box::new(Ty::Bool)), kind: ExprKind::List(Vec::new()) };
+        build::run(Expr { span, ty: Ty::Bool, kind: ExprKind::Choose(Box::new(nothing)) })
+    }
+
+    /// Whether it disables the step of a request whose guard is false. Every other choice is from a
+    /// comprehension.
+    pub fn is_not_enabled(&self) -> bool {
+        let StmtKind::Expr(Expr { kind: ExprKind::Choose(among), .. }) = &self.kind else { return false };
+        matches!(among.kind, ExprKind::List(_))
     }
 }
 

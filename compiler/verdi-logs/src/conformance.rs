@@ -159,6 +159,7 @@ pub fn check_logs(
     let lowering = verdi_hir::lower::Options {
         tickets: verdi_hir::Tickets::Numbered,
         recorded_clocks: true,
+        keeps_requests: true,
         ..lowering
     };
     let prepared = prepare(session, check, &lowering)?;

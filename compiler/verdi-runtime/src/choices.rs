@@ -15,6 +15,10 @@ pub(crate) struct Choices {
     early: Vec<i64>,
     /// Whether there are waits, and all of them have time left.
     pub(crate) is_too_early: bool,
+    /// Whether the event is a new input, message or timeout.
+    pub(crate) can_put_off: bool,
+    /// Whether it was put off for the guard of a call.
+    pub(crate) has_false_guard: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -35,7 +39,15 @@ thread_local! {
 impl Choices {
     /// Choices that are still to be drawn.
     pub(crate) fn open(seed: u64, early: Vec<i64>) -> Self {
-        Self { draws: Vec::new(), used: 0, random: Random::new(seed), early, is_too_early: false }
+        Self {
+            draws: Vec::new(),
+            used: 0,
+            random: Random::new(seed),
+            early,
+            is_too_early: false,
+            can_put_off: false,
+            has_false_guard: false,
+        }
     }
 
     /// Choices that were made before.
@@ -121,6 +133,23 @@ pub fn choose_wait<T: Data>(tickets: &List<T>, number: impl Fn(&T) -> i64) -> Re
         choices.draws[choices.used - 1].among_all = Some(position);
         Some(position)
     })
+}
+
+/// Puts off the event in which a transformer hands over a request whose guard is false.
+///
+/// An event that is replayed has happened already, and a start or reboot has to happen. The handler then goes on,
+/// and lets the request wait in its node. The journals and snapshots of earlier releases have such requests.
+///
+/// # Errors
+/// If the event can be put off.
+#[track_caller]
+pub fn put_off_request() -> Result<(), Fault> {
+    let is_put_off = CURRENT.with_borrow_mut(|choices| {
+        let Some(choices) = choices else { return false };
+        choices.has_false_guard = choices.can_put_off;
+        choices.can_put_off
+    });
+    if is_put_off { Err(FaultKind::NothingToChoose.here()) } else { Ok(()) }
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@
 //! Handlers are deterministic, so the log of a node's events, choices and readings of its clock is all that has to be stored. Messages and
 //! outputs are held back until all earlier events that changed durable state are on the disk.
 
+mod put_off;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
@@ -15,6 +16,7 @@ use crate::clock::{self, Clock};
 use crate::machine::{Applied, record};
 use crate::process::{Caller, Effects, Handled, Process, Wire};
 use crate::{Fault, FaultKind, Random, Set, Time};
+use put_off::PutOff;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -70,9 +72,6 @@ pub struct Batch {
 /// Events that no effect waits for are written when they have this many bytes.
 const GATHERED: usize = 256 << 10;
 
-/// So many messages wait for their handlers to have something to choose from. Older ones are lost.
-const PUT_OFF_MAX: usize = 1024;
-
 /// An event is put off after so many combinations of choices that lead to one without elements.
 const TRIES_MAX: usize = 1 << 16;
 
@@ -112,9 +111,7 @@ pub struct Node<P: Process> {
     applied: Vec<Applied>,
     /// What its handler chose. `None` if it had nothing to choose from, so that the event has not happened.
     chosen: Option<Vec<u32>>,
-    /// The messages that were put off, and how many of them have not been tried since the last event.
-    put_off: VecDeque<Event<P>>,
-    untried: usize,
+    put_off: PutOff<Event<P>>,
     random: Random,
 }
 
@@ -155,8 +152,7 @@ impl<P: Process> Node<P> {
             pending: VecDeque::new(),
             applied: Vec::new(),
             chosen: Some(Vec::new()),
-            put_off: VecDeque::new(),
-            untried: 0,
+            put_off: PutOff::new(),
             random: Random::new(!seed),
         }
     }
@@ -267,6 +263,8 @@ impl<P: Process> Node<P> {
         };
         self.has_read_clock = false;
         let (before, mut choices) = (self.process.clone(), Choices::open(self.random.draw(), early));
+        choices.can_put_off =
+            matches!(event, Event::Input { .. } | Event::Message { .. } | Event::Timeout(_));
         let mut tries = 1..TRIES_MAX;
         let nothing = loop {
             let handled = choices.during(|| self.run(event.clone(), fx));
@@ -282,7 +280,7 @@ impl<P: Process> Node<P> {
                     let tickets = before.tickets() + 1..=self.process.tickets();
                     self.timers.begin_waits(self.process.timers(), tickets, now);
                     self.timers.resume(self.process.timers(), now);
-                    self.untried = self.put_off.len();
+                    self.put_off.wake();
                     match choices.positions() {
                         positions if positions.is_empty() => self.write(&event),
                         positions => self.write(&Event::Choosing(Box::new(event), positions)),
@@ -295,12 +293,7 @@ impl<P: Process> Node<P> {
             Event::Start | Event::Reboot | Event::Choosing(..) | Event::At(..) => return Err(nothing),
             Event::Input { .. } => {}
             Event::Timeout(timer) => self.timers.put_off(timer, choices.is_too_early, now),
-            Event::Message { .. } => {
-                if self.put_off.len() == PUT_OFF_MAX {
-                    self.put_off.pop_front();
-                }
-                self.put_off.push_back(event);
-            }
+            Event::Message { .. } => self.put_off.keep(event, choices.has_false_guard),
         }
         if self.has_read_clock {
             self.poll_at.get_or_insert(now + POLL);
@@ -309,10 +302,9 @@ impl<P: Process> Node<P> {
         Ok(false)
     }
 
-    /// A message that was put off, if an event has happened since. The caller must run it again.
+    /// The oldest message that was put off before the last event. The caller must run it again.
     pub fn retry(&mut self) -> Option<Event<P>> {
-        self.untried = self.untried.checked_sub(1)?;
-        self.put_off.pop_front()
+        self.put_off.retry()
     }
 
     /// The positions of what the last event chose. `None` if it was put off.
@@ -368,7 +360,7 @@ impl<P: Process> Node<P> {
     pub fn due(&mut self, now: Duration) -> Option<P::Timer> {
         if self.poll_at.take_if(|at| *at <= now).is_some() {
             self.timers.resume(self.process.timers(), now);
-            self.untried = self.put_off.len();
+            self.put_off.wake();
         }
         self.timers.due(now)
     }

@@ -100,7 +100,9 @@ fn draws(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
 fn handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
     let counted = collector.points.functions.iter().zip(&collector.functions);
     let idle = counted.filter(|(point, tally)| {
-        is_handler(point) && tally.is_idle() && !is_explained(session, point) && !is_offered(session, point)
+        // The subject of a transformer has a hidden timer even if it only has guarded calls, which never use it.
+        let is_shown = is_handler(point) && !verdi_core::is_hidden(&point.name);
+        is_shown && tally.is_idle() && !is_explained(session, point) && !is_offered(session, point)
     });
     idle.map(|(point, _)| {
         Diagnostic::warning(codes::V0732, point.span, format!("`{}` never ran", point.name))

@@ -61,6 +61,7 @@ impl<'a> Body<'_, 'a> {
                 Some(method) => self.update(place, method, args),
                 None => self.unsupported_stmt(stmt, "a change in place by this operation"),
             },
+            StmtKind::Expr(_) if stmt.is_not_enabled() => self.put_off_request(),
             StmtKind::Expr(e) => self.effect(e),
             StmtKind::Send(body, to) => self.effect_call("send", &[(body, "message"), (to, "node")]),
             StmtKind::Broadcast(body, to) => self.broadcast(body, to),
@@ -95,6 +96,15 @@ impl<'a> Body<'_, 'a> {
                 self.unsupported_stmt(stmt, "a statement of a network's rule")
             }
         }
+    }
+
+    /// What happens before a request waits in its node for its guard. On a network that reorders and loses
+    /// packets, such a request is as good as in flight. But a transformer would take it for delivered.
+    fn put_off_request(&mut self) -> String {
+        if self.emitter.system.transformed.is_none() {
+            return String::new();
+        }
+        format!("{};\n", self.checked("verdi_runtime::choices::put_off_request", "").text())
     }
 
     /// Reports a statement that cannot be emitted.

@@ -36,6 +36,8 @@ pub fn lower_system(
     let mut lowering = Lowering::new(program, subject, name, evaluate)?;
     let inputs = Inputs::new(vec![Vec::new(); lowering.members().inputs.len()], 0);
     lowering.time.is_real = true;
+    // A type that only the disabled step needs would change the number that identifies the protocol.
+    lowering.keeps_requests = true;
     lowering.define_kinds(&inputs);
     let system = lowering.system;
     let mut ty_args: Vec<_> = lowering.ty_args.iter().map(|(param, ty)| (*param, ty.clone())).collect();

@@ -25,6 +25,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
             }
             StmtKind::Assign(place, value) => return self.assign_place(span, place, value),
             StmtKind::Update(place, op, args) => return self.update_place(span, place, *op, args),
+            StmtKind::Expr(_) if self.lowering.keeps_requests && stmt.is_not_enabled() => return,
             StmtKind::Expr(expr) => {
                 self.expr(expr);
                 return;

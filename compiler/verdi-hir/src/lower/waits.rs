@@ -39,14 +39,6 @@ impl<'a> Lowering<'a> {
         self.has_liveness = (0..)
             .zip(properties)
             .any(|(at, it)| is_claimed(at) && !matches!(it.kind, hir::PropertyKind::Invariant { .. }));
-        let is_held =
-            |call: &&hir::Call| call.fairness.is_some() && call.guard.is_some() && self.core.calls.is_none();
-        if let Some(call) = self.members().calls.iter().find(is_held).filter(|_| self.has_liveness) {
-            let message =
-                "a call with `when` has no fairness of its own under a network that keeps or makes packets";
-            let error = Diagnostic::error(codes::V0419, call.span, message);
-            self.diagnostics.push(error.also(check.span, "this check has a liveness property"));
-        }
         let inner = |system: &SystemId| self.hir.systems[*system].transformed.map(|(_, subject)| subject);
         let kinds = std::iter::successors(inner(&self.system), inner)
             .flat_map(|it| self.hir.systems[it].members.kinds.values());
@@ -114,6 +106,15 @@ impl<'a> Lowering<'a> {
         }
     }
 
+    /// The places at which nodes keep requests whose guards are false.
+    fn places_of_kept_requests(&self) -> Vec<u32> {
+        let written = self.hir.systems[self.system].written.as_deref();
+        let Some(written) = written.filter(|_| self.keeps_requests) else { return Vec::new() };
+        let is_head_of_call = |span: Span| written.members.calls.iter().any(|call| call.span == span);
+        let places = (0..).zip(&self.hir.types[written.wait].ctors);
+        places.filter(|(_, place)| is_head_of_call(place.span)).map(|(tag, _)| tag).collect()
+    }
+
     fn may_choose(&self, func: FuncId) -> bool {
         let (mut seen, mut todo) = (std::collections::BTreeSet::new(), vec![func]);
         while let Some(func) = todo.pop() {
@@ -173,8 +174,23 @@ impl<'a> FunctionBuilder<'_, 'a> {
                 let ty = builder.ty(&kind.fields[field].ty);
                 let waits = builder.assign(span, ty, Rvalue::Read(Ambient::NodeField(node, id, field)));
                 builder.set(span, count, Rvalue::Op(Op::MapLen, vec![waits]));
+                builder.subtract_kept_requests(span, count, waits);
             });
         }
         Operand::Local(count)
+    }
+
+    /// Takes the requests that a node keeps out of the count of its waits. Their handlers have not begun.
+    fn subtract_kept_requests(&mut self, span: Span, count: core::LocalId, waits: Operand) {
+        let core::Ty::Map(_, place) = *self.lowering.core.types.get(self.operand_ty(waits)) else { return };
+        for tag in self.lowering.places_of_kept_requests() {
+            let (list, bool) = (self.lowering.list_of(place), self.lowering.core.special.bool);
+            let places = self.assign(span, list, Rvalue::Op(Op::MapValues, vec![waits]));
+            self.for_each(span, places, |builder, place| {
+                let is_kept = builder.assign(span, bool, Rvalue::Is(Operand::Local(place), tag));
+                let less = Rvalue::Op(Op::Sub, vec![Operand::Local(count), builder.int(1)]);
+                builder.when(span, is_kept, |builder| builder.set(span, count, less));
+            });
+        }
     }
 }

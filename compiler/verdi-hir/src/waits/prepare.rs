@@ -73,7 +73,9 @@ impl Rewriter<'_> {
                 let [first, later] = [(); 2].map(|()| with_own_variables(&guard, &mut code.locals));
                 let wait = Wait { until: WaitFor::Condition, timeout_us: None, line, number: 0 };
                 let wait = Expr { span, ty: unit(), kind: ExprKind::Wait(wait, vec![later]) };
-                stmts.push(when(op(Ty::Bool, Op::Not, vec![first]), vec![run(wait)], Vec::new()));
+                // Only a deployed node gets as far as the wait.
+                let blocked = vec![Stmt::not_enabled(span), run(wait)];
+                stmts.push(when(op(Ty::Bool, Op::Not, vec![first]), blocked, Vec::new()));
                 stmts.push(when(guard, vec![run(code.body)], Vec::new()));
             }
             None => stmts.push(run(code.body)),
@@ -165,9 +167,7 @@ impl Rewriter<'_> {
 /// A handler that takes the same events, and has nothing to choose from.
 fn not_enabled(handler: &Handler) -> Handler {
     let span = handler.span;
-    let nothing = Expr { span, ty: Ty::List(Box::new(Ty::Bool)), kind: ExprKind::List(Vec::new()) };
-    let choose = Expr { span, ty: Ty::Bool, kind: ExprKind::Choose(Box::new(nothing)) };
-    let code = Code { body: block(span, vec![run(choose)]), ..handler.code.clone() };
+    let code = Code { body: block(span, vec![Stmt::not_enabled(span)]), ..handler.code.clone() };
     Handler { name: verdi_core::NOT_ENABLED.into(), guard: None, code, ..handler.clone() }
 }
 

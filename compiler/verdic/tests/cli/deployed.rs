@@ -60,6 +60,28 @@ fn nodes_wait_choose_and_are_explained() {
 }
 
 #[test]
+fn a_transformer_does_not_see_a_request_until_it_is_served() {
+    let file = format!("{RELEASE_FILES}/guards.verdi");
+    passes_as("turnstile", &file, "reliable_durable(Turnstile)", include_str!("deployed/guards.rs"), 3);
+}
+
+#[test]
+fn a_request_that_a_node_keeps_is_no_waiting_handler() {
+    let guest = r#"{"node":"Guest","n":1,"at":0,"event":"Start","sent":0,"outputs":[]}
+{"node":"Guest","n":2,"at":1,"event":{"Input":{"caller":1,"input":{"Enter":{"id":7}}}},"sent":1,"outputs":[]}
+"#;
+    let gate = r##"{"node":"Gate","n":1,"at":0,"event":"Start","sent":0,"outputs":[]}
+{"node":"Gate","n":2,"at":2,"event":{"Message":{"source":"Guest","message":{"Pass":{"id":7,"#ticket":{"#number":1}}}}},"sent":0,"outputs":[]}
+{"node":"Gate","n":3,"at":3,"event":{"Input":{"caller":2,"input":"Open"}},"sent":0,"outputs":[]}
+{"node":"Gate","n":4,"at":4,"event":{"Timeout":"#resume"},"chose":[0],"sent":1,"outputs":[]}
+"##;
+    let (folder, file) = (Folder::new(), format!("{RELEASE_FILES}/guards.verdi"));
+    let logs = [folder.file("Guest.jsonl", guest), folder.file("Gate.jsonl", gate)];
+    let ended = verdic(&["trace", "check", &file, "--system", "Turnstile", &logs[0], &logs[1]]);
+    assert!(ended.code == 0 && ended.out.contains("6 events of 2 nodes"), "{}{}", ended.out, ended.err);
+}
+
+#[test]
 fn nodes_read_their_clocks_and_are_explained() {
     let file = format!("{RELEASE_FILES}/clocks.verdi");
     let folder = passes_as("rented", &file, "Rented", include_str!("deployed/clocks.rs"), 4);
