@@ -99,7 +99,8 @@ them. Each has a name, or is a tuple with a name for each part: `for (n, quorum)
     test "a leader is elected" for Cluster(3) under flaky { … }
     check "it stays the only one" Cluster(3) { under flaky; from "a leader is elected" }
 
-The test must pass, and have the system, the arguments and the network of the check. The check needs `clients` for all of its callers, and cannot have `refines`."#;
+The test must pass, and have the system, the arguments and the network of the check. The check needs `clients` for all of its callers, and cannot have `refines`.
+With `linearizable`, no caller of the test may begin an operation while it has an open one."#;
     V0526 "`clocks` cannot be used like this" r#"`clocks` lets time pass in a check or a test. In a test, it is the first line. Its arguments have labels:
 
 ```verdi

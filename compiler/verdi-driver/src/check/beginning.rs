@@ -1,5 +1,6 @@
 //! `from "a test"`: finds the firings of the test, with which the program of a check begins.
 
+use super::evidence::observers::{Overlap, overlap_in_prefix};
 use crate::notes::Note;
 use crate::player::play;
 use crate::results::TestOutcome;
@@ -50,8 +51,15 @@ pub(super) fn begin(
     });
     let firings = firings.collect::<Result<_, Vec<Diagnostic>>>()?;
     program.prefix = Some(Prefix { firings, is_quiet: from.is_quiet });
-    if let Err(fault) = Machine::new(Interp::new(program.clone())).initial_step().1 {
+    let machine = Machine::new(Interp::new(program.clone()));
+    if let Err(fault) = machine.initial_step().1 {
         return Err(vec![refusal(&format!("this test has a runtime error here: {}", fault_text(&fault)))]);
+    }
+    if let Some(Overlap { caller, open, next }) = overlap_in_prefix(&machine) {
+        let error = refusal(&format!("in this test, caller {caller} has two open operations"))
+            .note(format!("`{next}` begins before `{open}` is answered"))
+            .note("`linearizable` needs a caller for each: write `input … from 1`");
+        return Err(vec![error]);
     }
     Ok(Note::BeganAfterTest { title: from.title.to_string(), is_quiet: from.is_quiet })
 }

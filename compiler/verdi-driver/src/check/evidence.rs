@@ -1,7 +1,7 @@
 //! Explains the last world of a run: which part of a property fails there, what its quantifiers drew, and which values
 //! it read.
 
-mod observers;
+pub(super) mod observers;
 
 use crate::trace::{Ending, Layer, Trace, fault_text, trace_of};
 use verdi_core::{Program, PropertyId, PropertyKind, Span, Ty, show};

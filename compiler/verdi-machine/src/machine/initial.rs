@@ -53,7 +53,19 @@ impl Machine {
     pub fn initial_step(&self) -> (Vec<NodeEvent>, Result<World, Fault>) {
         let mut ran = Vec::new();
         let world = self.start(&mut ran);
+        if self.program().prefix.is_some() {
+            ran.clear();
+        }
         (ran, world)
+    }
+
+    /// The events of [`Program::prefix`], which come before the initial world. Empty without a prefix.
+    pub fn prefix_events(&self) -> Vec<NodeEvent> {
+        let mut ran = Vec::new();
+        if self.program().prefix.is_some() {
+            _ = self.start(&mut ran);
+        }
+        ran
     }
 
     /// The same after [`Program::start`], for deployed nodes. Each has read its clock, and chosen the elements at some positions.
@@ -86,13 +98,12 @@ impl Machine {
             self.notify_observers(&mut world, ran, false);
         }
         if let Some(prefix) = &self.program().prefix {
-            ran.clear();
-            self.take_prefix(&mut world, prefix)?;
+            self.take_prefix(&mut world, prefix, ran)?;
         }
         Ok(world)
     }
 
-    fn take_prefix(&self, world: &mut World, prefix: &Prefix) -> Result<(), Fault> {
+    fn take_prefix(&self, world: &mut World, prefix: &Prefix, ran: &mut Vec<NodeEvent>) -> Result<(), Fault> {
         let remaining = world.remaining.clone();
         for (rule, args) in &prefix.firings {
             let choice = Choice { rule: *rule, args: args.clone() };
@@ -103,7 +114,9 @@ impl Machine {
                 continue;
             }
             let chosen = &args[choice.drawn(self.program()).len()..];
-            self.run_choosing(world, &choice, &mut Chooser::at_least(chosen)).2?;
+            let (_, events, result) = self.run_choosing(world, &choice, &mut Chooser::at_least(chosen));
+            ran.extend(events);
+            result?;
         }
         world.remaining = remaining;
         if prefix.is_quiet {

@@ -27,12 +27,27 @@ pub(super) fn explain_failure(
     Some(Ending { headline: format!("{name} fails: {reason}"), details: vec![place(files, span)] })
 }
 
-/// An operation of a client, with the numbers of the steps of its input and its answer.
+/// An operation of a client, with the numbers of the steps of its input and its answer. The steps of the test
+/// with which a check begins have no numbers.
 struct Operation {
     caller: u32,
     input: String,
-    invoked_in: usize,
-    answer: Option<(String, usize)>,
+    invoked_in: Option<usize>,
+    answer: Option<(String, Option<usize>)>,
+}
+
+/// An operation that its caller begins while another one is open.
+pub(in crate::check) struct Overlap {
+    pub(in crate::check) caller: u32,
+    /// The inputs of both, with their nodes.
+    pub(in crate::check) open: String,
+    pub(in crate::check) next: String,
+}
+
+/// The first overlap in the test with which a check begins. A search has none.
+pub(in crate::check) fn overlap_in_prefix(machine: &Machine) -> Option<Overlap> {
+    let mut specifications = machine.program().observers.values().filter_map(|it| it.specification());
+    specifications.find_map(|specification| OperationLog::after_prefix(machine, specification).overlap)
 }
 
 /// One line for each operation in a run, and the states that the specification could be in before the last answer.
@@ -47,9 +62,9 @@ pub(super) fn operations(
     let program = machine.program();
     let Some(id) = program.observer_of(property) else { return Vec::new() };
     let Some(specification) = program.observers[id].specification() else { return Vec::new() };
-    let mut log = OperationLog { machine, specification, operations: Vec::new(), open: BTreeMap::new() };
+    let mut log = OperationLog::after_prefix(machine, specification);
     for (number, step) in steps.iter().enumerate() {
-        step.iter().for_each(|event| log.add(number, event));
+        step.iter().for_each(|event| log.add(Some(number), event));
     }
     let mut lines: Vec<String> = log.operations.iter().map(operation_text).collect();
     if let Some(Ok(configurations)) = before.map(|world| machine.observer_state(world, id)) {
@@ -62,12 +77,18 @@ pub(super) fn operations(
 }
 
 fn operation_text(operation: &Operation) -> String {
-    let Operation { caller, input, invoked_in: from, answer } = operation;
-    match answer {
-        Some((answer, to)) if from == to => format!("caller {caller}, step {to}: {input}, answered {answer}"),
-        Some((answer, to)) => format!("caller {caller}, steps {from} to {to}: {input}, answered {answer}"),
-        None => format!("caller {caller}, from step {from}: {input}, not answered"),
-    }
+    let Operation { caller, input, invoked_in, answer } = operation;
+    let Some((answer, answered_in)) = answer else {
+        let from = invoked_in.map_or_else(|| "the test".to_owned(), |from| format!("step {from}"));
+        return format!("caller {caller}, from {from}: {input}, not answered");
+    };
+    let steps = match (invoked_in, answered_in) {
+        (_, None) => "in the test".to_owned(),
+        (None, Some(to)) => format!("from the test to step {to}"),
+        (Some(from), Some(to)) if from == to => format!("step {to}"),
+        (Some(from), Some(to)) => format!("steps {from} to {to}"),
+    };
+    format!("caller {caller}, {steps}: {input}, answered {answer}")
 }
 
 /// The distinct states among the configurations that a specification could be in.
@@ -97,18 +118,31 @@ struct OperationLog<'a> {
     operations: Vec<Operation>,
     /// The position of the operation that each caller has open.
     open: BTreeMap<u32, usize>,
+    /// The first one.
+    overlap: Option<Overlap>,
 }
 
-impl OperationLog<'_> {
+impl<'a> OperationLog<'a> {
+    /// The operations before the first world: those of the test with which the check begins, if it has one.
+    fn after_prefix(machine: &'a Machine, specification: &'a Specification) -> Self {
+        let mut log =
+            Self { machine, specification, operations: Vec::new(), open: BTreeMap::new(), overlap: None };
+        machine.prefix_events().iter().for_each(|event| log.add(None, event));
+        log
+    }
+
     /// Adds what an event in a step begins and answers.
-    fn add(&mut self, step: usize, event: &NodeEvent) {
+    fn add(&mut self, step: Option<usize>, event: &NodeEvent) {
         let program = self.machine.program();
         if let Event::Input { caller, body } = &event.event
             && self.specification.inputs[body.tag() as usize].is_some()
         {
             let input = show(program, program.special.input, body);
             let input = format!("{input} at {}", program.node_name(event.node));
-            self.open.entry(*caller).or_insert(self.operations.len());
+            if let Some(at) = self.open.insert(*caller, self.operations.len()) {
+                let open = self.operations[at].input.clone();
+                self.overlap.get_or_insert(Overlap { caller: *caller, open, next: input.clone() });
+            }
             self.operations.push(Operation { caller: *caller, input, invoked_in: step, answer: None });
         }
         for effect in &event.effects {
