@@ -26,6 +26,7 @@ mod fields;
 mod flow;
 mod foreign;
 mod foreign_words;
+mod forwarding;
 mod ghost_code;
 mod handlers;
 mod holes;

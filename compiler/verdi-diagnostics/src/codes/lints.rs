@@ -25,4 +25,16 @@ reached. Or the pattern of an `if let` matches everything, so its `else` is neve
 without effect, and counts towards a bound on inputs."#;
     V0609 "duplicate title" r#"Two checks, or two tests, have the same title. Reports and `--check` identify
 them by title, so give each its own."#;
+    V0610 "a transformer does not pass this on" r#"A wrapped node only sees the events that its transformer gives
+it, and only what the transformer sends leaves it. Without `inner.timeout`, no timer of the subject has an effect,
+and no `yield`, `sleep`, `within` or `await until` ends by its timer. A check then passes without having run that code.
+
+```verdi
+on start { emit(inner.start()) }
+on input i from c { emit(inner.input(i, c)) }
+on timeout inner t { emit(inner.timeout(t)) }
+on reboot { emit(inner.reboot()) }
+```
+
+`seq_num` and `reliable` are not meant for networks with crashes. `reliable_durable` is."#;
 }

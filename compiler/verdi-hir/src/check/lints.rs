@@ -49,6 +49,7 @@ impl Checker<'_> {
         if self.diagnostics.iter().any(Diagnostic::is_error) {
             return;
         }
+        found.extend(self.unforwarded());
         // Warnings within an unused function are left out.
         let unused_fns = self.declared.fns.iter().filter(|def| !self.used.fns.contains(&def.id));
         let reported: FxHashSet<Span> = found.iter().map(|warning| warning.primary.span).collect();
