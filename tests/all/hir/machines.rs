@@ -90,3 +90,34 @@ fn callers_that_make_a_difference_are_told_apart() {
     let fault = lock.apply(taken.state, 2, input(0)).expect_err("it answers another caller");
     assert_eq!(fault.detail, "an input of caller 2 is answered to caller 1");
 }
+
+#[test]
+fn a_constructor_for_timed_machines_is_dropped_even_if_no_other_mentions_the_machine() {
+    let checked = check_text(
+        r#"
+transformer solo(S: machine) from async to async {
+  type Job = Idle | Busy | Timed(input: S.Input)
+  node Server {
+    state job: Job = Idle
+    on input i {
+      if S.timed { job := Timed(i) }
+      match job {
+        Idle => { job := Busy }
+        Busy => { job := Idle }
+        Timed(_) => { job := Idle }
+      }
+    }
+  }
+}
+system Bell { node Door { input Ring; on input Ring { } } }
+check "it" solo(Bell) { under async }
+"#,
+    );
+    let program = &checked.program;
+    let system = program.system_of(&program.checks[0].subject).expect("the transformer is applied");
+    let server = program.systems[system].members.kinds.values().next().expect("a kind");
+    let job = server.fields.values().next().expect("a field");
+    let verdi_hir::hir::Ty::Data(job, _) = job.ty else { panic!("a job is of a data type") };
+    let names: Vec<&str> = program.types[job].ctors.iter().map(|ctor| ctor.name.as_str()).collect();
+    assert_eq!(names, ["Idle", "Busy"]);
+}

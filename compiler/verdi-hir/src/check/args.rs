@@ -75,6 +75,13 @@ impl BodyChecker<'_, '_> {
         matched
     }
 
+    /// Reports an argument with `..` where no record is made. Returns whether there is one.
+    pub(super) fn refuse_spread(&mut self, args: &[ast::Arg]) -> bool {
+        let Some(spread) = args.iter().find(|arg| arg.spread) else { return false };
+        self.error(codes::V0321, spread.span, "only a record can be copied with `..`");
+        true
+    }
+
     fn too_many(&mut self, what: &str, fields: &[(SmolStr, Ty)], given: usize) {
         let span = self.call_span;
         let message = format!("{what} takes {}, but {given} {} given", arguments(fields.len()), are(given));

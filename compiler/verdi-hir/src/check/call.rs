@@ -208,8 +208,7 @@ impl BodyChecker<'_, '_> {
         params: &[(SmolStr, Ty)],
         args: &[ast::Arg],
     ) -> Option<Vec<Expr>> {
-        if let Some(spread) = args.iter().find(|arg| arg.spread) {
-            self.error(codes::V0321, spread.span, "only a record can be copied with `..`");
+        if self.refuse_spread(args) {
             return None;
         }
         self.call_span = span;

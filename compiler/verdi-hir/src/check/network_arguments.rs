@@ -58,8 +58,7 @@ impl<'a> Checker<'a> {
         let fields: Vec<_> = params.iter().map(|param| (param.name.clone(), param.ty.clone())).collect();
         let mut body = BodyChecker::new(self, Env::new(module, owner, Context::Const));
         (body.call_span, body.callee) = (used.span, body.checker.program.networks[id].span);
-        if let Some(spread) = used.args.iter().find(|arg| arg.spread) {
-            body.error(verdi_diagnostics::codes::V0321, spread.span, "only a record can be copied with `..`");
+        if body.refuse_spread(&used.args) {
             return Some(id);
         }
         let matched = body.match_args(&what, &fields, &used.args);

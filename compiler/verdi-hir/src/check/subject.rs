@@ -82,8 +82,7 @@ impl<'a> Checker<'a> {
             params.iter().map(|p| (p.name.clone(), subst(&p.ty, &map))).collect();
         body.call_span = span;
         body.callee = declaration;
-        if let Some(spread) = args.iter().find(|arg| arg.spread) {
-            body.error(codes::V0321, spread.span, "only a record can be copied with `..`");
+        if body.refuse_spread(args) {
             return Subject::Error;
         }
         let matched = body.match_args(&what, &fields, args);
@@ -127,9 +126,7 @@ impl<'a> Checker<'a> {
             params.iter().map(|p| (p.name.clone(), subst(&p.ty, type_args))).collect();
         let mut body = BodyChecker::new(self, Env::new(module, owner, Context::Const));
         (body.call_span, body.callee) = (decl.span, declaration);
-        if let Some(spread) = decl.args.iter().find(|arg| arg.spread) {
-            body.error(codes::V0321, spread.span, "only a record can be copied with `..`");
-        }
+        body.refuse_spread(&decl.args);
         let matched = body.match_args(&what, &fields, &decl.args);
         (!matched.failed)
             .then(|| self.argument_codes(module, owner, decl.span, &what, &params, &matched.slots, type_args))
@@ -198,6 +195,9 @@ impl<'a> Checker<'a> {
         let fields: Vec<(SmolStr, Ty)> = params.iter().map(|p| (p.name.clone(), p.ty.clone())).collect();
         let mut body = BodyChecker::new(self, Env::new(module, owner, Context::Const));
         (body.call_span, body.callee) = (span, body.checker.program.transformers[id].span);
+        if body.refuse_spread(args) {
+            return Subject::Error;
+        }
         let matched = body.match_args(&what, &fields, rest);
         if matched.failed {
             return Subject::Error;

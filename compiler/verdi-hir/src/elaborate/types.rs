@@ -178,7 +178,8 @@ impl Elaboration<'_> {
             after.pop();
         }
         let after = self.variants(origin, after);
-        let same = before.iter().zip(&after).all(|(a, b)| a.fields == b.fields);
+        let same =
+            before.len() == after.len() && before.iter().zip(&after).all(|(a, b)| a.fields == b.fields);
         if same {
             return id;
         }
