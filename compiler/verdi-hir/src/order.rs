@@ -90,6 +90,11 @@ pub(crate) fn changes_node(expr: &Expr, procs: &Procs) -> bool {
     Footprint::of(expr, procs).writes.iter().any(|it| matches!(it, Resource::Field(_) | Resource::Timers))
 }
 
+/// Whether it can be observed which of two expressions runs first.
+pub(crate) fn depend_on_order(first: &Expr, second: &Expr, procs: &Procs) -> bool {
+    Footprint::of(first, procs).conflicts_with(&Footprint::of(second, procs))
+}
+
 /// Something that code reads or changes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Resource {

@@ -139,7 +139,8 @@ impl<'a> Evaluator<'a> {
             | StmtKind::FireReboot(_) => self.event(&stmt.kind)?,
             StmtKind::Compound(place, sign, e) => {
                 let op = if self.system.program.text(*sign) == "+=" { BinaryOp::Add } else { BinaryOp::Sub };
-                let (place, before) = (self.place(place)?, self.value(place)?);
+                let place = self.place(place)?;
+                let before = self.resolve(&place.root, &place.steps)?.clone();
                 let value = super::expressions::operate(op, before, self.value(e)?)?;
                 *self.resolve(&place.root, &place.steps)? = value;
             }

@@ -7,10 +7,12 @@ use super::expr::ValueUse;
 use super::place::error_stmt;
 use super::scope::SentMessage;
 use super::suggest::{did_you_mean, listed};
+use crate::build::{block, define, read};
 use crate::hir::{
     CtorRef, Expr, ExprKind, Fire, Pattern, PatternKind, Place, PlaceStepKind, Stmt, StmtKind, SubjectTy, Ty,
 };
-use crate::visit::{TreeNode, preorder};
+use crate::visit::{TreeNode, VisitorMut, preorder};
+use crate::waits::waits;
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
@@ -105,7 +107,8 @@ impl BodyChecker<'_, '_> {
         StmtKind::Assign(target.place, value)
     }
 
-    /// `place += e` is `place := place + e`. The place is evaluated twice, so it cannot have effects.
+    /// `place += e` is `place := place + e`. The place is evaluated twice, so it cannot have effects, and
+    /// indices that wait are put into variables first.
     fn compound(&mut self, span: Span, place: &ast::Expr, sign: Span, e: &ast::Expr) -> StmtKind {
         let before = self.checker.diagnostics.len();
         let target = self.place(place);
@@ -131,7 +134,29 @@ impl BodyChecker<'_, '_> {
         let (value, ghost) = self.tracking_ghost(|b| b.binary(span, op, sign, place, e, ty.as_ref()));
         self.expect(&value, &target.ty, format_args!("the new value"));
         self.change(span, &target, ghost);
-        StmtKind::Assign(target.place, value)
+        self.with_indices_named(span, target.place, value)
+    }
+
+    /// `place := value`, where the value has copies of the indices of the place. If one of them waits, all are
+    /// evaluated once, before the rest.
+    fn with_indices_named(&mut self, span: Span, mut place: Place, mut value: Expr) -> StmtKind {
+        let indices = place.path.iter_mut().filter_map(|step| match &mut step.kind {
+            PlaceStepKind::ListIndex(index) | PlaceStepKind::MapKey(index) => Some(index),
+            PlaceStepKind::Field(..) => None,
+        });
+        let indices: Vec<&mut Expr> = indices.collect();
+        if !indices.iter().any(|index| waits(index)) {
+            return StmtKind::Assign(place, value);
+        }
+        let mut stmts = Vec::new();
+        for index in indices {
+            let local = self.new_local("#index", index.span, index.ty.clone(), false);
+            let variable = read(index.span, local, index.ty.clone());
+            ReplaceAtSpan(&variable).visit_expr(&mut value);
+            stmts.push(define(variable.span, local, std::mem::replace(index, variable)));
+        }
+        stmts.push(Stmt { span, kind: StmtKind::Assign(place, value) });
+        StmtKind::Expr(block(span, stmts))
     }
 
     // ---- expressions as statements ----
@@ -453,6 +478,19 @@ impl BodyChecker<'_, '_> {
         }
         let event = self.check(e, ty, format_args!("{role}"));
         StmtKind::Fire(make(event, self.check(node, &Ty::Node, format_args!("the node"))))
+    }
+}
+
+/// Puts an expression in the place of those that have its span.
+struct ReplaceAtSpan<'e>(&'e Expr);
+
+impl VisitorMut for ReplaceAtSpan<'_> {
+    fn visit_expr(&mut self, expr: &mut Expr) {
+        if expr.span == self.0.span {
+            *expr = self.0.clone();
+        } else {
+            self.walk_expr(expr);
+        }
     }
 }
 

@@ -3,13 +3,13 @@
 
 use super::machine::machine_kind;
 use super::{Elaboration, GeneratedFn, Origin};
-use crate::build::{block_with, define, read, variable};
+use crate::build::{block, block_with, define, read, variable};
 use crate::hir::{
     Code, CtorRef, Expr, ExprKind, KindId, Local, LocalId, MachineOp, Pattern, Place, PlaceRoot, ProcId,
     Stmt, StmtKind, Ty,
 };
-use crate::order::changes_node;
-use crate::visit::VisitorMut;
+use crate::order::{changes_node, depend_on_order};
+use crate::visit::{TreeNode, VisitorMut, preorder};
 use cranelift_entity::PrimaryMap;
 use verdi_core::{FieldId, Span};
 
@@ -178,15 +178,11 @@ impl VisitorMut for Mapper<'_, '_> {
 
     /// The type is mapped last: a call of a proc is mapped by its original type.
     fn visit_expr(&mut self, e: &mut Expr) {
-        let names_arguments = self.arguments_change_machine(e);
+        let names_arguments = self.arguments_change_machine(e) || may_drop_effects(e);
         self.walk_expr_kind(e.span, &mut e.kind);
         let mut stmts = Vec::new();
-        if names_arguments && let ExprKind::CallProc(_, args) = &mut e.kind {
-            for arg in args {
-                let local = self.fresh("argument", arg.span, arg.ty.clone());
-                let value = std::mem::replace(arg, read(arg.span, local, arg.ty.clone()));
-                stmts.push(define(value.span, local, value));
-            }
+        if names_arguments && let ExprKind::CallProc(_, args) | ExprKind::Machine(_, args) = &mut e.kind {
+            stmts.extend(args.iter_mut().map(|arg| self.name_argument(arg)));
         }
         self.map_expr(e);
         self.visit_ty(e.span, &mut e.ty);
@@ -196,9 +192,18 @@ impl VisitorMut for Mapper<'_, '_> {
     }
 
     fn visit_stmt(&mut self, stmt: &mut Stmt) {
+        let names_operands = self.output_needs_variables(stmt);
         self.walk_stmt(stmt);
+        let mut stmts = Vec::new();
+        if names_operands && let StmtKind::Output(output, Some(to)) = &mut stmt.kind {
+            stmts.extend([output, to].map(|operand| self.name_argument(operand)));
+        }
         let kind = std::mem::replace(&mut stmt.kind, StmtKind::Return(None));
         stmt.kind = self.map_stmt(stmt.span, kind);
+        if !stmts.is_empty() {
+            stmts.push(stmt.clone());
+            stmt.kind = StmtKind::Expr(block(stmt.span, stmts));
+        }
     }
 
     fn visit_place(&mut self, place: &mut Place) {
@@ -222,6 +227,23 @@ impl Mapper<'_, '_> {
         };
         let procs = &self.elaboration.subject.members.kinds[machine_kind()].procs;
         args.iter().any(|arg| changes_node(arg, procs))
+    }
+
+    /// Whether this is `output e to c` of a machine, and its effects would change. The caller comes first among the
+    /// outputs of a machine that defers, and is left out of those of any other.
+    fn output_needs_variables(&self, stmt: &Stmt) -> bool {
+        let (Context::Machine(_), StmtKind::Output(output, Some(to))) = (&self.context, &stmt.kind) else {
+            return false;
+        };
+        let procs = &self.elaboration.subject.members.kinds[machine_kind()].procs;
+        if self.elaboration.defers { depend_on_order(output, to, procs) } else { changes_node(to, procs) }
+    }
+
+    /// Replaces a mapped argument by a variable. Returns the statement that defines it.
+    fn name_argument(&mut self, arg: &mut Expr) -> Stmt {
+        let local = self.fresh("argument", arg.span, arg.ty.clone());
+        let variable = read(arg.span, local, arg.ty.clone());
+        define(arg.span, local, std::mem::replace(arg, variable))
     }
 
     /// Maps what decides whether a handler takes an event.
@@ -372,6 +394,18 @@ impl Mapper<'_, '_> {
             | StmtKind::Fire(_)) => same,
         }
     }
+}
+
+/// Whether this is an operation that some machines decide without its arguments, and these may have effects.
+fn may_drop_effects(e: &Expr) -> bool {
+    use MachineOp::{Advance, Deferred, Due, Reads};
+    let ExprKind::Machine(Advance | Deferred | Due | Reads, _) = e.kind else { return false };
+    let mut found = false;
+    preorder(e, |node| {
+        found |=
+            matches!(node, TreeNode::Stmt(_) | TreeNode::Expr(Expr { kind: ExprKind::CallProc(..), .. }));
+    });
+    found
 }
 
 /// A field of the subject, in a node whose fields of the subject begin at `first`.
