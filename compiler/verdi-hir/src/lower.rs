@@ -73,8 +73,8 @@ pub struct Options {
     pub probes: Vec<hir::Code>,
     /// Every node has a clock that is set from outside, as a deployed one recorded it. The check must have no `clocks`.
     pub recorded_clocks: bool,
-    /// A request whose guard is false is delivered, and waits in its node. The logs of deployed nodes have such
-    /// events: of all without a transformer, and of those that earlier releases emitted.
+    /// A request whose guard is false is delivered, and waits in its node. The logs of deployed nodes have
+    /// such events: of all without a transformer, and of those that earlier releases emitted.
     pub keeps_requests: bool,
 }
 

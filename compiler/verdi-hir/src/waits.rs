@@ -9,9 +9,10 @@
 //! - [`split`] cuts handlers and procs at their waits. A proc that waits is copied for each place that awaits it.
 //! - [`dispatch`] adds the handlers that end waits.
 //!
-//! A request whose guard is false stays in flight: its step is [not enabled](Stmt::is_not_enabled). With numbered
-//! tickets, a wait for the guard follows, which no check, test or proof reaches. It gives the model the fields and
-//! places of deployed nodes, which can [keep such a request](crate::lower::Options::keeps_requests).
+//! A request whose guard is false stays in flight: its step is [not enabled](Stmt::is_not_enabled). With
+//! numbered tickets, a wait for the guard follows, which no check, test or proof reaches. It gives the model
+//! the fields and places of deployed nodes, which can [keep such a
+//! request](crate::lower::Options::keeps_requests).
 
 mod cut;
 mod dispatch;

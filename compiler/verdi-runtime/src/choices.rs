@@ -137,8 +137,9 @@ pub fn choose_wait<T: Data>(tickets: &List<T>, number: impl Fn(&T) -> i64) -> Re
 
 /// Puts off the event in which a transformer hands over a request whose guard is false.
 ///
-/// An event that is replayed has happened already, and a start or reboot has to happen. The handler then goes on,
-/// and lets the request wait in its node. The journals and snapshots of earlier releases have such requests.
+/// An event that is replayed has happened already, and a start or reboot has to happen. The handler then goes
+/// on, and lets the request wait in its node. The journals and snapshots of earlier releases have such
+/// requests.
 ///
 /// # Errors
 /// If the event can be put off.

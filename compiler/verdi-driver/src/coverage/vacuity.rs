@@ -100,7 +100,8 @@ fn draws(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
 fn handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
     let counted = collector.points.functions.iter().zip(&collector.functions);
     let idle = counted.filter(|(point, tally)| {
-        // The subject of a transformer has a hidden timer even if it only has guarded calls, which never use it.
+        // The subject of a transformer has a hidden timer even if it only has guarded calls, which never use
+        // it.
         let is_shown = is_handler(point) && !verdi_core::is_hidden(&point.name);
         is_shown && tally.is_idle() && !is_explained(session, point) && !is_offered(session, point)
     });

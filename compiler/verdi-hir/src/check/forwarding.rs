@@ -95,8 +95,8 @@ fn needs_of_system(program: &Program, system: &System, unmet: &mut Vec<(Transfor
     needs
 }
 
-/// What the code of a system or transformer needs for itself. A handler that passes its event on needs it only
-/// for the subject.
+/// What the code of a system or transformer needs for itself. A handler that passes its event on needs it
+/// only for the subject.
 fn needs_of_members(members: &Members) -> Vec<Need> {
     let event = |handler: &Handler| Traffic::Event(handler.event.class());
     let handlers = members.kinds.values().flat_map(|kind| &kind.handlers);

@@ -137,8 +137,8 @@ impl BodyChecker<'_, '_> {
         self.with_indices_named(span, target.place, value)
     }
 
-    /// `place := value`, where the value has copies of the indices of the place. If one of them waits, all are
-    /// evaluated once, before the rest.
+    /// `place := value`, where the value has copies of the indices of the place. If one of them waits, all
+    /// are evaluated once, before the rest.
     fn with_indices_named(&mut self, span: Span, mut place: Place, mut value: Expr) -> StmtKind {
         let indices = place.path.iter_mut().filter_map(|step| match &mut step.kind {
             PlaceStepKind::ListIndex(index) | PlaceStepKind::MapKey(index) => Some(index),

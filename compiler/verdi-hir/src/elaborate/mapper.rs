@@ -229,8 +229,8 @@ impl Mapper<'_, '_> {
         args.iter().any(|arg| changes_node(arg, procs))
     }
 
-    /// Whether this is `output e to c` of a machine, and its effects would change. The caller comes first among the
-    /// outputs of a machine that defers, and is left out of those of any other.
+    /// Whether this is `output e to c` of a machine, and its effects would change. The caller comes first
+    /// among the outputs of a machine that defers, and is left out of those of any other.
     fn output_needs_variables(&self, stmt: &Stmt) -> bool {
         let (Context::Machine(_), StmtKind::Output(output, Some(to))) = (&self.context, &stmt.kind) else {
             return false;

@@ -1,4 +1,5 @@
-//! The messages that have arrived at a node and cannot be handled yet. In the model, they are still in flight.
+//! The messages that have arrived at a node and cannot be handled yet. In the model, they are still in
+//! flight.
 
 use std::collections::VecDeque;
 
@@ -91,7 +92,8 @@ impl<M: Clone + PartialEq> PutOff<M> {
 mod tests {
     use super::*;
 
-    /// Tries messages as a node does after an event. Returns those that were handled, and the number of tries.
+    /// Tries messages as a node does after an event. Returns those that were handled, and the number of
+    /// tries.
     fn handled(put_off: &mut PutOff<usize>, can_handle: impl Fn(usize) -> bool) -> (Vec<usize>, usize) {
         let (mut handled, mut tries) = (Vec::new(), 0);
         put_off.wake();
