@@ -145,6 +145,7 @@ pub enum Note {
     NeedsDisconnect {
         property: String,
     },
+    CrashesHideDeadlocks,
     Vacuous {
         property: String,
     },

@@ -22,8 +22,8 @@ use shrinking::shrink_runs;
 use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Instant;
-use verdi_core::{Expect, Program, Property, PropertyId, PropertyKind};
-use verdi_explore::{Checkpoints, Go, Options, Order, Outcome, Phase, Stats};
+use verdi_core::{Expect, Fire, Program, Property, PropertyId, PropertyKind};
+use verdi_explore::{Answer, Checkpoints, Go, Options, Order, Outcome, Phase, Stats};
 use verdi_hir::hir;
 use verdi_interp::Interp;
 use verdi_machine::Machine;
@@ -119,6 +119,7 @@ impl Search<'_> {
         let mut notes = reductions.notes(program, &outcome.stats);
         notes.extend(idle_bounds(program, request));
         notes.extend(time::standstill::notes(program, &outcome.coverage));
+        notes.extend(hidden_deadlocks(program, &outcome));
         notes.extend(method_notes);
         notes.extend(live.notes);
         notes.extend(adviser.notes(&outcome));
@@ -200,6 +201,15 @@ fn idle_bounds(program: &Program, request: &Request) -> Vec<Note> {
         false => bound.is_on_rule() && bound.limit > 0 && !is_rule(&bound.rule),
     });
     idle.map(|bound| Note::IdleBound { rule: bound.rule.to_string() }).collect()
+}
+
+/// The note for a search that has found no deadlock, if crashes would hide one.
+fn hidden_deadlocks(program: &Program, outcome: &Outcome) -> Option<Note> {
+    let mut properties = program.properties.values().zip(&outcome.answers);
+    let passes = !outcome.is_stopped()
+        && properties.any(|(it, answer)| it.kind == PropertyKind::NoDeadlock && *answer == Answer::NotFound);
+    let crashes = |rule| program.fires(rule, |fire| matches!(fire, Fire::Crash(_)));
+    (passes && program.network.rules.keys().any(crashes)).then_some(Note::CrashesHideDeadlocks)
 }
 
 /// The title for progress reports: that of the check, and what the search does at the moment.

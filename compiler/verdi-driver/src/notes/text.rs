@@ -190,6 +190,11 @@ fn text(note: &Note) -> String {
             "`{property}` depends on the timer `disconnect`, which rolls back every transaction that stays \
              open: a real database does so if the client has crashed, but waits for ever for a living one"
         ),
+        Note::CrashesHideDeadlocks => {
+            "`deadlock_free` holds wherever a node could crash or reboot, even if a bound forbids that: check \
+             it under a network without crashes"
+                .into()
+        }
         Note::Vacuous { property } => {
             format!("`{property}` claims nothing: the left side of its `~>` is true in no world")
         }

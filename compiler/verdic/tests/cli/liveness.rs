@@ -137,3 +137,37 @@ fn a_condition_that_is_never_true_is_reported() {
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("`five` claims nothing"), "{}", ended.out);
 }
+
+#[test]
+fn a_pass_says_if_it_needs_the_database_to_end_a_transaction() {
+    let folder = Folder::new();
+    for (commit, clauses) in [
+        ("", "under flaky; without drop"),
+        ("", "under async; clocks"),
+        ("", "under async; clocks(late: 0s)"),
+        ("await Db.Commit(t)", "under flaky; without drop"),
+        ("await Db.Commit(t)", "under async; clocks(delay: 1s, late: 0s)"),
+    ] {
+        let program = format!(
+            "use std.services.{{Database, Isolation}}
+            system Leak {{
+              node Db = Database<int, int>(ReadCommitted, disconnect_after: 10s)
+              node First {{ on start {{ let t = await Db.Begin; await Db.Write(t, 0, 1); {commit} }} }}
+              node Second {{ state done: bool = false; on start {{ await Db.Put(0, 2); done := true }} }}
+              liveness served: eventually Second.done
+            }}
+            check \"c\" Leak {{ {clauses} }}"
+        );
+        let ended = verdic(&["check", &folder.file("leak.verdi", program), "--width", "300"]);
+        let says_so = ended.out.contains("depends on the timer `disconnect`");
+        assert_eq!((ended.code, says_so), (0, commit.is_empty()), "{clauses}: {}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
+fn a_pass_says_that_crashes_hide_deadlocks() {
+    let folder = Folder::new();
+    let path = folder.file("s.verdi", "system S { node N {} }\ncheck \"c\" S { under crash; deadlock free }");
+    let ended = verdic(&["check", &path, "--width", "300"]);
+    assert!(ended.code == 0 && ended.out.contains("a network without crashes"), "{}{}", ended.out, ended.err);
+}

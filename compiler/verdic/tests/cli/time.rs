@@ -203,14 +203,19 @@ fn packets_whose_instants_decide_their_order_or_number_need_a_bound_on_time() {
 }
 
 #[test]
-fn liveness_is_undecided_if_time_stops() {
+fn a_step_that_time_waits_for_and_a_bound_forbids_is_a_horizon() {
     let system = "system Stuck {
       node A { timer t every 1s; state is_done: bool = false; on timeout t { } }
       liveness ends: eventually A.is_done
     }";
     let folder = Folder::new();
-    let ended = verdic(&["check", &file(&folder, system, "Stuck", "clocks(late: 0s); bound timeout <= 2")]);
-    assert!(ended.code == 3 && ended.out.contains("time stops for ever"), "{}", ended.out);
+    let ended = verdic(&[
+        "check",
+        &file(&folder, system, "Stuck", "clocks(late: 0s); bound timeout <= 2"),
+        "--width",
+        "300",
+    ]);
+    assert!(ended.code == 3 && ended.out.contains("beyond timeout <= 2"), "{}", ended.out);
 }
 
 #[test]
@@ -249,30 +254,121 @@ fn a_bound_that_can_stop_time_is_named() {
     }
 }
 
-#[test]
-fn a_timer_that_is_always_due_is_named() {
-    let folder = Folder::new();
-    for (comparison, is_named) in [("<=", true), ("<", false)] {
-        let program = format!(
-            "system S {{
-              node N {{
-                state end: Time = now + 1s
-                timer wake
-                on start {{ start wake after 0s }}
-                on timeout wake when now {comparison} end {{ start wake after end - now }}
-              }}
-              invariant near: N.end <= N.now + 1s
+/// A holder that may forget to extend its lease, so that its timer is due at once, beside many worlds of others.
+fn renewal(extends: bool, claim: &str) -> String {
+    format!(
+        "system S {{
+          node Holder {{
+            state until: Time = now + 12s
+            timer renew
+            on start {{ start renew after until - now }}
+            on timeout renew {{
+              if {extends} {{ until := now + 12s }}
+              start renew after until - now
             }}
-            check \"c\" S {{ under async; clocks(late: 0s) }}"
-        );
-        let ended = verdic(&["check", &folder.file("wake.verdi", program)]);
-        assert_eq!(
-            (ended.code, ended.out.contains("time stops")),
-            (0, is_named),
-            "{}{}",
-            ended.out,
-            ended.err
-        );
+          }}
+          node Worker[3] {{
+            input Toggle
+            state level: int = 0
+            on input Toggle {{ level := (level + 1) % 4 }}
+          }}
+          invariant valid: Holder.now <= Holder.until
+          liveness due: always eventually Holder.now == Holder.until
+        }}
+        check \"c\" S {{ under async; clocks(tick: 1s, late: 0s); {claim} }}"
+    )
+}
+
+#[test]
+fn nothing_holds_if_time_can_stop() {
+    let folder = Folder::new();
+    for (claim, flags) in [
+        ("holds valid", &[][..]),
+        ("holds valid", &["--engine", "interp"]),
+        ("holds valid", &["--reduce"]),
+        ("holds valid", &["--simulate", "100"]),
+        ("holds valid; bound tick <= 20", &[]),
+        ("violates valid", &[]),
+        ("holds valid, due", &[]),
+    ] {
+        let ended = verdic(&[&["check", &folder.file("s.verdi", renewal(false, claim))], flags].concat());
+        assert_eq!(ended.code, 3, "{claim} {flags:?}: {}{}", ended.out, ended.err);
+        assert_eq!(ended.out.matches("time stops here").count(), 1, "{claim} {flags:?}: {}", ended.out);
+        assert!(ended.out.contains("time waits for timeout(Holder, renew)"), "{}", ended.out);
+    }
+    for (extends, claim) in [(true, "holds valid, due"), (false, "holds valid; bound tick <= 11")] {
+        let ended = verdic(&["check", &folder.file("s.verdi", renewal(extends, claim))]);
+        assert_eq!(ended.code, 0, "{claim}: {}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
+fn time_does_not_stop_if_some_run_leads_to_a_tick() {
+    let program = "system S {
+      node N {
+        input Calm
+        state is_calm: bool = false
+        timer spin
+        on start { for i in 0..50 { yield }; start spin after 0s }
+        on timeout spin when !is_calm { start spin after 0s }
+        on input Calm { is_calm := true }
+      }
+      invariant anything: N.is_calm || !N.is_calm
+    }
+    check \"c\" S { under async; clocks(tick: 1s, late: 0s) }";
+    let path = Folder::new();
+    let path = path.file("s.verdi", program);
+    let ended = verdic(&["check", &path]);
+    assert!(ended.code == 0 && ended.out.contains("exhaustive"), "{}{}", ended.out, ended.err);
+    assert_eq!(verdic(&["check", &path, "--bound", "input=0"]).code, 3);
+}
+
+#[test]
+fn a_bound_on_ticks_is_a_horizon_of_liveness() {
+    let system = "system Slow {
+      node A {
+        state is_done: bool = false
+        state since: Time = now
+        on start { sleep 5s; is_done := now - since >= 5s }
+      }
+      liveness ends: eventually A.is_done
+      liveness stays: eventually always !A.is_done
+    }";
+    let folder = Folder::new();
+    let check = |clauses: &str, flags: &[&str]| {
+        let path = file(&folder, system, "Slow", &format!("clocks(tick: 1s, late: 0s); {clauses}"));
+        verdic(&[&["check", &path, "--width", "300"], flags].concat())
+    };
+    let short = check("bound tick <= 4; holds ends", &[]);
+    assert!(short.code == 3 && short.out.contains("beyond tick <= 4"), "{}{}", short.out, short.err);
+    let enough = check("bound tick <= 5; holds ends", &[]);
+    assert!(enough.code == 0 && enough.out.contains("bounded"), "{}{}", enough.out, enough.err);
+    // The loop has a tick of its own, so the run is longer than the bound.
+    let trace = folder.path("trace.json");
+    let looping = check("bound tick <= 6; holds stays", &["--out", &trace]);
+    assert_eq!(looping.code, 1, "{}{}", looping.out, looping.err);
+    let replayed = check("bound tick <= 6; holds stays", &["--replay", &trace]);
+    assert!(replayed.out.contains("stays fails"), "{}{}", replayed.out, replayed.err);
+}
+
+#[test]
+fn a_verdict_says_what_delay_and_skew_leave_out() {
+    let folder = Folder::new();
+    let system = "system Jobs {
+      node Job[2] { state runs: bool = false; timer t every 2s; on timeout t { runs := !runs } }
+      invariant anything: Job[0].runs || !Job[0].runs
+    }";
+    for (clocks, has_no_pauses, is_in_phase) in
+        [("delay: 1s", true, false), ("delay: 1s, late: 1s", false, false), ("skew: 1s", false, true)]
+    {
+        let ended = verdic(&[
+            "check",
+            &file(&folder, system, "Jobs", &format!("clocks({clocks})")),
+            "--width",
+            "300",
+        ]);
+        let said = (ended.out.contains("no pauses except"), ended.out.contains("in phase"));
+        assert_eq!(said, (has_no_pauses, is_in_phase), "{}{}", ended.out, ended.err);
     }
 }
 
