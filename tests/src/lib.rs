@@ -14,6 +14,7 @@ pub mod book;
 pub mod expect;
 pub mod fixes;
 pub mod laws;
+pub mod liveness;
 pub mod models;
 pub mod mutate;
 pub mod operations;
