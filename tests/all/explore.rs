@@ -1,7 +1,8 @@
-//! `verdi-explore`: the reference search, published counts, and each reduction by itself.
+//! `verdi-explore`: the reference search, published counts, each reduction by itself, and liveness.
 
 mod collapse;
 mod counts;
+mod judge;
 mod reference;
 mod shortcuts;
 mod symmetry;
