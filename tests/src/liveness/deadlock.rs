@@ -23,6 +23,13 @@ pub(super) fn is_deadlock(system: &System, world: &World, reading: Reading) -> b
     Question { system, reading }.is_frozen(world, INPUTS_MAX)
 }
 
+/// Whether nothing changes in a world if no timer becomes due. Where time stops, none does.
+pub(super) fn is_halted(system: &System, world: &World) -> bool {
+    let question = Question { system, reading: Reading::Generous };
+    let before = question.with_timers_due(world);
+    world.steps(system).iter().all(|step| question.is_no_change(&before, step, 0))
+}
+
 struct Question<'a> {
     system: &'a System,
     reading: Reading,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::deadlock::{Reading, is_deadlock};
+use super::deadlock::{Reading, is_deadlock, is_halted};
 use super::fair::FairRun;
 use super::family::{Atom, Claim, Fairness, Form, Rule, System};
 use super::graph::{Graph, closure};
@@ -168,7 +168,8 @@ impl<'a> Judge<'a> {
             return BTreeSet::from([Verdict::Violated]);
         }
         let mut allowed = self.pass(None);
-        if graph.has(|at| is_dead(at, Reading::Generous)) {
+        let is_stuck = |at: usize| self.time_stops[at] && is_halted(system, &graph.vertices[at].world);
+        if graph.has(|at| is_dead(at, Reading::Generous) || is_stuck(at)) {
             allowed.insert(Verdict::Violated);
         }
         allowed
