@@ -11,8 +11,8 @@ mod watch;
 use std::collections::{BTreeSet, VecDeque};
 
 use verdi_core::{
-    ActsOn, Durability, Field, FieldId, FuncId, Kind, KindId, NodeId, Operand, PacketStore, Program,
-    PropertyKind, Rule, RuleAction, RuleId, Stmt, StmtKind, TyId, VarId,
+    ActsOn, Durability, Field, FieldId, Fire, FuncId, Kind, KindId, NodeId, Operand, PacketStore, Program,
+    PropertyKind, Rule, RuleAction, RuleId, Stmt, StmtKind, TICKETS, TyId, VarId, WAITS,
 };
 use verdi_machine::{Effect, Engine, Env, Fault};
 use verdi_values::Value;
@@ -72,7 +72,8 @@ pub fn count(engine: &dyn Engine, worlds_max: u64) -> Result<Option<Counts>, Fau
             return Ok(None);
         }
         let expanded = may_be_expanded(engine, &world);
-        let (nexts, stuck) = successors(engine, &world);
+        let (nexts, stuck) = successors(engine, &world, &|_| false);
+        let stuck = stuck || has_waits(program, &world) && waits_in_vain(engine, &world);
         for (id, property) in &program.properties {
             // The parts after one that faults are not evaluated.
             let parts = property.parts.iter().map(|part| truth(engine, &world, part.func));
@@ -148,7 +149,8 @@ fn may_be_expanded(engine: &dyn Engine, world: &World) -> bool {
 
 /// The successors of a world, and whether the world is a deadlock: no rule is enabled, or no enabled rule changes anything.
 /// A world is not a deadlock if a bound prevents a firing, or if a guard, domain or step faults.
-fn successors(engine: &dyn Engine, world: &World) -> (Vec<World>, bool) {
+/// An input without an output is no change if `is_in_vain` accepts the world after it, whatever the bounds are.
+fn successors(engine: &dyn Engine, world: &World, is_in_vain: &dyn Fn(&World) -> bool) -> (Vec<World>, bool) {
     let program = engine.program();
     let mut found = Vec::new();
     let mut stuck = true;
@@ -178,8 +180,11 @@ fn successors(engine: &dyn Engine, world: &World) -> (Vec<World>, bool) {
                 let after = &scene.world;
                 let same = (&after.nodes, &after.packets, &after.vars)
                     == (&world.nodes, &world.packets, &world.vars);
-                stuck &=
-                    taken && !scene.answers && same || has_ended && !taken && is_no_way_out(program, rule);
+                let is_input = program.fires(id, |fire| matches!(fire, Fire::Input { .. }));
+                stuck = stuck
+                    && (taken && !scene.answers && same
+                        || has_ended && !taken && is_no_way_out(program, rule)
+                        || has_ended && is_input && !scene.answers && is_in_vain(after));
                 if taken {
                     let fits =
                         is_start || program.packets_max.is_none_or(|most| after.packets.len() as u64 <= most);
@@ -190,6 +195,31 @@ fn successors(engine: &dyn Engine, world: &World) -> (Vec<World>, bool) {
         }
     }
     (found, stuck)
+}
+
+fn has_waits(program: &Program, world: &World) -> bool {
+    program.nodes.values().zip(&world.nodes).any(|(node, (fields, _))| {
+        let mut fields = program.kinds[node.kind].fields.values().zip(fields);
+        fields.any(|(field, value)| field.name.ends_with(WAITS) && !value.as_map().is_empty())
+    })
+}
+
+/// Whether only inputs change a world, and each at most starts a handler that cannot go on either.
+fn waits_in_vain(engine: &dyn Engine, world: &World) -> bool {
+    let program = engine.program();
+    let declared = |world: &World| {
+        let nodes = program.nodes.values().zip(world.nodes.clone()).map(|(node, (fields, mut timers))| {
+            let fields = program.kinds[node.kind].fields.values().zip(fields);
+            let fields = fields.filter(|(it, _)| !it.name.ends_with(WAITS) && !it.name.ends_with(TICKETS));
+            timers.retain(|timer| !program.timers[*timer as usize].ends_waits);
+            (fields.map(|(_, value)| value).collect::<Vec<_>>(), timers)
+        });
+        (nodes.collect::<Vec<_>>(), world.vars.clone())
+    };
+    successors(engine, world, &|after| {
+        declared(after) == declared(world) && successors(engine, after, &|_| true).1
+    })
+    .1
 }
 
 /// Whether a world can be a deadlock although a bound prevents this rule: it only loses or copies packets, which handlers may refuse to take.
@@ -203,7 +233,7 @@ fn is_no_way_out(program: &verdi_core::Program, rule: &Rule) -> bool {
     !program.functions[rule.body].body.walk().any(acts)
         && match &program.ordered {
             Some(ordered) => ordered.declared != PacketStore::Fifo,
-            None => program.network.packets != PacketStore::Fifo && program.chooses(),
+            None => program.network.packets != PacketStore::Fifo && (program.chooses() || program.waits()),
         }
 }
 

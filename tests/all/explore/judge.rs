@@ -109,7 +109,7 @@ fn differences(seed: u64, case: &Case) -> Vec<String> {
     let engine = if seed.is_multiple_of(3) { EngineKind::Interp } else { EngineKind::Jit };
     // The limit only ends a search that has gone astray.
     let options =
-        CheckOptions { engine, workers: Some(1), worlds_max: Some(20_000), ..CheckOptions::default() };
+        CheckOptions { engine, workers: Some(1), worlds_max: Some(1_000_000), ..CheckOptions::default() };
     let checked = run::check_text(&case.text, &options);
     let difference = |ruling: &Ruling| {
         let Ruling { check, property, allowed, .. } = ruling;
