@@ -279,15 +279,22 @@ fn a_kind_without_nodes_is_warned_of() {
               node Worker[size] {{ state is_busy: bool = false }}
               invariant idle: forall w in Worker: !w.is_busy
               invariant numbered: forall i in 0..size: i >= 0
+              invariant alone: count(w in Worker if w.is_busy) <= 1
+              invariant nobody: !(exists w in Worker: w.is_busy)
               liveness rests(w in Worker): eventually !w.is_busy
               liveness all_rest: eventually forall w in Worker: !w.is_busy
             }}
             check \"c\" Pool(n) for n in {sizes} {{ under async; holds PROPERTY }}"
         )
     };
-    for (property, source) in
-        [("idle", "Worker"), ("numbered", "0..size"), ("rests", "Worker"), ("all_rest", "Worker")]
-    {
+    for (property, source) in [
+        ("idle", "Worker"),
+        ("numbered", "0..size"),
+        ("alone", "Worker"),
+        ("nobody", "Worker"),
+        ("rests", "Worker"),
+        ("all_rest", "Worker"),
+    ] {
         let is_warned =
             |sizes: &str| warned(&pool(sizes).replace("PROPERTY", property)).contains(&pair("V0731", source));
         assert!(is_warned("[0]") && !is_warned("[0, 1]"), "{property}");

@@ -25,7 +25,7 @@ invariant answered: forall r in Server.requests: r.answered   // and nothing is 
 ```
 
 Check that this is the collection you meant, and that the bounds and arguments of the check allow elements in
-it. A kind with 0 nodes is empty too, also in a liveness property.
+it. A kind with 0 nodes gets this warning in any property that goes through it, also with `exists` or `count`.
 "#;
     V0732 "handler never ran" r#"
 No check ran this handler, although the networks of the checks allow events of its kind. What the handler does

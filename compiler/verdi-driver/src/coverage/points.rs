@@ -84,7 +84,8 @@ pub(super) struct Implication {
     pub(super) applied: CountSource,
 }
 
-/// `forall x in xs: p` in a property, or a binder of a liveness property.
+/// `forall x in xs: p` in a property, a binder of a liveness property, or a kind that a property goes
+/// through.
 #[derive(Clone, Debug)]
 pub(super) struct DrawPoint {
     /// The collection or the filter.
@@ -103,6 +104,8 @@ pub(super) enum DrawKind {
     Filter,
     /// The collection of a binder of a liveness property.
     Binder,
+    /// A kind in an `exists`, a `count` or the like.
+    Nodes,
 }
 
 impl Points {
@@ -247,31 +250,59 @@ impl Points {
 
     fn property(&mut self, members: &hir::Members, property: &hir::Property) {
         let (binders, premise, goal) = match &property.kind {
-            PropertyKind::Invariant { code, .. } => return self.invariant(property, code),
+            PropertyKind::Invariant { code, .. } => {
+                self.invariant(property, code);
+                return self.draws_of_nodes(members, property, code);
+            }
             PropertyKind::LeadsTo(binders, premise, goal) => (binders, Some(premise), goal),
             PropertyKind::Eventually(_, binders, goal) => (binders, None, goal),
         };
         self.uncounted.push(property.span.to(goal.body.span));
-        if !self.is_own(property.span) {
-            return;
+        for domain in &binders.domains {
+            self.draw_of_nodes(members, property, &domain.body, DrawKind::Binder);
         }
-        // Its code is not counted, but the number of nodes of a kind is known without that.
-        let mut draw = |source: &Expr, kind: DrawKind| {
-            if let ExprKind::Nodes(Some(id)) = source.kind {
-                let evaluated = CountSource::Claimed(property.span);
-                // In a transformed system, the kind may have another name. Then it does not count as empty.
-                let nodes = CountSource::Nodes(members.kinds[id].name.clone());
-                let drawn = CountSource::First(vec![nodes, evaluated.clone()]);
-                self.draws.push(DrawPoint { source: source.span, evaluated, drawn, kind });
-            }
-        };
-        binders.domains.iter().for_each(|domain| draw(&domain.body, DrawKind::Binder));
         for code in premise.into_iter().chain([goal]) {
-            preorder(&code.body, |node| {
-                if let TreeNode::Expr(Expr { kind: ExprKind::Quantifier(true, clauses, _), .. }) = node {
-                    clauses.binders.iter().for_each(|(_, source)| draw(source, DrawKind::Collection));
-                }
-            });
+            self.draws_of_nodes(members, property, code);
+        }
+    }
+
+    /// The places at which some code of a property goes through the nodes of a kind.
+    fn draws_of_nodes(&mut self, members: &hir::Members, property: &hir::Property, code: &Code) {
+        preorder(&code.body, |node| {
+            let TreeNode::Expr(expr) = node else { return };
+            let (clauses, kind) = match &expr.kind {
+                ExprKind::Quantifier(true, clauses, _) => (clauses, DrawKind::Collection),
+                ExprKind::Quantifier(false, clauses, _)
+                | ExprKind::Comprehension(_, clauses)
+                | ExprKind::MapComprehension(_, _, clauses)
+                | ExprKind::Fold(_, _, clauses)
+                | ExprKind::Count(clauses) => (clauses, DrawKind::Nodes),
+                _ => return,
+            };
+            for (_, source) in &clauses.binders {
+                self.draw_of_nodes(members, property, source, kind);
+            }
+        });
+    }
+
+    /// Adds a point if `source` is a kind in one of the user's properties. The number of its nodes is known
+    /// even where code is not counted.
+    fn draw_of_nodes(
+        &mut self,
+        members: &hir::Members,
+        property: &hir::Property,
+        source: &Expr,
+        kind: DrawKind,
+    ) {
+        if let ExprKind::Nodes(Some(id)) = source.kind
+            && let Some(declared) = members.kinds.get(id)
+            && self.is_own(property.span)
+        {
+            let evaluated = CountSource::Claimed(property.span);
+            // In a transformed system, the kind may have another name. Then it does not count as empty.
+            let drawn =
+                CountSource::First(vec![CountSource::Nodes(declared.name.clone()), evaluated.clone()]);
+            self.draws.push(DrawPoint { source: source.span, evaluated, drawn, kind });
         }
     }
 

@@ -95,6 +95,10 @@ fn draws(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
                     format!("`{source}` is always empty, so this property claims nothing"),
                     "nothing is drawn here",
                 ),
+                DrawKind::Nodes => (
+                    format!("`{source}` is always empty, so this claims nothing about its nodes"),
+                    "nothing is drawn here",
+                ),
             };
             Diagnostic::warning(codes::V0731, point.source, message).label(label)
         })
