@@ -2,7 +2,7 @@
 
 use super::Checker;
 use crate::hir::{
-    Check, EventClass, Expr, ExprKind, Fire, Handler, Members, Program, Stmt, StmtKind, System,
+    Check, EventClass, Expr, ExprKind, Fire, Handler, Members, Program, Rule, Stmt, StmtKind, System,
     TransformerId, WaitFor,
 };
 use crate::visit::{TreeNode, preorder};
@@ -41,16 +41,34 @@ impl Checker<'_> {
         warnings
     }
 
-    /// Whether the network of a check can reboot a node.
+    /// Whether the network of a check can reboot a node, and the check excludes neither that nor all crashes.
     fn reboots(&self, check: &Check) -> bool {
-        let mut reboots = false;
-        for rule in check.network.iter().flat_map(|network| &self.program.networks[*network].rules) {
-            preorder(&rule.body.body, |node| {
-                reboots |= matches!(node, TreeNode::Stmt(Stmt { kind: StmtKind::Fire(Fire::Reboot(_)), .. }));
-            });
-        }
-        reboots
+        let Some(network) = check.network else { return false };
+        let rules = &self.program.networks[network].rules;
+        let mut crashes =
+            rules.iter().filter(|rule| fires(rule, |it| matches!(it, Fire::Crash(_)))).peekable();
+        let mut reboots = rules.iter().filter(|rule| fires(rule, |it| matches!(it, Fire::Reboot(_))));
+        reboots.any(|rule| !excludes(check, rule))
+            && (crashes.peek().is_none() || crashes.any(|rule| !excludes(check, rule)))
     }
+}
+
+/// Whether a rule can cause an event of some class.
+fn fires(rule: &Rule, is_wanted: fn(&Fire<Expr>) -> bool) -> bool {
+    let mut found = false;
+    preorder(&rule.body.body, |node| {
+        if let TreeNode::Stmt(Stmt { kind: StmtKind::Fire(event), .. }) = node {
+            found |= is_wanted(event);
+        }
+    });
+    found
+}
+
+/// Whether a check has `without` for a rule, or a bound that is written as 0.
+fn excludes(check: &Check, rule: &Rule) -> bool {
+    check.bounds.iter().any(|bound| {
+        bound.rule == rule.name && bound.only.is_none() && matches!(bound.limit.body.kind, ExprKind::Int(0))
+    })
 }
 
 fn warning(check: &Check, transformer: &str, (traffic, place): Need) -> Diagnostic {
