@@ -10,7 +10,7 @@ use verdi_core::{Fairness, Fire, Program, RuleId};
 pub(super) struct FaultBounds {
     /// The bounds of 0 with which the check excludes faults of the rung.
     pub(super) raised: Vec<SmolStr>,
-    /// The bounds of 0 that stay, because the flags ask for them.
+    /// The bounds that are 0 because the flags ask for that.
     pub(super) untried: Vec<SmolStr>,
     /// The faults that the check's network lacks, other than timeouts.
     pub(super) added: Vec<SmolStr>,
@@ -56,6 +56,9 @@ impl FaultBounds {
             let is_own = own.network.rules.values().any(|it| it.name == rule.name);
             let names = if is_timeout || is_own { &mut found.provisional } else { &mut found.added };
             names.push(rule.name.clone());
+            if faults == 0 && !is_timeout && !is_own {
+                found.untried.push(rule.name.clone());
+            }
             found.limits_timeouts |= is_timeout;
         }
         found

@@ -93,6 +93,8 @@ fn the_command_of_a_rung_raises_the_same_bounds() {
 fn a_fault_that_the_flags_exclude_is_named_with_the_verdict() {
     let ended = climb(MEMORY, "under crash; bound crash B <= 0", &["--bound", "crash B=0"]);
     assert_says(&ended, "fresh: safe under sync, async, flaky, busy, crash, without crash B");
+    let ended = climb(GREETING, "under async; holds once", &["--faults", "0"]);
+    assert_says(&ended, "once: safe under sync, async, flaky, busy, crash, without drop, duplicate or crash");
     let ended = climb(GREETING, "under async; bound packets <= 1; holds once", &[]);
     assert_says(&ended, "faults beyond packets <= 1 were not tried");
 }
