@@ -11,7 +11,7 @@ pub(crate) mod decide;
 pub(crate) mod evidence;
 pub mod generic;
 pub(crate) mod lasso;
-mod never;
+pub(crate) mod never;
 mod plan;
 pub mod prepare;
 pub(crate) mod reductions;

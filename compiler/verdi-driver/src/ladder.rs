@@ -16,7 +16,7 @@ use crate::check::reductions::Reductions;
 use crate::check::request::Request;
 use crate::check::search::{Search, SearchResult};
 use crate::check::verdict::limits;
-use crate::check::{row, time};
+use crate::check::{never, row, time};
 use crate::notes::Note;
 use crate::options::CheckOptions;
 use crate::prove::prove_claims;
@@ -97,6 +97,8 @@ impl Ladder {
         if !networks.contains(&own.network) {
             networks.push(own.network.clone());
         }
+        let mut notes = request.notes.clone();
+        notes.extend(never::lone_caller(check, &own.lowered.program));
         Self {
             check: check.title.to_string(),
             system: check.subject_text.to_string(),
@@ -110,7 +112,7 @@ impl Ladder {
             faults,
             has_refinement: !own.lowered.refinements.is_empty(),
             tolerances: Vec::new(),
-            notes: request.notes.clone(),
+            notes,
         }
     }
 

@@ -112,6 +112,13 @@ pub(super) fn notes(session: &Session, check: &hir::Check, result: &SearchResult
     by_cause.into_iter().map(note).collect()
 }
 
+/// The note for a check that claims `linearizable` and has no clause `clients`. It needs no search.
+pub(crate) fn lone_caller(check: &hir::Check, program: &Program) -> Option<Note> {
+    let is_linearizable = program.observers.values().any(|observer| observer.specification().is_some());
+    (is_linearizable && check.clients.is_none())
+        .then(|| Note::NeverHappened { gaps: vec![Gap::Overlap], cause: Some(Cause::OneCaller) })
+}
+
 /// The number of callers that send inputs.
 fn callers(program: &Program) -> usize {
     let offered = Ty::List(program.special.invocation);

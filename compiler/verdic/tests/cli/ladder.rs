@@ -153,6 +153,27 @@ fn timers_of_a_check_with_clocks_are_not_bounded() {
 }
 
 #[test]
+fn a_ladder_says_that_one_caller_has_no_overlapping_operations() {
+    let desk = |name: &str, pause: &str| {
+        format!(
+            "system {name} {{
+              node Desk {{
+                input Take
+                output Ticket(n: int)
+                durable state next: int = 0
+                on input Take {{ let n = next; {pause} next := (n + 1) % 3; output Ticket(n) }}
+              }}
+            }}\n"
+        )
+    };
+    let systems = desk("Atomic", "") + &desk("S", "yield;");
+    let note = "no operations overlapped: there is one caller; add `clients 2`";
+    assert_says(&climb(&systems, "under async; linearizable as Atomic", &[]), note);
+    let ended = climb(&systems, "under async; clients 1; linearizable as Atomic", &[]);
+    assert!(!ended.out.contains(note), "{}", ended.out);
+}
+
+#[test]
 fn crashes_do_not_make_a_system_free_of_deadlocks() {
     let ended = climb(GREETING, "under async; holds once; deadlock free", &[]);
     assert_says(&ended, "not decided under crash (a crash counts as a step in every world)");
