@@ -114,6 +114,21 @@ fn waits_say_what_they_never_did() {
 }
 
 #[test]
+fn a_wait_that_never_ends_is_named_before_those_that_never_begin() {
+    let program = "system Stuck {
+      node App {
+        state n: int = 0
+        on start {
+          if n == 1 { yield }
+          await until n == 2
+        }
+      }
+    }";
+    let note = "`await until n == 2` (line 6) never ended, `yield` (line 5) never began";
+    assert_notes(program, "Stuck { under async }", &[note]);
+}
+
+#[test]
 fn a_transformer_that_keeps_timeouts_from_its_subject_is_noted() {
     let program = "transformer plain(S: system) from async to async {
       message W(body: S.Message)

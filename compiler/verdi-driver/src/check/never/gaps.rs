@@ -187,7 +187,10 @@ impl Gaps<'_> {
             let (gap, cause) = self.of_wait(*span, *kind, *written.get(span)?)?;
             Some((Gap::Wait { source: self.quoted(*span), place: self.place(*span), gap }, cause))
         });
-        found.collect()
+        let mut found: Vec<Found> = found.collect();
+        // A note names only its first gaps, and a wait that is stuck matters more than a branch not taken.
+        found.sort_by_key(|(gap, _)| matches!(gap, Gap::Wait { gap: WaitGap::NeverBegan, .. }));
+        found
     }
 
     fn of_wait(&self, span: Span, kind: KindId, wait: Wait) -> Option<(WaitGap, Option<Cause>)> {
