@@ -93,6 +93,8 @@ fn the_command_of_a_rung_raises_the_same_bounds() {
 fn a_fault_that_the_flags_exclude_is_named_with_the_verdict() {
     let ended = climb(MEMORY, "under crash; bound crash B <= 0", &["--bound", "crash B=0"]);
     assert_says(&ended, "fresh: safe under sync, async, flaky, busy, crash, without crash B");
+    let ended = climb(GREETING, "under async; holds once", &["--faults", "0"]);
+    assert_says(&ended, "once: safe under sync, async, flaky, busy, crash, without drop, duplicate or crash");
     let ended = climb(GREETING, "under async; bound packets <= 1; holds once", &[]);
     assert_says(&ended, "faults beyond packets <= 1 were not tried");
 }
@@ -148,6 +150,27 @@ fn timers_of_a_check_with_clocks_are_not_bounded() {
         assert_says(&ended, "once: broken from sync on");
         assert!(!ended.out.contains("timeout"), "{}", ended.out);
     }
+}
+
+#[test]
+fn a_ladder_says_that_one_caller_has_no_overlapping_operations() {
+    let desk = |name: &str, pause: &str| {
+        format!(
+            "system {name} {{
+              node Desk {{
+                input Take
+                output Ticket(n: int)
+                durable state next: int = 0
+                on input Take {{ let n = next; {pause} next := (n + 1) % 3; output Ticket(n) }}
+              }}
+            }}\n"
+        )
+    };
+    let systems = desk("Atomic", "") + &desk("S", "yield;");
+    let note = "no operations overlapped: there is one caller; add `clients 2`";
+    assert_says(&climb(&systems, "under async; linearizable as Atomic", &[]), note);
+    let ended = climb(&systems, "under async; clients 1; linearizable as Atomic", &[]);
+    assert!(!ended.out.contains(note), "{}", ended.out);
 }
 
 #[test]
