@@ -12,7 +12,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use verdi_core::{
     ActsOn, Durability, Field, FieldId, Fire, FuncId, Kind, KindId, NodeId, Operand, PacketStore, Program,
-    PropertyKind, Rule, RuleAction, RuleId, Stmt, StmtKind, TICKETS, TyId, VarId, WAITS,
+    PropertyKind, REPLIES, Rule, RuleAction, RuleId, Stmt, StmtKind, TICKETS, TyId, VarId, WAITS,
 };
 use verdi_machine::{Effect, Engine, Env, Fault};
 use verdi_values::Value;
@@ -72,8 +72,8 @@ pub fn count(engine: &dyn Engine, worlds_max: u64) -> Result<Option<Counts>, Fau
             return Ok(None);
         }
         let expanded = may_be_expanded(engine, &world);
-        let (nexts, stuck) = successors(engine, &world, &|_| false);
-        let stuck = stuck || has_waits(program, &world) && waits_in_vain(engine, &world);
+        let (nexts, stuck) = successors(engine, &world, &|_, _| false);
+        let stuck = stuck || waits(program, &world) > 0 && waits_in_vain(engine, &world, false);
         for (id, property) in &program.properties {
             // The parts after one that faults are not evaluated.
             let parts = property.parts.iter().map(|part| truth(engine, &world, part.func));
@@ -149,8 +149,13 @@ fn may_be_expanded(engine: &dyn Engine, world: &World) -> bool {
 
 /// The successors of a world, and whether the world is a deadlock: no rule is enabled, or no enabled rule changes anything.
 /// A world is not a deadlock if a bound prevents a firing, or if a guard, domain or step faults.
-/// An input without an output is no change if `is_in_vain` accepts the world after it, whatever the bounds are.
-fn successors(engine: &dyn Engine, world: &World, is_in_vain: &dyn Fn(&World) -> bool) -> (Vec<World>, bool) {
+/// A step without an output is no change if `is_in_vain` accepts whether it is an input, and the world after it.
+/// For inputs, the bounds do not matter.
+fn successors(
+    engine: &dyn Engine,
+    world: &World,
+    is_in_vain: &dyn Fn(bool, &World) -> bool,
+) -> (Vec<World>, bool) {
     let program = engine.program();
     let mut found = Vec::new();
     let mut stuck = true;
@@ -184,7 +189,7 @@ fn successors(engine: &dyn Engine, world: &World, is_in_vain: &dyn Fn(&World) ->
                 stuck = stuck
                     && (taken && !scene.answers && same
                         || has_ended && !taken && is_no_way_out(program, rule)
-                        || has_ended && is_input && !scene.answers && is_in_vain(after));
+                        || (taken || has_ended && is_input) && !scene.answers && is_in_vain(is_input, after));
                 if taken {
                     let fits =
                         is_start || program.packets_max.is_none_or(|most| after.packets.len() as u64 <= most);
@@ -197,29 +202,35 @@ fn successors(engine: &dyn Engine, world: &World, is_in_vain: &dyn Fn(&World) ->
     (found, stuck)
 }
 
-fn has_waits(program: &Program, world: &World) -> bool {
-    program.nodes.values().zip(&world.nodes).any(|(node, (fields, _))| {
-        let mut fields = program.kinds[node.kind].fields.values().zip(fields);
-        fields.any(|(field, value)| field.name.ends_with(WAITS) && !value.as_map().is_empty())
-    })
+fn waits(program: &Program, world: &World) -> usize {
+    let fields = program
+        .nodes
+        .values()
+        .zip(&world.nodes)
+        .flat_map(|(node, (fields, _))| program.kinds[node.kind].fields.values().zip(fields));
+    fields.filter(|(field, _)| field.name.ends_with(WAITS)).map(|(_, value)| value.as_map().len()).sum()
 }
 
-/// Whether only inputs change a world, and each at most starts a handler that cannot go on either.
-fn waits_in_vain(engine: &dyn Engine, world: &World) -> bool {
+/// Whether only inputs change a world, and each at most starts a handler that cannot go on either. After
+/// an input, others do not count, but its requests may start such handlers.
+fn waits_in_vain(engine: &dyn Engine, world: &World, is_after_input: bool) -> bool {
     let program = engine.program();
     let declared = |world: &World| {
         let nodes = program.nodes.values().zip(world.nodes.clone()).map(|(node, (fields, mut timers))| {
             let fields = program.kinds[node.kind].fields.values().zip(fields);
-            let fields = fields.filter(|(it, _)| !it.name.ends_with(WAITS) && !it.name.ends_with(TICKETS));
+            let fields =
+                fields.filter(|(it, _)| ![WAITS, REPLIES, TICKETS].iter().any(|end| it.name.ends_with(end)));
             timers.retain(|timer| !program.timers[*timer as usize].ends_waits);
             (fields.map(|(_, value)| value).collect::<Vec<_>>(), timers)
         });
         (nodes.collect::<Vec<_>>(), world.vars.clone())
     };
-    successors(engine, world, &|after| {
-        declared(after) == declared(world) && successors(engine, after, &|_| true).1
-    })
-    .1
+    let is_in_vain = |is_input: bool, after: &World| {
+        let starts = if is_after_input { waits(program, after) > waits(program, world) } else { is_input };
+        is_input && is_after_input
+            || starts && declared(after) == declared(world) && waits_in_vain(engine, after, true)
+    };
+    successors(engine, world, &is_in_vain).1
 }
 
 /// Whether a world can be a deadlock although a bound prevents this rule: it only loses or copies packets, which handlers may refuse to take.

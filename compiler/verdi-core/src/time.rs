@@ -243,8 +243,12 @@ impl Program {
         self.new_packet(src.as_node(), dst.as_node(), self.without_identity(self.special.message, body))
     }
 
-    /// A value in which all instants are equal, and all tickets.
-    fn without_identity(&self, ty: TyId, value: &Value) -> Value {
+    /// A value in which all instants are equal, and all tickets, and each packet is its stream. Where instants
+    /// are kept, durations are equal too, because they may be ages.
+    pub fn without_identity(&self, ty: TyId, value: &Value) -> Value {
+        if ty == self.special.packet {
+            return self.stream_of(value);
+        }
         let each = |ty: TyId, items: &[Value]| items.iter().map(|it| self.without_identity(ty, it)).collect();
         match (self.types.get(ty), value) {
             (Ty::List(item), Value::List(items)) => Value::list(each(*item, items)),
@@ -259,7 +263,9 @@ impl Program {
                 let data = self.types.data(*id);
                 let is_optional_ticket = data.ctors.len() == 2
                     && matches!(self.types.parts(ty)[..], [part] if self.is_ticket(part));
-                if data.style == DataStyle::Time || self.is_ticket(ty) || is_optional_ticket {
+                let is_age =
+                    data.style == DataStyle::Duration && self.clocks.is_some() && self.keeps_instants();
+                if data.style == DataStyle::Time || is_age || self.is_ticket(ty) || is_optional_ticket {
                     return Value::unit(0);
                 }
                 let fields = data.ctors[*tag as usize].fields.iter().zip(fields.iter());

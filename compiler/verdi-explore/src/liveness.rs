@@ -32,7 +32,7 @@ use crate::progress::Progress;
 use crate::{Answer, FaultSite, Lasso, Options, Phase, Run, Stats, StopReason, Unknown};
 use build::build;
 use fair::FairComponents;
-use graph::{EvaluatedGraph, Graph, OUTSIDE};
+use graph::{EvaluatedGraph, Graph};
 use pending::Obligation;
 use std::ops::ControlFlow;
 use suspects::{OBLIGATIONS_MAX, Suspects};
@@ -253,7 +253,7 @@ fn find_relapse(
             return ControlFlow::Continue(Finding::Violation { case, labels, back });
         }
     }
-    let leaves = worlds.iter().flat_map(|world| graph.edges(*world)).any(|edge| edge.to == OUTSIDE);
+    let leaves = worlds.iter().flat_map(|world| graph.edges(*world)).any(|edge| graph.is_outside(edge.to));
     ControlFlow::Continue(Finding::None { leaves: leaves && !obligations.is_empty() })
 }
 

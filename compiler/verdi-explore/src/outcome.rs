@@ -134,7 +134,7 @@ pub struct Limits {
     pub depth: bool,
     /// `constraint`.
     pub constraint: bool,
-    /// Whether `late` or `delay` [may forbid](verdi_machine::TimeFlow::MayStop) every further tick in some world.
+    /// Whether `late` or `delay` [may forbid](verdi_machine::Model::may_stand_still) every further tick in some world.
     /// [`find_standstill`](crate::find_standstill) decides whether they do.
     pub time_may_stop: bool,
 }

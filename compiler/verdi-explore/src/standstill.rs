@@ -1,6 +1,6 @@
 //! Looks for a world in which time stops: no run from it leads to a tick.
 //!
-//! Only worlds in which time [may stop](TimeFlow::MayStop) have to be asked. From each of them, a search goes
+//! Only worlds that [may stand still](IndexedModel::may_stand_still) have to be asked. From each of them, a search goes
 //! on until time passes or a limit of the check is met.
 
 use crate::cache::{IndexedView, PredicateCache};
@@ -13,8 +13,8 @@ use std::ops::ControlFlow::{self, Break, Continue};
 use verdi_machine::{Choice, IndexedModel, IndexedWorld, TimeFlow};
 
 /// The number of random runs, and of the steps of each.
-const RUNS: u64 = 64;
-const STEPS: u64 = 1000;
+const RUNS: u64 = 16;
+const STEPS: u64 = 400;
 
 /// The most worlds that follow one of a random run. There may be no end to them.
 const SAMPLED_WORLDS_MAX: u64 = 100_000;
@@ -66,7 +66,8 @@ struct Successors {
     time: TimeFlow,
     /// Each with its choice.
     worlds: Vec<(u32, IndexedWorld)>,
-    /// Whether there may be others, beyond a limit of the check or a fault.
+    /// Whether there may be others, beyond a limit of the check. A fault in a step that time waits for counts
+    /// as such a limit: that is for `no_fault` to report.
     are_open: bool,
 }
 
@@ -89,7 +90,10 @@ impl Search<'_> {
             self.check_limits(&worlds)?;
             let depth = links[at].2;
             let next = self.successors(world, depth);
-            if next.time == TimeFlow::MayStop && self.stops(world, depth)? {
+            if next.time == TimeFlow::MayStop
+                && self.model.may_stand_still(world)
+                && self.stops(world, depth)?
+            {
                 let path = std::iter::successors(Some(at), |at| Some(links[*at].0)).take(depth as usize);
                 let mut run: Vec<u32> = path.map(|at| links[at].1).collect();
                 run.reverse();
@@ -105,24 +109,57 @@ impl Search<'_> {
         Continue(None)
     }
 
+    /// Time stops in all worlds that follow one in which it does, so it is enough to ask the last one of a run.
     fn at_random(&mut self) -> ControlFlow<StopReason, Option<Vec<u32>>> {
         for number in 0..RUNS {
-            self.sampler.restart();
-            let (mut world, mut run) = (self.sampler.world().clone(), Vec::new());
-            for depth in 0..STEPS {
-                self.progress.poll()?;
-                let mut next = self.successors(&world, depth);
-                if next.time == TimeFlow::MayStop && self.stops(&world, depth)? {
-                    return Continue(Some(run));
-                }
-                let roll = splitmix64(number * STEPS + depth);
-                let Some(at) = roll.checked_rem(next.worlds.len() as u64) else { break };
-                let (choice, after) = next.worlds.swap_remove(at as usize);
-                run.push(choice);
-                world = after;
+            let (mut run, worlds) = self.random_run(number)?;
+            let mut length = run.len();
+            if !self.stops(&worlds[length], length as u64)? {
+                continue;
             }
+            let mut too_short = 0;
+            while too_short < length {
+                let middle = too_short.midpoint(length);
+                match self.stops(&worlds[middle], middle as u64)? {
+                    true => length = middle,
+                    false => too_short = middle + 1,
+                }
+            }
+            run.truncate(length);
+            return Continue(Some(run));
         }
         Continue(None)
+    }
+
+    /// The choices and worlds of a run that ticks in about half of the worlds in which it can.
+    fn random_run(&mut self, number: u64) -> ControlFlow<StopReason, (Vec<u32>, Vec<IndexedWorld>)> {
+        self.sampler.restart();
+        let (mut run, mut worlds) = (Vec::new(), vec![self.sampler.world().clone()]);
+        let tick = self.model.shape().tick.map(|rule| rule.as_u32());
+        for depth in 0..STEPS {
+            self.progress.poll()?;
+            if self.is_closed(&worlds[run.len()], depth) {
+                break;
+            }
+            self.sampler.find_enabled();
+            let (roll, enabled) = (splitmix64(number * STEPS + depth), self.sampler.enabled());
+            let ticks = enabled.iter().position(|it| Some(it.rule) == tick).filter(|_| roll >> 63 == 1);
+            let Some(at) = ticks.or(roll.checked_rem(enabled.len() as u64).map(|at| at as usize)) else {
+                break;
+            };
+            let choice = enabled[at].choice;
+            if matches!(self.sampler.take(at), StepOutcome::Moved(_)) {
+                run.push(choice);
+                worlds.push(self.sampler.world().clone());
+            }
+        }
+        Continue((run, worlds))
+    }
+
+    /// Whether a limit of the check forbids all steps of a world.
+    fn is_closed(&mut self, world: &IndexedWorld, depth: u64) -> bool {
+        self.model.shape().depth_max.is_some_and(|max| depth >= max)
+            || self.predicates.expandable(self.model, &IndexedView(world)) != Ok(true)
     }
 
     /// Whether no run from a world leads to a tick or beyond a limit of the check.
@@ -145,15 +182,15 @@ impl Search<'_> {
     fn successors(&mut self, world: &IndexedWorld, depth: u64) -> Successors {
         self.sampler.set_world(world);
         self.sampler.find_enabled();
-        let is_closed = self.model.shape().depth_max.is_some_and(|max| depth >= max)
-            || self.predicates.expandable(self.model, &IndexedView(world)) != Ok(true);
-        let are_open = is_closed || !self.sampler.faults().is_empty();
-        let mut found = Successors { time: self.sampler.time_flow(), worlds: Vec::new(), are_open };
+        let is_closed = self.is_closed(world, depth);
+        let mut found =
+            Successors { time: self.sampler.time_flow(), worlds: Vec::new(), are_open: is_closed };
         for step in 0..if is_closed { 0 } else { self.sampler.enabled().len() } {
             let choice = self.sampler.enabled()[step].choice;
             match self.sampler.take(step) {
                 StepOutcome::Moved(_) => found.worlds.push((choice, self.sampler.world().clone())),
-                StepOutcome::TooManyPackets | StepOutcome::Fault(_) => found.are_open = true,
+                StepOutcome::TooManyPackets => found.are_open = true,
+                StepOutcome::Fault(_) => found.are_open |= self.model.is_at_limit(world, choice),
             }
             self.sampler.set_world(world);
         }

@@ -249,6 +249,14 @@ impl IndexedModel for CompiledMachine<'_> {
         self.indexed.promises()
     }
 
+    fn may_stand_still(&self, world: &IndexedWorld) -> bool {
+        self.indexed.may_stand_still(world)
+    }
+
+    fn is_at_limit(&self, world: &IndexedWorld, choice: u32) -> bool {
+        self.indexed.is_at_limit(world, choice)
+    }
+
     fn differ_only_in_waits(&self, node: u32, one: u32, other: u32) -> bool {
         self.indexed.differ_only_in_waits(node, one, other)
     }

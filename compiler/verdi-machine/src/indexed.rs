@@ -319,7 +319,7 @@ pub struct WorldMoves {
     pub outputs: bool,
     /// The positions of the bounds that hold back an enabled firing, ascending.
     pub held_back: Vec<u32>,
-    /// Whether time can pass.
+    /// Whether time can pass. Where it waits, this may say [`TimeFlow::MayStop`] although it does not.
     pub time: TimeFlow,
     /// The faults of domains and guards.
     pub faults: Vec<(RuleId, Fault)>,
@@ -413,6 +413,12 @@ pub trait IndexedModel: Sync {
 
     /// See [`crate::Model::is_stuck`]. It is slow, so rule out worlds first in which a step changes the packets.
     fn is_stuck(&self, world: &IndexedWorld) -> bool;
+
+    /// See [`crate::Model::may_stand_still`]. It is slow, so ask only where time [may stop](TimeFlow::MayStop).
+    fn may_stand_still(&self, world: &IndexedWorld) -> bool;
+
+    /// Whether a choice is one that time waits for in a world.
+    fn is_at_limit(&self, world: &IndexedWorld, choice: u32) -> bool;
 
     /// Whether two states of a node are equal apart from its handlers that wait, and its countdowns.
     fn differ_only_in_waits(&self, node: u32, one: u32, other: u32) -> bool;

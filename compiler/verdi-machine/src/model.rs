@@ -1,6 +1,6 @@
 use crate::{Effect, Fault};
 use std::hash::Hash;
-use verdi_core::{Fairness, Program, PropertyId, PropertyKind, RuleId, TyId, Value};
+use verdi_core::{Fairness, Program, PropertyId, PropertyKind, RuleId, Ty, TyId, Value};
 
 /// A firing of a rule. A run is stored as its choices alone: the same choice in the same world leads to the
 /// same successor in every engine.
@@ -54,10 +54,13 @@ impl Choice {
         Self { rule: self.rule, args: self.drawn(program).iter().cloned().chain(hidden).collect() }
     }
 
-    /// The packets that it draws.
-    pub fn packets<'a>(&'a self, program: &'a Program) -> impl Iterator<Item = &'a Value> {
-        let drawn = program.network.rules[self.rule].binders.iter().zip(&self.args);
-        drawn.filter(|(binder, _)| binder.ty == program.special.packet).map(|(_, packet)| packet)
+    /// The packets that it draws, also those inside other values.
+    pub fn packets<'a>(&'a self, program: &Program) -> impl Iterator<Item = &'a Value> + use<'a> {
+        let mut found = Vec::new();
+        for (binder, value) in program.network.rules[self.rule].binders.iter().zip(&self.args) {
+            add_packets(program, binder.ty, value, &mut found);
+        }
+        found.into_iter()
     }
 
     /// The ticket of the wait that it ends by a timeout or a `resume`.
@@ -68,26 +71,45 @@ impl Choice {
     /// Its [firing](Self::firing) with the [stream](Program::stream_of) of each packet. That is only a name: it
     /// can be neither taken nor shown.
     pub fn for_streams(&self, program: &Program) -> Self {
-        self.with_packets(program, |packet| program.stream_of(packet))
+        let (mut firing, special) = (self.firing(program), &program.special);
+        for (binder, value) in program.network.rules[self.rule].binders.iter().zip(&mut firing.args) {
+            if binder.ty == special.packet || program.types.contains(binder.ty, |ty| ty == special.message) {
+                *value = program.without_identity(binder.ty, value);
+            }
+        }
+        firing
     }
 
     /// Its [firing](Self::firing) with packets that have no age and belong to no wait.
     pub fn without_tickets(&self, program: &Program) -> Self {
-        self.with_packets(program, |packet| {
-            let [src, dst, body] = [0, 1, 2].map(|at| &packet.fields()[at]);
-            let packet = program.new_packet(src.as_node(), dst.as_node(), body.clone());
-            program.calls.iter().fold(packet, |packet, calls| calls.without_ticket(&packet))
-        })
-    }
-
-    fn with_packets(&self, program: &Program, change: impl Fn(&Value) -> Value) -> Self {
         let mut firing = self.firing(program);
-        for (binder, value) in program.network.rules[self.rule].binders.iter().zip(&mut firing.args) {
-            if binder.ty == program.special.packet {
-                *value = change(value);
-            }
+        let drawn = program.network.rules[self.rule].binders.iter().zip(&mut firing.args);
+        for (_, packet) in drawn.filter(|(binder, _)| binder.ty == program.special.packet) {
+            let [src, dst, body] = [0, 1, 2].map(|at| &packet.fields()[at]);
+            let new = program.new_packet(src.as_node(), dst.as_node(), body.clone());
+            *packet = program.calls.iter().fold(new, |packet, calls| calls.without_ticket(&packet));
         }
         firing
+    }
+}
+
+fn add_packets<'a>(program: &Program, ty: TyId, value: &'a Value, found: &mut Vec<&'a Value>) {
+    match (program.types.get(ty), value) {
+        _ if ty == program.special.packet => found.push(value),
+        (Ty::List(item) | Ty::Set(item), Value::List(items) | Value::Set(items)) => {
+            items.iter().for_each(|it| add_packets(program, *item, it, found));
+        }
+        (Ty::Map(key, item), Value::Map(entries)) => {
+            for (at, it) in entries.iter() {
+                add_packets(program, *key, at, found);
+                add_packets(program, *item, it, found);
+            }
+        }
+        (Ty::Data(id), Value::Data(tag, fields)) => {
+            let fields = program.types.data(*id).ctors[*tag as usize].fields.iter().zip(fields.iter());
+            fields.for_each(|((_, ty), it)| add_packets(program, *ty, it, found));
+        }
+        _ => {}
     }
 }
 
@@ -108,12 +130,10 @@ pub enum TimeFlow {
     /// No such step is enabled, or there are no clocks.
     #[default]
     Passes,
-    /// No short run of such steps lowers the number of packets and countdowns that are at their limit.
-    ///
-    /// If time stops for ever in some world, it does so in all that follow, and one of these has the least
-    /// such number. So a search that meets no world of this kind has shown that time never stops.
+    /// It waits, and it is not known that one of these steps lowers the number of packets and countdowns that
+    /// are at their limit. [`Model::may_stand_still`] looks further.
     MayStop,
-    /// Some short run does.
+    /// It waits, but one of them does.
     Waits,
     /// It waits for a step that a bound forbids. That is a limit of the check, and no stop of time.
     Horizon,
@@ -177,9 +197,13 @@ pub trait Model {
         false
     }
 
-    /// Whether time can pass in a world, and if not, why.
-    fn time_flow(&self, _world: &Self::World) -> TimeFlow {
-        TimeFlow::Passes
+    /// Whether time waits in a world, and no short run lowers the number of packets and countdowns that are at
+    /// their limit.
+    ///
+    /// If time stops for ever in some world, it does so in all that follow, and one of these has the least
+    /// such number. So a search that meets no such world has shown that time never stops.
+    fn may_stand_still(&self, _world: &Self::World) -> bool {
+        false
     }
 
     /// Whether the successors of a world are explored: the check's `constraint`.

@@ -81,8 +81,23 @@ impl Machine {
 
     /// Whether the choice would be enabled without bounds.
     fn within_guard(&self, world: &World, choice: &Choice) -> bool {
+        self.unbounded_choices(world).contains(choice)
+    }
+
+    /// The steps that bounds hold back in a world, each with the position of such a bound.
+    pub fn held_back_steps(&self, world: &World) -> Vec<(Choice, usize)> {
+        let mut found = Vec::new();
+        for choice in self.unbounded_choices(world) {
+            let counters = self.tables.bounds.counters(choice.rule, &choice.args);
+            let used_up = counters.filter(|(_, counter)| world.remaining[*counter] == 0);
+            found.extend(used_up.map(|(bound, _)| (choice.clone(), bound)));
+        }
+        found
+    }
+
+    fn unbounded_choices(&self, world: &World) -> Vec<Choice> {
         let mut unbounded = world.clone();
         unbounded.remaining = world.remaining.iter().map(|_| u32::MAX).collect();
-        self.choices(&unbounded).enabled.contains(choice)
+        self.choices(&unbounded).enabled
     }
 }

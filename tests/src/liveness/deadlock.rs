@@ -13,7 +13,8 @@ const INPUTS_MAX: usize = 2;
 /// The two ends of what the book leaves open.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Reading {
-    /// It is a change if something ages, if an input sends a message, or if it exceeds `bound packets`.
+    /// It is a change if something ages, if an input sends a message or a request that is taken, or if it
+    /// exceeds `bound packets`.
     Strict,
     /// None of this is a change, as long as nothing follows from it.
     Generous,
@@ -58,11 +59,21 @@ impl Question<'_> {
                     || (self.only_starts_handler(world, step)
                         && (inputs == 0 || self.is_frozen(&step.after, inputs - 1)))
             }
+            (Rule::Deliver, Fate::Possible) if inputs < INPUTS_MAX && self.only_adds_wait(world, step) => {
+                self.is_frozen(&step.after, inputs)
+            }
             // Losing or copying a request that is not taken helps only what is queued behind it.
             (Rule::Drop | Rule::Duplicate, Fate::HeldBack) => !self.system.network.is_fifo,
             (_, Fate::HeldBack | Fate::Outside) => false,
             (_, Fate::Possible) => self.is_same(world, &step.after),
         }
+    }
+
+    /// Whether the request of a handler that an input has started only starts another one.
+    fn only_adds_wait(&self, world: &World, delivery: &Step) -> bool {
+        self.reading == Reading::Generous
+            && delivery.after.waits.len() > world.waits.len()
+            && self.with_timers_due(&delivery.after).nodes == world.nodes
     }
 
     fn only_starts_handler(&self, world: &World, input: &Step) -> bool {

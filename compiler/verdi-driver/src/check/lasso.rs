@@ -193,11 +193,13 @@ impl<'a> InfiniteRun<'a> {
         lines
     }
 
-    /// The bounds that hold back a fair rule in the cycle.
+    /// The bounds that hold back a fair step in the cycle.
     fn bounds(&self) -> BTreeSet<usize> {
-        let held_back = self.worlds[self.back..].iter().flat_map(|it| self.machine.choices(it).held_back);
-        let rule = |bound: usize| &self.program.network.rules[self.program.bounds[bound].rule];
-        held_back.filter(|bound| rule(*bound).fairness != Fairness::None).collect()
+        let held_back = self.worlds[self.back..].iter().flat_map(|world| self.machine.held_back_steps(world));
+        held_back
+            .filter(|(step, _)| step.fairness(self.program) != Fairness::None)
+            .map(|(_, bound)| bound)
+            .collect()
     }
 
     /// A note about a firing that the cycle takes only where no handler accepts the event, though a handler would
@@ -218,7 +220,7 @@ impl<'a> InfiniteRun<'a> {
             let elsewhere = (0..cycle.len()).find(|at| is_handled(*at, firing))?;
             taken.all(|(at, _)| !is_handled(at, firing)).then(|| {
                 let (step, after) = (self.back + first + 1, self.back + elsewhere);
-                let what = describe(self.program, firing);
+                let what = describe(self.program, &self.unrolled.choices[self.back + first]);
                 format!(
                     "no handler takes {what} in step {step}, although one would after step {after}: fairness is \
                      about firings, not about handlers that run"

@@ -17,7 +17,7 @@ use crate::results::{CheckReport, Row, Verdict, Work};
 use crate::session::{Session, select_checks};
 use crate::trace::{Layer, choice_from, describe, fault_text, trace_of};
 use anyhow::{anyhow, bail};
-use verdi_core::{Expect, PropertyId, PropertyKind, Span};
+use verdi_core::{Expect, Program, PropertyId, PropertyKind, Span, Value};
 use verdi_diagnostics::codes;
 use verdi_explore::{FaultSite, Run};
 use verdi_hir::{hir, lower};
@@ -115,13 +115,25 @@ fn complete_choices(machine: &Machine, choices: &mut [Choice]) {
     let Ok(mut world) = machine.initial() else { return };
     for choice in choices {
         let mut enabled = machine.choices(&world).enabled.into_iter();
-        let found = enabled.find(|it| it.rule == choice.rule && it.args.starts_with(&choice.args));
+        let found = enabled.find(|it| it.rule == choice.rule && begins_with(machine.program(), it, choice));
         let Some(complete) = found else { return };
         let after = machine.step(&world, &complete).after;
         *choice = complete;
         let Ok(after) = after else { return };
         world = after;
     }
+}
+
+/// Whether a choice of a rule begins with the values of a saved one. A trace has only the names of timers, and
+/// waits with different durations have timers of one name.
+fn begins_with(program: &Program, choice: &Choice, saved: &Choice) -> bool {
+    let binders = &program.network.rules[choice.rule].binders;
+    let name = |timer: &Value| &program.timers[timer.tag() as usize].name;
+    let is_same = |(at, (one, other)): (usize, (&Value, &Value))| {
+        one == other
+            || binders.get(at).is_some_and(|it| it.ty == program.special.timer && name(one) == name(other))
+    };
+    choice.args.len() >= saved.args.len() && choice.args.iter().zip(&saved.args).enumerate().all(is_same)
 }
 
 /// Replays a trace and reports which properties its last world violates or reaches.

@@ -121,7 +121,7 @@ impl Search<'_> {
         notes.extend(time::standstill::notes(program, &outcome.coverage));
         notes.extend(hidden_deadlocks(program, &outcome));
         notes.extend(method_notes);
-        notes.extend(live.notes);
+        notes.extend(live.notes.into_iter().filter(|_| standstill.is_none()));
         notes.extend(adviser.notes(&outcome));
         notes.extend((outcome.stats.on_disk > 0).then_some(Note::OnDisk { worlds: outcome.stats.on_disk }));
         notes.extend(checkpoint::note(&request.storage, &checkpoints, outcome.is_stopped()));

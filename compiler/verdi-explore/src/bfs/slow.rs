@@ -152,7 +152,12 @@ pub(super) trait SlowPath {
         sink: &mut Self::Sink,
         current: Self::Current<'v>,
     ) -> Result<(), Self::Halt> {
-        self.take_moves(sink, current, self.model().world_moves(&self.view(current).indexed()))
+        let world = self.view(current).indexed();
+        let moves = self.model().world_moves(&world);
+        if moves.time == verdi_machine::TimeFlow::MayStop {
+            Self::local(sink).note_standstill(|| self.model().may_stand_still(&world));
+        }
+        self.take_moves(sink, current, moves)
     }
 
     /// Delivers the answers that come before all other steps. Returns whether there are any.
@@ -175,7 +180,6 @@ pub(super) trait SlowPath {
         let kinds = &self.shared().properties;
         let local = Self::local(sink);
         local.enabled |= !moves.held_back.is_empty() || !moves.moves.is_empty();
-        local.note_time(moves.time);
         for bound in moves.held_back {
             local.note_held_back(bound);
         }

@@ -152,9 +152,9 @@ impl WorkerState {
         }
     }
 
-    #[inline]
-    pub(crate) fn note_time(&mut self, flow: verdi_machine::TimeFlow) {
-        self.tally.time_may_stop |= flow == verdi_machine::TimeFlow::MayStop && !self.constrained;
+    /// Records that time may stop, if that is so in the current world.
+    pub(crate) fn note_standstill(&mut self, may_stand_still: impl FnOnce() -> bool) {
+        self.tally.time_may_stop = self.tally.time_may_stop || !self.constrained && may_stand_still();
     }
 
     /// Records that some bounds, a bit for each, hold back enabled firings.

@@ -46,7 +46,7 @@ pub(super) fn build(
         shape,
         labeller: Labeller::new(model),
         keeps_all_self_loops: keeps_all_self_loops(model),
-        // A bound on depth needs the worlds in the order of their depth, and is a horizon by itself.
+        // A bound on depth needs the worlds in the order of their depth. It ends the search by itself.
         ticks_left: ticks_max.filter(|_| shape.depth_max.is_none()),
         after_tick: AfterTick::default(),
         numbers: Numbers::with_room(room),
@@ -72,6 +72,9 @@ pub(super) fn build(
     };
     builder.evaluated.stopped = builder.run(options, progress).break_value();
     builder.evaluated.stats = builder.stats();
+    if let Some(ticks_max) = ticks_max.filter(|_| shape.depth_max.is_some()) {
+        builder.evaluated.graph.mark_beyond(ticks_max);
+    }
     builder.evaluated
 }
 
@@ -410,10 +413,9 @@ impl Builder<'_> {
     /// Adds a step to the last staged world, which begins at `start`.
     fn add_staged(&mut self, current: &Current<'_>, label: u32, start: usize) {
         let after = Fingerprint::of(self.shape, Record::first_of(self.layout, &self.staged[start..]));
-        let labels = &self.evaluated.graph.labels;
         if after == current.fingerprint {
             self.staged.truncate(start);
-        } else if self.ticks_left.is_some() && labels.enabled_by(label).any(|it| labels.tick == Some(it)) {
+        } else if self.ticks_left.is_some() && self.evaluated.graph.labels.is_tick(label) {
             self.evaluated.stats.transitions += 1;
             let edge = self.evaluated.graph.push_edge(Edge { label, to: NOWHERE });
             self.after_tick.records.extend(self.staged.drain(start..));

@@ -40,6 +40,8 @@ pub(super) struct Graph {
     ends: Vec<usize>,
     depths: OnceCell<Vec<u32>>,
     pub(super) labels: Labels,
+    /// By world: whether it was explored although it lies beyond the horizon of ticks. It may be empty.
+    beyond: Vec<bool>,
 }
 
 impl Graph {
@@ -61,6 +63,26 @@ impl Graph {
         let Some(end) = self.ends.get(world) else { return &[] };
         let start = if world == 0 { 0 } else { self.ends[world - 1] };
         &self.edges[start..*end]
+    }
+
+    /// Whether the target of an edge lies beyond a horizon.
+    #[inline]
+    pub(super) fn is_outside(&self, to: u32) -> bool {
+        to == OUTSIDE || self.beyond.get(to as usize) == Some(&true)
+    }
+
+    /// Marks the worlds that were first reached with more than so many ticks.
+    pub(super) fn mark_beyond(&mut self, ticks_max: u64) {
+        let mut ticks: Vec<Option<u64>> = vec![None; self.len()];
+        for world in 0..self.len() {
+            let here = ticks[world].unwrap_or(0);
+            for edge in self.edges(world as u32).iter().filter(|edge| edge.to as usize > world) {
+                if let Some(there) = ticks.get_mut(edge.to as usize) {
+                    there.get_or_insert(here + u64::from(self.labels.is_tick(edge.label)));
+                }
+            }
+        }
+        self.beyond = ticks.into_iter().map(|ticks| ticks > Some(ticks_max)).collect();
     }
 
     /// The promises that are enabled in a world, some of them several times.

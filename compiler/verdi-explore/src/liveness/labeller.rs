@@ -63,7 +63,7 @@ impl<'a> Labeller<'a> {
         update: Option<&Update>,
     ) -> u32 {
         let plain = self.plain(labels, choice);
-        if !self.follows_singles || labels.enabled_by(plain).any(|it| labels.tick == Some(it)) {
+        if !self.follows_singles || labels.is_tick(plain) {
             return plain;
         }
         let update =

@@ -62,6 +62,12 @@ impl Labels {
         self.enabled_by(label).chain(endings.flat_map(|ending| &self.kept[*ending as usize]).copied())
     }
 
+    /// Whether a label is that of the tick.
+    #[inline]
+    pub(super) fn is_tick(&self, label: u32) -> bool {
+        self.enabled_by(label).any(|promise| self.tick == Some(promise))
+    }
+
     /// The number of labels.
     pub(super) fn len(&self) -> usize {
         self.labels.len()

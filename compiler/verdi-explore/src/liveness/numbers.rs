@@ -6,6 +6,9 @@ use crate::bfs::prefetch;
 /// The first 96 bits of a fingerprint, and the number of its world plus one, or 0 if the slot is free.
 type Slot = (u64, u32, u32);
 
+/// With so many, a slot is always free.
+const SLOTS_MIN: usize = 16;
+
 /// A hash table from fingerprints to numbers, which count up from 0.
 #[derive(Debug)]
 pub(super) struct Numbers {
@@ -16,7 +19,7 @@ pub(super) struct Numbers {
 impl Numbers {
     /// An empty table that need not grow for some number of worlds.
     pub(super) fn with_room(worlds: usize) -> Self {
-        Self { slots: vec![Slot::default(); 7 * worlds / 4], len: 0 }
+        Self { slots: vec![Slot::default(); (7 * worlds / 4).max(SLOTS_MIN)], len: 0 }
     }
 
     pub(super) fn len(&self) -> usize {

@@ -3,7 +3,7 @@
 //! Most steps lead to a world with a higher number. So a pass from the first world to the last finds nearly all worlds in which an obligation
 //! is pending, and a pass backwards rules out most of those that a fair run cannot stay among. If an obligation is met, usually none are left.
 
-use super::graph::{Graph, OUTSIDE};
+use super::graph::Graph;
 use super::pending::Obligation;
 use crate::StopReason;
 use crate::progress::Progress;
@@ -98,10 +98,8 @@ fn pending(
         }
         progress.poll()?;
         for edge in graph.edges(world) {
-            let Some((waiting, pending)) = worlds.get_mut(edge.to as usize) else {
-                leaves |= if edge.to == OUTSIDE { here } else { 0 };
-                continue;
-            };
+            leaves |= if graph.is_outside(edge.to) { here } else { 0 };
+            let Some((waiting, pending)) = worlds.get_mut(edge.to as usize) else { continue };
             let new = here & *waiting & !*pending;
             *pending |= new;
             if (new != 0) & (edge.to < next.start) {

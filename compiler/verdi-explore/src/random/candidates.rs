@@ -13,7 +13,7 @@ pub struct Candidate {
     /// The id of its choice, for [`IndexedModel::choice`].
     pub choice: u32,
     /// The number of the rule.
-    pub(super) rule: u32,
+    pub(crate) rule: u32,
     /// The hash of the choice's arguments.
     pub(super) hash: u64,
     /// The hash of the rule together with the node or the channel where it acts.

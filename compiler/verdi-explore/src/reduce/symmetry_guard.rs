@@ -180,6 +180,14 @@ impl IndexedModel for SymmetryGuard<'_> {
         self.model.promises()
     }
 
+    fn may_stand_still(&self, world: &IndexedWorld) -> bool {
+        self.model.may_stand_still(world)
+    }
+
+    fn is_at_limit(&self, world: &IndexedWorld, choice: u32) -> bool {
+        self.model.is_at_limit(world, choice)
+    }
+
     fn differ_only_in_waits(&self, node: u32, one: u32, other: u32) -> bool {
         self.model.differ_only_in_waits(node, one, other)
     }

@@ -145,8 +145,7 @@ impl<'a, M: Model> ReferenceSearch<'a, M> {
             return None;
         }
         self.held_back.extend(&choices.held_back);
-        self.limits.time_may_stop = self.limits.time_may_stop
-            || self.model.time_flow(&entry.world) == verdi_machine::TimeFlow::MayStop;
+        self.limits.time_may_stop = self.limits.time_may_stop || self.model.may_stand_still(&entry.world);
         for (rule, fault) in &choices.faults {
             self.fault(entry.id, fault.clone(), FaultSite::Rule(*rule), None);
         }

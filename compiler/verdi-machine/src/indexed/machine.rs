@@ -97,10 +97,7 @@ impl<'m> IndexedMachine<'m> {
             vars_firings: Memo::default(),
             machine_ids: MachineIds::new(program.kinds.len()),
             move_caches: MoveCaches::default(),
-            bounds_urgent_steps: program
-                .bounds
-                .iter()
-                .any(|bound| machine.timed_subject(bound.rule).is_some()),
+            bounds_urgent_steps: machine.bounds_urgent_steps(),
         }
     }
 
@@ -216,6 +213,14 @@ impl IndexedModel for IndexedMachine<'_> {
 
     fn promises(&self) -> &dyn Promises {
         self
+    }
+
+    fn may_stand_still(&self, world: &IndexedWorld) -> bool {
+        self.machine.may_stand_still(&self.ids_to_world(world))
+    }
+
+    fn is_at_limit(&self, world: &IndexedWorld, choice: u32) -> bool {
+        self.machine.steps_at_limit(&self.ids_to_world(world)).contains(&self.choices.get(choice))
     }
 
     fn differ_only_in_waits(&self, node: u32, one: u32, other: u32) -> bool {

@@ -15,7 +15,7 @@ use super::{Firing, Firings, IndexedMachine, IndexedModel, IndexedWorld, Update,
 use crate::machine::draw::{Drawn, draw};
 use crate::machine::event::sends_output;
 use crate::machine::result;
-use crate::{Fault, Model, TimeFlow, World};
+use crate::{Fault, TimeFlow, World};
 pub(super) use cache::MoveCaches;
 use cache::{Cache, Outcomes};
 use std::cell::{LazyCell, RefCell};

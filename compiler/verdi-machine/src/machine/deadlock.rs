@@ -5,12 +5,18 @@ use super::Machine;
 use super::event::sends_output;
 use crate::{Choice, Model, NodeState, World};
 use verdi_core::{
-    COUNTDOWNS, DEADLINES, Fire, Operand, PAUSES, PacketStore, RuleAction, RuleId, Stmt, StmtKind, TICKETS,
-    WAITS,
+    COUNTDOWNS, DEADLINES, Fire, Operand, PAUSES, PacketStore, REPLIES, RuleAction, RuleId, Stmt, StmtKind,
+    TICKETS, WAITS,
 };
 
 /// A handler that an input has started counts as able to go on if time still changes it after so many ticks.
 const TICKS_MAX: usize = 1 << 12;
+
+/// Likewise if it starts more handlers than this, by requests.
+const CALLS_MAX: usize = 4;
+
+/// How often an input that sends packets is repeated.
+const INPUTS_MAX: usize = 32;
 
 impl Machine {
     /// Whether a program can have such deadlocks.
@@ -26,28 +32,27 @@ impl Machine {
         if self.after_tick(&world).is_none_or(|after| !after.has_same_system_state(&world)) {
             return false;
         }
-        if !self.has_waits(&world) {
-            return self.is_still(&world, &|input| self.changes_nothing(&world, input));
+        if self.waits(&world) == 0 {
+            return self.is_still(&world, &|choice| self.changes_nothing(&world, choice));
         }
         let world = self.without_bounds_on_inputs(world);
-        let starts_in_vain = |input: &Choice| {
-            self.after_quiet_step(&world, input).is_some_and(|after| {
-                let mut nodes = 0..world.node_count();
-                after.vars.value == world.vars.value
-                    && nodes.all(|node| self.differ_only_in_waits(node, world.node(node), after.node(node)))
-                    && self.stays_still(after)
-            })
-        };
-        self.is_still(&world, &starts_in_vain)
+        self.is_still(&world, &|choice| match self.is_input(choice.rule) {
+            true => self.after_only_waits(&world, choice).is_some_and(|after| {
+                let sends = after.packet_count() > world.packet_count();
+                self.stays_still(after.clone(), CALLS_MAX) && (!sends || self.piles_up_in_vain(after, choice))
+            }),
+            false => self.changes_nothing(&world, choice),
+        })
     }
 
-    /// Whether only inputs can change a world, however much time passes.
-    fn stays_still(&self, world: World) -> bool {
+    /// Whether only inputs can change a world, however much time passes. So many requests in a row may start
+    /// handlers that wait as well.
+    fn stays_still(&self, world: World, calls: usize) -> bool {
         let mut world = self.without_bounds_on_inputs(world);
         for _ in 0..TICKS_MAX {
-            let Some(after) = self.after_tick(&world).filter(|_| self.is_still(&world, &|_| true)) else {
-                break;
-            };
+            let goes_on = |after: World| calls > 0 && self.stays_still(after, calls - 1);
+            let is_still = self.is_still(&world, &|choice| self.is_in_vain(&world, choice, &goes_on));
+            let Some(after) = self.after_tick(&world).filter(|_| is_still) else { break };
             if after.has_same_system_state(&world) {
                 return true;
             }
@@ -56,16 +61,47 @@ impl Machine {
         false
     }
 
-    /// Whether every input of a world is harmless, and no other step changes it, apart from the tick.
+    /// Whether it does not help to repeat an input. A rule may wait for a number of packets.
+    fn piles_up_in_vain(&self, mut world: World, input: &Choice) -> bool {
+        for _ in 0..INPUTS_MAX {
+            let is_enabled = self.choices(&world).enabled.contains(input);
+            let Some(after) = self.after_only_waits(&world, input).filter(|_| is_enabled) else { break };
+            world = after;
+            if !self.is_still(&world, &|choice| self.is_in_vain(&world, choice, &|_| true)) {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// Whether a step is an input, changes nothing, or only starts a handler that waits and leads to a world that
+    /// `is_blocked` accepts.
+    fn is_in_vain(&self, world: &World, choice: &Choice, is_blocked: &dyn Fn(World) -> bool) -> bool {
+        self.is_input(choice.rule)
+            || self.after_only_waits(world, choice).is_some_and(|after| {
+                after.has_same_system_state(world)
+                    || self.waits(&after) > self.waits(world) && is_blocked(after)
+            })
+    }
+
+    /// Whether every step of a world is harmless, apart from the tick.
     fn is_still(&self, world: &World, is_harmless: &dyn Fn(&Choice) -> bool) -> bool {
-        let (program, choices) = (self.program(), self.choices(world));
-        let is_tick = |choice: &Choice| program.clocks.as_ref().is_some_and(|it| it.tick == choice.rule);
-        let (inputs, others): (Vec<&Choice>, Vec<&Choice>) =
-            choices.enabled.iter().partition(|choice| self.is_input(choice.rule));
+        let (program, mut choices) = (self.program(), self.choices(world));
+        choices.enabled.retain(|choice| program.clocks.as_ref().is_none_or(|it| it.tick != choice.rule));
+        // Inputs take longest.
+        choices.enabled.sort_by_cached_key(|choice| self.is_input(choice.rule));
         choices.faults.is_empty()
             && choices.held_back.iter().all(|bound| self.only_loses_or_copies(program.bounds[*bound].rule))
-            && others.into_iter().all(|choice| is_tick(choice) || self.changes_nothing(world, choice))
-            && inputs.into_iter().all(is_harmless)
+            && choices.enabled.iter().all(is_harmless)
+    }
+
+    /// The world after a step, if that changes nothing but waits, countdowns and packets.
+    fn after_only_waits(&self, world: &World, choice: &Choice) -> Option<World> {
+        self.after_quiet_step(world, choice).filter(|after| {
+            let mut nodes = 0..world.node_count();
+            after.vars.value == world.vars.value
+                && nodes.all(|node| self.differ_only_in_waits(node, world.node(node), after.node(node)))
+        })
     }
 
     fn changes_nothing(&self, world: &World, choice: &Choice) -> bool {
@@ -97,18 +133,22 @@ impl Machine {
         world
     }
 
-    fn has_waits(&self, world: &World) -> bool {
-        (0..world.node_count()).any(|node| {
-            let mut fields = self.program().kind_of(node).fields.iter();
-            fields.any(|(id, it)| it.name.ends_with(WAITS) && !world.node(node).field(id).as_map().is_empty())
-        })
+    /// The number of handlers that wait.
+    fn waits(&self, world: &World) -> usize {
+        let at = |node: u32| -> usize {
+            let fields =
+                self.program().kind_of(node).fields.iter().filter(|(_, it)| it.name.ends_with(WAITS));
+            fields.map(|(id, _)| world.node(node).field(id).as_map().len()).sum()
+        };
+        (0..world.node_count()).map(at).sum()
     }
 
     /// Whether two states of a node are equal apart from its handlers that wait, and its countdowns.
     pub(crate) fn differ_only_in_waits(&self, node: u32, one: &NodeState, other: &NodeState) -> bool {
         let program = self.program();
-        let is_of_waits =
-            |name: &str| [WAITS, TICKETS, DEADLINES, PAUSES, COUNTDOWNS].iter().any(|it| name.ends_with(it));
+        let is_of_waits = |name: &str| {
+            [WAITS, REPLIES, TICKETS, DEADLINES, PAUSES, COUNTDOWNS].iter().any(|it| name.ends_with(it))
+        };
         let is_declared = |timer: &&u32| !program.timers[**timer as usize].ends_waits;
         let mut fields = program.kind_of(node).fields.iter();
         fields.all(|(id, field)| is_of_waits(&field.name) || one.field(id) == other.field(id))

@@ -77,12 +77,8 @@ impl Model for Machine {
         self.may_get_stuck() && self.is_frozen(world)
     }
 
-    fn time_flow(&self, world: &World) -> TimeFlow {
-        if self.tables.time.is_some() && self.has_started(world) {
-            self.probe(world)
-        } else {
-            TimeFlow::Passes
-        }
+    fn may_stand_still(&self, world: &World) -> bool {
+        self.time_flow(world) == TimeFlow::MayStop && !self.finds_relief(world)
     }
 
     fn expandable(&self, world: &World) -> Result<bool, Fault> {

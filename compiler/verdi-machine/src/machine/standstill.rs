@@ -1,10 +1,10 @@
-//! A quick test for worlds in which time may have stopped for ever; see [`TimeFlow`].
+//! A quick test for worlds in which time may have stopped for ever; see [`Model::may_stand_still`].
 
 use super::Machine;
 use crate::{Choice, Fired, Model, TimeFlow, World};
 
-/// The most worlds that the test goes through. It only has to be rare that this is too few.
-const WORLDS_MAX: usize = 32;
+/// The longest run that the test takes. It only has to be rare that this is too short.
+const STEPS_MAX: usize = 32;
 
 impl Machine {
     /// The steps that time waits for in a world, whatever the bounds are.
@@ -12,32 +12,39 @@ impl Machine {
         self.urgent_steps(world, |steps| steps.collect())
     }
 
-    /// Takes the steps that time waits for, and those that it then waits for, until it has less to wait for.
-    pub(super) fn probe(&self, world: &World) -> TimeFlow {
-        let first = self.steps_at_limit(world);
-        if first.is_empty() {
+    /// Whether time can pass in a world.
+    pub(crate) fn time_flow(&self, world: &World) -> TimeFlow {
+        if self.tables.time.is_none() || !self.has_started(world) || !self.is_time_held(world) {
             return TimeFlow::Passes;
         }
-        if self.is_any_held_back(world, &first) {
-            return TimeFlow::Horizon;
-        }
+        let is_bounded =
+            self.bounds_urgent_steps() && self.is_any_held_back(world, &self.steps_at_limit(world));
+        if is_bounded { TimeFlow::Horizon } else { TimeFlow::MayStop }
+    }
+
+    /// Whether a bound may forbid a step that time waits for.
+    pub(crate) fn bounds_urgent_steps(&self) -> bool {
+        self.program().bounds.iter().any(|bound| self.timed_subject(bound.rule).is_some())
+    }
+
+    /// Whether time has less to wait for after one of the steps that it waits for, or after a few in a row.
+    /// A step that faults or exceeds a limit of the check counts as such.
+    pub(super) fn finds_relief(&self, world: &World) -> bool {
         let pressure = self.pressure(world);
-        let mut todo = vec![(world.clone(), first)];
-        for _ in 0..WORLDS_MAX {
-            let Some((before, steps)) = todo.pop() else { break };
-            for step in steps {
-                let Fired::World(after) = self.fire(&before, &step) else { return TimeFlow::Waits };
-                if self.pressure(&after) < pressure {
-                    return TimeFlow::Waits;
-                }
-                let next = self.steps_at_limit(&after);
-                if next.is_empty() || self.is_any_held_back(&after, &next) {
-                    return TimeFlow::Waits;
-                }
-                todo.push((after, next));
-            }
+        let unrelieved = |world: &World, step: &Choice| match self.fire(world, step) {
+            Fired::World(after) => Some(after).filter(|after| self.pressure(after) >= pressure),
+            Fired::TooManyPackets | Fired::Fault(_) => None,
+        };
+        let all: Option<Vec<World>> =
+            self.steps_at_limit(world).iter().map(|it| unrelieved(world, it)).collect();
+        let mut next = all.and_then(|all| all.into_iter().next());
+        for _ in 0..STEPS_MAX {
+            let Some(world) = next else { return true };
+            let step = self.urgent_steps(&world, |steps| steps.next());
+            let step = step.filter(|step| !self.is_any_held_back(&world, std::slice::from_ref(step)));
+            next = step.and_then(|step| unrelieved(&world, &step));
         }
-        TimeFlow::MayStop
+        false
     }
 
     fn is_any_held_back(&self, world: &World, steps: &[Choice]) -> bool {

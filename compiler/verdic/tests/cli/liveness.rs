@@ -171,3 +171,21 @@ fn a_pass_says_that_crashes_hide_deadlocks() {
     let ended = verdic(&["check", &path, "--width", "300"]);
     assert!(ended.code == 0 && ended.out.contains("a network without crashes"), "{}{}", ended.out, ended.err);
 }
+
+#[test]
+fn a_counterexample_names_the_bounds_that_hold_back_a_fair_handler() {
+    let folder = Folder::new();
+    for (rule, handler, is_named) in [("rule", "fair", true), ("fair rule", "unfair", false)] {
+        let program = format!(
+            "network own {{ packets: bag; {rule} input(n in nodes, i in inputs(n)) {{ input i at n }} }}
+            system S {{
+              node A {{ input Go; state went: bool = false; {handler} on input Go {{ went := true }} }}
+              liveness goes: eventually A.went
+            }}
+            check \"c\" S {{ under own; bound input <= 0 }}"
+        );
+        let ended = verdic(&["check", &folder.file("s.verdi", program), "--width", "300"]);
+        let named = ended.out.contains("`bound input <= 0` prevents");
+        assert_eq!((ended.code, named), (1, is_named), "{}{}", ended.out, ended.err);
+    }
+}

@@ -286,7 +286,7 @@ fn nothing_holds_if_time_can_stop() {
         ("holds valid", &[][..]),
         ("holds valid", &["--engine", "interp"]),
         ("holds valid", &["--reduce"]),
-        ("holds valid", &["--simulate", "100"]),
+        ("holds valid", &["--simulate", "--runs", "10"]),
         ("holds valid; bound tick <= 20", &[]),
         ("violates valid", &[]),
         ("holds valid, due", &[]),
@@ -341,6 +341,9 @@ fn a_bound_on_ticks_is_a_horizon_of_liveness() {
     };
     let short = check("bound tick <= 4; holds ends", &[]);
     assert!(short.code == 3 && short.out.contains("beyond tick <= 4"), "{}{}", short.out, short.err);
+    for clauses in ["bound tick <= 0", "bound tick <= 4; bound depth <= 50"] {
+        assert_eq!(check(&format!("{clauses}; holds ends"), &[]).code, 3, "{clauses}");
+    }
     let enough = check("bound tick <= 5; holds ends", &[]);
     assert!(enough.code == 0 && enough.out.contains("bounded"), "{}{}", enough.out, enough.err);
     // The loop has a tick of its own, so the run is longer than the bound.
@@ -387,4 +390,51 @@ fn random_runs_with_clocks_say_nothing_of_deadlocks() {
     let file = folder.file("still.verdi", program);
     assert_eq!(verdic(&["check", &file]).code, 1);
     assert_eq!(verdic(&["check", &file, "--simulate", "--runs=2"]).code, 3);
+}
+
+#[test]
+fn a_runtime_error_is_a_way_out_only_if_time_waits_for_its_step() {
+    let folder = Folder::new();
+    for (again, stops) in [("start t after 0s", true), ("assert false", false)] {
+        let system = format!(
+            "system Spin {{
+              node A {{
+                input Bad
+                timer t
+                on start {{ start t after 3s }}
+                on timeout t {{ {again} }}
+                on input Bad {{ assert false }}
+              }}
+              invariant anything: A.now == A.now
+            }}"
+        );
+        let path = file(&folder, &system, "Spin", "clocks(late: 0s); violates no_fault; holds anything");
+        let ended = verdic(&["check", &path]);
+        assert_eq!(
+            (ended.code == 3, ended.out.contains("time stops")),
+            (stops, stops),
+            "{}{}",
+            ended.out,
+            ended.err
+        );
+    }
+}
+
+#[test]
+fn a_run_with_waits_of_different_durations_is_replayed() {
+    let folder = Folder::new();
+    let program = "system S {
+      node A {
+        state done: bool = false
+        timer again every 1s
+        on timeout again { sleep 2s }
+        on start { sleep 1s; done := true }
+      }
+      invariant busy: !A.done
+    }
+    check \"c\" S { under flaky }";
+    let (path, trace) = (folder.file("s.verdi", program), folder.path("trace.json"));
+    assert_eq!(verdic(&["check", &path, "--out", &trace]).code, 1);
+    let replayed = verdic(&["check", &path, "--replay", &trace]);
+    assert!(replayed.out.contains("busy fails"), "{}{}", replayed.out, replayed.err);
 }

@@ -6,7 +6,7 @@ use crate::indexed::classes::Class;
 use crate::indexed::mover::slot;
 use crate::indexed::{Firing, IndexedMachine, IndexedWorld, PacketOp, Update};
 use crate::machine::aging::{Aging, Slip};
-use crate::{Fault, Model, TimeFlow};
+use crate::{Fault, TimeFlow};
 use std::sync::Arc;
 use verdi_core::{ActsOn, PacketStore};
 
@@ -62,10 +62,7 @@ impl Expansion<'_> {
     /// Whether time can pass. The answer is also stored with the moves.
     pub(super) fn time_flow(&mut self) -> Result<TimeFlow, NeedsValues> {
         if !self.knows_time {
-            self.found.time = match self.flow_by_single_steps()? {
-                TimeFlow::MayStop => self.indexed.machine.time_flow(&self.indexed.ids_to_world(self.world)),
-                flow => flow,
-            };
+            self.found.time = self.flow_by_single_steps()?;
             self.knows_time = true;
         }
         Ok(self.found.time)
