@@ -319,7 +319,7 @@ pub struct WorldMoves {
     pub outputs: bool,
     /// The positions of the bounds that hold back an enabled firing, ascending.
     pub held_back: Vec<u32>,
-    /// Whether time can pass. Where it waits, this may say [`TimeFlow::MayStop`] although it does not.
+    /// Whether time can pass. Where it [waits](TimeFlow::Waits), this may say [`TimeFlow::MayStop`] instead.
     pub time: TimeFlow,
     /// The faults of domains and guards.
     pub faults: Vec<(RuleId, Fault)>,

@@ -128,6 +128,9 @@ impl Expansion<'_> {
         if passes_time && self.time_flow()? != TimeFlow::Passes {
             return Ok(());
         }
+        if passes_time && self.counts_pauses() {
+            return Err(NeedsValues);
+        }
         let listed = self.list(position)?;
         self.found.faults.extend_from_slice(&listed.faults);
         for firing in &listed.firings {

@@ -329,7 +329,8 @@ impl Machine {
 
     /// Whether a node counts how late an `await until` is.
     pub(crate) fn has_pauses(&self, node: u32, state: &NodeState) -> bool {
-        !countdowns(self.program().kind_of(node), state, PAUSES).is_empty()
+        let may_be_late = self.program().clocks.as_ref().is_some_and(|clocks| clocks.late > Some(0));
+        may_be_late && !countdowns(self.program().kind_of(node), state, PAUSES).is_empty()
     }
 
     /// An `await until` is late for as long as it has been able to go on.

@@ -118,7 +118,12 @@ impl<'m> Walk<'m> {
         let expected = Successors { moves, held_back, faults: choices.faults }.sorted();
         assert_eq!(successors(&self.indexed, indexed_world).sorted(), expected, "{}", self.place);
         let by_values = self.indexed.world_moves_by_values(indexed_world);
-        assert_eq!(self.indexed.world_moves(indexed_world), by_values, "{}: their order", self.place);
+        let mut by_ids = self.indexed.world_moves(indexed_world);
+        if by_ids.time == verdi_machine::TimeFlow::Waits {
+            assert!(!self.indexed.may_stand_still(indexed_world), "{}: time stands still", self.place);
+            by_ids.time = verdi_machine::TimeFlow::MayStop;
+        }
+        assert_eq!(by_ids, by_values, "{}: their order", self.place);
         nexts
     }
 

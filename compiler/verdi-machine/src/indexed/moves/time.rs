@@ -74,11 +74,7 @@ impl Expansion<'_> {
         let mut may_be_held = indexed.machine.program().has_packet_ages()
             && world.packets.iter().any(|packet| self.is_old(*packet));
         for node in 0..world.nodes.len() as u32 {
-            let time = self.time_at(node);
-            if time.has_pauses {
-                return Err(NeedsValues);
-            }
-            may_be_held |= time.is_pressed;
+            may_be_held |= self.time_at(node).is_pressed;
         }
         if !may_be_held {
             return Ok(TimeFlow::Passes);
@@ -86,6 +82,11 @@ impl Expansion<'_> {
         let enough = if indexed.bounds_urgent_steps { TimeFlow::Horizon } else { TimeFlow::Waits };
         let flow = self.flow_by_ordinary_rules(enough);
         Ok(if flow >= enough { flow } else { flow.max(self.flow_by_world_rules()?) })
+    }
+
+    /// Whether a tick depends on which `await until` can go on.
+    pub(super) fn counts_pauses(&mut self) -> bool {
+        (0..self.world.nodes.len() as u32).any(|node| self.time_at(node).has_pauses)
     }
 
     fn is_old(&mut self, packet: u32) -> bool {
