@@ -5,7 +5,7 @@ use crate::verdic;
 #[test]
 fn the_guide_is_one_page_of_plain_markdown() {
     let printed = verdic(&["guide"]);
-    assert!(printed.code == 0 && printed.out.starts_with("# Verdi on one page\n"), "{}", printed.err);
+    assert!(printed.code == 0 && printed.out.starts_with("# Verdi cheat sheet\n"), "{}", printed.err);
     let words = printed.out.split_whitespace().count();
     assert!((2_000..=5_000).contains(&words), "it has {words} words");
     assert!(printed.out.contains("```verdi\n") && !printed.out.contains("```verdi,"));
