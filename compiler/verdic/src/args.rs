@@ -112,7 +112,7 @@ pub(crate) enum Command {
     Prove(ProveArgs),
     /// Run a system once, at random or from a script, and draw the run
     Run(RunArgs),
-    /// Write a system as a Rust crate that runs it for real
+    /// Generate a Rust crate that runs a system
     Emit(EmitArgs),
     /// Test an emitted crate in virtual time, with all kinds of faults
     ///
@@ -137,11 +137,11 @@ pub(crate) enum Command {
     Explain(ExplainArgs),
     /// Print the standard library
     Stdlib(StdlibArgs),
-    /// Serve an editor: the language server
+    /// Run the language server
     ///
     /// Editors start it. How to set them up is in the book, under "In your editor".
     Lsp(LspArgs),
-    /// Take part in the searches of other hosts
+    /// Run a worker for distributed searches
     ///
     /// `verdic check --hosts` shares large searches with workers.
     Worker(WorkerArgs),
