@@ -63,7 +63,7 @@ pub enum CollapseUse {
     /// Explore every fault, unless a check says `reduce`.
     #[default]
     Off,
-    /// Explore no drops, because a packet can stay in flight for ever instead.
+    /// Explore no drops, because a packet can stay in flight forever instead.
     Drops,
     /// Explore neither duplicates nor drops, and keep every packet in flight instead.
     Duplicates,
