@@ -1,5 +1,6 @@
 //! Sessions with the language server, as an editor has them.
 
+mod calls;
 mod client;
 mod features;
 mod files;

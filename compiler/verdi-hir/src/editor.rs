@@ -64,6 +64,7 @@ pub enum OfferKind {
     Label,
     Constructor,
     Message,
+    Call,
     Input,
     Output,
     Method,

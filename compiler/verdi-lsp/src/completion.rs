@@ -23,6 +23,9 @@ use verdi_syntax::editor::{TokenClass, classes, first_words};
 /// The name that is written where there is none.
 const PLACEHOLDER: &str = "here__";
 
+/// The name that is written after `answer`, which is a keyword only before a capital letter.
+const CALL_PLACEHOLDER: &str = "Here__";
+
 /// What the editor can do with an item.
 #[derive(Clone, Copy)]
 pub(crate) struct Form {
@@ -96,7 +99,9 @@ impl<'t> Cursor<'t> {
     fn endings(&self) -> Vec<&'static str> {
         let first = self.statement().split_whitespace().next().unwrap_or_default();
         let likely: &[&str] = match first {
-            "send" | "deliver" | "drop" | "duplicate" => &[" to self", " from self to self"],
+            // Without its nodes, such a step of a test would take a value, and not a pattern.
+            "deliver" | "drop" | "duplicate" => return vec![" from self to self", "", " to self"],
+            "send" => &[" to self"],
             "broadcast" => &[" to Node"],
             "on" | "if" | "for" | "match" | "fn" | "proc" | "restrict" => &[" {}", " = 0 {}", " in self {}"],
             "bound" => &[" <= 0"],
@@ -107,6 +112,7 @@ impl<'t> Cursor<'t> {
             "input" | "timeout" => &[" at self"],
             "reaches" | "invariant" | "liveness" => &[": true", " ~> true"],
             "network" => &[" {}"],
+            "node" => &[" {}", ">"],
             _ => &[" => {}", " {}", " := 0"],
         };
         std::iter::once("").chain(likely.iter().copied()).collect()
@@ -114,7 +120,9 @@ impl<'t> Cursor<'t> {
 
     /// The text with the name and this ending, and the place of the name.
     fn completed(&self, ending: &str) -> (String, usize, usize) {
-        let name = if self.start == self.end { PLACEHOLDER } else { &self.text[self.start..self.end] };
+        let is_answer = self.before.split_whitespace().next_back() == Some("answer");
+        let placeholder = if is_answer { CALL_PLACEHOLDER } else { PLACEHOLDER };
+        let name = if self.start == self.end { placeholder } else { &self.text[self.start..self.end] };
         let (length, brackets) = self.enclosing();
         let (inside, rest) = self.text[self.end..].split_at(length);
         let text = format!("{}{name}{inside}{brackets}{ending}{rest}", &self.text[..self.start]);
@@ -218,7 +226,9 @@ fn item_kind(kind: OfferKind) -> CompletionItemKind {
         OfferKind::Variable | OfferKind::Parameter => CompletionItemKind::VARIABLE,
         OfferKind::Field | OfferKind::Label => CompletionItemKind::FIELD,
         OfferKind::Constructor => CompletionItemKind::ENUM_MEMBER,
-        OfferKind::Message | OfferKind::Input | OfferKind::Output => CompletionItemKind::EVENT,
+        OfferKind::Message | OfferKind::Call | OfferKind::Input | OfferKind::Output => {
+            CompletionItemKind::EVENT
+        }
         OfferKind::Method | OfferKind::Proc | OfferKind::Rule => CompletionItemKind::METHOD,
         OfferKind::Function => CompletionItemKind::FUNCTION,
         OfferKind::NodeKind | OfferKind::System => CompletionItemKind::CLASS,
@@ -237,7 +247,11 @@ fn item(analysis: &Analysis, offer: &Offer, range: Range, order: String, form: F
         (Some(arguments), _) if form.snippets => {
             let labelled = matches!(
                 offer.kind,
-                OfferKind::Constructor | OfferKind::Message | OfferKind::Input | OfferKind::Output
+                OfferKind::Constructor
+                    | OfferKind::Message
+                    | OfferKind::Call
+                    | OfferKind::Input
+                    | OfferKind::Output
             );
             let gap = |(at, argument): (usize, &SmolStr)| match labelled && !argument.is_empty() {
                 true => format!("{argument}: ${{{}:{argument}}}", at + 1),

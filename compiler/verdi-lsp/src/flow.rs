@@ -1,5 +1,5 @@
 //! The ways of messages as a call hierarchy: a handler calls the messages that it sends, and a message calls the
-//! handlers that take it. Calls of functions and procs are part of it.
+//! handlers that take it. Calls of nodes, functions and procs are part of it.
 
 use crate::analysis::Analysis;
 use crate::symbols::symbol_kind;
@@ -7,6 +7,7 @@ use lsp_types::{CallHierarchyIncomingCall, CallHierarchyItem, CallHierarchyOutgo
 use verdi_diagnostics::{FileId, Span};
 use verdi_hir::hir::{
     Code, CtorRef, Event, Expr, ExprKind, Kind, Members, Pattern, PatternKind, Program, Stmt, StmtKind,
+    WaitFor,
 };
 use verdi_hir::visit::Visitor;
 
@@ -21,11 +22,16 @@ struct Edge {
 /// Everything that the program declares leads to.
 fn edges(program: &Program) -> Vec<Edge> {
     let mut edges = Vec::new();
-    let systems =
-        program.systems.values().filter(|system| system.transformed.is_none()).map(|system| &system.members);
+    let systems = program.systems.values().filter(|system| system.transformed.is_none());
+    // The rewriting of waits cuts handlers into parts that have no declaration.
+    let systems = systems.map(|system| system.written.as_deref().map_or(&system.members, |it| &it.members));
     for members in systems.chain(program.transformers.values().map(|transformer| &transformer.members)) {
         for kind in members.kinds.values() {
             of_kind(program, members, kind, &mut edges);
+        }
+        for call in &members.calls {
+            let node = (members, &members.kinds[call.kind]);
+            collect(program, Some(node), call.request.span, &call.code, &mut edges);
         }
     }
     let declared = program.fns.values().filter(|def| def.machine_op.is_none());
@@ -112,6 +118,15 @@ impl Visitor for Collector<'_, '_> {
         match (&expr.kind, self.node) {
             (ExprKind::Call(id, ..), _) => self.edge(self.program.fns[*id].span, expr.span),
             (ExprKind::CallProc(id, _), Some((_, kind))) => self.edge(kind.procs[*id].span, expr.span),
+            (ExprKind::Wait(wait, _), Some((members, kind))) => match wait.until {
+                WaitFor::Answer(call) | WaitFor::Answers(call, _) => {
+                    if let Some(call) = members.calls.get(call as usize) {
+                        self.edge(call.request.span, expr.span);
+                    }
+                }
+                WaitFor::Proc(id) => self.edge(kind.procs[id].span, expr.span),
+                WaitFor::Condition | WaitFor::Step => {}
+            },
             _ => {}
         }
         self.walk_expr(expr);
@@ -132,7 +147,7 @@ fn item(analysis: &Analysis, place: Span) -> Option<CallHierarchyItem> {
     })
 }
 
-/// The message, handler, proc or function at a position.
+/// The message, call, handler, proc or function at a position.
 pub(crate) fn prepare(analysis: &Analysis, file: FileId, offset: u32) -> Vec<CallHierarchyItem> {
     let edges = edges(&analysis.session.program);
     let known = |place: &Span| edges.iter().any(|edge| edge.from == *place || edge.to == *place);

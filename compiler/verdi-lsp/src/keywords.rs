@@ -1,4 +1,4 @@
-//! What the keywords mean.
+//! What the keywords and the built-in names mean.
 
 /// Keywords that are explained together, how they are written, and what that means.
 const KEYWORDS: &[(&str, &str, &str)] = &[
@@ -141,7 +141,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "Waits for the answer to a call, or runs a proc that waits. The node takes other events meanwhile.",
     ),
     (
-        "of",
+        "of majority all",
         "await majority of nodes.Name(…)\nawait all of nodes.Name(…)\nawait 2 of nodes.Name(…)",
         "Asks all these nodes and waits for so many of them. The value is a map of their answers.",
     ),
@@ -153,6 +153,12 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ("until", "await until condition", "Waits for a later step in which the condition is true."),
     ("sleep", "sleep 1s", "Waits for a timeout. The node takes other events meanwhile."),
     ("yield", "yield", "Continues in a later step. The node takes other events meanwhile."),
+    (
+        "resume",
+        "bound resume <= n\nresume node",
+        "The rule that lets a handler continue after a `yield` or an `await until`.",
+    ),
+    ("waiting", "waiting(node): int", "In a property: the number of handlers that wait at a node."),
     (
         "choose",
         "choose x in xs if condition",
@@ -285,6 +291,24 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "clocks",
         "clocks\nclocks(tick: 1s, skew: 2s, delay: 3s, late: 1s)",
         "Lets time pass in a check or a test. Nodes can read `now`, and timers fire only when they are due.",
+    ),
+    (
+        "now",
+        "now: Time\nnode.now: Time",
+        "The clock of the node that runs this code; in a property, that of any node. A check or test needs `clocks` for it.",
+    ),
+    (
+        "tick",
+        "clocks(tick: 1s)\ntick",
+        "The step in which time passes, and the rule that advances every clock by one step.",
+    ),
+    ("skew", "clocks(skew: 2s)", "At first, no two clocks differ by more than this."),
+    ("delay", "clocks(delay: 3s)", "A packet is delivered within this time, unless it is lost."),
+    ("late", "clocks(late: 1s)", "A timer or a wait that is due fires within this time."),
+    (
+        "slip",
+        "bound slip <= n",
+        "A tick in which the clock of one node stands still or advances by two steps. Without a bound, there is none.",
     ),
     ("clients", "clients n", "Sets the number of callers that inputs can come from."),
     (

@@ -2,8 +2,8 @@
 
 use verdi_diagnostics::Span;
 use verdi_syntax::ast::{
-    Doc, FieldDecl, FnDecl, Item, Module, MonitorDecl, Name, NetworkItem, NodeDecl, NodeHead, NodeItem,
-    Param, ProcDecl, ProofItem, StateDecl, SystemBody, SystemItem, TypeBody, TypeDecl, VariantDecl,
+    Doc, Event, FieldDecl, FnDecl, Handler, Item, Module, MonitorDecl, Name, NetworkItem, NodeDecl, NodeHead,
+    NodeItem, Param, ProcDecl, ProofItem, StateDecl, SystemBody, SystemItem, TypeBody, TypeDecl, VariantDecl,
 };
 
 /// What a declaration declares.
@@ -24,6 +24,7 @@ pub(crate) enum Kind {
     Node,
     State,
     Message,
+    Call,
     Input,
     Output,
     Timer,
@@ -179,6 +180,28 @@ impl Outline<'_> {
         Declaration { head, ..self.named(Kind::Proc, &decl.name, decl.span, &decl.doc, children) }
     }
 
+    fn handler(&self, decl: &Handler) -> Declaration {
+        let head = self.before(decl.span, decl.body.span);
+        if let Event::Call { call, .. } = &decl.event {
+            let fields = self.fields(&call.fields).into_iter();
+            let children = fields.map(|field| Declaration { kind: Kind::Parameter, ..field }).collect();
+            return Declaration {
+                head,
+                ..self.named(Kind::Call, &call.name, decl.span, &decl.doc, children)
+            };
+        }
+        let name = self.text.get(head.start as usize..head.end as usize).unwrap_or_default();
+        Declaration {
+            kind: Kind::Handler,
+            name: name.split_whitespace().collect::<Vec<_>>().join(" "),
+            place: head,
+            whole: decl.span,
+            head,
+            doc: decl.doc.clone(),
+            children: Vec::new(),
+        }
+    }
+
     fn proof_item(&self, item: &ProofItem) -> Option<Declaration> {
         match item {
             ProofItem::Type(decl) => Some(self.ty(decl)),
@@ -237,20 +260,7 @@ impl Outline<'_> {
                 NodeItem::Timer(decl) => {
                     children.push(self.named(Kind::Timer, &decl.name, decl.span, &decl.doc, Vec::new()));
                 }
-                NodeItem::Handler(decl) => {
-                    let head = self.before(decl.span, decl.body.span);
-                    let name = self.text.get(head.start as usize..head.end as usize).unwrap_or_default();
-                    let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
-                    children.push(Declaration {
-                        kind: Kind::Handler,
-                        name,
-                        place: head,
-                        whole: decl.span,
-                        head,
-                        doc: decl.doc.clone(),
-                        children: Vec::new(),
-                    });
-                }
+                NodeItem::Handler(decl) => children.push(self.handler(decl)),
                 NodeItem::Proc(decl) => children.push(self.procedure(decl)),
                 NodeItem::Fn(decl) => children.push(self.function(decl)),
                 NodeItem::Error(_) => {}

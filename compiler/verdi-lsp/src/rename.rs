@@ -44,7 +44,9 @@ pub(crate) fn rename(
     valid_name(new_name, analysis.session.files.slice(place))?;
     all_understood(analysis, [analysis.session.files.slice(place), new_name])?;
     let mut places: BTreeMap<FileId, Vec<Span>> = BTreeMap::new();
-    for place in uses(analysis, file, offset, true) {
+    let all = uses(analysis, file, offset, true);
+    none_shared(analysis, &all)?;
+    for place in all {
         places.entry(place.file).or_default().push(place);
     }
     if places.keys().any(|file| analysis.is_library(*file)) {
@@ -91,6 +93,21 @@ fn all_understood(analysis: &Analysis, names: [&str; 2]) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+/// Refuses if one of the sorted places also stands for a declaration that keeps its name. `ordered Get` does
+/// so if two kinds have a call `Get`.
+fn none_shared(analysis: &Analysis, places: &[Span]) -> Result<(), String> {
+    let Session { files, names, .. } = &analysis.session;
+    let is_renamed = |place: &Span| places.binary_search(place).is_ok();
+    let shared = names.uses.iter().find(|(place, declaration)| is_renamed(place) && !is_renamed(declaration));
+    let Some((place, _)) = shared else { return Ok(()) };
+    let (line, _) = files.position(place.file, place.start);
+    Err(format!(
+        "in line {line} of `{}`, `{}` also stands for another declaration",
+        files.name(place.file),
+        files.slice(*place)
+    ))
 }
 
 fn valid_name(new: &str, old: &str) -> Result<(), String> {

@@ -26,6 +26,9 @@ const LINES: &[(&str, &str, &str)] = &[
     ("type", "type Name = …", "type ${1:Name} = $0"),
     ("send", "send … to …", "send ${1:Message} to ${2:node}"),
     ("broadcast", "broadcast … to …", "broadcast ${1:Message} to ${2:nodes}"),
+    ("await", "await node.Call", "await ${1:Node}.$0"),
+    ("choose", "choose … in …", "choose ${1:x} in ${2:xs}"),
+    ("clocks", "clocks(tick: …)", "clocks(tick: ${1:1s})"),
     ("bound", "bound rule <= n", "bound ${1:drop} <= ${2:1}"),
     ("domain", "domain Input.field = […]", "domain ${1:Input}.${2:field} = [$0]"),
     ("reaches", "reaches name: …", "reaches ${1:name}: $0"),
@@ -41,13 +44,14 @@ pub(crate) fn of_line(word: &str) -> Option<(&'static str, &'static str)> {
 
 /// The words of which one must follow a word.
 const AFTER: &[(&str, &[&str])] = &[
-    ("on", &["message", "input", "timeout", "start", "reboot", "output", "step"]),
+    ("on", &["message", "call", "input", "timeout", "start", "reboot", "output", "step"]),
     ("durable", &["state"]),
     ("ghost", &["state"]),
     ("inductive", &["invariant"]),
     ("deadlock", &["free"]),
     ("per", &["node"]),
-    ("fair", &["rule"]),
+    ("fair", &["rule", "on"]),
+    ("unfair", &["on"]),
     ("strong", &["fair"]),
     ("extern", &["system"]),
     ("linearizable", &["as"]),
@@ -59,6 +63,7 @@ const LATER: &[(&str, &[&str])] = &[
     ("send", &["to"]),
     ("broadcast", &["to"]),
     ("output", &["to"]),
+    ("await", &["of", "within"]),
     ("on", &["from", "when", "at"]),
     ("timer", &["every", "after"]),
     ("bound", &["per node"]),
@@ -82,7 +87,9 @@ pub(crate) fn required_words(before: &str) -> &'static [&'static str] {
 
 /// The keywords that can come after the first words of a statement.
 pub(crate) fn later_words(before: &str) -> &'static [&'static str] {
-    let mut words = before.split_whitespace();
+    // A wait may be a part of another statement.
+    let wait = before.find(" await ").map(|at| &before[at..]);
+    let mut words = wait.unwrap_or(before).split_whitespace();
     let first = words.next().unwrap_or_default();
     if words.next().is_some() { find(LATER, first) } else { &[] }
 }

@@ -33,7 +33,7 @@ pub(crate) fn symbol_kind(kind: Kind) -> SymbolKind {
         Kind::Network => SymbolKind::NAMESPACE,
         Kind::Rule => SymbolKind::METHOD,
         Kind::Node => SymbolKind::CLASS,
-        Kind::Message | Kind::Input | Kind::Output => SymbolKind::EVENT,
+        Kind::Message | Kind::Call | Kind::Input | Kind::Output => SymbolKind::EVENT,
         Kind::Timer | Kind::Constant => SymbolKind::CONSTANT,
         Kind::Handler => SymbolKind::METHOD,
         Kind::Property | Kind::Monitor => SymbolKind::BOOLEAN,

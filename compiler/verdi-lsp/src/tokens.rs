@@ -42,7 +42,7 @@ fn of_kind(kind: Kind) -> Option<SemanticTokenType> {
         }
         Kind::System | Kind::Transformer | Kind::Node => SemanticTokenType::CLASS,
         Kind::Network => SemanticTokenType::NAMESPACE,
-        Kind::Message | Kind::Input | Kind::Output => SemanticTokenType::EVENT,
+        Kind::Message | Kind::Call | Kind::Input | Kind::Output => SemanticTokenType::EVENT,
         Kind::Handler | Kind::Proof | Kind::Check | Kind::Test => return None,
     })
 }

@@ -62,7 +62,8 @@ fn other_words(block: BlockKind) -> &'static [&'static str] {
         BlockKind::File => &["fn", "let"],
         BlockKind::System | BlockKind::Node | BlockKind::Network => &["fn"],
         BlockKind::Proof => &["fn", "for"],
-        BlockKind::Monitor | BlockKind::Lift | BlockKind::Check | BlockKind::Steps => &[],
+        BlockKind::Monitor | BlockKind::Lift | BlockKind::Check => &[],
+        BlockKind::Steps => &["clocks"],
         BlockKind::Statements => &[
             "let",
             "var",
@@ -76,6 +77,10 @@ fn other_words(block: BlockKind) -> &'static [&'static str] {
             "stop",
             "assert",
             "return",
+            "await",
+            "sleep",
+            "yield",
+            "choose",
         ],
         BlockKind::Rules => {
             &["let", "var", "if", "match", "for", "input", "deliver", "timeout", "crash", "reboot", "assert"]

@@ -155,6 +155,16 @@ impl Client {
         )
     }
 
+    /// Replaces `old` by `new`. Returns the labels of what can be written at its `¦`, the likeliest first.
+    pub(crate) fn offers(&mut self, old: &str, new: &str) -> Vec<String> {
+        self.replace(old, &new.replace('¦', ""));
+        let at = self.at(new);
+        let items = self.request("textDocument/completion", at);
+        let mut items: Vec<Value> = items.as_array().cloned().unwrap_or_default();
+        items.sort_by_key(|item| item["sortText"].as_str().map(str::to_owned));
+        items.iter().map(|item| item["label"].as_str().unwrap_or_default().to_owned()).collect()
+    }
+
     /// Asks to rename what is at a place.
     pub(crate) fn rename(&mut self, place: &str, name: &str) -> Result<Value, String> {
         let mut params = self.at(place);

@@ -61,12 +61,7 @@ fn lock() -> Client {
 /// The labels of what can be written at `¦`, the likeliest first.
 fn offers(client: &mut Client, old: &str, new: &str) -> Vec<String> {
     client.set(LOCK);
-    client.replace(old, &new.replace('¦', ""));
-    let at = client.at(new);
-    let items = client.request("textDocument/completion", at);
-    let mut items: Vec<Value> = items.as_array().cloned().unwrap_or_default();
-    items.sort_by_key(|item| item["sortText"].as_str().map(str::to_owned));
-    items.iter().map(|item| item["label"].as_str().unwrap_or_default().to_owned()).collect()
+    client.offers(old, new)
 }
 
 #[test]
@@ -111,7 +106,7 @@ fn names_are_offered_where_they_fit() {
     let taken = offers(&mut client, "on message Release {", "on message ¦");
     assert_eq!(taken, ["Acquire", "Granted", "Release"]);
     let fields = offers(&mut client, "a.held && b.held", "a.¦");
-    assert_eq!(fields, ["index", "held"]);
+    assert_eq!(fields, ["index", "held", "now"]);
     let rules = offers(&mut client, "bound drop <= 0\n", "bound ¦\n  bound dup <= 1\n");
     assert!(rules.contains(&"duplicate".to_owned()), "{rules:?}");
     let properties = offers(&mut client, "<= 1\n  holds mutual_exclusion", "<= 1\n  holds mut¦");
@@ -120,7 +115,7 @@ fn names_are_offered_where_they_fit() {
     assert!(clauses.contains(&"holds".to_owned()) && !clauses.contains(&"system".to_owned()), "{clauses:?}");
     let labels = offers(&mut client, "Granted(turn: 1)", "Granted(¦)");
     assert!(labels.contains(&"turn".to_owned()), "{labels:?}");
-    assert_eq!(offers(&mut client, "on message Release {", "on ¦")[0], "input");
+    assert_eq!(offers(&mut client, "on message Release {", "on ¦")[0], "call");
     assert_eq!(offers(&mut client, "Clients queue for", "Clients ¦"), Vec::<String>::new());
 }
 

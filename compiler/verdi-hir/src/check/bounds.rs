@@ -131,9 +131,14 @@ impl Checker<'_> {
     ) -> Option<Rule> {
         let network = scope.network?;
         self.offer_rules(name, network, further);
+        self.offer_added_rules(name, scope);
         let rule = self.rule_of(scope, &name.text);
         match &rule {
-            Some(rule) => self.refer(name.span, rule.span),
+            Some(rule) if self.rule_position(network, &name.text).is_some() => {
+                self.refer(name.span, rule.span)
+            }
+            // The rules of waits and clocks have no declaration.
+            Some(_) => {}
             None => self.unknown_rule(network, name, further),
         }
         rule
@@ -144,7 +149,10 @@ impl Checker<'_> {
         let known = self.selections(system, rule);
         self.offer_selections(name, known.iter().map(|(name, declaration, _)| (name, *declaration)));
         if let Some((_, declaration, counted)) = known.iter().find(|(known, ..)| *known == name.text) {
-            self.refer(name.span, *declaration);
+            match counted {
+                Counted::Messages(_) => self.refer_to_messages(name, system),
+                _ => self.refer(name.span, *declaration),
+            }
             return Some(counted.clone());
         }
         let names = || known.iter().map(|(name, ..)| name.as_str());
@@ -162,8 +170,9 @@ impl Checker<'_> {
     pub(super) fn messages_named(&mut self, system: SystemId, names: &[ast::Name]) -> Vec<u32> {
         let (known, mut found) = (message_names(&self.program.systems[system].members), Vec::new());
         for name in names {
-            if let Some((_, span, messages)) = known.iter().find(|(known, ..)| *known == name.text) {
-                self.refer(name.span, *span);
+            self.offer_message_names(name, system);
+            if let Some((_, _, messages)) = known.iter().find(|(known, ..)| *known == name.text) {
+                self.refer_to_messages(name, system);
                 found.extend(messages);
                 continue;
             }

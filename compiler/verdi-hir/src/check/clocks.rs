@@ -21,7 +21,11 @@ impl Checker<'_> {
         }
         let params = ARGUMENTS.map(|name| (SmolStr::new_static(name), Ty::Duration));
         let labelled = args.iter().filter(|arg| arg.label.is_some());
-        let given = BodyChecker::new(self, scope.constant()).match_args("`clocks`", &params, labelled).slots;
+        let mut body = BodyChecker::new(self, scope.constant());
+        body.call_span = span;
+        // A label that is being written has no colon yet.
+        body.offer_labels("`clocks`", &params, &Vec::from_iter(args));
+        let given = body.match_args("`clocks`", &params, labelled).slots;
         let [tick, skew, delay, late] = [0, 1, 2, 3].map(|at| {
             let what = format!("`{}` of `clocks`", ARGUMENTS[at]);
             given[at].map(|arg| self.const_code(scope.constant(), &arg.value, &Ty::Duration, &what))

@@ -107,6 +107,7 @@ impl<'a> Checker<'a> {
         decl: &'a ast::Instance,
     ) -> Option<Instance<'a>> {
         let name = &decl.name;
+        self.offer_library_nodes(name, module);
         let nodes =
             || self.visible(module).flat_map(|it| &it.systems).filter(|(_, id)| self.is_library_node(**id));
         let Some((_, &node)) = nodes().find(|(known, _)| **known == name.text) else {

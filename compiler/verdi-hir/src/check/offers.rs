@@ -4,6 +4,7 @@
 mod values;
 
 use super::Checker;
+use super::checks::CheckScope;
 use super::owner::Owner;
 use super::scope::TypeName;
 use super::types::TypeScope;
@@ -33,10 +34,17 @@ impl Cursor {
         let mut known: IndexSet<(SmolStr, OfferKind)> = IndexSet::new();
         let mut offers = self.offers;
         offers.sort_by_key(|offer| !offer.fits);
-        offers.retain(|offer| !offer.name.is_empty() && known.insert((offer.name.clone(), offer.kind)));
+        offers.retain(|offer| is_writable(offer) && known.insert((offer.name.clone(), offer.kind)));
         let signature = self.signature.map(|(_, signature)| signature);
         Completion { offers, signature, names_subject: self.names_subject }
     }
+}
+
+/// Whether a program can contain an offer. What the compiler has added has a name or a field that no source
+/// has, such as `#waits`, `answer Get`, or the ticket of a request.
+fn is_writable(offer: &Offer) -> bool {
+    let is_name = !offer.name.is_empty() && offer.name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+    is_name && !offer.arguments.iter().flatten().any(|argument| verdi_core::is_hidden(argument))
 }
 
 /// An offer of a name that is written alone.
@@ -57,7 +65,7 @@ const TYPES: [&str; 17] = [
 ];
 
 impl Checker<'_> {
-    fn is_cursor(&self, place: Span) -> bool {
+    pub(super) fn is_cursor(&self, place: Span) -> bool {
         self.cursor.as_ref().is_some_and(|cursor| cursor.name == place)
     }
 
@@ -70,6 +78,13 @@ impl Checker<'_> {
     fn offer(&mut self, offers: impl IntoIterator<Item = Offer>) {
         if let Some(cursor) = &mut self.cursor {
             cursor.offers.extend(offers);
+        }
+    }
+
+    /// Offers words that have a meaning only at the place of `name`.
+    pub(super) fn offer_words(&mut self, name: &ast::Name, words: &[&str]) {
+        if self.is_cursor(name.span) {
+            self.offer(words.iter().map(|word| plain(word, OfferKind::Word, "")));
         }
     }
 
@@ -136,8 +151,8 @@ impl Checker<'_> {
         for (name, id) in &module.fns {
             offers.push(declared(name, OfferKind::Function, self.noun_of(*id), self.program.fns[*id].span));
         }
+        offers.extend(self.systems_of(&[from]).into_iter().map(|offer| Offer { arguments: None, ..offer }));
         self.offer(offers);
-        self.offer_systems_of(std::iter::once(from).collect());
         self.offer_networks_of(std::iter::once(from).collect());
     }
 
@@ -165,11 +180,21 @@ impl Checker<'_> {
 
     pub(super) fn offer_systems(&mut self, name: &ast::Name, module: usize) {
         if self.is_cursor_at_subject(name.span) {
-            self.offer_systems_of(self.visible_modules(module));
+            let offers = self.systems_of(&self.visible_modules(module));
+            self.offer(offers.into_iter().filter(|offer| offer.kind != OfferKind::NodeKind));
         }
     }
 
-    fn offer_systems_of(&mut self, modules: Vec<usize>) {
+    /// Offers what can follow `node Name =`.
+    pub(super) fn offer_library_nodes(&mut self, name: &ast::Name, module: usize) {
+        if self.is_cursor(name.span) {
+            let offers = self.systems_of(&self.visible_modules(module));
+            self.offer(offers.into_iter().filter(|offer| offer.kind == OfferKind::NodeKind));
+        }
+    }
+
+    /// The systems, the transformers and the nodes at the top of some modules.
+    fn systems_of(&self, modules: &[usize]) -> Vec<Offer> {
         let mut offers = Vec::new();
         let names = |params: &[crate::hir::Param]| -> Option<Vec<SmolStr>> {
             let needed: Vec<SmolStr> = params
@@ -179,11 +204,15 @@ impl Checker<'_> {
                 .collect();
             (!needed.is_empty()).then_some(needed)
         };
-        for &at in &modules {
+        for &at in modules {
             for id in self.modules[at].systems.values() {
                 let system = &self.program.systems[*id];
-                let offer = declared(&system.name, OfferKind::System, first_line(&system.doc), system.span);
-                offers.push(Offer { arguments: names(&system.params), ..offer });
+                let kind = if system.is_node { OfferKind::NodeKind } else { OfferKind::System };
+                let offer = declared(&system.name, kind, first_line(&system.doc), system.span);
+                // The types of a node come before its parentheses.
+                let needs_types = system.is_node && !system.type_params.is_empty();
+                let arguments = if needs_types { None } else { names(&system.params) };
+                offers.push(Offer { arguments, ..offer });
             }
             for id in self.modules[at].transformers.values() {
                 let transformer = &self.program.transformers[*id];
@@ -194,7 +223,7 @@ impl Checker<'_> {
                 offers.push(Offer { arguments: Some(arguments), ..offer });
             }
         }
-        self.offer(offers);
+        offers
     }
 
     pub(super) fn offer_rules(&mut self, name: &ast::Name, network: NetworkId, further: &[&str]) {
@@ -206,6 +235,47 @@ impl Checker<'_> {
             .map(|rule| declared(&rule.name, OfferKind::Rule, first_line(&rule.doc), rule.span))
             .collect();
         offers.extend(further.iter().map(|name| plain(name, OfferKind::Word, "of the whole world")));
+        self.offer(offers);
+    }
+
+    /// Offers the rules that the clocks of a check and the waits of its system add to its network.
+    pub(super) fn offer_added_rules(&mut self, name: &ast::Name, scope: &CheckScope) {
+        if !self.is_cursor(name.span) {
+            return;
+        }
+        let mut offers: Vec<Offer> = Vec::new();
+        if let Some(clocks) = &scope.clocks {
+            offers.extend(clocks.rules.iter().map(|rule| plain(&rule.name, OfferKind::Rule, "of `clocks`")));
+        }
+        if let Some(resume) = scope.system.and_then(|id| self.program.systems[id].resume.as_ref()) {
+            offers.push(plain(&resume.name, OfferKind::Rule, "ends a `yield` or an `await until`"));
+        }
+        self.offer(offers);
+    }
+
+    /// Offers the names of the messages and the calls of a system.
+    pub(super) fn offer_message_names(&mut self, name: &ast::Name, system: SystemId) {
+        if !self.is_cursor(name.span) {
+            return;
+        }
+        let members = &self.program.systems[system].members;
+        let messages = members.messages.iter().take(members.first_request() as usize);
+        let offers: Vec<Offer> =
+            messages.map(|it| declared(&it.name, OfferKind::Message, "message", it.span)).collect();
+        self.offer(offers);
+        self.offer_call_names(name, Owner::System(system), None);
+    }
+
+    /// Offers the names of the calls that a kind answers; of any kind if none is given.
+    pub(super) fn offer_call_names(&mut self, name: &ast::Name, owner: Owner, kind: Option<KindId>) {
+        if !self.is_cursor(name.span) {
+            return;
+        }
+        let Some(members) = self.members(owner) else { return };
+        let calls = members.calls.iter().filter(|call| kind.is_none_or(|kind| kind == call.kind));
+        let offers: Vec<Offer> = calls
+            .map(|call| declared(&call.request.name, OfferKind::Call, "call", call.request.span))
+            .collect();
         self.offer(offers);
     }
 

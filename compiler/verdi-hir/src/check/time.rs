@@ -63,9 +63,14 @@ impl BodyChecker<'_, '_> {
         make(span, Ty::Duration, ExprKind::Duration(us))
     }
 
+    /// Whether this code runs at a node, and so can read its clock.
+    pub(super) fn has_clock(&self) -> bool {
+        self.is_at_node() || self.env.context == Context::Const && self.env.kind.is_some()
+    }
+
     /// The clock of the node, if a name that the program does not declare is `now`.
     pub(super) fn now(&mut self, name: &ast::Name) -> Option<Expr> {
-        let has_clock = self.is_at_node() || self.env.context == Context::Const && self.env.kind.is_some();
+        let has_clock = self.has_clock();
         let is_field = match self.env.kind.filter(|_| has_clock) {
             Some(kind) => self.checker.field_named(self.env.owner, kind, "now").is_some(),
             None => self.foreign_field("now").is_some(),

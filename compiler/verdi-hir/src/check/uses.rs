@@ -4,7 +4,7 @@ use super::Checker;
 use super::owner::Owner;
 use super::scope::CtorOrKind;
 use crate::editor::{KnownLocal, Names};
-use crate::hir::{FieldId, KindId, TyParamId};
+use crate::hir::{FieldId, KindId, SystemId, TyParamId};
 use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
 use verdi_core::Op;
@@ -49,7 +49,8 @@ impl Uses {
     }
 
     pub(super) fn locals(&mut self, locals: impl Iterator<Item = KnownLocal>) {
-        self.names.locals.extend(locals.filter(|known| !known.local.name.is_empty()));
+        let is_written = |name: &str| !name.is_empty() && !verdi_core::is_hidden(name);
+        self.names.locals.extend(locals.filter(|known| is_written(&known.local.name)));
     }
 }
 
@@ -105,6 +106,17 @@ impl Checker<'_> {
         }
     }
 
+    /// Records the use of a name that stands for the message and all the calls that have it.
+    pub(super) fn refer_to_messages(&mut self, name: &ast::Name, system: SystemId) {
+        let members = &self.program.systems[system].members;
+        let messages = members.messages.iter().take(members.first_request() as usize);
+        let all = messages.chain(members.calls.iter().map(|call| &call.request));
+        let declarations: Vec<Span> = all.filter(|it| it.name == name.text).map(|it| it.span).collect();
+        for declaration in declarations {
+            self.refer(name.span, declaration);
+        }
+    }
+
     /// The name in the declaration of a timer; of any kind if none is given.
     pub(super) fn timer_span(&self, owner: Owner, kind: Option<KindId>, name: &str) -> Option<Span> {
         let transformed = owner.system().and_then(|system| self.program.systems[system].transformed);
@@ -112,8 +124,15 @@ impl Checker<'_> {
             let of_transformer = self.timer_span(Owner::Transformer(transformer), None, name);
             return of_transformer.or_else(|| self.timer_span(Owner::System(subject), None, name));
         }
-        let namesakes = self.uses.timers.get(&(owner, name.into()))?;
-        namesakes.iter().find(|(of, ..)| kind.is_none_or(|kind| kind == *of)).map(|(.., span)| *span)
+        let is_meant = |of: KindId| kind.is_none_or(|kind| kind == of);
+        let namesakes = self.uses.timers.get(&(owner, name.into()));
+        if let Some((.., span)) = namesakes.into_iter().flatten().find(|(of, ..)| is_meant(*of)) {
+            return Some(*span);
+        }
+        // The timers of a node from a library are declared there.
+        let instances = self.declared.instances.iter();
+        let mut instances = instances.filter(|it| Owner::System(it.system) == owner && is_meant(it.kind));
+        instances.find_map(|it| self.timer_span(Owner::System(it.node), None, name))
     }
 
     pub(super) fn refer_to_timer(&mut self, place: Span, owner: Owner, kind: Option<KindId>, name: &str) {

@@ -200,8 +200,14 @@ impl BodyChecker<'_, '_> {
             ast::ExprKind::Call(callee, args) => (&**callee, &args[..]),
             _ => (call, &[][..]),
         };
+        if let (ast::ExprKind::Name(name), None) = (&call.kind, quorum) {
+            self.checker.offer_words(name, &["majority", "all", "until"]);
+        }
         match &callee.kind {
-            ast::ExprKind::Field(nodes, name) if is_capital(&name.text) => {
+            // A name that is being written may have no letter yet.
+            ast::ExprKind::Field(nodes, name)
+                if is_capital(&name.text) || self.checker.is_cursor(name.span) =>
+            {
                 let (expr, ghost) =
                     self.tracking_ghost(|b| b.await_call(span, (quorum, nodes), (name, args), within));
                 self.real_value(span, ghost, "a call");
@@ -269,6 +275,7 @@ impl BodyChecker<'_, '_> {
             }
         });
         let nodes = self.expr(nodes, None);
+        self.offer_calls(name, &nodes.ty);
         let Some((kind, at)) = self.called(&nodes, quorum.is_some(), name) else {
             return self.failed(span, args);
         };
@@ -360,6 +367,14 @@ impl BodyChecker<'_, '_> {
         pattern: &ast::Pattern,
         (is_answer, server): (bool, Option<KindId>),
     ) -> Option<Pattern> {
+        if let ast::PatternKind::Bind(name) | ast::PatternKind::Constructor { qualifier: None, name, .. } =
+            &pattern.kind
+        {
+            self.checker.offer_call_names(name, self.env.owner, server);
+            if !is_answer && self.checker.members(self.env.owner).is_some_and(|it| !it.calls.is_empty()) {
+                self.checker.offer_words(name, &["answer"]);
+            }
+        }
         let ast::PatternKind::Constructor { qualifier: None, name, args, rest } = &pattern.kind else {
             return None;
         };
@@ -373,11 +388,17 @@ impl BodyChecker<'_, '_> {
             return Some(build::wildcard(span, Ty::Message));
         };
         let message = members.first_request() + 2 * call as u32 + u32::from(is_answer);
+        let declaration = members.calls[call].request.span;
+        let variant = members.messages.get(message as usize).cloned();
+        self.checker.refer(name.span, declaration);
+        // An answer has only the built-in label `value`.
+        if !is_answer {
+            for label in args.iter().flatten().filter_map(|arg| arg.label.as_ref()) {
+                self.checker.refer_to_label(label.span, declaration, &label.text);
+            }
+        }
         // A program with errors is not rewritten.
-        let Some(variant) = members.messages.get(message as usize).cloned() else {
-            return Some(build::wildcard(span, Ty::Message));
-        };
-        self.checker.refer(name.span, variant.span);
+        let Some(variant) = variant else { return Some(build::wildcard(span, Ty::Message)) };
         let mut fields: Vec<Pattern> =
             variant.fields.iter().map(|(_, ty)| build::wildcard(span, ty.clone())).collect();
         let (declared, args) = (&variant.fields[..fields.len() - 1], args.as_deref().unwrap_or_default());

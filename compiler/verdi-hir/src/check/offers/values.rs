@@ -6,7 +6,7 @@ use super::super::method::method_name;
 use super::super::proof::contains;
 use super::super::signatures::param_tys;
 use crate::editor::{Offer, OfferKind, Signature};
-use crate::hir::{CtorRef, KindId, SubjectTy, Ty, TypeId, Variant};
+use crate::hir::{Call, CtorRef, KindId, SubjectTy, Ty, TypeId, Variant, declared_name};
 use smol_str::SmolStr;
 use verdi_core::SigTy;
 use verdi_diagnostics::Span;
@@ -29,6 +29,9 @@ impl BodyChecker<'_, '_> {
         offers.extend(self.callables(hint.as_ref()));
         offers.extend(self.constructors(hint.as_ref()));
         offers.extend(WORDS.iter().map(|word| plain(word, OfferKind::Word, "")));
+        if self.is_at_node() && !self.in_transformer() {
+            offers.push(plain("await", OfferKind::Word, ""));
+        }
         self.checker.offer(offers);
     }
 
@@ -99,6 +102,9 @@ impl BodyChecker<'_, '_> {
         if context == Context::Rule {
             word("nodes", Ty::List(Box::new(Ty::Node)));
         }
+        if self.has_clock() {
+            word("now", Ty::Time);
+        }
         if at_node && self.in_transformer() {
             word("inner", Ty::Subject(SubjectTy::State));
         }
@@ -129,6 +135,18 @@ impl BodyChecker<'_, '_> {
                 let offer = declared(&proc.name, OfferKind::Proc, "", proc.span);
                 found.push((offer, param_tys(&proc.code), proc.result.clone()));
             }
+        }
+        let mut built_in = |name: &str, result: Ty| {
+            let params = vec![(SmolStr::new_static("node"), Ty::Node)];
+            found.push((plain(name, OfferKind::Function, ""), params, Some(result)));
+        };
+        let context = self.env.context;
+        let is_fn_of_system = context == Context::Fn && self.checker.members(self.env.owner).is_some();
+        if is_fn_of_system || matches!(context, Context::World | Context::Monitor) {
+            built_in("waiting", Ty::Int);
+        }
+        if matches!(context, Context::World | Context::Monitor | Context::Rule) {
+            built_in("timers", Ty::List(Box::new(Ty::Timer)));
         }
         let mut offers = Vec::new();
         for (offer, params, result) in found {
@@ -217,8 +235,12 @@ impl BodyChecker<'_, '_> {
                 if let Some((owner, kind)) = self.checker.kind_of(self.env.owner, &ty).filter(|_| sees)
                     && let Some(members) = self.checker.members(owner)
                 {
-                    let state = members.kinds[kind].fields.values();
-                    fields.extend(state.map(|field| (field.name.clone(), field.ty.clone(), field.span)));
+                    for field in members.kinds[kind].fields.values() {
+                        fields.push((declared_name(&field.name).into(), field.ty.clone(), field.span));
+                    }
+                }
+                if sees {
+                    fields.push(("now".into(), Ty::Time, Span::default()));
                 }
             }
             Ty::Packet => {
@@ -247,6 +269,28 @@ impl BodyChecker<'_, '_> {
                 offers
                     .push(Offer { arguments: Some(arguments), ..plain(method, OfferKind::Method, info.doc) });
             }
+        }
+        self.checker.offer(offers);
+    }
+
+    /// Offers what can follow `await receiver.`: the calls of these nodes, or else what may lead to a node.
+    pub(in crate::check) fn offer_calls(&mut self, name: &ast::Name, receiver: &Ty) {
+        if !self.checker.is_cursor(name.span) {
+            return;
+        }
+        let asked = match self.infer.resolve(receiver) {
+            Ty::List(ty) | Ty::Set(ty) => *ty,
+            ty => ty,
+        };
+        let Ty::Kind(_, kind) = asked else { return self.offer_members(name, receiver) };
+        let Some(members) = self.checker.members(self.env.owner) else { return };
+        let mut calls: Vec<Call> = members.calls.iter().filter(|call| call.kind == kind).cloned().collect();
+        calls.retain(|call| call.asker.is_none() || call.asker == self.env.kind);
+        let mut offers = Vec::new();
+        for call in &calls {
+            let detail = self.signature_text(&call.request.fields, call.result.as_ref());
+            let offer = self.constructor(&call.request, OfferKind::Call, "", true);
+            offers.push(Offer { detail, ..offer });
         }
         self.checker.offer(offers);
     }
