@@ -168,6 +168,7 @@ impl BodyChecker<'_, '_> {
             format!("there is no function or proc `{}`", name.text),
         );
         let mut report = did_you_mean(report, name.span, &name.text, known.iter().map(SmolStr::as_str));
+        report = self.checker.with_import_hint(report, self.env.module, &name.text);
         if let Some(kind) = self.kind_with_proc(&name.text) {
             report = report.note(format!(
                 "`{}` is a proc of `{kind}`, so only the handlers and procs of that node can call it",

@@ -229,12 +229,10 @@ impl BodyChecker<'_, '_> {
             let message = format!("there is no type `{}`", qualifier.text);
             let report = Diagnostic::error(codes::V0202, qualifier.span, message);
             let known: Vec<SmolStr> = self.type_names();
-            self.report(did_you_mean(
-                report,
-                qualifier.span,
-                &qualifier.text,
-                known.iter().map(SmolStr::as_str),
-            ));
+            let report =
+                did_you_mean(report, qualifier.span, &qualifier.text, known.iter().map(SmolStr::as_str));
+            let report = self.checker.with_import_hint(report, self.env.module, &qualifier.text);
+            self.report(report);
             return None;
         };
         self.checker.refer(qualifier.span, self.checker.program.types[id].span);

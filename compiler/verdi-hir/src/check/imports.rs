@@ -37,6 +37,20 @@ impl<'a> Checker<'a> {
         self.sources.iter().position(|source| source.file == *file)
     }
 
+    /// Adds to the error for an unknown type or function which of the used files declares it, if one does.
+    pub(super) fn with_import_hint(&self, report: Diagnostic, module: usize, name: &str) -> Diagnostic {
+        let Some(source) = self.sources.get(module) else { return report };
+        for (written, _) in &source.imports {
+            let Some(from) = self.imported(module, written) else { continue };
+            let scope = &self.modules[from];
+            if scope.types.contains_key(name) || scope.fns.contains_key(name) {
+                let note = format!("`{written}` declares it: add `{name}` to the names in its `use`");
+                return Diagnostic { fix: None, ..report.note(note) };
+            }
+        }
+        report
+    }
+
     fn import_library(&mut self, path: &[ast::Name], decl: &ast::Use) {
         let segments: Vec<&str> = path.iter().map(|name| name.text.as_str()).collect();
         let names: Vec<String> = if segments == NETWORK_MODULE {

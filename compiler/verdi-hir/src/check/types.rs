@@ -177,6 +177,7 @@ impl Checker<'_> {
             (None, Some(note)) => error.note(note),
             (None, None) => did_you_mean(error, name.span, &name.text, known),
         };
+        error = self.with_import_hint(error, scope.module, &name.text);
         if scope.owner == Owner::Module
             && let Some(system) = self.owners.iter().find_map(|(owner, o)| match owner {
                 Owner::System(id) if o.kinds.contains_key(&name.text) || o.types.contains_key(&name.text) => {
