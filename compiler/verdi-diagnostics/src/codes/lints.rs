@@ -37,4 +37,6 @@ on reboot { emit(inner.reboot()) }
 ```
 
 `seq_num` and `reliable` are not meant for networks with crashes. `reliable_durable` is."#;
+    V0611 "repeated key" r#"A map has one value for each key. If `map[…]` has a key twice, the later entry
+replaces the earlier one. Remove one of them, or correct its key."#;
 }

@@ -444,7 +444,8 @@ impl VisitorMut for TypeResolver<'_> {
     }
 }
 
-/// Checks that patterns are exhaustive and reachable, once all types are known.
+/// Checks that patterns are exhaustive and reachable, and that no entry of a map hides another, once all
+/// types are known.
 struct PatternChecker<'m, 'a> {
     checker: &'m mut Checker<'a>,
 }
@@ -458,6 +459,9 @@ impl Visitor for PatternChecker<'_, '_> {
         }
         if let ExprKind::If(Condition::Let(pattern, subject), ..) = &expr.kind {
             usefulness::check_if_let(self.checker, pattern, &subject.ty);
+        }
+        if let ExprKind::Map(entries) = &expr.kind {
+            self.checker.repeated_keys(expr.span, entries);
         }
     }
 

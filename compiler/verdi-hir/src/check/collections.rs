@@ -1,10 +1,37 @@
 //! Literals of tuples, lists, sets and maps.
 
+use super::Checker;
 use super::body::BodyChecker;
 use super::build::make;
+use super::waiting::has_effects;
 use crate::hir::{Expr, ExprKind, Ty};
+use rustc_hash::FxHashMap;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
+
+impl Checker<'_> {
+    /// Warns about the keys of a map literal that are written twice in the same way.
+    pub(super) fn repeated_keys(&mut self, span: Span, entries: &[(Expr, Expr)]) {
+        let sources = self.sources;
+        let Some(source) = sources.iter().find(|source| source.root && source.file == span.file) else {
+            return;
+        };
+        // After an effect, the same text may have another value.
+        if entries.iter().any(|(key, value)| has_effects(key) || has_effects(value)) {
+            return;
+        }
+        let mut known: FxHashMap<&str, Span> = FxHashMap::default();
+        for (key, _) in entries {
+            let Some(text) = source.text.get(key.span.start as usize..key.span.end as usize) else {
+                continue;
+            };
+            if let Some(earlier) = known.insert(text, key.span) {
+                let warning = Diagnostic::warning(codes::V0611, key.span, "this map has the same key twice");
+                self.report(warning.also(earlier, "the value of this entry is lost"));
+            }
+        }
+    }
+}
 
 impl BodyChecker<'_, '_> {
     /// The element type of an expected collection type.

@@ -524,7 +524,8 @@ impl BodyChecker<'_, '_> {
     }
 }
 
-fn has_effects(expr: &Expr) -> bool {
+/// Whether evaluating an expression waits, chooses or calls a proc.
+pub(super) fn has_effects(expr: &Expr) -> bool {
     let mut found = false;
     preorder(expr, |node| {
         found |= matches!(
