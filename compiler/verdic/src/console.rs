@@ -5,6 +5,7 @@ use anyhow::Context;
 use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::Path;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 use verdi_diagnostics::render::{Paint, Style, human_styled, is_formatting, summary};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::Error;
@@ -22,6 +23,8 @@ pub(crate) struct Console {
     pub(crate) err_is_terminal: bool,
     /// Why standard output could not be written.
     out_error: OnceLock<io::Error>,
+    /// Whether standard output is kept for a file, so that results go to standard error.
+    out_is_reserved: AtomicBool,
 }
 
 impl Console {
@@ -41,12 +44,36 @@ impl Console {
             out_is_terminal: out,
             err_is_terminal: err,
             out_error: OnceLock::new(),
+            out_is_reserved: AtomicBool::new(false),
         }
     }
 
     /// Prints a result.
     pub(crate) fn out(&self, text: &str) {
-        self.out_unchanged(&guarded(text, &self.style, false));
+        let text = guarded(text, &self.style, false);
+        if self.out_is_reserved.load(Ordering::Relaxed) {
+            let _ = io::stderr().lock().write_all(text.as_bytes());
+        } else {
+            self.out_unchanged(&text);
+        }
+    }
+
+    /// Keeps standard output for the report that is named `-`, so that a pipe gets nothing else.
+    pub(crate) fn reserve_out(&self) {
+        self.out_is_reserved.store(true, Ordering::Relaxed);
+    }
+
+    /// Writes a report to the file that the command line names, or to standard output for `-`.
+    pub(crate) fn write_report(&self, path: &Path, text: &str) -> anyhow::Result<()> {
+        if !is_stdout(path) {
+            return write_file(path, text);
+        }
+        if self.out_is_terminal {
+            self.out_unchanged(&guarded(text, &Style::PLAIN, false));
+        } else {
+            self.out_unchanged(text);
+        }
+        Ok(())
     }
 
     /// Prints the text of a file, byte for byte. After an error nothing more is printed, so that the output has no gap.
@@ -123,6 +150,11 @@ fn guarded(text: &str, style: &Style, has_progress: bool) -> String {
         rest = &rest[own.unwrap_or(c.len_utf8())..];
     }
     out + rest
+}
+
+/// Whether the name of a report stands for standard output.
+pub(crate) fn is_stdout(path: &Path) -> bool {
+    path.as_os_str() == "-"
 }
 
 /// Writes a file that the command line names.

@@ -4,7 +4,7 @@ mod files;
 mod forms;
 mod history;
 
-use crate::console::{Console, write_file};
+use crate::console::Console;
 use crate::files::{programs, read_trace};
 use crate::options::{EXIT_CODES, OUTPUT, TraceArgs};
 use crate::reporter::ConsoleReporter;
@@ -149,7 +149,7 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         return history::run(args, console);
     }
     let files = programs(&args.files)?;
-    files::check_names(args, &files)?;
+    files::check_names(args, console, &files)?;
     let session = Arc::new(match &args.subject.generic {
         Some(transformer) => generic::load(&files, transformer)?,
         None => Session::load(&Disk, &files),
@@ -243,15 +243,15 @@ fn finish(
     // Each file is written even if another cannot be.
     let mut written = files::write_trace(args, console, session, &report);
     if let (Some(found), Some(Some(path))) = (&report.coverage, coverage) {
-        written = written.and(write_file(path, &lcov(&session.files, found)));
+        written = written.and(console.write_report(path, &lcov(&session.files, found)));
     }
     if let Some(path) = junit_file {
-        written = written.and(write_file(path, &junit(&session.files, &diagnostics, &report)));
+        written = written.and(console.write_report(path, &junit(&session.files, &diagnostics, &report)));
     }
     if let Some(path) = sarif_file {
         let root = std::env::current_dir().unwrap_or_default();
         let log = sarif(&session.files, &diagnostics, &findings(&report), env!("CARGO_PKG_VERSION"), &root);
-        written = written.and(write_file(path, &format!("{log:#}\n")));
+        written = written.and(console.write_report(path, &format!("{log:#}\n")));
     }
     written.map(|()| exit)
 }

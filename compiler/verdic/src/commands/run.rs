@@ -1,6 +1,6 @@
 //! `verdic run`.
 
-use crate::console::{Console, write_file};
+use crate::console::{Console, is_stdout};
 use crate::files::protect;
 use crate::loading::{Purpose, check_of, load};
 use crate::options::{SystemArgs, TraceArgs};
@@ -70,6 +70,9 @@ pub(crate) fn run(args: &RunArgs, console: &Console) -> anyhow::Result<Exit> {
     let SystemArgs { file, system } = &args.system;
     let inputs: Vec<PathBuf> = std::iter::once(file).chain(&args.script).cloned().collect();
     protect(&inputs, &args.trace.chart)?;
+    if args.trace.chart.as_deref().is_some_and(is_stdout) {
+        console.reserve_out();
+    }
     let mut session = load(file, system.as_deref(), args.under.as_deref(), purpose);
     console.diagnostics(&session.files, &session.diagnostics);
     if session.has_errors() {
@@ -181,7 +184,7 @@ fn finish(
     }
     console.out(&format!("\n{}", render::trace_text(&shown.trace, style)));
     if let Some(path) = &args.trace.chart {
-        write_file(path, &render::svg(&shown.trace, &title))?;
+        console.write_report(path, &render::svg(&shown.trace, &title))?;
     }
     let exit = print_result(console, session, shown);
     console.out(&format!("  {} {}\n", style.paint(Paint::Faint, "again:"), command(args, args.steps)));

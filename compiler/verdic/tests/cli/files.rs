@@ -142,6 +142,21 @@ fn no_report_is_lost_to_another() {
 }
 
 #[test]
+fn a_dash_is_standard_output() {
+    let folder = Folder::new();
+    let (file, trace) = (folder.file("door.verdi", DOOR), folder.path("run.txt"));
+    verdic(&["check", &file, "--out", &trace]);
+    let ended = verdic(&["check", &file, "--out", "-", "--format", "text"]);
+    assert_eq!((ended.code, ended.out), (1, folder.read("run.txt")));
+    assert!(ended.err.contains("the door opens"), "{}", ended.err);
+    assert!(verdic(&["check", &file, "--out", "-"]).json().is_object());
+    assert!(verdic(&["check", &file, "--chart", "-"]).out.starts_with("<svg"));
+    for other in ["--json", "--junit=-"] {
+        assert_eq!(verdic(&["check", &file, "--out", "-", other]).code, 2, "{other}");
+    }
+}
+
+#[test]
 fn emit_replaces_only_what_it_wrote() {
     let folder = Folder::new();
     let (file, out) = (folder.file("door.verdi", DOOR), folder.path("door"));

@@ -1,7 +1,7 @@
 //! `--out` and `--chart`: a trace as a file.
 
 use super::{CheckArgs, ReportArgs};
-use crate::console::{Console, write_file};
+use crate::console::{Console, is_stdout};
 use crate::files::protect;
 use anyhow::ensure;
 use clap::ValueEnum;
@@ -43,8 +43,8 @@ impl Format {
     }
 }
 
-/// Refuses a report that would replace an input, or another report.
-pub(super) fn check_names(args: &CheckArgs, programs: &[PathBuf]) -> anyhow::Result<()> {
+/// Refuses a report that would replace an input, or another report. Reserves standard output for `-`.
+pub(super) fn check_names(args: &CheckArgs, console: &Console, programs: &[PathBuf]) -> anyhow::Result<()> {
     let ReportArgs { out, format, coverage, junit, sarif, .. } = &args.reports;
     let reports = || [junit, sarif, &args.trace.chart].into_iter().chain(coverage).flatten();
     let inputs = [programs, args.subject.replay.as_slice()].concat();
@@ -57,6 +57,10 @@ pub(super) fn check_names(args: &CheckArgs, programs: &[PathBuf]) -> anyhow::Res
     for path in reports().chain(out).filter(|path| path.is_file() || !path.exists()) {
         let is_new = taken.insert(real_path(path).unwrap_or_else(|| path.clone()));
         ensure!(is_new, "two reports would be written to `{}`: give one another name", path.display());
+    }
+    if reports().chain(out).any(|path| is_stdout(path)) {
+        ensure!(!args.reports.json, "`--json` uses standard output: give the report another name than `-`");
+        console.reserve_out();
     }
     Ok(())
 }
@@ -91,7 +95,8 @@ pub(super) fn write_trace(
         console
             .err(&format!("note: what failed has no run, so this one is written: {}\n", printable(&title)));
     }
-    let chart = args.trace.chart.iter().try_for_each(|path| write_file(path, &render::svg(trace, &title)));
+    let chart =
+        args.trace.chart.iter().try_for_each(|path| console.write_report(path, &render::svg(trace, &title)));
     if let Some((path, format)) = out {
         let text = match (format, origin) {
             (Format::Text, _) => {
@@ -114,7 +119,7 @@ pub(super) fn write_trace(
                 page
             }
         };
-        write_file(path, &text)?;
+        console.write_report(path, &text)?;
     }
     chart
 }
