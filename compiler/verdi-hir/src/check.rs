@@ -165,6 +165,7 @@ fn run<'a>(mut checker: Checker<'a>, evaluate: Option<Evaluate<'_>>) -> Checker<
     checker.instance_bodies();
     checker.rewrite_waits();
     checker.externs();
+    checker.mark_world_readers();
     checker.apply_transformers();
     let tables = checker.checks_and_tests();
     checker.recursion();

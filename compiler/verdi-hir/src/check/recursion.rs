@@ -81,9 +81,9 @@ impl Checker<'_> {
         );
     }
 
-    /// Marks functions that read the world, directly or through others, and reports calls of them from code that may
-    /// not read it.
-    fn world_readers(&mut self) {
+    /// Marks functions that read the world, directly or through others, and returns where each does. A
+    /// transformer copies functions with their marks, so this comes before it is applied.
+    pub(super) fn mark_world_readers(&mut self) -> SecondaryMap<FnId, Option<Span>> {
         let mut callers: SecondaryMap<FnId, Vec<FnId>> = SecondaryMap::new();
         let mut readers: Vec<(FnId, Span)> = Vec::new();
         for (body_id, effects) in &self.effects.bodies {
@@ -99,6 +99,12 @@ impl Checker<'_> {
                 readers.extend(callers[id].iter().map(|caller| (*caller, span)));
             }
         }
+        why
+    }
+
+    /// Reports calls of functions that read the world from code that may not read it.
+    fn world_readers(&mut self) {
+        let why = self.mark_world_readers();
         let (mut found, mut requirements) = (Vec::new(), Vec::new());
         for (body_id, effects) in &self.effects.bodies {
             let place = match body_id {
