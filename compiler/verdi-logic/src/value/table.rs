@@ -204,8 +204,13 @@ impl Table {
 
     /// The same with another value for a key, or without it.
     pub(crate) fn with(&self, key: &Value, value: Option<&Value>) -> Self {
+        let ty = self.key.join(&key.ty());
+        // Only a table of the key's type has a value at the key, which `changed` relies on.
+        if ty != self.key {
+            return Self::new(&ty, |other, _| self.entry(other)).with(key, value);
+        }
         let replaced = self.entry(key).1;
-        Self::new(&self.key.join(&key.ty()), |other, _| {
+        Self::new(&ty, |other, _| {
             let (is_key, (has, old)) = (other.equals(key), self.entry(other));
             match value {
                 Some(value) => (is_key | has, changed(is_key, value, &replaced, &old)),
