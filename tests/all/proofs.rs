@@ -3,11 +3,13 @@
 mod by_hand;
 mod clocks;
 mod constructs;
+mod deep;
 mod faults;
 mod protocols;
 mod soundness;
 mod transformers;
 mod translation;
+mod validation;
 
 use std::path::PathBuf;
 use verdi_driver::fs::{Disk, Memory};
@@ -45,7 +47,7 @@ fn prove_text(text: &str) -> Vec<ProofReport> {
     let session = load_text(text);
     let options = ProveOptions { skips_search: true, ..builtin() };
     let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
-    assert!(reports.iter().all(|report| !report.is_refuted), "{reports:?}");
+    assert!(reports.iter().all(|report| !report.shows_bug()), "{reports:?}");
     reports
 }
 

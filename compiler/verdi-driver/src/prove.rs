@@ -11,6 +11,7 @@ mod solvers;
 mod subject;
 mod text;
 mod transformed;
+mod validation;
 mod watch;
 
 use crate::reporter::Reporter;
@@ -27,9 +28,10 @@ use std::time::Duration;
 use subject::{Goal, Target, goal_of, goals};
 use text::{SystemText, arguments_text, one_line};
 use transformed::{Carried, prove_transformed};
+use validation::validate_proofs;
 use verdi_core::PacketStore;
-use verdi_hir::hir::{Check, Domain, ExprKind, Members, NetworkId};
-use verdi_prove::{ExternalSolvers, SearchOptions, Subject, Timing, Work, is_within, sizes};
+use verdi_hir::hir::{Check, Domain, ExprKind, Members, NetworkId, Program, TestStep, TestStepKind, Ty};
+use verdi_prove::{ExternalSolvers, SearchOptions, Subject, Timing, Translation, Work, is_within, sizes};
 use watch::Watch;
 
 pub use certificates::Certified;
@@ -118,7 +120,7 @@ fn prove_goal(
     }
     let mut general = attempt(&goal.general, &hints)?;
     let is_done = general.properties.iter().all(|row| row.is_proved() || !goal.general.wants(&row.name));
-    if is_done || general.is_refuted || general.stopped.is_some() {
+    if is_done || general.shows_bug() || general.stopped.is_some() {
         return Ok(vec![general]);
     }
     let hints = if general.found.is_empty() { &hints } else { &general.found };
@@ -209,19 +211,33 @@ fn prove_for_check(
     let mut report = prove_goal(session, &goal, Vec::new(), &options, watch)?.pop();
     let inputs = &session.program.systems[goal.general.system].members.inputs;
     let is_excluded = |name: &SmolStr| {
-        let domains = check.domains.iter().filter(|it| inputs[it.input as usize].name == *name);
-        let is_empty =
-            |it: &Domain| matches!(&it.values.body.kind, ExprKind::List(values) if values.is_empty());
-        domains.into_iter().any(is_empty)
-            || (0..).zip(inputs).any(|(at, it)| it.name == *name && check.leaves_out(at))
+        (0..)
+            .zip(inputs)
+            .filter(|it| it.1.name == *name)
+            .all(|(at, _)| never_gives(&session.program, check, at))
     };
     if let Some(report) = &mut report
         && let Some(input) = report.limits.without.iter().find(|it| !is_excluded(it))
     {
-        report.notes.push(format!("The proof leaves out the input `{input}`, and this check does not."));
+        report.uncovered_input = Some(input.clone());
         report.withdraw_proofs();
     }
     Ok(report)
+}
+
+/// Whether neither a check nor the test that it begins with gives the input at a position.
+fn never_gives(program: &Program, check: &Check, input: u32) -> bool {
+    let is_empty = |it: &Domain| matches!(&it.values.body.kind, ExprKind::List(values) if values.is_empty());
+    let gives_others = |step: &TestStep| match &step.kind {
+        TestStepKind::Input { input: given, .. } => {
+            matches!(given.body.kind, ExprKind::Make(ctor, _) if ctor.tag() != input)
+        }
+        TestStepKind::Rule { args, .. } => args.iter().all(|it| it.body.ty != Ty::Invocation),
+        TestStepKind::Expect(_) | TestStepKind::Packet { .. } | TestStepKind::Timeout { .. } => true,
+    };
+    let mut steps = check.from.iter().filter_map(|from| program.test_of(from)).flat_map(|test| &test.steps);
+    (check.leaves_out(input) || check.domains.iter().any(|it| it.input == input && is_empty(it)))
+        && steps.all(gives_others)
 }
 
 fn prove(prover: Prover<'_, '_>, target: &Target<'_>) -> anyhow::Result<ProofReport> {
@@ -321,6 +337,7 @@ fn prove_directly(
             report.properties.extend(properties.map(|property| row(&property.name, property.outcome.into())));
         }
     }
+    validate_proofs(session, target, Translation::System, watch, &mut report);
     let is_open = ProofRow::is_open;
     // A program that is being changed may have a mistake for a while.
     if let Some(cache) = cache.filter(|_| !report.found.is_empty() && !report.properties.iter().any(is_open))

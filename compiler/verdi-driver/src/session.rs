@@ -106,6 +106,11 @@ impl Session {
         self.program.tests.iter().filter(|test| self.roots.contains(&test.span.file))
     }
 
+    /// The files that are not of the library.
+    pub(crate) fn user_files(&self) -> impl Iterator<Item = FileId> {
+        self.units.iter().filter(|unit| unit.path.is_some()).map(|unit| unit.file)
+    }
+
     /// The syntax tree of a file.
     pub fn module(&self, file: FileId) -> Option<&Module> {
         self.units.iter().find(|unit| unit.file == file).map(|unit| &unit.module)

@@ -1,7 +1,8 @@
 //! What inputs may do: change the state, or lead to an output.
 
 use crate::hir::{
-    CtorRef, Event, Expr, ExprKind, Handler, Kind, LocalId, Pattern, PatternKind, PlaceRoot, StmtKind,
+    CtorRef, Event, Expr, ExprKind, Handler, Kind, LocalId, MachineOp, Pattern, PatternKind, PlaceRoot,
+    StmtKind,
 };
 use crate::visit::{self, TreeNode};
 use verdi_core::Span;
@@ -37,7 +38,7 @@ pub fn may_answer(kind: &Kind, input: u32) -> bool {
     })
 }
 
-/// Whether an expression itself, rather than a proc that it calls, reads `now`.
+/// Whether an expression itself, rather than a proc that it calls, reads `now` or `S.now`.
 pub fn reads_clock(expr: &Expr) -> bool {
     clock_read_in(expr).is_some()
 }
@@ -45,7 +46,12 @@ pub fn reads_clock(expr: &Expr) -> bool {
 fn clock_read_in(expr: &Expr) -> Option<Span> {
     let mut found = None;
     visit::preorder(expr, |node| {
-        if let TreeNode::Expr(Expr { kind: ExprKind::Now(_), span, .. }) = node {
+        if let TreeNode::Expr(Expr {
+            kind: ExprKind::Now(_) | ExprKind::Machine(MachineOp::Now, _),
+            span,
+            ..
+        }) = node
+        {
             found.get_or_insert(*span);
         }
     });

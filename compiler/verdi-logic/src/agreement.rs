@@ -1,4 +1,6 @@
-//! Compares the translation with the worlds and steps that an engine has computed. No proof uses this; tests do.
+//! Has the solver compare the translation with what an engine has computed. Unlike
+//! [`validation`](crate::validation), this is slow and also tries the solver and its lemmas. Only tests use
+//! it.
 
 use crate::Problem;
 use crate::logic::{Sort, Term, all, any, forall, with_store};

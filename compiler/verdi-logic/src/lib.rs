@@ -11,7 +11,8 @@
 //! | `by_hand` | those of a proof with lemmas and ghost code |
 //! | [`transformer`] | those of a transformer around any subject |
 //! | [`scope`] | counterexamples to induction, for an engine to confirm |
-//! | [`agreement`] | comparisons with an engine, for tests |
+//! | [`validation`] | compares the formulas of each proof with an engine |
+//! | [`agreement`] | the same through the solver and its lemmas, for the tests of these |
 //! | [`finite`] | formulas as gates, for a few nodes and packets: for `scope` and the search for invariants |
 
 pub mod agreement;
@@ -24,6 +25,7 @@ pub mod solver;
 mod time;
 pub mod transformer;
 mod translate;
+pub mod validation;
 mod value;
 
 pub use by_hand::{Finding, Gap, Sampled, fulfils, prove_by_hand, sample_by_hand};

@@ -17,8 +17,12 @@ mod shape;
 mod unsupported;
 
 pub use any_subject::AnySubject;
-pub use machine::{claim_of_refinement, has_only_reached_states, refines_machine, speaks_of_nodes};
+pub(crate) use any_subject::{Input, NODE, VALUE};
+pub use machine::{
+    carriers_of_inputs, claim_of_refinement, has_only_reached_states, refines_machine, speaks_of_nodes,
+};
 pub use networks::is_within;
+pub(crate) use networks::reads_timers;
 pub use packet_rules::repeats_packets;
 pub use shape::shape;
 

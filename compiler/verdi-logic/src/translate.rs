@@ -17,6 +17,7 @@ mod types;
 mod world;
 
 pub(crate) use ghost::{Assertion, Obligations};
+pub(crate) use machine::OF_MACHINE;
 pub use machine::around_any_machine;
 pub(crate) use step::Step;
 pub(crate) use subject::{Noted, Notes};
@@ -32,6 +33,7 @@ use ghost::Known;
 pub(crate) use loops::ASSIGNED;
 use statement::Slot;
 use std::cell::Cell;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 use step::Cases;
 use verdi_core::{Op, Span};
@@ -63,16 +65,29 @@ pub(crate) struct Translator<'p> {
     depth_of_type: Cell<u32>,
     /// What is being translated.
     pub(crate) place: Rc<Cell<Span>>,
+    /// What was translated so far, if that is recorded.
+    pub(crate) translated: Option<Translated>,
     known: Known,
     pub(crate) obligations: Obligations,
     /// Whether the first world is being made, whether ghost code runs, and whether the code is in no function.
     is_start: bool,
     is_ghost: bool,
     is_in_handler: bool,
+    /// Whether a rule runs, rather than an invariant or a `lift`.
+    is_in_rule: bool,
     /// Whether a rule draws its packet; see [`Self::seen_packets`].
     sees_calls: bool,
     /// What the instant or duration 1 stands for.
     unit_us: i64,
+}
+
+/// The places of the code that has become a part of some formulas.
+#[derive(Clone, Debug, Default)]
+pub struct Translated {
+    /// Expressions and statements.
+    pub code: BTreeSet<Span>,
+    /// Each `if` without `else` whose condition may be false.
+    pub skipped: BTreeSet<Span>,
 }
 
 /// What code can change.
@@ -144,11 +159,13 @@ impl<'p> Translator<'p> {
             cases: Cases::default(),
             depth_of_type: Cell::new(0),
             place: Rc::default(),
+            translated: None,
             known: Known::default(),
             obligations: Obligations::default(),
             is_start: false,
             is_ghost: false,
             is_in_handler: true,
+            is_in_rule: false,
             sees_calls: false,
             unit_us: 1,
         }
@@ -225,6 +242,17 @@ impl<'p> Translator<'p> {
         let holds = self.call(claim, vec![parameter.into()], Vec::new()).term() & !self.faults.possible;
         self.scope.clear();
         holds
+    }
+
+    /// When the last invariant may fault.
+    pub(crate) fn may_fault(&self) -> Term {
+        self.faults.possible
+    }
+
+    /// Begins the translation of an expression or a statement.
+    fn enter(&mut self, span: Span) {
+        self.place.set(span);
+        self.translated.iter_mut().for_each(|it| _ = it.code.insert(span));
     }
 
     fn saved(&self) -> Saved {

@@ -16,7 +16,7 @@ pub(crate) use part::{Part, contains, size};
 pub(crate) use table::Table;
 pub(crate) use types::Type;
 
-use crate::logic::{Term, all, any, give_up};
+use crate::logic::{Term, all, any, forall, give_up};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -171,6 +171,36 @@ impl Value {
                     cases.iter().flat_map(|case| case.fields.iter().cloned().chain([case.when.into()]));
                 values.flat_map(|value| value.free_variables()).collect()
             }
+        }
+    }
+
+    /// That it stands for one value: no list has a negative length, and exactly one case applies. That is
+    /// always so, unless conditions in it were replaced.
+    pub(crate) fn is_well_formed(&self) -> Term {
+        let each = |part: Part| forall(&part.variables, part.guard.implies(part.element.is_well_formed()));
+        match self {
+            Self::Atom(_) => Term::TRUE,
+            Self::List(list) => Term::ZERO.at_most(list.len()) & each(list.by_position()),
+            Self::Table(table) => all(table.parts(|_, value| value.clone()).into_iter().map(each)),
+            Self::Data(cases) => any(cases.iter().map(|case| {
+                let others = cases.iter().filter(|other| other.tag != case.tag).map(|other| !other.when);
+                case.when & all(others.chain(case.fields.iter().map(Self::is_well_formed)))
+            })),
+        }
+    }
+
+    /// The terms of which it consists.
+    pub(crate) fn terms(&self) -> Vec<Term> {
+        match self {
+            Self::Atom(term) => vec![*term],
+            Self::List(list) => list.by_position().terms(),
+            Self::Table(table) => {
+                table.parts(|_, value| value.clone()).iter().flat_map(Part::terms).collect()
+            }
+            Self::Data(cases) => cases
+                .iter()
+                .flat_map(|case| case.fields.iter().flat_map(Self::terms).chain([case.when]))
+                .collect(),
         }
     }
 

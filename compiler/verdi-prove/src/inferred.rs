@@ -196,7 +196,7 @@ fn instance(
         packets_max: Some(PACKETS_MAX),
         ..lower::Options::default()
     };
-    let lowered = lower_timed(program, &check, subject.time, options)?;
+    let lowered = lower_timed(program, &check, subject.time, options)?.program;
     let arguments = Arguments::all(program, &check.subject);
     let params = (0..system.params.len()).map(|at| literal(&arguments.get(at)?.body)).collect();
     let has_nodes = lowered.kinds.values().all(|kind| !kind.nodes.is_empty());

@@ -14,6 +14,7 @@ mod structure;
 mod subject;
 mod timing;
 mod transformer;
+mod validation;
 mod violation;
 
 pub use arguments::{Arguments, sizes, without_aliases};
@@ -25,6 +26,7 @@ pub use self_test::{Claimed, Limits, Refutation, Tested, self_test};
 pub use subject::Subject;
 pub use timing::{Assumed, Timing};
 pub use transformer::{TransformerProof, prove_transformer};
+pub use validation::{Branches, Invalid, Translation, validate};
 pub use verdi_logic::Time;
 pub use verdi_logic::solver::external::{ExternalSolvers, SmtSolver};
 pub use verdi_logic::solver::work::Work;

@@ -122,7 +122,12 @@ impl Claimed<'_> {
     }
 
     /// The check with other values for the parameters that the proof leaves open. Those that count nodes are `count`, or random.
-    fn with_other_arguments(&self, system: &hir::System, count: Option<usize>, random: &mut u64) -> Check {
+    pub(crate) fn with_other_arguments(
+        &self,
+        system: &hir::System,
+        count: Option<usize>,
+        random: &mut u64,
+    ) -> Check {
         let mut check = unbounded(self.check);
         let sizes = sizes(self.program, system);
         for (position, param) in system.params.iter().enumerate() {
@@ -152,7 +157,7 @@ impl Claimed<'_> {
             without: self.limits.without.clone(),
             ..lower::Options::default()
         };
-        let program = lower_timed(self.program, &check, self.time, options)?;
+        let program = lower_timed(self.program, &check, self.time, options)?.program;
         let has_nodes = program.kinds.values().all(|kind| !kind.nodes.is_empty());
         has_nodes.then(|| (check, Machine::without_keys(Interp::new(program))))
     }

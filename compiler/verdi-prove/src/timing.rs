@@ -3,7 +3,7 @@
 use crate::instance::evaluate;
 use verdi_core::{DataStyle, Micros, Program, SLIP};
 use verdi_hir::hir::{self, Check, NetworkId};
-use verdi_hir::lower::{self, ClockArguments, ExtraBound};
+use verdi_hir::lower::{self, ClockArguments, ExtraBound, LoweredCheck};
 use verdi_logic::{Clocks, Time};
 
 /// The bound on slips in random runs. A proof has none.
@@ -86,7 +86,7 @@ pub(crate) fn lower_timed(
     check: &Check,
     time: Time<'_>,
     mut options: lower::Options,
-) -> Option<Program> {
+) -> Option<LoweredCheck> {
     let mut check = check.clone();
     if let Some(Clocks { clause, skew_us, slips }) = time.clocks {
         check.clocks = Some(hir::Clocks { delay: None, late: None, ..clause.clone() });
@@ -97,9 +97,9 @@ pub(crate) fn lower_timed(
             per_node: false,
         }));
     }
-    let mut lowered = lower::lower_check(program, &check, &options, &evaluate).ok()?.program;
-    let nodes = lowered.nodes.len() as u32;
-    if let Some(clocks) = &mut lowered.clocks {
+    let mut lowered = lower::lower_check(program, &check, &options, &evaluate).ok()?;
+    let nodes = lowered.program.nodes.len() as u32;
+    if let Some(clocks) = &mut lowered.program.clocks {
         let are_few = |steps: &i64| (steps + 1).checked_pow(nodes).is_some_and(|it| it <= FIRST_CLOCKS_MAX);
         clocks.skew = clocks.step * (0..=clocks.skew / clocks.step).take_while(are_few).last().unwrap_or(0);
     }

@@ -33,7 +33,7 @@ pub struct TransformerProof {
 const REFINES: &str = "refines";
 
 /// What the invariants are that [`AnySubject`] leaves out.
-const OF_SUBJECT: &str = "for any system, an invariant about its state, timers, inputs or history";
+const OF_SUBJECT: &str = "for any system, an invariant about its state, timers, waits, inputs or history";
 
 /// Proves the invariants of a transformer around any system, and that each step of the transformed system corresponds to steps of
 /// its subject or to none: then whatever holds in all worlds of the subject under one network holds under the other.

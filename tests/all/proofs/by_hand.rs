@@ -51,7 +51,7 @@ fn proofs_that_cheat_are_not_accepted() {
         assert!(session.with_proofs().is_some(), "{}: there is no proof", shown(path));
         assert_eq!(exit_of_checks(&session), Exit::AsExpected, "{}", shown(path));
         let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
-        let is_accepted = proved(&reports).contains(&"wrong") || reports.iter().any(|it| it.is_refuted);
+        let is_accepted = proved(&reports).contains(&"wrong") || reports.iter().any(|it| it.shows_bug());
         assert!(!is_accepted, "{}: {reports:?}", shown(path));
         let is_tried =
             |it: &ProofReport| it.stopped.is_none() && it.properties.iter().any(|row| row.name == "wrong");
@@ -210,4 +210,40 @@ transformer either(S: machine) from async to async {
         let report = prove_generic(&session, "either", &options, &mut SilentReporter).unwrap();
         assert_eq!(report.properties.last().unwrap().verdict.name(), verdict, "{proof}: {:?}", report.notes);
     }
+}
+
+#[test]
+fn an_input_that_a_proof_leaves_out_may_come_inside_another_or_from_a_test() {
+    let exit = |check: &str| {
+        let text = format!(
+            "
+system Safe {{
+  node Lock {{
+    input Try | Force(code: int)
+    output Tried
+    state is_open: bool = false
+    on input Try {{ output Tried }}
+    on input Force(code) {{ is_open := code == 4711; output Tried }}
+  }}
+  invariant shut: !Lock.is_open
+}}
+proof Safe {{ without Force }}
+transformer bundled(S: machine) from async to async {{
+  node Host {{
+    input Bundle(all: List<S.Input>)
+    state machine: S.State = S.init
+    on input Bundle(all) from c {{ for i in all {{ let (next, _) = S.apply(machine, i, c); machine := next }} }}
+    on input i from c {{ let (next, _) = S.apply(machine, i, c); machine := next }}
+  }}
+  lift {{ state _ = Host.machine }}
+}}
+test \"forced\" for Safe under async {{ input Force(1) at Lock }}
+check \"c\" {check}; under async; bound input <= 2; proves shut }}"
+        );
+        exit_of_checks(&super::load_text(&text))
+    };
+    assert_eq!(exit("bundled(Safe) { only Try"), Exit::AsExpected);
+    assert_eq!(exit("bundled(Safe) { only Bundle; domain Bundle.all = [[Force(1)]]"), Exit::Inconclusive);
+    assert_eq!(exit("Safe { only Try"), Exit::AsExpected);
+    assert_eq!(exit("Safe { only Try; from \"forced\""), Exit::Inconclusive);
 }

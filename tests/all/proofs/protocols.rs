@@ -140,7 +140,7 @@ impl Violated<'_> {
             let reports = prove_all(self.session, &options, &mut SilentReporter).unwrap();
             let verdicts = || reports.iter().flat_map(|report| &report.properties).map(|row| &row.verdict);
             let is_proved = verdicts().any(|verdict| matches!(verdict, ProofVerdict::Proved));
-            let is_refuted = reports.iter().any(|report| report.is_refuted);
+            let is_refuted = reports.iter().any(|report| report.shows_bug());
             assert!(!is_proved && !is_refuted, "{self} is violated, and proved");
             verdicts().any(|verdict| matches!(verdict, ProofVerdict::Inconclusive(Some(_))))
         })

@@ -15,7 +15,7 @@ fn prove_transformer(files: &[PathBuf], name: &str) -> ProofReport {
     let options = effort(builtin(), ProveOptions::default());
     let report = prove_generic(&session, name, &options, &mut SilentReporter).unwrap();
     // A wrong proof that random runs refute is withdrawn, and would look like none.
-    assert!(!report.is_refuted && report.stopped.is_none(), "{name}: {report:?}");
+    assert!(!report.shows_bug() && report.stopped.is_none(), "{name}: {report:?}");
     report
 }
 
@@ -329,4 +329,68 @@ fn some_changes_that_make_a_transformer_wrong_are_not_proved() {
 #[ignore = "takes minutes: tests/long runs it"]
 fn no_change_that_makes_a_transformer_wrong_is_proved() {
     none_is_proved(MISTAKES.into_iter());
+}
+
+/// What is proved of a transformer `own` around any subject.
+fn prove_own(text: &str) -> ProofReport {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("own.verdi");
+    std::fs::write(&path, text).unwrap();
+    prove_transformer(&[path], "own")
+}
+
+const FORWARD: &str = "
+network unfair { packets: bag
+  rule input(n in nodes, i in inputs(n)) { input i at n }
+  rule deliver(p in packets) { packets.remove(p); deliver p }
+}
+transformer own(S: system) from async to unfair {
+  message Carry(body: S.Message)
+  node for S.Node {
+    on start { emit(inner.start()) }
+    on input i from c { emit(inner.input(i, c)) }
+    on timeout inner t { emit(inner.timeout(t)) }
+    on message Carry(body) from src { emit(inner.message(body, src)) }
+    proc emit(effects: S.Effects) { for (body, dst) in effects.sends { send Carry(body) to dst } }
+  }
+  lift {
+    state n = n.inner
+    packets = [packet(p.src, p.dst, body) for p in packets if p.body is Carry(body)]
+  }
+}";
+
+#[test]
+fn a_transformer_is_proved_whatever_the_rule_for_inputs_is() {
+    for rule in ["rule input", "rule give", "fair rule give"] {
+        assert!(refines(&prove_own(&FORWARD.replace("rule input", rule))), "{rule}");
+    }
+}
+
+#[test]
+fn a_lift_that_reads_what_only_the_subject_has_is_refused() {
+    let functions = "fn rank(n: Node): int { n.index }\nfn backlog(n: Node): int { waiting(n) }";
+    for (condition, what) in [
+        ("rank(p.src) >= 0", "the position of a node in a transformer"),
+        ("backlog(p.src) == 0", "the waits of any system"),
+    ] {
+        let text = FORWARD.replace("is Carry(body)]", &format!("is Carry(body) && {condition}]"));
+        let report = prove_own(&format!("{functions}{text}"));
+        assert_eq!(report.refused.map(|it| it.1).as_deref(), Some(what));
+    }
+}
+
+#[test]
+fn a_proved_refinement_says_that_it_is_only_about_states() {
+    let report = prove_own(
+        "
+transformer own(S: machine) from async to async {
+  node Host {
+    state machine: S.State = S.init
+    on input i from c { for _ in 0..2 { let (next, _) = S.apply(machine, i, c); machine := next } }
+  }
+  lift { state _ = Host.machine }
+}",
+    );
+    assert!(refines(&report), "{report:?}");
+    assert!(report.notes[0].contains("states only: each step is any number of steps"), "{report:?}");
 }

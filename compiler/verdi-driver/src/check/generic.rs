@@ -5,7 +5,7 @@ use crate::session::{Session, stdlib};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use verdi_core::Fairness;
-use verdi_hir::hir::{NetworkId, Program, Transformer};
+use verdi_hir::hir::{NetworkId, Program, Rule, Transformer, Ty};
 
 /// The name of the file that contains the generated check.
 const FILE: &str = "generic.verdi";
@@ -16,7 +16,7 @@ const FILE: &str = "generic.verdi";
 /// # Errors
 /// There is no such transformer, or it does not say what it refines.
 pub fn load(files: &[PathBuf], name: &str) -> anyhow::Result<Session> {
-    let session = with(String::new(), files, &[name]);
+    let session = with(&Disk, String::new(), files, &[name]);
     if session.has_errors() {
         return Ok(session);
     }
@@ -36,18 +36,46 @@ pub fn load(files: &[PathBuf], name: &str) -> anyhow::Result<Session> {
             "`{name}` has no `lift`, which defines the worlds of its subject that its own worlds correspond to"
         );
     }
-    let declared = session.file_of(transformer.span);
-    let used = files.iter().find(|file| file.display().to_string() == declared);
-    // The other files may have its proof.
-    let others = files.iter().filter(|file| Some(*file) != used);
-    let others: String = others.map(|file| format!("use {:?}.{{}}\n", file.display().to_string())).collect();
-    Ok(with(others + &text(program, transformer, (from, to), used), &[], &[]))
+    let subject = if transformer.machine { "AnyMachine" } else { "Anything" };
+    let text = imports(&session, transformer, subject) + &text(program, transformer, (from, to), subject);
+    Ok(with(&Disk, text, &[], &[]))
 }
 
-fn with(text: String, files: &[PathBuf], needed: &[&str]) -> Session {
+/// Loads a check of a transformer of a session around a subject of `std.generic`. It claims nothing of it,
+/// and has no bounds. `None` if the transformer does not accept the subject, or needs arguments.
+pub(crate) fn around_sample(
+    files: &dyn FileSystem,
+    session: &Session,
+    transformer: &Transformer,
+    subject: &str,
+) -> Option<Session> {
+    let (name, network) = (&transformer.name, &session.program.networks[transformer.to?].name);
+    let check = format!(
+        "check \"sample\" {name}({subject}) {{\n  under {network}\n{}}}\n",
+        empty_domains(transformer)
+    );
+    let sample = with(files, imports(session, transformer, subject) + &check, &[], &[]);
+    (!sample.has_errors()).then_some(sample)
+}
+
+/// The text that imports a subject, and a transformer with its networks. The other files may have its proof.
+fn imports(session: &Session, transformer: &Transformer, subject: &str) -> String {
+    let mut text = format!("use std.generic.{{{subject}}}\n");
+    let networks = [transformer.from, transformer.to].into_iter().flatten();
+    let networks = networks.map(|it| &session.program.networks[it]).map(|it| (it.span.file, &*it.name));
+    let mut names = Vec::from_iter([(transformer.span.file, &*transformer.name)].into_iter().chain(networks));
+    names.dedup();
+    for file in session.user_files().filter(|file| session.files.name(*file) != FILE) {
+        let names = Vec::from_iter(names.iter().filter(|it| it.0 == file).map(|it| it.1));
+        let _ = writeln!(text, "use {:?}.{{{}}}", session.files.name(file), names.join(", "));
+    }
+    text
+}
+
+fn with(others: &dyn FileSystem, text: String, files: &[PathBuf], needed: &[&str]) -> Session {
     let mut roots = vec![PathBuf::from(FILE)];
     roots.extend(files.iter().cloned());
-    Session::load_with(&Overlay { text: text.into_bytes() }, &roots, needed)
+    Session::load_with(&Overlay { others, text: text.into_bytes() }, &roots, needed)
 }
 
 /// The rule that fires timers. It is fair, but needs a bound: it may fire forever.
@@ -58,51 +86,45 @@ fn text(
     program: &Program,
     transformer: &Transformer,
     (from, to): (NetworkId, NetworkId),
-    used: Option<&PathBuf>,
+    subject: &str,
 ) -> String {
-    let subject = if transformer.machine { "AnyMachine" } else { "Anything" };
-    let name = &transformer.name;
-    let mut text = format!("use std.generic.{{{subject}}}\n");
+    let (name, mut text) = (&transformer.name, String::new());
     let (from, to) = (&program.networks[from], &program.networks[to]);
-    if let Some(file) = used {
-        let own = [from, to].into_iter().filter(|network| network.span.file == transformer.span.file);
-        let mut names: Vec<&str> =
-            std::iter::once(&**name).chain(own.map(|network| &*network.name)).collect();
-        names.dedup();
-        let _ = writeln!(text, "use {:?}.{{{}}}", file.display().to_string(), names.join(", "));
-    }
     let _ = writeln!(text, "check \"{name} around the most general system\" {name}({subject}) {{");
-    let bounded: Vec<_> = to
-        .rules
-        .iter()
-        .filter(|rule| rule.fairness == Fairness::None || rule.name == TIMEOUT)
-        .map(|rule| rule.name.as_str())
-        .collect();
+    let (of_inputs, mut bounded): (Vec<&Rule>, Vec<&Rule>) =
+        to.rules.iter().partition(|rule| rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation));
+    bounded.retain(|rule| rule.fairness == Fairness::None || rule.name == TIMEOUT);
     // With two inputs, one can overtake the other. If the network has several kinds of faults, that would be too many
     // worlds.
     let inputs = if bounded.len() > 1 { 1 } else { 2 };
-    let _ = writeln!(text, "  under {}\n  bound input <= {inputs}", to.name);
-    for rule in &bounded {
-        let _ = writeln!(text, "  bound {rule} <= 1");
+    let _ = writeln!(text, "  under {}", to.name);
+    for (rule, limit) in of_inputs.iter().map(|it| (it, inputs)).chain(bounded.iter().map(|it| (it, 1))) {
+        let _ = writeln!(text, "  bound {} <= {limit}", rule.name);
     }
-    for input in transformer.members.inputs.iter().filter(|input| !input.fields.is_empty()) {
-        let _ = writeln!(text, "  domain {}.{} = []", input.name, input.fields[0].0);
-    }
+    text += &empty_domains(transformer);
     let _ = writeln!(text, "  refines {subject} under {}\n}}", from.name);
     text
 }
 
-/// The disk with the generated file.
-struct Overlay {
+/// The clauses that leave out those inputs of a transformer that have fields.
+fn empty_domains(transformer: &Transformer) -> String {
+    let fields =
+        transformer.members.inputs.iter().filter_map(|input| Some((&input.name, &input.fields.first()?.0)));
+    fields.map(|(input, field)| format!("  domain {input}.{field} = []\n")).collect()
+}
+
+/// Some files, and the generated one.
+struct Overlay<'o> {
+    others: &'o dyn FileSystem,
     text: Vec<u8>,
 }
 
-impl FileSystem for Overlay {
+impl FileSystem for Overlay<'_> {
     fn read(&self, path: &Path) -> std::io::Result<Vec<u8>> {
-        if path == Path::new(FILE) { Ok(self.text.clone()) } else { Disk.read(path) }
+        if path == Path::new(FILE) { Ok(self.text.clone()) } else { self.others.read(path) }
     }
 
     fn canonical(&self, path: &Path) -> PathBuf {
-        if path == Path::new(FILE) { path.to_owned() } else { Disk.canonical(path) }
+        if path == Path::new(FILE) { path.to_owned() } else { self.others.canonical(path) }
     }
 }

@@ -5,6 +5,7 @@ use super::clocks::name_part;
 use super::instances::{QUICK, find_violations};
 use super::subject::Target;
 use super::text::one_line;
+use super::validation::validate_proofs;
 use super::watch::Checked;
 use super::{ProofReport, ProofRow, ProofVerdict, Prover};
 use crate::session::Session;
@@ -14,7 +15,7 @@ use verdi_hir::hir::{self, Code, NetworkId, Program, PropertyKind, System, Trans
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder_with_calls};
 use verdi_logic::transformer::claim_of_refinement;
 use verdi_logic::{Finding, Gap, Problem, fulfils, prove_by_hand};
-use verdi_prove::{Arguments, Limits, SmtSolver, Timing, Work};
+use verdi_prove::{Arguments, Limits, SmtSolver, Timing, Translation, Work};
 
 /// A proof by hand, and all that is needed to check it.
 struct Attempt<'a, 'w> {
@@ -99,10 +100,15 @@ impl Attempt<'_, '_> {
         let is_limited = self.limits() != Limits::default();
         let mut violated = if is_limited { BTreeSet::new() } else { search(&mut report) };
         let wanted = |name: &str| target.wants(name) && !violated.contains(name);
+        // Around any machine, the conditions are always the same, whatever the arguments are.
+        let arguments =
+            &if system.transformed.is_some() { Vec::new() } else { self.literals(&target.arguments, others) };
         match target.written.iter().find_map(|subject| self.unfulfilled(subject, others)) {
-            // Around any machine, the conditions are always the same, whatever the arguments are.
-            None if system.transformed.is_some() => _ = self.prove(&[], &wanted, false, &mut report)?,
-            None => _ = self.prove(&self.literals(&target.arguments, others), &wanted, false, &mut report)?,
+            None => {
+                self.prove(arguments, &wanted, false, &mut report)?;
+                let translation = Translation::ByHand { program: self.program, arguments };
+                validate_proofs(session, target, translation, watch, &mut report);
+            }
             Some(required) => {
                 let (name, required) = (&self.system.name, one_line(session, required.body.span));
                 report.notes.push(format!(

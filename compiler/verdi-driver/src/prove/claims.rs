@@ -82,6 +82,12 @@ fn why_open(
         (Some(proof), _) if proof.is_refuted => format!(
             "a random run in a larger instance refutes a proof. This is a bug in verdic: please report it. `verdic prove {file}` shows the run"
         ),
+        (Some(proof), _) if proof.mistranslated.is_some() => format!(
+            "the translation of a proof differs from the interpreter. This is a bug in verdic: please report it. `verdic prove {file}` shows where"
+        ),
+        (Some(ProofReport { uncovered_input: Some(input), .. }), None) => {
+            format!("the proof covers only runs without the input `{input}`, which this check allows")
+        }
         (Some(proof), None) if proof.stopped.is_some() => proof.why_stopped().unwrap_or_default().to_owned(),
         (_, Some((span, what))) => {
             let (line, _) = session.files.position(span.file, span.start);

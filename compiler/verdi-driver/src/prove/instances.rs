@@ -29,7 +29,7 @@ pub(super) const QUICK: Effort = Effort { inputs_per_node: 2, worlds_max: 50_000
 pub(super) const LONG: Effort = Effort { inputs_per_node: 4, worlds_max: 1_000_000 };
 
 /// How long the test of a proof goes on after the command is stopped, so that what was proved until then is not lost.
-const GRACE: Duration = Duration::from_millis(300);
+pub(super) const GRACE: Duration = Duration::from_millis(300);
 
 /// The invariants that an instance with two nodes of each kind violates, or that of a check with the same arguments and clocks which expects a
 /// violation or lacks a kind of nodes. Adds what was found to the report.
@@ -134,11 +134,7 @@ pub(super) fn test_proofs(
         return;
     }
     let Target { network, arguments, .. } = target;
-    let (program, limits, mut check) = (&session.program, &report.limits, target.check.clone());
-    // These arguments are known to fulfil what the proof requires.
-    if let (Some(written), false) = (target.written.first(), limits.params.is_empty()) {
-        check.subject = written.clone();
-    }
+    let (program, limits, check) = (&session.program, &report.limits, target.check_within(&report.limits));
     let (network, time) = (*network, target.timing.time);
     let claimed =
         Claimed { program, check: &check, network, arguments, time, invariants: &invariants, limits };

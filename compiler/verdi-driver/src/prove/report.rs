@@ -40,6 +40,10 @@ pub struct ProofReport {
     pub counterexample: Option<Box<Counterexample>>,
     /// Whether this run violates an invariant that had a proof, which is a bug of the prover.
     pub is_refuted: bool,
+    /// What the interpreter has computed and the translation excludes, which is a bug of the prover, too.
+    pub mistranslated: Option<String>,
+    /// The translated branches that have not run in a step that was compared with the interpreter.
+    pub unvalidated: Vec<Span>,
     /// Why the work ended early, if it did.
     pub stopped: Option<StopReason>,
     /// What became of the certificates, if there are any.
@@ -50,6 +54,8 @@ pub struct ProofReport {
     pub assumptions: Vec<String>,
     /// The inputs that proofs assume not to occur.
     pub limits: Limits,
+    /// One of them that the check which claims the proofs may give.
+    pub uncovered_input: Option<SmolStr>,
     /// The solvers that the proofs rest on besides the built-in one.
     pub solvers: Vec<&'static str>,
     /// What else is to be known about the results.
@@ -73,11 +79,14 @@ impl ProofReport {
             refused: None,
             counterexample: None,
             is_refuted: false,
+            mistranslated: None,
+            unvalidated: Vec::new(),
             stopped: None,
             certified: None,
             faults: false,
             assumptions: Vec::new(),
             limits: Limits::default(),
+            uncovered_input: None,
             solvers: Vec::new(),
             notes: Vec::new(),
         }
@@ -125,6 +134,11 @@ impl ProofReport {
         ))
     }
 
+    /// Whether the prover was found to be wrong about this system.
+    pub fn shows_bug(&self) -> bool {
+        self.is_refuted || self.mistranslated.is_some()
+    }
+
     /// Why it is incomplete, as a sentence without its full stop.
     pub fn why_stopped(&self) -> Option<&'static str> {
         Some(match self.stopped? {
@@ -152,6 +166,7 @@ impl ProofReport {
         let proved = self.properties.iter_mut().filter(|row| row.is_proved());
         proved.for_each(|row| row.verdict = ProofVerdict::Inconclusive(None));
         self.found.clear();
+        self.unvalidated.clear();
         self.certified = None;
     }
 

@@ -11,7 +11,7 @@ use verdi_core::Span;
 use verdi_hir::hir::{
     self, Check, ClaimKind, NetworkId, Program, PropertyKind, PropertyRef, Subject, SystemId,
 };
-use verdi_prove::{Arguments, Timing, without_aliases};
+use verdi_prove::{Arguments, Limits, Timing, without_aliases};
 
 /// What is to be proved of a system under a network.
 pub(super) struct Goal<'a> {
@@ -84,6 +84,12 @@ impl<'a> Target<'a> {
         };
         let written = outer.written.iter().map(own).collect();
         Self { arguments: arguments.unwrap_or_default(), variant: outer.variant, written, ..self }
+    }
+
+    /// Its check, with arguments that are known to fulfil what a proof by hand requires.
+    pub(super) fn check_within(&self, limits: &Limits) -> Check {
+        let written = self.written.first().filter(|_| !limits.params.is_empty());
+        Check { subject: written.unwrap_or(&self.check.subject).clone(), ..self.check.clone() }
     }
 
     /// What its cache and its certificates are called.

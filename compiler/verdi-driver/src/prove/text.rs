@@ -17,18 +17,18 @@ pub(super) struct SystemText {
     pub(super) end: usize,
 }
 
-/// The files of a session, of which one has another text. The disk may have changed since, or lack what an editor has.
-struct Changed<'s> {
-    session: &'s Session,
-    path: PathBuf,
-    text: String,
+/// The files of a session. The disk may have changed since, or lack what an editor has.
+pub(super) struct SessionFiles<'s> {
+    pub(super) session: &'s Session,
+    /// One of them, with another text.
+    pub(super) changed: Option<(PathBuf, String)>,
 }
 
-impl FileSystem for Changed<'_> {
+impl FileSystem for SessionFiles<'_> {
     fn read(&self, path: &Path) -> io::Result<Vec<u8>> {
         let (files, path) = (&self.session.files, self.canonical(path));
-        if path == self.canonical(&self.path) {
-            return Ok(self.text.clone().into_bytes());
+        if let Some((_, text)) = self.changed.as_ref().filter(|it| path == self.canonical(&it.0)) {
+            return Ok(text.clone().into_bytes());
         }
         let file = files.ids().find(|file| self.canonical(Path::new(files.name(*file))) == path);
         file.map(|file| files.text(file).into()).ok_or_else(|| io::ErrorKind::NotFound.into())
@@ -74,7 +74,7 @@ impl SystemText {
         let text = self.with(session.files.text(self.file), added);
         let path = PathBuf::from(session.files.name(self.file));
         let paths: Vec<PathBuf> = session.roots.iter().map(|file| session.files.name(*file).into()).collect();
-        let changed = Session::load(&Changed { session, path, text }, &paths);
+        let changed = Session::load(&SessionFiles { session, changed: Some((path, text)) }, &paths);
         let (items, members) = declarations(session);
         (!changed.has_errors() && declarations(&changed) == (items, members + added.len()))
             .then_some(changed.program)

@@ -5,6 +5,7 @@ use super::clocks::is_timeless;
 use super::instances::test_proofs;
 use super::solvers::with_solvers;
 use super::subject::{Target, inner_subject};
+use super::validation::validate_proofs;
 use super::watch::Watch;
 use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions, Prover};
 use crate::check::refinement::claim_name;
@@ -13,12 +14,13 @@ use crate::session::Session;
 use anyhow::bail;
 use smol_str::SmolStr;
 use verdi_hir::hir::{
-    Check, Expr, ExprKind, Program, Property, PropertyKind, System, Transformer, TransformerId,
+    Check, Expr, ExprKind, Program, Property, PropertyKind, System, SystemId, Transformer, TransformerId,
 };
 use verdi_hir::visit::{TreeNode, preorder_with_calls};
+use verdi_logic::transformer::carriers_of_inputs;
 use verdi_prove::{
-    Limits, Outcome, Refusal, SearchEnd, Timing, TransformerProof, Work, is_within, prove_transformer,
-    small_check, speaks_of_nodes,
+    Limits, Outcome, Refusal, SearchEnd, Timing, TransformerProof, Translation, Work, is_within,
+    prove_transformer, small_check, speaks_of_nodes,
 };
 
 /// What the proof of a transformer carries over to a transformed system.
@@ -80,9 +82,7 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
         own.properties.extend(target.refused_rows());
         return Ok(Carried::Proofs(Box::new(own)));
     }
-    let check =
-        Check { subject: inner_subject(program, &target.check.subject, subject), ..target.check.clone() };
-    let check = small_check(program, inner, &check, 2);
+    let check = small_check(program, inner, &inner_check(program, target.check, subject), 2);
     let names = lifted.iter().map(|(_, property)| &property.name);
     let of_subject = match lifted.is_empty() {
         true => None,
@@ -90,6 +90,19 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
             prover,
             &Target::of(subject, proof.from, (&check, target.timing), names).within(program, target),
         )?),
+    };
+    // An input that the proof of the subject leaves out must not come inside another one.
+    let carriers = match of_subject.as_ref().and_then(|it| it.limits.without.first()) {
+        Some(left_out) => {
+            let Some(carriers) = carriers_of_inputs(program, declared) else {
+                return Ok(Carried::Nothing(Some(format!(
+                    "The proof of {} leaves out the input `{left_out}`, which an argument of `{}` may contain.",
+                    inner.name, declared.name
+                ))));
+            };
+            carriers
+        }
+        None => Vec::new(),
     };
     let lifted = lifted.iter().map(|(outer, inner)| ProofRow {
         name: outer.name.clone(),
@@ -115,21 +128,40 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
     });
     let own = of_transformer
         .unwrap_or(ProofReport { certified, ..ProofReport::new(&inner.name, inner.span, &network.name) });
-    Ok(Carried::Proofs(Box::new(ProofReport {
+    let mut report = ProofReport {
+        mistranslated: own.mistranslated.or(report.mistranslated.clone()),
+        unvalidated: [own.unvalidated, report.unvalidated.clone()].concat(),
         certified: together(own.certified, report.certified),
         system: system.name.clone(),
         network: network.name.clone(),
         properties,
         // One of the subject would be no run of this system.
         counterexample: own.counterexample,
-        notes: own.notes.into_iter().chain(report.notes.iter().cloned()).chain([note]).collect(),
+        notes: own.notes.into_iter().chain(report.notes.iter().cloned()).collect(),
         assumptions: [own.assumptions, report.assumptions.clone()].concat(),
         limits: Limits {
             params: [own.limits.params, report.limits.params.clone()].concat(),
-            without: [own.limits.without, report.limits.without.clone()].concat(),
+            without: [own.limits.without, report.limits.without.clone(), carriers].concat(),
         },
         ..report
-    })))
+    };
+    if !declared.machine {
+        let names = declared.members.properties.iter().map(|property| &property.name);
+        let target = Target::of(target.system, proof.to, (target.check, Timing::default()), names)
+            .within(program, target);
+        validate_proofs(prover.session, &target, Translation::AroundAnySystem, prover.watch, &mut report);
+    }
+    report.notes.extend(report.mistranslated.is_none().then_some(note));
+    Ok(Carried::Proofs(Box::new(report)))
+}
+
+/// A check of a transformed system, for its subject. The inputs of that come before those of the transformer.
+fn inner_check(program: &Program, check: &Check, subject: SystemId) -> Check {
+    let inputs = program.systems[subject].members.inputs.len() as u32;
+    let mut check = Check { subject: inner_subject(program, &check.subject, subject), ..check.clone() };
+    check.domains.retain(|domain| domain.input < inputs);
+    check.only.iter_mut().for_each(|only| only.retain(|input| *input < inputs));
+    check
 }
 
 /// Proves invariants of a transformer that takes a machine: by its proof for any machine if it has one, and otherwise for this one.
@@ -270,18 +302,21 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
     // The session has one check: that of the transformer around the most general system.
     if let Some(check) = session.checks().next()
         && let Some(system) = program.system_of(&check.subject)
-        && super::by_hand::covers_arguments(prover, id, &check.subject)
     {
         let names = transformer.members.properties.iter().map(|property| &property.name);
-        test_proofs(
-            session,
-            &Target::of(system, proof.to, (check, Timing::default()), names),
-            watch,
-            &mut report,
-        );
+        let target = &Target::of(system, proof.to, (check, Timing::default()), names);
+        if let Some(translation) = translation_of(session, id) {
+            validate_proofs(session, target, translation, watch, &mut report);
+        }
+        if super::by_hand::covers_arguments(prover, id, &check.subject) {
+            test_proofs(session, target, watch, &mut report);
+        }
     }
-    if watch.stopped().is_some() || report.is_refuted {
+    if watch.stopped().is_some() || report.shows_bug() {
         return Ok(report);
+    }
+    if report.properties.last().is_some_and(ProofRow::is_proved) {
+        report.notes.push(meaning_of_refines(transformer));
     }
     if proof.carries {
         report.notes.push(format!(
@@ -295,6 +330,27 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         ));
     }
     Ok(report)
+}
+
+/// How a `refines` that is proved differs from that of a check.
+fn meaning_of_refines(transformer: &Transformer) -> String {
+    let (steps, others) = match transformer.machine {
+        true => ("any number of steps", "their inputs or outputs"),
+        false => ("at most one step", "outputs"),
+    };
+    format!(
+        "This `refines` is about states only: each step is {steps} of {}. Unlike that of a check, it says nothing of {others}.",
+        transformer.subject
+    )
+}
+
+/// What the proof of a transformer translates. `None` for one of machines without a proof by hand.
+fn translation_of(session: &Session, id: TransformerId) -> Option<Translation<'_>> {
+    if !session.program.transformers[id].machine {
+        return Some(Translation::AroundAnySystem);
+    }
+    let program = session.with_proofs().filter(|it| it.transformers[id].members.proof.is_some())?;
+    Some(Translation::ByHand { program, arguments: &[] })
 }
 
 /// Proves a transformer for any system, with certificates if they are wanted.

@@ -12,13 +12,16 @@ use serde_json::{Value, json};
 use smol_str::SmolStr;
 use verdi_core::Span;
 use verdi_diagnostics::Files;
-use verdi_diagnostics::render::{Paint, Style, width, wrap};
+use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 use verdi_explore::StopReason;
 use verdi_prove::{Failure, Obstacle, SearchEnd, ShownEvent, ShownWorld, Violation};
 use verdi_syntax::one_line;
 
 /// The most invariants that were found which the text lists.
 const FOUND_MAX: usize = 12;
+
+/// The most lines with branches that were not validated which it lists.
+const UNVALIDATED_MAX: usize = 8;
 
 /// The results for a system, with what the proofs need and what is in their way.
 pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String {
@@ -69,6 +72,9 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
     if let Some(basis) = report.basis() {
         lines(&mut out, &format!("Proofs {basis}."), "  ", style);
     }
+    if !report.unvalidated.is_empty() {
+        lines(&mut out, &unvalidated_text(files, &report.unvalidated), "  ", style);
+    }
     if let Some(certified) = &report.certified {
         let note = match &certified.solver {
             Some(solver) => {
@@ -89,6 +95,11 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
         let note = "A proof was found, but a random run violates its invariant, so no proof of this system counts. This is a bug in \
                     verdic. Please report this program.";
         lines(&mut out, note, "  ", style);
+    } else if let Some(what) = &report.mistranslated {
+        let note = "Internal error: a proof was found, but its translation differs from the interpreter, so it does not \
+                    count. This is a bug in verdic. Please report this program.";
+        lines(&mut out, note, "  ", style);
+        lines(&mut out, &printable(&format!("The translation excludes {what}.")), "  ", style);
     } else if let Some(why) = report.why_stopped() {
         lines(&mut out, &format!("Stopped early: {why}."), "  ", style);
     } else if let Some(end) = end.filter(|_| report.properties.iter().any(ProofRow::is_open)) {
@@ -108,6 +119,22 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
         out.push_str(&chart(trace, style));
     }
     ascii_symbols(out, style)
+}
+
+/// The first lines of the branches that were not validated.
+fn unvalidated_text(files: &Files, branches: &[Span]) -> String {
+    let mut lines = Vec::from_iter(branches.iter().map(|it| (it.file, files.position(it.file, it.start).0)));
+    lines.dedup();
+    let shown =
+        lines[..lines.len().min(UNVALIDATED_MAX)].chunk_by(|one, other| one.0 == other.0).map(|lines| {
+            let numbers = Vec::from_iter(lines.iter().map(|it| it.1.to_string()));
+            format!("{}:{}", files.name(lines[0].0), numbers.join(", "))
+        });
+    let more = (lines.len() > UNVALIDATED_MAX).then(|| format!("and {} more", lines.len() - UNVALIDATED_MAX));
+    format!(
+        "The translation is validated against the interpreter, except for branches that no small world has reached: {}.",
+        Vec::from_iter(shown.chain(more)).join(", ")
+    )
 }
 
 /// A step that would violate an invariant, the part of it that fails, and what would help.
@@ -218,6 +245,8 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
                 _ => "interrupted",
             }),
             "refuted": report.is_refuted,
+            "mistranslated": report.mistranslated,
+            "unvalidated": Vec::from_iter(report.unvalidated.iter().map(|it| place(it, &one_line(files.slice(*it))))),
             "faults": report.faults,
             "assumptions": report.assumptions,
             "without": report.limits.without.iter().map(|it| it.as_str()).collect::<Vec<_>>(),

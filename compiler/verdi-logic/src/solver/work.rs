@@ -57,14 +57,19 @@ impl<'a> Work<'a> {
         self.done.get() > WORK_MAX || self.is_stopped()
     }
 
+    /// How much more the proof may do.
+    pub fn left(&self) -> u64 {
+        WORK_MAX.saturating_sub(self.done.get())
+    }
+
     /// Does something that may take a part of the work that is left.
     pub fn with_share<T>(&self, part: f64, f: impl FnOnce(&Self) -> T) -> T {
-        self.with_at_most((WORK_MAX.saturating_sub(self.done.get()) as f64 * part) as u64, f)
+        self.with_at_most((self.left() as f64 * part) as u64, f)
     }
 
     /// Does something that may take so much of it.
-    pub(crate) fn with_at_most<T>(&self, amount: u64, f: impl FnOnce(&Self) -> T) -> T {
-        let share = amount.min(self.part_max).min(WORK_MAX.saturating_sub(self.done.get()));
+    pub fn with_at_most<T>(&self, amount: u64, f: impl FnOnce(&Self) -> T) -> T {
+        let share = amount.min(self.part_max).min(self.left());
         let own = Self { done: Cell::new(WORK_MAX - share), ..*self };
         let result = f(&own);
         self.add(own.done.get() - (WORK_MAX - share));

@@ -6,7 +6,7 @@
 //! may run it at any time, so it has these runs and others.
 
 use super::networks::{Allowed, event_class};
-use super::unsupported::Unsupported;
+use super::unsupported::unsupported;
 use super::{Refusal, Result};
 use cranelift_entity::PrimaryMap;
 use verdi_core::Span;
@@ -18,9 +18,9 @@ use verdi_hir::hir::{
 use verdi_hir::visit::{TreeNode, Visitor, VisitorMut, preorder, preorder_with_calls};
 
 /// The nodes of the transformed system.
-const NODE: u32 = 0;
+pub(crate) const NODE: u32 = 0;
 /// The values of the subject.
-const VALUE: u32 = 1;
+pub(crate) const VALUE: u32 = 1;
 
 /// A transformer around any subject, as an ordinary system. It lacks the invariants that read something of the subject.
 #[derive(Debug)]
@@ -34,13 +34,13 @@ pub struct AnySubject {
     /// What each input stands for, by position.
     pub(super) inputs: Vec<Input>,
     /// The packets of the subject: the `lift` of the transformer.
-    pub(super) packets: Code,
+    pub(crate) packets: Code,
     pub(super) allowed: Allowed,
 }
 
 /// What an input of this system stands for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Input {
+pub(crate) enum Input {
     /// An input of the transformer itself.
     Own,
     /// An input of the subject.
@@ -68,7 +68,7 @@ impl AnySubject {
             let what = "a transformer without a `lift` of packets".to_owned();
             return Err(Refusal { span: transformer.span, what });
         };
-        if let Some(refusal) = Unsupported::find(program, id) {
+        if let Some(refusal) = unsupported(program, id) {
             return Err(refusal);
         }
         let mut program = program.clone();
@@ -127,6 +127,11 @@ impl AnySubject {
         Ok(Self { program, system, network, inputs, packets, allowed })
     }
 
+    /// The positions of the inputs that stand for something.
+    pub(crate) fn tags(&self, input: Input) -> impl Iterator<Item = u32> {
+        (0..).zip(&self.inputs).filter(move |it| *it.1 == input).map(|it| it.0)
+    }
+
     /// Whether the subject may have timers. Without `on timeout inner`, one would expire without its handler.
     pub fn allows_timers(&self) -> bool {
         let mut rules = self.program.networks[self.network].rules.iter();
@@ -135,14 +140,19 @@ impl AnySubject {
     }
 }
 
-/// Whether some code reads what this system lacks, or what is different in it.
+/// Whether an invariant reads what this system lacks, or what is different in it. The translation would
+/// refuse it, and the whole transformer with it.
 fn reads_subject(program: &Program, code: &Code) -> bool {
     let mut found = false;
     preorder_with_calls(program, [&code.body], |it| {
         let TreeNode::Expr(expr) = it else { return };
         found |= matches!(
             expr.kind,
-            ExprKind::InnerState(_) | ExprKind::Trace | ExprKind::Timers(_) | ExprKind::Inputs(_)
+            ExprKind::InnerState(_)
+                | ExprKind::Trace
+                | ExprKind::Timers(_)
+                | ExprKind::Inputs(_)
+                | ExprKind::Waiting(_)
         );
     });
     found

@@ -10,6 +10,7 @@
 use super::networks::{crashes, gives_all_inputs};
 use super::shape;
 use super::{Refusal, Result};
+use smol_str::SmolStr;
 use verdi_core::{Durability, Op, Span};
 use verdi_hir::hir::{
     Code, Expr, ExprKind, FieldId, Kind, LocalId, MachineOp, NetVar, Network, PatternKind, PlaceRoot,
@@ -34,6 +35,16 @@ pub fn has_only_reached_states(program: &Program, transformer: &Transformer, fro
         Some((span, _)) => refuse(span, "a state of the machine from outside"),
         None => Ok(()),
     }
+}
+
+/// The inputs of a transformer that can contain an input of its subject. `None` if a parameter can.
+pub fn carriers_of_inputs(program: &Program, transformer: &Transformer) -> Option<Vec<SmolStr>> {
+    let carries =
+        |ty: &Ty| has_part(program, ty, &|ty| *ty == Ty::Subject(SubjectTy::Input), &mut Vec::new());
+    let inputs =
+        transformer.members.inputs.iter().filter(|input| input.fields.iter().any(|(_, ty)| carries(ty)));
+    (!transformer.params.iter().any(|param| carries(&param.ty)))
+        .then(|| inputs.map(|it| it.name.clone()).collect())
 }
 
 /// Whether a machine has values that are nodes. Alone it knows one node, so its proof says nothing of a system that has more.

@@ -51,11 +51,7 @@ impl Allowed {
                 return refuse(rule.span, "a rule that changes a variable and more");
             }
             // A proof does not have the subject's timers, so it would miss the steps that these allow.
-            let code = rule.domains.iter().chain(&rule.guards).chain([&rule.body]).map(|it| &it.body);
-            preorder_with_calls(program, code, |it| {
-                let reads_timers = matches!(it, TreeNode::Expr(Expr { kind: ExprKind::Timers(_), .. }));
-                allowed.timeouts &= !reads_timers || event == Some(FiredEvent::Timeout) && twin;
-            });
+            allowed.timeouts &= !reads_timers(program, rule) || event == Some(FiredEvent::Timeout) && twin;
             match event {
                 Some(FiredEvent::Deliver) => allowed.messages &= twin && delivers(rule),
                 Some(FiredEvent::Input) => allowed.inputs &= twin,
@@ -70,6 +66,16 @@ impl Allowed {
         }
         Ok(allowed)
     }
+}
+
+/// Whether a rule reads which timers are armed.
+pub(crate) fn reads_timers(program: &Program, rule: &Rule) -> bool {
+    let mut found = false;
+    let code = rule.domains.iter().chain(&rule.guards).chain([&rule.body]).map(|it| &it.body);
+    preorder_with_calls(program, code, |it| {
+        found |= matches!(it, TreeNode::Expr(Expr { kind: ExprKind::Timers(_), .. }));
+    });
+    found
 }
 
 /// Whether a network can crash nodes.

@@ -53,8 +53,7 @@ impl AnySubject {
 
     /// When a step gives an input that stands for something, with the node and the field of the input.
     fn inputs_like(&self, notes: &Notes, input: Input) -> impl Iterator<Item = (Term, Value, Value)> {
-        let tags = (0..).zip(&self.inputs).filter(move |it| *it.1 == input).map(|it| it.0);
-        tags.flat_map(|tag| {
+        self.tags(input).flat_map(|tag| {
             events(notes, FiredEvent::Input).filter_map(move |Noted { when, values, .. }| {
                 let case = values[1].case(tag)?;
                 Some((*when & case.when, values[0].clone(), case.fields[0].clone()))

@@ -19,7 +19,7 @@ impl<'p> Translator<'p> {
     }
 
     /// The first clock of the nodes of a kind, if there are clocks. It is the same function wherever it is used.
-    pub(super) fn first_clock(&self, kind: KindId, node: &[Term]) -> Option<Term> {
+    pub(crate) fn first_clock(&self, kind: KindId, node: &[Term]) -> Option<Term> {
         let skew = self.duration(self.problem.time.clocks?.skew_us);
         let ahead = || Family::named(&format!("first_clock {kind:?}"), node).0.apply_natural("", node);
         Some(if skew == Term::ZERO { Term::ZERO } else { ahead().least(skew) })

@@ -6,7 +6,7 @@ use super::types::{first_caller, string};
 use crate::logic::total::total;
 use crate::logic::{Term, all, any, exists, forall, give_up, solved, take_work};
 use crate::value::{List, Part, Table, Type, Value, contains, size};
-use verdi_hir::hir::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, KindId, Pattern, Ty};
+use verdi_hir::hir::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, KindId, MachineOp, Pattern, Ty};
 
 /// What is computed for each combination of the binders of a quantifier or comprehension.
 type Body<'b, 'p> = &'b dyn Fn(&mut Translator<'p>) -> Value;
@@ -20,7 +20,7 @@ impl<'p> Translator<'p> {
         if self.path == Term::FALSE {
             return self.ty(&expr.ty).filler();
         }
-        self.place.set(expr.span);
+        self.enter(expr.span);
         let value = self.evaluate(expr);
         self.place.set(expr.span);
         // A value that is not used, or a block that ends with `return`.
@@ -82,6 +82,10 @@ impl<'p> Translator<'p> {
             ExprKind::Packets | ExprKind::DistinctPackets | ExprKind::Heads => {
                 self.packet_list(&expr.kind).into()
             }
+            // For rules, `Allowed` says what follows from the missing timers of the subject.
+            ExprKind::Timers(_) if self.has_subject() && !self.is_in_rule => {
+                give_up("the timers of any system")
+            }
             ExprKind::Timers(node) => {
                 let node = self.expr(node);
                 self.armed_timers(&node).into()
@@ -102,6 +106,7 @@ impl<'p> Translator<'p> {
             }
             ExprKind::Now(node) => self.now(expr.span, node.as_deref()),
             ExprKind::Wait(..) => give_up("a wait that is not rewritten"),
+            ExprKind::Waiting(_) if self.has_subject() => give_up("the waits of any system"),
             ExprKind::Waiting(node) => self.expr(node).by_case(|node| {
                 let waits = problem.system.members.kinds[KindId::from_u32(node.tag)].waits();
                 let waits = waits.map(|it| Self::known(self.world.read(node, it.as_u32() as usize)));
@@ -211,6 +216,7 @@ impl<'p> Translator<'p> {
                     self.draw(clauses, false, &|this| Value::tuple([this.expr(key), this.expr(value)]));
                 self.map_of(&self.ty(&expr.ty), &parts)
             }
+            ExprKind::Machine(MachineOp::Now, _) if self.has_machine() => self.now(expr.span, None),
             ExprKind::Machine(op, args) if self.has_machine() => {
                 let args = self.exprs(args);
                 self.machine_operation(*op, &args, &expr.ty)
@@ -245,6 +251,9 @@ impl<'p> Translator<'p> {
             Some(no) if self.never_runs(!holds, no) => Term::TRUE,
             _ => holds,
         };
+        if let Some(translated) = self.translated.as_mut().filter(|_| no.is_none() && holds != Term::TRUE) {
+            translated.skipped.insert(expr.span);
+        }
         let first = self.branch(holds, yes).filter(|_| yes.ty != Ty::Tuple(Vec::new()));
         let second = no.and_then(|no| self.branch(!holds, no).filter(|_| no.ty != Ty::Tuple(Vec::new())));
         self.first_of(expr, vec![(holds, first), (Term::TRUE, second)])

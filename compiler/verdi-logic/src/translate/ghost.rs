@@ -6,14 +6,14 @@
 use super::loops::{ASSIGNED, Writes};
 use super::statement::Slot;
 use super::{Faults, Step, Translator, World};
-use crate::logic::{Head, Sort, Substitution, Term, all, give_up};
+use crate::logic::{Head, Sort, Substitution, Term, all, exists, give_up, scratch};
 use crate::solver::refutes;
 use crate::value::{Part, Table, Type, Value};
 use verdi_core::{Op, Span};
 use verdi_hir::hir::{Expr, ExprKind, Keeps, Pattern, PlaceRoot, Proof, StmtKind};
 use verdi_hir::visit::{TreeNode, preorder};
 
-/// The most work for finding that a branch never runs.
+/// The most work for finding that a branch never runs, or that a value is well-formed.
 const WORK_OF_BRANCH: u64 = 100_000;
 
 /// That an `assert` or `keeps` holds in one case of a step.
@@ -155,10 +155,18 @@ impl<'p> Translator<'p> {
 
     /// A value as it is where the current code runs: without the choices that the path has made. Only proofs by hand take the time.
     pub(super) fn on_path(&self, value: Value) -> Value {
-        match self.proof().is_some() && self.node.is_some() && self.is_in_handler {
-            true => value.replace(&self.choices()),
-            false => value,
+        if self.proof().is_none() || self.node.is_none() || !self.is_in_handler {
+            return value;
         }
+        // Facts about it also hold where the code does not run, so it has to be a value there, too.
+        let simpler = value.replace(&self.choices());
+        let is_value = || {
+            let is_value = simpler.is_well_formed();
+            let is_not = exists(&is_value.node().free, !is_value);
+            is_value == value.is_well_formed()
+                || self.problem.work.afresh().with_at_most(WORK_OF_BRANCH, |work| refutes(&[is_not], work))
+        };
+        if simpler == value || scratch(is_value) == Some(true) { simpler } else { value }
     }
 
     /// The formulas that the path decides, each with its value.

@@ -26,7 +26,7 @@ pub fn around_any_machine(transformer: &Transformer) -> Option<System> {
 }
 
 /// The constructor of an input or output that is one of the machine.
-pub(super) const OF_MACHINE: u32 = u32::MAX;
+pub(crate) const OF_MACHINE: u32 = u32::MAX;
 
 pub(super) fn machine_type(ty: SubjectTy) -> Type {
     Type::Atom(Sort::named(&format!("machine {ty:?}")))
@@ -47,6 +47,7 @@ impl Translator<'_> {
             && program.transformers.values().any(|it| it.machine && it.span == system.span)
     }
 
+    /// An operation whose result depends on nothing but its arguments.
     pub(super) fn machine_operation(&self, op: MachineOp, args: &[Value], result: &Ty) -> Value {
         if op == MachineOp::Timed {
             return Term::FALSE.into();

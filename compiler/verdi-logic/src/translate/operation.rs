@@ -38,6 +38,8 @@ impl Translator<'_> {
             Op::RangeInclusive => {
                 List::new(int(0), (int(1) + Term::ONE).greatest(int(0)), Value::from).into()
             }
+            // Around a subject with several kinds, indices repeat.
+            Op::NodeIndex if self.has_subject() => give_up("the position of a node in a transformer"),
             Op::NodeIndex => self.index_of(&args[0]),
             Op::StrLen => Family::named("text_len", &[]).0.apply_natural("", &[int(0)]).into(),
             Op::StrIsEmpty => args[0].equals(&string("")).into(),

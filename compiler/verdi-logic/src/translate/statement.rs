@@ -28,7 +28,7 @@ impl Translator<'_> {
         if self.path == Term::FALSE {
             return;
         }
-        self.place.set(statement.span);
+        self.enter(statement.span);
         match &statement.kind {
             StmtKind::Let(pattern, value) => {
                 let value = self.expr(value);

@@ -31,8 +31,6 @@ pub(super) struct Cases {
     reached: usize,
     /// What holds in this case.
     pub(super) given: Vec<Term>,
-    /// For each binder, the values of the variables of the part that it draws from.
-    pub(super) drawn: Vec<Vec<Term>>,
     words: Vec<String>,
     pub(super) notes: Notes,
 }
@@ -113,17 +111,24 @@ impl<'p> Translator<'p> {
         value
     }
 
+    /// The rules of the network, and those that waits and clocks add.
+    pub(crate) fn rules(&self) -> impl Iterator<Item = &'p Rule> + use<'p> {
+        let rules = self.problem.network.rules.iter().chain(&self.problem.system.resume);
+        rules.chain(self.timeout_of_clocks())
+    }
+
     /// All steps from a world that do not fault.
     pub(crate) fn steps(&mut self, before: &World) -> Vec<Step> {
         let mut steps = Vec::new();
-        let rules = self.problem.network.rules.iter().chain(&self.problem.system.resume);
-        for (at, rule) in rules.chain(self.timeout_of_clocks()).enumerate() {
+        for (at, rule) in self.rules().enumerate() {
             let mut next = Some(Cases::default());
             while let Some(cases) = next {
                 self.begin(before);
                 self.cases = cases;
                 self.cases.words.push(format!("after `{}`", rule.name));
+                self.is_in_rule = true;
                 self.run_rule(at, rule);
+                self.is_in_rule = false;
                 self.path = Term::TRUE;
                 steps.extend(self.steps_so_far(""));
                 next = std::mem::take(&mut self.cases).next();
@@ -170,7 +175,7 @@ impl<'p> Translator<'p> {
                 .collect();
             let Part { guard, element, .. } = part.at(&values);
             self.assume(guard);
-            self.cases.drawn.push(values);
+            self.cases.notes.drawn.push(values);
             args.push(element);
         }
         for guard in &rule.guards {

@@ -12,6 +12,8 @@ use verdi_hir::hir::{Clauses, Code, CtorRef, EventClass, Expr, ExprKind, FiredEv
 pub(crate) struct Notes {
     /// The position of its rule, and what that has drawn.
     pub(crate) rule: Option<(usize, Vec<Value>)>,
+    /// For each binder, the values of the variables of the part that it draws from.
+    pub(crate) drawn: Vec<Vec<Term>>,
     /// The events that it fires, with their operands.
     pub(crate) events: Vec<Noted<FiredEvent>>,
     /// The calls of the subject's handlers, with their arguments.

@@ -69,6 +69,11 @@ impl World {
         }
     }
 
+    /// The [states](States) of each kind, after their variables.
+    pub(crate) fn states(&self) -> impl Iterator<Item = (&[Term], &[Value])> {
+        self.nodes.iter().map(|it| (&it.variables[..], &it.state[..]))
+    }
+
     /// A part of the state of a node.
     pub(crate) fn read(&self, node: &Case, at: usize) -> Option<Value> {
         let States { variables, state } = self.nodes.get(node.tag as usize)?;
@@ -196,6 +201,7 @@ impl<'p> Translator<'p> {
         let is_copy = |part: &Part| part.guard & part.element.equals(packet);
         let drawn = self
             .cases
+            .notes
             .drawn
             .iter()
             .flat_map(|values| (0..packets.len()).map(move |at| (at, values)))

@@ -42,6 +42,11 @@ impl Part {
         Self { guard: self.guard & condition, ..self.clone() }
     }
 
+    /// The terms of which it consists.
+    pub(crate) fn terms(&self) -> Vec<Term> {
+        [vec![self.guard], self.element.terms()].concat()
+    }
+
     pub(crate) fn replace(&self, pairs: &[(Term, Term)]) -> Self {
         Self {
             variables: self.variables.clone(),

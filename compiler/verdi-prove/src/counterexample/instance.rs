@@ -61,7 +61,7 @@ pub(super) fn lowered(subject: Subject<'_>, example: &Example, conditions: Vec<C
         proves: Vec::new(),
         claims: claims.map(|kind| hir::Claim { span, kind }).collect(),
     };
-    lower_timed(program, &check, subject.time, lower::Options::default())
+    Some(lower_timed(program, &check, subject.time, lower::Options::default())?.program)
 }
 
 /// The text of an argument. The instance has it as a constant, whose type has the names of constructors.

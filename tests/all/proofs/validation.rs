@@ -1,0 +1,187 @@
+//! The validation accepts the translation of all programs, finds a wrong one, and says what it has not
+//! compared.
+
+use super::{load_text, prove_text, with_verdict};
+use verdi_driver::Session;
+use verdi_driver::fs::Memory;
+use verdi_hir::hir::{Check, Members, PropertyKind};
+use verdi_prove::{Arguments, Branches, Claimed, Invalid, Limits, Timing, Translation, validate};
+use verdi_tests::{effort, on_all_cores, programs, provable, shard, shown, systems};
+
+/// Validates a translation for a check, with all invariants of its system. `None` if the check has an error.
+fn validated(
+    session: &Session,
+    check: &Check,
+    translation: Translation<'_>,
+    limits: &Limits,
+) -> Option<Result<Branches, Invalid>> {
+    let (program, network) = (&session.program, check.network?);
+    let properties = program.systems[program.system_of(&check.subject)?].members.properties.iter();
+    let invariants = properties.filter(|it| matches!(it.kind, PropertyKind::Invariant { .. }));
+    let invariants = &Vec::from_iter(invariants.map(|it| it.name.as_str()));
+    let time = match translation {
+        Translation::AroundAnySystem => Timing::default().time,
+        Translation::System | Translation::ByHand { .. } => Timing::of(program, check, network)?.time,
+    };
+    let claimed =
+        Claimed { program, check, network, arguments: &Arguments::default(), time, invariants, limits };
+    Some(validate(claimed, translation, &|| false))
+}
+
+/// The translation that a proof of a check would try first, and the inputs that it leaves out.
+fn translation_of<'s>(session: &'s Session, check: &Check) -> Option<(Translation<'s>, Limits)> {
+    let id = session.program.system_of(&check.subject)?;
+    let transformer = session.program.systems[id].transformed.map(|it| it.0);
+    let members = |program: &'s verdi_hir::hir::Program| -> &'s Members {
+        transformer.map_or_else(|| &program.systems[id].members, |it| &program.transformers[it].members)
+    };
+    if transformer.is_some_and(|it| !session.program.transformers[it].machine) {
+        return Some((Translation::AroundAnySystem, Limits::default()));
+    }
+    let Some((program, proof)) = session.with_proofs().and_then(|it| Some((it, members(it).proof.as_ref()?)))
+    else {
+        return Some((Translation::System, Limits::default()));
+    };
+    let without = proof.without.iter().map(|at| members(program).inputs[*at as usize].name.clone()).collect();
+    Some((Translation::ByHand { program, arguments: &[] }, Limits { without, ..Limits::default() }))
+}
+
+/// Validates the first check of some programs, each with its name and text. Returns how many were compared.
+fn accept(texts: &[(String, String)]) -> usize {
+    let compared = on_all_cores(texts, |(name, text)| {
+        let session =
+            Session::load(&Memory::new().with("program.verdi", text.as_str()), &["program.verdi".into()]);
+        let check = session.checks().next().filter(|_| !session.has_errors())?;
+        let (translation, limits) = translation_of(&session, check)?;
+        let validated = validated(&session, check, translation, &limits)?;
+        let branches = validated.unwrap_or_else(|why| panic!("{name}: {why:?}\n{text}"));
+        branches.unvalidated()
+    });
+    compared.into_iter().flatten().count()
+}
+
+/// The formulas of `Database` are too large for a proof.
+fn is_small((_, text): &(String, String)) -> bool {
+    !text.contains("Database<")
+}
+
+fn files(folders: &[&str]) -> Vec<(String, String)> {
+    let paths = folders.iter().flat_map(|folder| programs(folder));
+    paths.map(|path| (shown(&path), std::fs::read_to_string(path).unwrap())).collect()
+}
+
+#[test]
+fn the_translation_of_deep_bugs_is_accepted() {
+    let texts = [files(&["tests/deep"]), shard(files(&["tests/exact"]))].concat();
+    // That of `index_in_function` is refused.
+    assert_eq!(accept(&texts), texts.len() - 1);
+}
+
+#[test]
+fn the_translation_of_programs_is_accepted() {
+    let mut texts = files(&["tests/suite/lang", "tests/suite/net", "tests/by_hand", "tests/proofs"]);
+    texts.retain(is_small);
+    let texts = shard(shard(texts));
+    assert!(2 * accept(&texts) > texts.len());
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn the_translation_of_large_programs_is_accepted() {
+    let texts =
+        files(&["examples", "tests/inferred", "tests/suite/applications", "tests/suite/transformers"]);
+    let texts = shard(texts.into_iter().filter(is_small));
+    assert!(2 * accept(&texts) > texts.len());
+}
+
+#[test]
+fn the_translation_of_generated_systems_is_accepted() {
+    let writers: [fn(u64) -> String; 3] = [
+        provable::write,
+        |seed| systems::write_small(seed).text,
+        |seed| systems::write_with_waits(seed).text,
+    ];
+    for (at, write) in writers.into_iter().enumerate() {
+        let seeds = shard(0..effort(8, 100));
+        let texts =
+            Vec::from_iter(seeds.into_iter().map(|seed| (format!("writer {at}, seed {seed}"), write(seed))));
+        assert!(2 * accept(&texts) > texts.len());
+    }
+}
+
+const LEDGER: &str = "
+system Ledger(tellers: int = 2) {
+  message Post(amount: int)
+
+  fn fee(entries: List<int>): int { if entries.len() > 500 { 3 } else { 1 } }
+
+  node Teller[tellers] {
+    input Pay(amount: int)
+    on input Pay(amount) { if amount == 4711 { send Post(amount) to Book } }
+  }
+
+  node Book {
+    state entries: List<int> = []
+    state payers: Set<Node> = set[]
+    state fees: int = 0
+
+    on message Post(amount) from payer {
+      entries.push(amount)
+      payers.insert(payer)
+      fees += fee(entries)
+    }
+  }
+
+  invariant natural: Book.fees >= 0
+}
+
+proof Ledger { invariant natural }
+
+check \"c\" Ledger { under async; domain Pay.amount = [1] }";
+
+/// The translation of another program stands for a wrong one. No run of the check reaches any of the
+/// differences.
+#[test]
+fn a_translation_that_differs_in_one_branch_is_rejected() {
+    let session = load_text(LEDGER);
+    let against = |text: &str| {
+        let other = load_text(text);
+        let translation = Translation::ByHand { program: other.with_proofs().unwrap(), arguments: &[] };
+        validated(&session, session.checks().next().unwrap(), translation, &Limits::default()).unwrap()
+    };
+    assert_eq!(against(LEDGER).unwrap().unvalidated(), Some(Vec::new()));
+    for (right, wrong) in [
+        ("Post(amount) to Book", "Post(amount) to self"),
+        ("{ 3 }", "{ 2 }"),
+        ("push(amount)", "push(fees  )"),
+        ("insert(payer)", "remove(payer)"),
+        ("fees: int = 0", "fees: int = 1"),
+        ("fees >= 0", "fees >  0"),
+    ] {
+        let result = against(&LEDGER.replace(right, wrong));
+        assert!(matches!(result, Err(Invalid::Excludes(_))), "{wrong}: {result:?}");
+    }
+}
+
+#[test]
+fn a_report_names_the_branches_that_have_not_run() {
+    let text = "
+system Squares {
+  node Cell {
+    input Grow
+    state side: int = 0
+    state is_odd: bool = false
+    on input Grow {
+      side += 1
+      if side * side == 2 * 3 { is_odd := true }
+    }
+  }
+  invariant natural: Cell.side >= 0
+}
+check \"c\" Squares { under async }";
+    let report = prove_text(text).remove(0);
+    assert_eq!(with_verdict(&report, "proved"), ["natural"]);
+    let named = Vec::from_iter(report.unvalidated.iter().map(|it| &text[it.start as usize..it.end as usize]));
+    assert_eq!(named, ["{ is_odd := true }"]);
+    assert_eq!(prove_text(&text.replace("2 * 3", "2 * 2"))[0].unvalidated, []);
+}
