@@ -119,15 +119,19 @@ fn definitions(mut next: Vec<Term>) -> Vec<Term> {
 impl<'p> Formulas<'p> {
     /// The code that has become a part of them.
     pub fn translated(&self) -> Translated {
-        let mut translated = self.translator.translated.clone().unwrap_or_default();
-        // A rule that has nothing to draw, such as one for timers in a system without any, is no part of a
-        // step.
+        // A rule with nothing to draw, such as one for timers in a system without any, is no part of a step.
         let has_steps =
             |rule: usize| self.steps.iter().any(|it| it.0.notes.rule.as_ref().is_some_and(|it| it.0 == rule));
-        for (_, rule) in self.translator.rules().enumerate().filter(|it| !has_steps(it.0)) {
-            for Span { file, start, end } in rule.domains.iter().chain(&rule.guards).map(|it| it.body.span) {
-                translated.code.retain(|it| it.file != file || it.start < start || it.end > end);
-            }
+        let idle = self.translator.rules().enumerate().filter(|it| !has_steps(it.0));
+        let idle = idle.flat_map(|(_, rule)| rule.domains.iter().chain(&rule.guards));
+        // Nor is the timeout of a subject, if the proof is for subjects without timers.
+        let timeouts =
+            self.subject.filter(|it| !it.allows_timers()).into_iter().flat_map(AnySubject::timeouts);
+        let mut translated = self.translator.translated.clone().unwrap_or_default();
+        for Span { file, start, end } in idle.chain(timeouts).map(|it| it.body.span) {
+            let is_outside = |it: &Span| it.file != file || it.start < start || it.end > end;
+            translated.code.retain(is_outside);
+            translated.skipped.retain(is_outside);
         }
         translated
     }

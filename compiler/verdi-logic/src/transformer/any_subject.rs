@@ -132,6 +132,19 @@ impl AnySubject {
         (0..).zip(&self.inputs).filter(move |it| *it.1 == input).map(|it| it.0)
     }
 
+    /// The code of the handlers `on timeout inner`.
+    pub(crate) fn timeouts(&self) -> impl Iterator<Item = &Code> {
+        let handlers =
+            self.program.systems[self.system].members.kinds.values().flat_map(|kind| &kind.handlers);
+        let is_timeout = |handler: &&Handler| match handler.event {
+            Event::Input(Pattern { kind: PatternKind::Ctor(CtorRef::Input(tag), _), .. }) => {
+                self.inputs[tag as usize] == Input::Timeout
+            }
+            _ => false,
+        };
+        handlers.filter(is_timeout).map(|handler| &handler.code)
+    }
+
     /// Whether the subject may have timers. Without `on timeout inner`, one would expire without its handler.
     pub fn allows_timers(&self) -> bool {
         let mut rules = self.program.networks[self.network].rules.iter();
