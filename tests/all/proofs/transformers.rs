@@ -380,6 +380,19 @@ fn a_lift_that_reads_what_only_the_subject_has_is_refused() {
 }
 
 #[test]
+fn an_invariant_is_limited_to_systems_without_timers_also_if_there_is_no_refinement() {
+    let rule =
+        "var looks: int = 0\nrule look(n in nodes) when timers(n).len() > 0 { looks += 1 }\nrule input";
+    let text = FORWARD
+        .replace("rule input", rule)
+        .replace("{ send Carry(body) to dst }", "{ send Carry(body) to dst; send Carry(body) to dst }")
+        .replace("lift {", "invariant rare: looks < 60\nlift {");
+    let report = prove_own(&text);
+    assert_eq!(with_verdict(&report, "proved"), ["rare"]);
+    assert!(report.notes.iter().any(|it| it.contains("only around a system without timers")), "{report:?}");
+}
+
+#[test]
 fn a_proved_refinement_says_that_it_is_only_about_states() {
     let report = prove_own(
         "

@@ -312,7 +312,17 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
             test_proofs(session, target, watch, &mut report);
         }
     }
-    if watch.stopped().is_some() || report.shows_bug() {
+    let subjects = match (transformer.machine, proof.timers) {
+        (true, _) => "machine without time",
+        (false, true) => "system",
+        (false, false) => "system without timers",
+    };
+    let is_stopped = watch.stopped().is_some();
+    // Otherwise the last note says so.
+    if (is_stopped || !proof.carries) && !proof.timers && report.properties.iter().any(ProofRow::is_proved) {
+        report.notes.push(format!("What is proved holds only around a {subjects}."));
+    }
+    if is_stopped || report.shows_bug() {
         return Ok(report);
     }
     if report.properties.last().is_some_and(ProofRow::is_proved) {
@@ -320,12 +330,7 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
     }
     if proof.carries {
         report.notes.push(format!(
-            "So what holds in every world of a {} under {from} also holds for {system} under {}.",
-            match (transformer.machine, proof.timers) {
-                (true, _) => "machine without time",
-                (false, true) => "system",
-                (false, false) => "system without timers",
-            },
+            "So what holds in every world of a {subjects} under {from} also holds for {system} under {}.",
             report.network
         ));
     }
