@@ -185,3 +185,22 @@ check \"c\" Squares { under async }";
     assert_eq!(named, ["{ is_odd := true }"]);
     assert_eq!(prove_text(&text.replace("2 * 3", "2 * 2"))[0].unvalidated, []);
 }
+
+#[test]
+fn a_report_says_if_nothing_was_compared() {
+    let text = "
+system Lonely(size: int = 3) {
+  requires size == 3
+  node Spare[size - 3] {}
+  node Cell {
+    input Grow
+    state side: int = 0
+    on input Grow { side += 1 }
+  }
+  invariant natural: Cell.side >= 0
+}
+check \"c\" Lonely { under async }";
+    let report = prove_text(text).remove(0);
+    assert_eq!(with_verdict(&report, "proved"), ["natural"]);
+    assert_eq!(report.notes, ["Nothing of Lonely was compared with the interpreter."]);
+}

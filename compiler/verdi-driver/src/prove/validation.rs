@@ -43,8 +43,11 @@ pub(super) fn validate_proofs(
     });
     match validated {
         Ok(branches) => {
-            let whole = || vec![program.systems[target.system].span];
-            report.unvalidated.extend(branches.unvalidated().unwrap_or_else(whole));
+            let (system, missed) = (&program.systems[target.system], branches.unvalidated());
+            if missed.is_none() {
+                report.notes.push(format!("Nothing of {} was compared with the interpreter.", system.name));
+            }
+            report.unvalidated.extend(missed.unwrap_or_else(|| vec![system.span]));
         }
         Err(Invalid::Stopped) => report.withdraw_proofs(),
         Err(Invalid::Excludes(what)) => {

@@ -132,7 +132,7 @@ fn unvalidated_text(files: &Files, branches: &[Span]) -> String {
         });
     let more = (lines.len() > UNVALIDATED_MAX).then(|| format!("and {} more", lines.len() - UNVALIDATED_MAX));
     format!(
-        "The translation is validated against the interpreter, except for branches that no small world has reached: {}.",
+        "The translation is not validated against the interpreter for code that no small world has run: {}.",
         Vec::from_iter(shown.chain(more)).join(", ")
     )
 }
