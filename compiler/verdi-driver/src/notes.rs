@@ -169,6 +169,9 @@ pub enum Note {
         count: usize,
         file: String,
     },
+    Unvalidated {
+        places: String,
+    },
     ProofBasis {
         scope: &'static str,
         basis: String,

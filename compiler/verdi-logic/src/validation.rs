@@ -170,8 +170,14 @@ fn possible(mut model: Model<'_>, formula: Term, definitions: &[Term]) -> Answer
     }
     definitions.iter().for_each(|it| _ = model.ground(*it, &[]));
     let rest = model.with_facts(formula).conjuncts();
-    let is_refuted = !rest.is_empty() && model.work.with_at_most(WORK_OF_SOLVER, |work| refutes(&rest, work));
-    if is_refuted { Answer::Excluded } else { Answer::Allowed }
+    if rest.is_empty() {
+        return Answer::Allowed;
+    }
+    model.work.with_at_most(WORK_OF_SOLVER, |work| match refutes(&rest, work) {
+        true => Answer::Excluded,
+        false if work.is_exhausted() => Answer::Unknown,
+        false => Answer::Allowed,
+    })
 }
 
 /// Answers questions about the worlds of an instance.

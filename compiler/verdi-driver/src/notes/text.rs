@@ -220,6 +220,9 @@ fn text(note: &Note) -> String {
             "proofs use {}, which `verdic prove {file} --write` adds to the file",
             amount(*count as u64, "more invariant")
         ),
+        Note::Unvalidated { places } => {
+            format!("the translation for proofs is not validated for code that no small world has run: {places}")
+        }
         Note::ProofBasis { scope, basis } => format!("proofs hold {scope}, {basis}"),
     }
 }

@@ -62,6 +62,7 @@ pub(crate) fn prove_claims(
         report.notes.push(Note::InvariantsFound { count: proof.found.len(), file: report.file.clone() });
     }
     report.notes.extend(proof.basis().map(|basis| Note::ProofBasis { scope: proof.scope(), basis }));
+    report.notes.extend(proof.unvalidated_lines(&session.files).map(|places| Note::Unvalidated { places }));
     Ok(())
 }
 

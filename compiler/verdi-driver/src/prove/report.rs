@@ -134,6 +134,23 @@ impl ProofReport {
         ))
     }
 
+    /// The first lines of the branches that were not validated, if there are any.
+    pub(crate) fn unvalidated_lines(&self, files: &verdi_diagnostics::Files) -> Option<String> {
+        // The most lines with branches that were not validated which it lists.
+        const UNVALIDATED_MAX: usize = 8;
+        let mut lines =
+            Vec::from_iter(self.unvalidated.iter().map(|it| (it.file, files.position(it.file, it.start).0)));
+        lines.dedup();
+        let shown =
+            lines[..lines.len().min(UNVALIDATED_MAX)].chunk_by(|one, other| one.0 == other.0).map(|lines| {
+                let numbers = Vec::from_iter(lines.iter().map(|it| it.1.to_string()));
+                format!("{}:{}", files.name(lines[0].0), numbers.join(", "))
+            });
+        let more =
+            (lines.len() > UNVALIDATED_MAX).then(|| format!("and {} more", lines.len() - UNVALIDATED_MAX));
+        (!lines.is_empty()).then(|| Vec::from_iter(shown.chain(more)).join(", "))
+    }
+
     /// Whether the prover was found to be wrong about this system.
     pub fn shows_bug(&self) -> bool {
         self.is_refuted || self.mistranslated.is_some()

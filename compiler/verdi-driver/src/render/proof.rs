@@ -20,9 +20,6 @@ use verdi_syntax::one_line;
 /// The most invariants that were found which the text lists.
 const FOUND_MAX: usize = 12;
 
-/// The most lines with branches that were not validated which it lists.
-const UNVALIDATED_MAX: usize = 8;
-
 /// The results for a system, with what the proofs need and what is in their way.
 pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String {
     let mut out = String::new();
@@ -72,8 +69,11 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
     if let Some(basis) = report.basis() {
         lines(&mut out, &format!("Proofs {basis}."), "  ", style);
     }
-    if !report.unvalidated.is_empty() {
-        lines(&mut out, &unvalidated_text(files, &report.unvalidated), "  ", style);
+    if let Some(places) = report.unvalidated_lines(files) {
+        let text = format!(
+            "The translation is not validated against the interpreter for code that no small world has run: {places}."
+        );
+        lines(&mut out, &text, "  ", style);
     }
     if let Some(certified) = &report.certified {
         let note = match &certified.solver {
@@ -119,22 +119,6 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
         out.push_str(&chart(trace, style));
     }
     ascii_symbols(out, style)
-}
-
-/// The first lines of the branches that were not validated.
-fn unvalidated_text(files: &Files, branches: &[Span]) -> String {
-    let mut lines = Vec::from_iter(branches.iter().map(|it| (it.file, files.position(it.file, it.start).0)));
-    lines.dedup();
-    let shown =
-        lines[..lines.len().min(UNVALIDATED_MAX)].chunk_by(|one, other| one.0 == other.0).map(|lines| {
-            let numbers = Vec::from_iter(lines.iter().map(|it| it.1.to_string()));
-            format!("{}:{}", files.name(lines[0].0), numbers.join(", "))
-        });
-    let more = (lines.len() > UNVALIDATED_MAX).then(|| format!("and {} more", lines.len() - UNVALIDATED_MAX));
-    format!(
-        "The translation is not validated against the interpreter for code that no small world has run: {}.",
-        Vec::from_iter(shown.chain(more)).join(", ")
-    )
 }
 
 /// A step that would violate an invariant, the part of it that fails, and what would help.

@@ -448,3 +448,29 @@ fn a_violation_says_that_no_order_was_assumed() {
     let ended = prove_of_two_messages("B.y ==> B.x", "check \"a\" S { under async; ordered X, Y }");
     assert!(ended.code == 1 && ended.out.contains("`ordered`"), "{}{}", ended.out, ended.err);
 }
+
+#[test]
+fn a_check_names_the_branches_that_the_validation_of_its_proof_has_missed() {
+    let program = "system Squares {
+      node Cell {
+        input Grow
+        state side: int = 0
+        state is_odd: bool = false
+        on input Grow {
+          side += 1
+          if side * side == 2 * 3 { is_odd := true }
+        }
+      }
+      invariant natural: Cell.side >= 0
+    }
+    check \"c\" Squares { under async; bound input <= 2; proves natural }";
+    let folder = Folder::new();
+    let ended = verdic(&["check", &folder.file("squares.verdi", program), "--width", "300"]);
+    let note = ended.out.lines().find(|line| line.contains("is not validated"));
+    assert!(
+        ended.code == 0 && note.is_some_and(|it| it.ends_with("squares.verdi:8")),
+        "{}{}",
+        ended.out,
+        ended.err
+    );
+}
