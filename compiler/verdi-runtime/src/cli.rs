@@ -158,6 +158,8 @@ fn read<P: Process>(path: &Path) -> Result<Cluster> {
     let subscriber = tracing_subscriber::fmt()
         .with_max_level(level)
         .with_target(false)
+        // Otherwise, a line that cannot be written is reported with `eprintln!`, which then panics.
+        .log_internal_errors(false)
         .with_ansi(std::io::stderr().is_terminal())
         .with_writer(std::io::stderr);
     subscriber.init();

@@ -12,7 +12,10 @@ struct Up(Child);
 
 impl Drop for Up {
     fn drop(&mut self) {
-        let _ = Command::new("kill").arg(self.0.id().to_string()).status();
+        // The number of a process that has ended may be that of another.
+        if matches!(self.0.try_wait(), Ok(None)) {
+            let _ = Command::new("kill").arg(self.0.id().to_string()).status();
+        }
         let _ = self.0.wait();
     }
 }
@@ -24,10 +27,8 @@ fn run(folder: &Path, args: &[&str]) -> (String, bool) {
     (String::from_utf8(text).unwrap(), output.status.success())
 }
 
-#[test]
-fn an_operator_needs_no_other_tools() {
-    let folder = TempDir::new().unwrap();
-    let folder = folder.path();
+/// Writes a cluster file with free ports.
+fn init(folder: &Path) {
     // The ports of all nodes follow one another.
     let first = loop {
         let ports: Vec<u16> = (0..9).map(|_| free_port()).collect();
@@ -36,6 +37,33 @@ fn an_operator_needs_no_other_tools() {
         }
     };
     assert!(run(folder, &["init", "--port", &first.to_string()]).1);
+}
+
+/// Waits until a node answers. It is the only one that runs.
+fn wait_for(folder: &Path, node: &mut Up) {
+    let since = Instant::now();
+    while !run(folder, &["status"]).0.contains("relies on") {
+        assert_eq!(node.0.try_wait().unwrap(), None);
+        assert!(since.elapsed() < Duration::from_secs(60), "{}", run(folder, &["status"]).0);
+        std::thread::sleep(Duration::from_millis(50));
+    }
+}
+
+#[test]
+fn a_node_runs_although_nobody_reads_its_log() {
+    let folder = TempDir::new().unwrap();
+    init(folder.path());
+    let (reader, writer) = std::io::pipe().unwrap();
+    drop(reader);
+    let node = Command::new(program()).args(["serve", "0"]).current_dir(folder.path()).stderr(writer).spawn();
+    wait_for(folder.path(), &mut Up(node.unwrap()));
+}
+
+#[test]
+fn an_operator_needs_no_other_tools() {
+    let folder = TempDir::new().unwrap();
+    let folder = folder.path();
+    init(folder);
     let up = Command::new(program()).arg("up").current_dir(folder).stdout(Stdio::null()).spawn().unwrap();
     let _up = Up(up);
     let since = Instant::now();
