@@ -14,6 +14,7 @@ pub(crate) mod operator;
 mod packet;
 mod peers;
 mod requests;
+mod tasks;
 
 use crate::cluster::{Cluster, Place, Transport};
 use crate::disk::Folder;
@@ -36,6 +37,7 @@ use std::io::Write;
 use std::net::SocketAddr;
 use std::rc::{Rc, Weak};
 use std::time::{Duration, Instant, SystemTime};
+use tasks::Tasks;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, oneshot};
 
@@ -65,7 +67,8 @@ struct Host<P: Process> {
     engine: RefCell<ServedEngine<P>>,
     started: Instant,
     /// Notified when a turn is due.
-    wake: Notify,
+    wake: Rc<Notify>,
+    tasks: Tasks,
     introduction: Introduction,
     folder: Folder,
     /// By node: the connection for visits.
@@ -81,7 +84,7 @@ struct Host<P: Process> {
 /// Runs a node until the process gets SIGTERM or SIGINT.
 ///
 /// # Errors
-/// If the node cannot start, or has to stop because of a fault or a disk error.
+/// If the node cannot start, or has to stop because of a fault, a disk error or a panic.
 pub fn serve<P: Process>(cluster: Cluster, me: P::Node) -> Result<()> {
     serve_until::<P>(cluster, me, async {
         let Ok(mut stop) = StopRequests::listen() else { return std::future::pending().await };
@@ -190,6 +193,7 @@ async fn run<P: Process>(
     node.follow_clock(machine_time(), Duration::ZERO);
     let started = Instant::now();
     let engine = Engine::start(node, fresh, folder.clone(), settings)?;
+    let wake = Rc::new(Notify::new());
     let host = Rc::new(Host {
         me,
         cluster,
@@ -199,7 +203,8 @@ async fn run<P: Process>(
         latencies,
         engine: RefCell::new(engine),
         started,
-        wake: Notify::new(),
+        tasks: Tasks::new(wake.clone()),
+        wake,
         introduction: introduction.clone(),
         folder,
         lines: P::Node::NAMES.iter().map(|_| Cell::default()).collect(),
@@ -209,9 +214,9 @@ async fn run<P: Process>(
     });
     opened(host.clone());
     // Other nodes show their folders at the port for clients.
-    tokio::task::spawn_local(clients::accept(host.clone(), clients, introduction.clone()));
+    host.tasks.clone().spawn(clients::accept(host.clone(), clients, introduction.clone()));
     if let Some(http) = http {
-        tokio::task::spawn_local(http::accept(host.clone(), http, introduction.trust.clone()));
+        host.tasks.clone().spawn(http::accept(host.clone(), http, introduction.trust.clone()));
     }
     tracing::info!("{me} of {} {}", P::SYSTEM, if fresh { "starts" } else { "comes back" });
     peers::start(&host, listener, &introduction);
@@ -317,6 +322,7 @@ impl<P: Process> Host<P> {
         log: &Log,
         actions: &mut Vec<Action<P, Asker<P::Output>>>,
     ) -> Result<Option<Duration>> {
+        self.tasks.check()?;
         let next = {
             let (mut engine, now) = self.engine_now();
             engine.turn(now, actions)
@@ -335,7 +341,7 @@ impl<P: Process> Host<P> {
                 Action::Announce(output) => self.announce(&output),
                 Action::Write(batch) => log.append(batch),
                 Action::Visit(node, standing) => {
-                    tokio::task::spawn_local(meeting::visit(self.clone(), node, *standing));
+                    self.tasks.clone().spawn(meeting::visit(self.clone(), node, *standing));
                 }
                 Action::Info(line) => tracing::info!("{line}"),
                 Action::Warn(line) => tracing::warn!("{line}"),

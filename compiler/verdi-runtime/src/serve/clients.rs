@@ -25,7 +25,7 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
         let backup = host.engine.borrow().epoch().unwrap_or(UNKNOWN);
         let for_clients = for_clients.clone();
         let (host, introduction) = (host.clone(), Introduction { backup, ..introduction.clone() });
-        tokio::task::spawn_local(async move {
+        host.tasks.clone().spawn(async move {
             let client = |party| !matches!(party, Party::Node(_));
             match introduction.accept(stream, client).await {
                 Ok(greeted) if greeted.party == Party::Operator => {

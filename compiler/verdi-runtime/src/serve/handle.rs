@@ -42,7 +42,7 @@ pub async fn spawn<P: Process>(cluster: Cluster, me: P::Node) -> Result<Handle<P
     let run = move || {
         let stop = async { stopped.recv().await.unwrap_or_default() };
         let result = super::run_here::<P>(cluster, me, stop, |host| {
-            tokio::task::spawn_local(take_calls(host, queue));
+            host.tasks.clone().spawn(take_calls(host, queue));
             // The caller may have given up, here and below.
             let _ = opened.send(());
         });
@@ -102,7 +102,7 @@ async fn take_calls<P: Process>(host: Rc<Host<P>>, mut calls: mpsc::Receiver<Cal
         match call {
             Call::Input(input, asker) => {
                 let host = host.clone();
-                tokio::task::spawn_local(async move {
+                host.tasks.clone().spawn(async move {
                     let bytes = bytes(&input) as usize;
                     let answer = host.call(input, bytes).await;
                     asker.send(answer.map_or(Answer::Declined, |answer| answer.unwrap_or(Answer::TimedOut)))

@@ -59,7 +59,7 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
             Err(_) => (last, true),
         };
         let (host, trust) = (host.clone(), trust.clone());
-        tokio::task::spawn_local(async move {
+        host.tasks.clone().spawn(async move {
             let (stream, certificate) = match tokio::time::timeout(PATIENCE, trust.accept(stream)).await {
                 Ok(Ok(accepted)) => accepted,
                 refused => {

@@ -94,12 +94,12 @@ pub(super) fn start<P: Process>(
     introduction: &Introduction,
 ) {
     if let Some(listener) = listener {
-        tokio::task::spawn_local(accept(host.clone(), listener, introduction.clone()));
+        host.tasks.clone().spawn(accept(host.clone(), listener, introduction.clone()));
         for to in (0..host.me.index()).filter_map(P::Node::from_index) {
-            tokio::task::spawn_local(dial(host.clone(), to, introduction.clone()));
+            host.tasks.clone().spawn(dial(host.clone(), to, introduction.clone()));
         }
     } else {
-        tokio::task::spawn_local(Datagrams::run(host.clone()));
+        host.tasks.clone().spawn(Datagrams::run(host.clone()));
     }
 }
 
@@ -134,7 +134,7 @@ async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener, introducti
     loop {
         let (stream, address) = super::next_connection(&listener).await;
         let (host, introduction) = (host.clone(), introduction.clone());
-        tokio::task::spawn_local(async move {
+        host.tasks.clone().spawn(async move {
             let later = |party| matches!(party, Party::Node(from) if from as usize > me);
             match introduction.accept(stream, later).await {
                 Ok(greeted) => serve(&host, greeted).await,
