@@ -72,6 +72,14 @@ fn without_a_majority_there_is_no_answer() {
 }
 
 #[test]
+fn an_input_that_is_too_long_is_declined_without_being_sent() {
+    let nodes = Running::start("[limits]\ninput_bytes = 100");
+    let result = nodes.call(put("a", &"x".repeat(100)));
+    assert!(matches!(&result, Err(CallError::Declined(why)) if why.contains("`input_bytes`")), "{result:?}");
+    assert_eq!(nodes.call(put("a", &"x".repeat(80))), Ok(Output::Stored));
+}
+
+#[test]
 fn a_handler_that_fails_stops_its_node() {
     let mut nodes = Running::start("");
     assert!(matches!(nodes.failed_call(Input::Assert { holds: false }), CallError::Unknown(_)));

@@ -58,7 +58,7 @@ impl<S: Service> Client<S> {
         let introduction = introduction::<S>(cluster, false)?;
         let (requests, queue) = mpsc::channel(QUEUE);
         let nodes = cluster.nodes.iter().map(|place| place.clients.clone()).collect();
-        tokio::spawn(Driver::new(nodes, introduction, options, queue).run());
+        tokio::spawn(Driver::new(nodes, introduction, options, cluster.limits.input_bytes, queue).run());
         Ok(Self { requests, patience: options.patience })
     }
 

@@ -18,7 +18,7 @@ pub(crate) const UNKNOWN: u64 = u64::MAX;
 /// Why a call has no output.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CallError {
-    /// The input had no effect: each attempt was declined, or the machine faulted at it. The text says why.
+    /// The input had no effect: it was too long, each attempt was declined, or the machine faulted at it. The text says why.
     Declined(String),
     /// It is unknown whether the input took effect: an attempt was not answered, and no later one had an output.
     Unknown(String),

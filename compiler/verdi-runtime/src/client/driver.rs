@@ -2,6 +2,7 @@
 
 use super::{AnswerSender, Options};
 use crate::conversation::{Conversation, Payload, Sessions};
+use crate::engine::Answer;
 use crate::net::frame::{self, decode};
 use crate::net::handshake::{Greeted, Incoming, Introduction, Party};
 use crate::service::Service;
@@ -26,6 +27,8 @@ pub(super) struct Driver<S: Service> {
     nodes: Vec<String>,
     introduction: Introduction,
     options: Options,
+    /// The longest input that nodes read.
+    input_bytes: usize,
     queue: mpsc::Receiver<Request<S>>,
     /// Whether there will be no more requests.
     closed: bool,
@@ -38,11 +41,21 @@ impl<S: Service> Driver<S> {
         nodes: Vec<String>,
         introduction: Introduction,
         options: Options,
+        input_bytes: usize,
         queue: mpsc::Receiver<Request<S>>,
     ) -> Self {
         let sessions = S::register().map(|register| Sessions { register, told: S::told });
         let conversation = Conversation::new(sessions, options.silence);
-        Self { nodes, introduction, options, queue, closed: false, started: Instant::now(), conversation }
+        Self {
+            nodes,
+            introduction,
+            options,
+            input_bytes,
+            queue,
+            closed: false,
+            started: Instant::now(),
+            conversation,
+        }
     }
 
     /// Runs until the last call is answered and there can be no more requests.
@@ -84,16 +97,14 @@ impl<S: Service> Driver<S> {
         let (mut unsent, mut written) = (Vec::new(), 0);
         let mut sweep = tokio::time::interval(SWEEP);
         loop {
-            self.deliver();
-            if self.is_done() {
-                return Ok(());
-            }
             if written == unsent.len() {
                 unsent.clear();
                 written = 0;
             }
-            while let Some(input) = self.conversation.next_input() {
-                frame::encode(&mut unsent, &input);
+            self.encode_inputs(&mut unsent);
+            self.deliver();
+            if self.is_done() {
+                return Ok(());
             }
             let rest = unsent.get(written..).unwrap_or_default();
             tokio::select! {
@@ -110,6 +121,20 @@ impl<S: Service> Driver<S> {
                 }
                 request = self.queue.recv(), if !self.closed => self.accept(request),
                 _ = sweep.tick() => self.conversation.tick(self.started.elapsed())?,
+            }
+        }
+    }
+
+    /// Appends the inputs that are to be sent. One that is too long fails here: each node would close the
+    /// connection, and so hold up all other calls.
+    fn encode_inputs(&mut self, unsent: &mut Vec<u8>) {
+        while let Some(input) = self.conversation.next_input() {
+            let start = unsent.len();
+            let len = frame::encode(unsent, &input);
+            if len > self.input_bytes {
+                unsent.truncate(start);
+                let reason = format!("it has {len} bytes, and `input_bytes` allows {}", self.input_bytes);
+                self.conversation.answered(input.0, Answer::Failed(reason), self.started.elapsed());
             }
         }
     }
