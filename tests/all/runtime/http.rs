@@ -4,7 +4,7 @@ use crate::runtime::cluster::Running;
 use crate::runtime::put;
 use crate::runtime::store::Output;
 use std::io::{Read, Write};
-use std::net::TcpStream;
+use std::net::{Shutdown, TcpStream};
 
 /// The whole response to a request, in lower case. Each header ends with a line break.
 fn response(nodes: &Running, index: usize, request: &str, headers: &str, body: &str) -> String {
@@ -42,6 +42,30 @@ fn statuses_come_with_their_headers() {
     let head = response(&nodes, 0, "HEAD /ready", "", "");
     assert!(head.starts_with("http/1.1 200 ") && head.ends_with("\r\n\r\n"), "{head}");
     assert!(head.contains("content-length: 6\r\n"), "{head}");
+}
+
+#[test]
+fn a_client_that_has_stopped_sending_gets_its_answer() {
+    let nodes = Running::start("[limits]\nrequest_ms = 60000");
+    let post = |rest: &str| format!("POST /input HTTP/1.1\r\nhost: x\r\n{rest}");
+    let store = r#"{"Put":{"key":"a","value":"1"}}"#;
+    let long = "x".repeat(20_000_000);
+    for (request, status) in [
+        ("GET /health HTTP/1.1\r\n\r\n".to_owned(), "400"),
+        ("GET /health HTTP/1.1\r\nhost: x\r\nhost: y\r\n\r\n".to_owned(), "400"),
+        ("GET /health HTTP/1.0\r\n\r\n".to_owned(), "200"),
+        (post(&format!("content-length: {}\r\n\r\n{store}", store.len())), "200"),
+        (post("expect: 100-continue\r\ncontent-length: 50000000\r\n\r\n"), "413"),
+        (post(&format!("content-length: {}\r\n\r\n{long}", long.len())), "413"),
+    ] {
+        let mut stream = TcpStream::connect(nodes.cluster.nodes[0].http.as_ref().unwrap()).unwrap();
+        stream.write_all(request.as_bytes()).unwrap();
+        // This fails if the node has answered and closed the connection already.
+        let _ = stream.shutdown(Shutdown::Write);
+        let mut response = String::new();
+        stream.read_to_string(&mut response).unwrap();
+        assert_eq!(response.split(' ').nth(1), Some(status), "{request:.100}: {response}");
+    }
 }
 
 #[test]

@@ -5,14 +5,15 @@ use crate::net::operators::NoOperator;
 use crate::net::trust::{Trust, is_same};
 use crate::process::Process;
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
-use hyper::body::{Bytes, Incoming};
+use hyper::body::{Body, Bytes, Incoming};
 use hyper::header::{
-    ALLOW, AUTHORIZATION, CONNECTION, CONTENT_TYPE, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE,
+    ALLOW, AUTHORIZATION, CONNECTION, CONTENT_TYPE, HOST, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE,
 };
-use hyper::{Method, Request, Response, StatusCode};
+use hyper::{Method, Request, Response, StatusCode, Version};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use ring::hmac;
 use serde::Serialize;
+use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
@@ -60,7 +61,7 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
         };
         let (host, trust) = (host.clone(), trust.clone());
         host.tasks.clone().spawn(async move {
-            let (stream, certificate) = match tokio::time::timeout(PATIENCE, trust.accept(stream)).await {
+            let (mut stream, certificate) = match tokio::time::timeout(PATIENCE, trust.accept(stream)).await {
                 Ok(Ok(accepted)) => accepted,
                 refused => {
                     host.counters.strangers.add(1);
@@ -71,13 +72,25 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
                     return;
                 }
             };
-            let visitor =
-                Visitor { is_surplus: is_full, is_operator: host.operators.admit(certificate.as_ref()) };
+            let visitor = Visitor {
+                is_surplus: is_full,
+                is_operator: host.operators.admit(certificate.as_ref()),
+                sends_too_much: Cell::new(false),
+            };
             let answer = hyper::service::service_fn(|request| answer(&host, &trust, request, &visitor));
             let mut server = hyper::server::conn::http1::Builder::new();
-            server.timer(TokioTimer::new()).header_read_timeout(PATIENCE).keep_alive(!is_full);
-            if let Err(error) = server.serve_connection(TokioIo::new(stream), answer).await {
+            server
+                .timer(TokioTimer::new())
+                .header_read_timeout(PATIENCE)
+                .keep_alive(!is_full)
+                .half_close(true);
+            if let Err(error) = server.serve_connection(TokioIo::new(&mut stream), answer).await {
                 tracing::debug!("a connection over HTTP ended: {error}");
+            }
+            if visitor.sends_too_much.get() {
+                // Closing with unread bytes resets the connection, and the client may never see the answer.
+                let mut nowhere = tokio::io::sink();
+                let _ = tokio::time::timeout(PATIENCE, tokio::io::copy(&mut stream, &mut nowhere)).await;
             }
             drop(permit);
         });
@@ -90,6 +103,8 @@ struct Visitor {
     is_surplus: bool,
     /// Whether it may give operators' commands without their secret.
     is_operator: bool,
+    /// Whether a body was refused for its length. The rest of it may still be on its way.
+    sends_too_much: Cell<bool>,
 }
 
 async fn answer<P: Process>(
@@ -105,6 +120,7 @@ async fn answer<P: Process>(
     // hyper leaves out the body of the answer to HEAD.
     let reads = matches!(*request.method(), Method::GET | Method::HEAD);
     let reply = match request.uri().path() {
+        _ if !names_host(&request) => text(StatusCode::BAD_REQUEST, "send one `Host` header\n".into()),
         _ if !METHODS.contains(request.method()) => text(StatusCode::NOT_IMPLEMENTED, ROUTES.into()),
         "/health" | "/ready" | "/metrics" | "/state" if !reads => other_method("GET, HEAD"),
         "/input" if request.method() != Method::POST => other_method("POST"),
@@ -126,7 +142,16 @@ async fn answer<P: Process>(
         }
         _ => text(StatusCode::NOT_FOUND, ROUTES.into()),
     };
+    visitor.sends_too_much.set(reply.status() == StatusCode::PAYLOAD_TOO_LARGE);
     Ok(reply)
+}
+
+/// Whether a request has as many `Host` headers as RFC 9112, 3.2 asks for.
+fn names_host(request: &Request<Incoming>) -> bool {
+    match request.headers().get_all(HOST).iter().count() {
+        0 => request.version() == Version::HTTP_10,
+        count => count == 1,
+    }
 }
 
 /// The secret that a request shows, as a key.
@@ -186,7 +211,12 @@ fn health<P: Process>(host: &Host<P>) -> Reply {
 }
 
 async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>, is_operator: bool) -> Reply {
-    let body = Limited::new(request.into_body(), host.cluster.limits.input_bytes).collect();
+    let (body, limit) = (request.into_body(), host.cluster.limits.input_bytes);
+    // Reading the body would ask for it with `100 Continue`.
+    if body.size_hint().lower() > limit as u64 {
+        return text(StatusCode::PAYLOAD_TOO_LARGE, format!("`input_bytes` allows {limit} bytes\n"));
+    }
+    let body = Limited::new(body, limit).collect();
     let body = match tokio::time::timeout(BODY, body).await {
         Ok(Ok(body)) => body.to_bytes(),
         Ok(Err(error)) => {
