@@ -252,6 +252,10 @@ impl<'a> Emitter<'a> {
     fn union(&mut self, text: &mut String, doc: &str, name: &str, variants: &'a [Variant], ctor: CtorRef) {
         let _ = writeln!(text, "/// {doc}");
         self.derive(text, self.is_copy_union(variants));
+        if matches!(ctor, CtorRef::Input(_)) {
+            // Otherwise, a misspelt optional field counts as `None`.
+            text.push_str("#[serde(deny_unknown_fields)]\n");
+        }
         let _ = writeln!(text, "pub enum {name} {{");
         self.variants(text, variants, ctor);
         text.push_str("}\n\n");

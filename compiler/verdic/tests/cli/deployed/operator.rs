@@ -43,10 +43,20 @@ fn run(test: impl Future<Output = ()>) {
 }
 
 #[test]
+fn a_misspelt_field_is_no_input() {
+    let input = r#"{"CompareAndSet":{"key":"a","expect":"old","value":"new"}}"#;
+    let (text, is_right) = Store::new().run(&["call", input]);
+    assert!(!is_right && text.contains("unknown field `expect`"), "{text}");
+}
+
+#[test]
 fn members_change_and_leaders_hand_over() {
     let mut store = Store::start();
     store.succeeds(&["put", "a", "1", "--timeout", "60"]);
-    assert_eq!(store.succeeds(&["remove-server", "Replica[2]", "--timeout", "60"]), "Replica[2] is not a member\n");
+    assert_eq!(
+        store.succeeds(&["remove-server", "Replica[2]", "--timeout", "60"]),
+        "Replica[2] is not a member\n"
+    );
     store.wait("takes part, and relies on Replica[0], Replica[1]\n", 2);
     assert_eq!(store.succeeds(&["add-server", "Replica[2]", "--timeout", "60"]), "Replica[2] is a member\n");
     for node in ["Replica[1]", "Replica[0]"] {
@@ -231,7 +241,9 @@ fn store_of_release(name: &str) -> Store {
     assert!(Command::new("cp").arg("-R").arg(data).arg(store.folder.path()).status().unwrap().success());
     for node in 0..3 {
         let Ok(files) = std::fs::read_dir(store.data(node)) else { continue };
-        for log in files.map(Result::unwrap).filter(|file| file.file_name().to_string_lossy().starts_with("log-")) {
+        for log in
+            files.map(Result::unwrap).filter(|file| file.file_name().to_string_lossy().starts_with("log-"))
+        {
             std::fs::File::options().write(true).open(log.path()).unwrap().set_len(32 << 20).unwrap();
         }
         store.serve(node);
