@@ -7,6 +7,7 @@ mod simulated;
 #[cfg(feature = "net")]
 pub(crate) use folder::sync_folder;
 pub use folder::{Appender, Folder};
+pub(crate) use folder::{create_private, private};
 pub use simulated::{Simulated, SimulatedFile};
 
 use std::fmt::{Debug, Display};

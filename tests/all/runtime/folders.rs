@@ -114,3 +114,17 @@ fn a_folder_with_only_its_marks_is_not_taken_for_a_new_one() {
     let error = verdi_runtime::serve::serve_until::<Store>(nodes.cluster.clone(), me, async {}).unwrap_err();
     assert!(format!("{error:#}").contains("has no file `identity`"), "{error:#}");
 }
+
+#[cfg(unix)]
+#[test]
+fn only_the_owner_can_read_logs_and_backups() {
+    use std::os::unix::fs::PermissionsExt;
+    let mut nodes = Running::start("[log]\nevents = true");
+    let file = nodes.folder.path().join("backup");
+    backup::<Store>(&nodes.cluster, &file, &[], |_, _| {}).unwrap();
+    nodes.stop(0).unwrap();
+    let data = &nodes.cluster.nodes[0].data;
+    for path in [file, data.with_added_extension("events.jsonl"), data.join("log-00000000000000000001")] {
+        assert_eq!(std::fs::metadata(&path).unwrap().permissions().mode() & 0o077, 0, "{}", path.display());
+    }
+}

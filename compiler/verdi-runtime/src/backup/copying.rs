@@ -3,7 +3,7 @@
 use super::format::{Head, Section, write_line};
 use crate::client;
 use crate::cluster::Cluster;
-use crate::disk::sync_folder;
+use crate::disk::{create_private, sync_folder};
 use crate::folders::Standing;
 use crate::net::handshake::{Greeted, Introduction, send};
 use crate::net::operators::Credentials;
@@ -13,7 +13,6 @@ use crate::process::{Identity, Process};
 use crate::serve::operator::ask;
 use anyhow::{Context, Result, ensure};
 use futures_util::future::join_all;
-use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
 use std::time::Duration;
@@ -140,7 +139,7 @@ async fn write<P: Process>(
 ) -> Result<()> {
     let unfinished = path.with_added_extension("new");
     let cannot = || format!("cannot write `{}`", unfinished.display());
-    let mut file = BufWriter::new(File::create(&unfinished).with_context(cannot)?);
+    let mut file = BufWriter::new(create_private(&unfinished).with_context(cannot)?);
     write_line(&mut file, head).with_context(cannot)?;
     for (node, Copy { at, bytes, mut from }) in nodes.iter().zip(copies) {
         let section = Section { node: node.name().to_owned(), at, bytes };

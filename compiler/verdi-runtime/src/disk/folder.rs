@@ -75,7 +75,7 @@ impl Disk for Folder {
     }
 
     fn create(&self, name: &str, size: u64) -> Result<Appender> {
-        let file = fs::File::create(self.path.join(name))?;
+        let file = create_private(&self.path.join(name))?;
         if size > 0 {
             reserve(&file, size)?;
         }
@@ -93,6 +93,20 @@ impl Disk for Folder {
     fn sync(&self) -> Result<()> {
         sync_folder(&self.path)
     }
+}
+
+/// Options that create a missing file so that only its owner can read it, on Unix.
+pub(crate) fn private() -> fs::OpenOptions {
+    let mut options = fs::File::options();
+    options.create(true);
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    options
+}
+
+/// Creates a [private] file, or empties the one that is there.
+pub(crate) fn create_private(path: &Path) -> Result<fs::File> {
+    private().write(true).truncate(true).open(path)
 }
 
 /// Only Unix needs this. Elsewhere, folders cannot be opened.

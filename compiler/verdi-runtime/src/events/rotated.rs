@@ -1,3 +1,4 @@
+use crate::disk::{create_private, private};
 use std::fs::{self, File};
 use std::io::{BufWriter, ErrorKind, Result, Write};
 use std::path::{Path, PathBuf};
@@ -20,7 +21,7 @@ impl Rotated {
     /// Those of the system.
     pub fn open(path: impl Into<PathBuf>, len_max: u64, older_max: u32) -> Result<Self> {
         let path = path.into();
-        let file = File::options().append(true).create(true).open(&path)?;
+        let file = private().append(true).open(&path)?;
         let metadata = file.metadata()?;
         let (len, len_max) = (metadata.len(), if metadata.is_file() { len_max } else { u64::MAX });
         Ok(Self { path, file: BufWriter::with_capacity(1 << 16, file), len, len_max, older_max })
@@ -34,7 +35,7 @@ impl Rotated {
                 _ => {}
             }
         }
-        *self.file.get_mut() = File::create(&self.path)?;
+        *self.file.get_mut() = create_private(&self.path)?;
         self.len = 0;
         Ok(())
     }
