@@ -5,6 +5,10 @@ use crate::disk::Disk;
 use std::fmt;
 use std::io;
 
+/// What to do about a folder that has lost data.
+const REPLACE: &str = "start the node with an empty folder, and run `remove-server` and `add-server` for it. \
+                       If the system lacks these commands, `restore` a backup. Never put a copy of the folder back";
+
 /// Why a journal cannot be opened or written. The node must stop, or must not start.
 #[derive(Debug)]
 pub enum JournalError {
@@ -101,13 +105,12 @@ impl fmt::Display for JournalError {
             Self::Missing { folder, what } => write!(
                 f,
                 "`{folder}` has no {what}, although its node has run before. Starting from scratch would break the \
-                 node's promises to others: restore the folder as a whole, or replace the node with a new one"
+                 node's promises to others: {REPLACE}"
             ),
             Self::Damaged { file, offset } => write!(
                 f,
                 "`{file}` is damaged from byte {offset} on, although the data there had been synced. Continuing \
-                 without it would break the node's promises to others: restore the folder as a whole, or replace the \
-                 node with a new one"
+                 without it would break the node's promises to others: {REPLACE}"
             ),
             Self::Fault(fault) => write!(f, "the node cannot recover: {fault}"),
             Self::Stopped => f.write_str("the journal has failed before and can no longer be written"),
@@ -149,4 +152,17 @@ impl<T> Doing<T> for io::Result<T> {
 /// The path of a file, for messages.
 pub(crate) fn path<D: Disk>(disk: &D, name: &str) -> String {
     format!("{disk}/{name}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::JournalError;
+
+    #[test]
+    fn nobody_is_told_to_put_a_folder_back() {
+        let missing = JournalError::Missing { folder: "data".into(), what: "log".into() };
+        for error in [missing, JournalError::Damaged { file: "data/log".into(), offset: 0 }] {
+            assert!(error.to_string().contains("with an empty folder"), "{error}");
+        }
+    }
 }
