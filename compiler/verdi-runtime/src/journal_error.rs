@@ -78,6 +78,9 @@ impl fmt::Display for JournalError {
                     io::ErrorKind::PermissionDenied => {
                         "Allow the node's user to read and write the folder, and start the node again"
                     }
+                    io::ErrorKind::NotADirectory | io::ErrorKind::AlreadyExists => {
+                        "A file is in the way: check `data` in the cluster file"
+                    }
                     _ => {
                         "The node stops, because it is unknown what is on the disk now: look for disk errors in the \
                          system's log before you start it again"

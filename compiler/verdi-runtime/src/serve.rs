@@ -20,7 +20,7 @@ use crate::cluster::{Cluster, Place, Transport};
 use crate::disk::Folder;
 use crate::engine::{self, Action, Counters, Engine, PacketOf, Refusal, Stop, Taken};
 use crate::events::{EventLog, Rotated};
-use crate::journal::{Journal, Opened};
+use crate::journal::{Journal, JournalError, Opened};
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
 use crate::net::operators::Operators;
 use crate::net::trust::{Trust, check_uses};
@@ -33,7 +33,7 @@ use metrics::Latencies;
 use peers::Peers;
 use requests::{Asker, Connection};
 use std::cell::{Cell, RefCell, RefMut};
-use std::io::Write;
+use std::io::{ErrorKind, Write};
 use std::net::SocketAddr;
 use std::rc::{Rc, Weak};
 use std::time::{Duration, Instant, SystemTime};
@@ -148,8 +148,7 @@ async fn run<P: Process>(
         Transport::Udp => (Peers::datagrams::<P>(&place, me, &introduction).await?, None),
     };
 
-    let folder = Folder::create(&place.data)
-        .with_context(|| format!("cannot create the data folder `{}`", place.data.display()))?;
+    let folder = data_folder(&place)?;
     if let Some(before) = P::BEFORE {
         // The program before this one cannot use the folder afterwards.
         crate::folders::check_program(&folder, P::LOGIC)?;
@@ -402,6 +401,18 @@ impl<P: Process> Host<P> {
             ),
         ]
     }
+}
+
+/// Opens the data folder of a node, and creates it if it is missing.
+pub(crate) fn data_folder(place: &Place) -> Result<Folder> {
+    Folder::create(&place.data).map_err(|source| match source.kind() {
+        // This is no error of the disk: the node can start when the other process has ended.
+        ErrorKind::ResourceBusy => anyhow::Error::new(source),
+        _ => {
+            let file = place.data.display().to_string();
+            anyhow::Error::new(JournalError::Disk { action: "create the data folder", file, source })
+        }
+    })
 }
 
 /// The event log of a node: a file next to its data folder, and the last few full ones.

@@ -81,3 +81,12 @@ fn an_operator_needs_no_other_tools() {
     let (refused, is_right) = run(folder, &["restore", "copy"]);
     assert!(!is_right && refused.contains("another process uses"), "{refused}");
 }
+
+#[test]
+fn a_data_folder_that_cannot_be_created_is_a_disk_error() {
+    let folder = TempDir::new().unwrap();
+    init(folder.path());
+    std::fs::write(folder.path().join("data"), "").unwrap();
+    let output = Command::new(program()).args(["serve", "0"]).current_dir(folder.path()).output().unwrap();
+    assert_eq!(output.status.code(), Some(4), "{output:?}");
+}

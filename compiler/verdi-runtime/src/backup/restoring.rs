@@ -2,7 +2,6 @@
 
 use super::beginning::Beginning;
 use crate::cluster::Cluster;
-use crate::disk::Folder;
 use crate::engine::all;
 use crate::journal::Sizes;
 use crate::process::{Identity, Process};
@@ -32,8 +31,7 @@ pub(crate) fn restore_folders<P: Process>(
     let beginning = Beginning::<P>::read(&mut BufReader::new(file), &name, &wanted, P::LOGIC)?;
     beginning.write(&cluster.name, Sizes::default(), crate::serve::seed()?, |node| {
         let place = cluster.nodes.get(node.index()).context("the cluster file has no such node")?;
-        Folder::create(&place.data)
-            .with_context(|| format!("cannot create the data folder `{}`", place.data.display()))
+        crate::serve::data_folder(place)
     })?;
     Ok(beginning)
 }
