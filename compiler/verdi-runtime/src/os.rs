@@ -2,7 +2,7 @@
 
 use std::io::Result;
 
-pub(crate) use system::{StopRequests, leave_process_group, link_to_standard_output, send};
+pub(crate) use system::{StopRequests, ignore_hangups, leave_process_group, link_to_standard_output, send};
 
 /// What one process can tell another.
 #[derive(Clone, Copy, Debug)]
@@ -48,6 +48,11 @@ mod system {
         }
     }
 
+    /// Keeps SIGHUP from ending the process. Tokio never removes a handler, so nothing has to be kept.
+    pub(crate) fn ignore_hangups() -> Result<()> {
+        signal(SignalKind::hangup()).map(drop)
+    }
+
     pub(super) fn pid(process: u32) -> Result<Pid> {
         i32::try_from(process).ok().and_then(Pid::from_raw).ok_or_else(|| ErrorKind::InvalidInput.into())
     }
@@ -90,6 +95,10 @@ mod system {
         pub(crate) async fn next(&mut self) {
             self.0.recv().await;
         }
+    }
+
+    pub(crate) fn ignore_hangups() -> Result<()> {
+        Ok(())
     }
 
     pub(crate) fn send(_process: u32, _signal: Signal) -> Result<()> {

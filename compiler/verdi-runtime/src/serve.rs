@@ -24,7 +24,7 @@ use crate::journal::{Journal, JournalError, Opened};
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
 use crate::net::operators::Operators;
 use crate::net::trust::{Trust, check_uses};
-use crate::os::StopRequests;
+use crate::os::{StopRequests, ignore_hangups};
 use crate::process::{Identity, Process};
 use crate::{Time, clock};
 use anyhow::{Context, Result};
@@ -81,12 +81,15 @@ struct Host<P: Process> {
     turned: Notify,
 }
 
-/// Runs a node until the process gets SIGTERM or SIGINT.
+/// Runs a node until the process gets SIGTERM or SIGINT. It ignores SIGHUP.
 ///
 /// # Errors
 /// If the node cannot start, or has to stop because of a fault, a disk error or a panic.
 pub fn serve<P: Process>(cluster: Cluster, me: P::Node) -> Result<()> {
     serve_until::<P>(cluster, me, async {
+        if let Err(error) = ignore_hangups() {
+            tracing::warn!("SIGHUP will end this node: {error}");
+        }
         let Ok(mut stop) = StopRequests::listen() else { return std::future::pending().await };
         stop.next().await;
     })

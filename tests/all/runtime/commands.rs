@@ -60,6 +60,18 @@ fn a_node_runs_although_nobody_reads_its_log() {
 }
 
 #[test]
+fn a_node_ignores_a_hangup() {
+    let folder = TempDir::new().unwrap();
+    init(folder.path());
+    let node =
+        Command::new(program()).args(["serve", "0"]).current_dir(folder.path()).stderr(Stdio::null()).spawn();
+    let mut node = Up(node.unwrap());
+    wait_for(folder.path(), &mut node);
+    assert!(Command::new("kill").arg("-HUP").arg(node.0.id().to_string()).status().unwrap().success());
+    wait_for(folder.path(), &mut node);
+}
+
+#[test]
 fn an_operator_needs_no_other_tools() {
     let folder = TempDir::new().unwrap();
     let folder = folder.path();
