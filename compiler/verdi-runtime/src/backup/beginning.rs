@@ -5,7 +5,7 @@ use crate::disk::Disk;
 use crate::folders::Folders;
 use crate::journal::{Journal, Sizes, restoring};
 use crate::node::Position;
-use crate::process::{Identity, Process};
+use crate::process::{Effects, Identity, Process};
 use crate::succession;
 use crate::translation::Unreadable;
 use anyhow::{Context, Result, bail, ensure};
@@ -66,8 +66,11 @@ impl<P: Process> Beginning<P> {
             }
         }
         let mut is_of_minority = false;
-        if let Some((at, latest)) = latest {
+        if let Some((at, mut latest)) = latest {
             states.extend(wanted.iter().filter_map(|node| Some((*node, (at, latest.copy_for(*node)?)))));
+            // Only durable state is translated from an earlier program, and the members follow from it at a
+            // reboot. If that faults, the node reports it when it starts.
+            let _ = latest.reboot(&mut Effects::new());
             let members = crate::engine::all::<P>().filter(|node| latest.relies_on(*node));
             let (copied, left_out): (Vec<_>, Vec<_>) =
                 members.partition(|node| head.nodes.iter().any(|name| name == node.name()));

@@ -18,6 +18,8 @@ struct Log<const VERSION: usize> {
     me: Server,
     term: i64,
     index: i64,
+    /// The number of members, which are the first nodes. Version 2 has all until a reboot, and then one.
+    members: usize,
 }
 
 impl<const VERSION: usize> Process for Log<VERSION> {
@@ -38,7 +40,7 @@ impl<const VERSION: usize> Process for Log<VERSION> {
     const DURABLE: bool = true;
 
     fn new(me: Server) -> Result<Self, Fault> {
-        Ok(Self { me, term: 0, index: 0 })
+        Ok(Self { me, term: 0, index: 0, members: 3 })
     }
 
     fn timers(&self) -> &'static [Resend] {
@@ -62,7 +64,12 @@ impl<const VERSION: usize> Process for Log<VERSION> {
     }
 
     fn reboot(&mut self, _: &mut Effects<Self>) -> Handled {
+        self.members = if VERSION == 2 { 1 } else { 3 };
         Ok(false)
+    }
+
+    fn relies_on(&self, node: Server) -> bool {
+        node.index() < self.members
     }
 
     fn crash(&mut self) -> Result<(), Fault> {
@@ -87,8 +94,8 @@ macro_rules! successor {
         impl Successor for Log<$now> {
             type Before = Log<$before>;
 
-            fn state(&Log { me, term, index }: &Log<$before>) -> Result<Option<Self>, Fault> {
-                Ok(Some(Self { me, term, index: index + 100 }))
+            fn state(&Log { me, term, index, .. }: &Log<$before>) -> Result<Option<Self>, Fault> {
+                Ok(Some(Self { me, term, index: index + 100, members: 3 }))
             }
 
             $(fn $translation((): &()) -> Option<()> {
@@ -107,7 +114,8 @@ fn backup<const VERSION: usize>(ends: &[(i64, i64)]) -> Vec<u8> {
     write_line(&mut file, &Head::new::<Log<VERSION>>("old", 7, &ALL[..ends.len()], Log::<VERSION>::LOGIC))
         .unwrap();
     for (me, &(term, index)) in ALL.into_iter().zip(ends) {
-        let (node, disk) = (Node::restored(me, Log::<VERSION> { me, term, index }, 5, 0), Simulated::new(0));
+        let (node, disk) =
+            (Node::restored(me, Log::<VERSION> { me, term, index, members: 3 }, 5, 0), Simulated::new(0));
         let bytes = Snapshot::of(&node).write_to(&disk, "state").unwrap().bytes();
         write_line(&mut file, &Section { node: me.name().into(), at: 5, bytes }).unwrap();
         std::io::copy(&mut disk.open("state").unwrap(), &mut file).unwrap();
@@ -166,6 +174,11 @@ fn backups_of_earlier_programs_are_translated() {
     }
     let error = restore::<2>(&backup::<3>(&[(1, 2)]), &disks(0)).err().unwrap().to_string();
     assert!(error.contains("whose types differ"), "{error}");
+}
+
+#[test]
+fn a_minority_is_one_of_the_members_that_a_reboot_finds() {
+    assert!(!restore::<2>(&backup::<1>(&[(1, 2)]), &disks(0)).unwrap().is_of_minority);
 }
 
 #[test]
