@@ -279,7 +279,11 @@ impl<P: Process> Host<P> {
         self.moving().await;
         let (asker, answer) = oneshot::channel();
         let asker = Asker::Http(asker, self.latencies.input());
-        Ok(match self.change(|engine, now| engine.input(input, bytes, asker, false, now))? {
+        let taken = self.change(|engine, now| engine.input(input, bytes, asker, false, now));
+        if let Err(Refusal::Harmful(reason)) = &taken {
+            tracing::warn!("refused a command: {reason}");
+        }
+        Ok(match taken? {
             Taken::Done => Some(Answer::Accepted),
             Taken::Waits => answer.await.ok(),
         })

@@ -102,3 +102,25 @@ fn a_data_folder_that_cannot_be_created_is_a_disk_error() {
     let output = Command::new(program()).args(["serve", "0"]).current_dir(folder.path()).output().unwrap();
     assert_eq!(output.status.code(), Some(4), "{output:?}");
 }
+
+#[test]
+fn a_node_logs_that_it_refuses_a_backup() {
+    let folder = TempDir::new().unwrap();
+    let folder = folder.path();
+    init(folder);
+    let (file, log) = (folder.join("cluster.toml"), folder.join("log"));
+    let plain = std::fs::read_to_string(&file).unwrap();
+    let secrets = |operators: &str| {
+        let secret = "secret = { text = \"the secret of all clients\" }";
+        format!("{plain}[security]\n{secret}\noperator_secret = {{ text = {operators:?} }}\n")
+    };
+    std::fs::write(&file, secrets("the secret of the operators")).unwrap();
+    let errors = std::fs::File::create(&log).unwrap();
+    let node = Command::new(program()).args(["serve", "0"]).current_dir(folder).stderr(errors).spawn();
+    let mut node = Up(node.unwrap());
+    wait_for(folder, &mut node);
+    std::fs::write(&file, secrets("a secret that is out of date")).unwrap();
+    assert!(!run(folder, &["backup", "copy"]).1);
+    let log = std::fs::read_to_string(log).unwrap();
+    assert!(log.contains("refused a tool: only operators"), "{log}");
+}

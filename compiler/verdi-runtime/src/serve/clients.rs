@@ -103,6 +103,7 @@ fn take_some<P: Process>(
         let Some(frame) = frames.next()? else { return Ok(true) };
         let (number, input) = request(frame, connection.before)?;
         if !connection.is_operator && host.operators.is_command(&input) {
+            operator::log_refusal("a command");
             connection.answer(number, &Answer::<P::Output>::Declined);
             continue;
         }

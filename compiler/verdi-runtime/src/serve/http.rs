@@ -236,6 +236,7 @@ async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>, is_operat
         }
     };
     if !is_operator && host.operators.is_command(&input) {
+        super::operator::log_refusal("a command");
         return text(StatusCode::FORBIDDEN, format!("{NoOperator}\n"));
     }
     let answer = match host.call(input, body.len()).await {

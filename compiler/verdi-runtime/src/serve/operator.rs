@@ -59,10 +59,19 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
         match frames.read::<Request>().await? {
             Request::Prove(proof) => {
                 is_operator |= host.operators.is_proof(&evidence, &proof);
+                if !is_operator {
+                    log_refusal("a tool");
+                }
                 send(&mut writer, &is_operator).await?;
             }
-            Request::Hold if !is_operator => send(&mut writer, &false).await?,
-            Request::Copy if !is_operator => send(&mut writer, &Copied::Err(NoOperator.to_string())).await?,
+            Request::Hold if !is_operator => {
+                log_refusal("a backup");
+                send(&mut writer, &false).await?;
+            }
+            Request::Copy if !is_operator => {
+                log_refusal("a backup");
+                send(&mut writer, &Copied::Err(NoOperator.to_string())).await?;
+            }
             Request::Standing => {
                 let standing = host.engine.borrow().standing();
                 send(&mut writer, &standing).await?;
@@ -92,6 +101,11 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
     }
 }
 
+/// Logs that something was refused because it does not come from an operator.
+pub(super) fn log_refusal(what: &str) {
+    tracing::warn!("refused {what}: {NoOperator}");
+}
+
 fn meet_earlier<P: Process>(host: &Host<P>, other: Meeting) -> EarlierWelcome {
     // Whom it relies on shows when this node visits it.
     let other = meeting::of_earlier(other, P::Node::NAMES.iter().map(|name| (*name).to_owned()).collect());
@@ -112,6 +126,7 @@ async fn input<P: Process>(
     };
     let input = decode(&bytes)?;
     if !is_operator && host.operators.is_command(&input) {
+        log_refusal("a command");
         return Ok(Err(Refusal::Harmful(NoOperator.to_string())));
     }
     match host.call(input, bytes.len()).await {
@@ -152,8 +167,12 @@ async fn copy<P: Process>(host: &Host<P>, writer: &mut (impl AsyncWrite + Unpin)
     let opened = written.and_then(|written| Ok((written, file.0.open(&file.1)?)));
     let (written, mut source) = match opened {
         Ok(opened) => opened,
-        Err(error) => return send(writer, &Copied::Err(format!("cannot write the copy: {error}"))).await,
+        Err(error) => {
+            tracing::warn!("cannot write the copy for a backup: {error}");
+            return send(writer, &Copied::Err(format!("cannot write the copy: {error}"))).await;
+        }
     };
+    tracing::info!("sends {} bytes for a backup", written.bytes());
     send(writer, &Copied::Ok((written.position(), written.bytes()))).await?;
     let mut chunk = vec![0; CHUNK];
     loop {
