@@ -23,8 +23,11 @@ const FORGETFUL: [(&str, &str, &str); 3] = [
     ("primary_backup", "the state of the machine is then lost", "primary_backup_durable"),
 ];
 
+/// The file of the library's models of services.
+const SERVICES: &str = "stdlib/services.verdi";
+
 impl Emitter<'_> {
-    /// What an operator should know about the transformers of a system, and their parameters.
+    /// What an operator should know about the transformers of a system, their parameters, its services and its waits.
     pub(crate) fn advice(&self) -> Vec<String> {
         let has = |name: &str, value: &Value| {
             (0..self.system.params.len() as u32).any(|at| {
@@ -39,6 +42,36 @@ impl Emitter<'_> {
         let forgetful = FORGETFUL.iter().filter(|(name, ..)| used.contains(name)).map(|(name, harm, other)| {
             format!("`{name}` does not survive the restart of a node, even a clean one: {harm}. Write `{other}`")
         });
-        forgetful.chain(unsuitable.map(|(_, _, advice)| (*advice).to_owned())).collect()
+        let unsuitable = unsuitable.map(|(_, _, advice)| (*advice).to_owned());
+        forgetful.chain(unsuitable).chain(self.modelled_services()).chain(self.unlimited_waits()).collect()
+    }
+
+    /// A note for each kind that is an instance of one of the library's services.
+    fn modelled_services(&self) -> Vec<String> {
+        let system = verdi_hir::innermost(self.program, self.applied.system);
+        let members = &self.program.systems[system].members;
+        let mut notes = Vec::new();
+        for (id, kind) in members.kinds.iter() {
+            let mut calls = members.calls.iter().filter(|call| call.kind == id);
+            if calls.any(|call| self.source.files.name(call.span.file).ends_with(SERVICES)) {
+                notes.push(format!(
+                    "`{}` is only a model of a service: the crate runs that model, and connects to no real one",
+                    kind.name
+                ));
+            }
+        }
+        notes
+    }
+
+    /// A note on the waits that a lost packet blocks. There is none under a transformer, which may resend it.
+    fn unlimited_waits(&self) -> Option<String> {
+        let lines: Vec<String> = self.system.members.unlimited_waits.iter().map(u32::to_string).collect();
+        let place = if lines.len() == 1 { "line" } else { "lines" };
+        (self.system.transformed.is_none() && !lines.is_empty()).then(|| {
+            format!(
+                "`await` has no `within` in {place} {}: it waits for ever if a packet is lost, as at a restart",
+                lines.join(", ")
+            )
+        })
     }
 }

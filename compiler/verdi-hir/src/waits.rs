@@ -238,6 +238,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         first,
         places: Vec::new(),
         silent: Vec::new(),
+        unlimited: BTreeSet::new(),
         lines: FxHashSet::default(),
         timeless_places: FxHashMap::default(),
         count: 0,
@@ -270,6 +271,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     fields.extend((tickets != Tickets::Numbered).then(|| ("#place".into(), shared.wait_ty())));
     program.types[ticket].ctors = vec![Variant { name: TICKET.into(), span, fields }];
     members.silent_places = shared.silent;
+    members.unlimited_waits = shared.unlimited.into_iter().collect();
     // A type needs a constructor.
     let nowhere =
         shared.places.is_empty().then(|| Variant { name: "Nowhere".into(), span, fields: Vec::new() });
@@ -292,6 +294,8 @@ struct Shared {
     places: Vec<Variant>,
     /// Those that are [silent](verdi_core::Calls::silent).
     silent: Vec<u32>,
+    /// See [`Members::unlimited_waits`].
+    unlimited: BTreeSet<u32>,
     /// The lines that have a place.
     lines: FxHashSet<u32>,
     /// For each place with instants or durations, the one without fields that stands for it in tickets.
@@ -443,6 +447,13 @@ impl Rewriter<'_> {
             let silent: Vec<u32> =
                 self.sites.iter().filter(|it| self.is_silent(it)).map(|it| it.ctor).collect();
             self.system.silent.extend(silent);
+            for Site { wait, .. } in &self.sites {
+                if wait.timeout_us.is_none()
+                    && matches!(wait.until, WaitFor::Answer(_) | WaitFor::Answers(..))
+                {
+                    self.system.unlimited.insert(wait.line);
+                }
+            }
         }
         self.ignore_old_answers(declared);
         // A handler of any message must not take those of calls.

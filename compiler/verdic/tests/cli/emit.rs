@@ -82,3 +82,25 @@ fn operators_learn_about_replicas() {
         assert!(system.contains(&format!("(\"{field}\", format!(")), "{system}");
     }
 }
+
+#[test]
+fn models_of_services_and_waits_without_a_limit_are_named() {
+    let program = "use std.services.{ObjectStore}
+system Reader {
+  node Bucket = ObjectStore<int>()
+  node Front {
+    input Read | Glance
+    on input Read { await Bucket.Get(\"a\") }
+    on input Glance { await Bucket.Get(\"a\") within 1s }
+  }
+}
+";
+    let folder = Folder::new();
+    let file = folder.file("reader.verdi", program);
+    let ended = verdic(&["emit", &file, "--system", "Reader", "--out", &folder.path("r"), "--runtime", "."]);
+    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+    assert_eq!(ended.out.matches("is only a model").count(), 1, "{}", ended.out);
+    for note in ["`Bucket` is only a model", "no `within` in line 6:"] {
+        assert!(ended.out.contains(note), "{}", ended.out);
+    }
+}
