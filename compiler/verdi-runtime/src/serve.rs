@@ -14,16 +14,17 @@ pub(crate) mod operator;
 mod packet;
 mod peers;
 mod requests;
+mod tasks;
 
 use crate::cluster::{Cluster, Place, Transport};
 use crate::disk::Folder;
 use crate::engine::{self, Action, Counters, Engine, PacketOf, Refusal, Stop, Taken};
 use crate::events::{EventLog, Rotated};
-use crate::journal::{Journal, Opened};
+use crate::journal::{Journal, JournalError, Opened};
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
 use crate::net::operators::Operators;
 use crate::net::trust::{Trust, check_uses};
-use crate::os::StopRequests;
+use crate::os::{StopRequests, ignore_hangups};
 use crate::process::{Identity, Process};
 use crate::{Time, clock};
 use anyhow::{Context, Result};
@@ -32,10 +33,11 @@ use metrics::Latencies;
 use peers::Peers;
 use requests::{Asker, Connection};
 use std::cell::{Cell, RefCell, RefMut};
-use std::io::Write;
+use std::io::{ErrorKind, Write};
 use std::net::SocketAddr;
 use std::rc::{Rc, Weak};
 use std::time::{Duration, Instant, SystemTime};
+use tasks::Tasks;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, oneshot};
 
@@ -65,7 +67,8 @@ struct Host<P: Process> {
     engine: RefCell<ServedEngine<P>>,
     started: Instant,
     /// Notified when a turn is due.
-    wake: Notify,
+    wake: Rc<Notify>,
+    tasks: Tasks,
     introduction: Introduction,
     folder: Folder,
     /// By node: the connection for visits.
@@ -78,12 +81,15 @@ struct Host<P: Process> {
     turned: Notify,
 }
 
-/// Runs a node until the process gets SIGTERM or SIGINT.
+/// Runs a node until the process gets SIGTERM or SIGINT. It ignores SIGHUP.
 ///
 /// # Errors
-/// If the node cannot start, or has to stop because of a fault or a disk error.
+/// If the node cannot start, or has to stop because of a fault, a disk error or a panic.
 pub fn serve<P: Process>(cluster: Cluster, me: P::Node) -> Result<()> {
     serve_until::<P>(cluster, me, async {
+        if let Err(error) = ignore_hangups() {
+            tracing::warn!("SIGHUP will end this node: {error}");
+        }
         let Ok(mut stop) = StopRequests::listen() else { return std::future::pending().await };
         stop.next().await;
     })
@@ -145,8 +151,7 @@ async fn run<P: Process>(
         Transport::Udp => (Peers::datagrams::<P>(&place, me, &introduction).await?, None),
     };
 
-    let folder = Folder::create(&place.data)
-        .with_context(|| format!("cannot create the data folder `{}`", place.data.display()))?;
+    let folder = data_folder(&place)?;
     if let Some(before) = P::BEFORE {
         // The program before this one cannot use the folder afterwards.
         crate::folders::check_program(&folder, P::LOGIC)?;
@@ -190,6 +195,7 @@ async fn run<P: Process>(
     node.follow_clock(machine_time(), Duration::ZERO);
     let started = Instant::now();
     let engine = Engine::start(node, fresh, folder.clone(), settings)?;
+    let wake = Rc::new(Notify::new());
     let host = Rc::new(Host {
         me,
         cluster,
@@ -199,7 +205,8 @@ async fn run<P: Process>(
         latencies,
         engine: RefCell::new(engine),
         started,
-        wake: Notify::new(),
+        tasks: Tasks::new(wake.clone()),
+        wake,
         introduction: introduction.clone(),
         folder,
         lines: P::Node::NAMES.iter().map(|_| Cell::default()).collect(),
@@ -209,9 +216,9 @@ async fn run<P: Process>(
     });
     opened(host.clone());
     // Other nodes show their folders at the port for clients.
-    tokio::task::spawn_local(clients::accept(host.clone(), clients, introduction.clone()));
+    host.tasks.clone().spawn(clients::accept(host.clone(), clients, introduction.clone()));
     if let Some(http) = http {
-        tokio::task::spawn_local(http::accept(host.clone(), http, introduction.trust.clone()));
+        host.tasks.clone().spawn(http::accept(host.clone(), http, introduction.trust.clone()));
     }
     tracing::info!("{me} of {} {}", P::SYSTEM, if fresh { "starts" } else { "comes back" });
     peers::start(&host, listener, &introduction);
@@ -272,7 +279,11 @@ impl<P: Process> Host<P> {
         self.moving().await;
         let (asker, answer) = oneshot::channel();
         let asker = Asker::Http(asker, self.latencies.input());
-        Ok(match self.change(|engine, now| engine.input(input, bytes, asker, false, now))? {
+        let taken = self.change(|engine, now| engine.input(input, bytes, asker, false, now));
+        if let Err(Refusal::Harmful(reason)) = &taken {
+            tracing::warn!("refused a command: {reason}");
+        }
+        Ok(match taken? {
             Taken::Done => Some(Answer::Accepted),
             Taken::Waits => answer.await.ok(),
         })
@@ -317,6 +328,7 @@ impl<P: Process> Host<P> {
         log: &Log,
         actions: &mut Vec<Action<P, Asker<P::Output>>>,
     ) -> Result<Option<Duration>> {
+        self.tasks.check()?;
         let next = {
             let (mut engine, now) = self.engine_now();
             engine.turn(now, actions)
@@ -335,7 +347,7 @@ impl<P: Process> Host<P> {
                 Action::Announce(output) => self.announce(&output),
                 Action::Write(batch) => log.append(batch),
                 Action::Visit(node, standing) => {
-                    tokio::task::spawn_local(meeting::visit(self.clone(), node, *standing));
+                    self.tasks.clone().spawn(meeting::visit(self.clone(), node, *standing));
                 }
                 Action::Info(line) => tracing::info!("{line}"),
                 Action::Warn(line) => tracing::warn!("{line}"),
@@ -396,6 +408,18 @@ impl<P: Process> Host<P> {
             ),
         ]
     }
+}
+
+/// Opens the data folder of a node, and creates it if it is missing.
+pub(crate) fn data_folder(place: &Place) -> Result<Folder> {
+    Folder::create(&place.data).map_err(|source| match source.kind() {
+        // This is no error of the disk: the node can start when the other process has ended.
+        ErrorKind::ResourceBusy => anyhow::Error::new(source),
+        _ => {
+            let file = place.data.display().to_string();
+            anyhow::Error::new(JournalError::Disk { action: "create the data folder", file, source })
+        }
+    })
 }
 
 /// The event log of a node: a file next to its data folder, and the last few full ones.

@@ -12,7 +12,10 @@ struct Up(Child);
 
 impl Drop for Up {
     fn drop(&mut self) {
-        let _ = Command::new("kill").arg(self.0.id().to_string()).status();
+        // The number of a process that has ended may be that of another.
+        if matches!(self.0.try_wait(), Ok(None)) {
+            let _ = Command::new("kill").arg(self.0.id().to_string()).status();
+        }
         let _ = self.0.wait();
     }
 }
@@ -24,10 +27,8 @@ fn run(folder: &Path, args: &[&str]) -> (String, bool) {
     (String::from_utf8(text).unwrap(), output.status.success())
 }
 
-#[test]
-fn an_operator_needs_no_other_tools() {
-    let folder = TempDir::new().unwrap();
-    let folder = folder.path();
+/// Writes a cluster file with free ports.
+fn init(folder: &Path) {
     // The ports of all nodes follow one another.
     let first = loop {
         let ports: Vec<u16> = (0..9).map(|_| free_port()).collect();
@@ -36,6 +37,45 @@ fn an_operator_needs_no_other_tools() {
         }
     };
     assert!(run(folder, &["init", "--port", &first.to_string()]).1);
+}
+
+/// Waits until a node answers. It is the only one that runs.
+fn wait_for(folder: &Path, node: &mut Up) {
+    let since = Instant::now();
+    while !run(folder, &["status"]).0.contains("relies on") {
+        assert_eq!(node.0.try_wait().unwrap(), None);
+        assert!(since.elapsed() < Duration::from_secs(60), "{}", run(folder, &["status"]).0);
+        std::thread::sleep(Duration::from_millis(50));
+    }
+}
+
+#[test]
+fn a_node_runs_although_nobody_reads_its_log() {
+    let folder = TempDir::new().unwrap();
+    init(folder.path());
+    let (reader, writer) = std::io::pipe().unwrap();
+    drop(reader);
+    let node = Command::new(program()).args(["serve", "0"]).current_dir(folder.path()).stderr(writer).spawn();
+    wait_for(folder.path(), &mut Up(node.unwrap()));
+}
+
+#[test]
+fn a_node_ignores_a_hangup() {
+    let folder = TempDir::new().unwrap();
+    init(folder.path());
+    let node =
+        Command::new(program()).args(["serve", "0"]).current_dir(folder.path()).stderr(Stdio::null()).spawn();
+    let mut node = Up(node.unwrap());
+    wait_for(folder.path(), &mut node);
+    assert!(Command::new("kill").arg("-HUP").arg(node.0.id().to_string()).status().unwrap().success());
+    wait_for(folder.path(), &mut node);
+}
+
+#[test]
+fn an_operator_needs_no_other_tools() {
+    let folder = TempDir::new().unwrap();
+    let folder = folder.path();
+    init(folder);
     let up = Command::new(program()).arg("up").current_dir(folder).stdout(Stdio::null()).spawn().unwrap();
     let _up = Up(up);
     let since = Instant::now();
@@ -52,4 +92,35 @@ fn an_operator_needs_no_other_tools() {
     assert!(is_right && copied.contains("wrote copy") && folder.join("copy").exists(), "{copied}");
     let (refused, is_right) = run(folder, &["restore", "copy"]);
     assert!(!is_right && refused.contains("another process uses"), "{refused}");
+}
+
+#[test]
+fn a_data_folder_that_cannot_be_created_is_a_disk_error() {
+    let folder = TempDir::new().unwrap();
+    init(folder.path());
+    std::fs::write(folder.path().join("data"), "").unwrap();
+    let output = Command::new(program()).args(["serve", "0"]).current_dir(folder.path()).output().unwrap();
+    assert_eq!(output.status.code(), Some(4), "{output:?}");
+}
+
+#[test]
+fn a_node_logs_that_it_refuses_a_backup() {
+    let folder = TempDir::new().unwrap();
+    let folder = folder.path();
+    init(folder);
+    let (file, log) = (folder.join("cluster.toml"), folder.join("log"));
+    let plain = std::fs::read_to_string(&file).unwrap();
+    let secrets = |operators: &str| {
+        let secret = "secret = { text = \"the secret of all clients\" }";
+        format!("{plain}[security]\n{secret}\noperator_secret = {{ text = {operators:?} }}\n")
+    };
+    std::fs::write(&file, secrets("the secret of the operators")).unwrap();
+    let errors = std::fs::File::create(&log).unwrap();
+    let node = Command::new(program()).args(["serve", "0"]).current_dir(folder).stderr(errors).spawn();
+    let mut node = Up(node.unwrap());
+    wait_for(folder, &mut node);
+    std::fs::write(&file, secrets("a secret that is out of date")).unwrap();
+    assert!(!run(folder, &["backup", "copy"]).1);
+    let log = std::fs::read_to_string(log).unwrap();
+    assert!(log.contains("refused a tool: only operators"), "{log}");
 }
