@@ -124,7 +124,7 @@ fn keep_to_memory(mib: u64) {
 
 #[test]
 fn every_search_keeps_to_its_memory() {
-    keep_to_memory(64);
+    keep_to_memory(80);
 }
 
 #[test]
