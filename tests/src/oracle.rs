@@ -73,7 +73,7 @@ pub fn count(engine: &dyn Engine, worlds_max: u64) -> Result<Option<Counts>, Fau
         }
         let expanded = may_be_expanded(engine, &world);
         let (nexts, stuck) = successors(engine, &world, &|_, _| false);
-        let stuck = stuck || waits(program, &world) > 0 && waits_in_vain(engine, &world, false);
+        let stuck = stuck || waits(program, &world) > 0 && waits_in_vain(engine, &world, 0);
         for (id, property) in &program.properties {
             // The parts after one that faults are not evaluated.
             let parts = property.parts.iter().map(|part| truth(engine, &world, part.func));
@@ -211,26 +211,53 @@ fn waits(program: &Program, world: &World) -> usize {
     fields.filter(|(field, _)| field.name.ends_with(WAITS)).map(|(_, value)| value.as_map().len()).sum()
 }
 
+/// The most handlers that an input and its requests start in a deadlock. They may call each other for ever.
+const STARTED_MAX: usize = 5;
+
+/// How many more inputs are tried, for rules that count packets.
+const INPUTS_MAX: usize = 2;
+
 /// Whether only inputs change a world, and each at most starts a handler that cannot go on either. After
 /// an input, others do not count, but its requests may start such handlers.
-fn waits_in_vain(engine: &dyn Engine, world: &World, is_after_input: bool) -> bool {
+fn waits_in_vain(engine: &dyn Engine, world: &World, started: usize) -> bool {
     let program = engine.program();
-    let declared = |world: &World| {
-        let nodes = program.nodes.values().zip(world.nodes.clone()).map(|(node, (fields, mut timers))| {
-            let fields = program.kinds[node.kind].fields.values().zip(fields);
-            let fields =
-                fields.filter(|(it, _)| ![WAITS, REPLIES, TICKETS].iter().any(|end| it.name.ends_with(end)));
-            timers.retain(|timer| !program.timers[*timer as usize].ends_waits);
-            (fields.map(|(_, value)| value).collect::<Vec<_>>(), timers)
-        });
-        (nodes.collect::<Vec<_>>(), world.vars.clone())
-    };
-    let is_in_vain = |is_input: bool, after: &World| {
-        let starts = if is_after_input { waits(program, after) > waits(program, world) } else { is_input };
-        is_input && is_after_input
-            || starts && declared(after) == declared(world) && waits_in_vain(engine, after, true)
+    let is_in_vain = |is_input: bool, after: &World| match (is_input, started) {
+        (true, 0) => {
+            declared(program, after) == declared(program, world)
+                && waits_in_vain(engine, after, 1)
+                && piles_up_in_vain(engine, after, INPUTS_MAX)
+        }
+        (true, _) => true,
+        (false, 0 | STARTED_MAX) => false,
+        (false, _) => only_adds_wait(program, world, after) && waits_in_vain(engine, after, started + 1),
     };
     successors(engine, world, &is_in_vain).1
+}
+
+/// Whether the packets of so many more inputs enable no step that does more than start a handler.
+fn piles_up_in_vain(engine: &dyn Engine, world: &World, inputs: usize) -> bool {
+    let is_in_vain = |is_input: bool, after: &World| match is_input {
+        true => inputs == 0 || after.packets == world.packets || piles_up_in_vain(engine, after, inputs - 1),
+        false => only_adds_wait(engine.program(), world, after),
+    };
+    successors(engine, world, &is_in_vain).1
+}
+
+fn only_adds_wait(program: &Program, world: &World, after: &World) -> bool {
+    waits(program, after) > waits(program, world) && declared(program, after) == declared(program, world)
+}
+
+/// A world without its packets, its bounds, and all that belongs to waits.
+fn declared(program: &Program, world: &World) -> World {
+    let nodes = program.nodes.values().zip(world.nodes.clone()).map(|(node, (fields, mut timers))| {
+        let fields = program.kinds[node.kind].fields.values().zip(fields);
+        let fields =
+            fields.filter(|(it, _)| ![WAITS, REPLIES, TICKETS].iter().any(|end| it.name.ends_with(end)));
+        timers.retain(|timer| !program.timers[*timer as usize].ends_waits);
+        (fields.map(|(_, value)| value).collect(), timers)
+    });
+    let (packets, remaining, trace, watch) = Default::default();
+    World { nodes: nodes.collect(), vars: world.vars.clone(), packets, remaining, trace, watch }
 }
 
 /// Whether a world can be a deadlock although a bound prevents this rule: it only loses or copies packets, which handlers may refuse to take.
