@@ -13,6 +13,7 @@ mod points;
 mod report;
 mod rules;
 mod search;
+mod source;
 mod tally;
 mod vacuity;
 

@@ -8,37 +8,16 @@ mod events;
 mod gaps;
 mod live;
 
-use super::request::Request;
-use super::search::SearchResult;
+use super::search::{Recording, SearchResult};
 use crate::notes::{Cause, Gap, Note};
 use crate::results::Row;
 use crate::session::Session;
 use indexmap::{IndexMap, IndexSet};
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use verdi_core::{Program, PropertyKind, Ty};
-use verdi_explore::{Coverage, DeadPacketUse, Limits, Options};
+use verdi_explore::{Coverage, Limits};
 use verdi_hir::hir;
 use verdi_machine::{Milestone, Milestones};
-
-/// What a search records for its notes.
-pub(crate) struct Recording {
-    pub(super) milestones: Arc<Milestones>,
-    /// Whether the search may ask which packets are dead. It then delivers them in states that they never
-    /// meet, and which ones depends on its threads.
-    tries_packets: bool,
-}
-
-impl Recording {
-    /// `None` unless all code that the search needs runs in this process, from the first world on.
-    pub(super) fn of(program: &Arc<Program>, request: &Request, options: &Options) -> Option<Self> {
-        let is_whole = request.storage.hosts.is_none() && request.storage.resume_from.is_none();
-        (is_whole && request.is_exhaustive()).then(|| Self {
-            milestones: Arc::new(Milestones::new(Arc::clone(program))),
-            tries_packets: request.is_fast() && options.dead_packets != DeadPacketUse::Keep,
-        })
-    }
-}
 
 /// What is known of the milestones after a search.
 struct Record<'a> {

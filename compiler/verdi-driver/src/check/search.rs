@@ -5,10 +5,12 @@ mod disk;
 mod hosts;
 mod liveness;
 mod order;
+mod recording;
 mod shrinking;
 mod swarm;
 
-use super::never::Recording;
+pub(crate) use recording::Recording;
+
 use super::reductions::Reductions;
 use super::request::{Method, Request};
 use super::rules::bound_name;

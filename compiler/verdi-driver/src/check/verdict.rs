@@ -1,6 +1,6 @@
 //! From the outcome of a search to the verdict on a property.
 
-use super::time::standstill::limit_that_waits_for;
+use super::rules::limit_that_waits_for;
 use crate::notes::stop_reason;
 use crate::results::{Limit, Verdict};
 use verdi_core::{Bound, Expect, Program, PropertyId, PropertyKind};

@@ -2,9 +2,9 @@
 
 mod walk;
 
-use super::index::CountSource;
 use super::report::{FunctionKind, Mark};
 use super::rules::{Trigger, trigger};
+use super::source::CountSource;
 use crate::session::Session;
 use smol_str::SmolStr;
 use std::collections::{BTreeMap, BTreeSet};

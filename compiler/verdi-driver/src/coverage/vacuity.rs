@@ -1,10 +1,11 @@
 //! Warnings about vacuous claims and about code that no check runs.
 
 use super::collector::CoverageCollector;
-use super::index::{CountSource, Index};
+use super::index::Index;
 use super::points::{DrawKind, FunctionPoint};
 use super::report::{FunctionKind, RuleState};
 use super::rules::{self, Trigger};
+use super::source::CountSource;
 use crate::results::{CheckReport, Limit, Verdict};
 use crate::session::Session;
 use crate::trace::Trace;

@@ -1,12 +1,13 @@
 //! Time waits for a step that `late` or `delay` makes urgent. If it waits for ever, a pass would say nothing
 //! about the time after that.
 
+use crate::check::rules::limit_that_waits_for;
 use crate::check::verdict::bound_text;
 use crate::notes::{Note, stop_reason};
 use crate::options::EngineKind;
 use crate::trace::{Ending, Layer, Trace, list, trace_of};
 use std::sync::Arc;
-use verdi_core::{Bound, Fire, Program};
+use verdi_core::Program;
 use verdi_explore::{Among, Coverage, Go, Options, Outcome, Stats, StopReason};
 use verdi_machine::{Choice, Machine};
 use verdi_search::Searcher;
@@ -65,14 +66,6 @@ impl Standstill {
         let ending = Ending { headline: "time stops here".to_owned(), details };
         Some(Trace { ending, ..trace_of(machine, run, layer) })
     }
-}
-
-/// The argument of `clocks` that makes time wait for the steps that a bound forbids, if there is one.
-pub(in crate::check) fn limit_that_waits_for(program: &Program, bound: &Bound) -> Option<&'static str> {
-    let clocks = program.clocks.as_ref()?;
-    let late = clocks.late.is_some() && program.fires(bound.rule, |it| matches!(it, Fire::Timeout { .. }));
-    let delay = clocks.delay.is_some() && program.fires(bound.rule, |it| matches!(it, Fire::Deliver(_)));
-    late.then_some("late").or(delay.then_some("delay"))
 }
 
 /// A note for each bound that has held back a step which time waits for, in a search that has visited every world.

@@ -1,8 +1,8 @@
 //! Finds the places to count within expressions and statements.
 
 use super::{BranchPoint, DrawKind, DrawPoint, Implication, Points, SidePoint, is_fixed};
-use crate::coverage::index::CountSource;
 use crate::coverage::report::Mark;
+use crate::coverage::source::CountSource;
 use verdi_core::Span;
 use verdi_hir::hir::{Clauses, Condition, Expr, ExprKind, Stmt, StmtKind, WaitFor};
 use verdi_hir::visit::Visitor;

@@ -1,0 +1,26 @@
+//! Where a search records which code it has run.
+
+use crate::check::request::Request;
+use std::sync::Arc;
+use verdi_core::Program;
+use verdi_explore::{DeadPacketUse, Options};
+use verdi_machine::Milestones;
+
+/// What a search records for its notes.
+pub(crate) struct Recording {
+    pub(crate) milestones: Arc<Milestones>,
+    /// Whether the search may ask which packets are dead. It then delivers them in states that they never
+    /// meet, and which ones depends on its threads.
+    pub(crate) tries_packets: bool,
+}
+
+impl Recording {
+    /// `None` unless all code that the search needs runs in this process, from the first world on.
+    pub(super) fn of(program: &Arc<Program>, request: &Request, options: &Options) -> Option<Self> {
+        let is_whole = request.storage.hosts.is_none() && request.storage.resume_from.is_none();
+        (is_whole && request.is_exhaustive()).then(|| Self {
+            milestones: Arc::new(Milestones::new(Arc::clone(program))),
+            tries_packets: request.is_fast() && options.dead_packets != DeadPacketUse::Keep,
+        })
+    }
+}
