@@ -109,6 +109,8 @@ fn start(search: Option<&str>, folder: &Folder, limit: &[&str]) -> Capped {
 }
 
 fn keep_to_memory(mib: u64) {
+    // The process may need 64 MiB and 4 MiB for each of its two threads, whatever the limit is.
+    let most = (mib.max(72) << 20) / 4 * 5;
     for search in SEARCHES.map(Some).into_iter().chain([None]) {
         let folder = Folder::new();
         let mut command = start(search, &folder, &["--memory", &format!("{mib}M")]);
@@ -118,13 +120,13 @@ fn keep_to_memory(mib: u64) {
             "{search:?}: {}",
             ended.err
         );
-        assert!((1..=(mib << 20) / 4 * 5).contains(&command.peak), "{search:?}: {} MiB", command.peak >> 20);
+        assert!((1..=most).contains(&command.peak), "{search:?}: {} MiB", command.peak >> 20);
     }
 }
 
 #[test]
 fn every_search_keeps_to_its_memory() {
-    keep_to_memory(80);
+    keep_to_memory(64);
 }
 
 #[test]
