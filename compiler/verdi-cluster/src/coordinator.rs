@@ -85,6 +85,8 @@ pub fn search(
         program: Program::clone(program),
         anchors,
         options: SharedOptions::of(options),
+        reduces_waits: (options.reduces_waits != verdi_explore::WaitReduction::Never)
+            .then(|| options.small_groups.clone()),
         checkpoint_every: every,
         is_kept: !matches!(saves, Saves::Temporary),
     };

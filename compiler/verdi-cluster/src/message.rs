@@ -55,6 +55,9 @@ pub(crate) struct Job {
     pub(crate) program: Program,
     pub(crate) anchors: Vec<u32>,
     pub(crate) options: SharedOptions,
+    /// Given if the search of a system that waits is reduced: [`Options::small_groups`]. It is no part of the
+    /// identity, because a search that is resumed goes on as it began.
+    pub(crate) reduces_waits: Option<Vec<Vec<u32>>>,
     pub(crate) checkpoint_every: Duration,
     /// Whether the user may resume the search later, so that its files have to outlast other searches.
     pub(crate) is_kept: bool,

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
-use verdi_explore::{Coverage, Go, LevelFiles, Options, StopReason, digest};
+use verdi_explore::{Coverage, Go, LevelFiles, Options, StopReason, WaitReduction, digest};
 use verdi_machine::{Budget, MemoryLimit};
 use verdi_search::Searcher;
 
@@ -163,6 +163,12 @@ impl Worker {
             workers: self.limits.threads,
             memory_max: Some(self.limits.memory),
             budget: Budget { memory: self.limits.resident, ..Budget::default() },
+            reduces_waits: if job.reduces_waits.is_some() {
+                WaitReduction::Always
+            } else {
+                WaitReduction::Never
+            },
+            small_groups: job.reduces_waits.unwrap_or_default(),
             ..Options::default()
         };
         let (program, options) = (Arc::new(job.program), job.options.with(limits));

@@ -24,6 +24,9 @@ pub const ANSWER: &str = "answer ";
 /// Begins the name of a proc with the code that follows a wait.
 pub const CONTINUATION: &str = "after_line_";
 
+/// Begins the name of a proc that says whether an `await until` can go on.
+pub const CONDITION: &str = "is_ready_at_line_";
+
 /// Begins the name of the field that says whether a timer is to be armed when its handler no longer waits.
 pub const HELD: &str = "#held_";
 
@@ -64,19 +67,6 @@ pub struct Calls {
     pub release: u32,
     /// The kinds that keep tickets of others while they work on an answer. They handle a release in the same step.
     pub holders: Vec<KindId>,
-    /// The places that wait for one answer without a timeout, and whose code up to the next wait only computes, sends and asks.
-    pub silent: Vec<u32>,
-    /// Given if the answers for these [arrive at once](crate::reduce::with_prompt_answers).
-    pub prompt: Option<PromptAnswers>,
-}
-
-/// How answers arrive before anything else happens.
-#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
-pub struct PromptAnswers {
-    /// The rule that delivers them.
-    pub deliver: RuleId,
-    /// Whether those of [`Calls::holders`] do, too.
-    pub of_holders: bool,
 }
 
 impl Calls {
@@ -109,12 +99,6 @@ impl Calls {
             parts[2] = Value::data(parts[2].tag(), fields);
         }
         Value::data(0, parts)
-    }
-
-    /// The ticket of a message, if it is an answer for a silent place.
-    pub fn silent_ticket<'v>(&self, message: &'v Value) -> Option<&'v Value> {
-        self.ticket(message)
-            .filter(|it| self.is_answer(message) && self.silent.contains(&it.fields()[1].tag()))
     }
 
     /// The ticket of a request or an answer.

@@ -27,8 +27,8 @@ mod walk;
 
 pub use build::FunctionBuilder;
 pub use calls::{
-    ANSWER, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, PromptAnswers, REPLIES,
-    TICKET, TICKETS, WAITS, is_hidden, shown_field,
+    ANSWER, CONDITION, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, REPLIES, TICKET,
+    TICKETS, WAITS, is_hidden, shown_field,
 };
 pub use ir::*;
 

@@ -3,7 +3,6 @@
 //! All of them look at a [`crate::Program`] alone and run nothing. Each answer is conservative: a condition that cannot
 //! be shown counts as false, and the [`Reason`] says why in the user's terms, with the text that is in the way.
 
-mod answers;
 pub mod collapse;
 mod facts;
 mod keyed;
@@ -12,7 +11,6 @@ mod monotone;
 mod outcomes;
 pub mod symmetry;
 
-pub use answers::with_prompt_answers;
 pub use collapse::{Collapse, Collapsed, Replay, collapse};
 pub use facts::{may_fault, reads_packets};
 pub use keyed::{Keyed, keyed};

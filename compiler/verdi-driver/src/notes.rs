@@ -59,7 +59,8 @@ pub enum Note {
     },
     DeadPackets(u64),
     FutileSteps,
-    PromptAnswers,
+    /// The search of a system that waits has left out worlds.
+    ReducedWaits,
     Symbolic {
         sets: u64,
     },

@@ -214,6 +214,12 @@ pub struct CheckOptions {
     /// counts only the worlds that were visited.
     #[arg(long, conflicts_with_all = ["symmetry", "collapse"], help_heading = SEARCH)]
     pub reduce: bool,
+    /// Visit and count every world, also of a system that waits
+    ///
+    /// By default, a large search of such a system leaves out worlds that no claim can tell from others. This flag
+    /// also overrides the clause `reduce`.
+    #[arg(long, conflicts_with = "reduce", help_heading = SEARCH, hide_short_help = true)]
+    pub no_reduce: bool,
     /// Seed of random runs and bitstate searches
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = SEARCH, hide_short_help = true)]
     pub seed: u64,

@@ -28,6 +28,18 @@ pub enum DeadPacketUse {
     TakeOutIfWorthwhile,
 }
 
+/// When the fast search of a system that waits takes steps lazily, renumbers tickets, and counts only the worlds that
+/// it then stores.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WaitReduction {
+    /// It visits and counts all worlds.
+    Never,
+    /// It begins again in this way once it is no longer small.
+    IfLarge,
+    /// From the beginning.
+    Always,
+}
+
 /// When the symbolic search takes over from the fast one, in the models that it supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SymbolicUse {
@@ -82,6 +94,8 @@ pub struct Options {
     /// Whether the fast search leaves out steps that only use up a packet or a firing of a bounded rule. As with dead packets, the caller has to
     /// know that nothing sees the difference.
     pub skips_futile: bool,
+    /// When the search of a system that waits is reduced.
+    pub reduces_waits: WaitReduction,
     /// When worlds that differ only in their packets are explored together.
     pub symbolic: SymbolicUse,
     /// Whether to continue after every property that can be decided early has been, to count all worlds.
@@ -115,6 +129,7 @@ impl Default for Options {
             expected: Vec::new(),
             dead_packets: DeadPacketUse::Keep,
             skips_futile: false,
+            reduces_waits: WaitReduction::Never,
             symbolic: SymbolicUse::Never,
             count_all: false,
             background: Vec::new(),

@@ -213,12 +213,23 @@ pub struct Stats {
     pub omitted: u128,
     /// Whether steps were left out that only use up a packet or a firing of a bounded rule.
     pub skipped_futile: bool,
+    /// Given if the search of a system that waits was [reduced](crate::Options::reduces_waits).
+    pub reduced_waits: Option<ReducedWaits>,
     /// In how many sets a symbolic search has explored the worlds; 0 for other searches.
     pub sets: u64,
     /// The time since the start.
     pub elapsed: Duration,
     /// What the search is doing.
     pub phase: Phase,
+}
+
+/// How the search of a system that waits was reduced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ReducedWaits {
+    /// Whether it took quiet steps only together with those that depend on them.
+    pub is_lazy: bool,
+    /// Whether worlds that differ only by swapping interchangeable nodes counted as one.
+    pub swaps_nodes: bool,
 }
 
 impl Stats {

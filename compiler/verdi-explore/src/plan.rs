@@ -24,8 +24,8 @@ pub enum Feature {
     Beginning,
     /// Some messages keep their order.
     Ordered,
-    /// Answers that nothing notices arrive at once.
-    PromptAnswers,
+    /// A system that waits is searched with lazy steps and canonical tickets, as far as nothing sees the difference.
+    ReducedWaits,
     /// Something depends on several packets at once, other than on their number.
     PacketContents,
     /// The search decides a refinement claim.
@@ -129,22 +129,22 @@ const EXCLUSIONS: &[Exclusion] = &[
     refuse(&[Disk], &[Checkpoint], "a checkpoint contains only what is in memory"),
     refuse(&[RandomRuns, Swarm, Disk, Collapse], &[Liveness], ALL_STEPS),
     leave_out(&[Symmetry, AutomaticSymmetry, CollapseIfSound], &[Liveness], ALL_STEPS),
-    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, PromptAnswers], &[Liveness], ALL_STEPS),
+    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps], &[Liveness], ALL_STEPS),
     leave_out(&[Collapse, CollapseIfSound], &[Clocks], ALL_AGE),
-    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, PromptAnswers], &[Clocks], ALL_AGE),
+    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps], &[Clocks], ALL_AGE),
     leave_out(&[Collapse, CollapseIfSound], &[Waits], ONE_RESULT),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps], &[Waits], ONE_RESULT),
     leave_out(&[Collapse, CollapseIfSound], &[Refinement], EACH_STEP),
-    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps], &[Refinement], EACH_STEP),
+    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, ReducedWaits], &[Refinement], EACH_STEP),
     leave_out(
-        &[Symmetry, AutomaticSymmetry, DeadPacketsIfWorthwhile, FutileSteps],
+        &[Symmetry, AutomaticSymmetry, DeadPacketsIfWorthwhile, FutileSteps, ReducedWaits],
         OTHER_SEARCHES,
         ONLY_FAST,
     ),
     leave_out(ALL_SYMMETRY, &[Ordered], "the other packets are kept in the order of their nodes"),
     leave_out(ALL_SYMMETRY, &[Beginning], "a test tells the nodes apart"),
     leave_out(&[Collapse, CollapseIfSound], &[Beginning], FROM_START),
-    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, PromptAnswers], &[Beginning], FROM_START),
+    leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, ReducedWaits], &[Beginning], FROM_START),
     leave_out(ALL_SYMMETRY, &[History], "the nodes in a history are not renamed"),
     leave_out(
         &[Disk],

@@ -4,6 +4,7 @@
 //! A run depends on the seed, on its number, and on the rounds of runs before its own, but not on the number
 //! of workers. `schedule` contains what distinguishes the strategies.
 
+mod bounds;
 mod candidates;
 pub(crate) mod draw;
 mod nearest;
@@ -15,6 +16,7 @@ mod schedule;
 mod scout;
 mod walk;
 
+pub(crate) use bounds::reached_bounds;
 pub use candidates::Candidate;
 pub use nearest::nearest_worlds;
 pub(crate) use sampler::StepKey;

@@ -6,8 +6,10 @@
 //! | `symmetry_guard` | validates symmetry while it is used |
 //! | `dead` | takes packets out of flight that have no effect any more |
 //! | `futile` | steps that only use up a packet or a bound |
+//! | `waits` | lazy steps and canonical tickets, for systems that wait |
 
 pub(crate) mod dead;
 pub(crate) mod futile;
 pub(crate) mod symmetry;
 pub(crate) mod symmetry_guard;
+pub(crate) mod waits;

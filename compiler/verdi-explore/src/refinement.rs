@@ -180,10 +180,6 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
         self.model.world_moves(world)
     }
 
-    fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        self.model.prompt_moves(world)
-    }
-
     fn renaming(&self) -> &dyn Renaming {
         self.model.renaming()
     }

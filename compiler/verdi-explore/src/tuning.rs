@@ -1,4 +1,4 @@
-//! Every threshold that selects a search or a reduction. None of them changes a verdict, a count without `--reduce`, or the length of a run.
+//! Every threshold that selects a search or a reduction. None of them changes a verdict, a count with `--no-reduce`, or the length of a run.
 //!
 //! `compiler/bench/README.md` has what each mechanism gains, and how that is measured.
 
@@ -19,6 +19,19 @@ pub(crate) const FEW_RENAMINGS: u64 = 24;
 
 /// Automatic symmetry is given up if a worker needs more bytes for what parts of worlds contribute to their classes.
 pub(crate) const CONTRIBUTIONS_MAX: u64 = 1 << 30;
+
+// ---- systems that wait ----
+
+/// A search with more worlds begins again with lazy steps and canonical tickets. Smaller ones count every world.
+pub(crate) const WAITS_REDUCED_FROM: u64 = 5_000;
+
+/// A world is stored after so many quiet steps in a row, or if there are so many such worlds after one that is stored.
+/// Otherwise a violation nearby could wait for very many of them.
+pub(crate) const CHAIN_MAX: u32 = 12;
+pub(crate) const CHAINS_MAX: usize = 512;
+
+/// So many random runs of so many steps look for bounds that are reached.
+pub(crate) const BOUND_RUNS: (u64, u64) = (12, 48);
 
 // ---- dead packets ----
 

@@ -237,7 +237,6 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         calls,
         first,
         places: Vec::new(),
-        silent: Vec::new(),
         unlimited: BTreeSet::new(),
         lines: FxHashSet::default(),
         timeless_places: FxHashMap::default(),
@@ -270,7 +269,6 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     let mut fields = vec![("#number".into(), Ty::Int)];
     fields.extend((tickets != Tickets::Numbered).then(|| ("#place".into(), shared.wait_ty())));
     program.types[ticket].ctors = vec![Variant { name: TICKET.into(), span, fields }];
-    members.silent_places = shared.silent;
     members.unlimited_waits = shared.unlimited.into_iter().collect();
     // A type needs a constructor.
     let nowhere =
@@ -292,8 +290,6 @@ struct Shared {
     /// The message of the first request.
     first: u32,
     places: Vec<Variant>,
-    /// Those that are [silent](verdi_core::Calls::silent).
-    silent: Vec<u32>,
     /// See [`Members::unlimited_waits`].
     unlimited: BTreeSet<u32>,
     /// The lines that have a place.
@@ -444,9 +440,6 @@ impl Rewriter<'_> {
             self.hold_timers();
             self.split_all()?;
             self.add_ends_of_waits();
-            let silent: Vec<u32> =
-                self.sites.iter().filter(|it| self.is_silent(it)).map(|it| it.ctor).collect();
-            self.system.silent.extend(silent);
             for Site { wait, .. } in &self.sites {
                 if wait.timeout_us.is_none()
                     && matches!(wait.until, WaitFor::Answer(_) | WaitFor::Answers(..))
@@ -459,31 +452,6 @@ impl Rewriter<'_> {
         // A handler of any message must not take those of calls.
         self.kind.handlers.rotate_left(declared);
         Ok(())
-    }
-
-    /// See [`verdi_core::Calls::silent`].
-    fn is_silent(&self, site: &Site) -> bool {
-        let mut is_silent = matches!(site.wait, Wait { until: WaitFor::Answer(_), timeout_us: None, .. });
-        let (mut todo, mut seen): (Vec<ProcId>, BTreeSet<ProcId>) =
-            (site.rests.iter().map(|it| it.proc).collect(), BTreeSet::new());
-        let is_of_waits = |field: &FieldId| [WAITS, REPLIES].contains(&&*self.kind.fields[*field].name);
-        while let Some(proc) = todo.pop() {
-            preorder(&self.kind.procs[proc].code.body, |node| match node {
-                TreeNode::Expr(Expr { kind: ExprKind::CallProc(id, _), .. }) => {
-                    todo.extend(seen.insert(*id).then_some(id))
-                }
-                TreeNode::Expr(Expr { kind: ExprKind::Field(field), .. })
-                | TreeNode::Place(Place { root: PlaceRoot::Field(field), .. }) => {
-                    is_silent &= is_of_waits(field)
-                }
-                TreeNode::Stmt(Stmt { kind: StmtKind::Start(timer) | StmtKind::Stop(timer), .. }) => {
-                    is_silent &= self.timers[*timer as usize].ends_waits;
-                }
-                TreeNode::Stmt(Stmt { kind: StmtKind::Output(..), .. }) => is_silent = false,
-                _ => {}
-            });
-        }
-        is_silent
     }
 
     /// The value of a field, which is added if it is new.

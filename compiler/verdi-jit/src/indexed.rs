@@ -269,10 +269,6 @@ impl IndexedModel for CompiledMachine<'_> {
         self.indexed.world_moves_with(self, world)
     }
 
-    fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        self.indexed.prompt_moves_with(self, world)
-    }
-
     fn renaming(&self) -> &dyn Renaming {
         self
     }

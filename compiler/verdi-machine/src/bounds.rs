@@ -53,6 +53,13 @@ impl Bounds {
         nodes
     }
 
+    /// The position of the bound of each counter.
+    pub(crate) fn of_counters(&self) -> Vec<u32> {
+        (0..self.initial.len())
+            .map(|at| self.slots.partition_point(|slot| slot.first <= at) as u32 - 1)
+            .collect()
+    }
+
     /// Lets the rules that are meant fire as often as they like.
     pub(crate) fn lift(&self, remaining: &mut [u32], is_meant: impl Fn(RuleId) -> bool) {
         for (at, slot) in self.slots.iter().enumerate().filter(|(_, slot)| is_meant(slot.rule)) {

@@ -28,6 +28,7 @@ mod machine;
 mod machine_ids;
 mod mover;
 mod moves;
+mod numbers;
 mod portable;
 mod predicates;
 mod promises;
@@ -35,6 +36,7 @@ mod renaming;
 mod saved;
 mod states;
 mod table;
+mod threads;
 mod tickets;
 mod traces;
 mod views;
@@ -46,9 +48,11 @@ pub use firings::Script;
 pub use footprint::{Footprint, NodeRef, StatePart};
 pub use machine::IndexedMachine;
 pub use mover::Mover;
+pub use numbers::{NumberedWait, Numbers, Renumberer};
 pub use promises::{Ending, Promise, Promises};
 pub use saved::BadSave;
 pub use states::States;
+pub use threads::{Cause, Quiet, Threads, what_prevents_lazy_steps};
 pub use tickets::{Release, Ticket, Tickets};
 pub use views::{Renaming, Storage};
 
@@ -73,6 +77,8 @@ pub struct Shape {
     pub has_events: bool,
     /// The counters of the bounds in the initial world.
     pub counters: Vec<u32>,
+    /// The position of the bound of each counter.
+    pub counter_bounds: Vec<u32>,
     /// The maximum number of packets in flight after a step.
     pub packets_max: Option<u64>,
     /// The rule that leads to the first worlds, if there are several. Like any first world, they may have more packets.
@@ -89,8 +95,6 @@ pub struct Shape {
     pub has_tickets: bool,
     /// The nodes whose states may hold the tickets of others.
     pub holders: Vec<u32>,
-    /// Whether some answers come before all other steps; see [`IndexedModel::prompt_moves`].
-    pub has_prompt_answers: bool,
     /// Whether a packet may join its queue elsewhere than at the end; see [`IndexedModel::place_in_queue`].
     pub sorts_queues: bool,
     /// Whether time passes. Then the states of nodes have countdowns.
@@ -391,10 +395,6 @@ pub trait IndexedModel: Sync {
 
     /// The firings of world rules in a world. Their successors may exceed `packets_max`.
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves;
-
-    /// The deliveries that come before all other steps of a world; see [`verdi_core::reduce::with_prompt_answers`]. If there are any, the world
-    /// has no other steps.
-    fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves;
 
     /// What becomes of ids when nodes are swapped.
     fn renaming(&self) -> &dyn Renaming;

@@ -40,9 +40,10 @@ pub use engine::{Effect, Engine, Env, Fault};
 pub use explain::{Binding, Explanation, Read, Source};
 pub use hash::{Encoding, hash_words, splitmix64};
 pub use indexed::{
-    BadSave, Component, Ending, Firing, Firings, Footprint, Guard, IndexedMachine, IndexedModel,
-    IndexedWorld, Mentions, Mover, Needs, NodeRef, Outcome, PacketOp, Predicate, Promise, Promises, Release,
-    Renaming, Script, Shape, StatePart, States, Storage, Ticket, Tickets, Update, WorldMoves, WorldPart,
+    BadSave, Cause, Component, Ending, Firing, Firings, Footprint, Guard, IndexedMachine, IndexedModel,
+    IndexedWorld, Mentions, Mover, Needs, NodeRef, NumberedWait, Numbers, Outcome, PacketOp, Predicate,
+    Promise, Promises, Quiet, Release, Renaming, Renumberer, Script, Shape, StatePart, States, Storage,
+    Threads, Ticket, Tickets, Update, WorldMoves, WorldPart, what_prevents_lazy_steps,
     what_sees_dead_packets,
 };
 pub use machine::{Machine, TooManyFirstWorlds};

@@ -3,7 +3,7 @@
 use super::request::{Groups, Wanted};
 use super::time::Memory;
 use crate::options::CollapseUse;
-use verdi_explore::{Asymmetry, SymbolicUse};
+use verdi_explore::{Asymmetry, SymbolicUse, WaitReduction};
 
 /// One try at the search of a check. The default is the search as it was requested.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -64,9 +64,13 @@ impl Attempt {
         match self.given_up {
             GivenUp::Nothing | GivenUp::StrictProperties => wanted,
             GivenUp::Symmetry => Wanted { symmetry: Groups::None, ..wanted },
-            GivenUp::AllReductions => {
-                Wanted { symmetry: Groups::None, collapse: CollapseUse::Off, symbolic: SymbolicUse::Never }
-            }
+            GivenUp::AllReductions => Wanted {
+                symmetry: Groups::None,
+                collapse: CollapseUse::Off,
+                symbolic: SymbolicUse::Never,
+                waits: WaitReduction::Never,
+                ..wanted
+            },
         }
     }
 
@@ -134,13 +138,12 @@ mod tests {
             symmetry: Groups::Declared,
             collapse: CollapseUse::Off,
             symbolic: SymbolicUse::IfFaster,
+            waits: WaitReduction::IfLarge,
+            are_final: false,
         };
         let wanted = |given_up| attempt(0, true, given_up).wanted(requested);
         assert_eq!(wanted(Nothing), requested.with_reduce());
-        assert_eq!(
-            wanted(Symmetry),
-            Wanted { symmetry: Groups::None, collapse: CollapseUse::Auto, ..requested }
-        );
+        assert_eq!(wanted(Symmetry), Wanted { symmetry: Groups::None, ..requested.with_reduce() });
         assert_eq!(
             (wanted(AllReductions).collapse, wanted(AllReductions).symbolic),
             (CollapseUse::Off, SymbolicUse::Never)

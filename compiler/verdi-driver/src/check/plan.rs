@@ -6,7 +6,7 @@ use crate::options::{CollapseUse, EngineKind};
 use anyhow::bail;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_explore::{Feature, LeftOut, Order, Plan};
+use verdi_explore::{Feature, LeftOut, Order, Plan, WaitReduction};
 
 /// The features of a request with some reductions.
 pub(super) fn requested(request: &Request, wanted: Wanted) -> [(Feature, bool); 16] {
@@ -24,7 +24,7 @@ pub(super) fn requested(request: &Request, wanted: Wanted) -> [(Feature, bool); 
         (Feature::DeadPackets, wanted.collapse == CollapseUse::Dead),
         (Feature::DeadPacketsIfWorthwhile, is_auto),
         (Feature::FutileSteps, is_auto),
-        (Feature::PromptAnswers, is_auto),
+        (Feature::ReducedWaits, wanted.waits != WaitReduction::Never),
         // Which sort of symmetry it is depends on the analysis.
         (Feature::Symmetry, wanted.symmetry != Groups::None),
         (Feature::WiderSymmetry, true),

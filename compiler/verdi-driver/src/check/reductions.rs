@@ -14,7 +14,7 @@ use verdi_core::reduce::Reason;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{
-    DeadPacketUse, Feature, Options, Outcome, Plan, Stats, SymbolicUse, expected_collisions,
+    DeadPacketUse, Feature, Options, Outcome, Plan, Stats, SymbolicUse, WaitReduction, expected_collisions,
 };
 
 /// Reductions that are not in use are suggested after searches of at least this many worlds.
@@ -26,6 +26,7 @@ pub(crate) struct Reductions {
     wanted: Wanted,
     /// Whether a search that fills the memory may begin again with more of them.
     pub(super) allows_second_try: bool,
+    waits: WaitReduction,
     collapse: CollapseReduction,
     symmetry: SymmetryReduction,
     /// Notes on what was asked for, and does not go with the rest.
@@ -61,10 +62,18 @@ impl Reductions {
             Feature::Symmetry => wanted.asks_for_symmetry(),
             Feature::WiderSymmetry => wanted.asks_for_symmetry() && could_be_wider(),
             Feature::DeadPacketsIfWorthwhile | Feature::FutileSteps => collapse.may_leave_out_packets,
-            Feature::SecondTry | Feature::PromptAnswers => false,
+            Feature::SecondTry | Feature::ReducedWaits => false,
             _ => true,
         });
-        Ok(Self { wanted, allows_second_try: plan.uses(Feature::SecondTry), collapse, symmetry, left_out })
+        let waits = if plan.uses(Feature::ReducedWaits) { wanted.waits } else { WaitReduction::Never };
+        Ok(Self {
+            wanted,
+            waits,
+            allows_second_try: plan.uses(Feature::SecondTry),
+            collapse,
+            symmetry,
+            left_out,
+        })
     }
 
     /// Those of `--reduce`, if the flags leave the choice open and it would add any.
@@ -103,6 +112,7 @@ impl Reductions {
             symbolic: self.wanted.symbolic,
             dead_packets: self.collapse.dead_packets,
             skips_futile: self.collapse.skips_futile,
+            reduces_waits: self.waits,
             ..self.symmetry.applied_to(options)
         }
     }
@@ -118,6 +128,7 @@ impl Reductions {
         counts != [0; 2]
             || stats.omitted > 0
             || stats.skipped_futile
+            || stats.reduced_waits.is_some()
             || self.collapse.leaves_out_rules()
             || self.symmetry.counts_classes()
     }
@@ -132,6 +143,7 @@ impl Reductions {
     pub(crate) fn notes(&self, program: &Arc<Program>, stats: &Stats) -> Vec<Note> {
         let mut notes = self.symmetry.notes(self.searched(program), stats);
         notes.extend(self.collapse.notes(program, stats));
+        notes.extend(stats.reduced_waits.map(|_| Note::ReducedWaits));
         notes.extend(self.left_out.iter().cloned());
         notes.extend(collisions(stats));
         if stats.sets > 0 {

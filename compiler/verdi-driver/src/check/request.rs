@@ -8,7 +8,7 @@ use crate::options::{
 use crate::reporter::Reporter;
 use std::path::PathBuf;
 use std::time::Duration;
-use verdi_explore::{Options, Order, SamplingOptions, SymbolicUse};
+use verdi_explore::{Options, Order, SamplingOptions, SymbolicUse, WaitReduction};
 use verdi_hir::hir::Check;
 
 /// The default limit on the memory of bitstate searches, in bytes.
@@ -47,6 +47,9 @@ pub(crate) struct Wanted {
     pub(crate) symmetry: Groups,
     pub(crate) collapse: CollapseUse,
     pub(crate) symbolic: SymbolicUse,
+    pub(crate) waits: WaitReduction,
+    /// Whether the user has said that nothing may be added to these.
+    pub(crate) are_final: bool,
 }
 
 /// The groups of interchangeable nodes whose worlds count as one.
@@ -91,6 +94,7 @@ impl Request {
             steps,
             count_all,
             reduce,
+            no_reduce,
             symmetry,
             collapse,
             por,
@@ -128,6 +132,12 @@ impl Request {
                 SymbolicChoice::On => SymbolicUse::Always,
                 SymbolicChoice::Auto => SymbolicUse::IfFaster,
             },
+            waits: match (reduce, no_reduce || count_all) {
+                (true, _) => WaitReduction::Always,
+                (false, false) => WaitReduction::IfLarge,
+                (false, true) => WaitReduction::Never,
+            },
+            are_final: no_reduce,
         };
         let base = Options {
             search: if search == SearchOrder::Dfs { Order::DepthFirst } else { Order::BreadthFirst },
@@ -169,13 +179,18 @@ impl Request {
 impl Wanted {
     /// Whether the user has left it open which worlds and steps are left out.
     pub(crate) fn are_open(self) -> bool {
-        self.symmetry == Groups::Declared && self.collapse == CollapseUse::Off
+        !self.are_final && self.symmetry == Groups::Declared && self.collapse == CollapseUse::Off
     }
 
     /// What `reduce` makes of them.
     #[must_use]
     pub(crate) fn with_reduce(self) -> Self {
-        Self { symmetry: Groups::Worthwhile, collapse: CollapseUse::Auto, ..self }
+        Self {
+            symmetry: Groups::Worthwhile,
+            collapse: CollapseUse::Auto,
+            waits: WaitReduction::Always,
+            ..self
+        }
     }
 
     /// Whether nodes are to be swapped that the check does not declare `symmetric`.

@@ -80,7 +80,7 @@ fn text(note: &Note) -> String {
             grouped(*count)
         ),
         Note::FutileSteps => "steps that only use up a packet or a bound were not explored".into(),
-        Note::PromptAnswers => "a request and its answer were one step where nothing could tell".into(),
+        Note::ReducedWaits => "worlds that no claim can tell from others were left out (`--no-reduce` counts all)".into(),
         Note::Symbolic { sets } => format!(
             "worlds that differ only in their packets were explored together, in {} sets",
             grouped(*sets)
@@ -299,7 +299,7 @@ pub(crate) fn feature_name(feature: Feature) -> &'static str {
         Feature::History => "a property that reads `trace`",
         Feature::WorldRules => "a rule that reads the world",
         Feature::Waits => "`await`, `choose`, `ordered` or a fair handler",
-        Feature::PromptAnswers => "answers that arrive at once",
+        Feature::ReducedWaits => "lazy steps",
         Feature::Clocks => "`clocks`",
         Feature::EndlessTime => "`clocks` without `bound tick`",
         Feature::Ordered => "`ordered`",

@@ -25,6 +25,7 @@ impl CheckOptions {
             steps,
             count_all: _,
             reduce,
+            no_reduce,
             symmetry,
             collapse,
             por,
@@ -57,6 +58,9 @@ impl CheckOptions {
         line.flag("depth", *depth);
         if *reduce {
             line.word("--reduce");
+        }
+        if *no_reduce {
+            line.word("--no-reduce");
         }
         line.changed("symmetry", *symmetry);
         line.changed("collapse", *collapse);

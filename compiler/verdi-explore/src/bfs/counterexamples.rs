@@ -31,14 +31,14 @@ fn path_to(
     parents: &ParentLog,
     finding: &Finding,
 ) -> Result<Vec<Choice>, StopReason> {
-    let mut choices: Vec<Choice> = finding.choice.iter().map(|choice| model.choice(*choice)).collect();
+    let mut choices = Vec::from_iter(finding.choice);
     let mut world = finding.world;
     // World 0 is the initial world.
     while world > 0 {
         let (parent, choice) = parents.get(world)?;
-        choices.push(model.choice(choice));
+        choices.push(choice);
         world = parent;
     }
     choices.reverse();
-    Ok(choices)
+    Ok(parents.trail.run(model, &choices))
 }

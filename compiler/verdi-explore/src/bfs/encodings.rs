@@ -3,10 +3,10 @@
 use super::levels::Settings;
 use super::memo::Memo;
 use super::outgrown;
-use super::records::Records;
+use super::records::{REDUCED_KIND, Records};
 use super::run;
 use super::search_result::SearchResult;
-use super::setups::{Encoding, Setup, Storage, plan, setups, within};
+use super::setups::{Encoding, Setup, Storage, plan, setups, wait_reduction, within};
 use super::space::{RestartReason, StateSpace};
 use super::words::{Words, wide};
 use crate::progress::Progress;
@@ -33,12 +33,15 @@ pub(crate) fn try_encodings(
 ) -> Result<SearchResult, CheckpointError> {
     let storage = if checkpoints.has_file() || saved.is_some() { Storage::Saved } else { Storage::Memory };
     let plan = plan(model.shape(), settings.options, storage);
-    let (options, mut begun) = (within(&plan, settings.options), None);
+    let reduces_waits = wait_reduction(model, settings.options, saved.as_ref().map(|it| it.kind))?;
+    let (options, mut begun) = (Options { reduces_waits, ..within(&plan, settings.options) }, None);
+    let (is_saved, mut unsaved) = (checkpoints.has_file(), Checkpoints::new(Vec::new()));
     let mut result = SearchResult::stopped(StopReason::Memory, model.shape(), progress);
     for setup in setups(&plan, &options) {
         let options = &Options { worlds_max: setup.gives_way_at.or(options.worlds_max), ..options.clone() };
         let guard = SymmetryGuard::new(model, &setup.symmetry.groups, options);
-        let memo = Memo::guarded(&guard, options);
+        let memo = Memo::of_setup(&setup, &guard, options);
+        let checkpoints = if setup.gives_way_at.is_some() { &mut unsaved } else { &mut *checkpoints };
         let settings = &Settings { options, ..*settings };
         let ended = match setup.takes_out_dead {
             true => without_dead_packets(model, &memo, &setup, settings, progress, checkpoints)?,
@@ -46,9 +49,10 @@ pub(crate) fn try_encodings(
         };
         match ended {
             None => result.stats.elapsed = progress.elapsed(),
+            // Only the next setup can be saved, so it has to follow however this one was stopped.
             Some(ended)
                 if setup.gives_way_at.is_some()
-                    && ended.coverage == Coverage::Stopped(StopReason::Worlds) =>
+                    && matches!(ended.coverage, Coverage::Stopped(why) if is_saved || why == StopReason::Worlds) =>
             {
                 begun = Some(ended.tally);
             }
@@ -198,5 +202,5 @@ fn in_words(
 
 /// Whether a search may begin in a space: nothing was saved, or it was saved in such a one.
 fn may_begin_in<S: StateSpace>(saved: Option<&SavedSearch>) -> bool {
-    saved.is_none_or(|saved| saved.kind == S::KIND)
+    saved.is_none_or(|saved| saved.kind == S::KIND || (saved.kind, S::KIND) == (REDUCED_KIND, Records::KIND))
 }

@@ -16,6 +16,7 @@ use crate::cache::{Finding, Tally};
 use crate::findings::Findings;
 use crate::progress::Progress;
 use crate::reduce::futile::FutileSteps;
+use crate::reduce::waits::Waits;
 use crate::storage::checkpoint::{Checkpoints, RestoredSearch, SearchState, save_large_counts};
 use crate::storage::disk::{Disk, ParentLog};
 use crate::tuning::{EXPECTED_PARENTS_MAX, PARENTS_SHARE_OF_MEMORY};
@@ -170,7 +171,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             stats.distinct = stats.distinct.min(stats.omitted + u128::from(disk.confirmed(stats.visited())));
         }
         let log = self.disk.map(Disk::into_parents).unwrap_or_default();
-        let parents = self.workers[0].local().parents.take().map(|recent| log.with_recent(recent));
+        let parents = self.workers[0].local().take_parents(log);
         SearchResult { tally: self.tally, coverage, stats, worlds: self.worlds, parents, traced: self.traced }
     }
 
@@ -221,13 +222,31 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
 
     /// Expands a level, and returns the next one.
     fn advance(&mut self, level: Vec<S::Chunk>) -> Result<Vec<S::Chunk>, Interruption> {
-        let interruption = self.run_level(level).err();
+        let interruption = self.run_level(level).and_then(|()| self.add_delayed()).err();
         self.next_level(interruption)
+    }
+
+    /// Adds the worlds to the next level that were found earlier, several steps away. Only a search that records
+    /// parents has any, so they are with the first worker.
+    fn add_delayed(&mut self) -> Result<(), Interruption> {
+        let mut has_more = self.workers[0].has_delayed();
+        while has_more {
+            let most = self.slack();
+            self.make_room(most)?;
+            has_more = self.space.insert_due(&self.shared, &mut self.workers[0], most as usize);
+            self.shared.add_visited(self.workers[0].local());
+            if !has_more {
+                self.make_room(most)?;
+            }
+        }
+        Ok(())
     }
 
     /// Whether there is nothing left to expand.
     fn is_over(&self, level: &[S::Chunk]) -> bool {
-        level.is_empty() && self.link.as_ref().is_none_or(|link| link.elsewhere.queue == 0)
+        level.is_empty()
+            && !self.workers[0].has_delayed()
+            && self.link.as_ref().is_none_or(|link| link.elsewhere.queue == 0)
     }
 
     /// The worlds to expand next, after all processes have come as far. `interruption` is why this one has not, if so.
@@ -328,11 +347,10 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             return;
         }
         self.records_parents = false;
-        let parents = self.workers[0].local().parents.take().filter(|_| self.has_more_parents);
-        self.traced = parents.map(|parents| {
-            let log = ParentLog::default().with_recent(parents);
-            (self.tally.clone(), rebuild(self.space.memo().model, &self.tally, Some(&log)).0)
-        });
+        let log =
+            self.workers[0].local().take_parents(ParentLog::default()).filter(|_| self.has_more_parents);
+        self.traced =
+            log.map(|log| (self.tally.clone(), rebuild(self.space.memo().model, &self.tally, Some(&log)).0));
         self.workers.iter_mut().for_each(|worker| worker.local().parents = None);
     }
 
@@ -618,6 +636,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             dead_packets: self.tally.dead_packets,
             omitted: self.tally.omitted,
             skipped_futile: self.space.memo().futile.as_ref().is_some_and(FutileSteps::has_met_any),
+            reduced_waits: self.space.memo().waits.as_ref().map(Waits::summary),
             // The level that is about to be expanded counts as visited.
             levels: self.levels + u64::from(queue > 0),
             last_levels: match self.worlds[..] {

@@ -1,6 +1,8 @@
 use super::queues::Queues;
+use super::setups::Setup;
 use crate::reduce::futile::FutileSteps;
 use crate::reduce::symmetry_guard::SymmetryGuard;
+use crate::reduce::waits::{Lazy, Waits};
 use crate::storage::checkpoint::WordWriter;
 use crate::{Options, StopReason};
 use rustc_hash::FxHashMap;
@@ -24,6 +26,8 @@ pub(crate) struct Memo<'p> {
     unstarted: Option<u32>,
     /// Given if the search leaves out futile steps.
     pub(crate) futile: Option<FutileSteps>,
+    /// Given if it is the reduced search of a system that waits.
+    pub(crate) waits: Option<Waits>,
     /// Given if the search may use symmetry. `model` is then that of the guard.
     guard: Option<&'p SymmetryGuard<'p>>,
     driven: RwLock<FxHashMap<(u32, u32, bool), Arc<Firings>>>,
@@ -40,6 +44,7 @@ impl<'p> Memo<'p> {
         Self {
             model,
             futile,
+            waits: None,
             queues: Queues::new(nodes),
             is_crowded,
             unstarted: shape.start.and_then(|_| Some(model.initial().ok()?.vars)),
@@ -48,9 +53,22 @@ impl<'p> Memo<'p> {
         }
     }
 
-    /// The same for a search that uses symmetry.
-    pub(crate) fn guarded(guard: &'p SymmetryGuard<'p>, options: &Options) -> Self {
-        Self { guard: Some(guard), ..Self::new(guard.model(), options) }
+    /// The same with the reductions of a setup.
+    pub(crate) fn of_setup(setup: &Setup, guard: &'p SymmetryGuard<'p>, options: &Options) -> Self {
+        let waits = setup.reduces_waits.then(|| Waits::of(guard.model(), &setup.symmetry.groups));
+        Self { guard: Some(guard), waits, ..Self::new(guard.model(), options) }
+    }
+
+    /// Given if the search takes steps lazily.
+    #[inline]
+    pub(crate) fn lazy(&self) -> Option<&Lazy> {
+        self.waits.as_ref()?.lazy.as_ref()
+    }
+
+    /// See [`Waits::renumbering`].
+    #[inline]
+    pub(crate) fn renumbering(&self) -> Option<&Vec<Option<u32>>> {
+        self.waits.as_ref()?.renumbering.as_ref()
     }
 
     /// Why the search must stop, if its nodes have turned out not to be interchangeable.

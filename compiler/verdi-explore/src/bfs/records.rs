@@ -11,15 +11,18 @@
 //! | `listing` | finds the steps of several worlds at once |
 //! | `expand`, `take`, `view` | takes the steps of the worlds of a chunk |
 //! | `releases` | steps that end waits |
+//! | `lazy`, `delayed` | quiet steps, which are taken only with those that depend on them; the worlds after these |
 //! | `share` | the part of the worlds that this process has, if several share the search |
 //! | `observed` | takes slow steps as deltas where observers do not change |
 //! | `deltas` | the same steps for the search for liveness |
 //! | `sink`, `chunk` | looks successors up and builds the new ones |
 
 mod chunk;
+mod delayed;
 mod deltas;
 mod expand;
 pub(crate) mod fingerprints;
+mod lazy;
 mod listing;
 mod observed;
 pub(crate) mod record;
@@ -47,8 +50,10 @@ use crate::reduce::dead::{AfterLevel, DeadCache, DeadPackets, Learner};
 use crate::reduce::symmetry::{ClassFingerprinter, Classes, Columns, Renamings, Symmetry, SymmetrySums};
 use crate::storage::checkpoint::{CheckpointError, WordReader, WordWriter};
 use chunk::Chunk;
+use delayed::Delayed;
 pub(crate) use deltas::{Deltas, ListedWorlds, WorldSteps};
 use expand::Batch;
+use lazy::Chains;
 pub(crate) use record::RecordLayout;
 use releases::Releaser;
 use share::{Outgoing, Share};
@@ -56,7 +61,7 @@ use sink::{BuiltWorld, Staged, Successor};
 use std::io;
 pub(crate) use steps::{Delta, NONE};
 use steps::{StepBuilder, StepTable};
-use verdi_machine::{IndexedWorld, Mover, Shape};
+use verdi_machine::{IndexedWorld, Mover, Renumberer, Shape};
 
 /// The expected number of pairs among `worlds` distinct worlds that share a fingerprint. Each pair does with
 /// probability `2^-64`.
@@ -80,6 +85,9 @@ pub(crate) fn chunk_of(memo: &Memo<'_>, (first, worlds): (u32, impl Iterator<Ite
     }
     chunk
 }
+
+/// What a checkpoint says of a search over records that is [reduced](crate::Options::reduces_waits).
+pub(crate) const REDUCED_KIND: u64 = 1;
 
 /// A search over records.
 pub(crate) struct Records<'a> {
@@ -109,7 +117,9 @@ impl<'a> Records<'a> {
             SymmetryStrategy::Renamings => Classes::Renamings(Renamings::new(model, groups)),
             SymmetryStrategy::Columns(links) => Classes::Columns(Columns::new(model, groups, links)),
         };
-        let symmetry = Symmetry::new(classes, symmetry.counts_all && strategy != SymmetryStrategy::None);
+        let [counts_all, is_automatic] =
+            [symmetry.counts_all, symmetry.is_automatic].map(|it| it && strategy != SymmetryStrategy::None);
+        let symmetry = Symmetry::new(classes, counts_all, is_automatic);
         let table = VisitedSet::new(INITIAL_HOMES, memory_max)?;
         Ok(Self { memo, shape: model.shape(), symmetry, table, dead: None, share: None })
     }
@@ -155,11 +165,17 @@ impl StateSpace for Records<'_> {
         self.memo
     }
 
+    fn saved_kind(&self) -> u64 {
+        if self.memo.waits.is_some() { REDUCED_KIND } else { Self::KIND }
+    }
+
     fn worker(&self, records_parents: bool) -> Worker {
         let mut worker = Worker::new(self.shape, records_parents);
         if let Some(dead) = self.dead {
             (worker.steps, worker.dead) = dead.learned();
         }
+        worker.local.trail.renumbering = self.memo.renumbering().cloned();
+        worker.renumberer = self.memo.renumbering().cloned().map(Renumberer::new);
         // Each node is a group of its own.
         worker.local.set_groups(&(0..self.shape.kinds.len()).collect::<Vec<_>>());
         worker
@@ -225,6 +241,10 @@ impl StateSpace for Records<'_> {
         self.context(shared).flush(worker)
     }
 
+    fn insert_due(&self, shared: &SharedState, worker: &mut Worker, most: usize) -> bool {
+        self.context(shared).insert_due(worker, most)
+    }
+
     fn omitted(&self, shared: &SharedState, worker: &mut Worker, level: &[Chunk]) -> u128 {
         if !self.symmetry.counts_all {
             return 0;
@@ -287,6 +307,10 @@ pub(crate) struct Worker {
     usage: Usage,
     symmetry: SymmetrySums,
     dead: DeadCache,
+    chains: Chains,
+    delayed: Delayed,
+    /// Given if the search makes tickets canonical.
+    renumberer: Option<Renumberer>,
     pending: Vec<Successor>,
     staged: Staged,
     recent: RecentKeys,
@@ -307,6 +331,9 @@ impl Worker {
             usage: Usage::default(),
             symmetry: SymmetrySums::default(),
             dead: DeadCache::default(),
+            chains: Chains::default(),
+            delayed: Delayed::default(),
+            renumberer: None,
             pending: Vec::new(),
             staged: Staged::default(),
             recent: RecentKeys::default(),
@@ -330,8 +357,13 @@ impl LevelWorker for Worker {
         &mut self.new_worlds
     }
 
+    fn has_delayed(&self) -> bool {
+        !self.delayed.is_empty()
+    }
+
     fn bytes(&self) -> u64 {
-        self.steps.bytes() + self.symmetry.bytes() + self.dead.bytes() + self.local.bytes()
+        let of_waits = self.delayed.bytes() + self.renumberer.as_ref().map_or(0, Renumberer::bytes);
+        of_waits + self.steps.bytes() + self.symmetry.bytes() + self.dead.bytes() + self.local.bytes()
     }
 }
 
@@ -362,7 +394,7 @@ impl ExpansionContext<'_> {
             memo: self.memo,
             shape: self.shape,
             layout: self.layout,
-            lists_self_loops: false,
+            lists_self_loops: self.memo.lazy().is_some(),
             only_counts,
         }
     }
@@ -390,6 +422,8 @@ impl ExpansionContext<'_> {
             dead.begin(world.vars);
             worker.dead.strip(dead, self.layout, &mut record, 0);
         }
+        let reached = self.memo.lazy().into_iter().flat_map(|lazy| &lazy.reached);
+        reached.for_each(|bound| worker.local.tally.note_held_back(*bound));
         self.insert_world(worker, &record, 0, 0);
     }
 }

@@ -1,9 +1,12 @@
 //! The setups of a plan: each has its reductions, and the encodings of worlds that are tried for it.
 
+use super::records::REDUCED_KIND;
 use crate::plan::{Feature, Plan};
-use crate::{DeadPacketUse, Options, SymbolicUse};
+use crate::reduce::waits::Waits;
+use crate::tuning::WAITS_REDUCED_FROM;
+use crate::{CheckpointError, DeadPacketUse, Options, SymbolicUse, WaitReduction};
 use verdi_core::{PacketStore, PropertyKind};
-use verdi_machine::Shape;
+use verdi_machine::{IndexedModel, Shape};
 
 /// The most interchangeable nodes whose links are compared.
 pub(crate) const LINKED_NODES_MAX: usize = 16;
@@ -72,6 +75,8 @@ pub(crate) struct Setup {
     /// The fastest one first.
     pub(crate) encodings: Vec<Encoding>,
     pub(crate) takes_out_dead: bool,
+    /// See [`Options::reduces_waits`].
+    pub(crate) reduces_waits: bool,
     /// It ends in favour of the next one if it has more worlds.
     pub(crate) gives_way_at: Option<u64>,
 }
@@ -82,6 +87,8 @@ pub(crate) struct Symmetry {
     pub(crate) groups: Vec<Vec<u32>>,
     /// Whether the worlds that are not visited are counted all the same.
     pub(crate) counts_all: bool,
+    /// Whether nobody has asked for it, so that it is given up if it takes too much memory.
+    pub(crate) is_automatic: bool,
 }
 
 /// How worlds are stored.
@@ -117,6 +124,7 @@ pub(crate) fn setups(plan: &Plan, options: &Options) -> Vec<Setup> {
         symmetry,
         encodings,
         takes_out_dead: false,
+        reduces_waits: false,
         gives_way_at: None,
     };
     let mut setups = Vec::new();
@@ -129,6 +137,12 @@ pub(crate) fn setups(plan: &Plan, options: &Options) -> Vec<Setup> {
     let words = plan.uses(Feature::Words).then_some(Encoding::Words);
     let encodings = words.into_iter().chain(all_records(plan, options, &requested)).collect();
     let requested = setup(requested, encodings);
+    if options.reduces_waits != WaitReduction::Never {
+        let gives_way_at = Some(WAITS_REDUCED_FROM.min(options.large_from));
+        let small =
+            (options.reduces_waits == WaitReduction::IfLarge).then_some(Setup { gives_way_at, ..requested });
+        return small.into_iter().chain([waits_setup(plan, options)]).collect();
+    }
     let groups =
         if plan.uses(Feature::Tickets) { options.groups_for_records() } else { &options.interchangeable };
     let automatic = symmetry(plan, options, groups);
@@ -143,16 +157,52 @@ pub(crate) fn setups(plan: &Plan, options: &Options) -> Vec<Setup> {
 
 /// The only setup of a search that several processes share.
 pub(crate) fn shared_setup(plan: &Plan, options: &Options) -> Setup {
+    if options.reduces_waits != WaitReduction::Never {
+        return waits_setup(plan, options);
+    }
     let symmetry = symmetry(plan, options, &options.interchangeable);
     let encodings = all_records(plan, options, &symmetry);
-    Setup { symmetry, encodings, takes_out_dead: false, gives_way_at: None }
+    Setup { symmetry, encodings, takes_out_dead: false, reduces_waits: false, gives_way_at: None }
+}
+
+/// When the search of a model is reduced. One that is resumed from a checkpoint of some kind goes on as it began.
+///
+/// # Errors
+/// It began reduced, and now must not be.
+pub(crate) fn wait_reduction(
+    model: &dyn IndexedModel,
+    options: &Options,
+    saved_kind: Option<u64>,
+) -> Result<WaitReduction, CheckpointError> {
+    let stays_small = options.worlds_max.is_some_and(|max| max <= WAITS_REDUCED_FROM.min(options.large_from));
+    Ok(match (options.reduces_waits, saved_kind) {
+        (WaitReduction::Never, Some(REDUCED_KIND)) => {
+            let [what, saved, current] = ["--no-reduce", "off", "on"].map(str::to_owned);
+            return Err(CheckpointError::Differs { what, saved, current });
+        }
+        (_, Some(REDUCED_KIND)) => WaitReduction::Always,
+        (WaitReduction::Never, _) | (_, Some(_)) => WaitReduction::Never,
+        (WaitReduction::IfLarge, _) if stays_small => WaitReduction::Never,
+        (wanted, None) if Waits::can_be_reduced(model) => wanted,
+        (_, None) => WaitReduction::Never,
+    })
+}
+
+/// The reduced search of a system that waits. It does not count all worlds anyway, so it has symmetry from the
+/// beginning, except that a checkpoint has only the one that was asked for.
+fn waits_setup(plan: &Plan, options: &Options) -> Setup {
+    let is_automatic = options.symmetric.is_empty() && !plan.uses(Feature::Checkpoint);
+    let groups = if is_automatic { options.groups_for_records() } else { &options.symmetric };
+    let symmetry = Symmetry { groups: groups.to_vec(), counts_all: false, is_automatic };
+    let encodings = all_records(plan, options, &symmetry);
+    Setup { symmetry, encodings, takes_out_dead: false, reduces_waits: true, gives_way_at: None }
 }
 
 /// The symmetry that was asked for, or else that of some groups if the plan allows it.
 fn symmetry(plan: &Plan, options: &Options, automatic: &[Vec<u32>]) -> Symmetry {
     match plan.uses(Feature::AutomaticSymmetry) && !automatic.is_empty() {
-        true => Symmetry { groups: automatic.to_vec(), counts_all: true },
-        false => Symmetry { groups: options.symmetric.clone(), counts_all: false },
+        true => Symmetry { groups: automatic.to_vec(), counts_all: true, is_automatic: true },
+        false => Symmetry { groups: options.symmetric.clone(), ..Symmetry::default() },
     }
 }
 
@@ -171,10 +221,10 @@ fn symmetric_records(plan: &Plan, options: &Options, Symmetry { groups, .. }: &S
     strategies.filter(|_| !groups.is_empty()).map(Encoding::Records).collect()
 }
 
-/// The same, and then plain records if these give the same counts.
+/// The same, and then plain records unless the symmetry was asked for.
 fn all_records(plan: &Plan, options: &Options, symmetry: &Symmetry) -> Vec<Encoding> {
     let mut encodings = symmetric_records(plan, options, symmetry);
-    if symmetry.counts_all || symmetry.groups.is_empty() {
+    if symmetry.is_automatic || symmetry.groups.is_empty() {
         encodings.push(Encoding::Records(SymmetryStrategy::None));
     }
     encodings

@@ -9,7 +9,7 @@ use super::worker::{SharedState, WorkerState};
 use crate::cache::WorldView;
 use std::sync::Arc;
 use verdi_core::RuleId;
-use verdi_machine::{Fault, Firing, IndexedModel, IndexedWorld, Needs, Shape, Update, WorldMoves};
+use verdi_machine::{Fault, Firing, IndexedModel, IndexedWorld, Needs, Shape, Update};
 
 /// What a firing does, or why it faults.
 pub(super) type Reaction = Arc<Result<Update, Fault>>;
@@ -157,26 +157,6 @@ pub(super) trait SlowPath {
         if moves.time == verdi_machine::TimeFlow::MayStop {
             Self::local(sink).note_standstill(|| self.model().may_stand_still(&world));
         }
-        self.take_moves(sink, current, moves)
-    }
-
-    /// Delivers the answers that come before all other steps. Returns whether there are any.
-    fn take_prompt_answers<'v>(
-        &'v self,
-        sink: &mut Self::Sink,
-        current: Self::Current<'v>,
-    ) -> Result<bool, Self::Halt> {
-        let moves = self.model().prompt_moves(&self.view(current).indexed());
-        let are_any = !moves.moves.is_empty();
-        self.take_moves(sink, current, moves).map(|()| are_any)
-    }
-
-    fn take_moves<'v>(
-        &'v self,
-        sink: &mut Self::Sink,
-        current: Self::Current<'v>,
-        moves: WorldMoves,
-    ) -> Result<(), Self::Halt> {
         let kinds = &self.shared().properties;
         let local = Self::local(sink);
         local.enabled |= !moves.held_back.is_empty() || !moves.moves.is_empty();

@@ -25,6 +25,11 @@ pub(crate) trait StateSpace: Sync {
     const IS_EXACT: bool;
 
     fn memo(&self) -> &Memo<'_>;
+
+    /// What a checkpoint says instead of [`Self::KIND`].
+    fn saved_kind(&self) -> u64 {
+        Self::KIND
+    }
     fn worker(&self, records_parents: bool) -> Self::Worker;
     /// Why the search cannot continue, if workers have found out.
     fn restart_reason(&self, _: &[Self::Worker]) -> Option<RestartReason> {
@@ -50,6 +55,12 @@ pub(crate) trait StateSpace: Sync {
     ) -> Result<(), WorkerExit>;
     /// Looks up all pending successors; `false` if the table is full.
     fn flush(&self, shared: &SharedState, worker: &mut Self::Worker) -> bool;
+
+    /// Looks up some of the [delayed](LevelWorker::has_delayed) worlds that belong to the next level. Returns whether
+    /// there are more of these. If not, the others have come one level nearer.
+    fn insert_due(&self, _: &SharedState, _: &mut Self::Worker, _most: usize) -> bool {
+        false
+    }
 
     /// Called between two levels, with what all workers have found so far. An error if the search must begin again, or stop.
     fn end_level(
@@ -140,6 +151,11 @@ pub(crate) trait LevelWorker: Send {
     fn local(&mut self) -> &mut WorkerState;
     /// The new worlds that this worker found, for the next level.
     fn new_worlds(&mut self) -> &mut Vec<Self::Chunk>;
+    /// Whether it has found worlds that belong to later levels.
+    fn has_delayed(&self) -> bool {
+        false
+    }
+
     /// The approximate size of its caches in bytes, without worlds.
     fn bytes(&self) -> u64;
 }

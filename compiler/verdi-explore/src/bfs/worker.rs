@@ -9,6 +9,8 @@ use crate::cache::{Finding, Tally};
 use crate::cache::{PredicateCache, WorldView};
 use crate::conditions::Conditions;
 use crate::recent_results::RecentResults;
+use crate::reduce::waits::Trail;
+use crate::storage::disk::ParentLog;
 use crossbeam_utils::CachePadded;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use verdi_core::{PropertyKind, RuleId};
@@ -29,6 +31,8 @@ pub(crate) struct WorkerState {
     /// The parent of each world and the choice that led from there, in the order of discovery; `None` if
     /// counterexamples are left to a second search. Only a sequential search records parents.
     pub(crate) parents: Option<Vec<(u32, u32)>>,
+    /// What the choices in `parents` mean.
+    pub(crate) trail: Trail,
     /// The number of the first world in `parents`: those before it are on the disk.
     pub(crate) parents_offset: u32,
     /// The number of the world that is being expanded.
@@ -59,6 +63,7 @@ impl WorkerState {
             tally: Tally::new(shape),
             uncounted: 0,
             parents: records_parents.then(Vec::new),
+            trail: Trail::default(),
             parents_offset: 0,
             current: 0,
             transitions: 0,
@@ -101,6 +106,11 @@ impl WorkerState {
             + self.conditions.bytes()
             + self.queues.bytes()
             + self.observers.as_ref().map_or(0, ObserverCache::bytes)
+    }
+
+    /// Ends the recording of parents, and adds them to a log.
+    pub(crate) fn take_parents(&mut self, log: ParentLog) -> Option<ParentLog> {
+        Some(log.with_recent(self.parents.take()?, std::mem::take(&mut self.trail)))
     }
 
     /// The number of the next new world.

@@ -18,6 +18,8 @@ pub struct Sampler<'p> {
     previous: IndexedWorld,
     enabled: Vec<Candidate>,
     faults: Vec<(RuleId, Fault)>,
+    /// The firings that would be enabled without their bounds.
+    held_back: Vec<Candidate>,
     moves: Arc<WorldMoves>,
     /// Those of the initial world, which every run begins with. There may be very many first worlds.
     first_moves: Option<Arc<WorldMoves>>,
@@ -80,6 +82,7 @@ impl<'p> Sampler<'p> {
             initial,
             enabled: Vec::new(),
             faults: Vec::new(),
+            held_back: Vec::new(),
             moves: Arc::default(),
             first_moves: None,
             mover: Mover::default(),
@@ -107,13 +110,8 @@ impl<'p> Sampler<'p> {
     pub fn find_enabled(&mut self) {
         self.enabled.clear();
         self.faults.clear();
+        self.held_back.clear();
         let (shape, vars) = (self.model.shape(), self.world.vars);
-        if shape.has_prompt_answers {
-            self.add_moves(Arc::new(self.model.prompt_moves(&self.world)));
-            if !self.enabled.is_empty() {
-                return;
-            }
-        }
         let nodes = self.world.nodes.len();
         for node in 0..=nodes {
             let state = self.world.nodes.get(node).copied().unwrap_or(0);
@@ -141,6 +139,17 @@ impl<'p> Sampler<'p> {
     /// The faults of guards and domains that the last [`Self::find_enabled`] found.
     pub fn faults(&self) -> &[(RuleId, Fault)] {
         &self.faults
+    }
+
+    /// The counters that a step has to decrement. Those of world rules are not listed.
+    pub(super) fn counters_of(&self, step: &Candidate) -> &[u32] {
+        &self.cache.counters[step.counters.0 as usize..step.counters.1 as usize]
+    }
+
+    /// Those that are 0 and hold back a step, after [`Self::find_enabled`].
+    pub(super) fn used_up(&self) -> impl Iterator<Item = u32> {
+        let counters = self.held_back.iter().flat_map(|step| self.counters_of(step));
+        counters.copied().filter(|counter| self.world.remaining[*counter as usize] == 0)
     }
 
     /// How time flows in the world of the last [`Self::find_enabled`].
@@ -190,6 +199,8 @@ impl<'p> Sampler<'p> {
                 self.add_outcomes(candidate, is_allowed);
             } else if is_allowed {
                 self.enabled.push(candidate);
+            } else {
+                self.held_back.push(candidate);
             }
         }
         self.faults.extend_from_slice(&self.cache.rows[row].faults);
@@ -208,7 +219,7 @@ impl<'p> Sampler<'p> {
                     ..firing
                 }));
             }
-            Ok(_) => {}
+            Ok((first, end)) => self.held_back.extend((first < end).then_some(firing)),
         }
     }
 

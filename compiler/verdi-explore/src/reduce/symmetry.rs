@@ -45,9 +45,10 @@ type Sums = Box<[u64]>;
 #[derive(Debug)]
 pub(crate) struct Symmetry {
     pub(crate) classes: Classes,
-    /// Whether the search counts the worlds that it leaves out. Then it ends if contributions take up too much
-    /// memory.
+    /// Whether the search counts the worlds that it leaves out.
     pub(crate) counts_all: bool,
+    /// Whether it ends if contributions take up too much memory.
+    is_automatic: bool,
     /// The number of sums of a world.
     len: usize,
 }
@@ -60,12 +61,12 @@ pub(crate) enum Classes {
 }
 
 impl Symmetry {
-    pub(crate) fn new(classes: Classes, counts_all: bool) -> Self {
+    pub(crate) fn new(classes: Classes, counts_all: bool, is_automatic: bool) -> Self {
         let len = match &classes {
             Classes::Renamings(renamings) => renamings.len(),
             Classes::Columns(columns) => columns.len(),
         };
-        Self { classes, counts_all, len }
+        Self { classes, counts_all, is_automatic, len }
     }
 
     /// Whether there are classes of more than one world.
@@ -79,7 +80,7 @@ impl Symmetry {
             Classes::Columns(columns) if columns.has_failed.load(Ordering::Relaxed) => {
                 Some(RestartReason::Mentions)
             }
-            _ if self.counts_all && sums.bytes() > CONTRIBUTIONS_MAX => Some(RestartReason::Memory),
+            _ if self.is_automatic && sums.bytes() > CONTRIBUTIONS_MAX => Some(RestartReason::Memory),
             _ => None,
         }
     }

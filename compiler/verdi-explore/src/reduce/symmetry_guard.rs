@@ -204,14 +204,6 @@ impl IndexedModel for SymmetryGuard<'_> {
         moves
     }
 
-    fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        let moves = self.model.prompt_moves(world);
-        self.under(self.sample(&self.world_moves), |renamed| {
-            renamed.moves(world, &moves, |world| self.model.prompt_moves(world))
-        });
-        moves
-    }
-
     fn evaluate(&self, predicate: u32, world: &IndexedWorld) -> Result<bool, Fault> {
         let answer = self.model.evaluate(predicate, world);
         let is_in_doubt = self.has_provisos && self.shape().predicates[predicate as usize].faults;

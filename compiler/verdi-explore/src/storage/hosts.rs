@@ -6,7 +6,7 @@ use crate::bfs::memo::Memo;
 use crate::bfs::records::Records;
 use crate::bfs::run;
 use crate::bfs::search_result::SearchResult;
-use crate::bfs::setups::{Encoding, Setup, Storage, plan, shared_setup, within};
+use crate::bfs::setups::{Encoding, Storage, plan, shared_setup, wait_reduction, within};
 use crate::bfs::{finish, settings_of};
 use crate::progress::{Go, Progress};
 use crate::reduce::symmetry_guard::SymmetryGuard;
@@ -161,11 +161,13 @@ fn run_part(
     progress: &mut Progress<'_>,
 ) -> Result<SearchResult, CheckpointError> {
     let plan = plan(model.shape(), options, Storage::Shared);
-    let options = &within(&plan, options);
-    let Setup { symmetry, mut encodings, .. } = shared_setup(&plan, options);
+    let reduces_waits = wait_reduction(model, options, saved.as_ref().map(|(_, saved)| saved.kind))?;
+    let options = &Options { reduces_waits, ..within(&plan, options) };
+    let setup = shared_setup(&plan, options);
+    let (symmetry, mut encodings) = (&setup.symmetry, setup.encodings.clone());
     let done = |tally: &_| options.is_done(model.shape(), tally);
     let guard = SymmetryGuard::new(model, &symmetry.groups, options);
-    let (memo, settings) = (Memo::guarded(&guard, options), settings_of(model, options, &done));
+    let (memo, settings) = (Memo::of_setup(&setup, &guard, options), settings_of(model, options, &done));
     let place = (peers.index(), peers.count());
     // Checkpoints count encodings from the last one.
     encodings.reverse();
@@ -177,7 +179,7 @@ fn run_part(
     }
     // Processes tell each other if an encoding does not work, so all of them take the same.
     while let Some(Encoding::Records(strategy)) = encodings.pop()
-        && let Ok(space) = Records::new(&memo, (&symmetry, strategy), memory_of(options))
+        && let Ok(space) = Records::new(&memo, (symmetry, strategy), memory_of(options))
     {
         let space = space.shared(place, anchors, &symmetry.groups);
         let mut checkpoints = files.checkpoints(encodings.len() as u8);

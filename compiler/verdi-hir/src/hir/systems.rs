@@ -131,8 +131,6 @@ pub struct Members {
     pub messages: Vec<Variant>,
     /// The calls of all kinds. Once they are rewritten, the request and the answer of each follow the declared messages.
     pub calls: Vec<Call>,
-    /// See [`verdi_core::Calls::silent`].
-    pub silent_places: Vec<u32>,
     /// The lines that wait for answers without `within`, in order.
     pub unlimited_waits: Vec<u32>,
     /// The inputs of all kinds.

@@ -17,13 +17,8 @@ impl<'a> Lowering<'a> {
         let Some(release) = members.messages.iter().position(|it| it.name == RELEASE) else { return };
         let holds = |kind: &Kind| kind.fields.values().any(|field| field.name == REPLIES);
         let holders = members.kinds.iter().filter(|(_, kind)| holds(kind)).map(|(id, _)| id).collect();
-        self.core.calls = Some(core::Calls {
-            first: members.first_request(),
-            release: release as u32,
-            holders,
-            silent: members.silent_places.clone(),
-            prompt: None,
-        });
+        self.core.calls =
+            Some(core::Calls { first: members.first_request(), release: release as u32, holders });
     }
 
     /// Notes whether fairness matters to a check. That of a handler does not reach through a transformer, whose steps are others.

@@ -16,7 +16,7 @@ use crate::hir::{
 };
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeMap;
-use verdi_core::{CONTINUATION, HIDDEN, Op, TICKETS};
+use verdi_core::{CONDITION, CONTINUATION, HIDDEN, Op, TICKETS};
 
 /// A handler, or a copy of a proc, that is being cut.
 #[derive(Default)]
@@ -209,7 +209,7 @@ impl Rewriter<'_> {
         self.system.places.push(Variant { name, span, fields });
         let is_ready = (wait.until == WaitFor::Condition).then(|| {
             let code = self.part_of_code(found.saved.clone(), found.operands[0].clone(), locals);
-            self.add_proc(&format!("is_ready_at_line_{}", wait.line), span, Some(Ty::Bool), code)
+            self.add_proc(&format!("{CONDITION}{}", wait.line), span, Some(Ty::Bool), code)
         });
         let timer = match (wait.until, wait.timeout_us) {
             (WaitFor::Step, Some(us)) => Some(self.timer("sleep", us)),

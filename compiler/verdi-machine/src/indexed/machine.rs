@@ -5,14 +5,16 @@ use super::moves::MoveCaches;
 use super::predicates::{Evaluator, IndexedPredicate, predicates};
 use super::states::{States, Values};
 use super::table::{Memo, Scripts, Table};
+use super::threads::Analysis;
 use super::traces::TraceTables;
 use super::{
     Firings, Guard, IndexedModel, IndexedWorld, Outcome, Promises, Renaming, Shape, Storage, Tickets, Update,
     WorldMoves,
 };
+use crate::bounds::Bounds;
 use crate::machine::order::stays_ahead;
 use crate::{Choice, Fault, Machine, Model, NodeState};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use verdi_core::{FuncId, PacketStore, Program, Value};
 
 /// The indexed model of a [`Machine`]. Tables map ids to values, and the machine's engine runs the functions.
@@ -37,6 +39,8 @@ pub struct IndexedMachine<'m> {
     pub(super) move_caches: MoveCaches,
     /// Whether a bound may forbid a step that time waits for.
     pub(super) bounds_urgent_steps: bool,
+    /// Given if steps can be quiet, once that was asked.
+    pub(super) analysis: OnceLock<Option<Analysis>>,
 }
 
 impl<'m> IndexedMachine<'m> {
@@ -63,7 +67,7 @@ impl<'m> IndexedMachine<'m> {
         let position = |is: fn(&Evaluator) -> bool| {
             predicates.iter().position(|predicate| is(&predicate.evaluator)).map(|predicate| predicate as u32)
         };
-        let mut shape = shape(program, machine.tables.bounds.initial.clone());
+        let mut shape = shape(program, &machine.tables.bounds);
         let mut world_rules = rules.iter().filter(|rule| rule.class == Class::World);
         shape.has_world_rules = world_rules.clone().next().is_some();
         shape.has_later_world_rules = world_rules.any(|rule| program.start != Some(rule.id));
@@ -98,6 +102,7 @@ impl<'m> IndexedMachine<'m> {
             machine_ids: MachineIds::new(program.kinds.len()),
             move_caches: MoveCaches::default(),
             bounds_urgent_steps: machine.bounds_urgent_steps(),
+            analysis: OnceLock::new(),
         }
     }
 
@@ -118,7 +123,7 @@ impl<'m> IndexedMachine<'m> {
 }
 
 /// The shape without the results of analysing rules and predicates.
-fn shape(program: &Program, counters: Vec<u32>) -> Shape {
+fn shape(program: &Program, bounds: &Bounds) -> Shape {
     let holders = program.calls.iter().flat_map(|calls| &calls.holders);
     Shape {
         kinds: program.nodes.values().map(|info| info.kind.as_u32()).collect(),
@@ -126,7 +131,8 @@ fn shape(program: &Program, counters: Vec<u32>) -> Shape {
         has_vars: !program.network.vars.is_empty(),
         has_trace: program.notes_events(),
         has_events: program.tells_events(),
-        counters,
+        counters: bounds.initial.clone(),
+        counter_bounds: bounds.of_counters(),
         packets_max: program.packets_max,
         start: program.start,
         depth_max: program.depth_max,
@@ -135,7 +141,6 @@ fn shape(program: &Program, counters: Vec<u32>) -> Shape {
         chooses: program.chooses(),
         has_tickets: program.calls.is_some(),
         holders: holders.flat_map(|kind| &program.kinds[*kind].nodes).map(|node| node.as_u32()).collect(),
-        has_prompt_answers: program.calls.as_ref().is_some_and(|calls| calls.prompt.is_some()),
         sorts_queues: program.ordered.as_ref().is_some_and(|ordered| ordered.declared != PacketStore::Fifo),
         has_clocks: program.clocks.is_some(),
         may_get_stuck: false,
@@ -193,10 +198,6 @@ impl IndexedModel for IndexedMachine<'_> {
 
     fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
         self.world_moves_with(self, world)
-    }
-
-    fn prompt_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        self.prompt_moves_with(self, world)
     }
 
     fn renaming(&self) -> &dyn Renaming {

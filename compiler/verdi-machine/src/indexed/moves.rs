@@ -6,7 +6,6 @@
 //! Both ways give the same moves in the same order.
 
 mod cache;
-mod prompt;
 mod time;
 
 use super::classes::{Class, Listing};
@@ -44,7 +43,12 @@ impl IndexedMachine<'_> {
         if self.machine.engine().counts_calls() {
             return self.world_moves_by_values(world);
         }
-        self.expand(model, world, |expansion| expansion.add_world_rules())
+        self.move_caches.with(|cache| {
+            let found = WorldMoves::default();
+            let mut expansion = Expansion { indexed: self, model, cache, world, found, knows_time: false };
+            expansion.add_world_rules();
+            expansion.found
+        })
     }
 
     /// The same as [`IndexedModel::world_moves`], without caches.
@@ -53,26 +57,6 @@ impl IndexedMachine<'_> {
         let rules = rules.filter(|rule| rule.class == Class::World).map(|rule| rule.id);
         self.add_moves(&self.ids_to_world(world), rules, &mut found);
         found
-    }
-
-    fn expand(
-        &self,
-        model: &dyn IndexedModel,
-        world: &IndexedWorld,
-        add: impl FnOnce(&mut Expansion<'_>),
-    ) -> WorldMoves {
-        self.move_caches.with(|cache| {
-            let mut expansion = Expansion {
-                indexed: self,
-                model,
-                cache,
-                world,
-                found: WorldMoves::default(),
-                knows_time: false,
-            };
-            add(&mut expansion);
-            expansion.found
-        })
     }
 
     fn add_moves(&self, world: &World, rules: impl Iterator<Item = RuleId>, found: &mut WorldMoves) {

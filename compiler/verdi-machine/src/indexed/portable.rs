@@ -84,13 +84,13 @@ impl Storage for IndexedMachine<'_> {
 }
 
 /// Combines two hashes. The order matters.
-fn join(hash: u64, next: u64) -> u64 {
+pub(super) fn join(hash: u64, next: u64) -> u64 {
     splitmix64(hash.rotate_left(17) ^ next)
 }
 
 /// The hash of a value in which the nodes of a group have the same name. The order of a set or a map depends on the names, so it does not
 /// matter here.
-fn nameless(value: &Value, groups: &[Option<u32>]) -> u64 {
+pub(super) fn nameless(value: &Value, groups: &[Option<u32>]) -> u64 {
     let list = |items: &[Value], first: u64| {
         items.iter().fold(join(first, items.len() as u64), |hash, item| join(hash, nameless(item, groups)))
     };

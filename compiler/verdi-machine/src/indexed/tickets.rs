@@ -1,6 +1,6 @@
 //! The tickets of waits as ids; see [`verdi_core::Calls`].
 
-use super::{IndexedMachine, PacketOp, Update};
+use super::{IndexedMachine, Numbers, PacketOp, Threads, Update};
 use verdi_core::{FieldId, REPLIES, Value};
 
 /// The ticket of a wait, as the packets between two nodes have it, or the state of the peer.
@@ -42,6 +42,12 @@ impl Release {
 
 /// Which parts of worlds have which tickets, and what they are without them.
 pub trait Tickets {
+    /// Their numbers.
+    fn numbers(&self) -> &dyn Numbers;
+
+    /// The threads that wait with them.
+    fn threads(&self) -> &dyn Threads;
+
     /// The ticket of a packet.
     fn of_packet(&self, packet: u32) -> Option<Ticket>;
 
@@ -103,6 +109,14 @@ impl IndexedMachine<'_> {
 }
 
 impl Tickets for IndexedMachine<'_> {
+    fn numbers(&self) -> &dyn Numbers {
+        self
+    }
+
+    fn threads(&self) -> &dyn Threads {
+        self
+    }
+
     fn of_packet(&self, packet: u32) -> Option<Ticket> {
         let (calls, packet) = (self.machine.program().calls.as_ref()?, self.packets.get(packet));
         let [src, dst, body] = [0, 1, 2].map(|field| &packet.fields()[field]);

@@ -6,10 +6,7 @@ use verdi_core::RuleId;
 impl Machine {
     /// The enabled firings of some rules in a world.
     pub(crate) fn choices_of(&self, world: &World, rules: impl Iterator<Item = RuleId>) -> Choices {
-        let mut choices = Choices { enabled: self.prompt_answers(world), ..Choices::default() };
-        if !choices.enabled.is_empty() {
-            return choices;
-        }
+        let mut choices = Choices::default();
         let is_start = |id: &RuleId| self.program().start == Some(*id);
         let is_time_held = std::cell::LazyCell::new(|| self.is_time_held(world));
         let is_held = |id: &RuleId| self.program().passes_time(*id) && *is_time_held;

@@ -196,7 +196,7 @@ fn event_value(tag: u32, node: u32, caller: u32, body: &Value) -> Value {
 }
 
 /// The handler of an event, and its arguments.
-fn handler(kind: &Kind, event: &Event) -> (Option<FuncId>, Vec<Value>) {
+pub(crate) fn handler(kind: &Kind, event: &Event) -> (Option<FuncId>, Vec<Value>) {
     match event {
         Event::Start => (kind.on_start, Vec::new()),
         Event::Input { caller, body } => (kind.on_input, vec![Value::Caller(*caller), body.clone()]),

@@ -2,9 +2,8 @@
 
 use super::Machine;
 use super::chooser::Chooser;
-use super::draw::draw;
 use crate::packets::Packets;
-use crate::{Choice, Effect, Event, Fault, World};
+use crate::{Effect, Event, Fault, World};
 use std::sync::Arc;
 use verdi_core::{NodeId, Value};
 
@@ -33,46 +32,6 @@ impl Machine {
             }
             _ => Some(packet),
         })
-    }
-
-    /// The ticket of an answer that arrives at once, if no other packet belongs to its wait.
-    pub(crate) fn prompt_ticket<'p>(&self, packet: &'p Value) -> Option<&'p Value> {
-        let calls = self.program().calls.as_ref()?;
-        let kind = self.program().nodes[NodeId::from_u32(packet.fields()[0].as_node())].kind;
-        let may_be_prompt = calls.prompt?.of_holders || !calls.holders.contains(&kind);
-        calls.silent_ticket(&packet.fields()[2]).filter(|_| may_be_prompt)
-    }
-
-    /// The deliveries that come before all other steps; see [`verdi_core::reduce::with_prompt_answers`].
-    pub(super) fn prompt_answers(&self, world: &World) -> Vec<Choice> {
-        let program = self.program();
-        let Some((calls, prompt)) = program.calls.as_ref().and_then(|it| Some((it, it.prompt?))) else {
-            return Vec::new();
-        };
-        let packets = world.packets.distinct();
-        let is_prompt = |packet: &Value| {
-            let ends = (packet.fields()[1].as_node(), packet.fields()[0].as_node());
-            self.prompt_ticket(packet).is_some_and(|ticket| {
-                packets
-                    .iter()
-                    .all(|it| it == packet || calls.released(it, ends, Some(ticket)).as_ref() == Some(it))
-            })
-        };
-        if !packets.iter().any(is_prompt) {
-            return Vec::new();
-        }
-        let drawn =
-            draw(&program.network.rules[prompt.deliver], &[], &|func, args| self.evaluate(world, func, args));
-        let firings = drawn.enabled.into_iter().filter(|args| is_prompt(&args[0]));
-        let variants =
-            firings.filter_map(|args| self.variants(world, &Choice { rule: prompt.deliver, args }).ok());
-        // A step that faults leads to no world in which the others could be taken.
-        let mut choices: Vec<Choice> = variants
-            .filter(|all| all.iter().all(|it| self.step(world, it).after.is_ok()))
-            .flatten()
-            .collect();
-        choices.sort_unstable();
-        choices
     }
 
     pub(super) fn release(

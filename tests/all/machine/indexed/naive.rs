@@ -28,12 +28,6 @@ impl Successors {
 
 pub(crate) fn successors(indexed: &impl IndexedModel, world: &IndexedWorld) -> Successors {
     let mut found = Successors::default();
-    if indexed.shape().has_prompt_answers {
-        add_moves(indexed, indexed.prompt_moves(world), &mut found);
-        if !found.moves.is_empty() {
-            return found;
-        }
-    }
     let mut groups = vec![indexed.free(world.vars)];
     for (node, state) in world.nodes.iter().enumerate() {
         groups.push(Firings::clone(&indexed.anchored(world.vars, node as u32, *state)));

@@ -4,7 +4,7 @@ use super::{SUGGEST_FROM, unsound};
 use crate::notes::Note;
 use crate::options::{CollapseUse, flag_value};
 use std::sync::Arc;
-use verdi_core::reduce::{Collapse, Collapsed, Replay, collapse, with_prompt_answers};
+use verdi_core::reduce::{Collapse, Collapsed, Replay, collapse};
 use verdi_core::{Program, RuleId, Span};
 use verdi_diagnostics::Diagnostic;
 use verdi_explore::{Answer, DeadPacketUse, Feature, Outcome, Plan, Run, Stats};
@@ -15,8 +15,6 @@ use verdi_machine::{Choice, what_sees_dead_packets};
 pub(super) struct CollapseReduction {
     requested: CollapseUse,
     collapsed: Option<Collapsed>,
-    /// The program in which answers arrive at once, if it is searched.
-    prompt: Option<Arc<Program>>,
     pub(super) dead_packets: DeadPacketUse,
     pub(super) skips_futile: bool,
     /// Whether these two are asked for and sound, even if the plan leaves them out.
@@ -51,9 +49,7 @@ impl CollapseReduction {
             _ => DeadPacketUse::Keep,
         };
         let skips_futile = plan.uses(Feature::FutileSteps) && is_sound;
-        let prompt =
-            plan.uses(Feature::PromptAnswers).then(|| with_prompt_answers(searched)).flatten().map(Arc::new);
-        Ok(Self { requested, collapsed, prompt, dead_packets, skips_futile, may_leave_out_packets: is_sound })
+        Ok(Self { requested, collapsed, dead_packets, skips_futile, may_leave_out_packets: is_sound })
     }
 
     /// Chooses the rules that are left out.
@@ -83,19 +79,18 @@ impl CollapseReduction {
     }
 
     pub(super) fn leaves_out_rules(&self) -> bool {
-        self.collapsed.is_some() || self.prompt.is_some()
+        self.collapsed.is_some()
     }
 
     pub(super) fn searched<'a>(&'a self, program: &'a Arc<Program>) -> &'a Arc<Program> {
-        let collapsed = self.collapsed.as_ref().map(|collapsed| &collapsed.program);
-        self.prompt.as_ref().or(collapsed).unwrap_or(program)
+        self.collapsed.as_ref().map_or(program, |collapsed| &collapsed.program)
     }
 
     /// Adds the steps that duplicate packets to the runs of an outcome, so that they are runs of the original program.
     /// Returns whether some of these steps may be unnecessary.
     pub(super) fn restore_runs(&self, outcome: &mut Outcome) -> bool {
         let Some(Collapsed { replay: Replay::CopyFirst { copy, rules }, .. }) = &self.collapsed else {
-            return self.prompt.is_some();
+            return false;
         };
         let found = outcome.answers.iter_mut().filter_map(|answer| match answer {
             Answer::Found(run) => Some(run),
@@ -120,7 +115,6 @@ impl CollapseReduction {
         };
         let notes = [
             of_rules,
-            self.prompt.is_some().then_some(Note::PromptAnswers),
             stats.skipped_futile.then_some(Note::FutileSteps),
             (stats.dead_packets > 0 || self.requested == CollapseUse::Dead)
                 .then_some(Note::DeadPackets(stats.dead_packets)),

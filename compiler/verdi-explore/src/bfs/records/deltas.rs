@@ -76,7 +76,7 @@ impl<'m> Deltas<'m> {
         ) = (self, listed);
         let builder =
             StepBuilder { memo, shape: memo.model.shape(), layout, lists_self_loops, only_counts: false };
-        let has_deltas = layout.store != PacketStore::Fifo && !builder.shape.has_prompt_answers;
+        let has_deltas = layout.store != PacketStore::Fifo;
         let mut ahead = listing.begin(layout, steps, words);
         worlds.clear();
         for record in layout.records(words).take(Listing::STEPS) {

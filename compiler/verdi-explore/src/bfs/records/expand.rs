@@ -190,15 +190,20 @@ impl ExpansionContext<'_> {
         if let Some(dead) = self.dead {
             worker.dead.begin_world(dead, self.layout, record);
         }
-        let current = CurrentWorld { record, offset, fingerprint, skips_successors };
-        if !self.shape.has_prompt_answers || self.take_prompt_answers(worker, current) == Ok(false) {
+        let builds_successors = worker.renumberer.as_mut().is_some_and(|renumberer| {
+            renumberer.has_numbers(self.memo.model, &record[self.layout.node(0)..self.layout.vars()])
+        });
+        let current = CurrentWorld { record, offset, fingerprint, skips_successors, builds_successors };
+        worker.local.enabled = totals.transitions > 0;
+        worker.local.note_all_held_back(totals.held_back);
+        if self.memo.lazy().is_some() && !skips_successors {
+            self.take_lazily(worker, current, steps);
+        } else {
             worker.local.transitions = totals.transitions.into();
-            worker.local.enabled = totals.transitions > 0;
-            worker.local.note_all_held_back(totals.held_back);
             self.take_all(worker, current, steps);
-            if self.memo.has_world_moves(self.shape, record[self.layout.vars()]) {
-                let Ok(()) = self.take_world_rules(worker, current);
-            }
+        }
+        if self.memo.has_world_moves(self.shape, record[self.layout.vars()]) {
+            let Ok(()) = self.take_world_rules(worker, current);
         }
         worker.local.end_world(self.shared, self.memo.model, &view);
     }

@@ -286,7 +286,7 @@ impl ExpansionContext<'_> {
         }
     }
 
-    fn insert_built(
+    pub(super) fn insert_built(
         &self,
         worker: &mut Worker,
         (record, fingerprint): (&[u32], u64),

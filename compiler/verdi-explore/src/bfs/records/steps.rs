@@ -5,10 +5,12 @@
 
 mod build;
 mod lists;
+mod roles;
 mod sources;
 
 pub(crate) use build::StepBuilder;
 pub(crate) use lists::{ListKey, ListedStep, StepList};
+pub(super) use roles::{Class, Role, Roles};
 pub(crate) use sources::Source;
 
 use crate::bfs::prefetch::prefetch;
@@ -47,6 +49,8 @@ pub(crate) struct Delta {
     /// fields are those of a world in which that changes nothing.
     pub(crate) releases: u32,
     pub(crate) kind: StepKind,
+    /// Whether tickets are made canonical, and one of its new state has another number than 0.
+    pub(crate) makes_numbers: bool,
     /// Whether a packet drives it, and it changes nothing but the copies of this packet, and counters.
     is_idle: bool,
 }
@@ -65,6 +69,7 @@ impl Delta {
         bound: u16::MAX,
         releases: NONE,
         kind: StepKind::SelfLoop,
+        makes_numbers: false,
         is_idle: false,
     };
 
@@ -113,6 +118,8 @@ pub(crate) struct StepTable {
     pub(crate) added: Vec<u32>,
     /// The releases of deltas.
     pub(crate) releases: IndexSet<Box<[Release]>, FxBuildHasher>,
+    /// What deltas are to a search that takes steps lazily.
+    pub(super) roles: Roles,
     pub(super) slow: Vec<SlowStep>,
     /// For each of these: the position of the delta that it would be without observers, history and open operations.
     pub(crate) unobserved: Vec<Option<u32>>,
@@ -183,6 +190,6 @@ impl StepTable {
         let lists = self.lists.bytes() + size_of_val(self.listed.as_slice());
         let sources =
             4 * size_of_val(self.origins.as_slice()) + 17 * self.kept.capacity() + 64 * self.releases.len();
-        (deltas + lists + sources + 4 * (self.all.len() + self.added.len())) as u64
+        (deltas + lists + sources + self.roles.bytes() + 4 * (self.all.len() + self.added.len())) as u64
     }
 }

@@ -20,7 +20,7 @@ impl ExpansionContext<'_> {
     /// Takes the steps of a world, of which the simple ones are counted already.
     #[inline(always)]
     pub(super) fn take_all(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
-        if current.skips_successors {
+        if current.skips_successors || current.builds_successors {
             return self.take_listed(worker, current, steps);
         }
         if self.dead.is_some() {
@@ -29,8 +29,9 @@ impl ExpansionContext<'_> {
         }
         if self.shape.has_tickets {
             return self.take_most_at_once(worker, current, steps, |_, releaser, step| {
-                !step.has_releases
-                    || !releaser.has_effect(current.record, &releaser.steps.deltas[step.delta as usize])
+                !step.makes_numbers
+                    && (!step.has_releases
+                        || !releaser.has_effect(current.record, &releaser.steps.deltas[step.delta as usize]))
             });
         }
         let taken = self.push_simple(worker, current, steps, |_, _, _| true);
@@ -64,7 +65,8 @@ impl ExpansionContext<'_> {
             if !step.is_simple {
                 self.take_step(worker, current, step.delta);
             } else if !(current.skips_successors
-                || step.has_releases && self.take_releasing(worker, current, step.delta))
+                || (step.has_releases || step.makes_numbers || current.builds_successors)
+                    && self.take_built(worker, current, step.delta))
             {
                 self.take_simple(worker, current, step.delta, step.fingerprint);
             }
@@ -96,7 +98,8 @@ impl ExpansionContext<'_> {
         }
         worker.local.transitions += 1;
         let change = delta.fingerprint;
-        if current.skips_successors || delta.releases != NONE && self.take_releasing(worker, current, at) {
+        let may_be_built = delta.releases != NONE || delta.makes_numbers || current.builds_successors;
+        if current.skips_successors || may_be_built && self.take_built(worker, current, at) {
             return;
         }
         match self.layout.store {
@@ -105,17 +108,23 @@ impl ExpansionContext<'_> {
         }
     }
 
-    /// Takes a plain step that no bound holds back, if its releases change anything. Returns whether they do.
+    /// Takes a plain step that no bound holds back, if it may do more than its delta says. Returns whether it may.
     #[inline(never)]
-    fn take_releasing(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) -> bool {
+    fn take_built(&self, worker: &mut Worker, current: CurrentWorld<'_>, at: u32) -> bool {
         let delta = &worker.steps.deltas[at as usize];
         let mut releaser = self.releaser(&worker.steps, &mut worker.local.queues.mover);
-        if !releaser.has_effect(current.record, delta) {
+        let releases = delta.releases != NONE && releaser.has_effect(current.record, delta);
+        if !(releases || delta.makes_numbers || current.builds_successors) {
             return false;
         }
         let (mut record, choice) = (std::mem::take(&mut worker.scratch), delta.choice);
         record.clear();
-        releaser.append_after(current.record, delta, &mut record);
+        match releases {
+            true => releaser.append_after(current.record, delta, &mut record),
+            false => {
+                self.layout.append_after(current.record, delta, worker.steps.added_by(delta), &mut record)
+            }
+        }
         self.push(worker, current, record, choice);
         true
     }
@@ -302,7 +311,9 @@ impl SlowPath for ExpansionContext<'_> {
             worker.dead.note_slow(self.layout, current.record, &record);
             worker.local.tally.dead_packets += worker.dead.strip(dead, self.layout, &mut record, 0);
         }
-        if record != current.record {
+        if self.memo.waits.is_some() {
+            self.push_reduced(worker, current, &mut record, choice);
+        } else if record != current.record {
             self.stage(worker, &record, choice);
         }
         worker.scratch = record;

@@ -50,4 +50,6 @@ pub(super) struct CurrentWorld<'r> {
     pub(super) offset: u32,
     pub(super) fingerprint: u64,
     pub(super) skips_successors: bool,
+    /// Whether each successor is built: its tickets may get other numbers, or it may not be stored.
+    pub(super) builds_successors: bool,
 }

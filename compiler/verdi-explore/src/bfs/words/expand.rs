@@ -189,10 +189,6 @@ impl ExpansionContext<'_> {
             full,
             skips_successors: self.shared.skips_successors || constrained,
         };
-        if self.shape.has_prompt_answers && self.take_prompt_answers(&mut worker.sink, current)? {
-            worker.sink.local.end_world(self.shared, self.memo.model, &view);
-            return Ok(());
-        }
         let vars = self.layout.vars.get(word);
         let Worker { rows, sink, usage, .. } = worker;
         let is_only_at_nodes = rows.only_at_nodes(vars).is_some_and(|known| present & !known == 0);

@@ -15,7 +15,6 @@ impl ExpansionContext<'_> {
         !(self.has_observers
             || self.layout.below_packets == 0
             || self.shape.has_world_rules
-            || self.shape.has_prompt_answers
             || self.shape.packets == PacketStore::Fifo
             || self.shared.skips_successors
             || worker.sink.local.predicates.asks_when_expanded())

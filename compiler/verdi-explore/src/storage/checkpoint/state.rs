@@ -27,7 +27,7 @@ pub(crate) struct SearchState<'a, C> {
 
 impl<C: LevelChunk> SearchState<'_, C> {
     pub(crate) fn save<S: StateSpace<Chunk = C>>(&self, space: &S, out: &mut WordWriter) -> io::Result<()> {
-        out.word(S::KIND)?;
+        out.word(space.saved_kind())?;
         space.memo().save_ids(out)?;
         out.word(u64::try_from(self.elapsed.as_micros()).unwrap_or(u64::MAX))?;
         out.word(self.levels)?;

@@ -1,5 +1,6 @@
 use super::folder::{DiskFolder, TempFile};
 use crate::StopReason;
+use crate::reduce::waits::Trail;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
 
@@ -10,6 +11,7 @@ pub(crate) struct ParentLog {
     file: Option<(File, TempFile)>,
     written: u32,
     recent: Vec<(u32, u32)>,
+    pub(crate) trail: Trail,
 }
 
 impl ParentLog {
@@ -38,9 +40,9 @@ impl ParentLog {
         self.written
     }
 
-    /// Adds the worlds that are only in memory.
-    pub(crate) fn with_recent(self, recent: Vec<(u32, u32)>) -> Self {
-        Self { recent, ..self }
+    /// Adds the worlds that are only in memory, and what the choices mean.
+    pub(crate) fn with_recent(self, recent: Vec<(u32, u32)>, trail: Trail) -> Self {
+        Self { recent, trail, ..self }
     }
 
     pub(crate) fn get(&self, world: u32) -> Result<(u32, u32), StopReason> {

@@ -171,7 +171,7 @@ fn parents_are_read_from_file_and_memory() {
     let parents = |range: std::ops::Range<u32>| range.map(|n| (n / 3, n + 7)).collect::<Vec<_>>();
     assert_eq!(log.write(&parents(0..20_000), &folder), Ok(true));
     assert_eq!(log.write(&parents(20_000..20_100), &folder), Ok(true));
-    let log = log.with_recent(parents(20_100..20_200));
+    let log = log.with_recent(parents(20_100..20_200), Default::default());
     for world in [1, 2, 8191, 8192, 19_999, 20_000, 20_099, 20_100, 20_199] {
         assert_eq!(log.get(world), Ok((world / 3, world + 7)));
     }

@@ -58,8 +58,6 @@ pub(super) struct Cache {
     pub(super) by_vars: FxHashMap<(RuleId, u32), Arc<Firings>>,
     /// By firing, and the state of its node.
     outcomes: FxHashMap<(u32, u32), Outcomes>,
-    /// By variables and packet: its deliveries, if it is an answer that may arrive at once.
-    pub(super) prompt: FxHashMap<(u32, u32), Option<Arc<[Firing]>>>,
     /// By packet: whether it is as old as it may be.
     pub(super) is_old: FxHashMap<u32, bool>,
     /// By variables and source: the firings that may keep time from passing.
@@ -97,7 +95,7 @@ impl Cache {
         fn of<K, V>(map: &FxHashMap<K, V>) -> usize {
             map.capacity() * size_of::<(K, V)>()
         }
-        let listed = of(&self.has_started) + of(&self.by_vars) + of(&self.outcomes) + of(&self.prompt);
+        let listed = of(&self.has_started) + of(&self.by_vars) + of(&self.outcomes);
         let timed = of(&self.is_old) + of(&self.timed) + of(&self.flows) + of(&self.slips);
         let times: usize = self.times.iter().map(|by_state| size_of_val(by_state.as_slice())).sum();
         let aged = of(&self.aged_states) + of(&self.aged_packets) + of(&self.aged_records);

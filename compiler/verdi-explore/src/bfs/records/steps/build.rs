@@ -39,7 +39,11 @@ impl StepBuilder<'_> {
             self.only_counts,
             #[inline(always)]
             |firing, step| {
+                let role = self.memo.lazy().map(|lazy| {
+                    steps.roles.role_of(self.memo.model, lazy, (vars, state), (firing, &step), driver)
+                });
                 let at = self.step(steps, (vars, state), firing, step, driver);
+                role.into_iter().for_each(|role| steps.roles.set(at, role));
                 steps.all.push(at);
                 Ok::<_, Infallible>(())
             },
@@ -125,6 +129,8 @@ impl StepBuilder<'_> {
         }
         if let (Some(node), Some(after)) = (firing.target, update.state.filter(|after| *after != state)) {
             (delta.node, delta.state) = (node, after);
+            delta.makes_numbers = self.memo.renumbering().is_some()
+                && self.memo.model.tickets().numbers().has_numbers(node, after);
             let fingerprint = |state| fingerprints::state(node as usize, state);
             delta.fingerprint =
                 delta.fingerprint.wrapping_add(fingerprint(after)).wrapping_sub(fingerprint(state));

@@ -49,6 +49,8 @@ pub(crate) struct ListedStep {
     /// Whether it is enabled in every world with this list, and makes the same changes there, apart from those of its releases.
     pub(crate) is_simple: bool,
     pub(crate) has_releases: bool,
+    /// See [`Delta::makes_numbers`](super::Delta::makes_numbers).
+    pub(crate) makes_numbers: bool,
 }
 
 /// Two slots, which fill a line of the processor's cache. The first one is used first.

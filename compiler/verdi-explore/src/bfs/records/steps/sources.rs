@@ -211,7 +211,8 @@ impl StepBuilder<'_> {
                 list.held_back |= 1 << bound;
                 continue;
             }
-            let Delta { fingerprint, kind, counter, added, releases, .. } = steps.deltas[at as usize];
+            let Delta { fingerprint, kind, counter, added, releases, makes_numbers, .. } =
+                steps.deltas[at as usize];
             // The packets may be in flight already.
             let adds_to_set = self.layout.store == PacketStore::Set && added.0 != added.1;
             let is_enabled = counter == NONE || counters & !key.exhausted & bit_of(counter) != 0;
@@ -224,6 +225,7 @@ impl StepBuilder<'_> {
                     delta: at,
                     is_simple,
                     has_releases: releases != NONE,
+                    makes_numbers,
                 });
                 list.len += 1;
             }

@@ -1,0 +1,99 @@
+//! The reductions for systems that wait: what a search of one uses, and how it gets back the runs of the model.
+//!
+//! [`verdi_machine::Threads`] says which steps are quiet, and `bfs::records::lazy` takes them.
+//! [`verdi_machine::Renumberer`] makes tickets canonical.
+
+use crate::ReducedWaits;
+use crate::random::reached_bounds;
+use indexmap::IndexSet;
+use rustc_hash::FxBuildHasher;
+use std::collections::BTreeSet;
+use verdi_machine::{Choice, IndexedModel};
+
+/// What a search of a system that waits leaves out.
+#[derive(Debug)]
+pub(crate) struct Waits {
+    /// Given if quiet steps are taken only together with a step that depends on them.
+    pub(crate) lazy: Option<Lazy>,
+    /// Given if tickets are renumbered: by node, the number of its group if it is interchangeable.
+    pub(crate) renumbering: Option<Vec<Option<u32>>>,
+    swaps_nodes: bool,
+}
+
+/// What decides which steps are put off or left out, besides the steps themselves.
+#[derive(Debug)]
+pub(crate) struct Lazy {
+    /// Bounds that are known to hold back some step. A verdict names those that do, so only the steps of these may
+    /// be left out, or be put off beyond the end of a run.
+    pub(crate) reached: BTreeSet<u32>,
+    /// See [`verdi_machine::Threads::sees_emptiness`].
+    pub(crate) sees_emptiness: bool,
+}
+
+impl Waits {
+    /// Whether anything can be left out of the search of a model.
+    pub(crate) fn can_be_reduced(model: &dyn IndexedModel) -> bool {
+        let tickets = model.tickets();
+        model.shape().has_tickets
+            && (tickets.numbers().allows_renumbering() || tickets.threads().allows_lazy_steps())
+    }
+
+    /// The reductions of a search in which the nodes of some groups are interchangeable.
+    pub(crate) fn of(model: &dyn IndexedModel, groups: &[Vec<u32>]) -> Self {
+        let (threads, nodes) = (model.tickets().threads(), 0..model.shape().kinds.len() as u32);
+        let lazy = || Lazy { reached: reached_bounds(model), sees_emptiness: threads.sees_emptiness() };
+        let group_of = |node: u32| groups.iter().position(|group| group.contains(&node)).map(|at| at as u32);
+        Self {
+            lazy: threads.allows_lazy_steps().then(lazy),
+            renumbering: model
+                .tickets()
+                .numbers()
+                .allows_renumbering()
+                .then(|| nodes.map(group_of).collect()),
+            swaps_nodes: !groups.is_empty(),
+        }
+    }
+
+    pub(crate) fn summary(&self) -> ReducedWaits {
+        ReducedWaits { is_lazy: self.lazy.is_some(), swaps_nodes: self.swaps_nodes }
+    }
+}
+
+/// What the choices mean that a search records with the parents of its worlds.
+#[derive(Debug, Default)]
+pub(crate) struct Trail {
+    /// Several steps as one: the earlier ones, and the last. Their ids begin at [`Self::FUSED`].
+    fused: IndexSet<(u32, u32), FxBuildHasher>,
+    /// See [`Waits::renumbering`].
+    pub(crate) renumbering: Option<Vec<Option<u32>>>,
+}
+
+impl Trail {
+    /// No model has so many choices.
+    const FUSED: u32 = 1 << 31;
+
+    /// The id of some steps, followed by another.
+    #[inline]
+    pub(crate) fn fuse(&mut self, earlier: u32, last: u32) -> u32 {
+        Self::FUSED | self.fused.insert_full((earlier, last)).0 as u32
+    }
+
+    /// The run of the model for the ids that lead from each world to the next.
+    pub(crate) fn run(&self, model: &dyn IndexedModel, ids: &[u32]) -> Vec<Choice> {
+        let steps = |id: &u32| {
+            let (mut earlier, mut steps) = (*id, Vec::new());
+            while let Some(at) = earlier.checked_sub(Self::FUSED) {
+                steps.push(model.choice(self.fused[at as usize].1));
+                earlier = self.fused[at as usize].0;
+            }
+            steps.push(model.choice(earlier));
+            steps.reverse();
+            steps
+        };
+        let steps: Vec<Vec<Choice>> = ids.iter().map(steps).collect();
+        match &self.renumbering {
+            Some(groups) => model.tickets().numbers().real_run(&steps, groups),
+            None => steps.concat(),
+        }
+    }
+}

@@ -1,0 +1,261 @@
+//! What a search has to know of steps in order to take some of them lazily (R. Lipton, "Reduction: A Method of
+//! Proving Properties of Parallel Programs", 1975).
+//!
+//! A *thread* is a run of a handler across its waits. A step *depends* on an earlier one if it
+//!
+//! - draws a packet that this one has sent or copied,
+//! - ends the wait that this one has begun, or is the timeout of a timer that this one has armed, or
+//! - [disrupts](Cause::Disruption) the node of this one.
+//!
+//! A step is *quiet* if nothing sees it, and if it can change places with each later step that does not depend on
+//! it. Such a step can be put off until just before the first step that does, or be left out if there is none. The
+//! run gets no longer, and everything that properties read ends up the same.
+//!
+//! | module | job |
+//! | --- | --- |
+//! | `network` | the rules whose steps can be quiet |
+//! | `seen` | what properties, monitors and rules read |
+//! | `touches` | the fields and timers that the code of a node reads and writes |
+//! | `watch` | compares that with what the code does while a search runs |
+
+mod network;
+mod seen;
+mod touches;
+mod watch;
+
+use super::{Firing, IndexedMachine, PacketOp, Update};
+use crate::{Event, NodeState};
+use network::{Network, RuleUse};
+use seen::Seen;
+use touches::{Entry, KindCode, Touches};
+use verdi_core::reduce::Reason;
+use verdi_core::{KindId, Program, Value, WAITS};
+use watch::Watch;
+
+/// What makes a step happen, as far as an earlier step can matter for that. Its packet is not listed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Cause {
+    /// Nothing of the following.
+    #[default]
+    Other,
+    /// The declared timer at this position is armed.
+    Timer(u32),
+    /// There is a wait with the ticket of this id. The step is an answer, a timeout or a `resume`.
+    Wait(u32),
+    /// This node crashes or reboots, or the network's variables change for it.
+    Disruption(u32),
+}
+
+/// What a quiet step makes possible, and when it is not quiet after all.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Quiet {
+    /// The id of the ticket of the wait that it begins, or that goes on after it.
+    pub begins: Option<u32>,
+    /// The declared timers that it arms.
+    pub armed: Vec<u32>,
+    /// The packets that it puts in flight.
+    pub sent: Vec<u32>,
+    /// The counters of each input whose thread would touch the same fields. The step is quiet only where, after it,
+    /// one counter of each is 0.
+    pub rivals: Vec<Vec<u32>>,
+}
+
+/// Which steps are quiet.
+pub trait Threads {
+    /// Whether any step can be quiet. If not, the other questions must not be asked.
+    fn allows_lazy_steps(&self) -> bool;
+
+    /// Whether a property asks if any packet is in flight.
+    fn sees_emptiness(&self) -> bool;
+
+    /// The node that a firing [disrupts](Cause::Disruption), whatever its effect is.
+    fn disrupts(&self, firing: &Firing) -> Option<u32>;
+
+    /// The cause of a step that disrupts no node, and whether it is quiet. The choice of the firing includes what its
+    /// handler has chosen, and its target is in `state`.
+    fn classify(&self, vars: u32, firing: &Firing, state: u32, update: &Update) -> (Cause, Option<Quiet>);
+}
+
+/// The analysis of a program whose steps can be quiet.
+pub(super) struct Analysis {
+    network: Network,
+    seen: Seen,
+    /// By kind of node.
+    code: Vec<KindCode>,
+    watch: Watch,
+}
+
+/// Why no step of a program that waits can be taken lazily, if that is so.
+pub fn what_prevents_lazy_steps(program: &Program) -> Option<Reason> {
+    Analysis::of(program).err()
+}
+
+impl Analysis {
+    fn of(program: &Program) -> Result<Self, Reason> {
+        let (network, seen) = (Network::of(program)?, Seen::of(program)?);
+        let code = program.kinds.keys().map(|kind| KindCode::of(program, kind)).collect::<Result<_, _>>()?;
+        Ok(Self { network, seen, code, watch: Watch::default() })
+    }
+}
+
+/// The waits of a state: each ticket with its place and variables.
+fn waits<'s>(program: &Program, kind: KindId, state: &'s NodeState) -> &'s [(Value, Value)] {
+    program.kinds[kind].field_named(WAITS).map_or(&[], |field| state.field(field).as_map())
+}
+
+/// A step at a node that runs a handler, and is no disruption.
+struct Handled<'a> {
+    node: u32,
+    kind: KindId,
+    entry: Entry,
+    /// The ticket of the wait that it ends.
+    ends: Option<&'a Value>,
+    before: &'a NodeState,
+}
+
+impl IndexedMachine<'_> {
+    fn analysis(&self) -> Option<&Analysis> {
+        let program = self.machine.program();
+        let is_local = program.calls.is_some() && !self.shape.has_later_world_rules;
+        self.analysis.get_or_init(|| is_local.then(|| Analysis::of(program).ok())?).as_ref()
+    }
+
+    /// What a step of a thread makes possible, if it is quiet as far as its node is concerned.
+    fn quiet_at_node(&self, all: &Analysis, vars: u32, step: &Handled<'_>, after: u32) -> Option<Quiet> {
+        let (program, code) = (self.machine.program(), &all.code[step.kind.as_u32() as usize]);
+        let (before, state) = (step.before, self.state(step.node, after));
+        let [old, new] = [before, &state].map(|state| waits(program, step.kind, state));
+        let changed = code.changes(before, &state);
+        // What is seen has to be the same without the step, which may be left out.
+        if all.seen.is_changed(step.kind, changed, old.len() != new.len()) {
+            return None;
+        }
+        // The step does the same whenever it is taken if nobody else writes what it touches. The others do the same
+        // without it if they read nothing that it changes.
+        let own = code.step(step.entry).touches;
+        let conflicts =
+            |other: Touches| other.writes & (own.reads | own.writes) != 0 || other.reads & changed != 0;
+        // Who else can run before a step that depends on this one? Messages can always arrive.
+        let other_waits = || old.iter().filter(|(ticket, _)| Some(ticket) != step.ends);
+        let declared = state.armed().iter().copied().filter(|it| !program.timers[*it as usize].ends_waits);
+        let (still_armed, armed): (Vec<u32>, _) = declared.partition(|it| before.armed().contains(it));
+        let mut others = std::iter::once(Entry::Message)
+            .chain(other_waits().map(|(_, wait)| Entry::Place(wait.tag())))
+            .chain(still_armed.into_iter().map(Entry::Timer));
+        if others.any(|other| conflicts(code.thread(other))) {
+            return None;
+        }
+        let rivals = code.inputs().filter(|tag| conflicts(code.thread(Entry::Input(*tag))));
+        let rivals = self.counters_of_inputs(all, vars, (step.node, after), &rivals.collect::<Vec<_>>())?;
+        let begins = new.iter().find(|(ticket, _)| other_waits().all(|(other, _)| other != ticket));
+        let begins = begins.map(|(ticket, _)| self.ticket_to_id(ticket));
+        Some(Quiet { begins, armed, sent: Vec::new(), rivals })
+    }
+
+    /// The counters of all inputs with some constructors that a node can get until it is disrupted. `None` if
+    /// there is no limit to these inputs, or if it is not known.
+    fn counters_of_inputs(
+        &self,
+        all: &Analysis,
+        vars: u32,
+        (node, state): (u32, u32),
+        tags: &[u32],
+    ) -> Option<Vec<Vec<u32>>> {
+        if tags.is_empty() {
+            return Some(Vec::new());
+        }
+        let is_meant = |firing: &&Firing| {
+            let script = self.scripts.at(firing.id);
+            matches!(&script.event, Some((_, Event::Input { body, .. })) if tags.contains(&body.tag()))
+        };
+        let listed = all.network.has_steady_inputs.then(|| self.find_anchored(vars, node, state))?;
+        let counters = |firing: &Firing| firing.counters.iter().map(|(_, counter)| *counter).collect();
+        let mut all: Vec<Vec<u32>> = listed.firings.iter().filter(is_meant).map(counters).collect();
+        all.sort_unstable();
+        all.dedup();
+        Some(all).filter(|all| !all.iter().any(Vec::is_empty))
+    }
+
+    fn is_answer(&self, packet: u32) -> bool {
+        let (calls, packet) = (&self.machine.program().calls, self.packets.get(packet));
+        let body = &packet.fields()[2];
+        calls.as_ref().is_some_and(|calls| calls.ticket(body).is_some() && calls.is_answer(body))
+    }
+}
+
+impl Threads for IndexedMachine<'_> {
+    fn allows_lazy_steps(&self) -> bool {
+        self.analysis().is_some()
+    }
+
+    fn sees_emptiness(&self) -> bool {
+        self.analysis().is_some_and(|all| all.seen.emptiness)
+    }
+
+    fn disrupts(&self, firing: &Firing) -> Option<u32> {
+        let choice = self.choices.get(firing.choice);
+        match self.scripts.at(firing.id).event {
+            Some((node, Event::Start | Event::Crash | Event::Reboot)) => Some(node),
+            _ => {
+                let rule = self.analysis()?.network.uses[choice.rule.as_u32() as usize];
+                (rule == RuleUse::ChangesNode).then(|| choice.args[0].as_node())
+            }
+        }
+    }
+
+    fn classify(&self, vars: u32, firing: &Firing, state: u32, update: &Update) -> (Cause, Option<Quiet>) {
+        let (Some(all), program) = (self.analysis(), self.machine.program()) else {
+            unreachable!("no step of this program can be quiet")
+        };
+        let (script, choice) = (self.scripts.at(firing.id), self.choices.get(firing.choice));
+        let rule = all.network.uses[choice.rule.as_u32() as usize];
+        // Monitors and the history see inputs and outputs in their order.
+        let may_be_quiet = rule == RuleUse::MayBeQuiet && firing.needs.are_none() && update.events.is_empty();
+        let added = |op: &PacketOp| if let PacketOp::Add(packet) = op { Some(*packet) } else { None };
+        let sent: Vec<u32> = update.packets.iter().filter_map(added).collect();
+        let Some((node, event)) = &script.event else {
+            let is_copy = may_be_quiet && matches!(update.packets[..], [PacketOp::Add(_)]);
+            return (Cause::Other, is_copy.then(|| Quiet { sent, ..Quiet::default() }));
+        };
+        let (ends, entry) = match event {
+            Event::Start | Event::Crash | Event::Reboot => unreachable!("{event:?} is a disruption"),
+            Event::Input { body, .. } => (None, Entry::Input(body.tag())),
+            Event::Timeout(timer) => (choice.ticket(program), Entry::Timer(*timer)),
+            Event::Message { body, .. } => {
+                let calls = program.calls.as_ref();
+                (calls.and_then(|it| it.ticket(body).filter(|_| it.is_answer(body))), Entry::Message)
+            }
+        };
+        let kind = KindId::from_u32(self.shape.kinds[*node as usize]);
+        let code = &all.code[kind.as_u32() as usize];
+        // Each step has to depend on one chain of quiet ones at most, so a chain ends where it comes to another
+        // thread: no message or request arrives quietly, and no answer is sent quietly.
+        if (ends, entry) == (None, Entry::Message) {
+            if all.watch.is_due(kind, entry) {
+                let before = &self.state(*node, state);
+                self.watch(code, &Handled { node: *node, kind, entry, ends, before }, event, &choice);
+            }
+            return (Cause::Other, None);
+        }
+        let before = &self.state(*node, state);
+        let cause = match (ends, entry) {
+            (Some(ticket), _) => Cause::Wait(self.ticket_to_id(ticket)),
+            (None, Entry::Timer(timer)) => Cause::Timer(timer),
+            (None, _) => Cause::Other,
+        };
+        let ended = waits(program, kind, before).iter().find(|(ticket, _)| Some(ticket) == ends);
+        let entry = ended.map_or(entry, |(_, wait)| Entry::Place(wait.tag()));
+        let step = Handled { node: *node, kind, entry, ends, before };
+        if all.watch.is_due(kind, entry) {
+            self.watch(code, &step, event, &choice);
+        }
+        // A fault in the condition of one wait keeps its timer from ending any other.
+        let may_be_stopped =
+            code.has_faulty_condition && ends.is_some() && matches!(event, Event::Timeout(_));
+        if !may_be_quiet || may_be_stopped || sent.iter().any(|packet| self.is_answer(*packet)) {
+            return (cause, None);
+        }
+        let quiet = self.quiet_at_node(all, vars, &step, update.state.unwrap_or(state));
+        (cause, quiet.map(|quiet| Quiet { sent, ..quiet }))
+    }
+}
