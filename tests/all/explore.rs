@@ -7,3 +7,4 @@ mod reference;
 mod shortcuts;
 mod symmetry;
 mod time;
+mod waiting;

@@ -50,6 +50,11 @@ fn programs_about_networks_have_their_verdicts() {
 }
 
 #[test]
+fn corners_of_the_reductions_have_their_verdicts() {
+    assert_verdicts(&programs("tests/suite/reductions"));
+}
+
+#[test]
 fn programs_of_the_book_have_their_verdicts() {
     let mut wrong = Vec::new();
     for block in book::blocks() {

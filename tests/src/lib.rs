@@ -20,11 +20,13 @@ pub mod mutate;
 pub mod operations;
 pub mod oracle;
 pub mod provable;
+pub mod reduced;
 pub mod run;
 pub mod shard;
 pub mod shortcuts;
 pub mod systems;
 pub mod timed;
+pub mod waiting;
 pub mod words;
 
 pub use shard::shard;
@@ -67,6 +69,7 @@ pub fn right_programs() -> Vec<PathBuf> {
         "tests/suite/net",
         "tests/suite/peers",
         "tests/suite/applications",
+        "tests/suite/reductions",
     ]
     .into_iter()
     .flat_map(programs)

@@ -1,0 +1,128 @@
+//! The reductions for systems that wait change no verdict, no bound that it names, no note on what never
+//! happened, and no length of a shortest run.
+
+use std::path::PathBuf;
+use verdi_driver::Session;
+use verdi_driver::fs::{Disk, Memory};
+use verdi_driver::internal::on_large_stack;
+use verdi_driver::prepare::prepare;
+use verdi_hir::lower;
+use verdi_tests::reduced::{Compared, compare};
+use verdi_tests::{book, effort, on_all_cores, programs, shard, shown, waiting};
+
+/// The result for a check, or a description of a difference.
+type Comparison = Result<Compared, String>;
+
+fn session_of(text: &str) -> Session {
+    Session::load(&Memory::new().with("program.verdi", text), &["program.verdi".into()])
+}
+
+fn count(comparisons: &[Comparison], sort: Compared) -> usize {
+    comparisons.iter().filter(|comparison| **comparison == Ok(sort)).count()
+}
+
+fn compare_seed(seed: u64) -> Comparison {
+    let text = waiting::write(seed);
+    let compared = on_large_stack(|| {
+        let session = session_of(&text);
+        if session.has_errors() {
+            return Err(format!("the program has errors: {:?}", session.diagnostics));
+        }
+        compare(&session, &format!("seed {seed}"), 50_000)
+    });
+    let compared = compared.unwrap_or_else(|| Err("the tool panics".to_owned()));
+    compared.map_err(|difference| format!("seed {seed}: {difference}\n\n{text}"))
+}
+
+/// Compares the systems of some seeds, and returns how many were not skipped.
+fn compare_generated(seeds: &[u64]) -> usize {
+    let comparisons = on_all_cores(seeds, |seed| compare_seed(*seed));
+    if let Some(first) = comparisons.iter().find_map(|comparison| comparison.as_ref().err()) {
+        let failed = seeds.iter().zip(&comparisons).filter(|(_, comparison)| comparison.is_err());
+        let failed: Vec<u64> = failed.map(|(seed, _)| *seed).collect();
+        panic!("seeds {failed:?} fail. The first one is {first}");
+    }
+    let skipped = count(&comparisons, Compared::Skipped);
+    let reduced = count(&comparisons, Compared::Reduced);
+    assert!(skipped * 5 <= seeds.len(), "{skipped} of {} systems are too large", seeds.len());
+    assert!(reduced * 2 >= seeds.len(), "only {reduced} of {} systems are reduced", seeds.len());
+    seeds.len() - skipped
+}
+
+#[test]
+fn generated_systems_have_the_reports_of_the_full_search() {
+    compare_generated(&shard(0..800));
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn thousands_of_systems_have_the_reports_of_the_full_search() {
+    let compared = compare_generated(&Vec::from_iter(800..3_200));
+    assert!(compared >= 2_000, "only {compared} systems were compared");
+}
+
+/// A program of the repository.
+enum Source {
+    File(PathBuf),
+    Book { place: String, text: String },
+}
+
+/// The programs whose text has a wait.
+fn sources() -> Vec<Source> {
+    let has_wait = |text: &str| ["await", "sleep", "yield"].iter().any(|word| text.contains(word));
+    let files = ["examples", "stdlib", "tests", "compiler/bench"].into_iter().flat_map(programs);
+    let files = files.filter(|path| !shown(path).starts_with("tests/suite/errors"));
+    let files = files.filter(|path| std::fs::read_to_string(path).is_ok_and(|text| has_wait(&text)));
+    let blocks = book::blocks().into_iter().filter(|block| block.code.is_none() && has_wait(&block.text));
+    let blocks = blocks.map(|block| Source::Book { place: block.place, text: block.text });
+    files.map(Source::File).chain(blocks).collect()
+}
+
+/// Compares the checks of a program whose systems wait.
+fn compare_source(source: &Source) -> Vec<Comparison> {
+    let (place, session) = match source {
+        Source::File(path) => (shown(path), Session::load(&Disk, std::slice::from_ref(path))),
+        Source::Book { place, text } => (place.clone(), session_of(text)),
+    };
+    if session.has_errors() {
+        return Vec::new();
+    }
+    let mut comparisons = Vec::new();
+    for check in session.checks() {
+        let prepared = prepare(&session, check, &lower::Options::default());
+        if prepared.is_ok_and(|prepared| prepared.lowered.program.waits()) {
+            let compared = compare(&session, &check.title, effort(20_000, 500_000));
+            comparisons
+                .push(compared.map_err(|difference| format!("{place}: {}: {difference}", check.title)));
+        }
+    }
+    comparisons
+}
+
+/// Compares the checks of some programs, and returns how many were reduced.
+fn compare_sources(sources: &[Source]) -> usize {
+    let compared = on_all_cores(sources, |source| {
+        on_large_stack(|| compare_source(source)).expect("the tool does not panic")
+    });
+    let comparisons: Vec<Comparison> = compared.into_iter().flatten().collect();
+    let differences: Vec<String> =
+        comparisons.iter().filter_map(|comparison| comparison.clone().err()).collect();
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
+    let skipped = count(&comparisons, Compared::Skipped);
+    assert!(skipped * 2 <= comparisons.len(), "{skipped} of {} checks are too large", comparisons.len());
+    count(&comparisons, Compared::Reduced)
+}
+
+#[test]
+fn programs_that_wait_have_the_reports_of_the_full_search() {
+    let reduced = compare_sources(&shard(sources()));
+    assert!(reduced >= verdi_tests::shard::expected(100), "only {reduced} checks are reduced");
+}
+
+/// Their claims cannot state bounds or lengths, so every shard compares them.
+#[test]
+fn corners_have_the_reports_of_the_full_search() {
+    let corners: Vec<Source> = programs("tests/suite/reductions").into_iter().map(Source::File).collect();
+    let reduced = compare_sources(&corners);
+    assert!(reduced >= 10, "only {reduced} checks are reduced");
+}
