@@ -12,6 +12,7 @@ mod build;
 mod calls;
 mod candidates;
 mod ir;
+mod memory;
 mod observers;
 mod ops;
 mod print;
@@ -32,6 +33,7 @@ pub use calls::{
 };
 pub use ir::*;
 
+pub use memory::{Holder, Memory, Part, Site};
 pub use observers::*;
 pub use ops::*;
 pub use program::*;

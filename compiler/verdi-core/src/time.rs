@@ -47,9 +47,9 @@ pub struct Clocks {
     pub tick: RuleId,
     /// The rule in which the clock of the node that it draws advances by the number of steps that it draws.
     pub slip: Option<RuleId>,
-    /// If it is given, instants count from the slowest clock, and those that are more than this before it are forgotten. Otherwise they
+    /// If it is given, instants count from the slowest clock, and old ones are forgotten. Otherwise they
     /// count from the start of the run.
-    pub memory: Option<i64>,
+    pub memory: Option<crate::Memory>,
     /// Why no instant may be forgotten, if that is so.
     pub needs_all_instants: Option<(Span, String)>,
     /// Whether code has an instant as a constant, so that worlds cannot even be shifted in time.

@@ -1,7 +1,7 @@
 //! Forgetting instants changes no verdict and no shortest run, and all implementations of time agree on random systems.
 
 use std::panic::catch_unwind;
-use verdi_core::Program;
+use verdi_core::{Memory, Program};
 use verdi_driver::options::CheckOptions;
 use verdi_driver::report::{CheckReport, Verdict};
 use verdi_explore::{Answer, Coverage, Go, Options, Outcome, explore_indexed};
@@ -120,12 +120,17 @@ fn forgetting_changes_no_verdict_and_no_shortest_run() {
     assert!(complete * 5 > ends.len() && refused * 10 <= ends.len(), "{ends:?}");
 }
 
-/// Compares the searches of a program with a memory of up to two steps, which may be too short, or with all instants. Returns whether
-/// symmetry was among them.
+/// Compares the searches of a program with memories of up to three steps, which may be too short, or with all
+/// instants. Returns whether symmetry was among them.
 fn compare_searches(seed: u64, _: &str, mut program: Program) -> bool {
     const WORLDS_MAX: u64 = 100;
+    let sites = program.instant_sites();
     let clocks = program.clocks.as_mut().expect("it has clocks");
-    clocks.memory = [None, Some(0), Some(1), Some(2)][seed as usize % 4].map(|steps| steps * clocks.step);
+    let step = clocks.step;
+    clocks.memory = [None, Some(0), Some(1), Some(2)][seed as usize % 4].map(|steps| Memory {
+        us: steps * step,
+        longer: sites.into_iter().step_by(2).map(|site| (site, (steps + 1) * step)).collect(),
+    });
     program.depth_max =
         Some(agree::depth_within(&program, WORLDS_MAX, 20) + program.uncounted_steps() as u64);
     let place = format!("seed {seed}");

@@ -1,15 +1,12 @@
 //! How a search differs from the one that was requested, and what follows when it has to begin again.
 
 use super::request::{Groups, Wanted};
-use super::time::Memory;
 use crate::options::CollapseUse;
 use verdi_explore::{Asymmetry, SymbolicUse};
 
 /// One try at the search of a check. The default is the search as it was requested.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Attempt {
-    /// For how long instants are remembered, if old ones are forgotten.
-    pub(super) memory: Option<Memory>,
     /// Whether it has the reductions of `reduce`, although nobody has asked for them.
     pub(super) adds_reduce: bool,
     pub(super) given_up: GivenUp,
@@ -37,8 +34,6 @@ pub(super) enum Restart {
     Asymmetry(Asymmetry),
     /// A random run has found something that the reduced search has not.
     MissedByRandomRun,
-    /// A result depends on an instant that was forgotten.
-    ForgottenInstant,
 }
 
 impl Attempt {
@@ -50,11 +45,7 @@ impl Attempt {
             Restart::Asymmetry(_) => give_up(GivenUp::Symmetry),
             Restart::MissedByRandomRun => give_up(GivenUp::AllReductions),
             Restart::OutOfMemory if self.adds_reduce || self.given_up >= GivenUp::Symmetry => None,
-            Restart::OutOfMemory => Some(Self { adds_reduce: true, given_up: GivenUp::Nothing, ..self }),
-            // With another memory, it is another program.
-            Restart::ForgottenInstant => {
-                Some(Self { memory: Some(self.memory?.longer()?), ..Self::default() })
-            }
+            Restart::OutOfMemory => Some(Self { adds_reduce: true, given_up: GivenUp::Nothing }),
         }
     }
 
@@ -83,39 +74,31 @@ mod tests {
 
     const ASYMMETRY: Restart = Restart::Asymmetry(Asymmetry::Faults);
 
-    fn attempt(ticks: i64, adds_reduce: bool, given_up: GivenUp) -> Attempt {
-        Attempt { memory: Some(Memory { ticks, ticks_max: 9 }), adds_reduce, given_up }
+    fn attempt(adds_reduce: bool, given_up: GivenUp) -> Attempt {
+        Attempt { adds_reduce, given_up }
     }
 
     #[test]
     fn each_restart_changes_what_it_doubts() {
         for (before, restart, after) in [
-            ((3, false, Nothing), Restart::StrictPropertyFaulted, Some((3, false, StrictProperties))),
-            ((3, false, StrictProperties), Restart::OutOfMemory, Some((3, true, Nothing))),
-            ((3, true, Nothing), Restart::OutOfMemory, None),
-            ((3, false, Symmetry), Restart::OutOfMemory, None),
-            ((3, true, Nothing), ASYMMETRY, Some((3, true, Symmetry))),
-            ((3, true, Symmetry), ASYMMETRY, None),
-            ((3, true, Symmetry), Restart::MissedByRandomRun, Some((3, true, AllReductions))),
-            ((3, true, AllReductions), Restart::ForgottenInstant, Some((4, false, Nothing))),
-            ((8, false, Nothing), Restart::ForgottenInstant, Some((9, false, Nothing))),
-            ((9, false, Nothing), Restart::ForgottenInstant, None),
+            ((false, Nothing), Restart::StrictPropertyFaulted, Some((false, StrictProperties))),
+            ((false, StrictProperties), Restart::OutOfMemory, Some((true, Nothing))),
+            ((true, Nothing), Restart::OutOfMemory, None),
+            ((false, Symmetry), Restart::OutOfMemory, None),
+            ((true, Nothing), ASYMMETRY, Some((true, Symmetry))),
+            ((true, Symmetry), ASYMMETRY, None),
+            ((true, Symmetry), Restart::MissedByRandomRun, Some((true, AllReductions))),
         ] {
-            let [before, after] = [Some(before), after].map(|it| it.map(|it| attempt(it.0, it.1, it.2)));
+            let [before, after] = [Some(before), after].map(|it| it.map(|it| attempt(it.0, it.1)));
             assert_eq!(before.and_then(|it| it.after(restart)), after, "{before:?} {restart:?}");
         }
     }
 
     #[test]
     fn every_sequence_of_restarts_ends() {
-        let restarts = [
-            Restart::StrictPropertyFaulted,
-            Restart::OutOfMemory,
-            ASYMMETRY,
-            Restart::MissedByRandomRun,
-            Restart::ForgottenInstant,
-        ];
-        let mut open = vec![attempt(0, false, Nothing)];
+        let restarts =
+            [Restart::StrictPropertyFaulted, Restart::OutOfMemory, ASYMMETRY, Restart::MissedByRandomRun];
+        let mut open = vec![attempt(false, Nothing)];
         for _ in 0..100 {
             let next: Vec<Attempt> =
                 open.drain(..).flat_map(|it| restarts.map(|restart| it.after(restart))).flatten().collect();
@@ -135,7 +118,7 @@ mod tests {
             collapse: CollapseUse::Off,
             symbolic: SymbolicUse::IfFaster,
         };
-        let wanted = |given_up| attempt(0, true, given_up).wanted(requested);
+        let wanted = |given_up| attempt(true, given_up).wanted(requested);
         assert_eq!(wanted(Nothing), requested.with_reduce());
         assert_eq!(
             wanted(Symmetry),

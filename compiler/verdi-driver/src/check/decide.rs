@@ -36,12 +36,14 @@ pub(crate) fn decide_properties(
 ) -> Result<SearchResult, Error> {
     let span = search.check.span;
     let mut request = search.request.clone();
-    let mut attempt = first_attempt(program, &request, span)?;
+    let mut memory = first_memory(program, &request, span)?;
+    let mut attempt = Attempt::default();
     let mut abandoned: Vec<Abandoned> = Vec::new();
     loop {
         let searched =
-            attempt.memory.map_or_else(|| Arc::clone(program), |it| Arc::new(it.applied_to(program)));
+            memory.as_ref().map_or_else(|| Arc::clone(program), |it| Arc::new(it.applied_to(program)));
         request.storage.resume_from.take_if(|_| !attempt.may_resume());
+        let requested = memory.is_none().then_some(requested);
         let reductions = reductions_of(attempt, &searched, &request, requested, span)?;
         let result = Search { request: &request, ..search }.run_attempt(&searched, &reductions, reporter)?;
         if let Some(restart) =
@@ -58,34 +60,43 @@ pub(crate) fn decide_properties(
         }
         let result =
             abandoned.drain(..).rev().fold(result, |later, earlier| earlier.followed_by(later, &request));
-        let Some(forgotten) = time::undecided(&result.machine, &result.outcome) else {
-            return Ok(if attempt.memory.is_some() { with_all_instants(result, program) } else { result });
+        let Some(tried) = memory else { return Ok(result) };
+        let budget = &request.base.budget;
+        memory = match time::undecided(&result.machine, &result.outcome) {
+            Some(undecided) => {
+                let longer = tried.after(&result.machine, &undecided, budget);
+                Some(longer.ok_or_else(|| time::needs_bound(program, span, Some(undecided.place)))?)
+            }
+            None => tried.for_lassos(&result.outcome, budget),
         };
-        let longer = attempt.after(Restart::ForgottenInstant);
-        attempt = longer.ok_or_else(|| time::needs_bound(program, span, Some(forgotten)))?;
+        if memory.is_none() {
+            return Ok(with_all_instants(result, program));
+        }
+        // With another memory, it is another program.
+        attempt = Attempt::default();
     }
 }
 
 /// With endless time, a search forgets instants. Random runs need not.
-fn first_attempt(program: &Program, request: &Request, span: Span) -> Result<Attempt, Error> {
+fn first_memory(program: &Program, request: &Request, span: Span) -> Result<Option<Memory>, Error> {
     if !time::is_endless(program) || matches!(request.method, Method::Random(_)) {
-        return Ok(Attempt::default());
+        return Ok(None);
     }
-    let memory = Memory::shortest(program).ok_or_else(|| time::needs_bound(program, span, None))?;
-    Ok(Attempt { memory: Some(memory), ..Attempt::default() })
+    Ok(Some(Memory::shortest(program).ok_or_else(|| time::needs_bound(program, span, None))?))
 }
 
+/// `requested` are given if they were found for the same program.
 fn reductions_of(
     attempt: Attempt,
     program: &Arc<Program>,
     request: &Request,
-    requested: &Reductions,
+    requested: Option<&Reductions>,
     span: Span,
 ) -> Result<Reductions, Vec<Diagnostic>> {
     let wanted = attempt.wanted(request.reductions);
-    let reductions = match attempt.memory.is_none() && wanted == request.reductions {
-        true => requested.clone(),
-        false => Reductions::of(program, request, wanted, span)?,
+    let reductions = match requested.filter(|_| wanted == request.reductions) {
+        Some(requested) => requested.clone(),
+        None => Reductions::of(program, request, wanted, span)?,
     };
     Ok(reductions
         .without_strict_properties()
@@ -98,7 +109,6 @@ impl Abandoned {
     fn followed_by(self, mut later: SearchResult, request: &Request) -> SearchResult {
         let Self { attempt, restart, result: mut earlier } = self;
         let (why, how_to_resume) = match (restart, &later.outcome.coverage) {
-            (Restart::ForgottenInstant, _) => return later,
             (Restart::StrictPropertyFaulted, _) => {
                 let is_own = |run: &Run| !matches!(run.fault, Some((_, FaultSite::Property(_))));
                 keep_findings(&mut later.outcome, &earlier.outcome, is_own);

@@ -3,66 +3,31 @@
 //! The search counts instants from the slowest clock and forgets old ones. If a result depends on one that is forgotten, it begins again with a longer
 //! memory. What it finds is then run again with all instants, which checks it and gives the times that reports show.
 
+mod memory;
 mod runs;
 pub(crate) mod standstill;
+mod witness;
 
+pub(crate) use memory::is_endless;
+pub(super) use memory::{Memory, with_all_instants};
 pub(crate) use runs::{differ_only_in_time, matching_choices, translate};
 
-use verdi_core::{Clocks, Micros, Program, PropertyId, PropertyKind, Span, UNDECIDED};
+use verdi_core::{Clocks, Micros, Program, PropertyId, PropertyKind, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Outcome, Run};
 use verdi_interp::Interp;
-use verdi_machine::{Choice, Fault, Machine, Model, World};
+use verdi_machine::{Choice, Machine, Model, World};
+use witness::{Undecided, is_undecided};
 
-/// The number of ticks up to which memory grows, however short the durations of a program are.
-const MEMORY_MIN: i64 = 24;
-
-/// Whether time passes, and no bound ends that.
-pub(crate) fn is_endless(program: &Program) -> bool {
-    program.clocks.as_ref().is_some_and(|clocks| program.bounds_on(clocks.tick).next().is_none())
-}
-
-/// For how many ticks a search remembers instants, and up to how many that may grow.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Memory {
-    pub(super) ticks: i64,
-    pub(super) ticks_max: i64,
-}
-
-impl Memory {
-    /// The first one that is tried. `None` if the program needs all instants, or has a bound on time.
-    pub(super) fn shortest(program: &Program) -> Option<Self> {
-        let clocks =
-            program.clocks.as_ref().filter(|it| it.needs_all_instants.is_none() && is_endless(program))?;
-        // An instant may pass through several messages and timers before it is compared.
-        let ticks_max = (clocks.longest / clocks.step).saturating_add(1).saturating_mul(4).max(MEMORY_MIN);
-        Some(Self { ticks: 0, ticks_max })
-    }
-
-    /// The next one.
-    pub(super) fn longer(self) -> Option<Self> {
-        let ticks = self.ticks_max.min(self.ticks + (self.ticks / 3).max(1));
-        (ticks > self.ticks).then_some(Self { ticks, ..self })
-    }
-
-    /// A program that has this memory.
-    pub(super) fn applied_to(self, program: &Program) -> Program {
-        let mut program = program.clone();
-        if let Some(clocks) = &mut program.clocks {
-            clocks.memory = Some(self.ticks.saturating_mul(clocks.step));
-        }
-        program
-    }
-}
-
-/// A program with endless time as it is searched for loops: with each memory, the shortest first, and then
-/// with one in which instants only shift. If they cannot even do that, it is the program itself.
+/// A program with endless time as it is searched for loops: with each memory that is the same at all sites,
+/// the shortest first, and then with one in which instants only shift. If they cannot even do that, it is the
+/// program itself.
 pub(super) fn shifting(program: &Program) -> impl Iterator<Item = Program> {
-    let forgetting = std::iter::successors(Memory::shortest(program), |memory| memory.longer());
+    let forgetting = std::iter::successors(Memory::shortest(program), Memory::longer_everywhere);
     let last =
         std::iter::once_with(|| match program.clocks.as_ref().is_some_and(|it| it.has_fixed_instant) {
             true => program.clone(),
-            false => Memory { ticks: i64::MAX, ticks_max: i64::MAX }.applied_to(program),
+            false => Memory::unlimited().applied_to(program),
         });
     forgetting.map(|memory| memory.applied_to(program)).chain(last)
 }
@@ -81,13 +46,6 @@ pub(crate) fn for_infinite_runs(mut program: Program) -> Program {
         program.bounds.retain(|bound| bound.rule != clocks.tick);
     }
     program
-}
-
-/// The machine of a program that neither shifts nor forgets instants.
-pub(super) fn with_all_instants(program: &Program) -> Machine {
-    let mut program = program.clone();
-    program.clocks.iter_mut().for_each(|clocks| clocks.memory = None);
-    Machine::new(Interp::new(program))
 }
 
 /// The error for a check with endless time for which no memory is long enough. `forgotten` is where the longest one was too short.
@@ -112,13 +70,9 @@ pub(super) fn needs_bound(program: &Program, check: Span, forgotten: Option<Span
     )
 }
 
-fn is_undecided(fault: &Fault) -> bool {
-    fault.detail == UNDECIDED
-}
-
-/// Where a search has needed an instant that was forgotten.
-pub(super) fn undecided(machine: &Machine, outcome: &Outcome) -> Option<Span> {
-    machine.program().clocks.as_ref()?.memory?;
+/// The run in which a search has needed an instant that was forgotten.
+pub(super) fn undecided(machine: &Machine, outcome: &Outcome) -> Option<Undecided> {
+    machine.program().clocks.as_ref()?.memory.as_ref()?;
     let runs = (0..).zip(&outcome.answers).filter_map(|(at, answer)| match answer {
         Answer::Found(run) => Some((PropertyId::from_u32(at), run)),
         Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
@@ -127,8 +81,10 @@ pub(super) fn undecided(machine: &Machine, outcome: &Outcome) -> Option<Span> {
     let of_monitor = |id: PropertyId, run: &Run| {
         machine.failure(verdi_explore::replay(machine, &run.choices).ok()?.last()?, id)
     };
-    let faults = runs.filter_map(|(id, run)| own(run).or_else(|| of_monitor(id, run)));
-    faults.chain(outcome.fault.as_ref().and_then(own)).find(is_undecided).map(|fault| fault.span)
+    let faults = runs.filter_map(|(id, run)| Some((own(run).or_else(|| of_monitor(id, run))?, run)));
+    let first = outcome.fault.as_ref().and_then(|run| Some((own(run)?, run)));
+    let (fault, run) = faults.chain(first).find(|(fault, _)| is_undecided(fault))?;
+    Some(Undecided { place: fault.span, run: run.clone() })
 }
 
 /// Turns the outcome for a program that forgets into one for the same program that does not.

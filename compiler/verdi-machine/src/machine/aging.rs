@@ -6,8 +6,8 @@ use crate::world::Interned;
 use crate::{Choice, Fault, NodeState, World};
 use std::sync::Arc;
 use verdi_core::{
-    COUNTDOWNS, Clocks, Countdown, DEADLINES, DataStyle, FaultKind, Micros, NOW, ObserverKind, Program, Ty,
-    TyId, UNDECIDED, Value,
+    COUNTDOWNS, Clocks, Countdown, DEADLINES, DataStyle, FaultKind, Holder, Memory, Micros, NOW, NodeId,
+    ObserverKind, Part, Program, Site, Ty, TyId, UNDECIDED, Value,
 };
 
 /// One tick or slip. It advances the clock of each node, and then lets all instants count from a later one.
@@ -15,6 +15,8 @@ pub(crate) struct Aging<'a> {
     machine: &'a Machine,
     program: &'a Program,
     clocks: &'a Clocks,
+    /// `None` if nothing is forgotten.
+    memory: Option<&'a Memory>,
     has_instants: &'a [bool],
     slip: Option<Slip>,
     /// The instant from which all count afterwards.
@@ -46,10 +48,11 @@ impl Machine {
     ) -> Option<Aging<'_>> {
         let (program, has_instants) = (self.program(), &self.tables.time.as_ref()?.has_instants);
         let clocks = program.clocks.as_ref()?;
-        let aging = Aging { machine: self, program, clocks, has_instants, slip, shift: 0 };
+        let memory = clocks.memory.as_ref();
+        let aging = Aging { machine: self, program, clocks, memory, has_instants, slip, shift: 0 };
         let after =
             (0..program.nodes.len() as u32).filter_map(|node| Some(clock(node)? + aging.advance(node)));
-        Some(Aging { shift: clocks.memory.and(after.min()).unwrap_or(0), ..aging })
+        Some(Aging { shift: memory.and(after.min()).unwrap_or(0), ..aging })
     }
 }
 
@@ -80,22 +83,22 @@ impl Aging<'_> {
     pub(crate) fn records(&self, world: &mut World) -> Result<(), Fault> {
         let (program, interner) = (self.program, &self.machine.tables.interner);
         if program.network.vars.values().any(|var| self.changes(var.ty)) {
-            let vars = program.network.vars.values().zip(world.vars.value.iter());
-            world.vars =
-                interner.vars(vars.map(|(var, value)| self.value(var.ty, value)).collect::<Result<_, _>>()?);
+            let vars = program.network.vars.iter().zip(world.vars.value.iter());
+            let vars = vars.map(|((id, var), value)| self.held(Holder::Var(id), var.ty, value));
+            world.vars = interner.vars(vars.collect::<Result<_, _>>()?);
         }
         if self.changes(program.special.event) {
             for event in
                 std::mem::replace(&mut world.trace, Interned { id: 0, value: Arc::default() }).value.iter()
             {
-                interner.trace(&mut world.trace, self.value(program.special.event, event)?);
+                interner.trace(&mut world.trace, self.held(Holder::History, program.special.event, event)?);
             }
         }
         if self.shift != 0 && !program.observers.is_empty() {
             let mut states = world.observers.value.to_vec();
-            for (observer, state) in program.observers.values().zip(&mut states) {
+            for ((id, observer), state) in program.observers.iter().zip(&mut states) {
                 if let (ObserverKind::Monitor(monitor), Ok(state)) = (&observer.kind, state) {
-                    *state = self.value(monitor.state, state)?;
+                    *state = self.held(Holder::Monitor(id), monitor.state, state)?;
                 }
             }
             world.observers = interner.observers(states);
@@ -109,7 +112,8 @@ impl Aging<'_> {
 
     pub(crate) fn state(&self, node: u32, state: &NodeState) -> Result<NodeState, Fault> {
         let advance = self.advance(node);
-        let fields = self.program.kind_of(node).fields.values().zip(&state.fields).map(|(field, value)| {
+        let kind = self.program.nodes[NodeId::from_u32(node)].kind;
+        let fields = self.program.kinds[kind].fields.iter().zip(&state.fields).map(|((id, field), value)| {
             let value = match &*field.name {
                 NOW => return Ok(Micros::exact(Micros::of(value).us + advance - self.shift).into()),
                 COUNTDOWNS | DEADLINES => {
@@ -120,7 +124,7 @@ impl Aging<'_> {
                 }
                 _ => value,
             };
-            self.value(field.ty, value)
+            self.held(Holder::Field(kind, id), field.ty, value)
         });
         Ok(NodeState::new(fields.collect::<Result<_, _>>()?, state.armed.clone()))
     }
@@ -137,54 +141,65 @@ impl Aging<'_> {
     }
 
     pub(crate) fn packet(&self, packet: &Value) -> Result<Value, Fault> {
-        let mut fields = self.value(self.program.special.packet, packet)?.fields().to_vec();
+        let mut fields = self.held(Holder::Packets, self.program.special.packet, packet)?.fields().to_vec();
         if let (Some(age), Some(delay)) = (fields.get_mut(3), self.clocks.delay) {
             *age = Value::Int(delay.min(age.as_int() + self.clocks.step));
         }
         Ok(Value::data(0, fields))
     }
 
-    fn value(&self, ty: TyId, value: &Value) -> Result<Value, Fault> {
+    fn held(&self, holder: Holder, ty: TyId, value: &Value) -> Result<Value, Fault> {
+        self.value(&mut Site::of(holder), ty, value)
+    }
+
+    fn value(&self, site: &mut Site, ty: TyId, value: &Value) -> Result<Value, Fault> {
         if !self.changes(ty) {
             return Ok(value.clone());
         }
         Ok(match (self.program.types.get(ty), value) {
             (Ty::List(item), Value::List(items)) => {
-                Value::list(items.iter().map(|it| self.value(*item, it)).collect::<Result<_, _>>()?)
+                let items = items.iter().map(|it| self.part(site, Part::Items, *item, it));
+                Value::list(items.collect::<Result<_, _>>()?)
             }
             (Ty::Set(item), Value::Set(items)) => {
-                Value::set(items.iter().map(|it| self.key(*item, it)).collect::<Result<_, _>>()?)
+                Value::set(items.iter().map(|it| self.key(site, *item, it)).collect::<Result<_, _>>()?)
             }
             (Ty::Map(key, item), Value::Map(entries)) => {
-                let entry = |(at, it): &(Value, Value)| Ok((self.key(*key, at)?, self.value(*item, it)?));
-                Value::map(entries.iter().map(entry).collect::<Result<_, _>>()?)
+                let entry = |(at, it): &(Value, Value)| {
+                    Ok((self.key(site, *key, at)?, self.part(site, Part::Items, *item, it)?))
+                };
+                Value::map(entries.iter().map(entry).collect::<Result<_, Fault>>()?)
             }
             (Ty::Data(id), _) if self.program.types.data(*id).style == DataStyle::Time => {
-                self.instant(Micros::of(value)).into()
+                self.instant(site, Micros::of(value)).into()
             }
             (Ty::Data(id), Value::Data(tag, fields)) => {
                 let tys = &self.program.types.data(*id).ctors[*tag as usize].fields;
-                let fields = tys.iter().zip(fields.iter()).map(|((_, ty), field)| self.value(*ty, field));
+                let fields = tys.iter().zip(fields.iter()).zip(0..);
+                let fields =
+                    fields.map(|(((_, ty), it), at)| self.part(site, Part::Field(*tag, at), *ty, it));
                 Value::data(*tag, fields.collect::<Result<_, _>>()?)
             }
             _ => value.clone(),
         })
     }
 
+    fn part(&self, site: &mut Site, part: Part, ty: TyId, value: &Value) -> Result<Value, Fault> {
+        site.inside(part, |site| self.value(site, ty, value))
+    }
+
     /// An element of a set or a key of a map. None of its instants may be forgotten, because they tell it from the others.
-    fn key(&self, ty: TyId, key: &Value) -> Result<Value, Fault> {
-        let exact =
-            Aging { clocks: &Clocks { memory: None, needs_all_instants: None, ..*self.clocks }, ..*self }
-                .value(ty, key)?;
-        match self.value(ty, key)? == exact {
+    fn key(&self, site: &mut Site, ty: TyId, key: &Value) -> Result<Value, Fault> {
+        let exact = Aging { memory: None, ..*self }.part(site, Part::Keys, ty, key)?;
+        match self.part(site, Part::Keys, ty, key)? == exact {
             true => Ok(exact),
             false => Err(Fault { kind: FaultKind::Assert, span: self.clocks.span, detail: UNDECIDED.into() }),
         }
     }
 
-    fn instant(&self, instant: Micros) -> Micros {
+    fn instant(&self, site: &Site, instant: Micros) -> Micros {
         let us = instant.us.saturating_sub(self.shift);
-        match self.clocks.memory {
+        match self.memory.map(|memory| memory.at(site)) {
             Some(memory) if us < -memory => {
                 Micros { us: -memory - self.clocks.step, or_less: true, ..instant }
             }
