@@ -3,6 +3,7 @@
 mod collapse;
 mod counts;
 mod judge;
+mod memory;
 mod reference;
 mod shortcuts;
 mod symmetry;

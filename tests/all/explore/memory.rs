@@ -1,0 +1,125 @@
+//! Each site of an instant is remembered only for as long as its own comparisons need.
+
+use verdi_driver::options::CheckOptions;
+use verdi_tests::run;
+
+/// The number of worlds of the only check of a text, whose verdicts must be as it states.
+fn worlds(text: &str) -> u128 {
+    let options = CheckOptions { workers: Some(1), worlds_max: Some(100_000), ..CheckOptions::default() };
+    let checked = run::check_text(text, &options);
+    let [check] = &checked.report.checks[..] else { panic!("{}\n{text}", checked.rendered) };
+    assert!(check.rows.iter().all(|row| row.expected), "{:#?}\n{text}", check.rows);
+    check.work.distinct
+}
+
+/// A system whose node `Main` has these members. Beside it, `Other` has an instant that needs no memory, and
+/// so has two values. With a memory of 13 ticks, it would have 15.
+fn beside_recent_instant(members: &str, claims: &str) -> String {
+    format!(
+        "type Span = Span(from: Time, to: Time)
+         system S {{
+           message Ping(at: Time)
+           node Main {{
+             input Go | Look
+             state is_late: bool = false
+             {members}
+           }}
+           node Other {{
+             input Touch
+             state touched: Time = now
+             on input Touch when touched < now {{ touched := now }}
+           }}
+           invariant sane: Other.touched <= Other.now
+           invariant punctual: !Main.is_late
+         }}
+         check \"it\" S {{ under async; clocks(tick: 1s); holds sane; violates punctual; {claims} }}"
+    )
+}
+
+const FIELD: &str = "state seen: Time = now
+    on input Go { seen := now }
+    on input Look { is_late := now - seen > 13s }";
+
+#[test]
+fn a_field_is_remembered_exactly_as_long_as_it_is_compared() {
+    // `seen` has 15 values, and each goes with both values of `is_late`.
+    assert_eq!(worlds(&beside_recent_instant(FIELD, "")), 15 * 2 * 2);
+    // This is no step of the sequence in which a memory grows if no run tells more.
+    assert_eq!(worlds(&beside_recent_instant(&FIELD.replace("13s", "40s"), "")), 42 * 2 * 2);
+}
+
+#[test]
+fn an_instant_has_its_own_memory_wherever_it_is_kept() {
+    let spellings = [
+        "state seen: Option<Time> = None
+         on input Go { seen := Some(now) }
+         on input Look { if let Some(at) = seen { is_late := now - at > 13s } }",
+        "state seen: Map<int, Time> = map[]
+         on input Go { seen[1] := now }
+         on input Look { is_late := exists (_, at) in seen: now > at + 13s }",
+        "state span: Span = Span(now, now)
+         on input Go { choose both in [true, false]; span := Span(if both { now } else { span.from }, now) }
+         on input Look { is_late := span.to < now && now - span.from > 13s }",
+        "state is_sent: bool = false
+         on input Go when !is_sent { is_sent := true; send Ping(now) to self }
+         on message Ping(at) { is_sent := false; is_late := now - at > 13s }",
+        "state is_busy: bool = false
+         on input Go when !is_busy {
+           is_busy := true
+           let began = now
+           yield
+           is_late := now - began > 13s
+           is_busy := false
+         }",
+        "state seen: Time = now
+         on input Go { seen := max(seen, now - 2s) }
+         on input Look { let age = now - seen; is_late := age * 2 > 26s }",
+    ];
+    // With one memory for all instants, each has more than 390 worlds.
+    for members in spellings {
+        let found = worlds(&beside_recent_instant(members, ""));
+        assert!(found <= 150, "{found} worlds with\n{members}");
+    }
+}
+
+#[test]
+fn a_memory_is_no_longer_than_an_instant_can_be_old_when_it_is_compared() {
+    let members = "state seen: Time = now
+        timer soon
+        on input Go { seen := now; start soon after 2s }
+        on input Look { is_late := true }
+        on timeout soon { assert now - seen < 100s }";
+    let text = beside_recent_instant(members, "").replace("tick: 1s", "tick: 1s, late: 0s");
+    // So many worlds have a memory of 2 ticks at all sites.
+    assert!(worlds(&text) <= 46);
+}
+
+#[test]
+fn a_search_for_deadlocks_has_one_memory() {
+    assert_eq!(worlds(&beside_recent_instant(FIELD, "deadlock free")), 15 * 2 * 15);
+}
+
+#[test]
+fn a_lease_remembers_only_when_it_was_asked_for() {
+    let text = "use std.services.{Cache}
+        system Lease(ttl: Duration) {
+          node Redis = Cache<string, Worker>(evicts: false)
+          node Worker[2] {
+            timer job every 1s
+            state until: Time = now
+            on timeout job {
+              let asked = now
+              if !await Redis.SetIfAbsentFor(\"lock\", self, ttl) { return }
+              until := asked + ttl
+              yield
+              until := now
+              await Redis.DeleteIfEqual(\"lock\", self)
+            }
+          }
+          invariant one_holder: count(w in Worker if w.now < w.until) <= 1
+        }
+        check \"it\" Lease(10s) { under async; clocks(tick: 1s); holds one_holder }";
+    // With one memory for all instants, there are 537,637.
+    let found = worlds(text);
+    assert!(found < 40_000, "{found} worlds");
+}
