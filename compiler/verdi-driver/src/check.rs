@@ -96,7 +96,7 @@ pub(crate) fn run(
             ..Row::new(property, Verdict::Inconclusive, false)
         }));
     } else {
-        let search = Search { request, check, title: &check.title, network: &network };
+        let search = Search { request, check, files: &session.files, title: &check.title, network: &network };
         let result = decide_properties(search, &remaining, &reductions, reporter)?;
         add_results(session, &result, implicit, request.layer, &mut report);
         report.notes.extend(never::notes(session, check, &result, &report.rows));

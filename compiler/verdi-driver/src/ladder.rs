@@ -242,9 +242,10 @@ impl Climb<'_> {
         network: &str,
         reporter: &mut dyn Reporter,
     ) -> Result<SearchResult, Error> {
-        let Self { check, request, .. } = self;
+        let Self { session, check, request, .. } = self;
         let reductions = Reductions::of(program, request, request.reductions, check.span)?;
-        decide_properties(Search { request, check, title, network }, program, &reductions, reporter)
+        let search = Search { request, check, files: &session.files, title, network };
+        decide_properties(search, program, &reductions, reporter)
     }
 
     /// A row for each property of a search.

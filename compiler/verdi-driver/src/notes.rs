@@ -1,8 +1,10 @@
 //! What the reader of a check's verdicts should know. Notes are values; `text` has their words.
 
+mod line;
 mod never;
 mod text;
 
+pub use line::Line;
 pub use never::{Cause, Gap, WaitGap};
 pub(crate) use text::{feature_name, stop_reason};
 
@@ -109,14 +111,11 @@ pub enum Note {
     },
     Unbounded {
         rules: Vec<String>,
-        remedy: Remedy,
     },
-    CouldBeSymmetric {
-        kinds: Vec<String>,
-    },
-    CouldCollapse {
-        rules: Vec<String>,
-        faults: &'static str,
+    NotSwapped {
+        kind: String,
+        line: Line,
+        reason: String,
     },
     ReduceWouldEnd {
         worlds: u64,
@@ -124,6 +123,14 @@ pub enum Note {
     ReduceWouldShrink {
         factor: f64,
         depth: u64,
+    },
+    ReductionWouldShrink {
+        clause: String,
+        factor: f64,
+        depth: u64,
+    },
+    BoundsWouldEnd {
+        bounds: Vec<String>,
     },
     BoundWouldShrink {
         bound: String,
@@ -183,19 +190,6 @@ pub enum Note {
 pub struct Swapped {
     pub(crate) kinds: Vec<String>,
     pub(crate) except: Vec<String>,
-}
-
-/// What helps against rules without a bound.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Remedy {
-    /// A bound on this rule.
-    Bound(String),
-    /// A bound on this rule, or on depth.
-    BoundOrDepth(String),
-    /// A limit on the delay of packets, because liveness may need every timeout.
-    LimitDelay,
-    /// No bound: time needs every timeout.
-    FindGrowingField,
 }
 
 impl Note {

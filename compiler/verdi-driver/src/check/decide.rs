@@ -174,7 +174,7 @@ mod tests {
         let options = CheckOptions { reduce: true, ..CheckOptions::default() };
         let request = &Request::new(&options, &SilentReporter);
         let reductions = Reductions::of(&harmless, request, request.reductions, check.span).unwrap();
-        let search = Search { request, check, title: "it", network: "any" };
+        let search = Search { request, check, files: &session.files, title: "it", network: "any" };
         decide_properties(search, &program, &reductions, &mut SilentReporter).unwrap()
     }
 

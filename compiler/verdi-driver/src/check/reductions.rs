@@ -17,9 +17,6 @@ use verdi_explore::{
     DeadPacketUse, Feature, Options, Outcome, Plan, Stats, SymbolicUse, expected_collisions,
 };
 
-/// Reductions that are not in use are suggested after searches of at least this many worlds.
-const SUGGEST_FROM: u128 = 20_000;
-
 /// The reductions that the search of a check uses.
 #[derive(Clone)]
 pub(crate) struct Reductions {
@@ -82,6 +79,12 @@ impl Reductions {
         (more.collapse.leaves_out_rules() || skips_steps || nodes(&other) > nodes(&own)).then_some(more)
     }
 
+    /// Those that the search would have if its check had other clauses, which make `program` of it.
+    pub(super) fn for_variant(&self, program: &Arc<Program>, request: &Request, span: Span) -> Option<Self> {
+        let other = Self::of(program, request, self.wanted, span).ok()?;
+        Some(other.without_strict_properties().filter(|_| !self.has_strict_properties()).unwrap_or(other))
+    }
+
     /// Whether some of the symmetry needs strict properties.
     pub(super) fn has_strict_properties(&self) -> bool {
         self.symmetry.strict.is_some()
@@ -140,12 +143,6 @@ impl Reductions {
             notes.push(Note::SymbolicNotApplied);
         }
         notes
-    }
-
-    /// Notes about those that could be.
-    pub(super) fn suggestions(&self, program: &Arc<Program>, stats: &Stats) -> Vec<Note> {
-        let symmetry = self.symmetry.suggestion(self.searched(program), stats);
-        symmetry.into_iter().chain(self.collapse.suggestion(program, stats)).collect()
     }
 }
 

@@ -14,7 +14,7 @@ pub(crate) use recording::Recording;
 use super::reductions::Reductions;
 use super::request::{Method, Request};
 use super::rules::bound_name;
-use super::size::Adviser;
+use super::size::{Adviser, Subject};
 use super::time::standstill::Standstill;
 use super::{plan, time};
 use crate::notes::Note;
@@ -25,6 +25,7 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Instant;
 use verdi_core::{Expect, Fire, Program, Property, PropertyId, PropertyKind};
+use verdi_diagnostics::Files;
 use verdi_explore::{Answer, Checkpoints, Go, Options, Order, Outcome, Phase, Stats};
 use verdi_hir::hir;
 use verdi_interp::Interp;
@@ -36,6 +37,8 @@ use verdi_search::Searcher;
 pub(crate) struct Search<'a> {
     pub(crate) request: &'a Request,
     pub(crate) check: &'a hir::Check,
+    /// The sources, at which notes point.
+    pub(crate) files: &'a Files,
     /// The title for progress reports.
     pub(crate) title: &'a str,
     pub(crate) network: &'a str,
@@ -84,7 +87,8 @@ impl Search<'_> {
         let options = self.options(program, reductions)?;
         let reduced = reductions.searched(program);
         let mut checkpoints = checkpoint::open(request, &options, self.title, self.network, reduced)?;
-        let mut adviser = Adviser::new(program, reductions, request, self.check.span);
+        let mut adviser =
+            Adviser::new(Subject { program, reductions, request, files: self.files, span: self.check.span });
         let started = Instant::now();
         let reported = Cell::new(Stats::default());
         let mut progress = |stats: &Stats| {

@@ -3,7 +3,10 @@
 
 use indexmap::{IndexMap, IndexSet};
 use std::sync::Arc;
-use verdi_core::{Block, Fire, FuncId, NodeAction, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind};
+use verdi_core::{
+    Block, Fire, FuncId, INTERNAL, Kind, NodeAction, PacketStore, Program, Rule, RuleAction, RuleId,
+    StmtKind, is_hidden,
+};
 use verdi_machine::{Choice, Fired, Footprint, Machine, Model, PacketMove, World};
 use verdi_search::recording::RecordingEngine;
 
@@ -81,9 +84,10 @@ fn unbounded_rules(program: &Program) -> Vec<RuleId> {
         .collect()
 }
 
-/// Rules to bound if a search takes too long: [`unbounded_rules`], and rules without a bound that cause inputs and
-/// timeouts. Rules that deliver packets are suggested only if there are no others, and messages lead to messages. Whether the number of worlds is
-/// infinite because of these rules depends on the states of the nodes.
+/// Rules to bound if a search takes too long: [`unbounded_rules`], and rules without a bound that cause
+/// inputs and timeouts. Rules that deliver packets are named only if there are no others, messages lead to
+/// messages, and no handler waits for one. Whether the number of worlds is infinite because of these rules
+/// depends on the states of the nodes.
 pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
     if program.depth_max.is_some() {
         return Vec::new();
@@ -93,12 +97,36 @@ pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
         let rules = program.network.rules.keys().filter(|id| !is_bounded(program, *id));
         rules.filter(|id| unbounded.contains(id) || causes(program, *id)).collect()
     };
-    let mut found = candidates(causes_handled_event);
-    // A handler that cannot resume is stuck, so it is better to bound what starts it.
-    if found.iter().any(|rule| !program.is_resume(*rule)) {
-        found.retain(|rule| !program.is_resume(*rule));
+    let found = candidates(causes_handled_event);
+    if found.is_empty() && !program.waits() && answers_messages(program) {
+        candidates(delivers)
+    } else {
+        found
     }
-    if found.is_empty() && answers_messages(program) { candidates(delivers) } else { found }
+}
+
+/// Whether a bound on all firings of a rule leaves alone what the check relies on: the steps that liveness
+/// needs or time waits for, the ends of waits, and the timers of nodes from a library.
+pub(super) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
+    let is_live = program.properties.values().any(|property| property.kind.is_live());
+    let clocks = program.clocks.as_ref();
+    if program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. })) {
+        // Timers with hidden names fire in `resume`.
+        let is_spared = |kind: &Kind, timer: u32| {
+            is_own_timer(program, kind, timer) || is_hidden(&program.timers[timer as usize].name)
+        };
+        let spares_all =
+            program.kinds.values().all(|kind| kind.timers.iter().all(|timer| is_spared(kind, *timer)));
+        return spares_all && !is_live && clocks.is_none_or(|clocks| clocks.late.is_none());
+    }
+    !delivers(program, rule) || !is_live && clocks.is_none_or(|clocks| clocks.delay.is_none())
+}
+
+/// Whether a timer is declared as such, in a kind that is not from a library.
+fn is_own_timer(program: &Program, kind: &Kind, timer: u32) -> bool {
+    let timer = &program.timers[timer as usize];
+    let is_from_library = kind.fields.values().any(|field| field.name.contains(INTERNAL));
+    !timer.ends_waits && !is_hidden(&timer.name) && !is_from_library
 }
 
 /// Whether a handler of a message may send another one.
@@ -158,12 +186,17 @@ fn packets_moved(block: &Block, moved: Move) -> usize {
     each.fold(0, usize::saturating_add)
 }
 
-/// Whether a rule causes inputs or timeouts that some node handles.
+/// Whether a rule causes inputs that some node handles, or timeouts of the user's own timers. The end of a
+/// wait does not count: a handler that cannot resume is stuck, so it is better to bound what starts it.
 pub(super) fn causes_handled_event(program: &Program, rule: RuleId) -> bool {
     let inputs = program.fires(rule, |fire| matches!(fire, Fire::Input { .. }));
-    let timeouts = program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }));
+    let timeouts =
+        !program.is_resume(rule) && program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }));
+    let handles_timers = |kind: &Kind| {
+        kind.on_timeout.is_some() && kind.timers.iter().any(|timer| is_own_timer(program, kind, *timer))
+    };
     let mut kinds = program.kinds.values();
-    kinds.any(|kind| (inputs && kind.on_input.is_some()) || (timeouts && kind.on_timeout.is_some()))
+    kinds.any(|kind| (inputs && kind.on_input.is_some()) || (timeouts && handles_timers(kind)))
 }
 
 fn delivers(program: &Program, rule: RuleId) -> bool {

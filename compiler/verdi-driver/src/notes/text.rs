@@ -1,6 +1,6 @@
 //! The words of notes.
 
-use super::{Note, Remedy, Swapped};
+use super::{Note, Swapped};
 use crate::numbers::{amount, grouped, show_size};
 use crate::options::quote;
 use std::fmt::{self, Display};
@@ -154,20 +154,18 @@ fn text(note: &Note) -> String {
             "{percent} % of the first {} worlds differ from an earlier one only in {component}",
             grouped(*worlds as u64)
         ),
-        Note::Unbounded { rules, remedy } => format!("there is no bound on {}: {remedy}", names(rules, ", ")),
-        Note::CouldBeSymmetric { kinds } => format!(
-            "the nodes of {} are interchangeable: `symmetric {}` in the check would make the search smaller",
-            names(kinds, ", "),
-            kinds[0]
-        ),
-        Note::CouldCollapse { rules, faults } => format!(
-            "steps of {} need not be explored: `--collapse {faults}` would make the search smaller",
-            names(rules, " and ")
-        ),
+        Note::Unbounded { rules } => format!("there is no bound on {}", names(rules, ", ")),
+        Note::NotSwapped { kind, line, reason } => {
+            format!("the search has no symmetry for `{kind}`, because of {line}: {reason}")
+        }
         Note::ReduceWouldEnd { worlds } => {
             format!("with `reduce`, this search would visit only {} worlds", grouped(*worlds))
         }
         Note::ReduceWouldShrink { factor, depth } => smaller("reduce", *factor, *depth),
+        Note::ReductionWouldShrink { clause, factor, depth } => smaller(clause, *factor, *depth),
+        Note::BoundsWouldEnd { bounds } => {
+            format!("with {}, this search would end. It would cover fewer runs", names(bounds, " and "))
+        }
         Note::BoundWouldShrink { bound, factor, depth } => {
             smaller(&format!("bound {bound}"), *factor, *depth) + ". It would cover fewer runs"
         }
@@ -231,23 +229,6 @@ impl Display for Swapped {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let but = if self.except.is_empty() { "" } else { " other than " };
         write!(f, "{} nodes{but}{}", names(&self.kinds, ", "), names(&self.except, ", "))
-    }
-}
-
-impl Display for Remedy {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Bound(rule) => write!(f, "`bound {rule} <= 2 per node` would make the search smaller"),
-            Self::BoundOrDepth(rule) => {
-                write!(f, "`bound {rule} <= 2 per node` or `bound depth <= 20` would make the search smaller")
-            }
-            Self::LimitDelay => f.write_str(
-                "liveness may need every timeout, so limit the packets in flight with `clocks(delay: 1s)`",
-            ),
-            Self::FindGrowingField => f.write_str(
-                "this check needs every timeout, so look for a field that timers increase without end",
-            ),
-        }
     }
 }
 

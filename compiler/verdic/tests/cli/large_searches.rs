@@ -77,7 +77,7 @@ fn a_search_that_gives_up_names_what_multiplies_its_worlds_and_one_clause() {
     for part in ["the levels still grow", "only in `Notify` packets", "with `reduce`, this search"] {
         assert!(notes.contains(part), "{notes}");
     }
-    assert!(!notes.contains("would make the search smaller"), "{notes}");
+    assert!(!notes.contains("would make"), "{notes}");
 }
 
 #[test]

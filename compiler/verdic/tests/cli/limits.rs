@@ -258,7 +258,7 @@ fn a_search_without_progress_only_reports_its_result() {
 }
 
 #[test]
-fn a_long_search_suggests_bounds_while_it_runs_and_its_counts_move() {
+fn a_long_search_names_unbounded_rules_while_it_runs_and_its_counts_move() {
     let ended =
         start(Some("slow"), &Folder::new(), &["--time", "3"]).end_within(Duration::from_secs(3) + DELAY_MAX);
     assert_eq!(ended.err.matches("there is no bound on `input`").count(), 1, "{}", ended.err);

@@ -2,6 +2,7 @@
 
 #![expect(clippy::expect_used, reason = "a failed expectation fails the test")]
 
+mod advice;
 #[cfg(unix)]
 mod book;
 mod check;

@@ -208,27 +208,6 @@ check \"c\" S {{
 }
 
 #[test]
-fn no_bound_is_suggested_on_timeouts_that_a_check_needs() {
-    let folder = Folder::new();
-    let system = "system S {
-      node A { state term: int = 0; timer t every 1s; on timeout t { term += 1 } }
-      invariant positive: A.term >= 0
-      liveness ever: eventually A.term == 1
-    }";
-    for (clauses, advice) in [
-        ("holds positive", "`bound timeout <= 2 per node`"),
-        ("holds ever", "`clocks(delay: 1s)`"),
-        ("holds positive; clocks(late: 0s)", "a field that timers increase"),
-    ] {
-        let file =
-            folder.file("terms.verdi", format!("{system}\ncheck \"c\" S {{ under flaky; {clauses} }}"));
-        let ended = verdic(&["check", &file, "--max-worlds=2000"]);
-        let words: Vec<&str> = ended.out.split_whitespace().collect();
-        assert!(words.join(" ").contains(advice), "{clauses}: {}{}", ended.out, ended.err);
-    }
-}
-
-#[test]
 fn the_report_states_that_a_verdict_depends_on_fair_inputs() {
     let folder = Folder::new();
     let program = |left: &str| {

@@ -7,7 +7,7 @@
 use super::Record;
 use super::events::{Event, HandlerCode, Support, delivers, handlers, has_zero_bound, support};
 use super::live::{Known, LiveCode};
-use crate::notes::{Cause, Gap, WaitGap};
+use crate::notes::{Cause, Gap, Line, WaitGap};
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{
@@ -243,13 +243,7 @@ impl Gaps<'_> {
 
     /// The line of some source, with its file if that is not the file of the check.
     fn place(&self, span: Span) -> String {
-        let files = &self.session.files;
-        let (line, _) = files.position(span.file, span.start);
-        if span.file == self.check.span.file {
-            format!("line {line}")
-        } else {
-            format!("{}:{line}", files.name(span.file))
-        }
+        Line::of(&self.session.files, span, self.check.span).to_string()
     }
 
     /// The source of a wait. A long one is cut before its arguments, or after its keyword.

@@ -1,6 +1,6 @@
 //! `--collapse`: leaves out rules that drop or duplicate packets if the properties cannot tell the difference.
 
-use super::{SUGGEST_FROM, unsound};
+use super::unsound;
 use crate::notes::Note;
 use crate::options::{CollapseUse, flag_value};
 use std::sync::Arc;
@@ -126,18 +126,6 @@ impl CollapseReduction {
                 .then_some(Note::DeadPackets(stats.dead_packets)),
         ];
         notes.into_iter().flatten().collect()
-    }
-
-    /// Suggests the flag that would make the search smaller, if none was given.
-    pub(super) fn suggestion(&self, program: &Program, stats: &Stats) -> Option<Note> {
-        if self.requested != CollapseUse::Off || stats.distinct < SUGGEST_FROM {
-            return None;
-        }
-        let mut candidates = [("duplicates", Collapse::Duplicates), ("drops", Collapse::Drops)].into_iter();
-        let (faults, collapsed) =
-            candidates.find_map(|(faults, candidate)| Some((faults, collapse(program, candidate).ok()?)))?;
-        (!never_fire(program, &collapsed.vanished))
-            .then(|| Note::CouldCollapse { rules: names(program, &collapsed.vanished), faults })
     }
 }
 

@@ -1,6 +1,5 @@
 //! Symmetry reduction (`--symmetry`): treats worlds that differ only by swapping interchangeable nodes as one.
 
-use super::SUGGEST_FROM;
 use crate::check::request::{Groups, Wanted};
 use crate::internal::assert_verified;
 use crate::notes::{Note, Swapped};
@@ -153,16 +152,6 @@ impl SymmetryReduction {
             });
         }
         notes
-    }
-
-    /// Suggests a clause for kinds that could be used.
-    pub(super) fn suggestion(&self, program: &Program, stats: &Stats) -> Option<Note> {
-        if !self.is_planned || stats.omitted > 0 || stats.sets > 0 || stats.distinct < SUGGEST_FROM {
-            return None;
-        }
-        let mut others = reduce::symmetry(program).suggestion(program);
-        others.retain(|kind| self.used.iter().all(|group| group.kind != *kind));
-        (!others.is_empty()).then(|| Note::CouldBeSymmetric { kinds: names(program, others.into_iter()) })
     }
 }
 

@@ -1,92 +1,221 @@
-//! Tries clauses on the first levels of a search, to find the one that would help most.
+//! Tries clauses and flags on small searches, to find one that helps.
+//!
+//! Two trials are compared only if both have the same bound on depth. A trial without one counts only if it
+//! comes to its end, with far fewer worlds than the large search has.
 
-use super::WORLDS_MAX;
+use super::{Subject, WORLDS_MAX};
 use crate::check::reductions::Reductions;
-use crate::check::request::Request;
+use crate::check::request::{Groups, Wanted};
+use crate::check::unbounded::{may_be_bounded, rules_to_bound};
 use crate::check::verdict::bound_text;
 use crate::notes::Note;
+use crate::options::CollapseUse;
+use std::cell::OnceCell;
 use std::sync::Arc;
-use verdi_core::{Program, Span};
-use verdi_explore::{Coverage, DeadPacketUse, Go, Options, Outcome, Stats, SymbolicUse};
+use verdi_core::{Bound, Program, RuleId, reduce};
+use verdi_explore::{Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse};
 use verdi_search::Searcher;
 
-/// A clause is advised if it leaves at most this part of the worlds: `reduce`, which loses nothing, and a lower bound.
-const REDUCE_PART: f64 = 0.5;
+/// A clause is advised if it leaves at most this part of the worlds: a reduction, which loses nothing, and a
+/// lower bound.
+const REDUCTION_PART: f64 = 0.5;
 const BOUND_PART: f64 = 0.75;
+
+/// The limits that are tried for rules without a bound, in order.
+const NEW_LIMITS: [u64; 2] = [2, 1];
+
+/// The bound on depth of the trial that finds out how deep the others can go. With some bound, each of its
+/// levels is one step.
+const DEPTH_MAX: u64 = 1 << 16;
 
 /// Small searches of a program.
 pub(super) struct Trials<'a> {
-    pub(super) program: &'a Arc<Program>,
-    pub(super) limits: Options,
+    subject: Subject<'a>,
+    limits: Options,
+    baseline: OnceCell<Option<Baseline>>,
 }
 
-impl Trials<'_> {
-    /// The advice for a search with these reductions, which has come so far.
-    pub(super) fn best_remedy(
-        &self,
-        reductions: &Reductions,
-        request: &Request,
-        span: Span,
-        so_far: &Stats,
-    ) -> Option<Note> {
-        let searched = reductions.searched(self.program);
-        // The last level is incomplete.
-        let depth = self.search(searched, reductions, None).stats.levels.checked_sub(2)?;
-        let all = self.worlds(searched, reductions, depth)?;
-        if let Some(mut more) = reductions.with_reduce(self.program, request, span) {
-            let mut whole = self.whole_search(&more, so_far);
-            // The real search would give up this symmetry, too.
-            if whole.has_fault(self.program)
-                && let Some(plain) = more.without_strict_properties()
-            {
-                (whole, more) = (self.whole_search(&plain, so_far), plain);
-            }
-            let searched = more.searched(self.program);
-            if matches!(whole.coverage, Coverage::Complete(_)) {
-                return Some(Note::ReduceWouldEnd { worlds: whole.stats.visited() });
-            }
-            if let Some(worlds) =
-                self.worlds(searched, &more, depth).filter(|worlds| *worlds <= REDUCE_PART * all)
-            {
-                return Some(Note::ReduceWouldShrink { factor: all / worlds, depth });
-            }
+/// How many worlds the search visits as it is, for runs of up to some length.
+#[derive(Clone, Copy)]
+struct Baseline {
+    depth: u64,
+    worlds: f64,
+}
+
+/// So many times fewer worlds are visited for runs of up to some length.
+struct Gain {
+    factor: f64,
+    depth: u64,
+}
+
+impl<'a> Trials<'a> {
+    pub(super) fn new(subject: Subject<'a>, limits: Options) -> Self {
+        Self { subject, limits, baseline: OnceCell::new() }
+    }
+
+    /// A clause or flag that makes the search much smaller, and changes no verdict.
+    pub(super) fn best_reduction(&self) -> Option<Note> {
+        self.try_reduce().or_else(|| self.try_symmetric()).or_else(|| self.try_collapse())
+    }
+
+    /// Bounds that let the search end, or else the one that is most worth lowering.
+    pub(super) fn best_bound(&self) -> Option<Note> {
+        NEW_LIMITS
+            .into_iter()
+            .find_map(|limit| self.try_new_bounds(limit))
+            .or_else(|| self.try_lower_bounds())
+    }
+
+    fn try_reduce(&self) -> Option<Note> {
+        let Subject { program, reductions, request, span, .. } = self.subject;
+        let mut more = reductions.with_reduce(program, request, span)?;
+        let mut whole = self.whole_search(program, &more);
+        // The real search would give up this symmetry, too.
+        if whole.has_fault(program)
+            && let Some(plain) = more.without_strict_properties()
+        {
+            whole = self.whole_search(program, &plain);
+            more = plain;
         }
+        if matches!(whole.coverage, Coverage::Complete(_)) {
+            return Some(Note::ReduceWouldEnd { worlds: whole.stats.visited() });
+        }
+        let Gain { factor, depth } = self.gain(more.searched(program), &more, REDUCTION_PART)?;
+        Some(Note::ReduceWouldShrink { factor, depth })
+    }
+
+    /// Tries `symmetric` where the search does not swap nodes by itself.
+    fn try_symmetric(&self) -> Option<Note> {
+        let Subject { program, reductions, request, span, .. } = self.subject;
+        if self.swaps_unasked() || request.reductions.symmetry != Groups::Declared {
+            return None;
+        }
+        let symmetry = reduce::symmetry(program);
+        let undeclared = symmetry.suggestion(program);
+        let groups =
+            symmetry.groups.iter().filter(|it| undeclared.contains(&it.kind) && it.provisos.is_empty());
+        let kind = groups.min_by_key(|group| std::cmp::Reverse(group.nodes.len()))?.kind;
+        let mut declared = Program::clone(program);
+        declared.symmetric.push((kind, span));
+        let declared = Arc::new(declared);
+        let more = reductions.for_variant(&declared, request, span)?;
+        let Gain { factor, depth } = self.gain(more.searched(&declared), &more, REDUCTION_PART)?;
+        let clause = format!("symmetric {}", program.kinds[kind].name);
+        Some(Note::ReductionWouldShrink { clause, factor, depth })
+    }
+
+    /// Tries `--collapse auto` where `reduce` would give way to `--symmetry`.
+    fn try_collapse(&self) -> Option<Note> {
+        let Subject { program, request, span, .. } = self.subject;
+        if request.reductions.are_open() || request.reductions.collapse != CollapseUse::Off {
+            return None;
+        }
+        let wanted = Wanted { collapse: CollapseUse::Auto, ..request.reductions };
+        let more = Reductions::of(program, request, wanted, span).ok()?;
+        let Gain { factor, depth } = self.gain(more.searched(program), &more, REDUCTION_PART)?;
+        Some(Note::ReductionWouldShrink { clause: "--collapse auto".to_owned(), factor, depth })
+    }
+
+    /// Bounds all rules that lack a bound. Its counters can make more worlds than a bound takes away, at any
+    /// depth, so the trial has to come to its end.
+    fn try_new_bounds(&self, limit: u64) -> Option<Note> {
+        let Subject { program, reductions, request, span, .. } = self.subject;
+        let bound = |rule: RuleId| {
+            let per_node = program.network.rules[rule].acts_on.is_some();
+            Bound { rule, only: None, limit, per_node, span }
+        };
+        let added: Vec<Bound> = rules_to_bound(program)
+            .into_iter()
+            .filter(|rule| may_be_bounded(program, *rule))
+            .map(bound)
+            .collect();
+        if added.is_empty() {
+            return None;
+        }
+        let bounds: Vec<String> =
+            added.iter().map(|it| format!("bound {}", bound_text(program, it))).collect();
+        let mut bounded = Program::clone(program);
+        bounded.bounds.extend(added);
+        let bounded = Arc::new(bounded);
+        let whole = self.whole_search(&bounded, &reductions.for_variant(&bounded, request, span)?);
+        matches!(whole.coverage, Coverage::Complete(_)).then_some(Note::BoundsWouldEnd { bounds })
+    }
+
+    fn try_lower_bounds(&self) -> Option<Note> {
+        let searched = self.subject.searched();
         // A bound of 0 would take a fault out of the check.
+        let may_be_lower = |bound: &Bound| bound.limit > 1 && !searched.is_resume(bound.rule);
         let lowered =
-            (0..searched.bounds.len()).filter(|at| searched.bounds[*at].limit > 1).filter_map(|at| {
+            (0..searched.bounds.len()).filter(|at| may_be_lower(&searched.bounds[*at])).filter_map(|at| {
                 let mut program = Program::clone(searched);
                 program.bounds[at].limit -= 1;
                 let bound = bound_text(&program, &program.bounds[at]);
-                Some((bound, self.worlds(&Arc::new(program), reductions, depth)?))
+                Some((bound, self.gain(&Arc::new(program), self.subject.reductions, BOUND_PART)?))
             });
-        let (bound, worlds) = lowered.min_by(|one, other| one.1.total_cmp(&other.1))?;
-        (worlds <= BOUND_PART * all).then_some(Note::BoundWouldShrink { bound, factor: all / worlds, depth })
+        let (bound, Gain { factor, depth }) =
+            lowered.min_by(|one, other| other.1.factor.total_cmp(&one.1.factor))?;
+        Some(Note::BoundWouldShrink { bound, factor, depth })
     }
 
-    /// A search without a bound on depth. It may have half as many worlds as the large one has so far.
-    fn whole_search(&self, reductions: &Reductions, so_far: &Stats) -> Outcome {
-        let limits =
-            Options { worlds_max: Some(WORLDS_MAX.min(so_far.visited() / 2)), ..self.limits.clone() };
-        let trials = Trials { program: self.program, limits };
-        trials.search(reductions.searched(self.program), reductions, None)
+    /// The gain of another search over the large one, if it leaves at most a part of the worlds.
+    fn gain(&self, searched: &Arc<Program>, reductions: &Reductions, part: f64) -> Option<Gain> {
+        let Baseline { depth, worlds: all } = (*self.baseline.get_or_init(|| self.measure_baseline()))?;
+        let worlds = self.worlds(searched, reductions, depth)?;
+        (worlds <= part * all).then_some(Gain { factor: all / worlds, depth })
+    }
+
+    fn measure_baseline(&self) -> Option<Baseline> {
+        let (searched, reductions) = (self.subject.searched(), self.subject.reductions);
+        let deepest = self.search(searched, reductions, Some(DEPTH_MAX), self.limits.worlds_max);
+        // The last level is incomplete.
+        let depth = deepest.stats.levels.checked_sub(2)?;
+        Some(Baseline { depth, worlds: self.worlds(searched, reductions, depth)? })
+    }
+
+    /// A search of a program without a bound on depth. It may have twice as many worlds as the other trials.
+    fn whole_search(&self, program: &Arc<Program>, reductions: &Reductions) -> Outcome {
+        let worlds_max = self.limits.worlds_max.map(|max| WORLDS_MAX.min(2 * max));
+        self.search(reductions.searched(program), reductions, None, worlds_max)
     }
 
     /// How many worlds are visited for runs of up to some length.
-    fn worlds(&self, program: &Arc<Program>, reductions: &Reductions, depth: u64) -> Option<f64> {
-        let outcome = self.search(program, reductions, Some(depth));
+    fn worlds(&self, searched: &Arc<Program>, reductions: &Reductions, depth: u64) -> Option<f64> {
+        let outcome = self.search(searched, reductions, Some(depth), self.limits.worlds_max);
         matches!(outcome.coverage, Coverage::Complete(_)).then(|| outcome.stats.visited() as f64)
     }
 
+    /// Whether the large search swaps nodes that are not declared `symmetric`. Without calls, it has to be
+    /// able to begin again for that.
+    fn swaps_unasked(&self) -> bool {
+        let Subject { program, request, .. } = self.subject;
+        let is_stored = request.storage.disk.is_some() || request.storage.has_checkpoint();
+        program.calls.is_some() || !is_stored && request.base.worlds_max.is_none()
+    }
+
     /// A search that uses at once what a large one would.
-    fn search(&self, program: &Arc<Program>, reductions: &Reductions, depth: Option<u64>) -> Outcome {
-        let mut options =
-            Options { symbolic: SymbolicUse::Never, ..reductions.applied_to(self.limits.clone()) };
-        options.symmetric.append(&mut options.interchangeable);
+    fn search(
+        &self,
+        searched: &Arc<Program>,
+        reductions: &Reductions,
+        depth: Option<u64>,
+        worlds_max: Option<u64>,
+    ) -> Outcome {
+        let mut options = Options {
+            symbolic: SymbolicUse::Never,
+            worlds_max,
+            ..reductions.applied_to(self.limits.clone())
+        };
         if options.dead_packets == DeadPacketUse::TakeOutIfWorthwhile {
             options.dead_packets = DeadPacketUse::TakeOut;
         }
-        let depth_max = depth.into_iter().chain(program.depth_max).min();
-        let program = Arc::new(Program { depth_max, ..Program::clone(program) });
+        if self.swaps_unasked() {
+            options.symmetric.append(&mut options.interchangeable);
+            if searched.calls.is_some() {
+                options.symmetric.append(&mut options.small_groups);
+            }
+        }
+        let depth_max = depth.into_iter().chain(searched.depth_max).min();
+        let program = Arc::new(Program { depth_max, ..Program::clone(searched) });
         Searcher::new(&program).fast(&options, &mut |_| Go::On)
     }
 }

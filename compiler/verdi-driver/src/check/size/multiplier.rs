@@ -1,0 +1,113 @@
+//! Finds the component of worlds that multiplies them most, and names it in the user's terms.
+
+use crate::check::verdict::bound_text;
+use crate::notes::Note;
+use std::sync::Arc;
+use verdi_core::{
+    ANSWER, COUNTDOWNS, DEADLINES, HELD, NOW, PAUSES, Program, REPLIES, TICKETS, WAITS, is_hidden,
+};
+use verdi_explore::{Go, Options};
+use verdi_machine::Component;
+use verdi_search::Searcher;
+
+/// A component is named if at least so many percent of the worlds differ only in it.
+const PERCENT_MIN: usize = 25;
+
+/// The note on the first worlds of a program, if a component stands out.
+pub(super) fn multiplier(program: &Arc<Program>, limits: &Options) -> Option<Note> {
+    let (worlds, without) = Searcher::new(program).census(limits, &mut |_| Go::On)?;
+    let (component, left) = without.into_iter().min_by_key(|(_, left)| *left)?;
+    let component = describe(program, component)?;
+    let percent = 100 * (worlds - left) / worlds;
+    (percent >= PERCENT_MIN).then_some(Note::Multiplier { percent, worlds, component })
+}
+
+/// The words for a component. They have no name that the compiler has made up.
+fn describe(program: &Program, component: Component) -> Option<String> {
+    Some(match component {
+        Component::Packets(tag) => {
+            let (_, messages) = program.types.as_data(program.special.message)?;
+            describe_packets(messages.ctors[tag as usize].shown_name())
+        }
+        Component::Field(kind, field) => {
+            describe_field(&program.kinds[kind].name, &program.kinds[kind].fields[field].name)
+        }
+        Component::Var(var) if is_hidden(&program.network.vars[var].name) => {
+            "whether the nodes have started".to_owned()
+        }
+        Component::Var(var) => format!("the network's `{}`", program.network.vars[var].name),
+        Component::Bound(at) => {
+            format!("what is left of `bound {}`", bound_text(program, &program.bounds[at]))
+        }
+        Component::Trace => "the history, or in what monitors remember of it".to_owned(),
+    })
+}
+
+fn describe_packets(message: &str) -> String {
+    match message.split_once(ANSWER) {
+        Some((_, call)) => format!("answers to `{call}`"),
+        None if message.is_empty() => "the packets of calls".to_owned(),
+        None => format!("`{message}` packets"),
+    }
+}
+
+fn describe_field(kind: &str, field: &str) -> String {
+    // Under a transformer, the name has a prefix.
+    let is_any = |names: &[&str]| names.iter().any(|name| field.contains(*name));
+    if !is_hidden(field) {
+        format!("`{kind}.{field}`")
+    } else if is_any(&[WAITS, TICKETS, DEADLINES, PAUSES]) {
+        format!("the waits of `{kind}`")
+    } else if is_any(&[REPLIES]) {
+        format!("the calls that `{kind}` has yet to answer")
+    } else if is_any(&[COUNTDOWNS, HELD]) {
+        format!("the timers of `{kind}`")
+    } else if is_any(&[NOW]) {
+        format!("the clock of `{kind}`")
+    } else {
+        format!("the internal state of `{kind}`")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::check::prepare::prepare;
+    use crate::fs::Memory;
+    use crate::session::Session;
+    use verdi_hir::lower;
+
+    #[test]
+    fn no_component_has_a_hidden_name() {
+        let text = "
+            use std.services.{Database, Isolation}
+            system Shop {
+              node Db = Database<int, int>(ReadCommitted)
+              node Stock { on call Count: int { yield; 1 } }
+              node Client {
+                state seen: int = 0
+                timer poll every 2s
+                on timeout poll { seen := await Stock.Count; sleep 1s }
+              }
+              invariant few: Client.seen < 2
+            }
+            check \"c\" Shop { under flaky; clocks(late: 1s); bound drop <= 1 }";
+        let session = Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]);
+        let [.., check] = &session.program.checks[..] else { panic!("{:?}", session.diagnostics) };
+        let program = prepare(&session, check, &lower::Options::default()).unwrap().lowered.program;
+        let (_, messages) = program.types.as_data(program.special.message).unwrap();
+        let mut components: Vec<Component> =
+            (0..messages.ctors.len() as u32).map(Component::Packets).collect();
+        for (id, kind) in program.kinds.iter() {
+            components.extend(kind.fields.keys().map(|field| Component::Field(id, field)));
+        }
+        components.extend(program.network.vars.keys().map(Component::Var));
+        let names: Vec<String> = components.into_iter().map(|it| describe(&program, it).unwrap()).collect();
+        assert!(!names.iter().any(|name| is_hidden(name)), "{names:?}");
+        for name in
+            ["answers to `Count`", "the waits of `Client`", "the internal state of `Db`", "`Client.seen`"]
+        {
+            assert!(names.iter().any(|it| it == name), "{name}: {names:?}");
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! Notes recommend only what helps, show no hidden name, and point at the line that costs symmetry.
+
+use crate::{Ended, Folder, verdic};
+
+/// The limit on worlds from which on trials are made.
+const TRIED: &str = "--max-worlds=64000";
+
+fn check(text: &str, flags: &[&str]) -> Ended {
+    let folder = Folder::new();
+    verdic(&[&["check", &folder.file("a.verdi", text), "--json", "--symbolic", "off"], flags].concat())
+}
+
+fn notes(text: &str, flags: &[&str]) -> String {
+    check(text, flags).json()["checks"][0]["notes"].to_string()
+}
+
+/// Four counters. The field `first` is on line 5.
+fn lamps(first: &str, guard: &str, clauses: &str) -> String {
+    format!(
+        "system Lamps {{
+           node Lamp[4] {{
+             input Press
+             state level: int = 0
+             state first: int = {first}
+             on input Press when {guard} {{ level += 1 }}
+           }}
+           invariant lit: forall l in Lamp: l.level >= 0 && l.first >= 0
+         }}
+         check \"lamps\" Lamps {{ under async; {clauses} }}"
+    )
+}
+
+#[test]
+fn nothing_is_recommended_without_a_trial() {
+    let notes = notes(&lamps("0", "level < 2", ""), &["--max-worlds=30"]);
+    assert_eq!(notes, "[\"there is no bound on `input`\"]");
+}
+
+#[test]
+fn a_recommended_bound_lets_the_search_end() {
+    let bound = "bound input <= 2 per node";
+    let notes = notes(&lamps("self.index", "true", ""), &[TRIED]);
+    assert!(notes.contains(&format!("with `{bound}`, this search would end")), "{notes}");
+    assert_eq!(check(&lamps("self.index", "true", bound), &[TRIED]).code, 0);
+}
+
+#[test]
+fn symmetric_is_recommended_only_where_the_search_would_use_it() {
+    let text = lamps("0", "level < 20", "");
+    let (usable, off) = (notes(&text, &[TRIED]), notes(&text, &[TRIED, "--symmetry=off"]));
+    assert!(usable.contains("`symmetric Lamp` would make this search smaller"), "{usable}");
+    assert!(!off.contains("symmetric") && !off.contains("--collapse"), "{off}");
+}
+
+#[test]
+fn the_line_that_costs_symmetry_is_named() {
+    let note = "no symmetry for `Lamp`, because of line 5: `.index` tells";
+    let (small, large) = (lamps("self.index", "level < 2", ""), lamps("self.index", "level < 12", ""));
+    assert!(notes(&large, &[]).contains(note));
+    assert!(notes(&small, &["--max-worlds=30"]).contains(note));
+    assert_eq!(notes(&small, &[]), "[]");
+    assert_eq!(notes(&large, &["--symmetry=off"]), "[]");
+}
+
+#[test]
+fn notes_do_not_depend_on_the_threads() {
+    let text = lamps("self.index", "true", "");
+    assert_eq!(notes(&text, &[TRIED, "--workers=1"]), notes(&text, &[TRIED, "--workers=3"]));
+}
+
+#[test]
+fn the_ends_of_waits_are_not_named_as_unbounded() {
+    let text = "
+        system Jobs {
+          message Go(id: int)
+          node App {
+            state done: int = 0
+            on start { for i in 0..6 { send Go(i) to self } }
+            on message Go(_) { yield; done += 1 }
+          }
+          liveness ends: eventually App.done == 6
+        }
+        check \"jobs\" Jobs { under async }";
+    let ended = check(text, &["--max-worlds=5"]);
+    assert_eq!(ended.code, 3, "{}", ended.out);
+    assert!(!ended.out.contains("no bound on"), "{}", ended.out);
+}
+
+#[test]
+fn no_bound_is_recommended_on_timeouts_that_a_check_needs() {
+    let system = "system S {
+      node A { state term: int = 0; timer t every 1s; on timeout t { term += 1 } }
+      invariant positive: A.term >= 0
+      liveness ever: eventually A.term == 1
+    }";
+    for (clauses, is_recommended) in [
+        ("holds positive", true),
+        ("holds positive, ever", false),
+        ("holds positive; clocks(late: 0s)", false),
+    ] {
+        let notes = notes(&format!("{system}\ncheck \"c\" S {{ under flaky; {clauses} }}"), &[TRIED]);
+        assert!(notes.contains("there is no bound on `timeout`"), "{clauses}: {notes}");
+        assert_eq!(notes.contains("`bound timeout <= 2 per node`"), is_recommended, "{clauses}: {notes}");
+    }
+}
+
+#[test]
+fn no_note_of_a_stopped_example_has_a_hidden_name() {
+    for name in ["cache_aside", "job_queue", "leader_lease", "operator", "outbox", "saga", "threads"] {
+        let ended = verdic(&["check", &format!("examples/{name}.verdi"), "--json", "--max-worlds=20"]);
+        for row in ended.json()["checks"].as_array().expect("it has rows") {
+            let notes = row["notes"].to_string();
+            assert!(!notes.contains('#') && !notes.contains("`resume`"), "{name}: {notes}");
+        }
+    }
+}
