@@ -63,6 +63,11 @@ pub enum Note {
     FutileSteps,
     /// The search of a system that waits has left out worlds.
     ReducedWaits,
+    /// It could have taken steps lazily, but for a line.
+    NotLazy {
+        line: Line,
+        reason: String,
+    },
     Symbolic {
         sets: u64,
     },

@@ -226,8 +226,6 @@ pub struct Stats {
 /// How the search of a system that waits was reduced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReducedWaits {
-    /// Whether it took quiet steps only together with those that depend on them.
-    pub is_lazy: bool,
     /// Whether worlds that differ only by swapping interchangeable nodes counted as one.
     pub swaps_nodes: bool,
 }

@@ -25,10 +25,15 @@ pub(crate) const CONTRIBUTIONS_MAX: u64 = 1 << 30;
 /// A search with more worlds begins again with lazy steps and canonical tickets. Smaller ones count every world.
 pub(crate) const WAITS_REDUCED_FROM: u64 = 5_000;
 
-/// A world is stored after so many quiet steps in a row, or if there are so many such worlds after one that is stored.
-/// Otherwise a violation nearby could wait for very many of them.
-pub(crate) const CHAIN_MAX: u32 = 12;
-pub(crate) const CHAINS_MAX: usize = 512;
+/// The chains of quiet steps from a stored world may have so many steps for each first one, and so many more. Then their
+/// worlds are stored: each stored world has its own chains, so wide ones would take longer than a search of all worlds.
+pub(crate) const CHAIN_STEPS: (usize, usize) = (8, 32);
+
+/// The same for all chains that lead up to crashes. These combine the threads of a node, and so would stored worlds.
+pub(crate) const CRASH_STEPS: usize = 1 << 13;
+
+/// No step of a world is quiet if more than so many could be.
+pub(crate) const FIRST_STEPS_MAX: usize = 512;
 
 /// So many random runs of so many steps look for bounds that are reached.
 pub(crate) const BOUND_RUNS: (u64, u64) = (12, 48);

@@ -6,6 +6,7 @@ mod symmetry;
 use super::plan;
 use super::request::{Request, Wanted};
 use crate::notes::Note;
+use crate::options::CollapseUse;
 use collapse::CollapseReduction;
 use std::sync::Arc;
 use symmetry::SymmetryReduction;
@@ -147,7 +148,13 @@ impl Reductions {
         let mut notes = self.symmetry.notes(self.searched(program), stats);
         notes.extend(self.collapse.notes(program, stats));
         notes.extend(stats.reduced_waits.map(|_| Note::ReducedWaits));
-        notes.extend(self.left_out.iter().cloned());
+        // Lazy steps do what `--collapse auto` cannot for a system that waits.
+        let is_made_up_for = |note: &Note| {
+            stats.reduced_waits.is_some()
+                && self.wanted.collapse == CollapseUse::Auto
+                && matches!(note, Note::LeftOut { obstacle: Feature::Waits, .. })
+        };
+        notes.extend(self.left_out.iter().filter(|note| !is_made_up_for(note)).cloned());
         notes.extend(collisions(stats));
         if stats.sets > 0 {
             notes.push(Note::Symbolic { sets: stats.sets });

@@ -3,7 +3,7 @@
 //! A clause or flag is recommended only if a trial has shown that it helps. Trials are searches that are a
 //! small part of the large one. Without them, notes only state facts.
 
-mod lost_symmetry;
+mod lost;
 mod multiplier;
 mod remedies;
 
@@ -11,7 +11,7 @@ use super::reductions::Reductions;
 use super::request::Request;
 use super::unbounded::{causes_handled_event, rules_to_bound};
 use crate::notes::Note;
-use lost_symmetry::lost_symmetry;
+use lost::lost_reductions;
 use multiplier::multiplier;
 use remedies::Trials;
 use std::sync::Arc;
@@ -27,7 +27,7 @@ const HINT_FROM: Duration = Duration::from_secs(1);
 /// Searches that take less time need no measurements, and none are made if less is left.
 const MEASURE_FROM: Duration = Duration::from_secs(5);
 
-/// A search that has ended with fewer worlds needs no note on symmetry.
+/// A search that has ended with fewer worlds needs no note on reductions that it lacks.
 const LARGE_FROM: u128 = 20_000;
 
 /// A trial has one in so many of the worlds that the search has visited, within limits. After a complete
@@ -91,7 +91,12 @@ impl<'a> Adviser<'a> {
         // Trials have the memory that the search has left.
         self.measured = self.measure(stats, stats.bytes);
         let Some(Measured { multiplier, remedy }) = self.measured.clone() else { return Vec::new() };
-        growth(stats).into_iter().chain(multiplier).chain(lost_symmetry(self.subject)).chain(remedy).collect()
+        growth(stats)
+            .into_iter()
+            .chain(multiplier)
+            .chain(lost_reductions(self.subject))
+            .chain(remedy)
+            .collect()
     }
 
     /// Notes on a search that has ended.
@@ -106,7 +111,7 @@ impl<'a> Adviser<'a> {
         let Measured { multiplier, remedy } = again.or(self.measured.take()).unwrap_or_default();
         let mut notes: Vec<Note> = growth(stats).into_iter().chain(multiplier).collect();
         if !matches!(remedy, Some(Note::ReduceWouldEnd { .. })) {
-            notes.extend(lost_symmetry(self.subject));
+            notes.extend(lost_reductions(self.subject));
             notes.extend(bounds_note(self.subject.searched()));
         }
         notes.extend(remedy);
@@ -119,7 +124,7 @@ impl<'a> Adviser<'a> {
         if stats.distinct < LARGE_FROM {
             return Vec::new();
         }
-        let mut notes = lost_symmetry(self.subject);
+        let mut notes = lost_reductions(self.subject);
         if matches!(outcome.coverage, Coverage::Complete(_))
             && let Some(limits) = self.limits(stats, SHARE_IF_COMPLETE)
         {

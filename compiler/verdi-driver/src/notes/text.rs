@@ -80,6 +80,7 @@ fn text(note: &Note) -> String {
             grouped(*count)
         ),
         Note::FutileSteps => "steps that only use up a packet or a bound were not explored".into(),
+        Note::NotLazy { line, reason } => format!("the search stores a world after every step, because of {line}: {reason}"),
         Note::ReducedWaits => "worlds that no claim can tell from others were left out (`--no-reduce` counts all)".into(),
         Note::Symbolic { sets } => format!(
             "worlds that differ only in their packets were explored together, in {} sets",

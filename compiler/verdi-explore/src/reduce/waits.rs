@@ -55,7 +55,7 @@ impl Waits {
     }
 
     pub(crate) fn summary(&self) -> ReducedWaits {
-        ReducedWaits { is_lazy: self.lazy.is_some(), swaps_nodes: self.swaps_nodes }
+        ReducedWaits { swaps_nodes: self.swaps_nodes }
     }
 }
 

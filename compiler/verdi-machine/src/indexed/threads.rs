@@ -24,8 +24,8 @@ mod touches;
 mod watch;
 
 use super::{Firing, IndexedMachine, PacketOp, Update};
-use crate::{Event, NodeState};
-use network::{Network, RuleUse};
+use crate::{Choice, Event, NodeState};
+use network::{Network, RuleUse, has_free_order};
 use seen::Seen;
 use touches::{Entry, KindCode, Touches};
 use verdi_core::reduce::Reason;
@@ -42,7 +42,10 @@ pub enum Cause {
     Timer(u32),
     /// There is a wait with the ticket of this id. The step is an answer, a timeout or a `resume`.
     Wait(u32),
-    /// This node crashes or reboots, or the network's variables change for it.
+    /// The node crashes. That is a disruption, after which nothing is left of a step that does not
+    /// [last](Quiet::lasts).
+    Crash(u32),
+    /// The node is disrupted in another way: it reboots, or the network's variables change for it.
     Disruption(u32),
 }
 
@@ -55,6 +58,8 @@ pub struct Quiet {
     pub armed: Vec<u32>,
     /// The packets that it puts in flight.
     pub sent: Vec<u32>,
+    /// Whether a crash of its node leaves anything of it: a packet, or a field that is not volatile.
+    pub lasts: bool,
     /// The counters of each input whose thread would touch the same fields. The step is quiet only where, after it,
     /// one counter of each is 0.
     pub rivals: Vec<Vec<u32>>,
@@ -68,8 +73,8 @@ pub trait Threads {
     /// Whether a property asks if any packet is in flight.
     fn sees_emptiness(&self) -> bool;
 
-    /// The node that a firing [disrupts](Cause::Disruption), whatever its effect is.
-    fn disrupts(&self, firing: &Firing) -> Option<u32>;
+    /// The cause of a firing that disrupts a node, whatever its effect is.
+    fn disruption(&self, firing: &Firing) -> Option<Cause>;
 
     /// The cause of a step that disrupts no node, and whether it is quiet. The choice of the firing includes what its
     /// handler has chosen, and its target is in `state`.
@@ -85,12 +90,16 @@ pub(super) struct Analysis {
     watch: Watch,
 }
 
-/// Why no step of a program that waits can be taken lazily, if that is so.
+/// The text that keeps all steps of a program from being taken lazily, if it waits and they could be otherwise.
 pub fn what_prevents_lazy_steps(program: &Program) -> Option<Reason> {
-    Analysis::of(program).err()
+    Analysis::applies_to(program).then(|| Analysis::of(program).err())?
 }
 
 impl Analysis {
+    fn applies_to(program: &Program) -> bool {
+        program.calls.is_some() && has_free_order(program)
+    }
+
     fn of(program: &Program) -> Result<Self, Reason> {
         let (network, seen) = (Network::of(program)?, Seen::of(program)?);
         let code = program.kinds.keys().map(|kind| KindCode::of(program, kind)).collect::<Result<_, _>>()?;
@@ -110,32 +119,61 @@ struct Handled<'a> {
     entry: Entry,
     /// The ticket of the wait that it ends.
     ends: Option<&'a Value>,
-    before: &'a NodeState,
+    /// The state of the node before it.
+    state: u32,
 }
 
 impl IndexedMachine<'_> {
     fn analysis(&self) -> Option<&Analysis> {
         let program = self.machine.program();
-        let is_local = program.calls.is_some() && !self.shape.has_later_world_rules;
+        let is_local = Analysis::applies_to(program) && !self.shape.has_later_world_rules;
         self.analysis.get_or_init(|| is_local.then(|| Analysis::of(program).ok())?).as_ref()
+    }
+
+    fn handled<'a>(
+        &self,
+        (node, kind): (u32, KindId),
+        state: u32,
+        event: &'a Event,
+        choice: &'a Choice,
+    ) -> Handled<'a> {
+        let program = self.machine.program();
+        let (ends, entry) = match event {
+            Event::Start | Event::Crash | Event::Reboot => unreachable!("{event:?} is a disruption"),
+            Event::Input { body, .. } => (None, Entry::Input(body.tag())),
+            Event::Timeout(timer) => (choice.ticket(program), Entry::Timer(*timer)),
+            Event::Message { body, .. } => {
+                let calls = program.calls.as_ref();
+                (calls.and_then(|it| it.ticket(body).filter(|_| it.is_answer(body))), Entry::Message)
+            }
+        };
+        let place = ends.and_then(|ends| {
+            let waits = self.states.field(kind.as_u32(), state, program.kinds[kind].field_named(WAITS)?);
+            waits.as_map().iter().find(|(ticket, _)| ticket == ends).map(|(_, wait)| Entry::Place(wait.tag()))
+        });
+        Handled { node, kind, entry: place.unwrap_or(entry), ends, state }
     }
 
     /// What a step of a thread makes possible, if it is quiet as far as its node is concerned.
     fn quiet_at_node(&self, all: &Analysis, vars: u32, step: &Handled<'_>, after: u32) -> Option<Quiet> {
         let (program, code) = (self.machine.program(), &all.code[step.kind.as_u32() as usize]);
-        let (before, state) = (step.before, self.state(step.node, after));
-        let [old, new] = [before, &state].map(|state| waits(program, step.kind, state));
-        let changed = code.changes(before, &state);
+        // The step does the same whenever it is taken if nobody else writes what it touches. Messages can always
+        // arrive, which settles it for most steps of services.
+        let own = code.step(step.entry).touches;
+        let disturbs = |other: Touches| other.writes & (own.reads | own.writes) != 0;
+        if disturbs(code.thread(Entry::Message)) {
+            return None;
+        }
+        let [before, state] = [step.state, after].map(|state| self.state(step.node, state));
+        let [old, new] = [&before, &state].map(|state| waits(program, step.kind, state));
+        let changed = code.changes(&before, &state);
         // What is seen has to be the same without the step, which may be left out.
         if all.seen.is_changed(step.kind, changed, old.len() != new.len()) {
             return None;
         }
-        // The step does the same whenever it is taken if nobody else writes what it touches. The others do the same
-        // without it if they read nothing that it changes.
-        let own = code.step(step.entry).touches;
-        let conflicts =
-            |other: Touches| other.writes & (own.reads | own.writes) != 0 || other.reads & changed != 0;
-        // Who else can run before a step that depends on this one? Messages can always arrive.
+        // The others do the same without it if they read nothing that it changes.
+        let conflicts = |other: Touches| disturbs(other) || other.reads & changed != 0;
+        // These can run before a step that depends on this one, with all that they lead to.
         let other_waits = || old.iter().filter(|(ticket, _)| Some(ticket) != step.ends);
         let declared = state.armed().iter().copied().filter(|it| !program.timers[*it as usize].ends_waits);
         let (still_armed, armed): (Vec<u32>, _) = declared.partition(|it| before.armed().contains(it));
@@ -149,7 +187,7 @@ impl IndexedMachine<'_> {
         let rivals = self.counters_of_inputs(all, vars, (step.node, after), &rivals.collect::<Vec<_>>())?;
         let begins = new.iter().find(|(ticket, _)| other_waits().all(|(other, _)| other != ticket));
         let begins = begins.map(|(ticket, _)| self.ticket_to_id(ticket));
-        Some(Quiet { begins, armed, sent: Vec::new(), rivals })
+        Some(Quiet { begins, armed, sent: Vec::new(), lasts: changed & code.lasting != 0, rivals })
     }
 
     /// The counters of all inputs with some constructors that a node can get until it is disrupted. `None` if
@@ -192,21 +230,20 @@ impl Threads for IndexedMachine<'_> {
         self.analysis().is_some_and(|all| all.seen.emptiness)
     }
 
-    fn disrupts(&self, firing: &Firing) -> Option<u32> {
+    fn disruption(&self, firing: &Firing) -> Option<Cause> {
         let choice = self.choices.get(firing.choice);
         match self.scripts.at(firing.id).event {
-            Some((node, Event::Start | Event::Crash | Event::Reboot)) => Some(node),
+            Some((node, Event::Crash)) => Some(Cause::Crash(node)),
+            Some((node, Event::Start | Event::Reboot)) => Some(Cause::Disruption(node)),
             _ => {
                 let rule = self.analysis()?.network.uses[choice.rule.as_u32() as usize];
-                (rule == RuleUse::ChangesNode).then(|| choice.args[0].as_node())
+                (rule == RuleUse::ChangesNode).then(|| Cause::Disruption(choice.args[0].as_node()))
             }
         }
     }
 
     fn classify(&self, vars: u32, firing: &Firing, state: u32, update: &Update) -> (Cause, Option<Quiet>) {
-        let (Some(all), program) = (self.analysis(), self.machine.program()) else {
-            unreachable!("no step of this program can be quiet")
-        };
+        let Some(all) = self.analysis() else { unreachable!("no step of this program can be quiet") };
         let (script, choice) = (self.scripts.at(firing.id), self.choices.get(firing.choice));
         let rule = all.network.uses[choice.rule.as_u32() as usize];
         // Monitors and the history see inputs and outputs in their order.
@@ -217,45 +254,29 @@ impl Threads for IndexedMachine<'_> {
             let is_copy = may_be_quiet && matches!(update.packets[..], [PacketOp::Add(_)]);
             return (Cause::Other, is_copy.then(|| Quiet { sent, ..Quiet::default() }));
         };
-        let (ends, entry) = match event {
-            Event::Start | Event::Crash | Event::Reboot => unreachable!("{event:?} is a disruption"),
-            Event::Input { body, .. } => (None, Entry::Input(body.tag())),
-            Event::Timeout(timer) => (choice.ticket(program), Entry::Timer(*timer)),
-            Event::Message { body, .. } => {
-                let calls = program.calls.as_ref();
-                (calls.and_then(|it| it.ticket(body).filter(|_| it.is_answer(body))), Entry::Message)
-            }
-        };
         let kind = KindId::from_u32(self.shape.kinds[*node as usize]);
+        let step = self.handled((*node, kind), state, event, &choice);
         let code = &all.code[kind.as_u32() as usize];
-        // Each step has to depend on one chain of quiet ones at most, so a chain ends where it comes to another
-        // thread: no message or request arrives quietly, and no answer is sent quietly.
-        if (ends, entry) == (None, Entry::Message) {
-            if all.watch.is_due(kind, entry) {
-                let before = &self.state(*node, state);
-                self.watch(code, &Handled { node: *node, kind, entry, ends, before }, event, &choice);
-            }
-            return (Cause::Other, None);
+        if all.watch.is_due(kind, step.entry) {
+            self.watch(code, &step, event, &choice);
         }
-        let before = &self.state(*node, state);
-        let cause = match (ends, entry) {
+        let cause = match (step.ends, step.entry) {
             (Some(ticket), _) => Cause::Wait(self.ticket_to_id(ticket)),
             (None, Entry::Timer(timer)) => Cause::Timer(timer),
             (None, _) => Cause::Other,
         };
-        let ended = waits(program, kind, before).iter().find(|(ticket, _)| Some(ticket) == ends);
-        let entry = ended.map_or(entry, |(_, wait)| Entry::Place(wait.tag()));
-        let step = Handled { node: *node, kind, entry, ends, before };
-        if all.watch.is_due(kind, entry) {
-            self.watch(code, &step, event, &choice);
-        }
+        // Each step has to depend on one chain of quiet ones at most, so a chain ends where it comes to another
+        // thread: no message or request arrives quietly, and no answer is sent quietly.
+        let joins = step.entry == Entry::Message || sent.iter().any(|packet| self.is_answer(*packet));
         // A fault in the condition of one wait keeps its timer from ending any other.
         let may_be_stopped =
-            code.has_faulty_condition && ends.is_some() && matches!(event, Event::Timeout(_));
-        if !may_be_quiet || may_be_stopped || sent.iter().any(|packet| self.is_answer(*packet)) {
+            code.has_faulty_condition && step.ends.is_some() && matches!(event, Event::Timeout(_));
+        // Otherwise there might be no end to the threads that could begin before a crash.
+        let is_endless = matches!(step.entry, Entry::Input(_)) && firing.counters.is_empty();
+        if !may_be_quiet || joins || may_be_stopped || is_endless {
             return (cause, None);
         }
         let quiet = self.quiet_at_node(all, vars, &step, update.state.unwrap_or(state));
-        (cause, quiet.map(|quiet| Quiet { sent, ..quiet }))
+        (cause, quiet.map(|quiet| Quiet { lasts: quiet.lasts || !sent.is_empty(), sent, ..quiet }))
     }
 }

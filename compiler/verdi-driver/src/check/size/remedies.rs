@@ -13,7 +13,7 @@ use crate::options::CollapseUse;
 use std::cell::OnceCell;
 use std::sync::Arc;
 use verdi_core::{Bound, Program, RuleId, reduce};
-use verdi_explore::{Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse};
+use verdi_explore::{Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse, WaitReduction};
 use verdi_search::Searcher;
 
 /// A clause is advised if it leaves at most this part of the worlds: a reduction, which loses nothing, and a
@@ -207,6 +207,9 @@ impl<'a> Trials<'a> {
         };
         if options.dead_packets == DeadPacketUse::TakeOutIfWorthwhile {
             options.dead_packets = DeadPacketUse::TakeOut;
+        }
+        if options.reduces_waits == WaitReduction::IfLarge {
+            options.reduces_waits = WaitReduction::Always;
         }
         if self.swaps_unasked() {
             options.symmetric.append(&mut options.interchangeable);

@@ -4,28 +4,32 @@
 //! one of a chain go on from there. A loud one leads to a world that is stored, and a quiet one to a longer chain.
 //!
 //! No run is lost. Go through its steps, and put off each quiet one: it can change places with all that do not
-//! depend on it. The first loud step then follows one chain, or any quiet steps of its node if it is a disruption,
-//! and the others come after it. What is put off beyond the end of the run is not seen. It is always right to store
-//! a world instead, because all steps go on from there.
+//! depend on it. The first loud step then follows one chain, or several chains of its node if it is a crash, and the
+//! others come after it. What is put off beyond the end of the run is not seen. A step that is quiet stays so after
+//! those of other threads, because the analysis has allowed for all that these lead to.
+//!
+//! It is always right to store a world instead, because all steps go on from there. Whether that happens must not
+//! depend on the order of steps, which follows their ids.
 
 use super::listing::Listing;
-use super::steps::{Class, NONE, Role, Roles};
+use super::steps::{Class, NONE, Role, Roles, StepKind};
 use super::view::{CurrentWorld, RecordView};
 use super::{ExpansionContext, Worker, fingerprints};
 use crate::bfs::slow::SlowStep;
 use crate::hash::splitmix64;
 use crate::reduce::waits::Lazy;
-use crate::tuning::{CHAIN_MAX, CHAINS_MAX};
+use crate::tuning::{CHAIN_STEPS, CRASH_STEPS, FIRST_STEPS_MAX};
 use rustc_hash::FxHashSet;
+use std::mem::{swap, take};
 use verdi_machine::{Cause, Quiet};
 
-/// Which steps go on from the end of a chain.
-#[derive(Clone, Copy, Debug)]
-enum Next {
-    /// Those that depend on its last step, which is given by its position among the quiet ones.
-    Dependents(u32),
-    /// The disruptions of a node, and all quiet steps there.
-    Disruption(u32),
+/// What a chain is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Goal {
+    /// A loud step that depends on its last one.
+    Dependent,
+    /// The crash of its node.
+    Crash,
 }
 
 /// Some steps from a stored world.
@@ -40,9 +44,12 @@ pub(super) struct Path {
 /// Chains of one length.
 #[derive(Debug, Default)]
 struct Layer {
-    chains: Vec<(Path, Next)>,
+    /// With the position of the last step of each among the quiet ones.
+    chains: Vec<(Path, u32)>,
     /// The world at the end of each.
     records: Vec<u32>,
+    /// The deltas that go on from each. `None` ends those of a chain.
+    steps: Vec<Option<u32>>,
 }
 
 /// The chains from the world that is being expanded.
@@ -50,41 +57,38 @@ struct Layer {
 pub(super) struct Chains {
     /// The chain that is being continued.
     path: Path,
-    /// Given while a quiet step is taken: its position among these, and what follows it.
-    quiet: Option<(u32, Next)>,
+    /// Given while a quiet step is taken: its position among these, and what for.
+    quiet: Option<(u32, Goal)>,
     /// The chains that are one step longer.
     longer: Layer,
-    /// The fingerprints of those with several steps, each with what follows it.
+    /// The fingerprints of those with several steps, each with what may follow it.
     known: FxHashSet<u64>,
     /// Memory to be used again.
     spare: Layer,
     listing: Listing,
-    disrupted: Vec<u32>,
+    disruptions: Vec<Cause>,
 }
 
-impl Next {
-    /// Whether a step goes on from a chain.
-    #[inline(always)]
-    fn admits(self, roles: &Roles, step: Role) -> bool {
-        match self {
-            Self::Disruption(node) => {
-                step.cause == Cause::Disruption(node)
-                    || step.node == node && matches!(step.class, Class::Quiet(_))
-            }
-            Self::Dependents(last) => match roles.quiet(last) {
-                // A copy is needed only to use a packet and still have it. No wait takes a second answer.
-                (NONE, Quiet { sent, .. }) => {
-                    sent.contains(&step.packet)
-                        && step.class == Class::Loud
-                        && !matches!(step.cause, Cause::Wait(_))
-                }
-                (node, Quiet { begins, armed, sent, .. }) => match step.cause {
-                    Cause::Wait(ticket) if step.node == *node && Some(ticket) == *begins => true,
-                    Cause::Timer(timer) if step.node == *node && armed.contains(&timer) => true,
-                    _ => sent.contains(&step.packet),
-                },
-            },
+/// Whether a step goes on from a chain, whose last step is at a position among the quiet ones.
+#[inline(always)]
+fn goes_on(roles: &Roles, last: u32, goal: Goal, step: Role) -> bool {
+    let &(node, Quiet { begins, ref armed, ref sent, lasts, .. }) = roles.quiet(last);
+    let is_in_thread = step.node == node
+        && match step.cause {
+            Cause::Wait(ticket) => Some(ticket) == begins,
+            Cause::Timer(timer) => armed.contains(&timer),
+            Cause::Other | Cause::Crash(_) | Cause::Disruption(_) => false,
+        };
+    let is_quiet = matches!(step.class, Class::Quiet(_));
+    match goal {
+        // A copy is needed only to use a packet and still have it. No wait takes a second answer.
+        Goal::Dependent if node == NONE => {
+            sent.contains(&step.packet) && step.class == Class::Loud && !matches!(step.cause, Cause::Wait(_))
         }
+        Goal::Dependent => is_in_thread || sent.contains(&step.packet),
+        Goal::Crash if lasts => step.cause == Cause::Crash(node) || is_quiet && step.node == node,
+        // A step of which a crash leaves nothing is needed only for those that follow it.
+        Goal::Crash => is_quiet && is_in_thread,
     }
 }
 
@@ -92,43 +96,49 @@ impl ExpansionContext<'_> {
     /// Takes the steps of a stored world, and those that follow its quiet ones.
     #[inline(never)]
     pub(super) fn take_lazily(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
-        let mut disrupted = std::mem::take(&mut worker.chains.disrupted);
+        let step = |worker: &Worker, at: &u32| {
+            let delta = worker.steps.listed[*at as usize].delta;
+            (delta, worker.steps.roles.get(delta))
+        };
+        let (mut disruptions, mut quiet) = (take(&mut worker.chains.disruptions), 0);
+        for (_, role) in steps.iter().map(|at| step(worker, at)) {
+            disruptions
+                .extend(matches!(role.cause, Cause::Crash(_) | Cause::Disruption(_)).then_some(role.cause));
+            quiet += usize::from(matches!(role.class, Class::Quiet(_)));
+        }
+        // Any other disruption than a crash could follow each quiet step of its node, and its world would be stored.
+        let may_wait = |role: Role| {
+            matches!(role.class, Class::Quiet(_))
+                && quiet <= FIRST_STEPS_MAX
+                && !disruptions.contains(&Cause::Disruption(role.node))
+        };
         for at in steps {
-            let delta = worker.steps.listed[*at as usize].delta;
-            let role = worker.steps.roles.get(delta);
-            if let Cause::Disruption(node) = role.cause
-                && !disrupted.contains(&node)
-            {
-                disrupted.push(node);
-            }
-            self.take_in_role(worker, current, (delta, role.class), None);
-        }
-        for at in steps.iter().filter(|_| !disrupted.is_empty()) {
-            let delta = worker.steps.listed[*at as usize].delta;
-            if let Role { class: class @ Class::Quiet(_), node, .. } = worker.steps.roles.get(delta)
-                && disrupted.contains(&node)
-            {
-                self.take_in_role(worker, current, (delta, class), Some(node));
+            match step(worker, at) {
+                (delta, role) if may_wait(role) => self.take_in_role(worker, current, delta, Goal::Dependent),
+                (_, Role { class: Class::Futile, .. }) => {}
+                (delta, _) => self.take_step(worker, current, delta),
             }
         }
-        disrupted.clear();
-        worker.chains.disrupted = disrupted;
-        self.continue_chains(worker);
+        let has_chains = self.continue_chains(worker, Goal::Dependent, CHAIN_STEPS.0 * quiet + CHAIN_STEPS.1);
+        if has_chains && !disruptions.is_empty() {
+            for at in steps {
+                let (delta, role) = step(worker, at);
+                if may_wait(role) && disruptions.contains(&Cause::Crash(role.node)) {
+                    self.take_in_role(worker, current, delta, Goal::Crash);
+                }
+            }
+            self.continue_chains(worker, Goal::Crash, CRASH_STEPS);
+        }
+        disruptions.clear();
+        worker.chains.disruptions = disruptions;
     }
 
-    /// Takes a step, which may lead up to the disruption of a node.
     #[inline(always)]
-    fn take_in_role(
-        &self,
-        worker: &mut Worker,
-        current: CurrentWorld<'_>,
-        (delta, class): (u32, Class),
-        disrupted: Option<u32>,
-    ) {
-        match class {
+    fn take_in_role(&self, worker: &mut Worker, current: CurrentWorld<'_>, delta: u32, goal: Goal) {
+        match worker.steps.roles.get(delta).class {
             Class::Futile => {}
             Class::Quiet(at) => {
-                worker.chains.quiet = Some((at, disrupted.map_or(Next::Dependents(at), Next::Disruption)));
+                worker.chains.quiet = Some((at, goal));
                 self.take_step(worker, CurrentWorld { builds_successors: true, ..current }, delta);
                 worker.chains.quiet = None;
             }
@@ -138,72 +148,80 @@ impl ExpansionContext<'_> {
         }
     }
 
-    /// Goes on from all chains, the shortest first.
-    fn continue_chains(&self, worker: &mut Worker) {
-        let mut layer = std::mem::take(&mut worker.chains.spare);
-        let mut listing = std::mem::take(&mut worker.chains.listing);
+    /// Goes on from all chains, the shortest first, with at most some quiet steps. Returns whether the worlds after the
+    /// first steps were left unstored.
+    fn continue_chains(&self, worker: &mut Worker, goal: Goal, mut most: usize) -> bool {
+        let (mut layer, mut has_gone_on) = (take(&mut worker.chains.spare), false);
         while !worker.chains.longer.chains.is_empty() {
-            std::mem::swap(&mut layer, &mut worker.chains.longer);
-            let is_wide = layer.chains.len() > CHAINS_MAX;
-            for (&(path, next), record) in layer.chains.iter().zip(self.layout.records(&layer.records)) {
-                let is_too_long = path.length >= CHAIN_MAX || is_wide && path.length > 1;
-                if is_too_long || !self.continue_chain(worker, &mut listing, (path, next), record) {
+            swap(&mut layer, &mut worker.chains.longer);
+            let quiet = self.list_next_steps(worker, &mut layer, goal, most);
+            let mut steps = layer.steps.iter();
+            for (&(path, _), record) in layer.chains.iter().zip(self.layout.records(&layer.records)) {
+                if quiet.is_none() {
                     self.store(worker, &mut record.to_vec(), path);
+                    continue;
                 }
+                worker.chains.path = path;
+                let (offset, fingerprint, skips_successors) = Default::default();
+                let current =
+                    CurrentWorld { record, offset, fingerprint, skips_successors, builds_successors: true };
+                steps
+                    .by_ref()
+                    .map_while(|it| *it)
+                    .for_each(|delta| self.take_in_role(worker, current, delta, goal));
             }
+            (most, has_gone_on) = (most - quiet.unwrap_or(0), has_gone_on || quiet.is_some());
             layer.chains.clear();
             layer.records.clear();
+            layer.steps.clear();
         }
         let chains = &mut worker.chains;
         chains.known.clear();
-        (chains.path, chains.spare, chains.listing) = (Path::default(), layer, listing);
+        (chains.path, chains.spare) = (Path::default(), layer);
+        has_gone_on
     }
 
-    /// Takes the steps that go on from a chain. `false` if its world has to be stored instead: a fault is found only
-    /// in one that is, so that its run is a shortest one.
-    #[inline(always)]
-    fn continue_chain(
+    /// Lists the steps that go on from some chains, and returns how many are quiet. `None` if their worlds have to be
+    /// stored instead: if those are too many, or if a step faults. A fault is found only in a world that is stored, so
+    /// that its run is a shortest one.
+    fn list_next_steps(
         &self,
         worker: &mut Worker,
-        listing: &mut Listing,
-        (path, next): (Path, Next),
-        record: &[u32],
-    ) -> bool {
-        listing.begin(self.layout, &worker.steps, &[]);
-        let totals = listing.add(&self.step_builder(), &mut worker.steps, record);
-        worker.local.note_all_held_back(totals.held_back);
-        worker.chains.path = path;
-        let current = CurrentWorld {
-            record,
-            offset: 0,
-            fingerprint: 0,
-            skips_successors: false,
-            builds_successors: true,
-        };
-        let disrupted = if let Next::Disruption(node) = next { Some(node) } else { None };
-        for at in listing.steps() {
-            let listed = worker.steps.listed[*at as usize];
-            let role = worker.steps.roles.get(listed.delta);
-            if !listed.is_simple && self.faults(worker, record, listed.delta, role) {
-                return false;
+        layer: &mut Layer,
+        goal: Goal,
+        most: usize,
+    ) -> Option<usize> {
+        let (builder, mut quiet) = (self.step_builder(), 0);
+        let Worker { steps, local, chains: Chains { listing, .. }, .. } = worker;
+        let mut held_back = 0;
+        for (&(_, last), record) in layer.chains.iter().zip(self.layout.records(&layer.records)) {
+            listing.begin(self.layout, steps, &[]);
+            held_back |= listing.add(&builder, steps, record).held_back;
+            for listed in listing.steps().iter().map(|at| steps.listed[*at as usize]) {
+                let role = steps.roles.get(listed.delta);
+                let mut guard_faults = || {
+                    let (delta, view) =
+                        (&steps.deltas[listed.delta as usize], RecordView { context: self, record });
+                    delta.kind == StepKind::Slow
+                        && matches!(&steps.slow[delta.choice as usize], SlowStep::Firing(firing, _)
+                            if local.conditions.are_met(self.memo.model, &firing.needs, &view).is_err())
+                };
+                if !listed.is_simple && (role.class == Class::Faults || guard_faults()) {
+                    return None;
+                }
+                // A verdict names a bound of 0 if it has held a step back.
+                if role.class == Class::Disabled || goes_on(&steps.roles, last, goal, role) {
+                    layer.steps.push(Some(listed.delta));
+                    quiet += usize::from(matches!(role.class, Class::Quiet(_)));
+                }
             }
-            // A verdict names a bound of 0 if it has held a step back.
-            if role.class == Class::Disabled || next.admits(&worker.steps.roles, role) {
-                self.take_in_role(worker, current, (listed.delta, role.class), disrupted);
+            if quiet > most {
+                return None;
             }
+            layer.steps.push(None);
         }
-        true
-    }
-
-    /// Whether a step faults in a world, or its guard does.
-    #[inline(never)]
-    fn faults(&self, worker: &mut Worker, record: &[u32], delta: u32, role: Role) -> bool {
-        let (steps, view) = (&worker.steps, RecordView { context: self, record });
-        let delta = &steps.deltas[delta as usize];
-        role.class == Class::Faults
-            || delta.kind == super::steps::StepKind::Slow
-                && matches!(&steps.slow[delta.choice as usize], SlowStep::Firing(firing, _)
-                    if worker.local.conditions.are_met(self.memo.model, &firing.needs, &view).is_err())
+        local.note_all_held_back(held_back);
+        Some(quiet)
     }
 
     /// Passes on a successor in the reduced search of a system that waits.
@@ -222,7 +240,7 @@ impl ExpansionContext<'_> {
             length: length + 1,
             choices: if is_fused { local.trail.fuse(choices, choice) } else { choice },
         };
-        let (Some((at, next)), Some(lazy)) = (chains.quiet, self.memo.lazy()) else {
+        let (Some((at, goal)), Some(lazy)) = (chains.quiet, self.memo.lazy()) else {
             return self.store(worker, record, path);
         };
         let (node, quiet) = steps.roles.quiet(at);
@@ -232,19 +250,17 @@ impl ExpansionContext<'_> {
             return;
         }
         if !self.stays_quiet(lazy, quiet, packets, record) {
-            // It is as loud without the quiet steps of other threads, and then a disruption follows a stored world.
-            if matches!(next, Next::Dependents(_)) {
+            // It is as loud without the quiet steps of other threads, and then a crash follows a stored world.
+            if goal == Goal::Dependent {
                 self.store(worker, record, path);
             }
             return;
         }
-        let follows = match next {
-            Next::Dependents(last) => u64::from(last) << 1,
-            Next::Disruption(node) => u64::from(node) << 1 | 1,
-        };
+        let follows =
+            if goal == Goal::Crash && quiet.lasts { u64::from(*node) << 1 | 1 } else { u64::from(at) << 1 };
         let key = || fingerprints::of_record(self.layout, record).wrapping_add(splitmix64(follows));
         if length == 0 || chains.known.insert(key()) {
-            chains.longer.chains.push((path, next));
+            chains.longer.chains.push((path, at));
             chains.longer.records.extend_from_slice(record);
         }
     }

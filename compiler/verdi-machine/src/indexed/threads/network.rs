@@ -5,8 +5,8 @@ use crate::indexed::classes::{Class, ClassifiedRule};
 use std::collections::BTreeSet;
 use verdi_core::reduce::Reason;
 use verdi_core::{
-    Ambient, Context, Fire, FuncId, Function, LocalId, Op, Operand, PacketStore, Program, Rule, RuleAction,
-    RuleId, Rvalue, Span, StmtKind, VarId,
+    Ambient, Block, Context, Fire, FuncId, Function, LocalId, Op, Operand, PacketStore, Program, Rule,
+    RuleAction, RuleId, Rvalue, Stmt, StmtKind, VarId,
 };
 
 /// What the steps of a rule can be.
@@ -42,10 +42,9 @@ fn is_first(function: &Function, operand: Operand) -> bool {
 
 impl Network {
     /// # Errors
-    /// The order of steps matters to the network, or to a limit of the check.
+    /// Through some rule, steps depend on each other in other ways than a search follows.
     pub(super) fn of(program: &Program) -> Result<Self, Reason> {
         let rules = &program.network.rules;
-        refuse_order(program)?;
         rules.keys().filter(|id| program.start != Some(*id)).try_for_each(|id| refuse_rule(program, id))?;
         let written = Written::of(program);
         let uses: Vec<RuleUse> = rules.keys().map(|id| use_of(program, &written, id)).collect();
@@ -61,18 +60,13 @@ impl Network {
     }
 }
 
-/// Refuses what depends on when steps are taken, and not only on which.
-fn refuse_order(program: &Program) -> Result<(), Reason> {
-    let first = program.network.rules.values().next().map_or(Span::default(), |rule| rule.span);
-    let clocks = program.clocks.as_ref().map(|clocks| clocks.span);
-    let obstacles = [
-        (clocks.is_some(), "a tick changes every node and packet"),
-        (program.network.packets != PacketStore::Bag, "packets keep their order, or are a set"),
-        (program.packets_max.is_some(), "`bound packets` counts the packets after each step"),
-        (program.depth_max.is_some(), "`bound depth` counts each step"),
-    ];
-    let found = obstacles.into_iter().find(|(is_there, _)| *is_there);
-    found.map_or(Ok(()), |(_, text)| Err(Reason { span: clocks.unwrap_or(first), text: text.to_owned() }))
+/// Whether it matters only which steps are taken, and not when: no time passes, packets keep no order, and no bound
+/// counts the packets or the steps of a run so far.
+pub(super) fn has_free_order(program: &Program) -> bool {
+    program.clocks.is_none()
+        && program.network.packets == PacketStore::Bag
+        && program.packets_max.is_none()
+        && program.depth_max.is_none()
 }
 
 /// Refuses a rule through which a step could depend on another in more ways than a search follows.
@@ -84,6 +78,10 @@ fn refuse_rule(program: &Program, id: RuleId) -> Result<(), Reason> {
         return refuse("depends on more than one packet, one node and the network's variables");
     }
     let body = &program.functions[rule.body];
+    // Such a step could depend on several that have sent or copied the packet.
+    if removals(program, &body.body) > 1 {
+        return refuse("may remove several packets");
+    }
     for func in program.with_callees([rule.body]) {
         for fire in program.functions[func].body.fires() {
             match (fire, class) {
@@ -102,6 +100,21 @@ fn refuse_rule(program: &Program, id: RuleId) -> Result<(), Reason> {
         }
     }
     Ok(())
+}
+
+/// How many packets some code may remove. All numbers above 1 mean the same.
+fn removals(program: &Program, block: &Block) -> usize {
+    let of_stmt = |stmt: &Stmt| match &stmt.kind {
+        StmtKind::Rule(RuleAction::RemovePacket(_)) => 1,
+        StmtKind::If(_, then, other) => removals(program, then).max(removals(program, other)),
+        StmtKind::For { body, .. } => 2 * removals(program, body),
+        StmtKind::Scope(_, body) => removals(program, body),
+        _ => stmt.callee().map_or(0, |callee| {
+            let function = &program.functions[callee];
+            if function.context == Context::Rule { removals(program, &function.body) } else { 0 }
+        }),
+    };
+    block.stmts.iter().map(of_stmt).sum::<usize>().min(2)
 }
 
 /// The node of whose armed timers a binder draws one, if that is what it does.

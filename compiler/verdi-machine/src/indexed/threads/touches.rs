@@ -7,8 +7,8 @@ use crate::NodeState;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::reduce::{Reason, may_fault};
 use verdi_core::{
-    Ambient, Block, CONDITION, FieldId, FuncId, Function, Kind, KindId, Label, LocalId, NodeAction, Operand,
-    Program, REPLIES, Rvalue, StmtKind, Ty, TyId, WAITS,
+    Ambient, Block, CONDITION, Durability, FieldId, FuncId, Function, Kind, KindId, Label, LocalId,
+    NodeAction, Operand, Program, REPLIES, Rvalue, StmtKind, Ty, TyId, WAITS,
 };
 
 /// The most places that are analysed. Each takes a pass over the handlers of all.
@@ -73,6 +73,8 @@ pub(super) struct KindCode {
     /// The bit of each field and timer; 0 for those of waits.
     pub(super) fields: Vec<Parts>,
     pub(super) timers: Vec<Parts>,
+    /// The fields that a crash keeps.
+    pub(super) lasting: Parts,
     /// Whether the condition of some `await until` may fault.
     pub(super) has_faulty_condition: bool,
 }
@@ -85,11 +87,18 @@ impl KindCode {
         let is_of_waits = |field: FieldId| [WAITS, REPLIES].contains(&kind.fields[field].name.as_str());
         let fields = kind.fields.keys().map(|it| if is_of_waits(it) { 0 } else { field_bit(it) }).collect();
         let timers = (0..).zip(&program.timers).map(|(at, it)| if it.ends_waits { 0 } else { timer_bit(at) });
+        let kept = kind.fields.iter().filter(|(_, field)| field.durability != Durability::Volatile);
+        let lasting = kept.fold(0, |all, (field, _)| all | field_bit(field));
         let is_condition = |func: &FuncId| program.functions[*func].name.contains(CONDITION);
         let mut conditions = program.with_callees(kind.on_timeout).into_iter().filter(is_condition);
         let has_faulty_condition = conditions.any(|func| may_fault(program, func));
-        let mut code =
-            Self { entries: BTreeMap::new(), fields, timers: timers.collect(), has_faulty_condition };
+        let mut code = Self {
+            entries: BTreeMap::new(),
+            fields,
+            timers: timers.collect(),
+            lasting,
+            has_faulty_condition,
+        };
 
         let place =
             kind.field_named(WAITS).and_then(|field| match program.types.get(kind.fields[field].ty) {

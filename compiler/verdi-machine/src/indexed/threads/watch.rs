@@ -93,11 +93,12 @@ impl IndexedMachine<'_> {
     pub(super) fn watch(&self, code: &KindCode, step: &Handled<'_>, event: &Event, choice: &Choice) {
         let program = self.machine.program();
         let (Some(func), args) = handler(&program.kinds[step.kind], event) else { return };
+        let before = self.state(step.node, step.state);
         let mut run = Watched {
             program,
             code,
             node: step.node,
-            state: step.before.clone(),
+            state: NodeState::clone(&before),
             chosen: choice.chosen(program).map(|(_, value)| value.clone()).collect::<Vec<_>>().into_iter(),
             reads: Cell::new(0),
             read_by_conditions: 0,
@@ -107,7 +108,7 @@ impl IndexedMachine<'_> {
         if self.machine.engine().call(func, &args, &mut run).is_err() {
             return;
         }
-        let [old, new] = [step.before, &run.state].map(|state| waits(program, step.kind, state));
+        let [old, new] = [&*before, &run.state].map(|state| waits(program, step.kind, state));
         let conditions = old.iter().map(|(_, wait)| code.step(Entry::Place(wait.tag())).touches.reads);
         let begun = new.iter().filter(|it| !old.contains(it)).map(|(_, wait)| Entry::Place(wait.tag()));
         let mut led_to = begun.chain(run.started.iter().copied().map(Entry::Timer));

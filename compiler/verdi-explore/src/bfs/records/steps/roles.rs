@@ -76,7 +76,7 @@ impl Roles {
         let (node, packet) = (firing.target.unwrap_or(NONE), driver.unwrap_or(NONE));
         let threads = model.tickets().threads();
         // A disruption may have an effect after quiet steps even where it has none without them. No packet drives one.
-        let disruption = driver.is_none().then(|| threads.disrupts(firing)).flatten().map(Cause::Disruption);
+        let disruption = driver.is_none().then(|| threads.disruption(firing)).flatten();
         let plain = |class: Class| Role { class, node, packet, cause: disruption.unwrap_or_default() };
         let update = match step {
             Step::SelfLoop | Step::Futile(_) => return plain(Class::Futile),

@@ -1,4 +1,4 @@
-//! Says what keeps a search from swapping the nodes of a kind.
+//! Says what keeps a search from its reductions.
 
 use super::Subject;
 use crate::check::plan;
@@ -6,10 +6,22 @@ use crate::check::request::Groups;
 use crate::notes::{Line, Note};
 use verdi_core::reduce::{self, Reason};
 use verdi_core::{KindId, Span};
-use verdi_explore::{Feature, Options, Plan};
+use verdi_explore::{Feature, Options, Plan, WaitReduction};
+use verdi_machine::what_prevents_lazy_steps;
+
+/// Notes on the lines and clauses that cost a reduction.
+pub(super) fn lost_reductions(subject: Subject<'_>) -> Vec<Note> {
+    lost_lazy_steps(subject).into_iter().chain(lost_symmetry(subject)).collect()
+}
+
+fn lost_lazy_steps(subject: Subject<'_>) -> Option<Note> {
+    let is_wanted = subject.reductions.applied_to(Options::default()).reduces_waits != WaitReduction::Never;
+    let Reason { span, text } = is_wanted.then(|| what_prevents_lazy_steps(subject.searched()))??;
+    Some(Note::NotLazy { line: Line::of(subject.files, span, subject.span), reason: text })
+}
 
 /// A note for each kind with several nodes that the program tells apart, or one for the clause that does.
-pub(super) fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
+fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
     let Subject { program, reductions, request, files, span } = subject;
     let wanted = request.reductions;
     let has_several = program.kinds.values().any(|kind| kind.nodes.len() > 1);
