@@ -44,7 +44,7 @@ impl Outcome {
         self.fault.is_some()
             || !self.undecided.is_empty()
             || no_fault.any(|(id, _)| {
-                self.answers[id.as_u32() as usize] != Answer::NotFound || self.untraced.contains(&id)
+                matches!(self.answers[id.as_u32() as usize], Answer::Found(_)) || self.untraced.contains(&id)
             })
     }
 }

@@ -123,3 +123,30 @@ fn a_lease_remembers_only_when_it_was_asked_for() {
     let found = worlds(text);
     assert!(found < 40_000, "{found} worlds");
 }
+
+/// `alive` needs a memory of 60 ticks for one site. With that memory for all, there are millions of worlds.
+const DOG: &str = "system S {
+      node N[4] {
+        input Touch
+        state touched: Time = now
+        on input Touch { touched := now }
+      }
+      node Dog {
+        input Feed
+        state fed: Time = now
+        state left: int = 1
+        on input Feed when left > 0 { left -= 1; fed := now }
+      }
+      invariant past: forall n in N: n.touched <= n.now
+      liveness alive: always eventually Dog.now - Dog.fed < 60s
+    }
+    check \"it\" S { under async; clocks(tick: 1s); holds past; violates alive }";
+
+#[test]
+fn a_limit_that_stops_the_search_for_liveness_is_no_runtime_error() {
+    let options = CheckOptions { workers: Some(1), worlds_max: Some(500), ..CheckOptions::default() };
+    let checked = run::check_text(&DOG.replace("left -= 1; ", ""), &options);
+    let past = &checked.report.checks[0].rows[0];
+    assert!(past.reason.as_ref().is_some_and(|it| it.contains("limit on worlds")), "{}", checked.rendered);
+    assert!(!checked.rendered.contains("runtime error"), "{}", checked.rendered);
+}

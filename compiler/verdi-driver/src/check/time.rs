@@ -91,7 +91,11 @@ pub(super) fn undecided(machine: &Machine, outcome: &Outcome) -> Option<Undecide
 pub(super) fn restore_instants(forgetful: &Machine, exact: &Machine, outcome: &mut Outcome) {
     let program = exact.program();
     // A search notes only its first fault, which may hide that something was undecided. So may a finding without its run.
-    let may_hide = outcome.has_fault(program) && program.keeps_instants();
+    let may_hide = outcome.has_fault(program) && program.keeps_instants() && !outcome.is_stopped();
+    if outcome.is_stopped() && program.keeps_instants() {
+        // These may only have needed a forgotten instant. The limit leaves them open in any case.
+        outcome.undecided.clear();
+    }
     let may_be_fault = |id: &PropertyId| {
         program.properties[*id].kind == PropertyKind::NoFault || program.observer_of(*id).is_some()
     };
