@@ -1,6 +1,10 @@
 //! Each site of an instant is remembered only for as long as its own comparisons need.
 
+use verdi_driver::commands::{check_all, replay_trace};
+use verdi_driver::fs::Memory;
 use verdi_driver::options::CheckOptions;
+use verdi_driver::report::Verdict;
+use verdi_driver::{Session, SilentReporter, replay};
 use verdi_tests::run;
 
 /// The number of worlds of the only check of a text, whose verdicts must be as it states.
@@ -149,4 +153,47 @@ fn a_limit_that_stops_the_search_for_liveness_is_no_runtime_error() {
     let past = &checked.report.checks[0].rows[0];
     assert!(past.reason.as_ref().is_some_and(|it| it.contains("limit on worlds")), "{}", checked.rendered);
     assert!(!checked.rendered.contains("runtime error"), "{}", checked.rendered);
+}
+
+/// The number of steps of the lasso that violates `alive`. All verdicts must be as stated, and it must replay.
+fn steps_of_replayed_lasso(text: &str, worlds_max: u64) -> usize {
+    let session = Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]);
+    let options = CheckOptions { workers: Some(1), worlds_max: Some(worlds_max), ..CheckOptions::default() };
+    let report = check_all(&session, &options, &mut SilentReporter).expect("no check is named").report;
+    let check = &report.checks[0];
+    let row = check.rows.iter().find(|row| row.property == "alive").expect("it is claimed");
+    let mut stated = check.rows.iter().filter(|row| row.property != "no_fault");
+    assert!(stated.all(|row| row.expected), "{:#?}", check.rows);
+    let file = replay::trace_file(check, row).to_string();
+    let again = replay_trace(&session, &file, &CheckOptions::default(), &mut SilentReporter);
+    let again = again.expect("the steps are possible").report;
+    assert_eq!(again.checks[0].rows[0].verdict, Verdict::Violated, "{file}");
+    // The first step of a trace is the start.
+    row.trace.as_ref().expect("it is violated").steps.len() - 1
+}
+
+#[test]
+fn a_lasso_closes_in_a_replay_as_soon_as_in_the_search() {
+    let text = "system S {
+          node N {
+            input Touch
+            state touched: Time = now
+            state fed: Time = now
+            state touches: int = 0
+            state is_over: bool = false
+            timer t after 8s
+            on start { start t }
+            on timeout t { touched := now; is_over := true }
+            on input Touch when !is_over { touches += 1 }
+          }
+          liveness alive: always eventually N.now - N.fed < 6s || N.touched > N.now
+        }
+        check \"it\" S { under async; clocks(tick: 1s, late: 0s); violates alive }";
+    // With one memory for all instants, it takes 5 more ticks until `touched` is forgotten.
+    assert_eq!(steps_of_replayed_lasso(text, 1_000), 12);
+}
+
+#[test]
+fn a_violation_of_liveness_needs_no_search_with_one_memory() {
+    steps_of_replayed_lasso(DOG, 10_000);
 }

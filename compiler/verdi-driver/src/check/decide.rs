@@ -67,7 +67,7 @@ pub(crate) fn decide_properties(
                 let longer = tried.after(&result.machine, &undecided, budget);
                 Some(longer.ok_or_else(|| time::needs_bound(program, span, Some(undecided.place)))?)
             }
-            None => tried.for_lassos(&result.outcome, budget),
+            None => None,
         };
         if memory.is_none() {
             return Ok(with_all_instants(result, program));

@@ -31,11 +31,41 @@ pub(crate) fn trace_of_lasso(
     layer: Layer,
 ) -> Trace {
     let (case, real) = (Case::new(machine, property, lasso.case), time::with_all_instants(machine.program()));
+    let later = replayable(machine, &real, files, property, lasso);
+    let lasso = later.as_ref().unwrap_or(lasso);
     let run = InfiniteRun::new(machine, &real, &lasso.choices, lasso.back);
     let Some(violation) = run.as_ref().and_then(|run| run.violates(&case)) else {
         unreachable!("this is no fair run that violates `{}`, if nothing is reduced: {lasso:?}", case.name)
     };
     violation.trace(files, &case, layer)
+}
+
+/// The same infinite run as a lasso that [`replay_lasso`] accepts. `None` if all sites have the same memory.
+///
+/// A replay derives the memories of the sites from the run. If a forgotten instant is copied to another site,
+/// the cycle may not yet close with those. Each round lets instants grow older, so after some it closes with
+/// one memory for all.
+fn replayable(
+    machine: &Machine,
+    real: &Machine,
+    files: &Files,
+    property: PropertyId,
+    lasso: &Lasso,
+) -> Option<Lasso> {
+    let rounds_max = time::longest_site_memory(machine.program())?.saturating_mul(4);
+    let cycle = &lasso.choices[lasso.back..];
+    let after = |rounds: usize| {
+        let steps = rounds * cycle.len();
+        let choices = lasso.choices.iter().chain(cycle.iter().cycle().take(steps)).cloned().collect();
+        Lasso { choices, back: lasso.back + steps, case: lasso.case }
+    };
+    let is_accepted = |it: &Lasso| {
+        Unrolled::new(machine, real, &it.choices, it.back).is_some_and(|run| {
+            replay_lasso(real, files, property, &run.choices, it.back, Layer::All).is_some()
+        })
+    };
+    let rounds = std::iter::successors(Some(0_usize), |rounds| Some(rounds + (rounds / 3).max(1)));
+    rounds.take_while(|rounds| *rounds <= rounds_max).map(after).find(is_accepted)
 }
 
 /// The trace of an infinite run, if it is fair and violates a property, with the position of the first case that it violates.

@@ -32,6 +32,13 @@ pub(super) fn shifting(program: &Program) -> impl Iterator<Item = Program> {
     forgetting.map(|memory| memory.applied_to(program)).chain(last)
 }
 
+/// The longest memory of a site, in ticks. `None` if all sites have the same.
+pub(super) fn longest_site_memory(program: &Program) -> Option<usize> {
+    let clocks = program.clocks.as_ref()?;
+    let longest = clocks.memory.as_ref()?.longer.iter().map(|(_, us)| *us).max()?;
+    usize::try_from(longest / clocks.step).ok()
+}
+
 /// The number of ticks that `bound tick` allows.
 pub(super) fn ticks_max(program: &Program) -> Option<u64> {
     program.bounds_on(program.clocks.as_ref()?.tick).map(|bound| bound.limit).min()
@@ -126,14 +133,17 @@ pub(super) fn doubt(forgetful: &Program, outcome: &Outcome) -> Option<String> {
         .then(|| why.to_owned())
 }
 
-/// A run as each program of [`shifting`] has it, with the machine of that program. Those that lack the run are left out.
+/// A run as each program of [`shifting`] has it, and then as the one in which each site has the memory that the
+/// run needs, with the machine of that program. Those that lack the run are left out.
 pub(crate) fn forgetful_runs(
     machine: &Machine,
     run: &[Choice],
 ) -> impl Iterator<Item = (Machine, Vec<Choice>)> {
     let programs =
         Some(machine.program()).filter(|program| is_endless(program)).into_iter().flat_map(shifting);
-    programs.filter_map(move |program| {
+    let per_site = std::iter::once_with(move || Memory::for_loops(machine, run)).flatten();
+    let per_site = per_site.map(move |memory| memory.applied_to(machine.program()));
+    programs.chain(per_site).filter_map(move |program| {
         let forgetful = Machine::new(Interp::new(program));
         let own = translate((machine, run), &forgetful, &|_| true)?;
         Some((forgetful, own))

@@ -4,13 +4,11 @@
 //! to that result shows which [sites](Site) have to remember more, and longer variants of it show how much.
 //! Every proposal gives some site more than the one before it, and the last gives all sites the most.
 
-use super::witness::{Undecided, Witness};
+use super::witness::{Undecided, Witness, decides_liveness};
 use std::collections::BTreeMap;
-use std::time::Instant;
 use verdi_core::{Program, PropertyKind, Site};
-use verdi_explore::{Answer, Outcome};
 use verdi_interp::Interp;
-use verdi_machine::{Budget, Machine};
+use verdi_machine::{Budget, Choice, Machine};
 
 /// The number of ticks up to which memory grows, however short the durations of a program are.
 const MEMORY_MIN: i64 = 24;
@@ -77,14 +75,15 @@ impl Memory {
         Some(budget.spend(|| self.proposal(forgetful, undecided)).ok().flatten().unwrap_or(everywhere))
     }
 
-    /// The memory with which a search begins again if it has found a lasso, and has time left. Where a cycle
-    /// closes depends on the memory, and a replay only tries those that are [the same at all
-    /// sites](super::shifting).
-    pub(in crate::check) fn for_lassos(&self, outcome: &Outcome, budget: &Budget) -> Option<Self> {
-        let has_lasso = outcome.answers.iter().any(|answer| matches!(answer, Answer::Lasso(_)));
-        let is_stopped = outcome.is_stopped() || budget.is_interrupted() || budget.is_late(Instant::now());
-        let uniform = Self { ticks: 0, longer: BTreeMap::new(), ticks_max: self.ticks_max, is_uniform: true };
-        (has_lasso && !is_stopped && !self.longer.is_empty()).then_some(uniform)
+    /// The least one that decides what a loop in a run of `exact` depends on. `None` if there is none, or if
+    /// the sites of the program have no memories of their own.
+    pub(super) fn for_loops(exact: &Machine, run: &[Choice]) -> Option<Self> {
+        let program = exact.program();
+        let shortest = Self::shortest(program).filter(|it| !it.is_uniform)?;
+        let decides = |forgetful: &Machine| decides_liveness(forgetful, (exact, run));
+        let longest = shortest.at_least(shortest.ticks_max);
+        (!decides(&shortest.machine(program)) && decides(&longest.machine(program)))
+            .then(|| shortest.least_for(program, &program.instant_sites(), &decides))
     }
 
     /// A program that has this memory.
@@ -141,12 +140,15 @@ impl Memory {
             return Some(longest);
         }
         let sites = program.instant_sites();
-        let mut memory = self.least_for(&run, &sites);
+        let least_for = |memory: &Self, run: &Witness<'_>| {
+            memory.least_for(program, &sites, &|machine: &Machine| run.is_decided_by(machine) == Some(true))
+        };
+        let mut memory = least_for(self, &run);
         let mut machine = memory.machine(program);
         for (at, ticks) in run.pauses_to_try(self.ticks_max) {
             let run = run.with_pause(at, ticks);
             if run.is_decided_by(&machine) == Some(false) && run.is_decided_by(&with_longest) == Some(true) {
-                memory = memory.least_for(&run, &sites);
+                memory = least_for(&memory, &run);
                 machine = memory.machine(program);
             }
         }
@@ -160,8 +162,8 @@ impl Memory {
     ///
     /// All sites grow until the run is decided, so that none gets more than a uniform memory would need. Then
     /// groups of them shrink again: most have nothing to do with the run.
-    fn least_for(&self, run: &Witness<'_>, sites: &[Site]) -> Self {
-        let decides = |memory: &Self| run.is_decided_by(&memory.machine(run.program())) == Some(true);
+    fn least_for(&self, program: &Program, sites: &[Site], decides_run: &dyn Fn(&Machine) -> bool) -> Self {
+        let decides = |memory: &Self| decides_run(&memory.machine(program));
         let raise =
             |memory: &Self, group: &[Site], ticks: i64| memory.with(group, |it| self.of(it).max(ticks));
         let enough = bisect(self.ticks, self.ticks_max, |ticks| decides(&raise(self, sites, ticks)));

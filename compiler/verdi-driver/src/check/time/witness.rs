@@ -56,7 +56,7 @@ impl<'a> Witness<'a> {
         Some(witness)
     }
 
-    pub(super) fn program(&self) -> &Program {
+    fn program(&self) -> &Program {
         self.exact.program()
     }
 
@@ -161,6 +161,23 @@ impl<'a> Witness<'a> {
                 faults.chain(forgetful.failure(world, id)).any(is_meant)
             })
     }
+}
+
+/// Whether a machine decides the steps of a run of another one, and the guards and the liveness properties in
+/// each of its worlds.
+pub(super) fn decides_liveness(forgetful: &Machine, run: (&Machine, &[Choice])) -> bool {
+    let is_open = |world: &World| {
+        let mut live = forgetful.program().properties.iter().filter(|(_, it)| it.kind.is_live());
+        forgetful.choices(world).faults.iter().any(|(_, fault)| is_undecided(fault))
+            || forgetful.has_started(world)
+                && live.any(|(id, property)| {
+                    (0..property.parts.len())
+                        .any(|part| forgetful.part_holds(id, part, world).is_err_and(|it| is_undecided(&it)))
+                })
+    };
+    translate(run, forgetful, &|_| true)
+        .and_then(|own| verdi_explore::replay(forgetful, &own).ok())
+        .is_some_and(|worlds| !worlds.iter().any(is_open))
 }
 
 fn has_undecided_step(machine: &Machine, world: &World) -> bool {
