@@ -4,7 +4,7 @@ use verdi_driver::commands::{check_all, replay_trace};
 use verdi_driver::fs::Memory;
 use verdi_driver::options::CheckOptions;
 use verdi_driver::report::Verdict;
-use verdi_driver::{Session, SilentReporter, replay};
+use verdi_driver::{Reporter, Session, SilentReporter, replay};
 use verdi_tests::run;
 
 /// The number of worlds of the only check of a text, whose verdicts must be as it states.
@@ -196,4 +196,58 @@ fn a_lasso_closes_in_a_replay_as_soon_as_in_the_search() {
 #[test]
 fn a_violation_of_liveness_needs_no_search_with_one_memory() {
     steps_of_replayed_lasso(DOG, 10_000);
+}
+
+/// Counts the searches of a command.
+struct Searches(usize);
+
+impl Reporter for Searches {
+    fn done(&mut self) {
+        self.0 += 1;
+    }
+}
+
+/// The number of searches of a system in which some instants are compared one after another, once a set is full.
+fn searches_of_chain(sites: usize, elements: usize, age: &str) -> usize {
+    let site = |at: usize| {
+        let next = if at + 1 < sites { format!("t{} := Some(now)", at + 1) } else { "phase := 2".to_owned() };
+        format!(
+            "state t{at}: Option<Time> = None
+             on input Go when t{at} is Some(t) && now - t > {age} {{ t{at} := None; {next} }}"
+        )
+    };
+    let members = (0..sites).map(site).collect::<Vec<_>>().join("\n");
+    let text = format!(
+        "system S {{
+           node N {{
+             input Up(i: int) | Go
+             state bits: Set<int> = set[]
+             state phase: int = 0
+             on input Up(i) {{ bits.insert(i) }}
+             on input Go when phase == 0 && bits.len() == {elements} {{ phase := 1; t0 := Some(now) }}
+             {members}
+           }}
+           invariant sane: N.phase <= 2
+         }}
+         check \"it\" S {{ under async; clocks(tick: 1s); domain Up.i = 0..{elements} }}"
+    );
+    let session = Session::load(&Memory::new().with("a.verdi", text.as_str()), &["a.verdi".into()]);
+    let options = CheckOptions { workers: Some(1), ..CheckOptions::default() };
+    let mut searches = Searches(0);
+    let report = check_all(&session, &options, &mut searches).expect("no check is named").report;
+    assert!(report.checks[0].rows.iter().all(|row| row.expected), "{:#?}", report.checks[0].rows);
+    searches.0
+}
+
+#[test]
+fn many_sites_do_not_take_a_large_search_each() {
+    let searches = searches_of_chain(12, 12, "1s");
+    assert!(searches <= 7, "{searches} searches");
+}
+
+#[test]
+fn many_sites_do_not_take_long_replays_each() {
+    // One memory for all sites takes 14 searches, and no replays.
+    let searches = searches_of_chain(30, 2, "30s");
+    assert!(searches <= 24, "{searches} searches");
 }

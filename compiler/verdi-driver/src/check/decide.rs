@@ -6,7 +6,7 @@ use super::request::{Groups, Method, Request};
 use super::search::{Search, SearchResult};
 use super::second_opinion;
 use super::time::standstill::Standstill;
-use super::time::{self, Memory};
+use super::time::{self, Schedule};
 use crate::Error;
 use crate::notes::Note;
 use crate::reporter::Reporter;
@@ -36,14 +36,14 @@ pub(crate) fn decide_properties(
 ) -> Result<SearchResult, Error> {
     let span = search.check.span;
     let mut request = search.request.clone();
-    let mut memory = first_memory(program, &request, span)?;
+    let mut schedule = schedule_of(program, &request, span)?;
     let mut attempt = Attempt::default();
     let mut abandoned: Vec<Abandoned> = Vec::new();
     loop {
         let searched =
-            memory.as_ref().map_or_else(|| Arc::clone(program), |it| Arc::new(it.applied_to(program)));
+            schedule.as_ref().map_or_else(|| Arc::clone(program), |it| Arc::new(it.applied_to(program)));
         request.storage.resume_from.take_if(|_| !attempt.may_resume());
-        let requested = memory.is_none().then_some(requested);
+        let requested = schedule.is_none().then_some(requested);
         let reductions = reductions_of(attempt, &searched, &request, requested, span)?;
         let result = Search { request: &request, ..search }.run_attempt(&searched, &reductions, reporter)?;
         if let Some(restart) =
@@ -60,16 +60,16 @@ pub(crate) fn decide_properties(
         }
         let result =
             abandoned.drain(..).rev().fold(result, |later, earlier| earlier.followed_by(later, &request));
-        let Some(tried) = memory else { return Ok(result) };
+        let Some(tried) = schedule else { return Ok(result) };
         let budget = &request.base.budget;
-        memory = match time::undecided(&result.machine, &result.outcome) {
+        schedule = match time::undecided(&result.machine, &result.outcome) {
             Some(undecided) => {
-                let longer = tried.after(&result.machine, &undecided, budget);
+                let longer = tried.after(&result.machine, &result.outcome, &undecided, budget);
                 Some(longer.ok_or_else(|| time::needs_bound(program, span, Some(undecided.place)))?)
             }
-            None => None,
+            None => tried.after_too_large(&result.outcome),
         };
-        if memory.is_none() {
+        if schedule.is_none() {
             return Ok(with_all_instants(result, program));
         }
         // With another memory, it is another program.
@@ -78,11 +78,11 @@ pub(crate) fn decide_properties(
 }
 
 /// With endless time, a search forgets instants. Random runs need not.
-fn first_memory(program: &Program, request: &Request, span: Span) -> Result<Option<Memory>, Error> {
+fn schedule_of(program: &Program, request: &Request, span: Span) -> Result<Option<Schedule>, Error> {
     if !time::is_endless(program) || matches!(request.method, Method::Random(_)) {
         return Ok(None);
     }
-    Ok(Some(Memory::shortest(program).ok_or_else(|| time::needs_bound(program, span, None))?))
+    Ok(Some(Schedule::new(program).ok_or_else(|| time::needs_bound(program, span, None))?))
 }
 
 /// `requested` are given if they were found for the same program.

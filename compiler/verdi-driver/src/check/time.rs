@@ -5,13 +5,16 @@
 
 mod memory;
 mod runs;
+mod schedule;
 pub(crate) mod standstill;
 mod witness;
 
 pub(crate) use memory::is_endless;
-pub(super) use memory::{Memory, with_all_instants};
+pub(super) use memory::with_all_instants;
 pub(crate) use runs::{differ_only_in_time, matching_choices, translate};
+pub(super) use schedule::Schedule;
 
+use memory::Memory;
 use verdi_core::{Clocks, Micros, Program, PropertyId, PropertyKind, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Outcome, Run};

@@ -4,7 +4,7 @@
 //! to that result shows which [sites](Site) have to remember more, and longer variants of it show how much.
 //! Every proposal gives some site more than the one before it, and the last gives all sites the most.
 
-use super::witness::{Undecided, Witness, decides_liveness};
+use super::witness::{Replays, Undecided, Witness, decides_liveness};
 use std::collections::BTreeMap;
 use verdi_core::{Program, PropertyKind, Site};
 use verdi_interp::Interp;
@@ -15,7 +15,7 @@ const MEMORY_MIN: i64 = 24;
 
 /// For how many ticks a search remembers the instants at each site.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::check) struct Memory {
+pub(super) struct Memory {
     /// The memory of the sites that are not listed.
     ticks: i64,
     /// The sites that have a longer one.
@@ -40,7 +40,7 @@ pub(in crate::check) fn with_all_instants(program: &Program) -> Machine {
 
 impl Memory {
     /// The first one that is tried. `None` if the program needs all instants, or has a bound on time.
-    pub(in crate::check) fn shortest(program: &Program) -> Option<Self> {
+    pub(super) fn shortest(program: &Program) -> Option<Self> {
         let clocks =
             program.clocks.as_ref().filter(|it| it.needs_all_instants.is_none() && is_endless(program))?;
         // An instant may pass through several messages and timers before it is compared.
@@ -56,23 +56,35 @@ impl Memory {
         Self { ticks: i64::MAX, longer: BTreeMap::new(), ticks_max: i64::MAX, is_uniform: true }
     }
 
+    /// Whether no site has its own memory.
+    pub(super) fn is_same_everywhere(&self) -> bool {
+        self.longer.is_empty()
+    }
+
     /// The next one in which all sites remember more than the least does now.
     pub(super) fn longer_everywhere(&self) -> Option<Self> {
         (self.ticks < self.ticks_max).then(|| self.at_least(self.grown(self.ticks)))
     }
 
     /// The one to try after a search of `forgetful`, which has this one. `None` if there is none.
-    pub(in crate::check) fn after(
+    pub(super) fn after(
         &self,
         forgetful: &Machine,
         undecided: &Undecided,
+        replays: &Replays,
         budget: &Budget,
     ) -> Option<Self> {
         let everywhere = self.longer_everywhere()?;
         if self.is_uniform {
             return Some(everywhere);
         }
-        Some(budget.spend(|| self.proposal(forgetful, undecided)).ok().flatten().unwrap_or(everywhere))
+        Some(
+            budget
+                .spend(|| self.proposal(forgetful, undecided, replays))
+                .ok()
+                .flatten()
+                .unwrap_or(everywhere),
+        )
     }
 
     /// The least one that decides what a loop in a run of `exact` depends on. `None` if there is none, or if
@@ -87,7 +99,7 @@ impl Memory {
     }
 
     /// A program that has this memory.
-    pub(in crate::check) fn applied_to(&self, program: &Program) -> Program {
+    pub(super) fn applied_to(&self, program: &Program) -> Program {
         let mut program = program.clone();
         if let Some(clocks) = &mut program.clocks {
             let step = clocks.step;
@@ -126,10 +138,10 @@ impl Memory {
     }
 
     /// A longer memory that decides a run and its stretched variants. `None` if the run does not tell which.
-    fn proposal(&self, forgetful: &Machine, undecided: &Undecided) -> Option<Self> {
+    fn proposal(&self, forgetful: &Machine, undecided: &Undecided, replays: &Replays) -> Option<Self> {
         let program = forgetful.program();
         let exact = with_all_instants(program);
-        let run = Witness::of(forgetful, &exact, undecided)?;
+        let run = Witness::of(forgetful, &exact, undecided, replays)?;
         if run.is_decided_by(forgetful)? {
             return None;
         }
@@ -146,7 +158,7 @@ impl Memory {
         let mut memory = least_for(self, &run);
         let mut machine = memory.machine(program);
         for (at, ticks) in run.pauses_to_try(self.ticks_max) {
-            let run = run.with_pause(at, ticks);
+            let Some(run) = run.with_pause(at, ticks) else { continue };
             if run.is_decided_by(&machine) == Some(false) && run.is_decided_by(&with_longest) == Some(true) {
                 memory = least_for(&memory, &run);
                 machine = memory.machine(program);
@@ -177,7 +189,10 @@ impl Memory {
                 let (first, second) = group.split_at(group.len() / 2);
                 groups.extend([first, second]);
             } else {
-                let least = bisect(self.ticks, enough, |ticks| decides(&raise(&memory, group, ticks)));
+                // Mostly, this is the site for which all have grown.
+                let suffices = |ticks: i64| decides(&raise(&memory, group, ticks));
+                let least =
+                    if suffices(enough - 1) { bisect(self.ticks, enough - 1, suffices) } else { enough };
                 memory = raise(&memory, group, least);
             }
         }

@@ -1,6 +1,7 @@
 //! Runs with all instants, on which a memory can be tried without a search.
 
 use super::runs::{differ_only_in_time, matching_choices, translate};
+use std::cell::Cell;
 use verdi_core::{Expect, Program, Property, PropertyKind, Span, UNDECIDED};
 use verdi_explore::{FaultSite, Run};
 use verdi_machine::{Choice, Fault, Fired, Machine, Model, World};
@@ -14,6 +15,36 @@ const TICKS_PER_STEP: usize = 16;
 
 /// How many steps a stretched pause may take for each tick. Time waits for those that are at their limit.
 const STEPS_PER_TICK: usize = 8;
+
+/// About how often a run is replayed to find the memory that it needs.
+const REPLAYS_PER_RUN: usize = 16;
+
+/// How many steps of a replay cost as much as its machine.
+const STEPS_PER_MACHINE: usize = 10;
+
+/// The count of the steps that witnesses take. Runs are stretched only as far as it stays within a limit.
+pub(super) struct Replays {
+    steps: Cell<u128>,
+    steps_max: u128,
+}
+
+impl Replays {
+    pub(super) fn new(steps_max: u128) -> Self {
+        Self { steps: Cell::new(0), steps_max }
+    }
+
+    pub(super) fn steps(&self) -> u128 {
+        self.steps.get()
+    }
+
+    fn count(&self, steps: usize) {
+        self.steps.set(self.steps() + steps as u128);
+    }
+
+    fn allow(&self, steps: usize) -> bool {
+        self.steps() + steps as u128 <= self.steps_max
+    }
+}
 
 /// A run of a search that ends in a result which depends on a forgotten instant.
 pub(in crate::check) struct Undecided {
@@ -30,6 +61,7 @@ pub(super) fn is_undecided(fault: &Fault) -> bool {
 pub(super) struct Witness<'a> {
     /// The machine that forgets nothing.
     exact: &'a Machine,
+    replays: &'a Replays,
     /// Of the comparisons in properties, only this one counts. A search may no longer evaluate the others.
     place: Span,
     is_stretched: bool,
@@ -40,14 +72,20 @@ pub(super) struct Witness<'a> {
 
 impl<'a> Witness<'a> {
     /// The run of `forgetful`, up to the world in which it needs a forgotten instant.
-    pub(super) fn of(forgetful: &Machine, exact: &'a Machine, undecided: &Undecided) -> Option<Self> {
+    pub(super) fn of(
+        forgetful: &Machine,
+        exact: &'a Machine,
+        undecided: &Undecided,
+        replays: &'a Replays,
+    ) -> Option<Self> {
         let Undecided { place, run } = undecided;
         let choices = match run.fault {
             Some((_, FaultSite::Step)) => run.choices.split_last()?.1,
             _ => &run.choices[..],
         };
         let last = exact.initial().ok()?;
-        let mut witness = Self { exact, place: *place, is_stretched: false, steps: Vec::new(), last };
+        let mut witness =
+            Self { exact, replays, place: *place, is_stretched: false, steps: Vec::new(), last };
         for choice in translate((forgetful, choices), exact, &|_| true)? {
             if !witness.take(choice) {
                 return None;
@@ -72,7 +110,11 @@ impl<'a> Witness<'a> {
     }
 
     /// The run with more ticks after its first `at` steps. Later steps that are then impossible are left out.
-    pub(super) fn with_pause(&self, at: usize, ticks: usize) -> Self {
+    /// `None` if its replays would take too many steps.
+    pub(super) fn with_pause(&self, at: usize, ticks: usize) -> Option<Self> {
+        if !self.replays.allow(REPLAYS_PER_RUN * (self.steps.len() + ticks)) {
+            return None;
+        }
         let (before, after) = self.steps.split_at(at);
         let last = after.first().map_or(&self.last, |(world, _)| world).clone();
         let mut run = Self { is_stretched: true, steps: before.to_vec(), last, ..*self };
@@ -80,7 +122,7 @@ impl<'a> Witness<'a> {
         for (_, choice) in after {
             run.take_like(choice);
         }
-        run
+        Some(run)
     }
 
     fn wait(&mut self, mut ticks: usize) {
@@ -117,6 +159,7 @@ impl<'a> Witness<'a> {
         if !self.may_go_on() {
             return false;
         }
+        self.replays.count(1);
         let Fired::World(after) = self.exact.fire(&self.last, &choice) else { return false };
         let before = std::mem::replace(&mut self.last, after);
         self.steps.push((before, choice));
@@ -131,8 +174,10 @@ impl<'a> Witness<'a> {
     /// Whether a machine decides the steps of the run, and what a search does in its last world. `None` if it
     /// cannot follow the run for another reason.
     pub(super) fn is_decided_by(&self, forgetful: &Machine) -> Option<bool> {
+        self.replays.count(STEPS_PER_MACHINE);
         let mut world = forgetful.initial().ok()?;
         for (real, choice) in &self.steps {
+            self.replays.count(1);
             let own = matching_choices((self.exact, real), choice, (forgetful, &world)).into_iter().max();
             let Some(Fired::World(after)) = own.map(|own| forgetful.fire(&world, &own)) else {
                 return has_undecided_step(forgetful, &world).then_some(false);
