@@ -155,7 +155,7 @@ fn a_limit_that_stops_the_search_for_liveness_is_no_runtime_error() {
     assert!(!checked.rendered.contains("runtime error"), "{}", checked.rendered);
 }
 
-/// The number of steps of the lasso that violates `alive`. All verdicts must be as stated, and it must replay.
+/// The length of the lasso that violates `alive`. It must replay, and all verdicts must be as stated.
 fn steps_of_replayed_lasso(text: &str, worlds_max: u64) -> usize {
     let session = Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]);
     let options = CheckOptions { workers: Some(1), worlds_max: Some(worlds_max), ..CheckOptions::default() };
@@ -207,7 +207,7 @@ impl Reporter for Searches {
     }
 }
 
-/// The number of searches of a system in which some instants are compared one after another, once a set is full.
+/// The number of searches of a system that fills a set, and then compares instants one after another.
 fn searches_of_chain(sites: usize, elements: usize, age: &str) -> usize {
     let site = |at: usize| {
         let next = if at + 1 < sites { format!("t{} := Some(now)", at + 1) } else { "phase := 2".to_owned() };

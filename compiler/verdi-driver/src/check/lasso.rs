@@ -64,7 +64,7 @@ fn replayable(
             replay_lasso(real, files, property, &run.choices, it.back, Layer::All).is_some()
         })
     };
-    let rounds = std::iter::successors(Some(0_usize), |rounds| Some(rounds + (rounds / 3).max(1)));
+    let rounds = std::iter::successors(Some(0_usize), |&rounds: &usize| Some(rounds + (rounds / 3).max(1)));
     rounds.take_while(|rounds| *rounds <= rounds_max).map(after).find(is_accepted)
 }
 

@@ -136,8 +136,8 @@ pub(super) fn doubt(forgetful: &Program, outcome: &Outcome) -> Option<String> {
         .then(|| why.to_owned())
 }
 
-/// A run as each program of [`shifting`] has it, and then as the one in which each site has the memory that the
-/// run needs, with the machine of that program. Those that lack the run are left out.
+/// A run as each program of [`shifting`] has it, and then as the one in which each site has the memory that
+/// the run needs, with the machine of that program. Those that lack the run are left out.
 pub(crate) fn forgetful_runs(
     machine: &Machine,
     run: &[Choice],

@@ -1,9 +1,9 @@
 //! The memories with which a check searches, one after another.
 //!
 //! A memory for each site may save most worlds, but finding it takes replays, and perhaps a search for each
-//! site. One memory for all sites is found in a few searches. So both sequences take turns, in such a way that
-//! they cost about the same, until a search of either decides everything. Costs count steps, so that the turns
-//! do not depend on the speed of the computer.
+//! site. One memory for all sites is found in a few searches. So both sequences take turns, and cost about
+//! the same, until a search of either decides everything. Costs count steps, so that the turns do not depend
+//! on the speed of the computer.
 
 use super::memory::Memory;
 use super::witness::{Replays, Undecided};
@@ -47,7 +47,7 @@ impl Schedule {
         self.uniform.as_ref().filter(|_| cost > HEAD_START + self.uniform_steps)
     }
 
-    /// Goes on after a search of `forgetful` that has needed a forgotten instant. `None` if no memory is longer.
+    /// Goes on after a search that has needed a forgotten instant. `None` if no memory is longer.
     pub(in crate::check) fn after(
         mut self,
         forgetful: &Machine,
@@ -73,8 +73,8 @@ impl Schedule {
         Some(self)
     }
 
-    /// Goes on after a search that has needed no forgotten instant. `None` unless it was too large, and one with
-    /// a memory for each site may be smaller.
+    /// Goes on after a search that has needed no forgotten instant. `None` unless it was too large, and one
+    /// with a memory for each site may be smaller.
     pub(in crate::check) fn after_too_large(self, outcome: &Outcome) -> Option<Self> {
         let is_size = |reason: &StopReason| matches!(reason, StopReason::Worlds | StopReason::Memory);
         let is_open =
