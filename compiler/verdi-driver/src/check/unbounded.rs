@@ -105,8 +105,8 @@ pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
     }
 }
 
-/// Whether a bound on all firings of a rule leaves alone what the check relies on: the steps that liveness
-/// needs or time waits for, the ends of waits, and the timers of nodes from a library.
+/// Whether a bound on all firings of a rule leaves alone what the check relies on: deliveries, the timeouts
+/// that liveness needs or time waits for, the ends of waits, and the timers of nodes from a library.
 pub(super) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
     let is_live = program.properties.values().any(|property| property.kind.is_live());
     let clocks = program.clocks.as_ref();
@@ -119,7 +119,7 @@ pub(super) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
             program.kinds.values().all(|kind| kind.timers.iter().all(|timer| is_spared(kind, *timer)));
         return spares_all && !is_live && clocks.is_none_or(|clocks| clocks.late.is_none());
     }
-    !delivers(program, rule) || !is_live && clocks.is_none_or(|clocks| clocks.delay.is_none())
+    !delivers(program, rule)
 }
 
 /// Whether a timer is declared as such, in a kind that is not from a library.

@@ -114,3 +114,99 @@ fn no_note_of_a_stopped_example_has_a_hidden_name() {
         }
     }
 }
+
+/// A system without an end whose worlds multiply with each `Put`.
+fn diary(members: &str, clauses: &str) -> String {
+    format!(
+        "system Diary {{
+           node A {{
+             input Put(x: int) | Reset
+             state log: List<int> = []
+             on input Put(x) {{ log := log ++ [x] }}
+             on input Reset {{ log := [] }}
+           }}
+           {members}
+         }}
+         check \"diary\" Diary {{ under async; domain Put.x = 0..3; {clauses} }}"
+    )
+}
+
+#[test]
+fn a_trial_that_forgets_a_needed_instant_recommends_nothing() {
+    let watcher = |is_late: &str| {
+        format!(
+            "node W {{
+               state last: Option<Time> = None
+               state late: bool = false
+               timer t after 15s
+               on start {{ start t }}
+               on timeout t {{
+                 match last {{
+                   None => {{ last := Some(now) }}
+                   Some(l) => {{ late := {is_late} }}
+                 }}
+                 start t after 2s
+               }}
+             }}
+             invariant short: A.log.len() < 100"
+        )
+    };
+    for (is_late, is_recommended) in [("true", true), ("now - l > 30s", false)] {
+        let notes = notes(&diary(&watcher(is_late), "clocks(tick: 1s)"), &[TRIED]);
+        assert_eq!(notes.contains("would end"), is_recommended, "{is_late}: {notes}");
+    }
+}
+
+#[test]
+fn no_bound_is_recommended_that_loses_an_expected_run() {
+    for (length, is_recommended) in [(2, true), (30, false)] {
+        let members = format!(
+            "invariant short: A.log.len() < {length}
+             reach long: A.log.len() == {length}
+             invariant sane: A.log.len() >= 0"
+        );
+        for claim in ["violates short", "reaches long"] {
+            let notes = notes(&diary(&members, &format!("holds sane; {claim}")), &[TRIED]);
+            assert_eq!(notes.contains("would end"), is_recommended, "{length}, {claim}: {notes}");
+        }
+    }
+}
+
+#[test]
+fn no_lower_bound_is_recommended_that_loses_an_expected_run() {
+    for (length, is_recommended) in [(2, true), (4, false)] {
+        let text = format!(
+            "system Diaries {{
+               node Writer[4] {{
+                 input Write(word: int)
+                 state words: List<int> = [self.index]
+                 on input Write(word) {{ words.push(word) }}
+               }}
+               invariant sane: forall w in Writer: w.words.len() > 0
+               invariant short: forall w in Writer: w.words.len() <= {length}
+             }}
+             check \"diaries\" Diaries {{
+               under async; domain Write.word = [1, 2]; bound input <= 4 per node; holds sane; violates short
+             }}"
+        );
+        let notes = notes(&text, &["--max-worlds=400000"]);
+        assert_eq!(notes.contains("`bound input <= 3 per node`"), is_recommended, "{length}: {notes}");
+    }
+}
+
+#[test]
+fn no_bound_on_deliveries_is_recommended() {
+    let text = "
+        system Rally {
+          message Ball
+          node A {
+            state hits: int = 0
+            on start { send Ball to self }
+            on message Ball { hits += 1; send Ball to self }
+          }
+          invariant sane: A.hits >= 0
+        }
+        check \"rally\" Rally { under async }";
+    let notes = notes(text, &[TRIED]);
+    assert!(notes.contains("no bound on `deliver`") && !notes.contains("would end"), "{notes}");
+}

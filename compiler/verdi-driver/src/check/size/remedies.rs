@@ -1,19 +1,23 @@
 //! Tries clauses and flags on small searches, to find one that helps.
 //!
 //! Two trials are compared only if both have the same bound on depth. A trial without one counts only if it
-//! comes to its end, with far fewer worlds than the large search has.
+//! comes to its end, with far fewer worlds than the large search has. No trial counts that has a runtime
+//! error, or that loses a run which the check expects.
 
 use super::{Subject, WORLDS_MAX};
 use crate::check::reductions::Reductions;
 use crate::check::request::{Groups, Wanted};
+use crate::check::time;
 use crate::check::unbounded::{may_be_bounded, rules_to_bound};
 use crate::check::verdict::bound_text;
 use crate::notes::Note;
 use crate::options::CollapseUse;
 use std::cell::OnceCell;
 use std::sync::Arc;
-use verdi_core::{Bound, Program, RuleId, reduce};
-use verdi_explore::{Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse, WaitReduction};
+use verdi_core::{Bound, Expect, Program, PropertyKind, RuleId, reduce};
+use verdi_explore::{Answer, Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse, WaitReduction};
+use verdi_interp::Interp;
+use verdi_machine::Machine;
 use verdi_search::Searcher;
 
 /// A clause is advised if it leaves at most this part of the worlds: a reduction, which loses nothing, and a
@@ -46,6 +50,34 @@ struct Baseline {
 struct Gain {
     factor: f64,
     depth: u64,
+    /// Whether these include all runs that the check expects.
+    has_expected_runs: bool,
+}
+
+/// A search that was tried.
+struct Trial {
+    program: Arc<Program>,
+    outcome: Outcome,
+}
+
+impl Trial {
+    /// The number of its worlds, if it has visited all. A runtime error cuts runs off that the real search
+    /// may follow: it begins again without strict properties, or with a longer memory of instants.
+    fn worlds(&self) -> Option<u64> {
+        let Self { program, outcome } = self;
+        let is_whole = matches!(outcome.coverage, Coverage::Complete(_))
+            && !outcome.has_fault(program)
+            && time::undecided(&Machine::new(Interp::new(Arc::clone(program))), outcome).is_none();
+        is_whole.then(|| outcome.stats.visited())
+    }
+
+    /// Whether it has a run for each `reaches` and `violates`. It never has one for a claim about whole runs.
+    fn has_expected_runs(&self) -> bool {
+        self.program.properties.values().zip(&self.outcome.answers).all(|(property, answer)| {
+            let expects_run = (property.kind == PropertyKind::Reach) == (property.expect == Expect::Holds);
+            !expects_run || matches!(answer, Answer::Found(_))
+        })
+    }
 }
 
 impl<'a> Trials<'a> {
@@ -71,16 +103,16 @@ impl<'a> Trials<'a> {
         let mut more = reductions.with_reduce(program, request, span)?;
         let mut whole = self.whole_search(program, &more);
         // The real search would give up this symmetry, too.
-        if whole.has_fault(program)
+        if whole.outcome.has_fault(program)
             && let Some(plain) = more.without_strict_properties()
         {
             whole = self.whole_search(program, &plain);
             more = plain;
         }
-        if matches!(whole.coverage, Coverage::Complete(_)) {
-            return Some(Note::ReduceWouldEnd { worlds: whole.stats.visited() });
+        if let Some(worlds) = whole.worlds() {
+            return Some(Note::ReduceWouldEnd { worlds });
         }
-        let Gain { factor, depth } = self.gain(more.searched(program), &more, REDUCTION_PART)?;
+        let Gain { factor, depth, .. } = self.gain(more.searched(program), &more, REDUCTION_PART)?;
         Some(Note::ReduceWouldShrink { factor, depth })
     }
 
@@ -99,7 +131,7 @@ impl<'a> Trials<'a> {
         declared.symmetric.push((kind, span));
         let declared = Arc::new(declared);
         let more = reductions.for_variant(&declared, request, span)?;
-        let Gain { factor, depth } = self.gain(more.searched(&declared), &more, REDUCTION_PART)?;
+        let Gain { factor, depth, .. } = self.gain(more.searched(&declared), &more, REDUCTION_PART)?;
         let clause = format!("symmetric {}", program.kinds[kind].name);
         Some(Note::ReductionWouldShrink { clause, factor, depth })
     }
@@ -112,7 +144,7 @@ impl<'a> Trials<'a> {
         }
         let wanted = Wanted { collapse: CollapseUse::Auto, ..request.reductions };
         let more = Reductions::of(program, request, wanted, span).ok()?;
-        let Gain { factor, depth } = self.gain(more.searched(program), &more, REDUCTION_PART)?;
+        let Gain { factor, depth, .. } = self.gain(more.searched(program), &more, REDUCTION_PART)?;
         Some(Note::ReductionWouldShrink { clause: "--collapse auto".to_owned(), factor, depth })
     }
 
@@ -138,7 +170,7 @@ impl<'a> Trials<'a> {
         bounded.bounds.extend(added);
         let bounded = Arc::new(bounded);
         let whole = self.whole_search(&bounded, &reductions.for_variant(&bounded, request, span)?);
-        matches!(whole.coverage, Coverage::Complete(_)).then_some(Note::BoundsWouldEnd { bounds })
+        (whole.worlds().is_some() && whole.has_expected_runs()).then_some(Note::BoundsWouldEnd { bounds })
     }
 
     fn try_lower_bounds(&self) -> Option<Note> {
@@ -150,9 +182,10 @@ impl<'a> Trials<'a> {
                 let mut program = Program::clone(searched);
                 program.bounds[at].limit -= 1;
                 let bound = bound_text(&program, &program.bounds[at]);
-                Some((bound, self.gain(&Arc::new(program), self.subject.reductions, BOUND_PART)?))
+                let gain = self.gain(&Arc::new(program), self.subject.reductions, BOUND_PART)?;
+                gain.has_expected_runs.then_some((bound, gain))
             });
-        let (bound, Gain { factor, depth }) =
+        let (bound, Gain { factor, depth, .. }) =
             lowered.min_by(|one, other| other.1.factor.total_cmp(&one.1.factor))?;
         Some(Note::BoundWouldShrink { bound, factor, depth })
     }
@@ -160,28 +193,25 @@ impl<'a> Trials<'a> {
     /// The gain of another search over the large one, if it leaves at most a part of the worlds.
     fn gain(&self, searched: &Arc<Program>, reductions: &Reductions, part: f64) -> Option<Gain> {
         let Baseline { depth, worlds: all } = (*self.baseline.get_or_init(|| self.measure_baseline()))?;
-        let worlds = self.worlds(searched, reductions, depth)?;
-        (worlds <= part * all).then_some(Gain { factor: all / worlds, depth })
+        let trial = self.search(searched, reductions, Some(depth), self.limits.worlds_max);
+        let worlds = trial.worlds()? as f64;
+        let has_expected_runs = trial.has_expected_runs();
+        (worlds <= part * all).then_some(Gain { factor: all / worlds, depth, has_expected_runs })
     }
 
     fn measure_baseline(&self) -> Option<Baseline> {
         let (searched, reductions) = (self.subject.searched(), self.subject.reductions);
         let deepest = self.search(searched, reductions, Some(DEPTH_MAX), self.limits.worlds_max);
         // The last level is incomplete.
-        let depth = deepest.stats.levels.checked_sub(2)?;
-        Some(Baseline { depth, worlds: self.worlds(searched, reductions, depth)? })
+        let depth = deepest.outcome.stats.levels.checked_sub(2)?;
+        let worlds = self.search(searched, reductions, Some(depth), self.limits.worlds_max).worlds()?;
+        Some(Baseline { depth, worlds: worlds as f64 })
     }
 
     /// A search of a program without a bound on depth. It may have twice as many worlds as the other trials.
-    fn whole_search(&self, program: &Arc<Program>, reductions: &Reductions) -> Outcome {
+    fn whole_search(&self, program: &Arc<Program>, reductions: &Reductions) -> Trial {
         let worlds_max = self.limits.worlds_max.map(|max| WORLDS_MAX.min(2 * max));
         self.search(reductions.searched(program), reductions, None, worlds_max)
-    }
-
-    /// How many worlds are visited for runs of up to some length.
-    fn worlds(&self, searched: &Arc<Program>, reductions: &Reductions, depth: u64) -> Option<f64> {
-        let outcome = self.search(searched, reductions, Some(depth), self.limits.worlds_max);
-        matches!(outcome.coverage, Coverage::Complete(_)).then(|| outcome.stats.visited() as f64)
     }
 
     /// Whether the large search swaps nodes that are not declared `symmetric`. Without calls, it has to be
@@ -199,7 +229,7 @@ impl<'a> Trials<'a> {
         reductions: &Reductions,
         depth: Option<u64>,
         worlds_max: Option<u64>,
-    ) -> Outcome {
+    ) -> Trial {
         let mut options = Options {
             symbolic: SymbolicUse::Never,
             worlds_max,
@@ -219,6 +249,7 @@ impl<'a> Trials<'a> {
         }
         let depth_max = depth.into_iter().chain(searched.depth_max).min();
         let program = Arc::new(Program { depth_max, ..Program::clone(searched) });
-        Searcher::new(&program).fast(&options, &mut |_| Go::On)
+        let outcome = Searcher::new(&program).fast(&options, &mut |_| Go::On);
+        Trial { program, outcome }
     }
 }
