@@ -18,7 +18,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::{Program, Span};
 use verdi_diagnostics::Files;
-use verdi_explore::{Coverage, Options, Outcome, Phase, Stats, StopReason};
+use verdi_explore::{Coverage, Options, Outcome, Phase, Stats, StopReason, WaitReduction};
 use verdi_machine::Budget;
 
 /// A search that has taken so long may have no end.
@@ -52,6 +52,20 @@ impl<'a> Subject<'a> {
     /// The program that is searched.
     fn searched(self) -> &'a Arc<Program> {
         self.reductions.searched(self.program)
+    }
+
+    /// Whether the search reduces the waits of the program once it is large.
+    fn reduces_waits(self) -> bool {
+        self.program.calls.is_some()
+            && self.reductions.applied_to(Options::default()).reduces_waits != WaitReduction::Never
+    }
+
+    /// Whether the search swaps nodes that are not declared `symmetric`, where that pays. Unless it reduces
+    /// waits, it has to be able to begin again for that.
+    fn swaps_unasked(self) -> bool {
+        let Request { storage, base, .. } = self.request;
+        let may_begin_again = storage.disk.is_none() && base.worlds_max.is_none();
+        !storage.has_checkpoint() && (may_begin_again || self.reduces_waits())
     }
 }
 

@@ -50,6 +50,8 @@ pub(crate) struct SavedSearch {
 pub struct Checkpoints {
     identity: SearchIdentity,
     file: Option<PathBuf>,
+    /// Whether the search acts as if it had a file.
+    is_dry_run: bool,
     /// Given if each level has a file of its own, with the way in which the search recognizes worlds.
     levels: Option<(LevelFiles, u8)>,
     every: Duration,
@@ -66,6 +68,7 @@ impl Checkpoints {
         Self {
             identity,
             file: None,
+            is_dry_run: false,
             levels: None,
             every: Duration::MAX,
             from: None,
@@ -74,6 +77,11 @@ impl Checkpoints {
             failure: None,
             written: false,
         }
+    }
+
+    /// Those of a search that visits the same worlds as one that is saved, but writes nothing.
+    pub fn dry_run() -> Self {
+        Self { is_dry_run: true, ..Self::new(Vec::new()) }
     }
 
     /// Saves the search to a file: about once every interval, and when it is stopped early.
@@ -117,7 +125,7 @@ impl Checkpoints {
     }
 
     pub(crate) fn has_file(&self) -> bool {
-        self.file.is_some()
+        self.file.is_some() || self.is_dry_run
     }
 
     /// Whether it is time to write.

@@ -210,3 +210,22 @@ fn no_bound_on_deliveries_is_recommended() {
     let notes = notes(text, &[TRIED]);
     assert!(notes.contains("no bound on `deliver`") && !notes.contains("would end"), "{notes}");
 }
+
+#[test]
+fn a_trial_has_only_the_reductions_that_a_checkpoint_allows() {
+    let text = "
+        system Lamps {
+          node Lamp[7] {
+            input Press
+            state level: int = 0
+            on input Press when level < 4 { level += 1 }
+          }
+          invariant lit: forall l in Lamp: l.level >= 0
+        }
+        check \"lamps\" Lamps { under async }";
+    let folder = Folder::new();
+    let notes = notes(text, &[TRIED, "--checkpoint", &folder.path("stopped")]);
+    let reduced = check(text, &[TRIED, "--reduce", "--checkpoint", &folder.path("reduced")]).json();
+    let worlds = &reduced["checks"][0]["distinct"];
+    assert!(notes.replace(',', "").contains(&format!("visit only {worlds} worlds")), "{worlds}: {notes}");
+}

@@ -15,7 +15,9 @@ use crate::options::CollapseUse;
 use std::cell::OnceCell;
 use std::sync::Arc;
 use verdi_core::{Bound, Expect, Program, PropertyKind, RuleId, reduce};
-use verdi_explore::{Answer, Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse, WaitReduction};
+use verdi_explore::{
+    Answer, Checkpoints, Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse, WaitReduction,
+};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
 use verdi_search::Searcher;
@@ -119,7 +121,7 @@ impl<'a> Trials<'a> {
     /// Tries `symmetric` where the search does not swap nodes by itself.
     fn try_symmetric(&self) -> Option<Note> {
         let Subject { program, reductions, request, span, .. } = self.subject;
-        if self.swaps_unasked() || request.reductions.symmetry != Groups::Declared {
+        if self.subject.swaps_unasked() || request.reductions.symmetry != Groups::Declared {
             return None;
         }
         let symmetry = reduce::symmetry(program);
@@ -214,15 +216,7 @@ impl<'a> Trials<'a> {
         self.search(reductions.searched(program), reductions, None, worlds_max)
     }
 
-    /// Whether the large search swaps nodes that are not declared `symmetric`. Without calls, it has to be
-    /// able to begin again for that.
-    fn swaps_unasked(&self) -> bool {
-        let Subject { program, request, .. } = self.subject;
-        let is_stored = request.storage.disk.is_some() || request.storage.has_checkpoint();
-        program.calls.is_some() || !is_stored && request.base.worlds_max.is_none()
-    }
-
-    /// A search that uses at once what a large one would.
+    /// A search that uses at once what a large one would, and nothing that its storage rules out.
     fn search(
         &self,
         searched: &Arc<Program>,
@@ -241,7 +235,7 @@ impl<'a> Trials<'a> {
         if options.reduces_waits == WaitReduction::IfLarge {
             options.reduces_waits = WaitReduction::Always;
         }
-        if self.swaps_unasked() {
+        if self.subject.swaps_unasked() {
             options.symmetric.append(&mut options.interchangeable);
             if searched.calls.is_some() {
                 options.symmetric.append(&mut options.small_groups);
@@ -249,7 +243,11 @@ impl<'a> Trials<'a> {
         }
         let depth_max = depth.into_iter().chain(searched.depth_max).min();
         let program = Arc::new(Program { depth_max, ..Program::clone(searched) });
-        let outcome = Searcher::new(&program).fast(&options, &mut |_| Go::On);
+        let is_saved = self.subject.request.storage.has_checkpoint();
+        let mut checkpoints = if is_saved { Checkpoints::dry_run() } else { Checkpoints::new(Vec::new()) };
+        let outcome = Searcher::new(&program)
+            .fast_with_checkpoints(&options, &mut checkpoints, &mut |_| Go::On)
+            .unwrap_or_else(|error| unreachable!("a trial resumes nothing: {error}"));
         Trial { program, outcome }
     }
 }
