@@ -122,6 +122,8 @@ pub enum Note {
         kind: String,
         line: Line,
         reason: String,
+        /// Whether the check would also have to declare the kind `symmetric`.
+        needs_clause: bool,
     },
     ReduceWouldEnd {
         worlds: u64,

@@ -10,7 +10,7 @@ use crate::options::CollapseUse;
 use collapse::CollapseReduction;
 use std::sync::Arc;
 use symmetry::SymmetryReduction;
-pub(super) use symmetry::worthwhile;
+pub(super) use symmetry::{is_worthwhile, worthwhile};
 use verdi_core::reduce::Reason;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::{Diagnostic, codes};

@@ -156,8 +156,9 @@ fn text(note: &Note) -> String {
             grouped(*worlds as u64)
         ),
         Note::Unbounded { rules } => format!("there is no bound on {}", names(rules, ", ")),
-        Note::NotSwapped { kind, line, reason } => {
-            format!("the search has no symmetry for `{kind}`, because of {line}: {reason}")
+        Note::NotSwapped { kind, line, reason, needs_clause } => {
+            let also = if *needs_clause { format!(". It also needs `symmetric {kind}`") } else { String::new() };
+            format!("the search has no symmetry for `{kind}`, because of {line}: {reason}{also}")
         }
         Note::ReduceWouldEnd { worlds } => {
             format!("with `reduce`, this search would visit only {} worlds", grouped(*worlds))

@@ -229,3 +229,34 @@ fn a_trial_has_only_the_reductions_that_a_checkpoint_allows() {
     let worlds = &reduced["checks"][0]["distinct"];
     assert!(notes.replace(',', "").contains(&format!("visit only {worlds} worlds")), "{worlds}: {notes}");
 }
+
+#[test]
+fn a_line_is_blamed_only_if_the_nodes_would_be_swapped_without_it() {
+    let four = lamps("self.index", "level < 12", "");
+    let two = four.replace("Lamp[4]", "Lamp[2]");
+    assert!(!notes(&two, &["--max-worlds=30"]).contains("no symmetry"));
+    assert!(notes(&two, &["--max-worlds=30", "--symmetry=auto"]).contains("no symmetry"));
+    let clause = "It also needs `symmetric Lamp`";
+    assert!(notes(&four, &["--max-worlds=30"]).contains(clause));
+    assert!(!notes(&four, &["--max-worlds=30", "--reduce"]).contains(clause));
+    assert!(!notes(&four, &[]).contains(clause));
+}
+
+#[test]
+fn no_line_is_blamed_for_a_short_memory_of_instants() {
+    let text = "
+        system Votes {
+          node Voter[4] {
+            input Cast
+            state cast: int = 0
+            state last: Time = now
+            on input Cast when cast < 2 { cast += 1; last := now }
+          }
+          invariant ok: forall v in Voter: v.cast < 2 || v.now - v.last > 20s || v.cast == 2
+        }
+        check \"votes\" Votes { under async; clocks(tick: 1s) }";
+    for limit in ["--max-worlds=30", "--max-worlds=300"] {
+        let notes = notes(text, &["--reduce", limit]);
+        assert!(!notes.contains("no symmetry"), "{notes}");
+    }
+}

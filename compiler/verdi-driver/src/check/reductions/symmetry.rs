@@ -12,7 +12,7 @@ use verdi_explore::{Feature, ORDERS_MIN, Options, Plan, Stats, renaming_count};
 const NODES_MAX: usize = 20;
 
 /// Whether it saves time to recognize worlds that differ only by the order of nodes, in groups of these sizes.
-fn is_worthwhile(groups: impl Iterator<Item = usize> + Clone) -> bool {
+pub(in crate::check) fn is_worthwhile(groups: impl Iterator<Item = usize> + Clone) -> bool {
     let nodes: usize = groups.clone().sum();
     renaming_count(groups) >= ORDERS_MIN && nodes <= NODES_MAX
 }

@@ -2,6 +2,7 @@
 
 use super::Subject;
 use crate::check::plan;
+use crate::check::reductions::is_worthwhile;
 use crate::check::request::Groups;
 use crate::notes::{Line, Note};
 use verdi_core::reduce::{self, Reason};
@@ -29,24 +30,27 @@ fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
         return Vec::new();
     }
     let symmetry = reduce::symmetry(program);
+    let options = reductions.applied_to(Options::default());
+    let swapped = [options.symmetric, options.interchangeable, options.small_groups].concat();
     let plan = Plan::new(plan::features(program, request, wanted));
-    let by_clause = plan.left_out.iter().find(|left_out| {
-        left_out.feature == Feature::Symmetry
-            && matches!(left_out.obstacle, Feature::Ordered | Feature::Beginning)
-    });
-    if let Some(left_out) = by_clause {
+    if !plan.uses(Feature::Symmetry) {
         // Whoever has asked for symmetry gets this note from the reductions.
-        let is_news = !symmetry.groups.is_empty() && !wanted.asks_for_symmetry();
-        return Vec::from_iter(is_news.then(|| Note::LeftOut {
+        let is_news = !wanted.asks_for_symmetry()
+            && symmetry.groups.iter().any(|group| swapping(subject, group.kind, &swapped) != Swapping::Never);
+        let by_clause = plan.left_out.iter().find(|left_out| {
+            left_out.feature == Feature::Symmetry
+                && matches!(left_out.obstacle, Feature::Ordered | Feature::Beginning)
+        });
+        return Vec::from_iter(by_clause.filter(|_| is_news).map(|left_out| Note::LeftOut {
             features: vec![Feature::Symmetry],
             obstacle: left_out.obstacle,
             reason: left_out.reason,
         }));
     }
-    let options = reductions.applied_to(Options::default());
-    let swapped = [options.symmetric, options.interchangeable, options.small_groups].concat().concat();
     let note = |kind: KindId, reasons: &[Reason]| {
-        if swapped.iter().any(|node| program.node_is(*node, kind)) {
+        let would_swap = swapping(subject, kind, &swapped);
+        let is_swapped = swapped.iter().flatten().any(|node| program.node_is(*node, kind));
+        if is_swapped || would_swap == Swapping::Never {
             return None;
         }
         // A line of the check's own file is one that the user can change.
@@ -56,11 +60,39 @@ fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
             kind: program.kinds[kind].name.to_string(),
             line: Line::of(files, reason.span, span),
             reason: reason.text.clone(),
+            needs_clause: would_swap == Swapping::IfDeclared,
         })
     };
     let refused = symmetry.refused.iter().filter_map(|refused| note(refused.kind, &refused.reasons));
-    // Two nodes may be left alone for another reason: it does not pay to swap them.
-    let may_pay =
-        symmetry.groups.iter().filter(|group| plan.uses(Feature::Symmetry) && group.nodes.len() > 2);
-    refused.chain(may_pay.filter_map(|group| note(group.kind, &group.provisos))).collect()
+    // A strict property may have faulted only because this attempt remembers too few instants.
+    let forgets = program.clocks.as_ref().is_some_and(|clocks| clocks.memory.is_some());
+    let with_provisos = symmetry
+        .groups
+        .iter()
+        .filter(|group| !forgets && swapping(subject, group.kind, &swapped) == Swapping::Unasked);
+    refused.chain(with_provisos.filter_map(|group| note(group.kind, &group.provisos))).collect()
+}
+
+/// Whether a search would swap the nodes of a kind, if nothing told them apart.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Swapping {
+    /// It would not pay.
+    Never,
+    /// The check has to declare them `symmetric`.
+    IfDeclared,
+    Unasked,
+}
+
+/// `swapped` are the groups of nodes that the search may swap already.
+fn swapping(subject: Subject<'_>, kind: KindId, swapped: &[Vec<u32>]) -> Swapping {
+    let Subject { program, request, .. } = subject;
+    let pays = is_worthwhile(swapped.iter().map(Vec::len).chain([program.kinds[kind].nodes.len()]));
+    match request.reductions.symmetry {
+        Groups::All => Swapping::Unasked,
+        Groups::Worthwhile if pays => Swapping::Unasked,
+        // With calls, two nodes are enough.
+        _ if !pays && program.calls.is_none() => Swapping::Never,
+        _ if program.symmetric.is_empty() && subject.swaps_unasked() => Swapping::Unasked,
+        _ => Swapping::IfDeclared,
+    }
 }
