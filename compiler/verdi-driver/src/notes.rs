@@ -63,9 +63,9 @@ pub enum Note {
     FutileSteps,
     /// The search of a system that waits has left out worlds.
     ReducedWaits,
-    /// It could have taken steps lazily, but for a line.
+    /// It could have taken steps lazily, but for a line or a bound.
     NotLazy {
-        line: Line,
+        line: Option<Line>,
         reason: String,
     },
     Symbolic {

@@ -80,7 +80,10 @@ fn text(note: &Note) -> String {
             grouped(*count)
         ),
         Note::FutileSteps => "steps that only use up a packet or a bound were not explored".into(),
-        Note::NotLazy { line, reason } => format!("the search stores a world after every step, because of {line}: {reason}"),
+        Note::NotLazy { line, reason } => {
+            let place = line.as_ref().map(|line| format!("of {line}: ")).unwrap_or_default();
+            format!("the search stores a world after every step, because {place}{reason}")
+        }
         Note::ReducedWaits => "worlds that no claim can tell from others were left out (`--no-reduce` counts all)".into(),
         Note::Symbolic { sets } => format!(
             "worlds that differ only in their packets were explored together, in {} sets",

@@ -91,8 +91,18 @@ pub(super) struct Analysis {
 }
 
 /// The text that keeps all steps of a program from being taken lazily, if it waits and they could be otherwise.
+/// The bounds on packets and depth have the default span.
 pub fn what_prevents_lazy_steps(program: &Program) -> Option<Reason> {
-    Analysis::applies_to(program).then(|| Analysis::of(program).err())?
+    let packets = program.packets_max.map(|_| "`bound packets` counts the packets in flight");
+    let depth = program.depth_max.map(|_| "`bound depth` counts the steps of a run");
+    let bounds: Vec<&str> = packets.into_iter().chain(depth).collect();
+    let unbounded = Program { packets_max: None, depth_max: None, ..program.clone() };
+    let obstacle = Analysis::applies_to(&unbounded).then(|| Analysis::of(&unbounded).err())?;
+    if bounds.is_empty() {
+        return obstacle;
+    }
+    // If both are in the way, it would not help to remove one.
+    obstacle.is_none().then(|| Reason { span: verdi_core::Span::default(), text: bounds.join(", and ") })
 }
 
 impl Analysis {

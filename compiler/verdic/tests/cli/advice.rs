@@ -260,3 +260,21 @@ fn no_line_is_blamed_for_a_short_memory_of_instants() {
         assert!(!notes.contains("no symmetry"), "{notes}");
     }
 }
+
+#[test]
+fn a_bound_that_costs_lazy_steps_is_named() {
+    let text = "
+        system Sums {
+          node Db { state n: int = 0; on call Add(d: int): int { n += d; n } }
+          node App { input Go; state seen: int = 0; on input Go { seen := await Db.Add(1) } }
+          invariant sane: Db.n >= 0
+        }
+        check \"sums\" Sums { under async; CLAUSES }";
+    let notes =
+        |clauses: &str, flag: &str| notes(&text.replace("CLAUSES", clauses), &["--max-worlds=30", flag]);
+    assert!(notes("bound packets <= 20", "--workers=1").contains("every step, because `bound packets`"));
+    assert!(notes("bound depth <= 200", "--workers=1").contains("every step, because `bound depth`"));
+    assert!(notes("", "--depth=200").contains("every step, because `bound depth`"));
+    assert!(!notes("bound depth <= 200", "--no-reduce").contains("every step"));
+    assert!(!notes("bound depth <= 200; clocks(tick: 1s)", "--workers=1").contains("every step"));
+}

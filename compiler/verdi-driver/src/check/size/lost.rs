@@ -7,7 +7,7 @@ use crate::check::request::Groups;
 use crate::notes::{Line, Note};
 use verdi_core::reduce::{self, Reason};
 use verdi_core::{KindId, Span};
-use verdi_explore::{Feature, Options, Plan, WaitReduction};
+use verdi_explore::{Feature, Options, Plan};
 use verdi_machine::what_prevents_lazy_steps;
 
 /// Notes on the lines and clauses that cost a reduction.
@@ -16,9 +16,10 @@ pub(super) fn lost_reductions(subject: Subject<'_>) -> Vec<Note> {
 }
 
 fn lost_lazy_steps(subject: Subject<'_>) -> Option<Note> {
-    let is_wanted = subject.reductions.applied_to(Options::default()).reduces_waits != WaitReduction::Never;
-    let Reason { span, text } = is_wanted.then(|| what_prevents_lazy_steps(subject.searched()))??;
-    Some(Note::NotLazy { line: Line::of(subject.files, span, subject.span), reason: text })
+    let Reason { span, text } =
+        subject.reduces_waits().then(|| what_prevents_lazy_steps(subject.searched()))??;
+    let line = (span != Span::default()).then(|| Line::of(subject.files, span, subject.span));
+    Some(Note::NotLazy { line, reason: text })
 }
 
 /// A note for each kind with several nodes that the program tells apart, or one for the clause that does.
