@@ -117,6 +117,8 @@ pub enum Note {
     },
     Unbounded {
         rules: Vec<String>,
+        /// Whether a bound counts some of their firings.
+        has_partial_bound: bool,
     },
     NotSwapped {
         kind: String,

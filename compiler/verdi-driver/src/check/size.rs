@@ -176,9 +176,11 @@ impl<'a> Adviser<'a> {
 
 /// A note that names the rules without a bound.
 pub(super) fn bounds_note(program: &Program) -> Option<Note> {
-    let names = rules_to_bound(program).into_iter().map(|rule| program.network.rules[rule].name.to_string());
-    let rules: Vec<String> = names.collect();
-    (!rules.is_empty()).then_some(Note::Unbounded { rules })
+    let unbounded = rules_to_bound(program);
+    let rules: Vec<String> =
+        unbounded.iter().map(|rule| program.network.rules[*rule].name.to_string()).collect();
+    let has_partial_bound = program.bounds.iter().any(|bound| unbounded.contains(&bound.rule));
+    (!rules.is_empty()).then_some(Note::Unbounded { rules, has_partial_bound })
 }
 
 /// Whether the levels still grow, if they are large enough to tell.

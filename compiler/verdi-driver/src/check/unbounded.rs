@@ -4,8 +4,8 @@
 use indexmap::{IndexMap, IndexSet};
 use std::sync::Arc;
 use verdi_core::{
-    Block, Fire, FuncId, INTERNAL, Kind, NodeAction, PacketStore, Program, Rule, RuleAction, RuleId,
-    StmtKind, is_hidden,
+    Block, Fire, FuncId, INTERNAL, Kind, NodeAction, Operand, PacketStore, Program, Rule, RuleAction, RuleId,
+    Selection, Selector, StmtKind, is_hidden,
 };
 use verdi_machine::{Choice, Fired, Footprint, Machine, Model, PacketMove, World};
 use verdi_search::recording::RecordingEngine;
@@ -43,7 +43,10 @@ pub(super) fn endless_rules(program: &Arc<Program>, stop: &dyn Fn() -> bool) -> 
             if engine.statements_left().is_none() || stop() {
                 break 'worlds;
             }
-            if candidates.contains(&choice.rule) && only_adds_packets(&machine, &world, &choice) {
+            if candidates.contains(&choice.rule)
+                && !is_counted(program, &choice)
+                && only_adds_packets(&machine, &world, &choice)
+            {
                 candidates.retain(|rule| *rule != choice.rule);
                 endless.push(choice.rule);
             } else if worlds.len() < WORLDS_MAX
@@ -145,8 +148,41 @@ fn answers_messages(program: &Program) -> bool {
     false
 }
 
+/// Whether all firings of a rule are bounded, by one bound or by several that each select some.
 fn is_bounded(program: &Program, rule: RuleId) -> bool {
-    program.bounds.iter().any(|bound| bound.rule == rule)
+    let of_rule = program.bounds.iter().filter(|bound| bound.rule == rule);
+    let selections: Vec<&Selection> = of_rule.filter_map(|bound| bound.only.as_ref()).collect();
+    let is_selected = |by_node: bool, item: u32| {
+        selections.iter().any(|it| matches!(it.by, Selector::Node(_)) == by_node && it.among.contains(&item))
+    };
+    let is_covered = |kind: &Kind| {
+        kind.nodes.iter().all(|node| is_selected(true, node.as_u32()))
+            || events(program, rule, kind).into_iter().all(|event| is_selected(false, event))
+    };
+    program.bounds_on(rule).next().is_some()
+        || !selections.is_empty() && program.kinds.values().all(is_covered)
+}
+
+/// The inputs, own timers or messages with which a rule can fire at a kind, as a [`Selection`] numbers them.
+fn events(program: &Program, rule: RuleId, kind: &Kind) -> Vec<u32> {
+    if program.fires(rule, |fire| matches!(fire, Fire::Input { .. })) {
+        let listed = program.functions[kind.inputs].body.walk().find_map(|stmt| match stmt.kind {
+            StmtKind::Return(Some(Operand::Const(list))) => Some(program.consts[list].value.as_list()),
+            _ => None,
+        });
+        return listed.map(|list| list.iter().map(|it| it.fields()[1].tag()).collect()).unwrap_or_default();
+    }
+    if program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. })) {
+        return kind.timers.iter().copied().filter(|timer| is_own_timer(program, kind, *timer)).collect();
+    }
+    let messages = program.types.as_data(program.special.message).map_or(0, |(_, data)| data.ctors.len());
+    (0..messages as u32).collect()
+}
+
+/// Whether a firing uses up some of a bound.
+fn is_counted(program: &Program, choice: &Choice) -> bool {
+    let mut bounds = program.bounds.iter().filter(|bound| bound.rule == choice.rule);
+    bounds.any(|bound| bound.only.as_ref().is_none_or(|only| only.contains(&choice.args)))
 }
 
 fn adds_packets(program: &Program, rule: &Rule) -> bool {

@@ -158,7 +158,10 @@ fn text(note: &Note) -> String {
             "{percent} % of the first {} worlds differ from an earlier one only in {component}",
             grouped(*worlds as u64)
         ),
-        Note::Unbounded { rules } => format!("there is no bound on {}", names(rules, ", ")),
+        Note::Unbounded { rules, has_partial_bound } => {
+            let whole = if *has_partial_bound { " as a whole" } else { "" };
+            format!("there is no bound on {}{whole}", names(rules, ", "))
+        }
         Note::NotSwapped { kind, line, reason, needs_clause } => {
             let also = if *needs_clause { format!(". It also needs `symmetric {kind}`") } else { String::new() };
             format!("the search has no symmetry for `{kind}`, because of {line}: {reason}{also}")

@@ -278,3 +278,17 @@ fn a_bound_that_costs_lazy_steps_is_named() {
     assert!(!notes("bound depth <= 200", "--no-reduce").contains("every step"));
     assert!(!notes("bound depth <= 200; clocks(tick: 1s)", "--workers=1").contains("every step"));
 }
+
+#[test]
+fn a_bound_on_some_inputs_does_not_hide_the_others() {
+    for (bounds, is_named) in [
+        ("bound input Reset <= 1", true),
+        ("bound input Reset <= 1; bound input Put <= 9", false),
+        ("bound input Put <= 9; only Put", false),
+        ("bound input A <= 9", false),
+    ] {
+        let ended = check(&diary("invariant sane: A.log.len() >= 0", bounds), &["--max-worlds=30"]);
+        assert_eq!(ended.code, 3, "{bounds}: {}{}", ended.out, ended.err);
+        assert_eq!(ended.out.contains("no bound on `input` as a whole"), is_named, "{bounds}: {}", ended.out);
+    }
+}
