@@ -160,7 +160,8 @@ impl Request {
     pub(crate) fn for_check(mut self, check: &Check) -> Self {
         if check.reduce && self.reductions.are_open() {
             self.reductions = self.reductions.with_reduce();
-        } else if check.reduce && self.reductions.symmetry != Groups::Worthwhile {
+        } else if check.reduce && !self.reductions.are_final && self.reductions.symmetry != Groups::Worthwhile
+        {
             self.notes.push(Note::ClauseReduceOverridden);
         }
         self

@@ -292,3 +292,8 @@ fn a_bound_on_some_inputs_does_not_hide_the_others() {
         assert_eq!(ended.out.contains("no bound on `input` as a whole"), is_named, "{bounds}: {}", ended.out);
     }
 }
+
+#[test]
+fn no_reduce_overrides_the_clause_without_a_note() {
+    assert_eq!(notes(&lamps("0", "level < 2", "reduce"), &["--no-reduce"]), "[]");
+}
