@@ -4,7 +4,8 @@ use crate::check::verdict::bound_text;
 use crate::notes::Note;
 use std::sync::Arc;
 use verdi_core::{
-    ANSWER, COUNTDOWNS, DEADLINES, HELD, NOW, PAUSES, Program, REPLIES, TICKETS, WAITS, is_hidden,
+    ANSWER, COUNTDOWNS, DEADLINES, Fire, HELD, NOW, PAUSES, Program, REPLIES, RuleAction, Stmt, StmtKind,
+    TICKETS, VarId, WAITS, is_hidden,
 };
 use verdi_explore::{Go, Options};
 use verdi_machine::Component;
@@ -35,12 +36,23 @@ fn describe(program: &Program, component: Component) -> Option<String> {
         Component::Var(var) if is_hidden(&program.network.vars[var].name) => {
             "whether the nodes have started".to_owned()
         }
+        Component::Var(var) if has_crashed_nodes(program, var) => "which nodes have crashed".to_owned(),
         Component::Var(var) => format!("the network's `{}`", program.network.vars[var].name),
         Component::Bound(at) => {
             format!("what is left of `bound {}`", bound_text(program, &program.bounds[at]))
         }
         Component::Trace => "the history, or in what monitors remember of it".to_owned(),
     })
+}
+
+/// Whether a variable is the `down` of the library's `crash`, or of a network that is written like it.
+fn has_crashed_nodes(program: &Program, var: VarId) -> bool {
+    let writes = |stmt: &Stmt| matches!(stmt.kind, StmtKind::Rule(RuleAction::StoreVar(it, _)) if it == var);
+    program.network.vars[var].name == "down"
+        && program.network.rules.iter().any(|(id, rule)| {
+            program.fires(id, |fire| matches!(fire, Fire::Crash(_)))
+                && program.functions[rule.body].body.walk().any(writes)
+        })
 }
 
 fn describe_packets(message: &str) -> String {
@@ -91,7 +103,7 @@ mod tests {
               }
               invariant few: Client.seen < 2
             }
-            check \"c\" Shop { under flaky; clocks(late: 1s); bound drop <= 1 }";
+            check \"c\" Shop { under crash; clocks(late: 1s); bound drop <= 1 }";
         let session = Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]);
         let [.., check] = &session.program.checks[..] else { panic!("{:?}", session.diagnostics) };
         let program = prepare(&session, check, &lower::Options::default()).unwrap().lowered.program;
@@ -104,9 +116,13 @@ mod tests {
         components.extend(program.network.vars.keys().map(Component::Var));
         let names: Vec<String> = components.into_iter().map(|it| describe(&program, it).unwrap()).collect();
         assert!(!names.iter().any(|name| is_hidden(name)), "{names:?}");
-        for name in
-            ["answers to `Count`", "the waits of `Client`", "the internal state of `Db`", "`Client.seen`"]
-        {
+        for name in [
+            "answers to `Count`",
+            "the waits of `Client`",
+            "the internal state of `Db`",
+            "`Client.seen`",
+            "which nodes have crashed",
+        ] {
             assert!(names.iter().any(|it| it == name), "{name}: {names:?}");
         }
     }
