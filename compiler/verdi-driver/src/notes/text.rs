@@ -163,7 +163,8 @@ fn text(note: &Note) -> String {
             format!("there is no bound on {}{whole}", names(rules, ", "))
         }
         Note::NotSwapped { kind, line, reason, needs_clause } => {
-            let also = if *needs_clause { format!(". It also needs `symmetric {kind}`") } else { String::new() };
+            let also =
+                if *needs_clause { format!(". It also needs `symmetric {kind}`") } else { String::new() };
             format!("the search has no symmetry for `{kind}`, because of {line}: {reason}{also}")
         }
         Note::ReduceWouldEnd { worlds } => {

@@ -132,7 +132,7 @@ fn diary(members: &str, clauses: &str) -> String {
 }
 
 #[test]
-fn a_trial_that_forgets_a_needed_instant_recommends_nothing() {
+fn a_trial_that_forgets_a_needed_instant_does_not_count() {
     let watcher = |is_late: &str| {
         format!(
             "node W {{
@@ -153,7 +153,7 @@ fn a_trial_that_forgets_a_needed_instant_recommends_nothing() {
     };
     for (is_late, is_recommended) in [("true", true), ("now - l > 30s", false)] {
         let notes = notes(&diary(&watcher(is_late), "clocks(tick: 1s)"), &[TRIED]);
-        assert_eq!(notes.contains("would end"), is_recommended, "{is_late}: {notes}");
+        assert_eq!(notes.contains("`bound timeout <= 2 per node`"), is_recommended, "{is_late}: {notes}");
     }
 }
 
@@ -162,10 +162,9 @@ fn no_bound_is_recommended_that_loses_an_expected_run() {
     for (length, is_recommended) in [(2, true), (30, false)] {
         let members = format!(
             "invariant short: A.log.len() < {length}
-             reach long: A.log.len() == {length}
              invariant sane: A.log.len() >= 0"
         );
-        for claim in ["violates short", "reaches long"] {
+        for claim in ["violates short".to_owned(), format!("reaches long: A.log.len() == {length}")] {
             let notes = notes(&diary(&members, &format!("holds sane; {claim}")), &[TRIED]);
             assert_eq!(notes.contains("would end"), is_recommended, "{length}, {claim}: {notes}");
         }
@@ -222,7 +221,7 @@ fn a_trial_has_only_the_reductions_that_a_checkpoint_allows() {
           }
           invariant lit: forall l in Lamp: l.level >= 0
         }
-        check \"lamps\" Lamps { under async }";
+        check \"lamps\" Lamps { under flaky }";
     let folder = Folder::new();
     let notes = notes(text, &[TRIED, "--checkpoint", &folder.path("stopped")]);
     let reduced = check(text, &[TRIED, "--reduce", "--checkpoint", &folder.path("reduced")]).json();
@@ -246,19 +245,20 @@ fn a_line_is_blamed_only_if_the_nodes_would_be_swapped_without_it() {
 fn no_line_is_blamed_for_a_short_memory_of_instants() {
     let text = "
         system Votes {
-          node Voter[4] {
+          message Ballot(n: int)
+          node Counter { state n: int = 0; on message Ballot(_) { n += 1 } }
+          node Voter[3] {
             input Cast
             state cast: int = 0
             state last: Time = now
-            on input Cast when cast < 2 { cast += 1; last := now }
+            on input Cast when cast < 2 { cast += 1; last := now; send Ballot(cast) to Counter }
           }
-          invariant ok: forall v in Voter: v.cast < 2 || v.now - v.last > 20s || v.cast == 2
+          invariant ok: Counter.n == 6 ==> forall v in Voter: v.now - v.last > 20s || v.cast == 2
         }
         check \"votes\" Votes { under async; clocks(tick: 1s) }";
-    for limit in ["--max-worlds=30", "--max-worlds=300"] {
-        let notes = notes(text, &["--reduce", limit]);
-        assert!(!notes.contains("no symmetry"), "{notes}");
-    }
+    // The limit stops the attempt that has given up strict properties.
+    let notes = notes(text, &["--reduce", "--max-worlds=1000"]);
+    assert!(!notes.contains("no symmetry"), "{notes}");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 //!
 //! Two trials are compared only if both have the same bound on depth. A trial without one counts only if it
 //! comes to its end, with far fewer worlds than the large search has. No trial counts that has a runtime
-//! error, or that loses a run which the check expects.
+//! error. A trial with other bounds also has to find the runs that the check expects.
 
 use super::{Subject, WORLDS_MAX};
 use crate::check::reductions::Reductions;
