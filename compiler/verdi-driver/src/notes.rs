@@ -63,9 +63,9 @@ pub enum Note {
     FutileSteps,
     /// The search of a system that waits has left out worlds.
     ReducedWaits,
-    /// It could have taken steps lazily, but for a line.
+    /// It could have taken steps lazily, but for a line or a bound.
     NotLazy {
-        line: Line,
+        line: Option<Line>,
         reason: String,
     },
     Symbolic {
@@ -117,11 +117,15 @@ pub enum Note {
     },
     Unbounded {
         rules: Vec<String>,
+        /// Whether a bound counts some of their firings.
+        has_partial_bound: bool,
     },
     NotSwapped {
         kind: String,
         line: Line,
         reason: String,
+        /// Whether the check would also have to declare the kind `symmetric`.
+        needs_clause: bool,
     },
     ReduceWouldEnd {
         worlds: u64,

@@ -80,7 +80,10 @@ fn text(note: &Note) -> String {
             grouped(*count)
         ),
         Note::FutileSteps => "steps that only use up a packet or a bound were not explored".into(),
-        Note::NotLazy { line, reason } => format!("the search stores a world after every step, because of {line}: {reason}"),
+        Note::NotLazy { line, reason } => {
+            let place = line.as_ref().map(|line| format!("of {line}: ")).unwrap_or_default();
+            format!("the search stores a world after every step, because {place}{reason}")
+        }
         Note::ReducedWaits => "worlds that no claim can tell from others were left out (`--no-reduce` counts all)".into(),
         Note::Symbolic { sets } => format!(
             "worlds that differ only in their packets were explored together, in {} sets",
@@ -155,9 +158,14 @@ fn text(note: &Note) -> String {
             "{percent} % of the first {} worlds differ from an earlier one only in {component}",
             grouped(*worlds as u64)
         ),
-        Note::Unbounded { rules } => format!("there is no bound on {}", names(rules, ", ")),
-        Note::NotSwapped { kind, line, reason } => {
-            format!("the search has no symmetry for `{kind}`, because of {line}: {reason}")
+        Note::Unbounded { rules, has_partial_bound } => {
+            let whole = if *has_partial_bound { " as a whole" } else { "" };
+            format!("there is no bound on {}{whole}", names(rules, ", "))
+        }
+        Note::NotSwapped { kind, line, reason, needs_clause } => {
+            let also =
+                if *needs_clause { format!(". It also needs `symmetric {kind}`") } else { String::new() };
+            format!("the search has no symmetry for `{kind}`, because of {line}: {reason}{also}")
         }
         Note::ReduceWouldEnd { worlds } => {
             format!("with `reduce`, this search would visit only {} worlds", grouped(*worlds))

@@ -114,3 +114,186 @@ fn no_note_of_a_stopped_example_has_a_hidden_name() {
         }
     }
 }
+
+/// A system without an end whose worlds multiply with each `Put`.
+fn diary(members: &str, clauses: &str) -> String {
+    format!(
+        "system Diary {{
+           node A {{
+             input Put(x: int) | Reset
+             state log: List<int> = []
+             on input Put(x) {{ log := log ++ [x] }}
+             on input Reset {{ log := [] }}
+           }}
+           {members}
+         }}
+         check \"diary\" Diary {{ under async; domain Put.x = 0..3; {clauses} }}"
+    )
+}
+
+#[test]
+fn a_trial_that_forgets_a_needed_instant_does_not_count() {
+    let watcher = |is_late: &str| {
+        format!(
+            "node W {{
+               state last: Option<Time> = None
+               state late: bool = false
+               timer t after 15s
+               on start {{ start t }}
+               on timeout t {{
+                 match last {{
+                   None => {{ last := Some(now) }}
+                   Some(l) => {{ late := {is_late} }}
+                 }}
+                 start t after 2s
+               }}
+             }}
+             invariant short: A.log.len() < 100"
+        )
+    };
+    for (is_late, is_recommended) in [("true", true), ("now - l > 30s", false)] {
+        let notes = notes(&diary(&watcher(is_late), "clocks(tick: 1s)"), &[TRIED]);
+        assert_eq!(notes.contains("`bound timeout <= 2 per node`"), is_recommended, "{is_late}: {notes}");
+    }
+}
+
+#[test]
+fn no_bound_is_recommended_that_loses_an_expected_run() {
+    for (length, is_recommended) in [(2, true), (30, false)] {
+        let members = format!(
+            "invariant short: A.log.len() < {length}
+             invariant sane: A.log.len() >= 0"
+        );
+        for claim in ["violates short".to_owned(), format!("reaches long: A.log.len() == {length}")] {
+            let notes = notes(&diary(&members, &format!("holds sane; {claim}")), &[TRIED]);
+            assert_eq!(notes.contains("would end"), is_recommended, "{length}, {claim}: {notes}");
+        }
+    }
+}
+
+#[test]
+fn no_lower_bound_is_recommended_that_loses_an_expected_run() {
+    for (length, is_recommended) in [(2, true), (4, false)] {
+        let text = format!(
+            "system Diaries {{
+               node Writer[4] {{
+                 input Write(word: int)
+                 state words: List<int> = [self.index]
+                 on input Write(word) {{ words.push(word) }}
+               }}
+               invariant sane: forall w in Writer: w.words.len() > 0
+               invariant short: forall w in Writer: w.words.len() <= {length}
+             }}
+             check \"diaries\" Diaries {{
+               under async; domain Write.word = [1, 2]; bound input <= 4 per node; holds sane; violates short
+             }}"
+        );
+        let notes = notes(&text, &["--max-worlds=400000"]);
+        assert_eq!(notes.contains("`bound input <= 3 per node`"), is_recommended, "{length}: {notes}");
+    }
+}
+
+#[test]
+fn no_bound_on_deliveries_is_recommended() {
+    let text = "
+        system Rally {
+          message Ball
+          node A {
+            state hits: int = 0
+            on start { send Ball to self }
+            on message Ball { hits += 1; send Ball to self }
+          }
+          invariant sane: A.hits >= 0
+        }
+        check \"rally\" Rally { under async }";
+    let notes = notes(text, &[TRIED]);
+    assert!(notes.contains("no bound on `deliver`") && !notes.contains("would end"), "{notes}");
+}
+
+#[test]
+fn a_trial_has_only_the_reductions_that_a_checkpoint_allows() {
+    let text = "
+        system Lamps {
+          node Lamp[7] {
+            input Press
+            state level: int = 0
+            on input Press when level < 4 { level += 1 }
+          }
+          invariant lit: forall l in Lamp: l.level >= 0
+        }
+        check \"lamps\" Lamps { under flaky }";
+    let folder = Folder::new();
+    let notes = notes(text, &[TRIED, "--checkpoint", &folder.path("stopped")]);
+    let reduced = check(text, &[TRIED, "--reduce", "--checkpoint", &folder.path("reduced")]).json();
+    let worlds = &reduced["checks"][0]["distinct"];
+    assert!(notes.replace(',', "").contains(&format!("visit only {worlds} worlds")), "{worlds}: {notes}");
+}
+
+#[test]
+fn a_line_is_blamed_only_if_the_nodes_would_be_swapped_without_it() {
+    let four = lamps("self.index", "level < 12", "");
+    let two = four.replace("Lamp[4]", "Lamp[2]");
+    assert!(!notes(&two, &["--max-worlds=30"]).contains("no symmetry"));
+    assert!(notes(&two, &["--max-worlds=30", "--symmetry=auto"]).contains("no symmetry"));
+    let clause = "It also needs `symmetric Lamp`";
+    assert!(notes(&four, &["--max-worlds=30"]).contains(clause));
+    assert!(!notes(&four, &["--max-worlds=30", "--reduce"]).contains(clause));
+    assert!(!notes(&four, &[]).contains(clause));
+}
+
+#[test]
+fn no_line_is_blamed_for_a_short_memory_of_instants() {
+    let text = "
+        system Votes {
+          message Ballot(n: int)
+          node Counter { state n: int = 0; on message Ballot(_) { n += 1 } }
+          node Voter[3] {
+            input Cast
+            state cast: int = 0
+            state last: Time = now
+            on input Cast when cast < 2 { cast += 1; last := now; send Ballot(cast) to Counter }
+          }
+          invariant ok: Counter.n == 6 ==> forall v in Voter: v.now - v.last > 20s || v.cast == 2
+        }
+        check \"votes\" Votes { under async; clocks(tick: 1s) }";
+    // The limit stops the attempt that has given up strict properties.
+    let notes = notes(text, &["--reduce", "--max-worlds=1000"]);
+    assert!(!notes.contains("no symmetry"), "{notes}");
+}
+
+#[test]
+fn a_bound_that_costs_lazy_steps_is_named() {
+    let text = "
+        system Sums {
+          node Db { state n: int = 0; on call Add(d: int): int { n += d; n } }
+          node App { input Go; state seen: int = 0; on input Go { seen := await Db.Add(1) } }
+          invariant sane: Db.n >= 0
+        }
+        check \"sums\" Sums { under async; CLAUSES }";
+    let notes =
+        |clauses: &str, flag: &str| notes(&text.replace("CLAUSES", clauses), &["--max-worlds=30", flag]);
+    assert!(notes("bound packets <= 20", "--workers=1").contains("every step, because `bound packets`"));
+    assert!(notes("bound depth <= 200", "--workers=1").contains("every step, because `bound depth`"));
+    assert!(notes("", "--depth=200").contains("every step, because `bound depth`"));
+    assert!(!notes("bound depth <= 200", "--no-reduce").contains("every step"));
+    assert!(!notes("bound depth <= 200; clocks(tick: 1s)", "--workers=1").contains("every step"));
+}
+
+#[test]
+fn a_bound_on_some_inputs_does_not_hide_the_others() {
+    for (bounds, is_named) in [
+        ("bound input Reset <= 1", true),
+        ("bound input Reset <= 1; bound input Put <= 9", false),
+        ("bound input Put <= 9; only Put", false),
+        ("bound input A <= 9", false),
+    ] {
+        let ended = check(&diary("invariant sane: A.log.len() >= 0", bounds), &["--max-worlds=30"]);
+        assert_eq!(ended.code, 3, "{bounds}: {}{}", ended.out, ended.err);
+        assert_eq!(ended.out.contains("no bound on `input` as a whole"), is_named, "{bounds}: {}", ended.out);
+    }
+}
+
+#[test]
+fn no_reduce_overrides_the_clause_without_a_note() {
+    assert_eq!(notes(&lamps("0", "level < 2", "reduce"), &["--no-reduce"]), "[]");
+}
