@@ -65,14 +65,14 @@ pub struct Local {
 }
 
 /// Statements in order.
-#[derive(Clone, Debug, Default, Deserialize, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 pub struct Block {
     /// The statements, in order.
     pub stmts: Vec<Stmt>,
 }
 
 /// A statement.
-#[derive(Clone, Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub struct Stmt {
     /// The source that it comes from, where its faults are reported.
     pub span: Span,
@@ -90,7 +90,7 @@ pub enum Operand {
 }
 
 /// The kinds of statements.
-#[derive(Clone, Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub enum StmtKind {
     /// `local = value`.
     Assign(LocalId, Rvalue),
@@ -126,7 +126,7 @@ pub enum StmtKind {
 
 /// What a node does. An action reads only its operands, assigns no local, and does not fault by itself. Passes rely
 /// on this when they treat all actions alike.
-#[derive(Clone, Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub enum NodeAction {
     /// Writes a field of its own state.
     StoreField(FieldId, Operand),
@@ -151,7 +151,7 @@ pub enum NodeAction {
 }
 
 /// What the body of a rule does. It has the same guarantees as a [`NodeAction`].
-#[derive(Clone, Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub enum RuleAction {
     /// Writes a variable of the network.
     StoreVar(VarId, Operand),
@@ -164,7 +164,7 @@ pub enum RuleAction {
 }
 
 /// An event that a rule causes. Before lowering, its operands are expressions.
-#[derive(Clone, Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub enum Fire<T = Operand> {
     /// A node receives an input.
     Input {
@@ -189,7 +189,7 @@ pub enum Fire<T = Operand> {
 }
 
 /// A value that can be assigned.
-#[derive(Clone, Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub enum Rvalue {
     /// A copy.
     Use(Operand),
@@ -214,7 +214,7 @@ pub enum Rvalue {
 }
 
 /// What a function reads of its surroundings. [`StmtKind::is_allowed_in`] says which functions can.
-#[derive(Clone, Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub enum Ambient {
     /// The node that runs the function.
     SelfNode,

@@ -18,7 +18,9 @@ pub use facts::{may_fault, reads_packets};
 pub use keyed::{Keyed, keyed};
 pub use machine::{distinguishes_callers, not_a_machine};
 pub use outcomes::{Outcome, StateChange, outcomes};
-pub use symmetry::{Group, Refused, Symmetry, symmetry, symmetry_of_refinement, with_strict_properties};
+pub use symmetry::{
+    Group, Refused, Symmetry, case_arguments, symmetry, symmetry_of_refinement, with_strict_properties,
+};
 
 use crate::Span;
 

@@ -5,6 +5,7 @@
 //! every property and the constraint have the same value in `π(w)` as in `w`. Then a search need only visit one of the
 //! worlds that are renamings of each other, and what it finds holds for all of them (Ip and Dill, "Better verification
 //! through symmetry", 1996; Clarke, Emerson, Jha and Sistla, 1998). Renamings of several kinds combine.
+//! Only the `cases` of a liveness property may change places.
 //!
 //! The analysis is an abstract interpretation of every function. For each value it only tracks what a renaming does to
 //! it (`domain`). Most values are *renamed with the world*. A list of nodes in order, such as quantifiers and `for`
@@ -25,6 +26,7 @@
 //! `strict` form without provisos.
 
 mod analysis;
+mod cases;
 mod domain;
 mod flow;
 mod operations;
@@ -40,6 +42,8 @@ use crate::{
     Specification,
 };
 use analysis::Analysis;
+pub use cases::case_arguments;
+use renaming::Renaming;
 pub use strict::with_strict_properties;
 use writes::Writes;
 
@@ -242,9 +246,11 @@ impl ProgramCheck<'_> {
             self.observer(observer);
         }
         self.analysis.lenient = true;
-        for part in program.properties.values().flat_map(|property| &property.parts) {
-            self.function(part.func, false);
+        for property in program.properties.values() {
+            self.analysis.takes_arguments = cases::are_permuted(program, property, &self.analysis.renaming);
+            property.parts.iter().for_each(|part| self.function(part.func, false));
         }
+        self.analysis.takes_arguments = false;
         if let Some(constraint) = program.constraint {
             self.function(constraint, false);
         }

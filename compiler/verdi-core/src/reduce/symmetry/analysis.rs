@@ -74,6 +74,8 @@ pub(super) struct Analysis<'a> {
     pub(super) name: &'a str,
     /// Whether a fault that occurs in some orders of the nodes only is accepted with a proviso, rather than refused.
     pub(super) lenient: bool,
+    /// Whether the [arguments](super::cases) of the function that the machine calls may name any nodes.
+    pub(super) takes_arguments: bool,
     pub(super) provisos: Vec<Reason>,
     pub(super) hazards: Vec<Hazard>,
     /// Some of the nodes, of which each constant that was refused names all or none.
@@ -99,6 +101,7 @@ impl<'a> Analysis<'a> {
             writes,
             name: &program.kinds[kind].name,
             lenient: false,
+            takes_arguments: false,
             provisos: Vec::new(),
             hazards: Vec::new(),
             alike: nodes.to_vec(),

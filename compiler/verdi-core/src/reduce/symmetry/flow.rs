@@ -32,7 +32,10 @@ impl<'a> Analysis<'a> {
         inside.cells.resize(outside + function.locals.len(), AbstractValue::UNSET);
         let loops = self.loops.len();
         self.frames.push(Frame { function, loops, targets: Vec::new(), returned: None, value: None });
-        let end = self.block(&function.body, Some(inside), span)?;
+        let end = match self.takes_arguments && self.frames.len() == 1 {
+            true => self.case(function, inside)?,
+            false => self.block(&function.body, Some(inside), span)?,
+        };
         if let Some(end) = end {
             self.emit(span, Jump::Return, end, None);
         }
@@ -42,6 +45,22 @@ impl<'a> Analysis<'a> {
             return Ok(value);
         }
         Ok(None)
+    }
+
+    /// Follows a part of a [case](super::cases), whose arguments are renamed with the world.
+    fn case(&mut self, function: &'a Function, start: State) -> Result<Option<State>, Reason> {
+        let mut state = Some(start);
+        for stmt in &function.body.stmts {
+            let Some(mut now) = state else { break };
+            state = match super::cases::argument(self.program, stmt) {
+                Some((local, id)) if self.renaming.touches(&self.program.consts[id].value) => {
+                    now.cells[self.local(local).0] = self.renamed(function.locals[local].ty);
+                    Some(now)
+                }
+                _ => self.stmt(stmt, now)?,
+            };
+        }
+        Ok(state)
     }
 
     /// Ends a path that continues elsewhere. If it leaves a shuffled loop, it is kept until the whole loop has been

@@ -29,15 +29,19 @@ impl<'a> Renaming<'a> {
         Self { program, kind, nodes, holds_nodes: SecondaryMap::new() }
     }
 
-    /// How renamings change a constant. Two of them generate all: the exchange of the first two nodes, and the rotation
-    /// of all.
-    pub(super) fn constant(&self, id: ConstId) -> Renamed {
-        let value = &self.program.consts[id].value;
-        let Some(node) = self.named(value) else { return Renamed::Fixed };
+    /// A value under the two renamings that generate all: the exchange of the first two nodes, and the rotation of all.
+    pub(super) fn images(&self, value: &Value) -> [Value; 2] {
         let (mut exchange, mut rotation) = (self.nodes.to_vec(), self.nodes.to_vec());
         exchange.swap(0, 1);
         rotation.rotate_left(1);
-        let images = [exchange, rotation].map(|to| renamed(value, self.nodes, &to));
+        [exchange, rotation].map(|to| renamed(value, self.nodes, &to))
+    }
+
+    /// How renamings change a constant.
+    pub(super) fn constant(&self, id: ConstId) -> Renamed {
+        let value = &self.program.consts[id].value;
+        let Some(node) = self.named(value) else { return Renamed::Fixed };
+        let images = self.images(value);
         if images.iter().all(|image| image == value) {
             return Renamed::Fixed;
         }
