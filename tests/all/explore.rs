@@ -3,6 +3,7 @@
 mod collapse;
 mod counts;
 mod judge;
+mod reduced_liveness;
 mod reference;
 mod shortcuts;
 mod symmetry;

@@ -143,7 +143,7 @@ pub fn assert_liveness_search(place: &str, program: &Program, reference: &Outcom
     let outcome = explore_liveness(
         &model,
         LivenessQuestion { expected: reference.stats.visited() / 2, ..LivenessQuestion::default() },
-        &Options::default(),
+        &Options { visits_all: true, ..Options::default() },
         &mut |_| Go::On,
     );
     let counts = |stats: &Stats| (stats.distinct, stats.transitions, stats.levels);

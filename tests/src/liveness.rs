@@ -9,6 +9,8 @@
 //! - `judge` turns these findings into verdicts.
 //!
 //! The family has no slips, skew, quorums, choices or transformers.
+//!
+//! [`with_clients`] and [`services`] are larger systems without a judge, for the reductions of the search.
 
 mod deadlock;
 mod fair;
@@ -18,6 +20,7 @@ mod graph;
 mod handlers;
 mod judge;
 mod print;
+mod services;
 mod steps;
 mod world;
 
@@ -25,12 +28,18 @@ use std::collections::BTreeSet;
 
 use graph::Graph;
 use judge::Judge;
+pub use services::services;
 
 /// A system with fewer worlds shows nothing.
 const WORLDS_MIN: usize = 5;
 
 /// A system with more worlds takes too long, or has infinitely many.
 const WORLDS_MAX: usize = 300;
+
+/// The program of a seed with some number of clients. Its first check claims liveness.
+pub fn with_clients(seed: u64, clients: usize) -> String {
+    print::program(&family::System { clients, ..generate::system(seed) })
+}
 
 /// What a check can say about a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -43,7 +43,7 @@ mod vec_map;
 
 pub use bfs::{expected_collisions, explore_indexed, explore_with_checkpoints, renaming_count};
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
-pub use liveness::{Doubt, LivenessOutcome, LivenessQuestion, explore_liveness};
+pub use liveness::{Doubt, Doubted, LivenessOutcome, LivenessQuestion, explore_liveness};
 pub use options::{DeadPacketUse, Options, Order, SymbolicUse};
 pub use outcome::*;
 pub use plan::{Feature, LeftOut, Plan};

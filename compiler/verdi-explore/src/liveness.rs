@@ -11,6 +11,8 @@
 //! `always eventually p` is `true ~> p`. `eventually always p` is violated if `p` is false somewhere in a fair component.
 //!
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
+//!
+//! A large search first tries to show on a smaller graph that all properties hold (`reduced`).
 
 mod build;
 mod fair;
@@ -22,6 +24,7 @@ mod lasso;
 mod numbers;
 mod pending;
 mod record;
+mod reduced;
 mod suspects;
 #[cfg(test)]
 mod tests;
@@ -29,11 +32,13 @@ mod truth;
 
 use crate::progress::Go;
 use crate::progress::Progress;
+use crate::reduce::symmetry_guard::SymmetryGuard;
 use crate::{Answer, FaultSite, Lasso, Options, Phase, Run, Stats, StopReason, Unknown};
 use build::build;
 use fair::FairComponents;
 use graph::{EvaluatedGraph, Graph};
-use pending::Obligation;
+use pending::{Obligation, is_vacuous};
+use reduced::Reductions;
 use std::ops::ControlFlow;
 use suspects::{OBLIGATIONS_MAX, Suspects};
 use verdi_core::{Eventuality, Fairness, PropertyId, PropertyKind};
@@ -44,9 +49,8 @@ use verdi_machine::{Choice, IndexedModel, Predicate, Promise};
 pub struct LivenessOutcome {
     /// An answer for each of them, by id; never [`Answer::Found`].
     pub answers: Vec<(PropertyId, Answer)>,
-    /// Properties that hold, but not under one of the [doubts](LivenessQuestion::doubts): each with the position
-    /// of the doubt, and a run that violates it then.
-    pub doubted: Vec<(PropertyId, usize, Lasso)>,
+    /// Properties that hold, but not under one of the [doubts](LivenessQuestion::doubts).
+    pub doubted: Vec<Doubted>,
     /// Whether the search has met a result that depends on a forgotten instant. With a horizon of ticks, it then
     /// has no answers.
     pub has_forgotten: bool,
@@ -56,8 +60,23 @@ pub struct LivenessOutcome {
     pub fault: Option<Run>,
     /// Why not all worlds were checked for faults, if a property may fault.
     pub stopped: Option<StopReason>,
+    /// Whether the answers come from a graph with symmetry or fused steps.
+    pub is_reduced: bool,
     /// The amount of work.
     pub stats: Stats,
+}
+
+/// A property that a loop violates under a doubt.
+#[derive(Clone, Debug)]
+pub struct Doubted {
+    /// The property.
+    pub property: PropertyId,
+    /// The position of the doubt.
+    pub doubt: usize,
+    /// A run to a world of the loop.
+    pub run: Vec<Choice>,
+    /// Choices that the loop takes. All are listed that are enabled in that world.
+    pub repeated: Vec<Choice>,
 }
 
 /// What a search for liveness is asked, besides the properties of its model.
@@ -67,7 +86,7 @@ pub struct LivenessQuestion<'a> {
     pub doubts: &'a [Doubt<'a>],
     /// If it is given, only worlds that a run reaches with so many ticks are explored.
     pub ticks_max: Option<u64>,
-    /// The probable number of worlds. Room is made for them in advance.
+    /// The probable number of worlds without reductions. Room is made for them in advance. It may be too low.
     pub expected: u64,
 }
 
@@ -94,7 +113,32 @@ pub fn explore_liveness(
 ) -> LivenessOutcome {
     let mut progress = Progress::new(options, progress);
     progress.begin_phase(Phase::Liveness);
-    let mut evaluated = build(model, question, options, &mut progress);
+    let groups = reduced::groups(options);
+    let guard = SymmetryGuard::new(model, groups, options);
+    if let Some(reductions) = Reductions::of(guard.model(), groups, question, options) {
+        if question.expected <= options.large_from {
+            let few = Options { worlds_max: Some(options.large_from), ..options.clone() };
+            let (evaluated, ..) = build(model, question, &few, None, &mut progress);
+            if evaluated.stopped != Some(StopReason::Worlds) {
+                return decide(model, question, evaluated, progress);
+            }
+        }
+        let proved = reduced::prove(guard.model(), question, options, reductions, &mut progress);
+        if let Some(outcome) = proved.filter(|_| guard.asymmetry().is_none()) {
+            return outcome;
+        }
+    }
+    let (evaluated, ..) = build(model, question, options, None, &mut progress);
+    decide(model, question, evaluated, progress)
+}
+
+/// Decides the properties on a graph without reductions.
+fn decide(
+    model: &dyn IndexedModel,
+    question: LivenessQuestion<'_>,
+    mut evaluated: EvaluatedGraph,
+    mut progress: Progress<'_>,
+) -> LivenessOutcome {
     // Even a part of the graph may have a counterexample.
     progress.grant_grace(evaluated.stopped);
     let is_live = |property: PropertyId| model.shape().properties[property.as_u32() as usize].is_live();
@@ -112,6 +156,7 @@ pub fn explore_liveness(
             }
         }),
         stopped: evaluated.stopped.filter(|_| model.shape().predicates.iter().any(may_fault)),
+        is_reduced: false,
         stats: evaluated.stats,
     };
     if evaluated.has_forgotten && question.ticks_max.is_some() {
@@ -128,20 +173,20 @@ pub fn explore_liveness(
     }
     let assumed = evaluated.graph.labels.fairness.clone();
     for (at, doubt) in question.doubts.iter().enumerate() {
-        let labels = &mut evaluated.graph.labels;
-        let is_doubted = |it: &usize| assumed[*it] != Fairness::None && (doubt.covers)(&labels.firings[*it]);
-        let doubted: Vec<u32> = (0..assumed.len()).filter(is_doubted).map(|it| it as u32).collect();
-        if doubted.is_empty() {
+        if !evaluated.graph.labels.doubt(&assumed, doubt) {
             continue;
         }
-        labels.fairness.clone_from(&assumed);
-        doubted.iter().for_each(|promise| labels.fairness[*promise as usize] = Fairness::None);
-        labels.hold_time = if doubt.holds_time { doubted } else { Vec::new() };
         for (property, _) in outcome.answers.iter().filter(|(_, answer)| *answer == Answer::NotFound) {
             if let Some((Answer::Lasso(lasso), _)) =
                 answer(model, &evaluated, Some(doubt), *property, &mut progress)
             {
-                outcome.doubted.push((*property, at, lasso));
+                let repeated = lasso.choices[lasso.back..].to_vec();
+                outcome.doubted.push(Doubted {
+                    property: *property,
+                    doubt: at,
+                    run: lasso.choices,
+                    repeated,
+                });
             }
         }
     }
@@ -158,15 +203,10 @@ fn answer(
     progress: &mut Progress<'_>,
 ) -> Option<(Answer, bool)> {
     let kind = model.shape().properties[property.as_u32() as usize];
-    let each = kind.case_parts()?;
-    let is_repeated = kind == PropertyKind::Eventually(Eventuality::Repeatedly);
-    let everywhere = is_repeated.then(|| vec![Some(true); evaluated.graph.len()]);
-    let predicates: Vec<usize> = evaluated.predicates_of(property).collect();
-    let obligation = |predicates: &[usize]| Obligation {
-        trigger: (each == 2).then(|| evaluated.truth[predicates[0]].as_slice()).or(everywhere.as_deref()),
-        goal: &evaluated.truth[predicates[each - 1]],
-    };
-    let obligations: Vec<Obligation<'_>> = predicates.chunks_exact(each).map(obligation).collect();
+    if !kind.is_live() {
+        return None;
+    }
+    let obligations = evaluated.obligations(property, kind);
     let finding = match kind {
         PropertyKind::Eventually(Eventuality::Forever) => {
             find_relapse(&evaluated.graph, &obligations, progress)
@@ -193,16 +233,13 @@ fn answer(
         }
         ControlFlow::Continue(Finding::None { leaves }) => leaves,
     };
-    let arises =
-        |obligation: &Obligation<'_>| obligation.trigger.is_none_or(|trigger| trigger.contains(&Some(true)));
-    let trigger = obligations.is_empty() || obligations.iter().any(arises);
     let open = match evaluated.stopped {
         Some(stopped) => Some(Unknown::Stopped(stopped)),
         None if evaluated.faulted.contains(&property) => Some(Unknown::Faults),
         None if leaves => Some(Unknown::Leaves),
         None => None,
     };
-    Some((open.map_or(Answer::NotFound, Answer::Unknown), trigger))
+    Some((open.map_or(Answer::NotFound, Answer::Unknown), !is_vacuous(&obligations)))
 }
 
 /// Whether there is a fair run on which one of some obligations is never met.
@@ -243,7 +280,7 @@ fn find_relapse(
     progress: &mut Progress<'_>,
 ) -> ControlFlow<StopReason, Finding> {
     let worlds: Vec<u32> = (0..graph.len() as u32).collect();
-    let fair = FairComponents::of(graph, &worlds, progress)?;
+    let fair = FairComponents::of(graph, &worlds, None, progress)?;
     for (case, obligation) in obligations.iter().enumerate() {
         let relapses = |world: &&u32| obligation.is_pending(**world) && fair.component_of(**world).is_some();
         if let Some(&world) = worlds.iter().find(relapses) {
@@ -267,7 +304,7 @@ fn fair_run(
     if among.is_empty() {
         return ControlFlow::Continue(None);
     }
-    let fair = FairComponents::of(graph, among, progress)?;
+    let fair = FairComponents::of(graph, among, None, progress)?;
     if fair.is_empty() {
         return ControlFlow::Continue(None);
     }

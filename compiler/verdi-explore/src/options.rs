@@ -86,6 +86,8 @@ pub struct Options {
     pub symbolic: SymbolicUse,
     /// Whether to continue after every property that can be decided early has been, to count all worlds.
     pub count_all: bool,
+    /// Whether every world is visited and counted, whatever the model is.
+    pub visits_all: bool,
     /// Properties that are checked as long as the search runs, but for which it does not continue: it stops once all
     /// others are answered.
     pub background: Vec<PropertyId>,
@@ -117,6 +119,7 @@ impl Default for Options {
             skips_futile: false,
             symbolic: SymbolicUse::Never,
             count_all: false,
+            visits_all: false,
             background: Vec::new(),
             ends_at_fault: false,
             disk: None,

@@ -182,6 +182,10 @@ impl Renaming for CompiledMachine<'_> {
         self.indexed.renamed_firing(renaming, firing)
     }
 
+    fn renamed_predicate(&self, renaming: &[u32], predicate: u32) -> u32 {
+        self.indexed.renamed_predicate(renaming, predicate)
+    }
+
     fn target(&self, firing: u32) -> Option<u32> {
         self.indexed.target(firing)
     }

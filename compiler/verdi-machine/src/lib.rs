@@ -40,7 +40,7 @@ pub use engine::{Effect, Engine, Env, Fault};
 pub use explain::{Binding, Explanation, Read, Source};
 pub use hash::{Encoding, hash_words, splitmix64};
 pub use indexed::{
-    BadSave, Component, Ending, Firing, Firings, Footprint, Guard, IndexedMachine, IndexedModel,
+    BadSave, Component, Ending, Firing, Firings, Footprint, Fusion, Guard, IndexedMachine, IndexedModel,
     IndexedWorld, Mentions, Mover, Needs, NodeRef, Outcome, PacketOp, Predicate, Promise, Promises, Release,
     Renaming, Script, Shape, StatePart, States, Storage, Ticket, Tickets, Update, WorldMoves, WorldPart,
     what_sees_dead_packets,

@@ -2,12 +2,15 @@
 //!
 //! Most worlds have only steps that are deltas, and a successor is built only if it is new. Other worlds take their steps one by one.
 
+mod reduce;
+
 use super::LivenessQuestion;
 use super::fingerprint::Fingerprint;
 use super::graph::{Edge, EvaluatedGraph, Graph, HORIZON, NOWHERE, OUTSIDE, UNKNOWN};
 use super::labeller::Labeller;
 use super::numbers::Numbers;
 use super::record::{Record, append};
+use super::reduced::Reductions;
 use super::truth::{Change, Evaluator};
 use crate::bfs::{Deltas, ListedWorlds, NONE, RecordLayout, WorldSteps, prefetch};
 use crate::cache::{PredicateCache, WorldView};
@@ -29,13 +32,14 @@ pub(super) fn keeps_all_self_loops(model: &dyn IndexedModel) -> bool {
     model.shape().shares_promises || model.promises().are_for_singles()
 }
 
-/// Builds the graph of all worlds within the limits.
-pub(super) fn build(
-    model: &dyn IndexedModel,
+/// Builds the graph of the worlds within the limits. Also returns what has labelled and reduced it.
+pub(super) fn build<'a>(
+    model: &'a dyn IndexedModel,
     LivenessQuestion { ticks_max, expected, .. }: LivenessQuestion<'_>,
     options: &Options,
+    reductions: Option<Reductions<'a>>,
     progress: &mut Progress<'_>,
-) -> EvaluatedGraph {
+) -> (EvaluatedGraph, Labeller<'a>, Option<Reductions<'a>>) {
     let fitting = options.memory_max.unwrap_or(u64::MAX) / WORLD_BYTES;
     let room = expected.min(fitting).min(options.worlds_max.unwrap_or(WORLDS_MAX)) as usize;
     let shape = model.shape();
@@ -45,6 +49,7 @@ pub(super) fn build(
         model,
         shape,
         labeller: Labeller::new(model),
+        reductions,
         keeps_all_self_loops: keeps_all_self_loops(model),
         // A bound on depth needs the worlds in the order of their depth. It ends the search by itself.
         ticks_left: ticks_max.filter(|_| shape.depth_max.is_none()),
@@ -61,10 +66,12 @@ pub(super) fn build(
         evaluated: EvaluatedGraph {
             graph: Graph::new(room, shape.tick.is_some()),
             truth: properties.iter().map(|_| Vec::with_capacity(room)).collect(),
+            everywhere: Default::default(),
             properties,
             faulted: Vec::new(),
             fault: None,
             stopped: None,
+            has_faults: false,
             has_forgotten: false,
             stats: Stats::default(),
         },
@@ -75,7 +82,7 @@ pub(super) fn build(
     if let Some(ticks_max) = ticks_max.filter(|_| shape.depth_max.is_some()) {
         builder.evaluated.graph.mark_beyond(ticks_max);
     }
-    builder.evaluated
+    (builder.evaluated, builder.labeller, builder.reductions)
 }
 
 /// What a simple step does in every world that has it.
@@ -109,8 +116,8 @@ struct Successor {
 /// How to get the words of a successor.
 #[derive(Clone, Copy, Debug)]
 enum Origin {
-    /// They end there in [`Builder::staged`].
-    Staged(usize),
+    /// They are between these positions of [`Builder::staged`].
+    Staged(usize, usize),
     /// From the record at a position of the level, which is that of the world with a number, by the step with an id.
     Delta { at: usize, from: u32, step: u32 },
 }
@@ -136,6 +143,7 @@ struct Builder<'a> {
     model: &'a dyn IndexedModel,
     shape: &'a Shape,
     labeller: Labeller<'a>,
+    reductions: Option<Reductions<'a>>,
     keeps_all_self_loops: bool,
     /// How many more ticks a run may have than the worlds that are being expanded need.
     ticks_left: Option<u64>,
@@ -149,8 +157,8 @@ struct Builder<'a> {
     pending: Vec<Successor>,
     /// The words of those pending successors that had to be built.
     staged: Vec<u32>,
-    /// Memory for those that are new, each with where it begins in `staged`.
-    new: Vec<(Successor, usize)>,
+    /// Memory for those that are new.
+    new: Vec<Successor>,
     evaluator: Evaluator,
     predicates: PredicateCache,
     evaluated: EvaluatedGraph,
@@ -166,7 +174,10 @@ impl Builder<'_> {
         self.next.worlds.push((initial, Change::ANY));
         let (mut level, mut listed) = (Level::default(), ListedWorlds::default());
         while !self.next.worlds.is_empty() || self.tick() {
-            if self.evaluated.has_forgotten && self.ticks_left.is_some() {
+            // Neither graph would be of use.
+            if self.evaluated.has_forgotten && self.ticks_left.is_some()
+                || self.evaluated.has_faults && self.reductions.is_some()
+            {
                 break;
             }
             self.evaluated.stats.levels += 1;
@@ -191,7 +202,12 @@ impl Builder<'_> {
                     let record = Record::first_of(self.layout, &records[at..]);
                     let cache = (self.model, &mut self.predicates);
                     self.evaluator.add_world(cache, &record, change, &mut self.evaluated);
-                    self.expand(&mut sampler, &Current { at, record, fingerprint }, steps, deep);
+                    let (current, first) = (Current { at, record, fingerprint }, self.pending.len());
+                    self.expand(&mut sampler, &current, steps, deep);
+                    if self.reductions.is_some() {
+                        self.reduce(record, first);
+                    }
+                    self.evaluated.graph.end_world();
                     at += record.words.len();
                 }
             }
@@ -260,15 +276,11 @@ impl Builder<'_> {
             Some(steps) if steps.ids.iter().all(|id| self.is_delta(*id, current)) => {
                 self.take_deltas(current, steps);
             }
-            _ => {
-                self.take_any(sampler, current, deep);
-                return self.evaluated.graph.end_world();
-            }
+            _ => return self.take_any(sampler, current, deep),
         }
         if self.deltas.has_world_moves(self.shape, current.record.words) {
             self.take_world_moves(current);
         }
-        self.evaluated.graph.end_world();
     }
 
     /// Whether a step is a delta that tells what it ends. One that removes a packet and adds it again does not.
@@ -395,6 +407,7 @@ impl Builder<'_> {
     }
 
     fn add_fault(&mut self, label: u32, fault: &Fault) {
+        self.evaluated.has_faults = true;
         self.evaluated.has_forgotten |= fault.detail == UNDECIDED;
         self.evaluated.graph.push_edge(Edge { label, to: NOWHERE });
     }
@@ -421,7 +434,7 @@ impl Builder<'_> {
             self.after_tick.records.extend(self.staged.drain(start..));
             return self.after_tick.worlds.push((after, edge));
         }
-        self.add_step(current, label, after, Origin::Staged(self.staged.len()));
+        self.add_step(current, label, after, Origin::Staged(start, self.staged.len()));
     }
 
     /// Adds a step that leads to a world. The number of another world is set later.
@@ -454,22 +467,18 @@ impl Builder<'_> {
 
     /// Gives the pending successors of some records their numbers. New ones belong to the next level.
     fn number_pending(&mut self, records: &[u32]) {
-        let mut start = 0;
         for successor in self.pending.drain(..) {
             let (number, is_new) = self.numbers.number(successor.fingerprint);
             self.evaluated.graph.set_target(successor.edge, number);
-            self.new.extend(is_new.then_some((successor, start)));
-            if let Origin::Staged(end) = successor.origin {
-                start = end;
-            }
+            self.new.extend(is_new.then_some(successor));
         }
-        self.deltas.prefetch(self.new.iter().filter_map(|(successor, _)| match successor.origin {
+        self.deltas.prefetch(self.new.iter().filter_map(|successor| match successor.origin {
             Origin::Delta { step, .. } => Some(step),
-            Origin::Staged(_) => None,
+            Origin::Staged(..) => None,
         }));
-        for (Successor { fingerprint, origin, .. }, start) in self.new.drain(..) {
+        for Successor { fingerprint, origin, .. } in self.new.drain(..) {
             let change = match origin {
-                Origin::Staged(end) => {
+                Origin::Staged(start, end) => {
                     self.next.records.extend_from_slice(&self.staged[start..end]);
                     Change::ANY
                 }
@@ -501,6 +510,7 @@ impl Builder<'_> {
         let levels =
             levels + (4 * self.after_tick.records.capacity() + 24 * self.after_tick.worlds.capacity()) as u64;
         let steps = self.deltas.bytes() + size_of_val(self.simple.as_slice()) as u64;
+        let steps = steps + self.reductions.as_ref().map_or(0, Reductions::bytes);
         self.evaluated.graph.bytes() + steps + self.numbers.bytes() + worlds + levels
     }
 }

@@ -1,7 +1,8 @@
 //! The parts of the graph in which a fair run may stay forever.
 
-use super::graph::{Graph, UNKNOWN};
+use super::graph::{Graph, IDENTITY, UNKNOWN};
 use super::labels::Labels;
+use super::reduced::Follower;
 use crate::StopReason;
 use crate::progress::Progress;
 use std::collections::BTreeSet;
@@ -18,10 +19,11 @@ pub(super) struct FairComponents {
 }
 
 impl FairComponents {
-    /// The fair components among some worlds.
+    /// The fair components among some worlds. A graph with renamings needs a follower.
     pub(super) fn of(
         graph: &Graph,
         worlds: &[u32],
+        mut follower: Option<&mut Follower<'_>>,
         progress: &mut Progress<'_>,
     ) -> ControlFlow<StopReason, Self> {
         let knows = |world: &u32| graph.edges(*world).iter().all(|edge| edge.label != UNKNOWN);
@@ -38,7 +40,7 @@ impl FairComponents {
             owner += 1;
             let (worlds, ends) = search.components(&among, owner, progress)?;
             for component in ends.windows(2).map(|ends| &worlds[ends[0] as usize..ends[1] as usize]) {
-                match search.judge_component(component, progress)? {
+                match search.judge_component(component, follower.as_deref_mut(), progress)? {
                     ComponentFairness::Fair => {
                         component.iter().for_each(|world| search.components[*world as usize] = found);
                         found += 1;
@@ -66,7 +68,7 @@ impl FairComponents {
 }
 
 /// Whether a run may stay in a strongly connected component and be fair.
-enum ComponentFairness {
+pub(super) enum ComponentFairness {
     /// It may, and visit all of it.
     Fair,
     /// It may not: some weak promise is enabled everywhere and never kept, or no time passes.
@@ -154,6 +156,7 @@ impl CycleSearch<'_> {
     fn judge_component(
         &mut self,
         component: &[u32],
+        follower: Option<&mut Follower<'_>>,
         progress: &mut Progress<'_>,
     ) -> ControlFlow<StopReason, ComponentFairness> {
         let inside = self.components.len() as u32;
@@ -169,17 +172,30 @@ impl CycleSearch<'_> {
                 }
             }
         }
-        component.iter().for_each(|world| self.owner[*world as usize] = 0);
         let uses = self.promises.finish(labels);
         let excuses_time = |it: &PromiseUse| {
             it.is_kept && labels.tick == Some(it.promise) || labels.hold_time.contains(&it.promise)
         };
+        let is_inside = |world: u32| self.owner.get(world as usize) == Some(&(u32::MAX - inside));
+        let renames = |world: &u32| {
+            graph.renamed_edges(*world).any(|(edge, renaming)| renaming != IDENTITY && is_inside(edge.to))
+        };
+        let judged = match follower {
+            _ if labels.has_clocks && !uses.iter().any(excuses_time) => Some(ComponentFairness::Unfair),
+            // The id of a promise then means something else in each world.
+            Some(follower) if component.iter().any(renames) => {
+                Some(follower.judge(graph, component, &is_inside, progress)?)
+            }
+            _ => None,
+        };
+        component.iter().for_each(|world| self.owner[*world as usize] = 0);
+        if let Some(judged) = judged {
+            return ControlFlow::Continue(judged);
+        }
         let missed = |fairness: Fairness| {
             uses.iter().filter(move |it| !it.is_kept && labels.fairness_of(it.promise) == fairness)
         };
-        if labels.has_clocks && !uses.iter().any(excuses_time)
-            || missed(Fairness::Weak).any(|it| it.enabled as usize == component.len())
-        {
+        if missed(Fairness::Weak).any(|it| it.enabled as usize == component.len()) {
             return ControlFlow::Continue(ComponentFairness::Unfair);
         }
         let strong: BTreeSet<u32> = missed(Fairness::Strong).map(|it| it.promise).collect();

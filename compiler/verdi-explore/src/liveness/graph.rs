@@ -1,9 +1,12 @@
 //! The graph of all worlds and steps.
 
 use super::labels::Labels;
+use super::pending::Obligation;
+use crate::vec_map::entry_or;
 use crate::{Stats, StopReason};
 use std::cell::OnceCell;
-use verdi_core::{Fairness, PropertyId};
+use std::ops::Range;
+use verdi_core::{Eventuality, Fairness, PropertyId, PropertyKind};
 use verdi_machine::Fault;
 
 /// The target of steps that are not explored because of a limit of the check.
@@ -17,6 +20,9 @@ pub(super) const UNKNOWN: u32 = u32::MAX;
 
 /// The label of an edge to [`OUTSIDE`] from a world in which time waits for a step that a bound forbids.
 pub(super) const HORIZON: u32 = u32::MAX - 1;
+
+/// The id of the renaming that changes no node.
+pub(super) const IDENTITY: u32 = 0;
 
 /// A step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,6 +44,9 @@ pub(super) struct Graph {
     edges: Vec<Edge>,
     /// For each world, where its edges end.
     ends: Vec<usize>,
+    /// By edge: the id of the renaming that turns the world after its step into its target. Where the list has ended, that
+    /// is [`IDENTITY`].
+    renamings: Vec<u32>,
     depths: OnceCell<Vec<u32>>,
     pub(super) labels: Labels,
     /// By world: whether it was explored although it lies beyond the horizon of ticks. It may be empty.
@@ -59,10 +68,24 @@ impl Graph {
 
     /// The enabled steps of an expanded world.
     pub(super) fn edges(&self, world: u32) -> &[Edge] {
+        &self.edges[self.positions(world)]
+    }
+
+    /// The enabled steps of an expanded world, each with its renaming.
+    pub(super) fn renamed_edges(&self, world: u32) -> impl Iterator<Item = (Edge, u32)> {
+        self.positions(world).map(|at| (self.edges[at], self.renamings.get(at).copied().unwrap_or(IDENTITY)))
+    }
+
+    #[inline]
+    fn positions(&self, world: u32) -> Range<usize> {
         let world = world as usize;
-        let Some(end) = self.ends.get(world) else { return &[] };
-        let start = if world == 0 { 0 } else { self.ends[world - 1] };
-        &self.edges[start..*end]
+        let Some(end) = self.ends.get(world) else { return 0..0 };
+        (if world == 0 { 0 } else { self.ends[world - 1] })..*end
+    }
+
+    /// Whether any edge renames nodes.
+    pub(super) fn has_renamings(&self) -> bool {
+        !self.renamings.is_empty()
     }
 
     /// Whether the target of an edge lies beyond a horizon.
@@ -96,6 +119,11 @@ impl Graph {
 
     /// Whether a fair promise is enabled in a world, and no step that stays there keeps it.
     pub(super) fn has_to_leave(&self, world: u32) -> bool {
+        // A step that only swaps nodes leads to another real world, in which the promise may be disabled.
+        let swaps = |(edge, renaming): (Edge, u32)| edge.to == world && renaming != IDENTITY;
+        if self.has_renamings() && self.renamed_edges(world).any(swaps) {
+            return false;
+        }
         let (edges, labels) = (self.edges(world), &self.labels);
         let stays = |promise: u32| {
             edges.iter().any(|edge| edge.to == world && labels.kept_by(edge.label).any(|it| it == promise))
@@ -120,6 +148,19 @@ impl Graph {
     /// Sets where the edge at a position leads.
     pub(super) fn set_target(&mut self, edge: usize, world: u32) {
         self.edges[edge].to = world;
+    }
+
+    /// Sets the renaming of the edge at a position.
+    pub(super) fn set_renaming(&mut self, edge: usize, renaming: u32) {
+        if renaming != IDENTITY {
+            *entry_or(&mut self.renamings, edge, || IDENTITY) = renaming;
+        }
+    }
+
+    /// The edges that the next world has so far, their labels, and the position of the first.
+    pub(super) fn open_edges(&mut self) -> (&mut [Edge], &Labels, usize) {
+        let first = self.ends.last().copied().unwrap_or(0);
+        (&mut self.edges[first..], &self.labels, first)
     }
 
     /// The edges that were added since the last call are those of the next world.
@@ -154,26 +195,31 @@ impl Graph {
 
     /// The labels of a shortest path to a world.
     pub(super) fn path_to(&self, world: u32) -> Vec<u32> {
-        let mut parents: Vec<Option<(u32, u32)>> = vec![None; world as usize + 1];
+        self.steps_to(world).into_iter().map(|(label, _)| label).collect()
+    }
+
+    /// The labels and the renamings of a shortest path to a world.
+    pub(super) fn steps_to(&self, world: u32) -> Vec<(u32, u32)> {
+        let mut parents: Vec<Option<(u32, (u32, u32))>> = vec![None; world as usize + 1];
         for from in 0..world {
-            for edge in self.edges(from) {
+            for (edge, renaming) in self.renamed_edges(from) {
                 if let Some(parent) = parents.get_mut(edge.to as usize).filter(|parent| parent.is_none()) {
-                    *parent = Some((from, edge.label));
+                    *parent = Some((from, (edge.label, renaming)));
                 }
             }
         }
-        let (mut labels, mut at) = (Vec::new(), world);
+        let (mut steps, mut at) = (Vec::new(), world);
         // Worlds are numbered breadth-first, so the first edge into a world comes from a lower number.
-        while let Some((from, label)) = parents[at as usize].filter(|_| at > 0) {
-            labels.push(label);
+        while let Some((from, step)) = parents[at as usize].filter(|_| at > 0) {
+            steps.push(step);
             at = from;
         }
-        labels.reverse();
-        labels
+        steps.reverse();
+        steps
     }
 
     pub(super) fn bytes(&self) -> u64 {
-        let edges = self.edges.len() * size_of::<Edge>();
+        let edges = self.edges.len() * size_of::<Edge>() + size_of_val(self.renamings.as_slice());
         (edges + self.ends.capacity() * size_of::<usize>()) as u64 + self.labels.bytes()
     }
 }
@@ -183,6 +229,8 @@ pub(super) struct EvaluatedGraph {
     pub(super) graph: Graph,
     /// For each predicate of a property of infinite runs, its value in each world; `None` if it faults.
     pub(super) truth: Vec<Vec<Option<bool>>>,
+    /// The values of the predicate `true`, once they are needed.
+    pub(super) everywhere: OnceCell<Vec<Option<bool>>>,
     /// The property of each predicate.
     pub(super) properties: Vec<PropertyId>,
     /// The properties that faulted somewhere.
@@ -191,14 +239,25 @@ pub(super) struct EvaluatedGraph {
     pub(super) fault: Option<(PropertyId, u32, Fault)>,
     /// Why not all worlds were explored.
     pub(super) stopped: Option<StopReason>,
+    /// Whether a step, a guard or the constraint has faulted.
+    pub(super) has_faults: bool,
     /// Whether something has depended on an instant that was forgotten.
     pub(super) has_forgotten: bool,
     pub(super) stats: Stats,
 }
 
 impl EvaluatedGraph {
-    /// The positions of a property's predicates in [`Self::truth`].
-    pub(super) fn predicates_of(&self, property: PropertyId) -> impl Iterator<Item = usize> {
-        (0..self.properties.len()).filter(move |at| self.properties[*at] == property)
+    /// The obligation of each case of a property of infinite runs.
+    pub(super) fn obligations(&self, property: PropertyId, kind: PropertyKind) -> Vec<Obligation<'_>> {
+        let Some(each) = kind.case_parts() else { return Vec::new() };
+        let everywhere = (kind == PropertyKind::Eventually(Eventuality::Repeatedly))
+            .then(|| self.everywhere.get_or_init(|| vec![Some(true); self.graph.len()]).as_slice());
+        let predicates: Vec<usize> =
+            (0..self.properties.len()).filter(|at| self.properties[*at] == property).collect();
+        let obligation = |predicates: &[usize]| Obligation {
+            trigger: (each == 2).then(|| self.truth[predicates[0]].as_slice()).or(everywhere),
+            goal: &self.truth[predicates[each - 1]],
+        };
+        predicates.chunks_exact(each).map(obligation).collect()
     }
 }

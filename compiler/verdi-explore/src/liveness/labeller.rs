@@ -126,6 +126,7 @@ impl<'a> Labeller<'a> {
             }
             labels.fairness.push(promise.fairness);
             labels.firings.push(promise.firing);
+            labels.origins.push(labels.labels.len() as u32);
         }
         self.plain.resize(self.plain.len().max(choice as usize + 1), NONE);
         self.plain[choice as usize] = labels.len() as u32;

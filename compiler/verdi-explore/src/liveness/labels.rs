@@ -3,6 +3,7 @@
 //! The label of an edge stands for its choice and for what the step ends. Labels, promises and endings have
 //! small ids.
 
+use super::Doubt;
 use verdi_core::Fairness;
 use verdi_machine::Choice;
 
@@ -10,13 +11,15 @@ use verdi_machine::Choice;
 pub(super) const NONE: u32 = u32::MAX;
 
 /// The labels of a graph, and their promises. An id that is no label has no promise.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Labels {
     pub(super) labels: Vec<Label>,
     /// By promise.
     pub(super) fairness: Vec<Fairness>,
     /// By promise: its firing.
     pub(super) firings: Vec<Choice>,
+    /// By promise: a label that has it.
+    pub(super) origins: Vec<u32>,
     /// By ending: the promises that it keeps.
     pub(super) kept: Vec<Vec<u32>>,
     /// Whether a run counts only if it has ticks again and again.
@@ -27,7 +30,7 @@ pub(super) struct Labels {
     pub(super) hold_time: Vec<u32>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Label {
     pub(super) choice: u32,
     /// The second may be [`NONE`].
@@ -42,6 +45,16 @@ impl Labels {
         let label = |choice: u32| Label { choice, promises: [choice, NONE], endings: Box::default() };
         let labels = (0..fairness.len() as u32).map(label).collect();
         Self { labels, fairness: fairness.to_vec(), ..Self::default() }
+    }
+
+    /// Gives the promises their `assumed` fairness, except for those that a doubt covers. Returns whether there are any.
+    pub(super) fn doubt(&mut self, assumed: &[Fairness], doubt: &Doubt<'_>) -> bool {
+        let is_doubted = |it: &usize| assumed[*it] != Fairness::None && (doubt.covers)(&self.firings[*it]);
+        let doubted: Vec<u32> = (0..assumed.len()).filter(is_doubted).map(|it| it as u32).collect();
+        self.fairness = assumed.to_vec();
+        doubted.iter().for_each(|promise| self.fairness[*promise as usize] = Fairness::None);
+        self.hold_time = if doubt.holds_time { doubted.clone() } else { Vec::new() };
+        !doubted.is_empty()
     }
 
     /// The id of the choice of a label.

@@ -31,6 +31,12 @@ impl Obligation<'_> {
     }
 }
 
+/// Whether a property has some cases, and the trigger of none is true in any world.
+pub(super) fn is_vacuous(obligations: &[Obligation<'_>]) -> bool {
+    let never_arises = |it: &Obligation<'_>| it.trigger.is_some_and(|trigger| !trigger.contains(&Some(true)));
+    !obligations.is_empty() && obligations.iter().all(never_arises)
+}
+
 /// How a world was first reached while the obligation was pending.
 #[derive(Clone, Copy)]
 enum Parent {

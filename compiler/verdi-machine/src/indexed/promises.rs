@@ -10,7 +10,8 @@
 //! that of equal packets the oldest leaves first. A promise to a single packet or wait is therefore kept by
 //! the steps that take it, and by those that end its name.
 
-use super::{IndexedMachine, IndexedWorld, PacketOp, Release, Tickets, Update};
+use super::renaming::all_renamed;
+use super::{Fusion, IndexedMachine, IndexedWorld, PacketOp, Release, Tickets, Update};
 use crate::machine::order::delivers;
 use crate::{Choice, Effect, PacketMove};
 use verdi_core::{Fairness, RuleAction, StmtKind, Value};
@@ -72,6 +73,13 @@ pub trait Promises {
 
     /// The id of the stream of a packet, if that is an answer.
     fn stream_of_answer(&self, packet: u32) -> Option<u32>;
+
+    /// The choice, including what its handler has chosen, with each node `i` replaced by `renaming[i]`. Its promises
+    /// are the renamed ones, in the same order.
+    fn renamed(&self, renaming: &[u32], choice: u32) -> u32;
+
+    /// Which steps every fair run may as well take at once. `None` if the program has none.
+    fn fusion(&self) -> Option<Fusion<'_>>;
 }
 
 impl IndexedMachine<'_> {
@@ -162,5 +170,15 @@ impl Promises for IndexedMachine<'_> {
         let (calls, body) = (program.calls.as_ref()?, &packet.fields()[2]);
         calls.ticket(body).filter(|_| calls.is_answer(body))?;
         Some(self.streams.id(program.stream_of(&packet)))
+    }
+
+    fn renamed(&self, renaming: &[u32], choice: u32) -> u32 {
+        let old = self.choices.get(choice);
+        all_renamed(renaming, &old.args)
+            .map_or(choice, |args| self.choices.id(Choice { rule: old.rule, args }))
+    }
+
+    fn fusion(&self) -> Option<Fusion<'_>> {
+        Fusion::of(self)
     }
 }

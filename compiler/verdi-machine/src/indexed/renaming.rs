@@ -5,6 +5,7 @@ use crate::world::ObserverState;
 use crate::{Choice, NodeState};
 use std::sync::Arc;
 use verdi_core::Value;
+use verdi_core::reduce::case_arguments;
 
 /// The value with each node `i` replaced by `renaming[i]`; `None` if that does not change it.
 pub(super) fn renamed(renaming: &[u32], value: &Value) -> Option<Value> {
@@ -29,7 +30,7 @@ pub(super) fn renamed(renaming: &[u32], value: &Value) -> Option<Value> {
 }
 
 /// The same for a list of values.
-fn all_renamed(renaming: &[u32], values: &[Value]) -> Option<Vec<Value>> {
+pub(super) fn all_renamed(renaming: &[u32], values: &[Value]) -> Option<Vec<Value>> {
     let mut changed: Option<Vec<Value>> = None;
     for (at, value) in values.iter().enumerate() {
         if let Some(new) = renamed(renaming, value) {
@@ -85,6 +86,18 @@ impl Renaming for IndexedMachine<'_> {
         let args =
             all_renamed(renaming, drawn).or_else(|| (drawn.len() < old.args.len()).then(|| drawn.to_vec()));
         args.map_or(choice, |args| self.choices.id(Choice { rule: old.rule, args }))
+    }
+
+    fn renamed_predicate(&self, renaming: &[u32], predicate: u32) -> u32 {
+        let (program, predicates) = (self.machine.program(), &self.shape.predicates);
+        let Some(id) = predicates[predicate as usize].property else { return predicate };
+        let Some(each) = program.properties[id].kind.case_parts() else { return predicate };
+        let part = predicates[..predicate as usize].iter().filter(|it| it.property == Some(id)).count();
+        let cases = case_arguments(program, &program.properties[id]);
+        let Some(arguments) = all_renamed(renaming, &cases[part / each]) else { return predicate };
+        // Without such a case the nodes are not interchangeable, which the guard of a search then notices.
+        let case = cases.iter().position(|it| *it == arguments).unwrap_or(part / each);
+        predicate - part as u32 + (case * each + part % each) as u32
     }
 
     fn target(&self, firing: u32) -> Option<u32> {

@@ -5,9 +5,9 @@ use crate::notes::Note;
 use crate::options::EngineKind;
 use crate::trace::{is_ignored, list};
 use std::sync::Arc;
-use verdi_core::{Fairness, Fire, INTERNAL, Program, PropertyId, PropertyKind};
+use verdi_core::{Expect, Fairness, Fire, INTERNAL, Program, PropertyId, PropertyKind};
 use verdi_explore::{
-    Answer, Coverage, Doubt, Go, Lasso, LivenessOutcome, LivenessQuestion, Options, Outcome, Stats,
+    Answer, Coverage, Doubt, Doubted, Go, LivenessOutcome, LivenessQuestion, Options, Outcome, Stats,
     StopReason, Unknown, replay,
 };
 use verdi_interp::Interp;
@@ -50,7 +50,12 @@ pub(super) fn decide(
         Doubt { covers: &|firing| is_disconnect(program, firing), holds_time: is_punctual(program) },
     ];
     let ticks_max = time::ticks_max(program);
-    let question = LivenessQuestion { doubts: &doubts, ticks_max, expected: outcome.stats.visited() };
+    let expected = u64::try_from(outcome.stats.distinct).unwrap_or(u64::MAX);
+    let question = LivenessQuestion { doubts: &doubts, ticks_max, expected };
+    // A reduced search can only show that all properties hold. The interpreter gives a second opinion, without shortcuts.
+    let expects_loop = live.iter().any(|id| program.properties[*id].expect != Expect::Holds);
+    let visits_all = options.visits_all || expects_loop || engine == EngineKind::Interp;
+    let options = &Options { visits_all, ..options.clone() };
     let mut search = |searched: &Arc<Program>| {
         let search = || Searcher::new(searched).liveness(engine, question, options, progress);
         options.budget.spend(search).unwrap_or_else(|limit| stopped(&live, limit.into()))
@@ -90,6 +95,7 @@ fn stopped(live: &[PropertyId], reason: StopReason) -> LivenessOutcome {
         vacuous: Vec::new(),
         fault: None,
         stopped: Some(reason),
+        is_reduced: false,
         stats: Stats::default(),
     }
 }
@@ -123,25 +129,24 @@ fn is_punctual(program: &Program) -> bool {
 }
 
 /// The note for a property that holds only because of some fairness that is in doubt.
-fn doubt_note(machine: &Machine, (id, doubt, lasso): &(PropertyId, usize, Lasso)) -> Note {
+fn doubt_note(machine: &Machine, doubted: &Doubted) -> Note {
     let program = machine.program();
-    let property = program.properties[*id].name.to_string();
-    if *doubt != INPUTS {
+    let property = program.properties[doubted.property].name.to_string();
+    if doubted.doubt != INPUTS {
         return Note::NeedsDisconnect { property };
     }
-    let (network, inputs) = (program.network.name.to_string(), missing_inputs(machine, lasso));
+    let (network, inputs) = (program.network.name.to_string(), missing_inputs(machine, doubted));
     Note::NeedsFairInputs { property, network, inputs }
 }
 
-/// The inputs that are enabled at the end of a lasso and that some handler would accept, but that its cycle does not
-/// have.
-fn missing_inputs(machine: &Machine, lasso: &Lasso) -> Option<String> {
+/// The inputs that are enabled in a world of a loop and that some handler would accept, but that the loop does not take.
+fn missing_inputs(machine: &Machine, doubted: &Doubted) -> Option<String> {
     let program = machine.program();
-    let worlds = replay(machine, &lasso.choices).ok()?;
+    let worlds = replay(machine, &doubted.run).ok()?;
     let last = worlds.last()?;
     let is_missing = |choice: &Choice| {
         is_fair_by_input_rule(program, choice)
-            && !lasso.choices[lasso.back..].contains(choice)
+            && !doubted.repeated.contains(choice)
             && !is_ignored(&machine.step(last, choice).ran)
     };
     let missing: Vec<Choice> = machine.choices(last).enabled.into_iter().filter(is_missing).collect();

@@ -126,6 +126,7 @@ impl Comparison<'_> {
         world: &IndexedWorld,
         first: &Result<bool, Fault>,
     ) -> Verdict {
+        let predicate = self.model.renaming().renamed_predicate(&self.renaming.names, predicate);
         let Predicate { nodes, vars, packets, counters, .. } =
             &self.model.shape().predicates[predicate as usize];
         let mut renamed = if *counters { self.world(world) } else { world.clone() };
