@@ -128,7 +128,7 @@ const EXCLUSIONS: &[Exclusion] = &[
     refuse(&[Checkpoint], &[EndlessTime], "the search may have to begin again, to remember more instants"),
     refuse(&[Disk], &[Checkpoint], "a checkpoint contains only what is in memory"),
     refuse(&[RandomRuns, Swarm, Disk, Collapse], &[Liveness], ALL_STEPS),
-    leave_out(&[Symmetry, AutomaticSymmetry, CollapseIfSound], &[Liveness], ALL_STEPS),
+    leave_out(&[CollapseIfSound], &[Liveness], ALL_STEPS),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, PromptAnswers], &[Liveness], ALL_STEPS),
     leave_out(&[Collapse, CollapseIfSound], &[Clocks], ALL_AGE),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, PromptAnswers], &[Clocks], ALL_AGE),
