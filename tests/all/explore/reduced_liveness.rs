@@ -79,8 +79,8 @@ fn compare(text: &str, program: &Program) -> Option<Compared> {
     })
 }
 
-/// Compares the searches for each liveness property of a text's first check. One that is violated would keep the others
-/// from the reduced graph.
+/// Compares the searches for each liveness property of a text's first check. One that is violated would keep
+/// the others from the reduced graph.
 fn compare_each(text: &str) -> Vec<Compared> {
     let (_, mut program) = models::of_text(text).swap_remove(0);
     if let Some(clocks) = program.clocks.as_mut().filter(|it| it.needs_all_instants.is_none()) {
@@ -91,8 +91,8 @@ fn compare_each(text: &str) -> Vec<Compared> {
     alone.map_while(|program| compare(text, &program)).collect()
 }
 
-/// Compares the searches for some seeds. `least` has the numbers of properties for a hundred seeds that must be violated,
-/// fused, swapped, and doubted on a reduced graph: about half of those that are.
+/// Compares the searches for some seeds. `least` has the numbers of properties for a hundred seeds that must
+/// be violated, fused, swapped, and doubted on a reduced graph: about half of those that are.
 fn assert_generated(seeds: u64, text: impl Fn(u64) -> String + Sync, least: [usize; 4]) {
     let found = on_all_cores(&shard(0..seeds), |seed| compare_each(&text(*seed))).concat();
     let count = |is: fn(&Compared) -> bool| found.iter().filter(|it| is(it)).count();
@@ -118,7 +118,8 @@ fn generated_services_keep_their_verdicts() {
     assert_generated(effort(160, 2_000), liveness::services, [70, 18, 130, 4]);
 }
 
-/// A client that calls `First` and then runs `{rest}`. The server then steps twice by itself, and may get an input.
+/// A client that calls `First` and then runs `{rest}`. The server then steps twice by itself, and may get an
+/// input.
 const CALLER: &str = "
 system S {
   message Soon | Later | Done | Note(value: int)
@@ -385,7 +386,8 @@ check \"it\" S { under async }
     assert!(never_stuck.holds && never_stuck.is_swapped);
 }
 
-/// Weak fairness does not catch a ball that changes its direction in each step, although one is always in the air.
+/// Weak fairness does not catch a ball that changes its direction in each step, although one is always in the
+/// air.
 #[test]
 fn a_promise_is_followed_through_renamings() {
     let text = |fairness: &str| {

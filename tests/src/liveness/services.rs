@@ -1,4 +1,5 @@
-//! Draws systems in which interchangeable clients make several calls in a row, so that many answers are silent.
+//! Draws systems in which interchangeable clients make several calls in a row, so that many answers are
+//! silent.
 
 use crate::mutate::Random;
 

@@ -44,8 +44,8 @@ pub(super) struct Graph {
     edges: Vec<Edge>,
     /// For each world, where its edges end.
     ends: Vec<usize>,
-    /// By edge: the id of the renaming that turns the world after its step into its target. Where the list has ended, that
-    /// is [`IDENTITY`].
+    /// By edge: the id of the renaming that turns the world after its step into its target. Where the list
+    /// has ended, that is [`IDENTITY`].
     renamings: Vec<u32>,
     depths: OnceCell<Vec<u32>>,
     pub(super) labels: Labels,

@@ -47,7 +47,8 @@ impl Labels {
         Self { labels, fairness: fairness.to_vec(), ..Self::default() }
     }
 
-    /// Gives the promises their `assumed` fairness, except for those that a doubt covers. Returns whether there are any.
+    /// Gives the promises their `assumed` fairness, except for those that a doubt covers. Returns whether
+    /// there are any.
     pub(super) fn doubt(&mut self, assumed: &[Fairness], doubt: &Doubt<'_>) -> bool {
         let is_doubted = |it: &usize| assumed[*it] != Fairness::None && (doubt.covers)(&self.firings[*it]);
         let doubted: Vec<u32> = (0..assumed.len()).filter(is_doubted).map(|it| it as u32).collect();

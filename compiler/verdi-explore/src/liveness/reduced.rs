@@ -3,14 +3,16 @@
 //! | module | job |
 //! | --- | --- |
 //! | `fused` | finds the answers that come before all other steps |
-//! | `normal` | picks one of the worlds that differ only by swapping nodes; each edge says how it renames them |
+//! | `normal` | picks one of the worlds that differ only by swapping nodes; edges say how they rename |
 //! | `follow` | follows promises through these renamings |
 //! | `cases` | follows the cases of a property through them |
 //!
-//! The graph with its renamings is the annotated quotient of Emerson and Sistla, "Utilizing symmetry when model-checking
-//! under fairness assumptions" (1997). A pair of a world and a renaming stands for a real world, and has the same steps.
+//! The graph with its renamings is the annotated quotient of Emerson and Sistla, "Utilizing symmetry when
+//! model-checking under fairness assumptions" (1997). A pair of a world and a renaming stands for a real
+//! world, and has the same steps.
 //!
-//! Nothing but a pass comes from here. After a fair loop, a fault or a horizon, the graph of all worlds decides.
+//! Nothing but a pass comes from here. After a fair loop, a fault or a horizon, the graph of all worlds
+//! decides.
 
 mod cases;
 mod follow;
@@ -193,7 +195,8 @@ impl LoopSearch<'_> {
         ControlFlow::Continue(Found::Nothing { leaves })
     }
 
-    /// Looks for a loop on which a goal is false again and again. There are finitely many, so it does not matter which.
+    /// Looks for a loop on which a goal is false again and again. There are finitely many, so it does not
+    /// matter which.
     fn find_relapse(
         &mut self,
         graph: &Graph,

@@ -1,21 +1,23 @@
-//! Answers that every fair run may as well take at once (R. Lipton, "Reduction: A Method of Proving Properties of
-//! Parallel Programs", 1975).
+//! Answers that every fair run may as well take at once (R. Lipton, "Reduction: A Method of Proving
+//! Properties of Parallel Programs", 1975).
 //!
-//! Let `t` deliver an answer to a [silent](verdi_core::Calls::silent) place. The handler then touches nothing but its own
-//! wait, and only adds packets and waits. A search for liveness may follow `t` alone, with all that it chooses, if:
+//! Let `t` deliver an answer to a [silent](verdi_core::Calls::silent) place. The handler then touches nothing
+//! but its own wait, and only adds packets and waits. A search for liveness may follow `t` alone, with all
+//! that it chooses, if:
 //!
-//! 1. no liveness property can see what `t` changes, and no horizon, observer or clock depends on when it happens;
+//! 1. no liveness property can see what `t` changes, and no horizon, observer or clock depends on its time;
 //! 2. the only steps are inputs, timeouts and plain deliveries, and their rules cannot see it either;
 //! 3. `t` is fair.
 //!
-//! By 2, the request was delivered once, so there is no other answer, and `t` stays enabled until it is taken. By 3,
-//! every fair run takes it. By 2, it commutes with the steps before it, up to the numbers of tickets, which no program
-//! reads. By 1, moving it to the front changes no verdict.
+//! By 2, the request was delivered once, so there is no other answer, and `t` stays enabled until it is
+//! taken. By 3, every fair run takes it. By 2, it commutes with the steps before it, up to the numbers of
+//! tickets, which no program reads. By 1, moving it to the front changes no verdict.
 //!
-//! The run stays fair if that is done again and again. It still has all its steps: only the delivery of a request
-//! leads to more answers, so no cycle consists of such steps alone. And `t` enables only the packets and waits that it
-//! makes. One of these that lasts for ever is enabled in both runs alike from some time on. By 2, a packet that does
-//! not last is delivered or leaves with its wait, which keeps the promise to its stream.
+//! The run stays fair if that is done again and again. It still has all its steps: only the delivery of a
+//! request leads to more answers, so no cycle consists of such steps alone. And `t` enables only the packets
+//! and waits that it makes. One of these that lasts for ever is enabled in both runs alike from some time on.
+//! By 2, a packet that does not last is delivered or leaves with its wait, which keeps the promise to its
+//! stream.
 //!
 //! This module decides 1 and 2. The search decides 3, which a handler may override.
 
@@ -72,7 +74,8 @@ impl<'a> Fusion<'a> {
     }
 }
 
-/// Whether a function may read anything that a silent handler changes: packets, waits, and the timers that end waits.
+/// Whether a function may read anything that a silent handler changes: packets, waits, and the timers that
+/// end waits.
 fn sees_answers(program: &Program, func: FuncId) -> bool {
     let footprint = Footprint::of(program, func);
     let is_of_waits = |part: StatePart| match part {
@@ -107,7 +110,8 @@ fn only_delivers(program: &Program, id: RuleId) -> bool {
         && program.bounds.iter().all(|bound| bound.rule != id)
 }
 
-/// Whether a rule only causes inputs and timeouts, and sees nothing of a silent handler but the timers that it fires.
+/// Whether a rule only causes inputs and timeouts, and sees nothing of a silent handler but the timers that
+/// it fires.
 fn commutes(program: &Program, rule: &Rule) -> bool {
     let is_plain = |kind: &StmtKind| match kind {
         StmtKind::Rule(RuleAction::Fire(Fire::Input { .. } | Fire::Timeout { .. })) => true,

@@ -74,8 +74,8 @@ pub trait Promises {
     /// The id of the stream of a packet, if that is an answer.
     fn stream_of_answer(&self, packet: u32) -> Option<u32>;
 
-    /// The choice, including what its handler has chosen, with each node `i` replaced by `renaming[i]`. Its promises
-    /// are the renamed ones, in the same order.
+    /// The choice, including what its handler has chosen, with each node `i` replaced by `renaming[i]`. Its
+    /// promises are the renamed ones, in the same order.
     fn renamed(&self, renaming: &[u32], choice: u32) -> u32;
 
     /// Which steps every fair run may as well take at once. `None` if the program has none.

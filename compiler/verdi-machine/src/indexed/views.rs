@@ -26,8 +26,8 @@ pub trait Renaming {
     /// The firing of the renamed choice under the renamed variables. Its rule runs again, so its effect need not be the renamed one.
     fn renamed_firing(&self, renaming: &[u32], firing: u32) -> u32;
 
-    /// The predicate that says of the renamed world what this one says of a world. It is another one only for the
-    /// cases of a liveness property, such as `served(c in Client)`.
+    /// The predicate that says of the renamed world what this one says of a world. It is another one only for
+    /// the cases of a liveness property, such as `served(c in Client)`.
     fn renamed_predicate(&self, renaming: &[u32], predicate: u32) -> u32;
 
     /// The [target](super::Firing::target) of a firing.

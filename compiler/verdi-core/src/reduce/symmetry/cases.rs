@@ -1,13 +1,14 @@
 //! The cases of a liveness property, such as `served(c in Client)`.
 //!
-//! The parts of a case name its nodes, so a renaming does not leave their values as they are: it turns one case into
-//! another. The constants that a part assigns to locals outside of any block are its *arguments*. If all cases have the
-//! same code otherwise, and this cannot tell the nodes apart whatever the arguments are, then a case has the same value
-//! in `w` as the case with the renamed arguments has in `π(w)`.
+//! The parts of a case name its nodes, so a renaming does not leave their values as they are: it turns one
+//! case into another. The constants that a part assigns to locals outside of any block are its *arguments*.
+//! If all cases have the same code otherwise, and this cannot tell the nodes apart whatever the arguments
+//! are, then a case has the same value in `w` as the case with the renamed arguments has in `π(w)`.
 
 use crate::{ConstId, LocalId, Operand, Program, Property, PropertyPart, Rvalue, Stmt, StmtKind, Value};
 
-/// The local and the argument that a statement of a part assigns. A list is none, because a renaming may shuffle it.
+/// The local and the argument that a statement of a part assigns. A list is none, because a renaming may
+/// shuffle it.
 pub(super) fn argument(program: &Program, stmt: &Stmt) -> Option<(LocalId, ConstId)> {
     let StmtKind::Assign(local, Rvalue::Use(Operand::Const(id))) = stmt.kind else { return None };
     (!matches!(program.consts[id].value, Value::List(_))).then_some((local, id))

@@ -29,7 +29,8 @@ impl<'a> Renaming<'a> {
         Self { program, kind, nodes, holds_nodes: SecondaryMap::new() }
     }
 
-    /// A value under the two renamings that generate all: the exchange of the first two nodes, and the rotation of all.
+    /// A value under the two renamings that generate all: the exchange of the first two nodes, and the
+    /// rotation of all.
     pub(super) fn images(&self, value: &Value) -> [Value; 2] {
         let (mut exchange, mut rotation) = (self.nodes.to_vec(), self.nodes.to_vec());
         exchange.swap(0, 1);

@@ -52,7 +52,8 @@ pub(super) fn decide(
     let ticks_max = time::ticks_max(program);
     let expected = u64::try_from(outcome.stats.distinct).unwrap_or(u64::MAX);
     let question = LivenessQuestion { doubts: &doubts, ticks_max, expected };
-    // A reduced search can only show that all properties hold. The interpreter gives a second opinion, without shortcuts.
+    // A reduced search can only show that all properties hold. The interpreter gives a second opinion,
+    // without shortcuts.
     let expects_loop = live.iter().any(|id| program.properties[*id].expect != Expect::Holds);
     let visits_all = options.visits_all || expects_loop || engine == EngineKind::Interp;
     let options = &Options { visits_all, ..options.clone() };
@@ -139,7 +140,8 @@ fn doubt_note(machine: &Machine, doubted: &Doubted) -> Note {
     Note::NeedsFairInputs { property, network, inputs }
 }
 
-/// The inputs that are enabled in a world of a loop and that some handler would accept, but that the loop does not take.
+/// The inputs that are enabled in a world of a loop and that some handler would accept, but that the loop
+/// does not take.
 fn missing_inputs(machine: &Machine, doubted: &Doubted) -> Option<String> {
     let program = machine.program();
     let worlds = replay(machine, &doubted.run).ok()?;

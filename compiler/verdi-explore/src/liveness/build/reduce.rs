@@ -6,14 +6,15 @@ use crate::liveness::graph::{IDENTITY, NOWHERE};
 use crate::liveness::record::Record;
 
 impl Builder<'_> {
-    /// Reduces the steps of the world that is being expanded. Its successors are the pending ones from `first` on.
+    /// Reduces the steps of the world that is being expanded. Its successors are the pending ones from
+    /// `first` on.
     pub(super) fn reduce(&mut self, world: Record<'_>, first: usize) {
         self.fuse(first);
         self.normalize(world, first);
     }
 
-    /// If an answer may come before all other steps, these lead nowhere. They keep their edges, because a cycle
-    /// through the world is fair only if it keeps their promises.
+    /// If an answer may come before all other steps, these lead nowhere. They keep their edges, because a
+    /// cycle through the world is fair only if it keeps their promises.
     fn fuse(&mut self, first: usize) {
         let Some(fused) = self.reductions.as_mut().and_then(|it| it.fused.as_mut()) else { return };
         let (edges, labels, first_edge) = self.evaluated.graph.open_edges();

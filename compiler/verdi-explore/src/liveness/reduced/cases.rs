@@ -1,7 +1,7 @@
 //! Follows the cases of a property, such as `served(c in Client)`, through the renamings of a graph.
 //!
-//! After an edge that renames nodes, the client that waits has another name, so another case is pending. A graph of the
-//! pairs of a world and a case has one obligation, which no renaming changes.
+//! After an edge that renames nodes, the client that waits has another name, so another case is pending. A
+//! graph of the pairs of a world and a case has one obligation, which no renaming changes.
 
 use crate::StopReason;
 use crate::liveness::graph::{Edge, Graph, IDENTITY, NOWHERE};

@@ -1,8 +1,9 @@
 //! Follows promises through the renamings of a graph.
 //!
-//! A real promise has another name after each edge that renames nodes. Its *thread* is the set of the pairs of a world and
-//! a name that it can come to in a component. Repeating a cycle often enough restores all names, so each pair of a thread
-//! leads to all others, and a thread has a pair for each world of the component.
+//! A real promise has another name after each edge that renames nodes. Its *thread* is the set of the pairs
+//! of a world and a name that it can come to in a component. Repeating a cycle often enough restores all
+//! names, so each pair of a thread leads to all others, and a thread has a pair for each world of the
+//! component.
 
 use crate::StopReason;
 use crate::liveness::fair::ComponentFairness;
@@ -26,7 +27,8 @@ type IsInside<'a> = &'a dyn Fn(u32) -> bool;
 pub(in crate::liveness) struct Follower<'a> {
     model: &'a dyn IndexedModel,
     labeller: Labeller<'a>,
-    /// Those of the graph, and those of renamed promises that no world of it enables. Steps may still end these.
+    /// Those of the graph, and those of renamed promises that no world of it enables. Steps may still end
+    /// these.
     labels: Labels,
     /// By id: the new name of each node.
     renamings: Vec<Vec<u32>>,
@@ -67,9 +69,9 @@ impl<'a> Follower<'a> {
 
     /// Whether a run may stay in a strongly connected component and keep its promises.
     ///
-    /// A run that stays there has a promise in each thread. If a weak one is not settled, it is enabled for ever and never
-    /// kept. If a strong one is not, the run must stop visiting the worlds that enable it: there are only finitely many
-    /// renamings, so one real promise would be enabled again and again.
+    /// A run that stays there has a promise in each thread. If a weak one is not settled, it is enabled for
+    /// ever and never kept. If a strong one is not, the run must stop visiting the worlds that enable it:
+    /// there are only finitely many renamings, so one real promise would be enabled again and again.
     pub(in crate::liveness) fn judge(
         &mut self,
         graph: &Graph,
@@ -119,8 +121,8 @@ impl<'a> Follower<'a> {
         ControlFlow::Continue(taken)
     }
 
-    /// The choices of a real run to a world. Each renaming on the way applies to all steps up to it, and the initial
-    /// world is its own image.
+    /// The choices of a real run to a world. Each renaming on the way applies to all steps up to it, and the
+    /// initial world is its own image.
     pub(super) fn run_to(&self, graph: &Graph, world: u32) -> Vec<u32> {
         let mut run = Vec::new();
         for (label, renaming) in graph.steps_to(world) {

@@ -1,4 +1,5 @@
-//! Finds an answer that a world may deliver before all its other steps. [`Fusion`] has the conditions and the argument.
+//! Finds an answer that a world may deliver before all its other steps. [`Fusion`] has the conditions and the
+//! argument.
 
 use crate::liveness::Doubt;
 use crate::liveness::graph::Edge;

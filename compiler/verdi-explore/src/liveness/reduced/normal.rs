@@ -1,8 +1,9 @@
 //! Picks one of the worlds that differ only by swapping interchangeable nodes.
 //!
-//! Each such node gets a *signature*: a hash of its state and of the places that mention it, which does not depend on any
-//! names. The nodes of each group are then sorted by their signatures. The result is always a renaming of the world, so
-//! no verdict depends on these hashes. If they fail to tell two nodes apart, the graph only has more worlds.
+//! Each such node gets a *signature*: a hash of its state and of the places that mention it, which does not
+//! depend on any names. The nodes of each group are then sorted by their signatures. The result is always a
+//! renaming of the world, so no verdict depends on these hashes. If they fail to tell two nodes apart, the
+//! graph only has more worlds.
 
 use crate::bfs::RecordLayout;
 use crate::liveness::graph::IDENTITY;
@@ -40,7 +41,8 @@ pub(in crate::liveness) struct Normalizer<'a> {
     vars: Images,
     packets: Images,
     mover: Mover,
-    /// Memory for the signature and the new name of each node, for a sorted group, and for the header of a record.
+    /// Memory for the signature and the new name of each node, for a sorted group, and for the header of a
+    /// record.
     signatures: Vec<u64>,
     names: Vec<u32>,
     sorted: Vec<u32>,
@@ -135,7 +137,8 @@ impl<'a> Normalizer<'a> {
         let (part, start) = (self.part(place, id), self.marks.len() as u32);
         if let Some(mentions) = self.model.renaming().mentions(part, &self.group_of) {
             let is_swapped = self.group_of.get(place).is_some_and(Option::is_some);
-            // A part that stays in its place is the same for all nodes. Leaving its rest out keeps their order steadier.
+            // A part that stays in its place is the same for all nodes. Leaving its rest out keeps their
+            // order steadier.
             let whole =
                 if is_swapped || part == WorldPart::Packet(id) { mentions.rest } else { place as u64 };
             for (node, places) in mentions.places.iter().copied().enumerate() {
