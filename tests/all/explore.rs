@@ -4,6 +4,7 @@ mod collapse;
 mod counts;
 mod judge;
 mod memory;
+mod reduced_liveness;
 mod reference;
 mod shortcuts;
 mod symmetry;

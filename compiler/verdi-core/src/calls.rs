@@ -67,6 +67,8 @@ pub struct Calls {
     pub release: u32,
     /// The kinds that keep tickets of others while they work on an answer. They handle a release in the same step.
     pub holders: Vec<KindId>,
+    /// The places that wait for one answer without a timeout, and whose code up to the next wait only computes, sends and asks.
+    pub silent: Vec<u32>,
 }
 
 impl Calls {
@@ -99,6 +101,12 @@ impl Calls {
             parts[2] = Value::data(parts[2].tag(), fields);
         }
         Value::data(0, parts)
+    }
+
+    /// The ticket of a message, if it is an answer for a silent place.
+    pub fn silent_ticket<'v>(&self, message: &'v Value) -> Option<&'v Value> {
+        self.ticket(message)
+            .filter(|it| self.is_answer(message) && self.silent.contains(&it.fields()[1].tag()))
     }
 
     /// The ticket of a request or an answer.

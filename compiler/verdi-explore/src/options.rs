@@ -100,6 +100,8 @@ pub struct Options {
     pub symbolic: SymbolicUse,
     /// Whether to continue after every property that can be decided early has been, to count all worlds.
     pub count_all: bool,
+    /// Whether the search for liveness does without its reductions.
+    pub visits_all: bool,
     /// Properties that are checked as long as the search runs, but for which it does not continue: it stops once all
     /// others are answered.
     pub background: Vec<PropertyId>,
@@ -132,6 +134,7 @@ impl Default for Options {
             reduces_waits: WaitReduction::Never,
             symbolic: SymbolicUse::Never,
             count_all: false,
+            visits_all: false,
             background: Vec::new(),
             ends_at_fault: false,
             disk: None,

@@ -159,7 +159,6 @@ pub fn lower_check(
     let timeless = lowering.missing_clocks();
     lowering.diagnostics.extend(timeless);
     let program = lowering.finish()?;
-    symmetric::refuse_liveness(&program)?;
     symmetric::refuse(&program)?;
     Ok(LoweredCheck { program, notes: details.notes, refinements: details.refinements, probes })
 }

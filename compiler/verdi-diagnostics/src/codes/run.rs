@@ -72,7 +72,6 @@ reduction.
 A liveness property (`p ~> q`, `eventually p`) is about whole infinite runs, and about which steps are fair in
 them. A search that leaves out worlds or steps preserves what happens in single worlds, but not this:
 
-- `symmetric` and `--symmetry` treat worlds as one that a run distinguishes.
 - `--collapse` leaves out steps that could continue for ever.
 - Random runs and `--swarm` follow no run to its end.
 - `--disk` saves worlds without the steps between them.

@@ -117,6 +117,7 @@ impl Reductions {
             dead_packets: self.collapse.dead_packets,
             skips_futile: self.collapse.skips_futile,
             reduces_waits: self.waits,
+            visits_all: self.wanted.waits == WaitReduction::Never,
             ..self.symmetry.applied_to(options)
         }
     }

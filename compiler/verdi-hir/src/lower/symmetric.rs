@@ -6,20 +6,6 @@ use verdi_diagnostics::{Diagnostic, codes};
 /// The most places that a report shows.
 const SHOWN_MAX: usize = 4;
 
-/// Refuses `symmetric` in a check with a liveness property. Worlds that differ by a permutation of nodes count as
-/// one, but a run may need many steps from one to the other.
-pub(super) fn refuse_liveness(program: &Program) -> Result<(), Vec<Diagnostic>> {
-    let live = program.properties.values().find(|property| property.kind.is_live());
-    let (Some(live), Some((kind, span))) = (live, program.symmetric.first()) else { return Ok(()) };
-    let name = &program.kinds[*kind].name;
-    let message = format!("`symmetric {name}` cannot be combined with a liveness property");
-    let error = Diagnostic::error(codes::V0706, *span, message)
-        .label("worlds that are counted as one can be far apart in a run")
-        .also(live.span, format!("`{}` is a claim about whole runs", live.name))
-        .note("remove `symmetric`, or move the liveness property to a check of its own");
-    Err(vec![error])
-}
-
 /// Refuses a program that can distinguish `symmetric` nodes.
 pub(super) fn refuse(program: &Program) -> Result<(), Vec<Diagnostic>> {
     if program.symmetric.is_empty() {

@@ -25,7 +25,7 @@ mod watch;
 
 use super::{Firing, IndexedMachine, PacketOp, Update};
 use crate::{Choice, Event, NodeState};
-use network::{Network, RuleUse, has_free_order};
+use network::{RuleUse, has_free_order, uses_of_rules};
 use seen::Seen;
 use touches::{Entry, KindCode, Touches};
 use verdi_core::reduce::Reason;
@@ -83,7 +83,8 @@ pub trait Threads {
 
 /// The analysis of a program whose steps can be quiet.
 pub(super) struct Analysis {
-    network: Network,
+    /// By rule.
+    uses: Vec<RuleUse>,
     seen: Seen,
     /// By kind of node.
     code: Vec<KindCode>,
@@ -111,9 +112,9 @@ impl Analysis {
     }
 
     fn of(program: &Program) -> Result<Self, Reason> {
-        let (network, seen) = (Network::of(program)?, Seen::of(program)?);
+        let (uses, seen) = (uses_of_rules(program)?, Seen::of(program)?);
         let code = program.kinds.keys().map(|kind| KindCode::of(program, kind)).collect::<Result<_, _>>()?;
-        Ok(Self { network, seen, code, watch: Watch::default() })
+        Ok(Self { uses, seen, code, watch: Watch::default() })
     }
 }
 
@@ -194,17 +195,16 @@ impl IndexedMachine<'_> {
             return None;
         }
         let rivals = code.inputs().filter(|tag| conflicts(code.thread(Entry::Input(*tag))));
-        let rivals = self.counters_of_inputs(all, vars, (step.node, after), &rivals.collect::<Vec<_>>())?;
+        let rivals = self.counters_of_inputs(vars, (step.node, after), &rivals.collect::<Vec<_>>())?;
         let begins = new.iter().find(|(ticket, _)| other_waits().all(|(other, _)| other != ticket));
         let begins = begins.map(|(ticket, _)| self.ticket_to_id(ticket));
         Some(Quiet { begins, armed, sent: Vec::new(), lasts: changed & code.lasting != 0, rivals })
     }
 
-    /// The counters of all inputs with some constructors that a node can get until it is disrupted. `None` if
-    /// there is no limit to these inputs, or if it is not known.
+    /// The counters of all inputs with some constructors that a node can get. `None` if there is no limit to these.
+    /// Only a loud step can enable others, and after that a step is classified again.
     fn counters_of_inputs(
         &self,
-        all: &Analysis,
         vars: u32,
         (node, state): (u32, u32),
         tags: &[u32],
@@ -216,7 +216,7 @@ impl IndexedMachine<'_> {
             let script = self.scripts.at(firing.id);
             matches!(&script.event, Some((_, Event::Input { body, .. })) if tags.contains(&body.tag()))
         };
-        let listed = all.network.has_steady_inputs.then(|| self.find_anchored(vars, node, state))?;
+        let listed = self.find_anchored(vars, node, state);
         let counters = |firing: &Firing| firing.counters.iter().map(|(_, counter)| *counter).collect();
         let mut all: Vec<Vec<u32>> = listed.firings.iter().filter(is_meant).map(counters).collect();
         all.sort_unstable();
@@ -246,7 +246,7 @@ impl Threads for IndexedMachine<'_> {
             Some((node, Event::Crash)) => Some(Cause::Crash(node)),
             Some((node, Event::Start | Event::Reboot)) => Some(Cause::Disruption(node)),
             _ => {
-                let rule = self.analysis()?.network.uses[choice.rule.as_u32() as usize];
+                let rule = self.analysis()?.uses[choice.rule.as_u32() as usize];
                 (rule == RuleUse::ChangesNode).then(|| Cause::Disruption(choice.args[0].as_node()))
             }
         }
@@ -255,7 +255,7 @@ impl Threads for IndexedMachine<'_> {
     fn classify(&self, vars: u32, firing: &Firing, state: u32, update: &Update) -> (Cause, Option<Quiet>) {
         let Some(all) = self.analysis() else { unreachable!("no step of this program can be quiet") };
         let (script, choice) = (self.scripts.at(firing.id), self.choices.get(firing.choice));
-        let rule = all.network.uses[choice.rule.as_u32() as usize];
+        let rule = all.uses[choice.rule.as_u32() as usize];
         // Monitors and the history see inputs and outputs in their order.
         let may_be_quiet = rule == RuleUse::MayBeQuiet && firing.needs.are_none() && update.events.is_empty();
         let added = |op: &PacketOp| if let PacketOp::Add(packet) = op { Some(*packet) } else { None };

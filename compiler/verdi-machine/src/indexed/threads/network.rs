@@ -20,14 +20,6 @@ pub(super) enum RuleUse {
     ChangesNode,
 }
 
-/// The rules of a network.
-pub(super) struct Network {
-    /// By rule.
-    pub(super) uses: Vec<RuleUse>,
-    /// Whether a node can get the same inputs until it is disrupted, apart from bounds.
-    pub(super) has_steady_inputs: bool,
-}
-
 /// The variables that some rule writes.
 struct Written {
     /// Sets and maps that each such rule changes only for the node which it draws first.
@@ -40,24 +32,15 @@ fn is_first(function: &Function, operand: Operand) -> bool {
     origin(function, operand) == Operand::Local(LocalId::from_u32(0))
 }
 
-impl Network {
-    /// # Errors
-    /// Through some rule, steps depend on each other in other ways than a search follows.
-    pub(super) fn of(program: &Program) -> Result<Self, Reason> {
-        let rules = &program.network.rules;
-        rules.keys().filter(|id| program.start != Some(*id)).try_for_each(|id| refuse_rule(program, id))?;
-        let written = Written::of(program);
-        let uses: Vec<RuleUse> = rules.keys().map(|id| use_of(program, &written, id)).collect();
-        let gives_inputs = |id: RuleId| {
-            let fires = |func: FuncId| {
-                program.functions[func].body.fires().any(|it| matches!(it, Fire::Input { .. }))
-            };
-            !program.never_fires(id) && program.with_callees([rules[id].body]).into_iter().any(fires)
-        };
-        let has_steady_inputs =
-            rules.keys().zip(&uses).all(|(id, it)| *it == RuleUse::MayBeQuiet || !gives_inputs(id));
-        Ok(Self { uses, has_steady_inputs })
-    }
+/// The use of each rule.
+///
+/// # Errors
+/// Through some rule, steps depend on each other in other ways than a search follows.
+pub(super) fn uses_of_rules(program: &Program) -> Result<Vec<RuleUse>, Reason> {
+    let rules = &program.network.rules;
+    rules.keys().filter(|id| program.start != Some(*id)).try_for_each(|id| refuse_rule(program, id))?;
+    let written = Written::of(program);
+    Ok(rules.keys().map(|id| use_of(program, &written, id)).collect())
 }
 
 /// Whether it matters only which steps are taken, and not when: no time passes, packets keep no order, and no bound

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::reduce::{Reason, may_fault};
 use verdi_core::{
     Ambient, Block, CONDITION, Durability, FieldId, FuncId, Function, Kind, KindId, Label, LocalId,
-    NodeAction, Operand, Program, REPLIES, Rvalue, StmtKind, Ty, TyId, WAITS,
+    NodeAction, Op, Operand, Program, REPLIES, Rvalue, StmtKind, Ty, TyId, WAITS,
 };
 
 /// The most places that are analysed. Each takes a pass over the handlers of all.
@@ -251,6 +251,17 @@ impl Walk<'_> {
                 StmtKind::Assign(local, Rvalue::Is(Operand::Local(tested), tag)) => {
                     decided =
                         (pass.has_ctor)(pass.function, *tested, *tag).map(|it| (Operand::Local(*local), it));
+                    true
+                }
+                // That is how a timer is tested.
+                StmtKind::Assign(local, Rvalue::Op(Op::Eq, args)) => {
+                    if let [Operand::Local(tested), Operand::Const(id)] = args[..]
+                        && self.program.consts[id].ty == self.program.special.timer
+                    {
+                        let tag = self.program.consts[id].value.tag();
+                        decided = (pass.has_ctor)(pass.function, tested, tag)
+                            .map(|it| (Operand::Local(*local), it));
+                    }
                     true
                 }
                 StmtKind::If(test, then, other) => match before.filter(|(known, _)| known == test) {
