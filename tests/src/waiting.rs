@@ -1,6 +1,8 @@
 //! A generator of small systems that wait, for the tests of the reductions that such systems get.
 //!
-//! Clients call a store, replicas and up to two gateways in a row. All numbers are 0, 1 or 2. Properties read
+//! Two in three are [races]. The others are services, in which more things meet, but each more rarely.
+//!
+//! In a service, clients call a store, replicas and up to two gateways in a row. All numbers are 0, 1 or 2. Properties read
 //! only a few fields, because a step that changes one is never postponed. The other fields reach them through
 //! requests and results. Each valuation of what is read has a claim of its own, so a reduction that loses a
 //! valuation, or only its shortest run, changes a report.
@@ -12,6 +14,7 @@ mod checks;
 mod claims;
 mod networks;
 mod nodes;
+mod races;
 mod size;
 mod statements;
 
@@ -27,8 +30,13 @@ const SIZE: i32 = 105;
 /// The number of programs from which the one of the best size is taken.
 const DRAFTS: usize = 6;
 
-/// The program of a seed: one system, one check, and perhaps a network. One in ten claims liveness.
+/// The program of a seed: one system, one check, and perhaps a network.
 pub fn write(seed: u64) -> String {
+    if seed.is_multiple_of(3) { service(seed) } else { races::write(seed) }
+}
+
+/// The program of a service. One in ten claims liveness.
+fn service(seed: u64) -> String {
     let mut writer = Writer::new(seed);
     // The drafts share the network and the forms, so that costly ones are as frequent as others.
     let network = writer.network();
