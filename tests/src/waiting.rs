@@ -1,13 +1,13 @@
 //! A generator of small systems that wait, for the tests of the reductions that such systems get.
 //!
-//! Two in three are [races]. The others are services, in which more things meet, but each more rarely.
+//! Two in three are races. The others are services, in which more things meet, but each more rarely.
 //!
-//! In a service, clients call a store, replicas and up to two gateways in a row. All numbers are 0, 1 or 2. Properties read
-//! only a few fields, because a step that changes one is never postponed. The other fields reach them through
-//! requests and results. Each valuation of what is read has a claim of its own, so a reduction that loses a
-//! valuation, or only its shortest run, changes a report.
+//! In a service, clients call a store, replicas and up to two gateways in a row. All numbers are 0, 1 or 2.
+//! Properties read only a few fields, because a step that changes one is never postponed. The other fields
+//! reach them through requests and results. Each valuation of what is read has a claim of its own, so a
+//! reduction that loses a valuation, or only its shortest run, changes a report.
 //!
-//! Each system draws on few forms of statements (A. Groce et al., "Swarm testing", 2012). A condition of a
+//! Each service draws on few forms of statements (A. Groce et al., "Swarm testing", 2012). A condition of a
 //! reduction is needed only where no other condition fails too, and with all forms one nearly always does.
 
 mod checks;
@@ -44,7 +44,7 @@ fn service(seed: u64) -> String {
     drafts.min_by_key(|draft| size::estimate(draft).abs_diff(SIZE)).expect("there are drafts")
 }
 
-/// Writes a program.
+/// Writes a service.
 struct Writer {
     random: Random,
     clients: usize,

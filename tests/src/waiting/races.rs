@@ -1,7 +1,7 @@
 //! Tiny systems in which two threads of one client race on a field or a timer that no property reads.
 //!
-//! Each thread reports to a store, which logs the reports in their order, and each log has a claim. A step that is
-//! put off although it must not be then loses a log: the one in which the other thread overtakes its report.
+//! Each thread reports to a store, which logs the reports in their order, and each log has a claim. A step
+//! that is wrongly put off loses a log: the one in which the other thread overtakes its report.
 
 mod threads;
 mod twists;
@@ -90,24 +90,31 @@ impl Race {
         // One property passes, so that the search is complete and reports bounds and what never happened.
         system.push("invariant passes: true".to_owned());
 
-        let base = match (self.bounds.contains_key("crash"), self.bounds.contains_key("duplicate")) {
-            (true, _) => "crash",
-            (false, true) => "busy",
-            (false, false) => "flaky",
-        };
         let mut check = vec!["under custom".to_owned()];
         check.extend(self.bounds.iter().map(|(rule, limit)| format!("bound {rule} <= {limit}")));
         check.append(&mut self.clauses);
         check.extend(self.claims().iter().enumerate().map(|(at, claim)| format!("reaches r{at}: {claim}")));
         format!(
             "{}\n\n{}\n\n{}\n",
-            block(&format!("network custom extends {base}"), &self.rules, 0),
+            self.network(),
             block("system Generated", &system, 0),
             block(&format!("check \"seed {seed}\" Generated"), &check, 0),
         )
     }
 
-    /// A condition for each log, and for each length: several runs lead to one of these, and the shortest counts.
+    /// The network, which has the faults that have a bound, and timeouts.
+    fn network(&self) -> String {
+        let bases = [("crash", "crash"), ("duplicate", "busy"), ("drop", "flaky")];
+        let is_bounded = |rule: &str| self.bounds.keys().any(|bound| bound.starts_with(rule));
+        let base = bases.into_iter().find(|(rule, _)| is_bounded(rule)).map_or("async", |(_, base)| base);
+        let mut rules = self.rules.clone();
+        if base == "async" {
+            rules.insert(0, "fair rule timeout(n in nodes, t in timers(n)) { timeout t at n }".to_owned());
+        }
+        block(&format!("network custom extends {base}"), &rules, 0)
+    }
+
+    /// A condition for each log, and for each length, which several runs compete to reach first.
     fn claims(&self) -> Vec<String> {
         let length_max = if self.view.is_some() { LOG_MAX - 1 } else { LOG_MAX };
         let logs = logs(&self.reports, length_max).into_iter().map(|log| format!("Store.log == {log:?}"));

@@ -1,7 +1,7 @@
 //! Twists: what a race has besides its two threads, through which steps can depend on each other.
 //!
-//! Most twists take the conflict of the threads away. It would make their steps loud, and then no other condition
-//! is needed.
+//! Most twists take the conflict of the threads away. It would make their steps loud, and then no other
+//! condition is needed.
 
 use super::Race;
 use super::threads::{Access, Sink, Starter};
@@ -31,7 +31,7 @@ pub(super) enum Twist {
     LongChain,
     /// A bound of 0 holds back the end of a wait.
     ZeroBound,
-    /// A bound is reached only after a choice that random runs hardly ever make.
+    /// Bounds are reached only after a choice that random runs hardly ever make.
     RareBound,
     /// A bound on `packets` or `depth`, with its least and greatest limit.
     Limit(&'static str, usize, usize),
@@ -111,6 +111,8 @@ impl Race {
             }
             Twist::Ordered => {
                 self.sink = Sink::Both;
+                // A rule that drops ordered packets keeps all steps from being lazy.
+                self.bounds.remove("drop");
                 self.clauses.push("ordered Note".to_owned());
             }
             Twist::FaultyCondition => self.faulty_condition(),
@@ -176,6 +178,7 @@ impl Race {
         self.bounds.insert("crash", 1);
         self.bounds.insert("crash Store", 0);
         self.bounds.entry("duplicate").or_insert(0);
+        self.threads[0].before.push("yield");
         // The step that the crash follows may depend on one at another node.
         if self.one_in(2) {
             self.threads[0].access = Access::None;
@@ -198,13 +201,14 @@ impl Race {
         self.threads[1 - setter].before.push("yield");
     }
 
+    /// A drop is futile, and a timeout leads back to a world that had more of its bound left.
     fn rare_bound(&mut self) {
-        self.start.insert(0, "choose luck in 0..500; if luck == 0 { start beat }".to_owned());
-        self.members.push("timer beat after 1s; on timeout beat { yield; start beat }".to_owned());
-        // The two threads cannot use it up.
-        let timed = |wait: &&&str| wait.contains("1s");
-        let own = self.threads.iter().map(|it| it.before.iter().filter(timed).count()).sum::<usize>();
-        let own = own + usize::from(self.threads[1].starter == Starter::Timer);
-        self.bounds.insert("timeout", own + 1);
+        let rarely = "send Noise to self; send Noise to self";
+        self.start.insert(0, format!("choose luck in 0..500; if luck == 0 {{ {rarely} }}"));
+        self.declarations.push("message Noise".to_owned());
+        self.members.push("on message Noise { start beat }".to_owned());
+        self.members.push("timer beat after 1s; on timeout beat { send Noise to self }".to_owned());
+        self.bounds.remove("drop");
+        self.bounds.extend([("drop Noise", 1), ("timeout beat", 1)]);
     }
 }
