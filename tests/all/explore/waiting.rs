@@ -57,8 +57,9 @@ fn generated_systems_have_the_reports_of_the_full_search() {
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn thousands_of_systems_have_the_reports_of_the_full_search() {
-    let compared = compare_generated(&Vec::from_iter(800..3_200));
-    assert!(compared >= 2_000, "only {compared} systems were compared");
+    // These are 4,800 races and 2,400 services, of which some are too large.
+    let compared = compare_generated(&Vec::from_iter(800..8_000));
+    assert!(compared >= 6_800, "only {compared} systems were compared");
 }
 
 /// A program of the repository.
