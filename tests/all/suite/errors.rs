@@ -24,6 +24,8 @@ const NEWCOMERS: &str = "newcomers";
 
 /// The codes that no program leads to by itself, each with a test that names it.
 const TESTED_ELSEWHERE: &[(Code, &str)] = &[
+    // Flags that do not go with a check.
+    (codes::V0706, "compiler/verdic/tests/cli/liveness.rs"),
     // Files that are too large, in another encoding, or full of errors.
     (codes::V0112, "tests/all/syntax/errors.rs"),
     (codes::V0113, "tests/all/syntax/errors.rs"),

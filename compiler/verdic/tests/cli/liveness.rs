@@ -115,6 +115,28 @@ fn options_that_leave_out_steps_are_rejected() {
 }
 
 #[test]
+fn nodes_may_be_declared_symmetric() {
+    let program = |goal: u32| {
+        format!(
+            "system Clocks {{
+               node Clock[3] {{
+                 input Tick
+                 state n: int = 0
+                 on input Tick when n < 1 {{ n += 1 }}
+               }}
+               liveness ticks(c in Clock): eventually c.n == {goal}
+             }}
+             check \"c\" Clocks {{ under async; symmetric Clock; holds ticks }}"
+        )
+    };
+    let folder = Folder::new();
+    for (goal, code) in [(1, 0), (2, 1)] {
+        let ended = verdic(&["check", &folder.file("clocks.verdi", program(goal))]);
+        assert_eq!(ended.code, code, "{}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
 fn a_fault_of_the_property_is_reported() {
     let folder = Folder::new();
     let check = CLOCK.replace("eventually Clock.n == 5", "Clock.n == 3 ~> 1 / (Clock.n - 3) == 1")
