@@ -166,20 +166,20 @@ mod tests {
     const ACCEPTED: [(&str, &str); 3] = [
         (
             "ladder",
-            "check bound clocks no-tests engine workers search reduce seed runs steps count-all symmetry collapse \
+            "check bound clocks no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse \
              por symbolic depth max-worlds memory time checkpoint-every faults as history-format history-fail \
              chart layer out format json no-progress junit sarif color ascii width help",
         ),
         (
             "replay",
-            "check under bound clocks no-tests engine workers search simulate swarm seed runs steps \
+            "check under bound clocks no-tests engine workers search simulate swarm no-reduce seed runs steps \
              count-all symmetry symbolic depth max-worlds memory time checkpoint-every faults generic as \
              history-format history-fail chart layer out format json no-progress junit sarif print color ascii \
              width help",
         ),
         (
             "history",
-            "no-tests engine workers search reduce seed runs steps count-all symmetry collapse por symbolic memory \
+            "no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse por symbolic memory \
              time checkpoint-every faults as history-format history-fail layer format json no-progress color \
              ascii width help",
         ),

@@ -7,12 +7,13 @@ use std::thread;
 use std::time::Duration;
 use verdi_core::reduce;
 use verdi_explore::{
-    Coverage, Go, LevelFiles, Options, Outcome, PeerLost, Peers, Received, SearchIdentity, Stats, StopReason,
-    explore_if_small, explore_with_peers,
+    Answer, Coverage, Go, LevelFiles, Options, Outcome, PeerLost, Peers, Received, SearchIdentity, Stats,
+    StopReason, WaitReduction, explore_if_small, explore_indexed, explore_with_peers,
 };
+use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{IndexedMachine, Machine};
-use verdi_tests::agree;
+use verdi_tests::{agree, models, waiting};
 
 pub(super) const SHARED: &str = "shared among processes";
 
@@ -195,4 +196,40 @@ fn all_processes_stop_if_one_does() {
     for outcome in outcomes {
         assert_eq!(outcome.coverage, Coverage::Stopped(StopReason::Interrupted));
     }
+}
+
+#[test]
+fn processes_share_the_reduced_search_of_a_system_that_waits() {
+    let lengths = |outcome: &Outcome| -> Vec<Option<usize>> {
+        let length =
+            |answer: &Answer| if let Answer::Found(run) = answer { Some(run.choices.len()) } else { None };
+        outcome.answers.iter().map(length).collect()
+    };
+    let mut compared = 0;
+    for seed in 0..24 {
+        let machine = &Machine::new(Interp::new(models::of_text(&waiting::write(seed)).swap_remove(0).1));
+        let options =
+            &Options { count_all: true, reduces_waits: WaitReduction::Always, ..Options::default() };
+        let few = Options { worlds_max: Some(1_000), ..options.clone() };
+        let alone = explore_indexed(|| IndexedMachine::new(machine), &few, &mut |_| Go::On);
+        if alone.is_stopped() || alone.stats.reduced_waits.is_none() {
+            continue;
+        }
+        let folder = tempfile::tempdir().expect("there is a place for files");
+        let anchors: Vec<u32> = (0..machine.program().nodes.len() as u32).collect();
+        let search =
+            DistributedSearch { machine, options, anchors: &anchors, processes: 2, folder: folder.path() };
+        // They are lost after two levels, and go on from their files.
+        search.run(5, Go::On);
+        let shared = search.run(u64::MAX, Go::On).swap_remove(0);
+        assert_eq!(
+            (shared.stats.distinct, &shared.coverage),
+            (alone.stats.distinct, &alone.coverage),
+            "seed {seed}"
+        );
+        assert_eq!(lengths(&shared), lengths(&alone), "seed {seed}");
+        agree::assert_runs_replay(&format!("seed {seed}"), machine, &shared);
+        compared += 1;
+    }
+    assert!(compared >= 10, "{compared}");
 }

@@ -90,7 +90,10 @@ impl Renaming for IndexedMachine<'_> {
 
     fn renamed_predicate(&self, renaming: &[u32], predicate: u32) -> u32 {
         let (program, predicates) = (self.machine.program(), &self.shape.predicates);
-        let Some(id) = predicates[predicate as usize].property else { return predicate };
+        // A model around this one may have more predicates.
+        let Some(id) = predicates.get(predicate as usize).and_then(|it| it.property) else {
+            return predicate;
+        };
         let Some(each) = program.properties[id].kind.case_parts() else { return predicate };
         let part = predicates[..predicate as usize].iter().filter(|it| it.property == Some(id)).count();
         let cases = case_arguments(program, &program.properties[id]);

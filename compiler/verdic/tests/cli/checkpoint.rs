@@ -55,7 +55,12 @@ fn searches_with_calls_that_a_release_saved_can_be_resumed() {
         assert_eq!(rest.code, 0, "{name}: {}", rest.err);
         let again = Folder::new();
         let whole = verdic(&[&check[..], &["--checkpoint", &again.path("saved")]].concat());
-        assert_eq!(counts(&rest.json()), counts(&whole.json()), "{name}");
+        let [mut rest, mut whole] = [rest, whole].map(|ended| counts(&ended.json()));
+        // The release had other reductions, and its search goes on without the new ones.
+        if name == "reduced" {
+            [&mut rest, &mut whole].into_iter().for_each(|all| drop(all.drain(1..4)));
+        }
+        assert_eq!(rest, whole, "{name}");
     }
 }
 

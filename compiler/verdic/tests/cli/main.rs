@@ -57,6 +57,7 @@ mod traces;
 mod upgrades;
 mod users_text;
 mod verdicts;
+mod waiting;
 mod workbench;
 
 use std::io::Write;

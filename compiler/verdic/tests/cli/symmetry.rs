@@ -80,9 +80,9 @@ fn two_nodes_that_call_are_swapped() {
     check \"pairs\" Bank { under flaky; bound input <= 4; holds behind; reaches most: Db.total == 12 }";
     let folder = Folder::new();
     let file = folder.file("bank.verdi", text);
-    let (report, results) = check(&file, &[]);
+    let (report, results) = check(&file, &["--no-reduce"]);
     assert!(report.contains("by swapping `App` nodes"), "{report}");
-    assert_eq!(results, check(&file, &["--symmetry", "off"]).1);
+    assert_eq!(results, check(&file, &["--no-reduce", "--symmetry", "off"]).1);
 }
 
 #[test]

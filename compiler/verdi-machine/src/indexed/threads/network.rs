@@ -5,8 +5,8 @@ use crate::indexed::classes::{Class, ClassifiedRule};
 use std::collections::BTreeSet;
 use verdi_core::reduce::Reason;
 use verdi_core::{
-    Ambient, Block, Context, Fire, FuncId, Function, LocalId, Op, Operand, PacketStore, Program, Rule,
-    RuleAction, RuleId, Rvalue, Stmt, StmtKind, VarId,
+    Ambient, Block, Context, Fire, Function, LocalId, Op, Operand, PacketStore, Program, Rule, RuleAction,
+    RuleId, Rvalue, Stmt, StmtKind, VarId,
 };
 
 /// What the steps of a rule can be.

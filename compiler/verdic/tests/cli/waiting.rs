@@ -1,0 +1,114 @@
+//! The search of a system that waits, which is reduced once it is large.
+
+use crate::{Ended, Folder, verdic};
+
+const LEFT_OUT: &str = "worlds that no claim can tell from others were left out";
+
+fn shop(orders: u32, claim: &str) -> String {
+    format!(
+        "system Shop {{
+           node Db {{
+             durable state sold: List<int> = []
+             on call Read: int {{ sold.len() }}
+             on call Sell(item: int) {{ sold.push(item) }}
+           }}
+           node Clerk[2] {{
+             input Order(item: int)
+             on input Order(item) {{
+               let sold = await Db.Read
+               if sold < 2 {{ await Db.Sell(item) within 1s }}
+             }}
+           }}
+           invariant few: {claim}
+         }}
+         check \"shop\" Shop {{
+           under crash; without duplicate; bound input <= {orders}; bound crash <= 1; domain Order.item = 0..3
+           holds few; reaches sold_out: Db.sold.len() == {orders}
+         }}"
+    )
+}
+
+fn check(text: &str, flags: &[&str]) -> Ended {
+    let folder = Folder::new();
+    verdic(&[&["check", &folder.file("a.verdi", text), "--json"], flags].concat())
+}
+
+/// What is said of each property, and the number of worlds.
+fn results(ended: &Ended) -> (Vec<String>, u64) {
+    let json = ended.json();
+    let rows = json["checks"].as_array().expect("there are rows");
+    let said = rows.iter().map(|row| format!("{} {} {}", row["verdict"], row["length"], row["limits"]));
+    (said.collect(), rows[0]["distinct"].as_u64().expect("worlds are counted"))
+}
+
+#[test]
+fn a_large_search_is_reduced_unless_a_flag_says_otherwise() {
+    let text = shop(3, "Db.sold.len() <= 3");
+    let reduced = check(&text, &[]);
+    assert!(reduced.code == 0 && reduced.out.contains(LEFT_OUT), "{}", reduced.out);
+    let all = check(&text, &["--no-reduce"]);
+    assert!(!all.out.contains(LEFT_OUT), "{}", all.out);
+    let ((said, few), (said_of_all, many)) = (results(&reduced), results(&all));
+    assert_eq!(said, said_of_all);
+    assert!(20 * few < many, "{few} of {many}");
+    assert_eq!(results(&check(&text, &["--count-all"])).1, many);
+}
+
+#[test]
+fn a_small_search_counts_every_world() {
+    let text = shop(1, "Db.sold.len() <= 1");
+    assert_eq!(results(&check(&text, &[])), results(&check(&text, &["--engine", "interp"])));
+}
+
+#[test]
+fn a_property_may_ask_whether_all_is_at_rest() {
+    let at_rest = "packets.is_empty() && (forall c in Clerk: waiting(c) == 0) ==> Db.sold.len() <= 3";
+    let text = shop(3, at_rest);
+    let ((said, few), (said_of_all, many)) =
+        (results(&check(&text, &[])), results(&check(&text, &["--no-reduce"])));
+    assert_eq!(said, said_of_all);
+    assert!(4 * few < many, "{few} of {many}");
+}
+
+#[test]
+fn a_note_points_at_the_line_that_costs_lazy_steps() {
+    let ended = check(&shop(3, "packets.len() < 9"), &["--max-worlds", "6000"]);
+    assert!(ended.out.contains("because of line 14: `few` reads the packets in flight"), "{}", ended.out);
+}
+
+#[test]
+fn a_reduced_search_can_be_resumed_and_go_on_disk() {
+    let (text, folder) = (shop(4, "Db.sold.len() <= 4"), Folder::new());
+    let (saved, disk) = (folder.path("saved"), folder.path(""));
+    let whole = results(&check(&text, &["--symmetry", "off"]));
+    assert_eq!(check(&text, &["--max-worlds", "6000", "--checkpoint", &saved]).code, 3);
+    assert_eq!(results(&check(&text, &["--resume", &saved])), whole);
+    let refused = check(&text, &["--resume", &saved, "--no-reduce"]);
+    assert!(refused.code == 2 && (refused.out + &refused.err).contains("--no-reduce"));
+    assert_eq!(results(&check(&text, &["--symmetry", "off", "--disk", &disk, "--memory", "4M"])), whole);
+}
+
+#[test]
+fn wide_choices_hide_no_violation_that_is_near() {
+    let text = "system Wide {
+      node Dice {
+        input Roll
+        state sum: int = 0
+        on input Roll { choose a in 0..400; yield; choose b in 0..400; yield; sum := a + b }
+      }
+      node Bell {
+        input Ring
+        state rung: bool = false
+        on input Ring { rung := true }
+      }
+      invariant quiet: !Bell.rung
+    }
+    check \"wide\" Wide { under async; bound input <= 1; violates quiet }";
+    let ended = check(text, &["--reduce"]);
+    assert_eq!(ended.code, 0, "{}", ended.out);
+    assert!(
+        ended.json()["checks"][0]["transitions"].as_u64().is_some_and(|steps| steps < 10_000),
+        "{}",
+        ended.out
+    );
+}
