@@ -102,7 +102,6 @@ fn assert_generated(seeds: u64, text: impl Fn(u64) -> String + Sync, least: [usi
         count(|it| it.is_swapped),
         count(|it| it.is_doubted && (it.is_fused || it.is_swapped)),
     ];
-    println!("{} properties: {counts:?}", found.len());
     let least = least.map(|it| shard::expected(it * seeds as usize / 100));
     assert!(counts.iter().zip(least).all(|(count, least)| *count >= least), "{counts:?} for {least:?}");
 }
