@@ -123,7 +123,9 @@ pub fn explore_liveness(
                 return decide(model, question, evaluated, progress);
             }
         }
-        let proved = reduced::prove(guard.model(), question, options, reductions, &mut progress);
+        // Only the other graph can have a counterexample.
+        let proved = progress
+            .leaving_time(|progress| reduced::prove(guard.model(), question, options, reductions, progress));
         if let Some(outcome) = proved.filter(|_| guard.asymmetry().is_none()) {
             return outcome;
         }

@@ -111,6 +111,15 @@ impl<'a> Progress<'a> {
         result
     }
 
+    /// Does some work in two thirds of the time that is left, so that other work can follow if it fails.
+    pub(crate) fn leaving_time<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> T {
+        let (now, until) = (Instant::now(), self.budget.until);
+        self.budget.until = until.map(|until| now + until.saturating_duration_since(now) / 3 * 2);
+        let result = work(self);
+        self.budget.until = until;
+        result
+    }
+
     /// Lets a whole interval pass before the next report.
     pub(crate) fn postpone_report(&mut self) {
         self.last_report = Instant::now();

@@ -251,6 +251,29 @@ fn a_silent_answer_comes_first() {
 }
 
 #[test]
+fn an_answer_does_not_come_first_if_that_could_enable_a_strong_promise() {
+    let text = "system Door {
+      message Close | Knock
+      node Server {
+        state open: bool = false
+        state inside: bool = false
+        on call Open { if !open { open := true; send Close to self } }
+        on message Close { open := false }
+        strong fair on message Knock when open { inside := true }
+        on message Knock { send Knock to Client }
+      }
+      node Client {
+        on start { send Knock to self }
+        on message Knock { await Server.Open; send Knock to Server }
+      }
+      liveness enters: eventually Server.inside
+    }
+    check \"it\" Door { under async }";
+    let [found] = compare_each(text)[..] else { panic!("it has one property") };
+    assert!(!found.holds);
+}
+
+#[test]
 fn an_answer_that_something_sees_does_not_come_first() {
     assert_not_fused(&[("claim", "Server.stage == 2 && waiting(Client) > 0 ~> false")]);
     assert_not_fused(&[("claim", "Server.stage == 2 && packets.len() > 0 ~> false")]);

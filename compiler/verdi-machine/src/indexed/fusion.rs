@@ -7,25 +7,26 @@
 //!
 //! 1. no liveness property can see what `t` changes, and no horizon, observer or clock depends on its time;
 //! 2. the only steps are inputs, timeouts and plain deliveries, and their rules cannot see it either;
-//! 3. `t` is fair.
+//! 3. no handler of messages declares its fairness, so a stream of packets has one promise;
+//! 4. `t` is fair.
 //!
 //! By 2, the request was delivered once, so there is no other answer, and `t` stays enabled until it is
-//! taken. By 3, every fair run takes it. By 2, it commutes with the steps before it, up to the numbers of
+//! taken. By 4, every fair run takes it. By 2, it commutes with the steps before it, up to the numbers of
 //! tickets, which no program reads. By 1, moving it to the front changes no verdict.
 //!
 //! The run stays fair if that is done again and again. It still has all its steps: only the delivery of a
 //! request leads to more answers, so no cycle consists of such steps alone. And `t` enables only the packets
 //! and waits that it makes. One of these that lasts for ever is enabled in both runs alike from some time on.
-//! By 2, a packet that does not last is delivered or leaves with its wait, which keeps the promise to its
-//! stream.
+//! By 2, a packet that does not last is delivered or leaves with its wait. By 3, that keeps every promise that it
+//! may enable by being sent sooner.
 //!
-//! This module decides 1 and 2. The search decides 3, which a handler may override.
+//! This module decides 1 to 3. The search decides 4, which a handler may override.
 
 use super::IndexedMachine;
 use super::footprint::{Footprint, StatePart};
 use verdi_core::{
-    Ambient, Fire, FuncId, LocalId, Operand, PacketStore, Program, REPLIES, Rule, RuleAction, RuleId, Rvalue,
-    StmtKind, WAITS,
+    Ambient, FAIRNESS, Fire, FuncId, LocalId, Operand, PacketStore, Program, REPLIES, Rule, RuleAction,
+    RuleId, Rvalue, StmtKind, TyId, WAITS,
 };
 
 /// What a search has to know to take answers at once.
@@ -52,6 +53,7 @@ impl<'a> Fusion<'a> {
             || has_horizon
             || order_matters
             || !is_plain
+            || has_fair_message_handler(program)
         {
             return None;
         }
@@ -72,6 +74,14 @@ impl<'a> Fusion<'a> {
         calls.silent_ticket(&packet.fields()[2])?;
         Some(self.indexed.packets.id(packet.clone()))
     }
+}
+
+fn has_fair_message_handler(program: &Program) -> bool {
+    let handlers = program.with_callees(program.kinds.values().filter_map(|kind| kind.on_message));
+    let is_fairness = |ty: TyId| program.types.as_data(ty).is_some_and(|(_, data)| data.name == FAIRNESS.0);
+    handlers
+        .into_iter()
+        .any(|func| program.functions[func].locals.values().any(|local| is_fairness(local.ty)))
 }
 
 /// Whether a function may read anything that a silent handler changes: packets, waits, and the timers that

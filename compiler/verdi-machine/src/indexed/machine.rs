@@ -3,6 +3,7 @@ use super::firings::{Script, VarsFirings};
 use super::machine_ids::MachineIds;
 use super::moves::MoveCaches;
 use super::predicates::{Evaluator, IndexedPredicate, predicates};
+use super::renaming::Cases;
 use super::states::{States, Values};
 use super::table::{Memo, Scripts, Table};
 use super::threads::Analysis;
@@ -39,6 +40,8 @@ pub struct IndexedMachine<'m> {
     pub(super) move_caches: MoveCaches,
     /// Whether a bound may forbid a step that time waits for.
     pub(super) bounds_urgent_steps: bool,
+    /// By property, once one was renamed.
+    pub(super) cases: OnceLock<Vec<Cases>>,
     /// Given if steps can be quiet, once that was asked.
     pub(super) analysis: OnceLock<Option<Analysis>>,
 }
@@ -102,6 +105,7 @@ impl<'m> IndexedMachine<'m> {
             machine_ids: MachineIds::new(program.kinds.len()),
             move_caches: MoveCaches::default(),
             bounds_urgent_steps: machine.bounds_urgent_steps(),
+            cases: OnceLock::new(),
             analysis: OnceLock::new(),
         }
     }

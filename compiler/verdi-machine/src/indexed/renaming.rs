@@ -3,9 +3,25 @@
 use super::{IndexedMachine, Renaming};
 use crate::world::ObserverState;
 use crate::{Choice, NodeState};
+use rustc_hash::FxHashMap;
 use std::sync::Arc;
-use verdi_core::Value;
 use verdi_core::reduce::case_arguments;
+use verdi_core::{Program, Property, Value};
+
+/// The cases of a liveness property.
+pub(super) struct Cases {
+    arguments: Vec<Vec<Value>>,
+    /// The first case with some arguments.
+    positions: FxHashMap<Vec<Value>, usize>,
+}
+
+impl Cases {
+    fn of(program: &Program, property: &Property) -> Self {
+        let arguments = case_arguments(program, property);
+        let positions = arguments.iter().cloned().enumerate().rev().map(|(at, it)| (it, at)).collect();
+        Self { arguments, positions }
+    }
+}
 
 /// The value with each node `i` replaced by `renaming[i]`; `None` if that does not change it.
 pub(super) fn renamed(renaming: &[u32], value: &Value) -> Option<Value> {
@@ -95,11 +111,14 @@ impl Renaming for IndexedMachine<'_> {
             return predicate;
         };
         let Some(each) = program.properties[id].kind.case_parts() else { return predicate };
-        let part = predicates[..predicate as usize].iter().filter(|it| it.property == Some(id)).count();
-        let cases = case_arguments(program, &program.properties[id]);
-        let Some(arguments) = all_renamed(renaming, &cases[part / each]) else { return predicate };
+        let part =
+            predicate as usize - predicates.partition_point(|it| it.property.is_some_and(|it| it < id));
+        let of_property = |property| Cases::of(program, property);
+        let all = self.cases.get_or_init(|| program.properties.values().map(of_property).collect());
+        let cases = &all[id.as_u32() as usize];
+        let Some(arguments) = all_renamed(renaming, &cases.arguments[part / each]) else { return predicate };
         // Without such a case the nodes are not interchangeable, which the guard of a search then notices.
-        let case = cases.iter().position(|it| *it == arguments).unwrap_or(part / each);
+        let case = cases.positions.get(&arguments).copied().unwrap_or(part / each);
         predicate - part as u32 + (case * each + part % each) as u32
     }
 
