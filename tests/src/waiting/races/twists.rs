@@ -14,7 +14,11 @@ pub(super) enum Twist {
     Phases(Switch),
     /// The client crashes, and reports its flag when it reboots.
     Crash,
+    /// A thread sets the flag for one step only, which a crash makes last.
+    TornWrite,
     Duplicate,
+    /// A delivery takes two copies of a packet.
+    GreedyDelivery,
     /// A thread needs several answers, each of which is sent after a wait.
     SlowQuorum,
     /// Claims ask about this condition too.
@@ -77,8 +81,8 @@ impl Twist {
         Self::LongChain,
         Self::ZeroBound,
         Self::Limit("depth", 2, 5),
-        Self::None,
-        Self::Crash,
+        Self::GreedyDelivery,
+        Self::TornWrite,
         Self::RareBound,
         Self::Monitor("on output Done { assert count == 0 || Store.log != []; count := 1 }"),
         Self::None,
@@ -95,6 +99,19 @@ impl Race {
             Twist::None => {}
             Twist::Phases(switch) => self.phases(switch),
             Twist::Crash => self.crash(),
+            Twist::TornWrite => {
+                self.crash();
+                self.threads[0].before = vec!["yield; flag := 1; yield; flag := 0; yield"];
+                self.threads[0].access = Access::None;
+                self.threads[1].access = Access::None;
+            }
+            Twist::GreedyDelivery => {
+                self.bounds.insert("duplicate", 2);
+                self.sink = Sink::Call;
+                let twice = "packets.remove(p); packets.remove(p)";
+                self.rules.push(format!("rule take(p in packets) {{ {twice}; deliver p }}"));
+                self.rules.push("restrict deliver(p) when false".to_owned());
+            }
             Twist::Duplicate => {
                 let copies = self.pick(&[1, 1, 2]);
                 self.bounds.insert("duplicate", copies);
@@ -122,7 +139,7 @@ impl Race {
                 self.threads[1].after.push("assert false");
             }
             Twist::LongChain => {
-                self.threads[0].before = vec!["for _ in 0..13 { yield }"];
+                self.threads[0].before = vec!["for _ in 0..60 { yield }"];
                 self.threads[1].before = vec!["await Store.Get"; 2];
             }
             Twist::ZeroBound => {
@@ -158,7 +175,9 @@ impl Race {
         if matches!(switch, Switch::Global) {
             self.rules.push("var open: bool = false; rule switch when !open { open := true }".to_owned());
         } else {
-            let rule = "rule switch(n in nodes) when n not in off { off.insert(n) }";
+            // No step of the client is lazy while the client itself can be switched.
+            let only = if matches!(switch, Switch::OtherNode) { " && n == nodes[0]" } else { "" };
+            let rule = format!("rule switch(n in nodes) when n not in off{only} {{ off.insert(n) }}");
             self.rules.push(format!("var off: Set<Node> = set[]; {rule}"));
             self.bounds.insert("switch", 2);
         }
