@@ -38,7 +38,7 @@ use build::build;
 use fair::FairComponents;
 use graph::{EvaluatedGraph, Graph};
 use pending::{Obligation, is_vacuous};
-use reduced::Reductions;
+use reduced::reductions::{self, Reductions};
 use std::ops::ControlFlow;
 use suspects::{OBLIGATIONS_MAX, Suspects};
 use verdi_core::{Eventuality, Fairness, PropertyId, PropertyKind};
@@ -113,7 +113,7 @@ pub fn explore_liveness(
 ) -> LivenessOutcome {
     let mut progress = Progress::new(options, progress);
     progress.begin_phase(Phase::Liveness);
-    let groups = reduced::groups(options);
+    let groups = reductions::groups(options);
     let guard = SymmetryGuard::new(model, groups, options);
     if let Some(reductions) = Reductions::of(guard.model(), groups, question, options) {
         if question.expected <= options.large_from {

@@ -10,7 +10,7 @@ use super::graph::{Edge, EvaluatedGraph, Graph, HORIZON, NOWHERE, OUTSIDE, UNKNO
 use super::labeller::Labeller;
 use super::numbers::Numbers;
 use super::record::{Record, append};
-use super::reduced::Reductions;
+use super::reduced::reductions::Reductions;
 use super::truth::{Change, Evaluator};
 use crate::bfs::{Deltas, ListedWorlds, NONE, RecordLayout, WorldSteps, prefetch};
 use crate::cache::{PredicateCache, WorldView};

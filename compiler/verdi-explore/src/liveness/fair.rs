@@ -1,8 +1,8 @@
 //! The parts of the graph in which a fair run may stay forever.
 
 use super::graph::{Graph, IDENTITY, UNKNOWN};
-use super::labels::Labels;
-use super::reduced::Follower;
+use super::labels::{ComponentFairness, Labels};
+use super::reduced::follow::Follower;
 use crate::StopReason;
 use crate::progress::Progress;
 use std::collections::BTreeSet;
@@ -65,17 +65,6 @@ impl FairComponents {
     pub(super) fn component_of(&self, world: u32) -> Option<u32> {
         self.components.get(world as usize).copied().filter(|component_of| *component_of != NONE)
     }
-}
-
-/// Whether a run may stay in a strongly connected component and be fair.
-pub(super) enum ComponentFairness {
-    /// It may, and visit all of it.
-    Fair,
-    /// It may not: some weak promise is enabled everywhere and never kept, or no time passes.
-    Unfair,
-    /// It may only if it avoids these worlds from some point on: a strong promise is enabled there and
-    /// never kept.
-    FairWithout(BTreeSet<u32>),
 }
 
 struct CycleSearch<'g> {

@@ -4,6 +4,7 @@
 //! small ids.
 
 use super::Doubt;
+use std::collections::BTreeSet;
 use verdi_core::Fairness;
 use verdi_machine::Choice;
 
@@ -97,4 +98,15 @@ impl Labels {
     pub(super) fn bytes(&self) -> u64 {
         (128 * self.labels.len() + 256 * self.fairness.len()) as u64
     }
+}
+
+/// Whether a run may stay in a strongly connected component and be fair.
+pub(super) enum ComponentFairness {
+    /// It may, and visit all of it.
+    Fair,
+    /// It may not: some weak promise is enabled everywhere and never kept, or no time passes.
+    Unfair,
+    /// It may only if it avoids these worlds from some point on: a strong promise is enabled there and
+    /// never kept.
+    FairWithout(BTreeSet<u32>),
 }

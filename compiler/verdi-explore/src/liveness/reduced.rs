@@ -2,6 +2,7 @@
 //!
 //! | module | job |
 //! | --- | --- |
+//! | `reductions` | says which of the next two apply |
 //! | `fused` | finds the answers that come before all other steps |
 //! | `normal` | picks one of the worlds that differ only by swapping nodes; edges say how they rename |
 //! | `follow` | follows promises through these renamings |
@@ -15,11 +16,10 @@
 //! decides.
 
 mod cases;
-mod follow;
+pub(super) mod follow;
 mod fused;
 mod normal;
-
-pub(super) use follow::Follower;
+pub(super) mod reductions;
 
 use super::build::build;
 use super::fair::FairComponents;
@@ -30,53 +30,12 @@ use super::{Doubted, LivenessOutcome, LivenessQuestion};
 use crate::progress::Progress;
 use crate::{Answer, Options, Stats, StopReason};
 use cases::Unfolded;
-use fused::FusedSteps;
+use follow::Follower;
 use normal::Normalizer;
+use reductions::Reductions;
 use std::ops::ControlFlow;
 use verdi_core::{Eventuality, PropertyId, PropertyKind};
 use verdi_machine::IndexedModel;
-
-/// What makes a graph smaller. There is at least one of the two.
-pub(super) struct Reductions<'a> {
-    pub(super) fused: Option<FusedSteps<'a>>,
-    pub(super) normalizer: Option<Normalizer<'a>>,
-}
-
-/// The groups of nodes that may be swapped. With provisos, a fault of a property could be missed.
-pub(super) fn groups(options: &Options) -> &[Vec<u32>] {
-    match options.symmetric.as_slice() {
-        _ if options.has_provisos => &[],
-        [] => options.groups_for_records(),
-        groups => groups,
-    }
-}
-
-impl<'a> Reductions<'a> {
-    /// Those that apply to a search which turns out to be large.
-    pub(super) fn of(
-        model: &'a dyn IndexedModel,
-        groups: &[Vec<u32>],
-        question: LivenessQuestion<'a>,
-        options: &Options,
-    ) -> Option<Self> {
-        // These horizons depend on the run by which a world is first reached.
-        let has_horizon = question.ticks_max.is_some() || model.shape().depth_max.is_some();
-        if options.visits_all
-            || has_horizon
-            || options.worlds_max.is_some_and(|max| max <= options.large_from)
-        {
-            return None;
-        }
-        let fused = FusedSteps::of(model, question.doubts);
-        let normalizer = (!groups.is_empty()).then(|| Normalizer::new(model, groups));
-        (fused.is_some() || normalizer.is_some()).then_some(Self { fused, normalizer })
-    }
-
-    /// The approximate size in bytes.
-    pub(super) fn bytes(&self) -> u64 {
-        self.normalizer.as_ref().map_or(0, Normalizer::bytes)
-    }
-}
 
 /// The outcome, if the reduced graph shows that every property holds.
 pub(super) fn prove<'a>(

@@ -6,10 +6,9 @@
 //! component.
 
 use crate::StopReason;
-use crate::liveness::fair::ComponentFairness;
 use crate::liveness::graph::{Graph, IDENTITY};
 use crate::liveness::labeller::Labeller;
-use crate::liveness::labels::Labels;
+use crate::liveness::labels::{ComponentFairness, Labels};
 use crate::progress::Progress;
 use rustc_hash::FxHashMap;
 use std::collections::hash_map::Entry;
