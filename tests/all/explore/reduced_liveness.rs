@@ -183,7 +183,7 @@ fn assert_not_fused(holes: &[(&str, &str)]) {
 const FILLINGS: &[(&str, &[&str])] = &[
     ("first", &["", "", "yield"]),
     ("soon", &["", "send Done to Client", "send Done to self"]),
-    ("fair", &["", "fair "]),
+    ("fair", &["", "", "", "fair "]),
     (
         "rest",
         &[
