@@ -60,7 +60,9 @@ impl Numbers for IndexedMachine<'_> {
     fn allows_renumbering(&self) -> bool {
         let (program, shape) = (self.machine.program(), &self.shape);
         // A deadlock may depend on whether a step leads back to the same world, with the same numbers.
+        // A world at the greatest depth may have been reached sooner with other numbers, which would hide the bound.
         shape.has_tickets
+            && shape.depth_max.is_none()
             && shape.packets == PacketStore::Bag
             && !shape.properties.contains(&PropertyKind::NoDeadlock)
             && !shape.predicates.iter().any(|predicate| predicate.packet_contents)
