@@ -52,7 +52,7 @@ rule cut when !is_cut { is_cut := true }
 fair rule mend when is_cut { is_cut := false }
 restrict deliver(p) when !is_cut";
 
-const CRASHES: &str = "\
+pub(super) const CRASHES: &str = "\
 var down: Set<Node> = set[]
 rule crash(n in nodes) when n not in down { down.insert(n); crash n }
 fair rule reboot(n in down) { down.remove(n); reboot n }

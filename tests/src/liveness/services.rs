@@ -1,6 +1,7 @@
 //! Draws systems in which interchangeable clients make several calls in a row, so that many answers are
 //! silent.
 
+use super::print::CRASHES;
 use crate::mutate::Random;
 
 /// The calls that a client may make. `got` is its last answer. The first five wait for nothing else.
@@ -50,14 +51,6 @@ const FAULTS: &[(&str, &str)] = &[
     ("", "restrict timeout(n, t) when packets.len() <= 1"),
     ("", "restrict deliver(p) when packets.len() <= 2"),
 ];
-
-const CRASHES: &str = "\
-var down: Set<Node> = set[]
-rule crash(n in nodes) when n not in down { down.insert(n); crash n }
-fair rule reboot(n in down) { down.remove(n); reboot n }
-restrict deliver(p) when p.dst not in down
-restrict input(n, i) when n not in down
-restrict timeout(n, t) when n not in down";
 
 /// Statements about a world and the client `c`.
 const ATOMS: &[&str] = &[
