@@ -78,8 +78,7 @@ fn both_agree_on_thousands_of_random_programs() {
 }
 
 /// A random system that waits, with the greatest bound on the depth at which `verdic` has at most `worlds_max` worlds.
-fn system_that_waits(seed: u64, worlds_max: u64) -> String {
-    let text = systems::write_with_waits(seed).text;
+fn system_that_waits(text: String, worlds_max: u64) -> String {
     let (_, program) = models::of_text(&text).pop().expect("there is a check");
     let depth = agree::depth_within(&program, worlds_max, 20);
     text.replace("holds i0", &format!("bound depth <= {depth}\nholds i0"))
@@ -87,10 +86,20 @@ fn system_that_waits(seed: u64, worlds_max: u64) -> String {
 
 #[test]
 fn both_agree_on_random_systems_that_wait() {
+    compare_systems_that_wait(systems::write_with_waits, 5);
+}
+
+#[test]
+fn both_agree_on_random_threads_and_loops() {
+    compare_systems_that_wait(systems::write_with_threads, 3);
+}
+
+/// More than so many tenths of the systems must come to a wait.
+fn compare_systems_that_wait(write: fn(u64) -> systems::System, tenths: usize) {
     let seeds = shard(0..effort(120, 1_000));
     let worlds_max = effort(150, 100);
     let compared = on_all_cores(&seeds, |seed| {
-        let text = system_that_waits(*seed, worlds_max);
+        let text = system_that_waits(write(*seed).text, worlds_max);
         let compared = compare::compare_text(&text, 10 * worlds_max as usize, true);
         if !compared.differences.is_empty() {
             eprintln!(
@@ -110,7 +119,10 @@ fn both_agree_on_random_systems_that_wait() {
     }
     assert!(differences.is_empty(), "{differences}");
     let waiting = compared.iter().flat_map(|it| &it.checks).filter(|findings| findings.has_waits).count();
-    assert!(waiting * 10 > seeds.len() * 5, "only {waiting} checks in which a handler waits were compared");
+    assert!(
+        waiting * 10 > seeds.len() * tenths,
+        "only {waiting} checks in which a handler waits were compared"
+    );
 }
 
 #[test]

@@ -371,7 +371,11 @@ fn batch(name: &str, folders: &[&str], generated: &[Generated]) -> Batch {
 
 #[test]
 fn emitted_handlers_do_what_the_interpreter_does() {
-    let generated: [Generated; 2] = [(systems::write, "large", 0..8), (systems::write_small, "small", 0..64)];
+    let generated: [Generated; 3] = [
+        (systems::write, "large", 0..8),
+        (systems::write_small, "small", 0..64),
+        (systems::write_with_threads, "threaded", 0..8),
+    ];
     let mut batch = batch("emitted", &["examples", "tests/suite/lang"], &generated);
     batch.add_operations();
     batch.add_order();
@@ -395,7 +399,10 @@ fn many_more_emitted_handlers_do() {
 #[test]
 #[ignore = "takes minutes to build: tests/long runs it"]
 fn emitted_handlers_that_wait_or_read_clocks_do() {
-    let generated: [Generated; 2] =
-        [(systems::write_with_waits, "waiting", 0..60), (timed::write, "timed", 0..60)];
+    let generated: [Generated; 3] = [
+        (systems::write_with_waits, "waiting", 0..60),
+        (systems::write_with_threads, "threaded", 8..60),
+        (timed::write, "timed", 0..60),
+    ];
     batch("emitted_waits", &["tests/contract", "tests/suite/applications"], &generated).run();
 }

@@ -96,6 +96,19 @@ fn the_contracts_lock_server_has_its_verdicts() {
 }
 
 #[test]
+fn the_contracts_threads_and_loops_have_their_verdicts_and_lengths() {
+    for (name, property, steps) in
+        [("1_spawn", "indexed", 2), ("2_loop", "once", 7), ("3_timed", "honest", 2)]
+    {
+        let checked = check_contract(&format!("third_{name}.verdi"));
+        assert_eq!(checked.exit, Exit::AsExpected, "{name}: {:?}", checked.surprises());
+        let row = checked.report.checks[0].rows.iter().find(|row| row.property == property);
+        let trace = row.and_then(|row| row.trace.as_ref()).expect("the property has a run");
+        assert_eq!(trace.steps.len(), 1 + steps, "{name}");
+    }
+}
+
+#[test]
 fn the_contracts_other_programs_have_their_verdicts() {
     let first = ["7_networks.verdi", "8_reliable.verdi", "9_test.verdi"];
     let second = ["second_1_calls.verdi", "second_2_library_nodes.verdi", "second_3_choices.verdi"];

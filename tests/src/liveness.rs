@@ -28,7 +28,7 @@ use std::collections::BTreeSet;
 
 use graph::Graph;
 use judge::Judge;
-pub use services::services;
+pub use services::{services, services_with_threads};
 
 /// A system with fewer worlds shows nothing.
 const WORLDS_MIN: usize = 5;

@@ -6,6 +6,7 @@
 mod collections;
 
 use crate::mutate::Random;
+use std::sync::LazyLock;
 
 pub use collections::write_collections;
 
@@ -59,16 +60,35 @@ claim: (forall # in P: #.n >= 0) ¦ ($total $cmp $int) ¦ (forall # in packets: 
 claim: (exists # in packets: #.src == $peer && #.dst == $peer && #.body == $message)
 ";
 
+/// Further productions, for loops that are left early.
+const JUMPS: &str = "
+jump: break ¦ break ¦ continue ¦ return
+do: for # in @z { if # > $k { $jump }; $do } ¦ for # in @l { $do; if # $cmp $k { $jump }; $do }
+do: for # in P { if $bool { $do; $jump }; send Ping to # } ¦ for # in @s { if # == $peer { $jump }; $do }; $do
+do: for # in [0, 1, 2] { if # == $int { $jump }; $do; if $bool { $jump }; $send }
+do: for # in 0..peers { if # == $k { $jump }; if $bool { $jump }; send Num(#) to H }; $send
+do: for # in @q { %n := %n + 1; if # == $peer { $jump } } ¦ for # in P { if # in @s { $jump }; %s.insert(#) }
+";
+
 /// How deep productions nest before only the simplest are chosen.
 const DEPTH: usize = 2;
 
 /// The system of a seed, with a check. Each of its claims about a world is an invariant, and so is the opposite.
 pub fn write(seed: u64) -> String {
+    write_from(seed, GRAMMAR)
+}
+
+/// Such a system with `break` and `continue`.
+pub fn write_with_jumps(seed: u64) -> String {
+    static WITH_JUMPS: LazyLock<String> = LazyLock::new(|| [GRAMMAR, JUMPS, JUMPS].concat());
+    write_from(seed, &WITH_JUMPS)
+}
+
+fn write_from(seed: u64, grammar: &'static str) -> String {
     let mut random = Random::new(seed);
     let chosen = [(); 2].map(|()| random.below(FIELDS.len()));
     let fields = chosen.iter().map(|at| FIELDS[*at].0).collect();
-    let mut writer =
-        Writer { grammar: GRAMMAR, random, fields, variables: Vec::new(), is_property: false, names: 0 };
+    let mut writer = Writer { grammar, random, fields, variables: Vec::new(), is_property: false, names: 0 };
     let (hub, peer) = (writer.node("H"), writer.node("P"));
     let invariants = writer.invariants();
     let network = ["async", "async", "busy", "crash"][writer.random.below(4)];

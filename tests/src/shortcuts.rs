@@ -3,5 +3,5 @@
 mod loops;
 mod values;
 
-pub use loops::with_loops_over_nodes;
+pub use loops::{with_jumps_in_loops, with_loops_over_nodes};
 pub use values::with_nearly_equal_values;

@@ -5,6 +5,7 @@ mod disguise;
 mod expressions;
 mod handlers;
 mod library;
+mod loops;
 mod networks;
 mod patterns;
 mod statements;
@@ -58,6 +59,12 @@ pub fn write_with_waits(seed: u64) -> System {
     Writer { has_waits: true, ..writer }.all()
 }
 
+/// Such a system with `break` and `continue`. Two in three also wait, and have `loop`, `while` and `spawn`.
+pub fn write_with_threads(seed: u64) -> System {
+    let writer = if seed.is_multiple_of(4) { Writer::reducible(seed) } else { Writer::new(seed) };
+    Writer { has_waits: !seed.is_multiple_of(3), has_loops: true, ..writer }.all()
+}
+
 /// A small system of a seed for tests of emission. Its names and strings are difficult to write in Rust.
 pub fn write_small(seed: u64) -> System {
     let mut writer = Writer::new(seed);
@@ -100,6 +107,10 @@ struct Writer {
     has_requests: bool,
     /// Whether handlers wait and choose. If not, no random number is drawn for that, so seeds keep their systems.
     has_waits: bool,
+    /// Whether handlers jump, repeat and spawn. The same holds for random numbers.
+    has_loops: bool,
+    /// Whether the current statement is in a loop.
+    is_in_loop: bool,
     waits: Waits,
     network: Network,
     kinds: Vec<Kind>,
@@ -129,6 +140,8 @@ impl Writer {
             is_symmetric: false,
             has_requests: false,
             has_waits: false,
+            has_loops: false,
+            is_in_loop: false,
             waits: Waits::default(),
             network: Network::default(),
             kinds: Vec::new(),

@@ -32,12 +32,23 @@ const DRAFTS: usize = 6;
 
 /// The program of a seed: one system, one check, and perhaps a network.
 pub fn write(seed: u64) -> String {
-    if seed.is_multiple_of(3) { service(seed) } else { races::write(seed) }
+    if seed.is_multiple_of(3) { service(seed, Writer::new(seed)) } else { races::write(seed) }
+}
+
+/// The program of a service whose handlers spawn threads, wait in loops, or both.
+pub fn write_with_threads(seed: u64) -> String {
+    let mut writer = Writer::new(seed);
+    if seed % 3 != 1 {
+        writer.actions.extend([Action::Spawn; 2]);
+    }
+    if seed % 3 != 2 {
+        writer.waits.extend([Wait::Loop; 2]);
+    }
+    service(seed, writer)
 }
 
 /// The program of a service. One in ten claims liveness.
-fn service(seed: u64) -> String {
-    let mut writer = Writer::new(seed);
+fn service(seed: u64, mut writer: Writer) -> String {
     // The drafts share the network and the forms, so that costly ones are as frequent as others.
     let network = writer.network();
     let drafts = (0..DRAFTS).map(|_| writer.draft(seed, &network));

@@ -21,6 +21,9 @@ pub const TICKET: &str = "#Ticket";
 /// Begins the name of the message that answers a call.
 pub const ANSWER: &str = "answer ";
 
+/// Begins the name of the place at which a thread waits for its first step. The name of its proc follows.
+pub const SPAWN: &str = "spawn ";
+
 /// Begins the name of a proc with the code that follows a wait.
 pub const CONTINUATION: &str = "after_line_";
 
@@ -168,7 +171,7 @@ impl Program {
         usize::from(self.start.is_some())
     }
 
-    /// Whether this is the rule that ends `yield` and `await until`.
+    /// Whether this is the rule that ends `yield` and `await until`, and begins threads.
     pub fn is_resume(&self, rule: RuleId) -> bool {
         self.network.rules[rule].name == "resume" && self.timers.iter().any(|timer| is_hidden(&timer.name))
     }

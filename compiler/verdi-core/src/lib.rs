@@ -28,8 +28,8 @@ mod walk;
 
 pub use build::FunctionBuilder;
 pub use calls::{
-    ANSWER, CONDITION, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, REPLIES, TICKET,
-    TICKETS, WAITS, is_hidden, shown_field,
+    ANSWER, CONDITION, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, REPLIES, SPAWN,
+    TICKET, TICKETS, WAITS, is_hidden, shown_field,
 };
 pub use ir::*;
 

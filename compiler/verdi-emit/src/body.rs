@@ -9,6 +9,7 @@ mod branch;
 mod collect;
 mod dispatch;
 mod expr;
+mod jumps;
 mod ops;
 mod pattern;
 mod place;
@@ -24,7 +25,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use uses::{ReadSet, VariableUses};
 use verdi_diagnostics::Span;
-use verdi_hir::hir::{Code, Expr, ExprKind, Kind, LocalId, PlaceRoot};
+use verdi_hir::hir::{Code, Expr, ExprKind, Kind, Label, LocalId, PlaceRoot};
 
 /// The declaration that contains the code.
 #[derive(Clone, Copy)]
@@ -63,6 +64,8 @@ pub(crate) struct Body<'e, 'a> {
     uses: VariableUses,
     /// The number of loops around the current code.
     loop_depth: usize,
+    /// The scopes around the current code, the innermost last, each with the statement that leaves it.
+    jumps: Vec<(Label, String)>,
     /// The number of loops around the binding of each variable. Code in further loops may run again, and so cannot move the variable.
     bound_at_depth: FxHashMap<LocalId, usize>,
     /// The number of loops around the current `return` statement. It runs at most once, so it can move variables from outside these loops.
@@ -101,6 +104,7 @@ impl<'e, 'a> Body<'e, 'a> {
             boxes: FxHashSet::default(),
             uses,
             loop_depth: 0,
+            jumps: Vec::new(),
             bound_at_depth: FxHashMap::default(),
             return_depth: None,
             borrowed_by_patterns: Vec::new(),

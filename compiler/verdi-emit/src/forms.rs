@@ -30,7 +30,8 @@ impl<'a> Form<'a> {
             ExprKind::If(condition, then, otherwise) => Self::If(condition, then, otherwise.as_deref()),
             ExprKind::Match(value, arms) => Self::Match(value, arms),
             ExprKind::Block(stmts, result) => Self::Block(stmts, result.as_deref()),
-            ExprKind::Int(_)
+            ExprKind::Scope(..)
+            | ExprKind::Int(_)
             | ExprKind::Bool(_)
             | ExprKind::Str(_)
             | ExprKind::Param(_)

@@ -132,6 +132,9 @@ impl GhostRemover {
             | StmtKind::Countdown(..)
             | StmtKind::Assert(..)
             | StmtKind::Return(_)
+            | StmtKind::Leave(_)
+            | StmtKind::Loop(_)
+            | StmtKind::Spawn { .. }
             | StmtKind::AddPacket(_)
             | StmtKind::RemovePacket(_)
             | StmtKind::Fire(_) => {}
@@ -192,6 +195,9 @@ impl GhostRemover {
             | StmtKind::Stop(_)
             | StmtKind::Countdown(..)
             | StmtKind::Return(_)
+            | StmtKind::Leave(_)
+            | StmtKind::Loop(_)
+            | StmtKind::Spawn { .. }
             | StmtKind::AddPacket(_)
             | StmtKind::RemovePacket(_)
             | StmtKind::Fire(_) => false,
@@ -300,9 +306,9 @@ impl Visitor for Operands {
     }
 }
 
-/// Whether computing a value may end its handler or proc.
+/// Whether computing a value may end its handler or proc, or a round of a loop.
 fn returns(e: &Expr) -> bool {
-    let mut returns = false;
+    let mut returns = !e.leaves().is_empty();
     visit::preorder(e, |node| {
         returns |= matches!(node, TreeNode::Stmt(Stmt { kind: StmtKind::Return(_), .. }))
     });

@@ -1,5 +1,5 @@
-//! Removes what elaboration leaves in code and no person would write: variables that only rename others, and variables that
-//! nothing reads.
+//! Removes what elaboration leaves in code and no person would write: variables that only rename others, variables that
+//! nothing reads, and scopes that nothing leaves.
 
 use crate::forms::bound_variables;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -92,6 +92,11 @@ impl VisitorMut for Simplifier {
 
     fn visit_expr(&mut self, e: &mut Expr) {
         self.walk_expr(e);
+        if let ExprKind::Scope(label, body) = &e.kind
+            && !body.leaves().contains(label)
+        {
+            *e = Expr::clone(body);
+        }
         if let ExprKind::Block(stmts, _) = &mut e.kind {
             let before = stmts.len();
             stmts.retain(|stmt| !self.is_idle(stmt));

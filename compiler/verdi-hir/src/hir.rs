@@ -27,7 +27,9 @@ pub use checks::{
     Beginning, Bound, Check, Claim, ClaimKind, Clocks, Counted, Domain, PropertyRef, Subject, TableRow, Test,
     TestStep, TestStepKind, declared_name,
 };
-pub use expressions::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, MachineOp, Quorum, Wait, WaitFor};
+pub use expressions::{
+    Arm, Clauses, Condition, Expr, ExprKind, FoldKind, Label, MachineOp, Quorum, Wait, WaitFor,
+};
 pub use functions::{Code, FnDef, Local};
 pub use ids::{FnId, LocalId, NetworkId, ProcId, SystemId, TransformerId, TyParamId, TypeId};
 pub use networks::{NetVar, Network, Rule};

@@ -147,7 +147,12 @@ impl Footprint {
         match node {
             TreeNode::Expr(Expr { kind: ExprKind::Local(_), .. }) if is_in_proc => {}
             TreeNode::Expr(expr) => self.add_expr(&expr.kind),
-            TreeNode::Stmt(Stmt { kind: StmtKind::Return(_), .. }) if !is_in_proc => self.interrupt(),
+            TreeNode::Stmt(Stmt { kind: StmtKind::Return(_) | StmtKind::Leave(_), .. }) if !is_in_proc => {
+                self.interrupt()
+            }
+            TreeNode::Stmt(Stmt { kind: StmtKind::Spawn { .. }, .. }) => {
+                self.writes.insert(Resource::Surroundings);
+            }
             TreeNode::Stmt(Stmt { kind: StmtKind::Assert(..), .. }) => self.may_fault = true,
             TreeNode::Stmt(stmt) => {
                 if let StmtKind::Update(_, op, _) = stmt.kind {
@@ -228,6 +233,7 @@ impl Footprint {
             | ExprKind::If(..)
             | ExprKind::Match(..)
             | ExprKind::Block(..)
+            | ExprKind::Scope(..)
             | ExprKind::CallProc(..)
             | ExprKind::Error => {}
         }

@@ -174,6 +174,7 @@ macro_rules! visitor {
                             self.visit_expr(&$($mutable)? arm.body);
                         }
                     }
+                    ExprKind::Scope(_, body) => self.visit_expr(body),
                     ExprKind::Block(stmts, result) => {
                         for stmt in stmts {
                             self.visit_stmt(stmt);
@@ -220,6 +221,8 @@ macro_rules! visitor {
                     }
                     StmtKind::Expr(expr)
                     | StmtKind::Assert(expr, _)
+                    | StmtKind::Loop(expr)
+                    | StmtKind::Spawn { call: expr, .. }
                     | StmtKind::AddPacket(expr)
                     | StmtKind::RemovePacket(expr)
                     | StmtKind::Fire(Fire::Deliver(expr) | Fire::Crash(expr) | Fire::Reboot(expr)) => {
@@ -248,7 +251,7 @@ macro_rules! visitor {
                             self.visit_expr(value);
                         }
                     }
-                    StmtKind::Start(_) | StmtKind::Stop(_) => {}
+                    StmtKind::Start(_) | StmtKind::Stop(_) | StmtKind::Leave(_) => {}
                     StmtKind::Countdown(_, Countdown::Begin | Countdown::Clear) => {}
                     StmtKind::Countdown(_, Countdown::Set(it) | Countdown::EndWait(it) | Countdown::Require(it)) => {
                         self.visit_expr(it)
@@ -340,6 +343,12 @@ impl<'a> From<&'a Expr> for TreeNode<'a> {
     }
 }
 
+impl<'a> From<&'a Stmt> for TreeNode<'a> {
+    fn from(stmt: &'a Stmt) -> Self {
+        Self::Stmt(stmt)
+    }
+}
+
 impl<'a> From<&'a Pattern> for TreeNode<'a> {
     fn from(pattern: &'a Pattern) -> Self {
         Self::Pattern(pattern)
@@ -400,4 +409,19 @@ pub fn preorder_with_calls<'p>(
             f(it);
         });
     }
+}
+
+/// The scopes around a tree that it may leave.
+pub(crate) fn left_scopes<'a>(
+    tree: impl Into<TreeNode<'a>>,
+) -> std::collections::BTreeSet<crate::hir::Label> {
+    let (mut own, mut left) = (Vec::new(), std::collections::BTreeSet::new());
+    preorder(tree, |node| match node {
+        TreeNode::Expr(Expr { kind: ExprKind::Scope(label, _), .. }) => own.push(*label),
+        TreeNode::Stmt(Stmt { kind: StmtKind::Leave(label), .. }) if !own.contains(label) => {
+            left.insert(*label);
+        }
+        _ => {}
+    });
+    left
 }

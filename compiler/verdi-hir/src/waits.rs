@@ -4,6 +4,7 @@
 //! A handler that comes to a wait stores its *place* and the variables that it still needs in a field of its node, under a *ticket*, and
 //! returns. The handler of the answer or timeout takes the entry out, and calls a proc with the rest of the code.
 //!
+//! - [`threads`] turns each `spawn` into the call of a proc that begins with a wait.
 //! - [`prepare`] makes explicit what the rest of a handler needs: its caller, its answer, its timer.
 //! - [`rest`] names what has been computed when a wait begins, and [`cut`] finds the code that follows it.
 //! - [`split`] cuts handlers and procs at their waits. A proc that waits is copied for each place that awaits it.
@@ -20,6 +21,7 @@ mod prepare;
 mod reach;
 mod rest;
 mod split;
+mod threads;
 
 use crate::build::{self};
 use crate::hir::{
@@ -32,11 +34,11 @@ use cranelift_entity::PrimaryMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::{SmolStr, format_smolstr};
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{ANSWER, Fairness, HIDDEN, Op, REPLIES, TICKET, WAITS};
 
 pub(crate) use reach::reached;
-pub(crate) use rest::waits;
+pub(crate) use rest::{operands, stmt_operands, waits};
 
 /// The most places at which one handler can wait. One in a proc counts once for each way to reach it. The code that follows a wait is
 /// copied as far as it can run in one step, so its size can grow with the square of this number.
@@ -218,7 +220,8 @@ fn has_time(ty: &Ty, timed_types: &BTreeSet<TypeId>) -> bool {
 
 fn kind_waits(kind: &Kind) -> bool {
     let handlers = kind.handlers.iter().map(|handler| &handler.code);
-    handlers.chain(kind.procs.values().map(|proc| &proc.code)).any(|code| waits(&code.body))
+    let mut codes = handlers.chain(kind.procs.values().map(|proc| &proc.code));
+    codes.any(|code| waits(&code.body) || threads::spawns(&code.body))
 }
 
 fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Result<(), Failure> {
@@ -254,6 +257,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
             procs: PrimaryMap::new(),
             sites: Vec::new(),
             open: Vec::new(),
+            threads: BTreeMap::new(),
             handler_places: 0,
             proc_names: FxHashMap::default(),
             arming_procs: FxHashMap::default(),
@@ -425,6 +429,8 @@ struct Rewriter<'r> {
     /// The procs before they were cut.
     procs: PrimaryMap<ProcId, crate::hir::Proc>,
     sites: Vec<Site>,
+    /// The procs that begin threads, each with the name of the one that it spawns.
+    threads: BTreeMap<ProcId, SmolStr>,
     /// The procs that are being copied.
     open: Vec<ProcId>,
     /// The part of [`Shared::count`] that belongs to the handler that is being cut.
@@ -440,6 +446,7 @@ impl Rewriter<'_> {
         let declared = self.kind.handlers.len();
         self.add_call_handlers(id);
         if kind_waits(self.kind) {
+            self.add_threads();
             self.pass_callers();
             self.hold_timers();
             self.split_all()?;

@@ -393,6 +393,7 @@ impl<'p> Flows<'p> {
                     self.flow(&arm.body, own);
                 }
             }
+            ExprKind::Scope(_, body) => _ = self.expr(body),
             ExprKind::Block(statements, last) => {
                 statements.iter().for_each(|it| self.statement(it));
                 last.iter().for_each(|it| self.flow(it, own));

@@ -38,7 +38,7 @@ use std::rc::Rc;
 use step::Cases;
 use verdi_core::{Op, Span};
 use verdi_hir::hir::{
-    Code, Expr, ExprKind, FieldId, KindId, Pattern, PatternKind, ProofClaim, Ty, TyParamId,
+    Code, Expr, ExprKind, FieldId, KindId, Label, Pattern, PatternKind, ProofClaim, Ty, TyParamId,
 };
 
 pub(crate) struct Translator<'p> {
@@ -112,11 +112,18 @@ struct Frame {
     /// When it has returned, and with what.
     returned: Term,
     result: Option<Value>,
+    /// The scopes around the current code, the innermost last, each with when it has been left.
+    left: Vec<(Label, Term)>,
 }
 
 impl Frame {
     fn new(locals: usize, types: Vec<(TyParamId, Type)>) -> Self {
-        Self { locals: vec![None; locals], types, returned: Term::FALSE, result: None }
+        Self { locals: vec![None; locals], types, returned: Term::FALSE, result: None, left: Vec::new() }
+    }
+
+    /// When the current code is skipped because of a `return`, `break` or `continue`.
+    fn jumped(&self) -> Term {
+        self.left.iter().fold(self.returned, |jumped, (_, left)| jumped | *left)
     }
 }
 
@@ -286,10 +293,10 @@ impl<'p> Translator<'p> {
 
     /// Runs code only if a condition holds.
     fn when<T>(&mut self, condition: Term, run: impl FnOnce(&mut Self) -> T) -> T {
-        let (outer, returned) = (self.path, self.frame.returned);
+        let (outer, jumped) = (self.path, self.frame.jumped());
         self.path = outer & condition;
         let result = run(self);
-        self.path = if self.frame.returned == returned { outer } else { outer & !self.frame.returned };
+        self.path = if self.frame.jumped() == jumped { outer } else { outer & !self.frame.jumped() };
         result
     }
 

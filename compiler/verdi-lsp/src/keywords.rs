@@ -154,9 +154,22 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ("sleep", "sleep 1s", "Waits for a timeout. The node takes other events meanwhile."),
     ("yield", "yield", "Continues in a later step. The node takes other events meanwhile."),
     (
+        "spawn",
+        "spawn name(arguments)",
+        "Starts a `proc` of this node as a thread. It begins in a later step.",
+    ),
+    ("loop", "loop { … }", "Repeats until `break` or `return`. Every path to the next round must wait."),
+    (
+        "while",
+        "while condition { … }",
+        "Repeats while the condition is true. Every path to the next round must wait.",
+    ),
+    ("break", "break", "Leaves the innermost loop."),
+    ("continue", "continue", "Begins the next round of the innermost loop."),
+    (
         "resume",
         "bound resume <= n\nresume node",
-        "The rule that lets a handler continue after a `yield` or an `await until`.",
+        "The rule that lets a handler continue after a `yield` or an `await until`, and a spawned thread begin.",
     ),
     ("waiting", "waiting(node): int", "In a property: the number of handlers that wait at a node."),
     (
@@ -272,7 +285,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "under",
         "under network",
-        "Names the network that is assumed. The library has `sync`, `async`, `flaky`, `busy` and `crash`.",
+        "Names the network that is assumed. The library has `sync`, `async`, `timed`, `flaky`, `busy` and `crash`.",
     ),
     (
         "bound per",

@@ -70,6 +70,10 @@ fn other_words(block: BlockKind) -> &'static [&'static str] {
             "if",
             "match",
             "for",
+            "loop",
+            "while",
+            "break",
+            "continue",
             "send",
             "broadcast",
             "output",
@@ -80,6 +84,7 @@ fn other_words(block: BlockKind) -> &'static [&'static str] {
             "await",
             "sleep",
             "yield",
+            "spawn",
             "choose",
         ],
         BlockKind::Rules => {

@@ -32,7 +32,10 @@
 //!    never follow one another. So is `uses`, in the lines of proofs that can have it, which it also continues.
 //! 7. `set[`, `map[`, and `count(` with an `in` among its arguments, are literals and comprehensions.
 //! 8. `await`, and the words that go with it, are keywords before an operand on the same line; see [`waiting`].
+//! 9. At the start of a statement, `spawn` is a keyword before a name, and `loop` and `while` are keywords if the
+//!    statement has a block; see [`loops`].
 
+mod loops;
 mod waiting;
 
 use crate::blocks::BlockKind;
@@ -472,8 +475,14 @@ impl<'a> Layout<'a> {
 
     /// Rule 4: whether the first word of a statement is a keyword.
     fn starts_statement(&self, word: Tok, block: BlockKind, lexeme: Lexeme, next: Option<Lexeme>) -> bool {
-        let Some(starter) = statement_starter(word) else { return false };
         let Some(next) = next.filter(|n| !n.starts_line) else { return false };
+        let starter = match word {
+            Tok::KwSpawn => return matches!(next.tok, Tok::LowerName | Tok::UpperName | Tok::SelfKw),
+            Tok::KwLoop => return next.tok == Tok::LBrace,
+            Tok::KwWhile => return self.begins_while(next),
+            _ => statement_starter(word),
+        };
+        let Some(starter) = starter else { return false };
         let apart = next.start > lexeme.end;
         let after = self.tokens.get(self.at + 2);
         let is_in_proof = self.frames.iter().any(|f| f.kind == BracketKind::Block(BlockKind::Proof));

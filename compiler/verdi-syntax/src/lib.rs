@@ -164,3 +164,17 @@ fn read<T>(
     let result = run(&mut parser, &tokens);
     (result, parser.finish())
 }
+
+/// The names that some code calls, in order, without those of methods and of what it spawns.
+pub fn called_names(code: &str) -> Vec<&str> {
+    let tokens = lexer::lex(FileId::default(), code).tokens;
+    let text = |lexeme: &lexer::Lexeme| &code[lexeme.start as usize..lexeme.end as usize];
+    let calls = tokens.windows(3).filter(|it| {
+        let is_spawned = text(&it[0]) == "spawn" && !it[1].starts_line;
+        it[1].tok == token::Tok::LowerName
+            && it[2].tok == token::Tok::LParen
+            && it[0].tok != token::Tok::Dot
+            && !is_spawned
+    });
+    calls.map(|it| text(&it[1])).collect()
+}

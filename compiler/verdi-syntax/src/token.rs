@@ -117,6 +117,7 @@ tokens! {
         KwOnly "only", KwOrdered "ordered", KwQuiet "quiet", KwUnfair "unfair", KwClocks "clocks",
         KwCall "call", KwAwait "await", KwOf "of", KwWithin "within", KwUntil "until", KwSleep "sleep",
         KwChoose "choose", KwChoosing "choosing", KwAnswer "answer",
+        KwSpawn "spawn", KwLoop "loop", KwWhile "while",
         KwExpect "expect", KwSend "send", KwBroadcast "broadcast", KwAssert "assert",
         KwDeliver "deliver", KwCrash "crash",
         KwSet "set", KwMap "map", KwCount "count",

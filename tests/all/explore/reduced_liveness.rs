@@ -117,6 +117,11 @@ fn generated_services_keep_their_verdicts() {
     assert_generated(effort(160, 2_000), liveness::services, [70, 18, 130, 4]);
 }
 
+#[test]
+fn generated_threads_and_loops_keep_their_verdicts() {
+    assert_generated(effort(80, 1_000), liveness::services_with_threads, [50, 8, 60, 0]);
+}
+
 /// A client that calls `First` and then runs `{rest}`. The server then steps twice by itself, and may get an
 /// input.
 const CALLER: &str = "

@@ -8,7 +8,7 @@ use verdi_explore::{Asymmetry, Coverage, Go, Options, Outcome, StopReason, explo
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::Machine;
-use verdi_tests::shortcuts::{with_loops_over_nodes, with_nearly_equal_values};
+use verdi_tests::shortcuts::{with_jumps_in_loops, with_loops_over_nodes, with_nearly_equal_values};
 use verdi_tests::{agree, models, on_all_cores, root};
 
 const CAUGHT: Coverage = Coverage::Stopped(StopReason::Asymmetry(Asymmetry::Distinguished));
@@ -91,8 +91,8 @@ fn judge_loops(program: &Program) -> (bool, bool) {
     (is_accepted, true)
 }
 
-fn compare_loops(seeds: Range<u64>) {
-    let judged = for_seeds(seeds, with_loops_over_nodes, judge_loops);
+fn compare_loops(seeds: Range<u64>, write: fn(u64) -> String) {
+    let judged = for_seeds(seeds, write, judge_loops);
     for sort in [(true, true), (false, true), (false, false)] {
         let count = judged.iter().filter(|judged| **judged == sort).count();
         assert!(count * 10 > judged.len(), "only {count} programs are {sort:?}");
@@ -101,7 +101,12 @@ fn compare_loops(seeds: Range<u64>) {
 
 #[test]
 fn loops_over_nodes_fool_neither_the_analysis_nor_the_guard() {
-    compare_loops(0..600);
+    compare_loops(0..600, with_loops_over_nodes);
+}
+
+#[test]
+fn break_and_continue_fool_neither_the_analysis_nor_the_guard() {
+    compare_loops(0..verdi_tests::effort(200, 4_000), with_jumps_in_loops);
 }
 
 fn compare_values(program: &Program) {
@@ -121,6 +126,6 @@ fn nearly_equal_values_are_told_apart() {
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn thousands_of_programs_agree_with_the_plain_search() {
-    compare_loops(600..20_000);
+    compare_loops(600..20_000, with_loops_over_nodes);
     for_seeds(40..2_000, with_nearly_equal_values, compare_values);
 }

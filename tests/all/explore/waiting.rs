@@ -21,8 +21,8 @@ fn count(comparisons: &[Comparison], sort: Compared) -> usize {
     comparisons.iter().filter(|comparison| **comparison == Ok(sort)).count()
 }
 
-fn compare_seed(seed: u64) -> Comparison {
-    let text = waiting::write(seed);
+fn compare_seed(write: fn(u64) -> String, seed: u64) -> Comparison {
+    let text = write(seed);
     let compared = on_large_stack(|| {
         let session = session_of(&text);
         if session.has_errors() {
@@ -35,8 +35,8 @@ fn compare_seed(seed: u64) -> Comparison {
 }
 
 /// Compares the systems of some seeds, and returns how many were not skipped.
-fn compare_generated(seeds: &[u64]) -> usize {
-    let comparisons = on_all_cores(seeds, |seed| compare_seed(*seed));
+fn compare_generated(write: fn(u64) -> String, seeds: &[u64]) -> usize {
+    let comparisons = on_all_cores(seeds, |seed| compare_seed(write, *seed));
     if let Some(first) = comparisons.iter().find_map(|comparison| comparison.as_ref().err()) {
         let failed = seeds.iter().zip(&comparisons).filter(|(_, comparison)| comparison.is_err());
         let failed: Vec<u64> = failed.map(|(seed, _)| *seed).collect();
@@ -51,14 +51,19 @@ fn compare_generated(seeds: &[u64]) -> usize {
 
 #[test]
 fn generated_systems_have_the_reports_of_the_full_search() {
-    compare_generated(&shard(0..800));
+    compare_generated(waiting::write, &shard(0..800));
+}
+
+#[test]
+fn generated_threads_and_loops_have_the_reports_of_the_full_search() {
+    compare_generated(waiting::write_with_threads, &shard(0..effort(96, 1_200)));
 }
 
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn thousands_of_systems_have_the_reports_of_the_full_search() {
     // These are 4,800 races and 2,400 services, of which some are too large.
-    let compared = compare_generated(&Vec::from_iter(800..8_000));
+    let compared = compare_generated(waiting::write, &Vec::from_iter(800..8_000));
     assert!(compared >= 6_800, "only {compared} systems were compared");
 }
 
@@ -70,7 +75,7 @@ enum Source {
 
 /// The programs whose text has a wait.
 fn sources() -> Vec<Source> {
-    let has_wait = |text: &str| ["await", "sleep", "yield"].iter().any(|word| text.contains(word));
+    let has_wait = |text: &str| ["await", "sleep", "yield", "spawn"].iter().any(|word| text.contains(word));
     let files = ["examples", "stdlib", "tests", "compiler/bench"].into_iter().flat_map(programs);
     let files = files.filter(|path| !shown(path).starts_with("tests/suite/errors"));
     let files = files.filter(|path| std::fs::read_to_string(path).is_ok_and(|text| has_wait(&text)));

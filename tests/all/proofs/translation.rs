@@ -227,8 +227,11 @@ fn calls_waits_and_choices_are_translated_as_the_engine_runs_them() {
         "calls_to_several",
         "choices",
         "fair_handlers",
+        "jumps",
         "library_nodes",
+        "loops_that_wait",
         "pauses",
+        "threads",
         "waits",
         "written_order",
     ];
@@ -249,6 +252,12 @@ fn clocks_are_translated_as_the_engine_runs_them() {
 #[test]
 fn generated_systems_that_wait_take_steps_that_the_translation_allows() {
     compare(&generated(|seed| systems::write_with_waits(seed).text, effort(8, 100)), (12, false));
+}
+
+#[test]
+fn generated_jumps_and_threads_take_steps_that_the_translation_allows() {
+    compare(&generated(provable::write_with_jumps, effort(16, 400)), (6, false));
+    compare(&generated(|seed| systems::write_with_threads(seed).text, effort(8, 100)), (12, false));
 }
 
 #[test]

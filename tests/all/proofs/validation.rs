@@ -96,8 +96,9 @@ fn the_translation_of_large_programs_is_accepted() {
 
 #[test]
 fn the_translation_of_generated_systems_is_accepted() {
-    let writers: [fn(u64) -> String; 3] = [
+    let writers: [fn(u64) -> String; 4] = [
         provable::write,
+        provable::write_with_jumps,
         |seed| systems::write_small(seed).text,
         |seed| systems::write_with_waits(seed).text,
     ];

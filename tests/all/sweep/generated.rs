@@ -95,8 +95,16 @@ fn searches_agree() {
 
 #[test]
 fn searches_agree_on_systems_that_wait() {
-    let count = effort(80, 1_000);
-    let tally = sweep(0..count as u64, systems::write_with_waits, |seed, text| {
+    compare_systems_that_wait(systems::write_with_waits, effort(80, 1_000));
+}
+
+#[test]
+fn searches_agree_on_threads_and_loops() {
+    compare_systems_that_wait(systems::write_with_threads, effort(48, 600));
+}
+
+fn compare_systems_that_wait(write: fn(u64) -> System, count: usize) {
+    let tally = sweep(0..count as u64, write, |seed, text| {
         let tickets =
             [Tickets::Reused, Tickets::Reused, Tickets::Reused, Tickets::Numbered, Tickets::Ordered]
                 [seed as usize % 5];
@@ -134,5 +142,18 @@ fn the_generators_use_every_feature() {
     for feature in WAITS {
         let times = waiting.iter().filter(|system| system.uses.contains(feature)).count();
         assert!(times * 50 >= waiting.len(), "only {times} use `{feature}`");
+    }
+    let threaded: Vec<System> = (0..80).map(systems::write_with_threads).collect();
+    for feature in [
+        "break",
+        "continue",
+        "jump in an operand",
+        "loop",
+        "while",
+        "wait in the condition of while",
+        "spawn",
+    ] {
+        let times = threaded.iter().filter(|system| system.uses.contains(feature)).count();
+        assert!(times * 10 >= threaded.len(), "only {times} use `{feature}`");
     }
 }

@@ -8,7 +8,7 @@ use verdi_syntax::ast::{
 
 use super::evaluator::{Access, Callee, Evaluator, Frame, Namespace};
 use super::time::{Deadline, with_age};
-use super::value::{ConstructorType, Data, Outcome, Value, unsupported};
+use super::value::{ConstructorType, Data, Outcome, Stop, Value, unsupported};
 use super::waits::End;
 
 /// Whether a name is that of a type, constructor or kind.
@@ -74,6 +74,8 @@ impl<'a> Evaluator<'a> {
             },
             "trace" => Ok(Value::List(self.world.trace.clone())),
             "nodes" => Ok(Value::List((0..self.system.nodes.len()).map(Value::Node).collect())),
+            "break" => Err(Stop::Break),
+            "continue" => Err(Stop::Continue),
             "yield" => self.wait(Some((End::Resume, Deadline::default())), None).map(|_| Value::unit()),
             "inner" => match (self.frame.node, self.frame.namespace) {
                 (Some(node), Namespace::Layer(layer)) => Ok(self.state(node, layer + 1)),

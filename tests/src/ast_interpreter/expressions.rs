@@ -225,7 +225,8 @@ impl<'a> Evaluator<'a> {
     fn may_have_effects(&self, e: &Expr) -> bool {
         let text = self.system.program.text(e.span);
         let has_effect = |word: &str| {
-            ["await", "return", "inner"].contains(&word) || matches!(self.callee(word), Some(Callee::Proc(_)))
+            ["await", "return", "break", "continue", "inner"].contains(&word)
+                || matches!(self.callee(word), Some(Callee::Proc(_)))
         };
         [":=", "+=", "-=", ";"].iter().any(|sign| text.contains(sign))
             || text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').any(has_effect)

@@ -2,7 +2,8 @@
 
 use smol_str::SmolStr;
 use verdi_syntax::ast::{
-    Arg, ArmBody, BinaryOp, Block, ElseBranch, Expr, ExprKind, NodeItem, Pattern, Stmt, StmtKind, Type,
+    Arg, ArmBody, BinaryOp, Block, Condition, ElseBranch, Expr, ExprKind, NodeItem, Pattern, Stmt, StmtKind,
+    Type,
 };
 
 use super::constructors::is_name;
@@ -116,12 +117,17 @@ impl<'a> Evaluator<'a> {
             }
             StmtKind::For(pattern, domain, body) => {
                 for (round, value) in self.value(domain)?.elements()?.into_iter().enumerate() {
-                    self.scoped(|evaluator| {
+                    let ended = self.scoped(|evaluator| {
                         evaluator.matches(pattern, &value);
                         evaluator.at_place([body.span.start as usize, round], |evaluator| evaluator.run(body))
-                    })?;
+                    });
+                    if !goes_on(ended)? {
+                        break;
+                    }
                 }
             }
+            StmtKind::Loop(condition, body) => while goes_on(self.round(condition.as_ref(), body))? {},
+            StmtKind::Spawn(call) => self.spawn(call)?,
             StmtKind::Assert(e, why) => {
                 if !self.value(e)?.as_bool()? {
                     return fault(why.as_deref().unwrap_or("an assertion failed"));
@@ -147,6 +153,14 @@ impl<'a> Evaluator<'a> {
             StmtKind::Error => return unsupported("what could not be parsed"),
         }
         Ok(())
+    }
+
+    /// One round of a `loop` or `while`.
+    fn round(&mut self, condition: Option<&'a Condition>, body: &'a Block) -> Outcome<()> {
+        self.scoped(|evaluator| match condition.map_or(Ok(true), |it| evaluator.condition(it))? {
+            true => evaluator.run(body),
+            false => Err(Stop::Break),
+        })
     }
 
     fn choice(&mut self, pattern: &Pattern, domain: &'a Expr, filter: Option<&'a Expr>) -> Outcome<()> {
@@ -317,5 +331,14 @@ impl<'a> Evaluator<'a> {
             value = part.map_or_else(|| fault("an index out of range, or a missing key"), Ok)?;
         }
         Ok(value)
+    }
+}
+
+/// Whether a loop goes on after a round that has ended in this way.
+fn goes_on(round: Outcome<()>) -> Outcome<bool> {
+    match round {
+        Ok(()) | Err(Stop::Continue) => Ok(true),
+        Err(Stop::Break) => Ok(false),
+        Err(other) => Err(other),
     }
 }

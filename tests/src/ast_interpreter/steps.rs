@@ -26,6 +26,8 @@ pub(super) enum NodeEvent {
     Message(Value, usize),
     /// The layer and name of a timer.
     Timeout(usize, SmolStr),
+    /// A proc that is spawned, its arguments, and the caller of the handler that spawns it.
+    Thread(SmolStr, Vec<Value>, Option<usize>),
 }
 
 impl<'a> Evaluator<'a> {
@@ -38,12 +40,16 @@ impl<'a> Evaluator<'a> {
         };
         let caller = match node_event {
             NodeEvent::Input(_, caller) => Some(*caller),
+            NodeEvent::Thread(_, _, caller) => *caller,
             _ => None,
         };
         let frame =
             Frame { namespace: Namespace::Layer(layer), access: Access::Node, node: Some(node), caller };
         let before = std::mem::take(&mut self.effects);
         let result = self.in_frame(frame, Vec::new(), |evaluator| {
+            if let NodeEvent::Thread(proc, args, _) = node_event {
+                return evaluator.run_thread(proc, args);
+            }
             for item in &decl.items {
                 let NodeItem::Handler(handler) = item else { continue };
                 if evaluator.accepts(handler, node_event)? {

@@ -55,6 +55,10 @@ pub(super) enum Stop {
     Fault(String),
     /// `return`.
     Return(Value),
+    /// `break`.
+    Break,
+    /// `continue`.
+    Continue,
     /// The handler has begun to wait.
     Waits,
     /// The step is not enabled: there is nothing to choose from, or the condition of a call or wait is false.

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use smol_str::SmolStr;
+use verdi_syntax::ast::{Expr, ExprKind};
 
 use super::evaluator::Evaluator;
 use super::steps::NodeEvent;
@@ -160,7 +161,7 @@ impl NodeState {
     }
 }
 
-impl Evaluator<'_> {
+impl<'a> Evaluator<'a> {
     /// Runs a part of a handler, which `place` tells from the other parts. Until it ends, it is in the context of waits.
     pub(super) fn at_place<T>(
         &mut self,
@@ -225,6 +226,43 @@ impl Evaluator<'_> {
         });
         self.waits_made += 1;
         Err(Stop::Waits)
+    }
+
+    /// `spawn f(args)`. A segment that runs again has already added its thread.
+    pub(super) fn spawn(&mut self, call: &'a Expr) -> Outcome<()> {
+        let ExprKind::Call(callee, args) = &call.kind else { return unsupported("`spawn` without a call") };
+        let ExprKind::Name(name) = &callee.kind else { return unsupported("`spawn` of something else") };
+        let Some(proc) = self.callee(&name.text) else { return unsupported("`spawn` of an unknown proc") };
+        let args = self.arguments(&proc, args)?;
+        let Some(run) = self.run.as_ref().filter(|_| self.system.layers.len() == 1) else {
+            return unsupported("a transformer of a system that waits");
+        };
+        if run.at.0 + 1 < run.segments.len() {
+            return Ok(());
+        }
+        let state = &mut self.world.nodes[run.node];
+        let context = std::iter::once(Value::Str(name.text.clone())).chain(args.iter().cloned()).collect();
+        let event = NodeEvent::Thread(name.text.clone(), args, self.frame.caller);
+        let past = Past(Arc::new((event, vec![Segment::new(state, None)])));
+        state.waits.push(Wait {
+            context,
+            caller: self.frame.caller,
+            end: Some(End::Resume),
+            deadline: Deadline::default(),
+            answers: None,
+            serves: None,
+            number: self.waits_made,
+            past,
+        });
+        self.waits_made += 1;
+        Ok(())
+    }
+
+    /// Runs a thread, whose first segment is the wait that `spawn` has begun.
+    pub(super) fn run_thread(&mut self, proc: &str, args: &[Value]) -> Outcome {
+        let Some(proc) = self.callee(proc) else { return unsupported("a thread of an unknown proc") };
+        self.wait(Some((End::Resume, Deadline::default())), None)?;
+        self.call(&proc, args.to_vec())
     }
 
     /// Ends any wait of a node that an event can end.

@@ -75,6 +75,26 @@ const CLAIMS: usize = 6;
 
 /// The program of a seed. It has one check, and may have infinitely many worlds.
 pub fn services(seed: u64) -> String {
+    service_with(seed, "{calls}")
+}
+
+/// Such a program whose clients make their calls in a loop or in threads.
+pub fn services_with_threads(seed: u64) -> String {
+    const FORMS: &[&str] = &[
+        "loop { {calls}\nif got == 1 { break } }",
+        "while x == 0 { {calls}\nx := got }",
+        "loop { {calls}\nif got == x { continue }\nx := got }",
+        "if !has_spawned { has_spawned := true; spawn helper(1) }\n{calls}",
+        "got := await Store.Get\nif !has_spawned { has_spawned := true; spawn helper(got) }\n{calls}",
+    ];
+    const HELPER: &str = "state has_spawned: bool = false
+    proc helper(first: int) { var got = first; while got != x { got := await Store.Set(got) }; x := 1 - got }
+    state busy";
+    service_with(seed, FORMS[seed as usize % FORMS.len()]).replace("state busy", HELPER)
+}
+
+/// `form` is the code of a client, in which `{calls}` stands for what is drawn.
+fn service_with(seed: u64, form: &str) -> String {
     let mut random = Random::new(seed);
     let mut pick = |things: &[&'static str]| *random.pick(things);
     let clients = pick(&["1", "2", "2", "2", "3"]);
@@ -104,7 +124,7 @@ pub fn services(seed: u64) -> String {
         }
         body.push(*random.pick(CALLS));
     }
-    let body = body.join("\n      ");
+    let body = form.replace("{calls}", &body.join("\n      "));
     let declared = match event.split(' ').next() {
         Some("timeout") => "timer work every 1s",
         Some("input") => "input Go",

@@ -30,10 +30,20 @@ struct Writer {
     variables: Vec<Variable>,
     /// The nodes that the enclosing loops have drawn.
     nodes: Vec<String>,
+    has_jumps: bool,
 }
 
 /// The program of a seed. Peers tell a boss their sizes, and the boss loops over what it has heard.
 pub fn with_loops_over_nodes(seed: u64) -> String {
+    program(seed, false)
+}
+
+/// Such a program whose early exits are `break` and `continue`.
+pub fn with_jumps_in_loops(seed: u64) -> String {
+    program(seed, true)
+}
+
+fn program(seed: u64, has_jumps: bool) -> String {
     let mut random = Random::new(seed);
     let site = *random.pick(&[Site::Handler, Site::Handler, Site::Observer, Site::Property]);
     let result = *random.pick(&[INT, INT, FLAG, SET, MAP, LIST]);
@@ -42,7 +52,7 @@ pub fn with_loops_over_nodes(seed: u64) -> String {
         Some(*random.pick(&[INT, FLAG, SET, MAP, MAP, MAP]))
             .filter(|other| *other != result && random.below(3) > 0),
     );
-    let mut writer = Writer { random, site, variables, nodes: Vec::new() };
+    let mut writer = Writer { random, site, variables, nodes: Vec::new(), has_jumps };
     let declared = writer.variables.iter().map(|(name, ty, first)| format!("var {name}: {ty} = {first}; "));
     let mut body: String = declared.collect();
     body += &(writer.for_loop(Writer::block) + "; ");
@@ -123,6 +133,9 @@ impl Writer {
     }
 
     fn statement(&mut self) -> String {
+        if self.has_jumps && self.random.below(4) == 0 {
+            return format!("if {} {{ {} }}; {}", self.condition(), self.exit(), self.update());
+        }
         match self.random.below(10) {
             0 | 1 if self.nodes.len() < 2 => self.for_loop(Self::block),
             2 => format!("if {} {{ {} }}", self.condition(), self.statement()),
@@ -147,6 +160,7 @@ impl Writer {
     fn exit(&mut self) -> String {
         let (name, _, first) = self.variables[0];
         let exit = match self.site {
+            _ if self.has_jumps => (*self.random.pick(&["break", "break", "continue"])).to_owned(),
             Site::Property => format!("return {}", self.random.pick(&[name, first])),
             Site::Handler | Site::Observer => "return".to_owned(),
         };

@@ -114,9 +114,12 @@ impl Writer {
             );
         }
         known.extend(self.waits.calls.iter().map(|it| format!("{of_packets} {}", it.request.name)));
-        for (feature, counted) in
-            [("within", "timeout within"), ("sleep", "timeout sleep"), ("yield", "resume")]
-        {
+        for (feature, counted) in [
+            ("within", "timeout within"),
+            ("sleep", "timeout sleep"),
+            ("yield", "resume"),
+            ("spawn", "resume"),
+        ] {
             known.extend(self.uses.contains(feature).then(|| counted.to_owned()));
         }
         let counted = self.pick(&known).filter(|_| self.one_in(3))?;

@@ -13,6 +13,9 @@ impl Writer {
     }
 
     pub(super) fn statement(&mut self, depth: usize) -> String {
+        if let Some(statement) = self.control(depth) {
+            return statement;
+        }
         if self.waits.left > 0 && self.one_in(4) {
             return self.wait();
         }
@@ -208,10 +211,10 @@ impl Writer {
         format!("match {subject} {{\nV0 => {{\n{one}\n}},\nV1({bound}) => {{\n{other}\n}},\n}}")
     }
 
-    fn repetition(&mut self, depth: usize) -> String {
+    pub(super) fn repetition(&mut self, depth: usize) -> String {
         self.uses("for");
         let (bound, domain, names) = self.domain();
-        let body = self.within(names, |it| it.statements(2, depth));
+        let body = self.within(names, |it| it.round(depth));
         // The ways to choose grow with the power of the number of rounds.
         if body.contains("choose ") {
             return format!("for {bound} in [{bound} for {bound} in {domain}].take(2) {{\n{body}\n}}");

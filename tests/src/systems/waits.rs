@@ -91,7 +91,7 @@ impl Writer {
         lines.join("\n")
     }
 
-    fn tally(&self) -> String {
+    pub(super) fn tally(&self) -> String {
         self.tally_of(self.here.expect("only the code of a node waits"))
     }
 
@@ -108,7 +108,7 @@ impl Writer {
         self.waits.left = self.waits.left.saturating_sub(1);
     }
 
-    fn has_timeouts(&self) -> bool {
+    pub(super) fn has_timeouts(&self) -> bool {
         self.network.rules.iter().any(|(rule, _)| *rule == "timeout")
     }
 
@@ -172,7 +172,7 @@ impl Writer {
         }
     }
 
-    fn awaited_number(&mut self) -> String {
+    pub(super) fn awaited_number(&mut self) -> String {
         match self.awaited() {
             (text, Some(ty)) => self.digest(&format!("({text})"), &ty),
             (text, None) => format!("({{ {text}; 1 }})"),

@@ -72,7 +72,7 @@ impl Writer {
 
     /// In some checks, a clause that counts steps, or that rules out some reductions.
     fn rare_clause(&mut self, network: &Network, nodes: &str) -> Option<String> {
-        let resumes = nodes.contains("yield") || nodes.contains("until");
+        let resumes = ["yield", "until", "spawn"].iter().any(|word| nodes.contains(word));
         let is_timed = nodes.contains("within") || nodes.contains("sleep");
         Some(match self.random.below(40) {
             0 => format!("bound packets <= {}", 1 + self.number()),

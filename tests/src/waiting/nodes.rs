@@ -67,6 +67,11 @@ impl Writer {
             members.push(format!("on reboot {}", self.side_body(place)));
         }
         let place = Place { gateway: None, may_call_back: false, ..place };
+        if self.uses("work") {
+            self.waits_left += 1;
+            let waits = self.pick(&[0, 1, 1]);
+            members.push(format!("proc work(n: int) {}", self.body(place, "n", waits)));
+        }
         let waits = self.pick(&[0, 0, 1]);
         if self.uses("Notify") {
             members.push(format!("on message Hint(n){} {}", self.guard(), self.body(place, "n", waits)));

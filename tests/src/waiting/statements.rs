@@ -16,6 +16,7 @@ pub(super) enum Action {
     Choose,
     Assert,
     Publish,
+    Spawn,
 }
 
 impl Action {
@@ -53,10 +54,11 @@ pub(super) enum Wait {
     Yield,
     Until,
     Procedure,
+    Loop,
 }
 
 impl Wait {
-    /// All forms. Some are listed repeatedly.
+    /// The forms that all systems may have. Some are listed repeatedly.
     pub(super) const WEIGHTED: &[Self] = &[
         Self::Call,
         Self::Call,
@@ -203,7 +205,12 @@ impl Writer {
                 format!("choose {chosen} in {among}; x := {chosen}")
             }
             Action::Assert => format!("assert x + {} != {}", self.pick(&["0", "a", "b"]), 1 + self.number()),
-            Action::Publish => self.publish(place),
+            // Only handlers that run a few times spawn threads.
+            Action::Spawn if place.may_call_back => {
+                self.used.insert("work");
+                format!("spawn work({})", self.value())
+            }
+            Action::Publish | Action::Spawn => self.publish(place),
         };
         self.perhaps_conditional(statement)
     }
@@ -252,6 +259,7 @@ impl Writer {
                     "var {answer}: Option<int> = None; for _ in 0..2 {{ {attempt} }}; x := {answer}.or(2)"
                 )
             }
+            (Wait::Loop, _) => self.repetition(place),
             (Wait::Quorum, _) => self.quorum(),
             (Wait::Sleep, _) => format!("sleep {}", self.duration()),
             (Wait::Yield, _) => "yield".to_owned(),
@@ -269,6 +277,30 @@ impl Writer {
                 ]);
                 format!("await until {condition}")
             }
+        }
+    }
+
+    /// A loop, which may have no end.
+    fn repetition(&mut self, place: Place) -> String {
+        let wait = match self.random.below(5) {
+            0 => "yield".to_owned(),
+            1 => format!("sleep {}", self.duration()),
+            _ => {
+                let (call, has_timeout) = (self.store_call(), self.one_in(8));
+                self.awaited(&call, has_timeout)
+            }
+        };
+        let (field, number) = (self.field(), self.number());
+        let action = match self.action(Place { may_call_back: false, ..place }) {
+            // Nothing would limit these packets.
+            action if action.contains("send ") || action.contains("output ") => format!("x := {field}"),
+            action => action,
+        };
+        match self.random.below(4) {
+            0 => format!("while x != {number} {{ {wait}; {action} }}"),
+            1 => format!("while {field} != {number} {{ {wait}; {action} }}"),
+            2 => format!("loop {{ {wait}; if x == {number} {{ break }}; {action} }}"),
+            _ => format!("loop {{ {wait}; if x == {number} {{ continue }}; {action}; break }}"),
         }
     }
 

@@ -131,4 +131,25 @@ system Counter {
 ```
 
 Those of the library are imported: `use std.services.{Cache}`."#;
+    V0422 "a loop can repeat without waiting" r#"Every step of a node has to end. So each path from one round of a `loop` or `while` to the next
+must wait:
+
+```verdi
+loop {
+  if await Db.Save within 1s != None { break }
+}
+while !is_done { sleep 1s }
+```
+
+A wait that may not happen does not count: one in a `for`, `await all of` and `await n of`, and a
+`proc` that can return at once. Add `yield` on such a path. To repeat within one step, write
+`for _ in 0..n`, and leave it with `break`."#;
+    V0423 "this cannot be spawned" r#"`spawn` starts a `proc` of the same node as a thread:
+
+```verdi
+on input Upload(file) { spawn index(file) }
+proc index(file: int) { await Search.Add(file) }
+```
+
+The thread has no result. To make a call or to run a block in the background, put it into a `proc`."#;
 }

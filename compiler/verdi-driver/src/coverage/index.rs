@@ -40,7 +40,7 @@ struct Entry {
     entered: u64,
 }
 
-/// A loop of Core.
+/// A loop of Core, or a round of a `loop`.
 #[derive(Clone, Copy)]
 struct Loop {
     span: Span,
@@ -91,7 +91,7 @@ impl Index {
             // return with which a wait begins stands for it.
             let is_of_wait = points.waits.get(&site.span).is_some_and(|it| !matches!(it, WaitFor::Proc(_)));
             inside.is_end_of_wait |= is_of_wait && site.class == Class::Scope && wait.is_none();
-            if site.class == Class::Loop {
+            if site.class == Class::Loop || site.class == Class::Scope && points.loops.contains(&site.span) {
                 inside.in_loop = Some(self.loops.len());
                 self.loops.push(Loop { span: site.span, outer: around.in_loop });
             }

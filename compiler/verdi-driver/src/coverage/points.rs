@@ -30,8 +30,10 @@ pub(super) struct Points {
     pub(super) synthetic: BTreeSet<Span>,
     /// The formulas of liveness properties. They are evaluated after the search, which nothing counts.
     pub(super) uncounted: Vec<Span>,
-    /// Every `await`, `sleep` and `yield`, with what it waits for.
+    /// Every `await`, `sleep` and `yield`, with what it waits for. A proc that is spawned waits at its name.
     pub(super) waits: BTreeMap<Span, WaitFor>,
+    /// Every `loop` and `while` that waits. A scope with such a span is one round.
+    pub(super) loops: BTreeSet<Span>,
     /// The guards of calls and the conditions of `await until`. If one is false, its step is not enabled.
     pub(super) enabling: BTreeSet<Span>,
     pub(super) implications: Vec<Implication>,
@@ -117,8 +119,9 @@ impl Points {
         }
         for system in program.systems.values() {
             let members = system.written.as_ref().map_or(&system.members, |written| &written.members);
-            for kind in members.kinds.values() {
+            for (id, kind) in &members.kinds {
                 points.kind(members, kind);
+                points.waits.extend(members.spawned_procs(id).map(|(proc, wait)| (proc.span, wait.until)));
             }
             for call in &members.calls {
                 points.call(members, call);

@@ -59,7 +59,7 @@ pub(super) fn text(gaps: &[Gap], cause: Option<&Cause>) -> String {
 fn advice(cause: &Cause) -> String {
     match cause {
         Cause::NoTimeouts { network } => {
-            format!(": `{network}` fires no timers; use `under flaky` and `without drop`")
+            format!(": `{network}` fires no timers; use `under timed`")
         }
         Cause::NoInnerTimeouts => ": the transformer needs `on timeout inner t`".into(),
         Cause::ShortTime(argument) => format!("; a longer `{argument}` may change that"),

@@ -343,6 +343,9 @@ impl<'a> Body<'_, 'a> {
 
     /// An expression as a statement.
     pub(super) fn effect(&mut self, e: &'a Expr) -> String {
+        if let ExprKind::Scope(label, body) = &e.kind {
+            return self.labelled(*label, body);
+        }
         match Form::of(e) {
             Form::Block(stmts, result) => {
                 let mut text = self.stmts(stmts);
@@ -447,6 +450,9 @@ fn returns(stmt: &Stmt) -> bool {
         | StmtKind::Stop(_)
         | StmtKind::Countdown(..)
         | StmtKind::For(..)
+        | StmtKind::Loop(_)
+        | StmtKind::Leave(_)
+        | StmtKind::Spawn { .. }
         | StmtKind::Assert(..)
         | StmtKind::AddPacket(_)
         | StmtKind::RemovePacket(_)

@@ -72,6 +72,9 @@ impl<'a> Body<'_, 'a> {
             }
             ExprKind::Implies(a, b) => self.implies(a, b),
             ExprKind::If(..) | ExprKind::Match(..) | ExprKind::Block(..) => self.typed_branch_value(e),
+            ExprKind::Scope(label, body) => {
+                RustExpr::atom(format!("({{ {} }})", self.labelled(*label, body)))
+            }
             ExprKind::Call(id, _, args) => {
                 let signature = self.emitter.callee(*id);
                 let args: Vec<String> = (1..)

@@ -72,8 +72,10 @@ impl<'a> Body<'_, 'a> {
             StmtKind::Start(timer) => self.start_timer(stmt.span, *timer),
             StmtKind::Countdown(timer, change) => self.countdown(*timer, change),
             StmtKind::Stop(timer) => format!("fx.disarm({});\n", self.emitter.timer(*timer)),
-            StmtKind::For(pattern, source, inner) => {
-                self.for_loop(pattern, source, &[inner], &mut |body| body.effect(inner))
+            StmtKind::For(pattern, source, inner) => self.for_stmt(pattern, source, inner, None),
+            StmtKind::Leave(label) => self.jump(*label),
+            StmtKind::Loop(_) | StmtKind::Spawn { .. } => {
+                self.unsupported_stmt(stmt, "a wait that is not rewritten")
             }
             StmtKind::Assert(test, reason) => {
                 let test = self.owned(test).text();

@@ -4,6 +4,7 @@ use super::Checker;
 use super::build::unit;
 use super::ghost_code::GhostCode;
 use super::infer::{Infer, PARTS_MAX, subst};
+use super::loops::Loops;
 use super::owner::Owner;
 use super::summaries::{BodyId, Effects};
 use super::types::{TypeScope, size};
@@ -144,6 +145,7 @@ pub(super) struct BodyChecker<'c, 'a> {
     pub(super) callee: Span,
     /// The name of the proc after the `await` that is being checked.
     pub(super) awaited: Option<Span>,
+    pub(super) loops: Loops,
     pub(super) deferred: Vec<DeferredCheck>,
     /// Whether a statement could not be parsed: it may have declared the names that seem to be missing.
     pub(super) holes: bool,
@@ -176,6 +178,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             call_span: Span::default(),
             callee: Span::default(),
             awaited: None,
+            loops: Loops::default(),
             deferred: Vec::new(),
         }
     }
@@ -480,6 +483,9 @@ impl Visitor for PatternChecker<'_, '_> {
             | StmtKind::Stop(_)
             | StmtKind::Countdown(..)
             | StmtKind::Assert(..)
+            | StmtKind::Loop(_)
+            | StmtKind::Leave(_)
+            | StmtKind::Spawn { .. }
             | StmtKind::Return(_)
             | StmtKind::AddPacket(_)
             | StmtKind::RemovePacket(_)

@@ -170,7 +170,7 @@ impl<'a> Checker<'a> {
                 if !decl.clauses.iter().any(|clause| matches!(clause.kind, ClauseKind::Error)) {
                     let report =
                         Diagnostic::error(codes::V0503, decl.title.1, "this check does not name a network")
-                            .note("`sync`, `async`, `flaky`, `busy` and `crash` are in the library");
+                            .note("`sync`, `async`, `timed`, `flaky`, `busy` and `crash` are in the library");
                     self.report(self.with_under(report, decl));
                 }
                 None

@@ -25,6 +25,7 @@ impl BodyChecker<'_, '_> {
             ast::ExprKind::Duration(us) => self.duration_literal(e.span, *us),
             ast::ExprKind::Bool(b) => make(e.span, Ty::Bool, ExprKind::Bool(*b)),
             ast::ExprKind::Str(s) => make(e.span, Ty::Str, ExprKind::Str(s.clone())),
+            ast::ExprKind::Name(name) if self.is_jump(name) => self.jump_as_value(name),
             ast::ExprKind::Name(name) => self.name(name, hint),
             ast::ExprKind::Tuple(parts) => self.tuple(e.span, parts, hint),
             ast::ExprKind::List(parts) => self.list(e.span, parts, hint),
@@ -122,7 +123,7 @@ impl BodyChecker<'_, '_> {
 
     /// Adds the condition's bindings to the current scope. If it reads ghost state, that decides whether what follows
     /// runs.
-    fn condition(&mut self, c: &ast::Condition) -> Condition {
+    pub(super) fn condition(&mut self, c: &ast::Condition) -> Condition {
         match c {
             ast::Condition::Expr(e) => {
                 let (expr, ghost) = self.tracking_ghost(|b| b.cond(e));

@@ -4,6 +4,7 @@ use super::body::{BodyChecker, Context, Scope};
 use super::build::{make, unit};
 use super::expr::ValueUse;
 use crate::hir::{Condition, Expr, ExprKind, Stmt, StmtKind, Ty};
+use crate::visit::{TreeNode, left_scopes, preorder};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, Position};
 
@@ -12,20 +13,20 @@ impl BodyChecker<'_, '_> {
     pub(super) fn block(&mut self, block: &ast::Block, value_use: ValueUse<'_>) -> Expr {
         self.scopes.push(Scope::default());
         let mut stmts = Vec::new();
-        let mut ended: Option<Span> = None;
+        // The position of a statement after which nothing runs.
+        let mut ended: Option<usize> = None;
         let mut ghosts = Vec::new();
         for stmt in &block.stmts {
             if self.takes_for_proof(stmt, stmts.len(), &mut ghosts) {
                 continue;
             }
             self.annotate(stmt.span, Position::Before, stmts.len(), &mut ghosts);
-            if let Some(span) = ended {
-                self.unreachable(stmt.span, span);
-                ended = None;
+            if let Some(at) = ended.take() {
+                self.unreachable(stmt.span, &stmts[at]);
             }
             let stmt = self.stmt(stmt);
             if diverges_stmt(&stmt) {
-                ended = Some(stmt.span);
+                ended = Some(stmts.len());
             }
             self.annotate(stmt.span, Position::After, stmts.len() + 1, &mut ghosts);
             stmts.push(stmt);
@@ -35,8 +36,8 @@ impl BodyChecker<'_, '_> {
         // Nothing comes after the value of a block.
         let last = last.filter(|_| matches!(value_use, ValueUse::Discarded));
         let broken = block.stmts.iter().any(|stmt| matches!(stmt.kind, ast::StmtKind::Error));
-        if let (Some(span), Some(result)) = (ended, &block.result) {
-            self.unreachable(result.span, span);
+        if let (Some(at), Some(result)) = (ended, &block.result) {
+            self.unreachable(result.span, &stmts[at]);
         }
         let expr = self.finish_block(block, stmts, value_use, ended.is_some() || broken);
         last.into_iter().for_each(|(span, at)| self.annotate(span, Position::After, at + 1, &mut ghosts));
@@ -47,10 +48,18 @@ impl BodyChecker<'_, '_> {
         expr
     }
 
-    fn unreachable(&mut self, span: Span, after: Span) {
+    fn unreachable(&mut self, span: Span, after: &Stmt) {
+        let mut repeats = false;
+        preorder(after, |node| {
+            repeats |= matches!(node, TreeNode::Stmt(Stmt { kind: StmtKind::Loop(_), .. }))
+        });
+        let reason = match (left_scopes(after).is_empty(), repeats) {
+            (false, _) => "this always ends the round",
+            (true, true) => "no `break` leads out of this",
+            (true, false) => "this always returns",
+        };
         self.report(
-            Diagnostic::warning(codes::V0606, span, "this is never reached")
-                .also(after, "this always returns"),
+            Diagnostic::warning(codes::V0606, span, "this is never reached").also(after.span, reason),
         );
     }
 
@@ -155,10 +164,10 @@ impl BodyChecker<'_, '_> {
     }
 }
 
-/// Whether a statement always returns.
+/// Whether the code after a statement never runs.
 pub(crate) fn diverges_stmt(stmt: &Stmt) -> bool {
     match &stmt.kind {
-        StmtKind::Return(_) => true,
+        StmtKind::Return(_) | StmtKind::Leave(_) | StmtKind::Loop(_) => true,
         StmtKind::Expr(e) => diverges(e),
         StmtKind::Let(..)
         | StmtKind::Assign(..)
@@ -170,6 +179,7 @@ pub(crate) fn diverges_stmt(stmt: &Stmt) -> bool {
         | StmtKind::Stop(_)
         | StmtKind::Countdown(..)
         | StmtKind::For(..)
+        | StmtKind::Spawn { .. }
         | StmtKind::Assert(..)
         | StmtKind::AddPacket(_)
         | StmtKind::RemovePacket(_)
@@ -177,7 +187,7 @@ pub(crate) fn diverges_stmt(stmt: &Stmt) -> bool {
     }
 }
 
-/// Whether an expression always returns before it has a value.
+/// Whether an expression never has a value: it returns, leaves a scope around it, or repeats for ever.
 pub(crate) fn diverges(e: &Expr) -> bool {
     match &e.kind {
         ExprKind::Block(stmts, result) => {
@@ -186,6 +196,7 @@ pub(crate) fn diverges(e: &Expr) -> bool {
         ExprKind::If(Condition::Expr(_) | Condition::Let(..), then, Some(other)) => {
             diverges(then) && diverges(other)
         }
+        ExprKind::Scope(label, body) => diverges(body) && !body.leaves().contains(label),
         ExprKind::Match(_, arms) => !arms.is_empty() && arms.iter().all(|arm| diverges(&arm.body)),
         _ => false,
     }

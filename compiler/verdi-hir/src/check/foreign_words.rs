@@ -156,11 +156,9 @@ const ABSENT: &[&str] = &["null", "nil", "undefined", "NULL", "Nothing", "nullpt
 pub(super) const ABSENT_NOTE: &str = "only an `Option<T>` may have no value: it is `None`, or `Some(x)`";
 
 const NO_VALUES: &[(&[&str], &str)] = &[
-    (
-        &["break", "continue"],
-        "a loop visits all elements: select the ones you need, `for x in [x for x in xs if p] { … }`, or leave the \
-         handler with `return`",
-    ),
+    (&["break", "continue"], "this is a keyword only inside a loop; `return` ends a handler or proc"),
+    (&["loop", "while"], "a loop has its `{` on the same line: `while c { … }`, `loop { … }`"),
+    (&["spawn"], "a thread is started with `spawn name(…)`, for a `proc`"),
     (&["receive"], RECEIVE),
     (&["pass", "skip"], "an empty block is written `{ }`"),
     (

@@ -132,6 +132,9 @@ fn needs_of_members(members: &Members) -> Vec<Need> {
             {
                 needs.push((Traffic::Event(EventClass::Timeout), *span));
             }
+            if let TreeNode::Stmt(Stmt { kind: StmtKind::Spawn { .. }, span }) = node {
+                needs.push((Traffic::Event(EventClass::Timeout), *span));
+            }
         });
     }
     needs

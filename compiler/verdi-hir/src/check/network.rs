@@ -372,6 +372,7 @@ fn events(e: &Expr, looped: bool) -> Result<usize, MisplacedEvent> {
             let then = events(then, looped)?;
             Ok(then.max(other.as_ref().map_or(Ok(0), |other| events(other, looped))?))
         }
+        ExprKind::Scope(_, body) => events(body, looped),
         ExprKind::Match(_, arms) => {
             arms.iter().try_fold(0, |most, arm| Ok(most.max(events(&arm.body, looped)?)))
         }
@@ -391,7 +392,7 @@ fn events_of(stmt: &Stmt, looped: bool) -> Result<usize, MisplacedEvent> {
             Ok(1)
         }
         StmtKind::Expr(e) => events(e, looped),
-        StmtKind::For(_, _, body) => events(body, true),
+        StmtKind::For(_, _, body) | StmtKind::Loop(body) => events(body, true),
         StmtKind::Let(..)
         | StmtKind::Assign(..)
         | StmtKind::Update(..)
@@ -403,6 +404,8 @@ fn events_of(stmt: &Stmt, looped: bool) -> Result<usize, MisplacedEvent> {
         | StmtKind::Countdown(..)
         | StmtKind::Assert(..)
         | StmtKind::Return(_)
+        | StmtKind::Leave(_)
+        | StmtKind::Spawn { .. }
         | StmtKind::AddPacket(_)
         | StmtKind::RemovePacket(_) => Ok(0),
     }

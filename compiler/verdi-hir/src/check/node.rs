@@ -181,8 +181,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// The procs in postorder of a depth-first search. A proc whose text contains the name of another is taken to
-    /// call it.
+    /// The procs in postorder of a depth-first search over their calls.
     fn callees_first(&self, procs: &IndexMap<SmolStr, &'a ast::ProcDecl>) -> Vec<SmolStr> {
         let mut order: Vec<SmolStr> = Vec::new();
         let mut entered: FxHashSet<SmolStr> = FxHashSet::default();
@@ -197,14 +196,18 @@ impl<'a> Checker<'a> {
                     continue;
                 }
                 stack.push((name.clone(), true));
-                let text = self.text_of(procs[&name].body.span);
-                let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-                stack.extend(
-                    words.filter(|word| procs.contains_key(*word)).map(|word| (SmolStr::new(word), false)),
-                );
+                let called = self.called_names(procs[&name].body.span);
+                stack.extend(called.into_iter().filter(|it| procs.contains_key(it)).map(|it| (it, false)));
             }
         }
         order
+    }
+
+    /// The names that a piece of source calls, without those of methods and of what it spawns.
+    fn called_names(&self, span: Span) -> Vec<SmolStr> {
+        let source = self.sources.iter().find(|source| source.file == span.file);
+        let text = source.and_then(|source| source.text.get(span.start as usize..span.end as usize));
+        verdi_syntax::called_names(text.unwrap_or_default()).into_iter().map(SmolStr::new).collect()
     }
 
     fn proc_body(&mut self, module: usize, owner: Owner, kind: KindId, decl: &'a ast::ProcDecl) {
@@ -219,6 +222,7 @@ impl<'a> Checker<'a> {
             Some(result) => body.body_of(&decl.body, result, decl.name.span, &what),
             None => body.block(&decl.body, ValueUse::Discarded),
         };
+        body.effects.always_waits = body.always_waits(&expr);
         body.checker.effects.procs.insert((owner, kind, id), body.effects.clone());
         let code = body.finish(BodyId::Proc(owner, kind, id), ids, expr);
         if let Some(members) = self.members_mut(owner) {

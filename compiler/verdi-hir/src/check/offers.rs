@@ -248,7 +248,11 @@ impl Checker<'_> {
             offers.extend(clocks.rules.iter().map(|rule| plain(&rule.name, OfferKind::Rule, "of `clocks`")));
         }
         if let Some(resume) = scope.system.and_then(|id| self.program.systems[id].resume.as_ref()) {
-            offers.push(plain(&resume.name, OfferKind::Rule, "ends a `yield` or an `await until`"));
+            offers.push(plain(
+                &resume.name,
+                OfferKind::Rule,
+                "ends a `yield` or an `await until`, or begins a thread",
+            ));
         }
         self.offer(offers);
     }

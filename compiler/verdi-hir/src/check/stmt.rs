@@ -1,6 +1,6 @@
 //! Statements.
 
-use super::body::{BodyChecker, Context, Scope};
+use super::body::{BodyChecker, Context};
 use super::build::{make, unit};
 use super::cond::is_capital;
 use super::expr::ValueUse;
@@ -33,6 +33,8 @@ impl BodyChecker<'_, '_> {
             ast::StmtKind::StartAfter(timer, duration) => self.start_after(s.span, timer, duration),
             ast::StmtKind::Stop(timer) => self.timer(s.span, timer, false),
             ast::StmtKind::For(pattern, e, body) => self.for_stmt(s.span, pattern, e, body),
+            ast::StmtKind::Loop(condition, body) => self.loop_stmt(s.span, condition.as_ref(), body),
+            ast::StmtKind::Spawn(call) => self.spawn(s.span, call),
             ast::StmtKind::AwaitUntil(e) => self.await_until(s.span, e),
             ast::StmtKind::Sleep(duration) => self.pause(s.span, Some(duration)),
             ast::StmtKind::Choose(pattern, e, filter) => self.choose(s.span, pattern, e, filter.as_ref()),
@@ -188,6 +190,7 @@ impl BodyChecker<'_, '_> {
             ast::ExprKind::Name(name) if name.text == "yield" && !self.is_value(name) => {
                 self.pause(e.span, None)
             }
+            ast::ExprKind::Name(name) if self.is_jump(name) => self.jump(name),
             ast::ExprKind::Error => error_stmt(e.span),
             _ if self.counted(e) => error_stmt(e.span),
             _ => self.dropped(e),
@@ -397,20 +400,6 @@ impl BodyChecker<'_, '_> {
         }
         self.report(report);
         None
-    }
-
-    fn for_stmt(&mut self, span: Span, pattern: &ast::Pattern, e: &ast::Expr, body: &ast::Block) -> StmtKind {
-        let (domain, ghost) = self.tracking_ghost(|b| b.expr(e, None));
-        let element = self.element_ty(&domain, "loop over");
-        self.keeps(span, &domain, body);
-        let control = self.ghost_control;
-        self.ghost_control = control.or(ghost);
-        self.scopes.push(Scope::default());
-        let pattern = self.bind_inferred(pattern, &element, ghost, true);
-        let body = self.block(body, ValueUse::Discarded);
-        self.scopes.pop();
-        self.ghost_control = control;
-        StmtKind::For(pattern, domain, body)
     }
 
     fn assert(&mut self, e: &ast::Expr, why: Option<&SmolStr>) -> StmtKind {

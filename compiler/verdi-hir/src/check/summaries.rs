@@ -31,6 +31,8 @@ pub(super) struct Effects {
     pub(super) ghost_result: Option<Span>,
     /// It waits.
     pub(super) waits: Option<Span>,
+    /// Of a proc: it cannot end in the step in which it begins.
+    pub(super) always_waits: bool,
     /// It reads the world.
     pub(super) world: Option<Span>,
     pub(super) calls: Vec<FnCall>,

@@ -1,4 +1,4 @@
-//! Calls, waits and choices.
+//! Calls, waits, threads and choices.
 
 use super::Checker;
 use super::body::{BodyChecker, Context, Env, Scope};
@@ -7,12 +7,13 @@ use super::cond::is_capital;
 use super::expr::ValueUse;
 use super::owner::Owner;
 use super::place::error_stmt;
+use super::signatures::param_tys;
 use super::suggest::{did_you_mean, listed};
 use super::summaries::BodyId;
 use crate::build;
 use crate::hir::{
     Call, Check, Clauses, Code, CtorRef, Expr, ExprKind, Fire, KindId, LocalId, Network, Pattern,
-    PatternKind, Quorum, Stmt, StmtKind, Ty, Wait, WaitFor,
+    PatternKind, ProcId, Quorum, Stmt, StmtKind, Ty, Wait, WaitFor,
 };
 use crate::visit::{TreeNode, preorder};
 use crate::waits::{self, Failure, HANDLER_PLACES_MAX, SYSTEM_PLACES_MAX};
@@ -60,7 +61,7 @@ impl<'a> Checker<'a> {
         let word = if wait.until == WaitFor::Step { "sleep" } else { "within" };
         let message =
             format!("the time of a `{word}` is never over: under `{}` no timer fires", network.name);
-        let note = "to let timers fire and lose no packet, write `under flaky` and `without drop`";
+        let note = "to let timers fire and lose no packet, write `under timed`";
         (!fires_timers(network) && check.clocks.is_none()).then(|| {
             Diagnostic::warning(codes::V0736, Span { end: check.span.start + 5, ..check.span }, message)
                 .note(note)
@@ -158,14 +159,9 @@ impl BodyChecker<'_, '_> {
         mut operands: Vec<Expr>,
         ty: Ty,
     ) -> Expr {
-        if !self.node_action(span, what, "whether the handler waits") {
-            return error(span);
-        }
-        if self.in_transformer() {
-            let note = "its subject can: a transformer gets the requests and answers as `S.Message`";
-            self.report(
-                Diagnostic::error(codes::V0419, span, "the nodes of a transformer cannot wait").note(note),
-            );
+        if !self.node_action(span, what, "whether the handler waits")
+            || self.refuses_in_transformer(span, "wait")
+        {
             return error(span);
         }
         self.effects.waits.get_or_insert(span);
@@ -173,6 +169,75 @@ impl BodyChecker<'_, '_> {
         let timeout_us = timeout.map(|it| if let ast::ExprKind::Duration(us) = it.kind { us } else { 0 });
         let wait = Wait { until, timeout_us, line: self.checker.line_of(span), number: 0 };
         make(span, ty, ExprKind::Wait(wait, operands))
+    }
+
+    /// Reports what the nodes of a transformer cannot do, if this is one.
+    fn refuses_in_transformer(&mut self, span: Span, action: &str) -> bool {
+        if self.in_transformer() {
+            let message = format!("the nodes of a transformer cannot {action}");
+            let note = "its subject can: a transformer gets the requests and answers as `S.Message`";
+            self.report(Diagnostic::error(codes::V0419, span, message).note(note));
+        }
+        self.in_transformer()
+    }
+
+    /// `spawn f(args)`. It is no call of `f`, which may therefore spawn itself.
+    pub(super) fn spawn(&mut self, span: Span, call: &ast::Expr) -> StmtKind {
+        let (callee, args) = match &call.kind {
+            ast::ExprKind::Call(callee, args) => (&**callee, Some(&args[..])),
+            _ => (call, None),
+        };
+        let is_allowed = self.node_action(span, "`spawn`", "whether a thread begins")
+            && !self.refuses_in_transformer(span, "spawn threads");
+        let proc = self.spawned_proc(callee, is_allowed);
+        let (Some((name, id)), Some(kind)) = (proc, self.env.kind) else {
+            self.failed(span, args.unwrap_or_default());
+            return error_stmt(span);
+        };
+        self.checker.used.procs.insert((self.env.owner, kind, id));
+        let Some(members) = self.checker.members(self.env.owner) else { return error_stmt(span) };
+        let proc = &members.kinds[kind].procs[id];
+        let (params, declaration) = (param_tys(&proc.code), proc.span);
+        let ty = proc.result.clone().unwrap_or_else(unit);
+        self.checker.refer(name.span, declaration);
+        let Some(args) = args else {
+            let fixed = format!("{}()", name.text);
+            let report = Diagnostic::error(codes::V0423, call.span, "a proc is spawned with its arguments");
+            self.report(report.fix(format!("write `spawn {fixed}`"), call.span, fixed));
+            return error_stmt(span);
+        };
+        self.callee = declaration;
+        let (values, ghost) =
+            self.tracking_ghost(|b| b.call_args(&format!("`{}`", name.text), call.span, &params, args));
+        self.real_value(span, ghost, "a thread");
+        let Some(values) = values else { return error_stmt(span) };
+        let call = make(call.span, ty, ExprKind::CallProc(id, values));
+        StmtKind::Spawn { proc: id, call, line: self.checker.line_of(declaration) }
+    }
+
+    /// The proc that follows `spawn`. If `reports`, says why there is none.
+    fn spawned_proc<'e>(&mut self, callee: &'e ast::Expr, reports: bool) -> Option<(&'e ast::Name, ProcId)> {
+        let report = Diagnostic::error(codes::V0423, callee.span, "only a proc of this node can be spawned");
+        let report = match &callee.kind {
+            ast::ExprKind::Name(name) => {
+                self.offer_procs(name);
+                if let Some(id) = self.find_proc(&name.text) {
+                    return reports.then_some((name, id));
+                }
+                let kind = &self.checker.members(self.env.owner)?.kinds[self.env.kind?];
+                let names = kind.procs.values().map(|proc| proc.name.as_str());
+                match did_you_mean(report, name.span, &name.text, names) {
+                    report if report.fix.is_some() => report,
+                    report => report.note(format!("declare it here: `proc {}() {{ … }}`", name.text)),
+                }
+            }
+            ast::ExprKind::Error => return None,
+            _ => report.note("write a `proc` that does this, and `spawn name(…)`"),
+        };
+        if reports {
+            self.report(report);
+        }
+        None
     }
 
     /// `sleep d`, or `yield`.
@@ -253,7 +318,7 @@ impl BodyChecker<'_, '_> {
     }
 
     /// `None` if the proc is part of a cycle, or has an error.
-    pub(super) fn proc_waits(&self, id: crate::hir::ProcId) -> Option<bool> {
+    pub(super) fn proc_waits(&self, id: ProcId) -> Option<bool> {
         let waits = self.checker.effects.procs.get(&(self.env.owner, self.env.kind?, id))?.waits.is_some();
         (waits || !self.checker.diagnostics.iter().any(Diagnostic::is_error)).then_some(waits)
     }
@@ -524,7 +589,7 @@ impl BodyChecker<'_, '_> {
     }
 }
 
-/// Whether evaluating an expression waits, chooses or calls a proc.
+/// Whether evaluating an expression waits, chooses, calls a proc or leaves a loop.
 pub(super) fn has_effects(expr: &Expr) -> bool {
     let mut found = false;
     preorder(expr, |node| {
@@ -533,7 +598,7 @@ pub(super) fn has_effects(expr: &Expr) -> bool {
             TreeNode::Expr(Expr {
                 kind: ExprKind::Wait(..) | ExprKind::CallProc(..) | ExprKind::Choose(_),
                 ..
-            })
+            }) | TreeNode::Stmt(Stmt { kind: StmtKind::Leave(_), .. })
         );
     });
     found

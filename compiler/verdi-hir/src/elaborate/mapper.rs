@@ -357,6 +357,7 @@ impl Mapper<'_, '_> {
                 | ExprKind::If(..)
                 | ExprKind::Match(..)
                 | ExprKind::Block(..)
+                | ExprKind::Scope(..)
                 | ExprKind::Error),
                 _,
             ) => same,
@@ -388,6 +389,9 @@ impl Mapper<'_, '_> {
             | StmtKind::Update(..)
             | StmtKind::Expr(_)
             | StmtKind::For(..)
+            | StmtKind::Loop(_)
+            | StmtKind::Leave(_)
+            | StmtKind::Spawn { .. }
             | StmtKind::Assert(..)
             | StmtKind::AddPacket(_)
             | StmtKind::RemovePacket(_)

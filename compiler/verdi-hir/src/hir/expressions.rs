@@ -108,6 +108,9 @@ pub enum ExprKind {
     Match(Box<Expr>, Vec<Arm>),
     /// `{ … }`, with the last expression if its value is used.
     Block(Vec<Stmt>, Option<Box<Expr>>),
+    /// Code without a value, which a [`Leave`](super::StmtKind::Leave) with this label can end early. One is around a
+    /// loop that has a `break`, and one around a body that has a `continue`.
+    Scope(Label, Box<Expr>),
     /// A call of a pure function, with its type arguments.
     Call(FnId, Vec<Ty>, Vec<Expr>),
     /// In a node: a call of a proc of the same kind.
@@ -120,6 +123,17 @@ pub enum ExprKind {
     Waiting(Box<Expr>),
     /// Its error was reported.
     Error,
+}
+
+/// Names a [scope](ExprKind::Scope). Of several with the same label, the innermost is meant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Label(pub u32);
+
+impl Expr {
+    /// The scopes around it that it may leave.
+    pub fn leaves(&self) -> std::collections::BTreeSet<Label> {
+        crate::visit::left_scopes(self)
+    }
 }
 
 /// `await …`, `sleep d` or `yield`.

@@ -1,6 +1,6 @@
 //! Statements, and the places that they change.
 
-use super::{CtorRef, Expr, FieldId, Fire, LocalId, Pattern, Span, Ty};
+use super::{CtorRef, Expr, FieldId, Fire, Label, LocalId, Pattern, ProcId, Span, Ty};
 use smol_str::SmolStr;
 use verdi_core::Op;
 
@@ -38,6 +38,19 @@ pub enum StmtKind {
     Countdown(u32, Countdown),
     /// `for p in e { … }` over a list, a set, or a map as pairs.
     For(Pattern, Expr, Expr),
+    /// `loop { … }` and `while c { … }`. Each path to the next round waits, so none is left once waits are rewritten.
+    Loop(Expr),
+    /// `break` or `continue`: goes on after the scope with this label.
+    Leave(Label),
+    /// `spawn f(a)`. The rewriting of waits replaces it.
+    Spawn {
+        /// What the thread runs.
+        proc: ProcId,
+        /// The call of that proc. Only its arguments are evaluated now.
+        call: Expr,
+        /// The line in which the proc is declared.
+        line: u32,
+    },
     /// `assert e, "why"`; the text is the reason, by default the source of `e`.
     Assert(Expr, SmolStr),
     /// `return e`.
@@ -125,9 +138,9 @@ impl StmtKind {
     /// See [`Effect`].
     pub fn effect(&self) -> Effect<'_> {
         match self {
-            Self::Let(..) | Self::Expr(_) | Self::For(..) | Self::Assert(..) | Self::Return(_) => {
-                Effect::None
-            }
+            Self::Let(..) | Self::Expr(_) | Self::Assert(..) => Effect::None,
+            Self::For(..) | Self::Loop(_) | Self::Leave(_) | Self::Return(_) => Effect::None,
+            Self::Spawn { .. } => Effect::State,
             Self::Assign(place, _) | Self::Update(place, ..) => match place.root {
                 PlaceRoot::Local(_) => Effect::None,
                 PlaceRoot::Field(_) | PlaceRoot::NetVar(_) => Effect::State,

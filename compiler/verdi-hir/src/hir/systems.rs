@@ -2,8 +2,9 @@
 
 use super::{
     Code, Expr, FieldId, FnId, KindId, Monitor, NetworkId, Pattern, ProcId, Proof, Property, PropertyRef,
-    Span, Subject, SystemId, TransformerId, Ty, TyParamId, TypeId, Variant,
+    Span, Stmt, StmtKind, Subject, SystemId, TransformerId, Ty, TyParamId, TypeId, Variant, Wait, WaitFor,
 };
+use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
 use smol_str::SmolStr;
 use verdi_core::Durability;
@@ -159,6 +160,23 @@ impl Members {
     pub fn first_request(&self) -> u32 {
         let is_added = |message: &Variant| message.fields.iter().any(|(name, _)| verdi_core::is_hidden(name));
         self.messages.partition_point(|message| !is_added(message)) as u32
+    }
+
+    /// In a system as it is written: the procs that the nodes of a kind spawn, each with the wait before its first step.
+    pub fn spawned_procs(&self, id: KindId) -> impl Iterator<Item = (&Proc, Wait)> {
+        let kind = &self.kinds[id];
+        let calls = self.calls.iter().filter(|call| call.kind == id).map(|call| &call.code);
+        let handlers = kind.handlers.iter().map(|handler| &handler.code);
+        let mut lines = std::collections::BTreeMap::new();
+        for code in handlers.chain(calls).chain(kind.procs.values().map(|proc| &proc.code)) {
+            preorder(&code.body, |node| {
+                if let TreeNode::Stmt(Stmt { kind: StmtKind::Spawn { proc, line, .. }, .. }) = node {
+                    lines.insert(*proc, *line);
+                }
+            });
+        }
+        let wait = |line| Wait { until: WaitFor::Step, timeout_us: None, line, number: 0 };
+        lines.into_iter().map(move |(proc, line)| (&kind.procs[proc], wait(line)))
     }
 
     /// The timer whose firing is a step of the rule `resume`, if any wait ends in that way.

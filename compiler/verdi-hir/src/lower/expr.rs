@@ -92,6 +92,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
                 self.if_else(expr, condition, then, otherwise.as_deref())
             }
             ExprKind::Match(value, arms) => self.match_arms(expr, value, arms),
+            ExprKind::Scope(label, body) => self.labelled(span, *label, body),
             ExprKind::Block(stmts, result) => {
                 stmts.iter().for_each(|stmt| self.stmt(stmt));
                 match result {

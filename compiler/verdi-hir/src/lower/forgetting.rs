@@ -28,7 +28,7 @@ impl PacketUses {
         let StmtKind::For(_, source, body) = &stmt.kind else { return };
         let mut only_moves_packets = true;
         preorder(body, |node| match node {
-            TreeNode::Stmt(Stmt { kind: StmtKind::Return(_), .. })
+            TreeNode::Stmt(Stmt { kind: StmtKind::Return(_) | StmtKind::Leave(_), .. })
             | TreeNode::Place(_)
             | TreeNode::Expr(Expr { kind: ExprKind::Packets, .. }) => only_moves_packets = false,
             TreeNode::Stmt(inner) => {

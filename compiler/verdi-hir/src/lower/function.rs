@@ -36,6 +36,8 @@ pub(super) struct FunctionBuilder<'l, 'a> {
     bound: SecondaryMap<hir::LocalId, Option<LocalId>>,
     blocks: Vec<Vec<Stmt>>,
     labels: u32,
+    /// The scopes of the code that are open, the innermost last.
+    pub(super) scopes: Vec<(hir::Label, Label)>,
     params: usize,
 }
 
@@ -52,6 +54,7 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
             bound: SecondaryMap::new(),
             blocks: vec![Vec::new()],
             labels: 0,
+            scopes: Vec::new(),
             params: 0,
         }
     }

@@ -1,7 +1,9 @@
 //! Statements, and the places they change.
 
 use super::function::FunctionBuilder;
-use crate::hir::{Countdown, Expr, Pattern, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind};
+use crate::hir::{
+    Countdown, Expr, Label, Pattern, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind,
+};
 use verdi_core::{self as core, Ambient, Fire, NodeAction, Op, Operand, RuleAction, Rvalue, Span, Value};
 
 /// A step into a place, with its index computed.
@@ -31,6 +33,11 @@ impl<'a> FunctionBuilder<'_, 'a> {
                 return;
             }
             StmtKind::For(pattern, source, body) => return self.for_loop(pattern, source, body),
+            StmtKind::Leave(label) => {
+                let scope = self.scopes.iter().rfind(|(open, _)| open == label);
+                core::StmtKind::Leave(scope.unwrap_or_else(|| unreachable!("a jump is inside its loop")).1)
+            }
+            StmtKind::Loop(_) | StmtKind::Spawn { .. } => unreachable!("waits have been rewritten"),
             StmtKind::Return(value) => return self.return_value(span, value.as_ref()),
             StmtKind::Broadcast(message, to) => return self.broadcast(span, message, to),
             StmtKind::Assert(test, reason) => core::StmtKind::Assert(self.expr(test), reason.clone()),
@@ -77,6 +84,16 @@ impl<'a> FunctionBuilder<'_, 'a> {
         self.loop_over(pattern, source.span, list, |builder| {
             builder.expr(inner);
         });
+    }
+
+    /// Code that a `break` or `continue` can leave.
+    pub(super) fn labelled(&mut self, span: Span, label: Label, body: &'a Expr) -> Operand {
+        self.scope(span, |builder, lowered| {
+            builder.scopes.push((label, lowered));
+            builder.expr(body);
+            builder.scopes.pop();
+        });
+        self.unit()
     }
 
     /// A monitor returns its state, and a handler the position that its dispatch function answers with.

@@ -1,13 +1,14 @@
 //! Finds the code that follows each wait, in one pass over a body.
 //!
 //! What follows a wait is needed only up to the next wait that is certain to end the step. So each block is *abridged* after such a
-//! wait: a summary takes the place of its other statements. The summary mentions the variables that these need, and returns if they do.
+//! wait: a summary takes the place of its other statements. The summary mentions the variables that these need, and jumps where they do.
 //! It never runs, because [`prune`](super::rest::prune) removes it once the wait before it has become a `return`.
 
 use super::rest::{Locals, Variables, operands, stmt_operands, with_own_variables};
 use crate::build::{self, block, nothing, run};
 use crate::check::diverges_stmt;
 use crate::hir::{Expr, ExprKind, Span, Stmt, StmtKind, WaitFor};
+use crate::visit::left_scopes;
 use std::ops::Range;
 
 /// What is left of an expression or statement when one of its waits ends.
@@ -62,6 +63,13 @@ impl Cutter<'_> {
                 std::iter::once(then).chain(otherwise).flat_map(|branch| self.expr(branch)).collect()
             }
             ExprKind::Match(_, arms) => arms.iter_mut().flat_map(|arm| self.expr(&mut arm.body)).collect(),
+            ExprKind::Scope(label, body) => {
+                let in_scope = |Remainder { code, waits }| {
+                    let code = Expr { span, ty: ty.clone(), kind: ExprKind::Scope(*label, Box::new(code)) };
+                    Remainder { code, waits }
+                };
+                self.expr(body).into_iter().map(in_scope).collect()
+            }
             ExprKind::Block(stmts, result) => {
                 self.block(stmts, result, |kind| Expr { span, ty: ty.clone(), kind })
             }
@@ -76,7 +84,7 @@ impl Cutter<'_> {
         let of_operands = self.operands(stmt_operands(stmt));
         let first_wait = self.passed;
         let rounds = match &mut stmt.kind {
-            StmtKind::For(_, _, body) => self.expr(body),
+            StmtKind::For(_, _, body) | StmtKind::Loop(body) => self.expr(body),
             _ => Vec::new(),
         };
         let mut remainders = self.around_operands(stmt, stmt_operands, of_operands);
@@ -158,6 +166,10 @@ impl Cutter<'_> {
         let needed = Variables::of_stmts(stmts).free().into_iter();
         let needed = needed.map(|local| build::read(span, local, self.locals[local].ty.clone()));
         let mut summary = vec![run(build::tuple(span, needed.collect()))];
+        for label in stmts.iter().flat_map(left_scopes) {
+            let leave = Stmt { span, kind: StmtKind::Leave(label) };
+            summary.push(build::when(build::boolean(span, true), vec![leave], Vec::new()));
+        }
         if stmts.iter().any(diverges_stmt) {
             summary.push(Stmt { span, kind: StmtKind::Return(None) });
         }
@@ -177,6 +189,7 @@ fn ends_step(expr: &mut Expr) -> bool {
         ExprKind::Block(stmts, result) => {
             stmts.iter_mut().any(stmt_ends_step) || result.as_deref_mut().is_some_and(ends_step)
         }
+        ExprKind::Scope(label, body) => ends_step(body) && !body.leaves().contains(label),
         ExprKind::If(_, then, Some(otherwise)) => ends_step(then) && ends_step(otherwise),
         ExprKind::Match(_, arms) => !arms.is_empty() && arms.iter_mut().all(|arm| ends_step(&mut arm.body)),
         _ => false,
@@ -184,5 +197,6 @@ fn ends_step(expr: &mut Expr) -> bool {
 }
 
 fn stmt_ends_step(stmt: &mut Stmt) -> bool {
-    matches!(stmt.kind, StmtKind::Return(_)) || stmt_operands(stmt).into_iter().any(ends_step)
+    matches!(stmt.kind, StmtKind::Return(_) | StmtKind::Leave(_) | StmtKind::Loop(_))
+        || stmt_operands(stmt).into_iter().any(ends_step)
 }

@@ -21,7 +21,7 @@ pub(crate) fn waits(expr: &Expr) -> bool {
 }
 
 /// The parts of an expression that are always evaluated, and before any others, from left to right. Comprehensions have no waits.
-pub(super) fn operands(expr: &mut Expr) -> Vec<&mut Expr> {
+pub(crate) fn operands(expr: &mut Expr) -> Vec<&mut Expr> {
     match &mut expr.kind {
         ExprKind::Tuple(parts)
         | ExprKind::List(parts)
@@ -49,7 +49,7 @@ pub(super) fn operands(expr: &mut Expr) -> Vec<&mut Expr> {
 }
 
 /// The same for a statement.
-pub(super) fn stmt_operands(stmt: &mut Stmt) -> Vec<&mut Expr> {
+pub(crate) fn stmt_operands(stmt: &mut Stmt) -> Vec<&mut Expr> {
     let (place, others): (_, Vec<&mut Expr>) = match &mut stmt.kind {
         StmtKind::Assign(place, value) => (Some(place), vec![value]),
         StmtKind::Update(place, _, args) => (Some(place), args.iter_mut().collect()),
@@ -58,7 +58,8 @@ pub(super) fn stmt_operands(stmt: &mut Stmt) -> Vec<&mut Expr> {
         StmtKind::Send(what, to) | StmtKind::Broadcast(what, to) => (None, vec![what, to]),
         StmtKind::Output(what, to) => (None, std::iter::once(what).chain(to).collect()),
         StmtKind::Return(value) => (None, value.iter_mut().collect()),
-        StmtKind::Start(_) | StmtKind::Stop(_) => (None, Vec::new()),
+        StmtKind::Spawn { call, .. } => (None, vec![call]),
+        StmtKind::Start(_) | StmtKind::Stop(_) | StmtKind::Loop(_) | StmtKind::Leave(_) => (None, Vec::new()),
         StmtKind::Countdown(_, change) => (None, change.operands_mut()),
         StmtKind::AddPacket(_) | StmtKind::RemovePacket(_) | StmtKind::Fire(_) => (None, Vec::new()),
     };

@@ -11,8 +11,8 @@ use super::{
 };
 use crate::build::{self, block, block_with, either, fresh, int, named, nothing, op, run, unit, when};
 use crate::hir::{
-    Arm, Clauses, Code, Countdown, CtorRef, Delay, Durability, Expr, ExprKind, FoldKind, Local, LocalId,
-    Proc, ProcId, Quorum, Span, Stmt, StmtKind, Timer, Ty, Variant, Wait, WaitFor,
+    Arm, Clauses, Code, Countdown, CtorRef, Delay, Durability, Expr, ExprKind, FoldKind, Label, Local,
+    LocalId, Proc, ProcId, Quorum, Span, Stmt, StmtKind, Timer, Ty, Variant, Wait, WaitFor,
 };
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeMap;
@@ -51,7 +51,8 @@ impl Rewriter<'_> {
     pub(super) fn split_all(&mut self) -> Result<(), Failure> {
         self.procs = self.kind.procs.clone();
         // Only their copies are called.
-        for proc in self.kind.procs.values_mut().filter(|proc| waits(&proc.code.body)) {
+        let awaited = self.kind.procs.iter_mut().filter(|(id, _)| !self.threads.contains_key(id));
+        for (_, proc) in awaited.filter(|(_, proc)| waits(&proc.code.body)) {
             proc.code = no_code(proc.span);
             (proc.name, proc.result) = (format_smolstr!("{HIDDEN}{}", proc.name), None);
         }
@@ -62,6 +63,13 @@ impl Rewriter<'_> {
             self.split(&mut handler.code, &Level::default())?;
         }
         self.kind.handlers = handlers;
+        for (id, name) in self.threads.clone() {
+            let (mut code, first_site) = (self.procs[id].code.clone(), self.sites.len());
+            self.handler_places = 0;
+            self.split(&mut code, &Level::default())?;
+            self.name_first_place(first_site, &name);
+            self.kind.procs[id].code = code;
+        }
         Ok(())
     }
 
@@ -237,7 +245,7 @@ impl Rewriter<'_> {
         at
     }
 
-    /// Replaces each wait by code that begins it and returns.
+    /// Replaces each wait by code that begins it and returns, and each `loop` by one round.
     fn suspend_all(
         &mut self,
         body: &mut Expr,
@@ -265,6 +273,12 @@ impl Rewriter<'_> {
                     self.suspend(site, (std::mem::take(operands), saved), (ty, leave), locals)
                 }
             };
+        });
+        change_stmts(body, |stmt| {
+            if let StmtKind::Loop(round) = &mut stmt.kind {
+                let value = level.result.clone().map(|result| self.system.none(stmt.span, result));
+                *stmt = one_round(stmt.span, std::mem::replace(round, nothing(stmt.span)), value);
+            }
         });
         prune(body);
     }
@@ -428,6 +442,16 @@ fn who_is_asked(
         Quorum::All | Quorum::Count => count.unwrap_or(all),
     };
     (asked, named(locals, stmts, "#needed", needed))
+}
+
+/// What is left of a `loop` whose waits return. The checker has found that no path comes to the end of the round, but the code may
+/// not show that. Nothing leaves the scope: it shows coverage where a round begins.
+fn one_round(span: Span, round: Expr, result: Option<Expr>) -> Stmt {
+    let end = Span { start: span.end - 1, ..span };
+    let is_not_reached = StmtKind::Assert(build::boolean(end, false), "each round of a loop waits".into());
+    let ends = [is_not_reached, StmtKind::Return(result)].map(|kind| Stmt { span: end, kind });
+    let body = block(span, std::iter::once(run(round)).chain(ends).collect());
+    run(Expr { span, ty: unit(), kind: ExprKind::Scope(Label(u32::MAX), Box::new(body)) })
 }
 
 fn no_code(span: Span) -> Code {

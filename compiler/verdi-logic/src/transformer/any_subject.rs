@@ -382,7 +382,7 @@ impl Visitor for Loops<'_> {
 /// Whether what a loop does for an element depends on more than the node and the element, or changes a variable.
 fn depends_on_others(pattern: &Pattern, body: &Expr) -> bool {
     let mut known = Vec::new();
-    let mut depends = false;
+    let mut depends = !body.leaves().is_empty();
     let mut visit = |it: TreeNode<'_>| {
         if let TreeNode::Pattern(Pattern { kind: PatternKind::Bind(local), .. }) = it {
             known.push(*local);

@@ -160,6 +160,10 @@ impl<'p> Translator<'p> {
             }
             ExprKind::If(condition, yes, no) => self.conditional(expr, condition, yes, no.as_deref()),
             ExprKind::Match(value, arms) => self.arms(expr, value, arms),
+            ExprKind::Scope(label, body) => {
+                self.in_scope(*label, body);
+                Value::unit()
+            }
             ExprKind::Block(statements, last) => {
                 for (position, statement) in statements.iter().enumerate() {
                     self.ghost_code(expr.span, position);

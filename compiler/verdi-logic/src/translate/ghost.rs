@@ -224,8 +224,8 @@ impl<'p> Translator<'p> {
 
     /// Runs a loop that keeps the invariants.
     pub(super) fn cut(&mut self, pattern: &Pattern, parts: &[Part], body: &Expr, writes: &Writes) {
-        if !self.scope.is_empty() || self.is_start || writes.returns {
-            give_up("`keeps invariants` at the start, within another loop, or with `return`");
+        if !self.scope.is_empty() || self.is_start || writes.jumps() {
+            give_up("`keeps invariants` at the start, within another loop, or with `return` or `break`");
         }
         self.store_node();
         self.obligations.parts.extend(self.steps_so_far(", up to a loop"));

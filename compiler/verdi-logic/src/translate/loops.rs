@@ -7,12 +7,12 @@
 use super::statement::Slot;
 use super::{Faults, Translator, World};
 use crate::logic::total::total;
-use crate::logic::{Head, Sort, Term, any, exists, give_up, solved};
+use crate::logic::{Family, Head, Sort, Term, any, exists, give_up, solved};
 use crate::value::{Part, Table, Type, Value, contains};
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::Op;
 use verdi_hir::hir::{
-    Expr, ExprKind, Keeps, LocalId, Pattern, PatternKind, Place, PlaceStepKind, ProcId, StmtKind, Ty,
+    Expr, ExprKind, Keeps, Label, LocalId, Pattern, PatternKind, Place, PlaceStepKind, ProcId, StmtKind, Ty,
 };
 use verdi_hir::visit::{TreeNode, preorder};
 
@@ -30,17 +30,24 @@ pub(super) struct Writes {
     packets: bool,
     fires: bool,
     pub(super) returns: bool,
+    /// The scopes around it that it leaves. For the body of a loop, that is at most the one of its `break`.
+    leaves: BTreeSet<Label>,
 }
 
 impl Writes {
     pub(super) fn of(translator: &Translator<'_>, code: &Expr) -> Self {
-        let mut writes = Self::default();
+        let mut writes = Self { leaves: code.leaves(), ..Self::default() };
         writes.add(translator, code, None, &mut BTreeSet::new());
         writes
     }
 
     pub(super) fn are_none(&self) -> bool {
-        self.slots.is_empty() && !(self.sends || self.outputs || self.packets || self.fires || self.returns)
+        self.slots.is_empty() && !(self.sends || self.outputs || self.packets || self.fires || self.jumps())
+    }
+
+    /// Whether it may return, or leave a scope around it.
+    pub(super) fn jumps(&self) -> bool {
+        self.returns || !self.leaves.is_empty()
     }
 
     /// The code of a proc has other variables. Some of its parameters are `passed` those of the first code.
@@ -80,6 +87,8 @@ impl Writes {
                 StmtKind::Fire(_) => self.fires = true,
                 StmtKind::Return(_) => self.returns |= is_own,
                 StmtKind::Let(..) | StmtKind::Expr(_) | StmtKind::For(..) | StmtKind::Assert(..) => {}
+                StmtKind::Leave(_) => {}
+                StmtKind::Loop(_) | StmtKind::Spawn { .. } => give_up("a wait that is not rewritten"),
             },
         };
         next.for_each(|tree| preorder(tree, &mut visit));
@@ -142,7 +151,17 @@ struct Rounds {
     values: Vec<(Value, Value)>,
     /// Those that return, with their results as elements.
     returning: Part,
+    /// When one of them breaks.
+    breaks: Term,
     facts: Vec<Term>,
+}
+
+/// The `break` of a loop.
+struct Break {
+    label: Label,
+    /// Whether any round comes to it.
+    happens: Term,
+    family: Family,
 }
 
 #[derive(Clone, Copy)]
@@ -226,15 +245,17 @@ impl Translator<'_> {
         }
         let (returns, family) = Type::Atom(Sort::Bool).unknown("returns", &self.scope);
         let returns = if writes.returns { returns.term() } else { Term::FALSE };
+        let breaks = self.unknown_break(writes);
+        let stops = breaks.as_ref().map_or(returns, |it| returns | it.happens);
         let mut rounds = Vec::new();
         for part in parts.iter().map(Part::opened) {
             let part = part.only_if(self.bind(pattern, &part.element));
             if part.guard != Term::FALSE {
-                rounds.push(self.rounds(&part, this_loop, &assigned, returns));
+                rounds.push(self.rounds(&part, this_loop, &assigned, stops));
             }
         }
         // The rounds of one part may come after those of another, so only now their facts are known. Only packets and results mention them.
-        if writes.sends || writes.returns {
+        if writes.sends || writes.jumps() {
             self.known.facts.extend(rounds.iter().flat_map(|it| it.facts.iter().copied()));
         }
         let mut changed = Vec::new();
@@ -247,27 +268,29 @@ impl Translator<'_> {
         if let Some((keeps, collection, _)) = kept {
             self.frame.locals[keeps.progress.as_u32() as usize] = Some(whole_progress(collection));
             let slots: Vec<Slot> = changed.iter().map(|it| it.0.slot).collect();
-            self.when(!returns, |this| this.assume_kept(keeps, &slots));
+            self.when(!stops, |this| this.assume_kept(keeps, &slots));
         }
         for (it, after) in &changed {
             let (path, stored) = (self.path, self.stored(it.slot));
-            stored.into_iter().for_each(|kept| {
-                *kept = Value::select(path, &Value::select(returns, after, kept), &it.before)
-            });
+            stored
+                .into_iter()
+                .for_each(|kept| *kept = Value::select(path, &Value::select(stops, after, kept), &it.before));
         }
         self.forget_world(writes);
-        if let (Some(_), true) = (kept, writes.returns) {
-            // The round that returns leaves the last values.
+        if let (Some(_), true) = (kept, writes.jumps()) {
+            // The round that returns or breaks leaves the last values.
             let last = |it: &Rounds| Part {
                 element: Value::tuple(Vec::from_iter(it.values.iter().map(|it| it.1.clone()))),
+                guard: it.returning.guard | it.breaks,
                 ..it.returning.clone()
             };
             let now =
                 Value::tuple(Vec::from_iter(assigned.iter().filter_map(|it| self.stored(it.slot).cloned())));
-            self.known.facts.push(
-                (self.path & returns).implies(contains(&Vec::from_iter(rounds.iter().map(last)), &now)),
-            );
+            self.known
+                .facts
+                .push((self.path & stops).implies(contains(&Vec::from_iter(rounds.iter().map(last)), &now)));
         }
+        let any_breaks = any(rounds.iter().map(|it| exists(&it.keys.variables, it.breaks)));
         if writes.returns {
             let returning: Vec<Part> =
                 rounds.into_iter().map(|it| it.returning).filter(|it| it.guard != Term::FALSE).collect();
@@ -278,17 +301,32 @@ impl Translator<'_> {
                 self.when(returns, |this| this.return_with(Some(result)));
             }
         }
+        if let Some(Break { label, happens, family }) = breaks {
+            family.add_fact(happens.equals(any_breaks));
+            self.when(happens, |this| this.leave(label));
+        }
         !changed.is_empty()
     }
 
-    /// `returns`: whether any round of the loop does. Then it is not known which ones run.
-    fn rounds(&mut self, part: &Part, this_loop: &Loop<'_>, assigned: &[Assigned], returns: Term) -> Rounds {
+    fn unknown_break(&self, writes: &Writes) -> Option<Break> {
+        let label = *writes.leaves.first()?;
+        if writes.leaves.len() > 1 {
+            give_up("a loop that is left in several ways");
+        }
+        let (happens, family) = Type::Atom(Sort::Bool).unknown("breaks", &self.scope);
+        Some(Break { label, happens: happens.term(), family })
+    }
+
+    /// `stops`: whether any round of the loop returns or breaks. Then it is not known which ones run.
+    fn rounds(&mut self, part: &Part, this_loop: &Loop<'_>, assigned: &[Assigned], stops: Term) -> Rounds {
         let (Loop { body, writes, key, kept, .. }, facts) = (*this_loop, self.known.facts.len());
         let outer = (std::mem::replace(&mut self.frame.returned, Term::FALSE), self.frame.result.take());
+        let not_left = self.frame.left.iter().map(|(label, _)| (*label, Term::FALSE)).collect();
+        let left_before = std::mem::replace(&mut self.frame.left, not_left);
         let key =
             key.and_then(|key| self.frame.locals[key.as_u32() as usize].clone()).unwrap_or_else(Value::unit);
         let (runs, values) = self.for_all(part, |this| {
-            this.path = this.path & (!returns | this.unknown(&Type::Atom(Sort::Bool), "is_reached").term());
+            this.path = this.path & (!stops | this.unknown(&Type::Atom(Sort::Bool), "is_reached").term());
             this.forget_world(writes);
             let (runs, starts) =
                 (this.path, assigned.iter().map(|it| this.at_round_start(it, &key)).collect::<Vec<_>>());
@@ -319,8 +357,10 @@ impl Translator<'_> {
         });
         let of = |guard, element| Part { variables: part.variables.clone(), guard, element };
         let returning = of(self.frame.returned, self.frame.result.take().unwrap_or_else(Value::unit));
+        let breaks = any(writes.leaves.iter().map(|label| *self.left(*label)));
         (self.frame.returned, self.frame.result) = outer;
-        Rounds { keys: of(runs, key), values, returning, facts: self.known.facts.split_off(facts) }
+        self.frame.left = left_before;
+        Rounds { keys: of(runs, key), values, returning, breaks, facts: self.known.facts.split_off(facts) }
     }
 
     /// Does not run some code. Afterwards, nothing is known of what it may change.
@@ -339,7 +379,7 @@ impl Translator<'_> {
             self.world.packets.extend(self.any_packets().iter().map(|it| it.only_if(self.path)));
         }
         self.forget_world(writes);
-        if writes.returns {
+        if writes.jumps() {
             give_up("`return` in a quantifier, or in a loop with events");
         }
     }

@@ -5,7 +5,7 @@ use super::machine::OF_MACHINE;
 use crate::logic::{Term, give_up};
 use crate::value::{Part, Value};
 use verdi_core::Op;
-use verdi_hir::hir::{Expr, ExprKind, Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty};
+use verdi_hir::hir::{Expr, ExprKind, Label, Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty};
 
 /// Something that can be assigned as a whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -85,6 +85,8 @@ impl Translator<'_> {
                 let value = value.as_ref().map(|value| self.expr(value));
                 self.return_with(value);
             }
+            StmtKind::Leave(label) => self.leave(*label),
+            StmtKind::Loop(_) | StmtKind::Spawn { .. } => give_up("a wait that is not rewritten"),
             StmtKind::AddPacket(packet) => {
                 let packet = self.expr(packet);
                 self.world.packets.push(Part::single(self.path, packet));
@@ -103,6 +105,27 @@ impl Translator<'_> {
             self.frame.result = Some(Value::select(self.frame.returned, &earlier, &value));
         }
         self.frame.returned = self.frame.returned | std::mem::replace(&mut self.path, Term::FALSE);
+    }
+
+    /// Runs code that can be left early. What follows it runs on those paths too.
+    pub(super) fn in_scope(&mut self, label: Label, body: &Expr) {
+        self.when(Term::TRUE, |this| {
+            this.frame.left.push((label, Term::FALSE));
+            this.expr(body);
+            this.frame.left.pop();
+        });
+    }
+
+    pub(super) fn leave(&mut self, label: Label) {
+        let path = std::mem::replace(&mut self.path, Term::FALSE);
+        let left = self.left(label);
+        *left = *left | path;
+    }
+
+    /// When the innermost scope with a label has been left.
+    pub(super) fn left(&mut self, label: Label) -> &mut Term {
+        let scope = self.frame.left.iter_mut().rfind(|(open, _)| *open == label);
+        &mut scope.unwrap_or_else(|| give_up("`break` or `continue` without its loop")).1
     }
 
     fn send(&mut self, message: &Value, to: &Part, may_be_own: bool) {

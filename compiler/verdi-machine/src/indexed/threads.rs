@@ -196,8 +196,12 @@ impl IndexedMachine<'_> {
         }
         let rivals = code.inputs().filter(|tag| conflicts(code.thread(Entry::Input(*tag))));
         let rivals = self.counters_of_inputs(vars, (step.node, after), &rivals.collect::<Vec<_>>())?;
-        let begins = new.iter().find(|(ticket, _)| other_waits().all(|(other, _)| other != ticket));
-        let begins = begins.map(|(ticket, _)| self.ticket_to_id(ticket));
+        let mut begun = new.iter().filter(|(ticket, _)| other_waits().all(|(other, _)| other != ticket));
+        let begins = begun.next().map(|(ticket, _)| self.ticket_to_id(ticket));
+        // A chain follows one thread, so it ends at a step that spawns a second one.
+        if begun.next().is_some() {
+            return None;
+        }
         Some(Quiet { begins, armed, sent: Vec::new(), lasts: changed & code.lasting != 0, rivals })
     }
 

@@ -1,6 +1,6 @@
 //! Blocks and statements.
 
-use super::{Expr, Name, Pattern, ProofStmt, Type};
+use super::{Condition, Expr, Name, Pattern, ProofStmt, Type};
 use smol_str::SmolStr;
 use verdi_diagnostics::Span;
 
@@ -54,10 +54,14 @@ pub enum StmtKind {
     AwaitUntil(Expr),
     /// `sleep 1s`.
     Sleep(Expr),
+    /// `spawn f(a)`.
+    Spawn(Expr),
     /// `choose p in e if c`.
     Choose(Pattern, Expr, Option<Expr>),
     /// `for p in e { }`.
     For(Pattern, Expr, Block),
+    /// `loop { }`, or with a condition `while c { }`. `break` and `continue` are names, which the checker knows.
+    Loop(Option<Condition>, Block),
     /// `assert e, "why"`.
     Assert(Expr, Option<SmolStr>),
     /// `return`, `return e`.

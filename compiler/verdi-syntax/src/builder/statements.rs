@@ -4,7 +4,7 @@ use verdi_diagnostics::codes::V0115;
 use verdi_diagnostics::{Diagnostic, Span};
 
 use super::{Builder, WithDepth, unnest};
-use crate::ast::{Block, Expr, Pattern, Stmt, StmtKind};
+use crate::ast::{Block, Condition, Expr, Pattern, Stmt, StmtKind};
 
 impl Builder<'_> {
     pub(crate) fn stmt(&mut self, l: u32, r: u32, depth: u16, kind: StmtKind) -> WithDepth<Stmt> {
@@ -57,6 +57,20 @@ impl Builder<'_> {
     ) -> WithDepth<Stmt> {
         match self.deeper(self.span(l, r), e.depth.max(body.depth)) {
             Some(depth) => self.stmt(l, r, depth, StmtKind::For(p, e, body.node)),
+            None => self.stmt(l, r, 1, StmtKind::Error),
+        }
+    }
+
+    pub(crate) fn loop_stmt(
+        &mut self,
+        l: u32,
+        r: u32,
+        condition: Option<Condition>,
+        body: WithDepth<Block>,
+    ) -> WithDepth<Stmt> {
+        let tested = condition.as_ref().map_or(0, |(Condition::Expr(e) | Condition::Let(_, e))| e.depth);
+        match self.deeper(self.span(l, r), tested.max(body.depth)) {
+            Some(depth) => self.stmt(l, r, depth, StmtKind::Loop(condition, body.node)),
             None => self.stmt(l, r, 1, StmtKind::Error),
         }
     }

@@ -115,6 +115,12 @@ pub(crate) fn stmt(s: &Stmt) -> String {
         StmtKind::Start(t) => format!("<start> {}", t.text),
         StmtKind::Stop(t) => format!("<stop> {}", t.text),
         StmtKind::For(p, e, b) => format!("for {} in {} {}", pattern(p), expr(e), block(b)),
+        StmtKind::Spawn(call) => format!("<spawn> {}", expr(call)),
+        StmtKind::Loop(None, b) => format!("<loop> {}", block(b)),
+        StmtKind::Loop(Some(Condition::Expr(e)), b) => format!("<while> {} {}", expr(e), block(b)),
+        StmtKind::Loop(Some(Condition::Let(p, e)), b) => {
+            format!("<while> let {} = {} {}", pattern(p), expr(e), block(b))
+        }
         StmtKind::Assert(e, why) => {
             format!("<assert> {}{}", expr(e), why.as_ref().map(|w| format!(", {w:?}")).unwrap_or_default())
         }

@@ -255,12 +255,13 @@ impl Gaps<'_> {
     }
 }
 
-/// The waits of all systems as they are written, by their sources.
+/// The waits of all systems as they are written, by their sources. A proc that is spawned waits at its name.
 fn written_waits(program: &hir::Program) -> BTreeMap<Span, Wait> {
     let mut waits = BTreeMap::new();
     for written in program.systems.values().filter_map(|system| system.written.as_deref()) {
         let mut codes: Vec<&hir::Code> = written.members.calls.iter().map(|call| &call.code).collect();
-        for kind in written.members.kinds.values() {
+        for (id, kind) in &written.members.kinds {
+            waits.extend(written.members.spawned_procs(id).map(|(proc, wait)| (proc.span, wait)));
             codes.extend(kind.handlers.iter().map(|handler| &handler.code));
             codes.extend(kind.procs.values().map(|proc| &proc.code));
         }

@@ -71,6 +71,11 @@ impl Visitor for Walk<'_> {
             let sides = vec![SidePoint { span: source.span, counter, mark: Mark::NeverRuns }];
             self.points.branches.push(BranchPoint { word: "for", span: source.span, sides });
         }
+        if let StmtKind::Loop(_) = stmt.kind {
+            self.points.loops.insert(stmt.span);
+            // The code that a round never reaches has the span of its last brace.
+            self.points.synthetic.insert(Span { start: stmt.span.end - 1, ..stmt.span });
+        }
         self.walk_stmt(stmt);
     }
 }

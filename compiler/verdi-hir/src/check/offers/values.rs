@@ -35,6 +35,14 @@ impl BodyChecker<'_, '_> {
         self.checker.offer(offers);
     }
 
+    /// Offers the procs of this node.
+    pub(in crate::check) fn offer_procs(&mut self, name: &ast::Name) {
+        if self.checker.is_cursor(name.span) {
+            let procs = self.callables(None).into_iter().filter(|offer| offer.kind == OfferKind::Proc);
+            self.checker.offer(procs.collect::<Vec<Offer>>());
+        }
+    }
+
     /// Whether a value of a type may be what is needed.
     fn fits(&self, ty: &Ty, hint: Option<&Ty>) -> bool {
         let Some(hint) = hint else { return false };
