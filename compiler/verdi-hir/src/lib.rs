@@ -13,6 +13,7 @@ mod replicated;
 pub mod visit;
 mod waits;
 
+pub use check::diverges;
 pub use check::{Checked, Role, Source, check, check_expression, check_proofs, check_steps, complete};
 pub use elaborate::{is_timed, reads_caller};
 

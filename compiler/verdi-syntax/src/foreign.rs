@@ -136,7 +136,6 @@ const STATEMENTS: &[Row] = &[
     (&["mut"], None, "a variable that changes is declared with `var` instead of `let`"),
     (&["repeat"], None, "a loop is written `while c { … }`, `loop { … }` or `for x in xs { … }`"),
     (&["go", "fork", "launch"], Some("spawn"), "a thread is started with `spawn name(…)`, for a `proc`"),
-    (&["spawn"], None, "`spawn name(…)` is a statement: it starts a `proc` as a thread, and has no result"),
     (&["foreach"], Some("for"), "a loop is written `for x in xs { … }`"),
     (&["of"], Some("in"), "a loop is written `for x in xs { … }`"),
     (&["do"], None, "a loop is written `for x in xs { … }`, `while c { … }` or `loop { … }`"),

@@ -24,6 +24,7 @@ impl Failure<'_> {
         self.body_after_equals()
             .or_else(|| self.timer_arguments())
             .or_else(|| self.timed_condition())
+            .or_else(|| self.thread_or_loop_as_value())
             .or_else(|| self.assignment_sign())
             .or_else(|| self.arrow())
             .or_else(|| self.word_operator())

@@ -189,6 +189,7 @@ fn waits_change_no_count_of_a_branch() {
         ("for i in 0..4 { if i == 1 { WAIT }; if i > 2 { seen += 1 } else { WAIT } }", ""),
         ("for i in 0..2 { for j in 0..3 { if i == j { WAIT } }; if i > 5 { WAIT } }", ""),
         ("for i in 0..3 { match i { 0 => { WAIT }, 7 => { WAIT }, _ => { seen += 1; WAIT } } }", ""),
+        ("for i in 0..5 { if i == 1 { continue }; WAIT; if i == 3 { break }; seen += 1 }", ""),
         ("for i in 0..3 { if VALUE(i) > 0 { seen += 1 } }", ""),
         ("for i in 0..4 { if i > 0 && VALUE(i) > 1 { seen += 1 } }", ""),
         ("for i in 0..4 { if i == 0 || VALUE(i) > 2 { seen += 1 } }", ""),
@@ -208,6 +209,31 @@ fn waits_change_no_count_of_a_branch() {
             assert_eq!(with(wait, "await Store.Get", "await "), expected, "{stmts} with {wait}");
         }
     }
+}
+
+#[test]
+fn each_round_of_a_loop_and_each_thread_counts() {
+    let stmts = "spawn note(1)
+      var i = 0
+      while i < await limit() { // test
+        i += 1 // round
+        if i == 2 { continue }
+        yield
+        seen += 1 // end
+      }";
+    let members = "proc limit(): int { // limit
+        loop { return await Store.Get(3) }
+      }
+      proc note(n: int) {
+        assert n == 1
+      }";
+    let (session, report) = covered(&starting_with(&stmts.replace("spawn note(1)", ""), members, "S"));
+    let counts = ["// test", "// round", "// end"].map(|text| ran(&session, &report, text));
+    assert_eq!(counts, [Some(4), Some(3), Some(2)]);
+    assert_ne!(ran(&session, &report, "// limit"), Some(0), "its end is never reached, but it runs");
+    assert_eq!(sides(&report), [("if", vec![3, 1]), ("if", vec![1, 2])]);
+    let (session, report) = covered(&starting_with(stmts, members, "S"));
+    assert!(ran(&session, &report, "assert n") > Some(0));
 }
 
 #[test]

@@ -96,6 +96,35 @@ fn a_wait_is_completed() {
 }
 
 #[test]
+fn threads_and_loops_are_completed_and_explained() {
+    let mut client = shop();
+    assert_eq!(offers(&mut client, STATEMENT, "spawn ¦\n"), ["rest"]);
+    assert_eq!(offers(&mut client, STATEMENT, "spawn re¦\n"), ["rest"]);
+    assert_offered(&mut client, STATEMENT, "wh¦\n", &["spawn", "loop", "while"]);
+    assert_offered(&mut client, STATEMENT, "while le¦\n", &["left"]);
+    assert_offered(&mut client, STATEMENT, "loop {\nyield\nbr¦\n}", &["break", "continue"]);
+    assert_offered(&mut client, "under flaky", "under ¦\n", &["timed"]);
+
+    client.set(SHOP);
+    client.replace(STATEMENT, "while left > 0 { spawn rest(); yield; if left == 1 { break } }");
+    for (place, expected) in [
+        ("whi¦le left", "must wait"),
+        ("spa¦wn", "as a thread"),
+        ("spawn re¦st", "proc rest()"),
+        ("bre¦ak", "innermost loop"),
+    ] {
+        let hover = client.request("textDocument/hover", client.at(place));
+        assert!(
+            hover["contents"]["value"].as_str().unwrap_or_default().contains(expected),
+            "{place}: {hover}"
+        );
+    }
+    let changed = client.rename("spawn re¦st", "pause").expect("a proc can be renamed");
+    client.apply(&changed["documentChanges"][0]["edits"]);
+    assert_eq!(client.text.matches("pause()").count(), 3);
+}
+
+#[test]
 fn checks_and_tests_are_completed() {
     let mut client = shop();
     assert_offered(&mut client, "ordered Take", "ordered ¦", &["Hello", "Take", "Add"]);

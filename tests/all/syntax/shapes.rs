@@ -36,6 +36,41 @@ fn table(parse: fn(&str) -> String, rows: &[(&str, &str)]) {
 }
 
 #[test]
+fn spawn_loop_and_while_are_keywords_only_where_no_name_can_stand() {
+    for keyword in [
+        "spawn f(1)",
+        "loop { f() }",
+        "while a { f() }",
+        "while (a) { f() }",
+        "while(a) && b\n && c { f() }",
+        "while [a] == b { f() }",
+        "while -a < b { f() }",
+        "while (a) == if b { c } else { d } { f() }",
+        "while (a) && forall x in xs if p: q { f() }",
+        "while let Some(a) = b { f() }",
+    ] {
+        assert!(statements(keyword).starts_with('<'), "{keyword}");
+    }
+    for name in [
+        "spawn(f)",
+        "spawn := 1",
+        "spawn\nf()",
+        "loop := { 1 }",
+        "if loop { f() }",
+        "while(a)",
+        "while(a)\nif b { f() }",
+        "while(a); { f() }",
+        "while[0] := if a { 1 } else { 2 }",
+        "while - match a { _ => 1 }",
+        "while(a) + if forall x in xs if p: q { 1 } else { 2 }",
+        "match a { _ => while(a), _ => { f() } }",
+        "for a in while { f() }",
+    ] {
+        assert!(!statements(name).contains('<'), "{name}");
+    }
+}
+
+#[test]
 fn precedence() {
     table(
         statements,

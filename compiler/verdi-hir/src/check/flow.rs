@@ -188,7 +188,7 @@ pub(crate) fn diverges_stmt(stmt: &Stmt) -> bool {
 }
 
 /// Whether an expression never has a value: it returns, leaves a scope around it, or repeats for ever.
-pub(crate) fn diverges(e: &Expr) -> bool {
+pub fn diverges(e: &Expr) -> bool {
     match &e.kind {
         ExprKind::Block(stmts, result) => {
             stmts.iter().any(diverges_stmt) || result.as_ref().is_some_and(|result| diverges(result))

@@ -141,8 +141,14 @@ const NOTES: &[(&[&str], &str)] = &[
         "a node reads its clock as `now`, and waits with `sleep 150ms` or with `timer t after 150ms` and `on timeout t`",
     ),
     (&["receive", "recv"], RECEIVE),
+    (&["spawn"], SPAWN),
+    (&["while"], LOOP),
     (&["waiting"], "only a property can read `waiting(n)`: a node counts its own handlers in a field"),
 ];
+
+const SPAWN: &str = "a thread is started with `spawn name(…)`, for a `proc`";
+
+const LOOP: &str = "a loop has its `{` on the same line: `while c { … }`, `loop { … }`";
 
 const RECEIVE: &str = "to wait for an answer, declare `on call Name` and write `await n.Name(…)`; any other message is handled by \
                        `on message … { … }`";
@@ -157,8 +163,8 @@ pub(super) const ABSENT_NOTE: &str = "only an `Option<T>` may have no value: it 
 
 const NO_VALUES: &[(&[&str], &str)] = &[
     (&["break", "continue"], "this is a keyword only inside a loop; `return` ends a handler or proc"),
-    (&["loop", "while"], "a loop has its `{` on the same line: `while c { … }`, `loop { … }`"),
-    (&["spawn"], "a thread is started with `spawn name(…)`, for a `proc`"),
+    (&["loop", "while"], LOOP),
+    (&["spawn"], SPAWN),
     (&["receive"], RECEIVE),
     (&["pass", "skip"], "an empty block is written `{ }`"),
     (

@@ -228,7 +228,7 @@ impl BodyChecker<'_, '_> {
                 let names = kind.procs.values().map(|proc| proc.name.as_str());
                 match did_you_mean(report, name.span, &name.text, names) {
                     report if report.fix.is_some() => report,
-                    report => report.note(format!("declare it here: `proc {}() {{ … }}`", name.text)),
+                    report => report.note("a thread runs a `proc` that is declared in the same node"),
                 }
             }
             ast::ExprKind::Error => return None,

@@ -6,6 +6,8 @@ use verdi_diagnostics::codes::{V0101, V0119, V0120};
 use crate::explain::Failure;
 use crate::token::{Spanned, Tok};
 
+const LOOP_RESULT: &str = "assign the result to a `var` before `break`, or `return` it from a `proc`";
+
 impl Failure<'_> {
     /// `start expire(key)`.
     pub(super) fn timer_arguments(&self) -> Option<Diagnostic> {
@@ -26,6 +28,29 @@ impl Failure<'_> {
             Diagnostic::error(V0101, self.span(), "`await until` has neither a result nor a timeout")
                 .note("start a timer that sets a field, and write `await until ready || expired`")
         })
+    }
+
+    /// `let h = spawn f()`, `spawn { … }`, `let x = loop { … }` and `break x`.
+    pub(super) fn thread_or_loop_as_value(&self) -> Option<Diagnostic> {
+        let word = self.token(-1).filter(|token| token.1 == Tok::LowerName)?;
+        let is_operand =
+            matches!(self.tok(0)?, Tok::LowerName | Tok::UpperName | Tok::Int | Tok::True | Tok::False);
+        let (message, note) = match (self.slice(word), self.tok(0)?) {
+            ("spawn", Tok::LBrace) => {
+                ("only a proc can be spawned", "put this code into a `proc`, and write `spawn name(…)`")
+            }
+            ("spawn", Tok::LowerName) => {
+                ("`spawn` has no value", "the thread can store its result in a field, for an `await until`")
+            }
+            ("loop", Tok::LBrace) => ("a loop has no value", LOOP_RESULT),
+            ("while", _) if is_operand => ("a loop has no value", LOOP_RESULT),
+            ("break" | "continue", _) if is_operand => {
+                ("`break` and `continue` take no value or label", LOOP_RESULT)
+            }
+            _ => return None,
+        };
+        let is_after_do = self.head().is_some_and(|head| self.slice(head) == "do");
+        (!is_after_do).then(|| Diagnostic::error(V0101, self.span_of(word), message).note(note))
     }
 
     /// `if c then a else b`, `IF c THEN a ELSE b`, and `a if c else b`.

@@ -57,6 +57,8 @@ impl Visitor for Walk<'_> {
                 let condition = operands.first().filter(|_| wait.until == WaitFor::Condition);
                 self.points.enabling.extend(condition.map(|condition| condition.span));
             }
+            // Lowering still passes on the value of such a block.
+            ExprKind::Block(..) if verdi_hir::diverges(expr) => _ = self.points.synthetic.insert(expr.span),
             // Only their parts can have places to count.
             _ => {}
         }
@@ -73,8 +75,8 @@ impl Visitor for Walk<'_> {
         }
         if let StmtKind::Loop(_) = stmt.kind {
             self.points.loops.insert(stmt.span);
-            // The code that a round never reaches has the span of its last brace.
-            self.points.synthetic.insert(Span { start: stmt.span.end - 1, ..stmt.span });
+            // The code that a round never reaches has the span of the loop, or of its last brace.
+            self.points.synthetic.extend([stmt.span, Span { start: stmt.span.end - 1, ..stmt.span }]);
         }
         self.walk_stmt(stmt);
     }
