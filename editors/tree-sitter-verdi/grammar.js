@@ -50,7 +50,7 @@ module.exports = grammar({
   word: ($) => $.identifier,
 
   // The scanner never makes a `uses`. It only asks whether one can follow.
-  externals: ($) => [$._newline, $._ghost, $._keeps, $._await, $._until, $._choose, $._answer, 'uses'],
+  externals: ($) => [$._newline, $._ghost, $._keeps, $._await, $._until, $._choose, $._answer, $._spawn, $._loop, $._while, 'uses'],
 
   extras: ($) => [/\s/, $.comment, $.doc_comment],
 
@@ -61,6 +61,8 @@ module.exports = grammar({
   conflicts: ($) => [
     [$.assert_statement],
     [$._eventuality],
+    // Only a block tells the loop `while (a) { … }` from the call `while(a)`.
+    [$.while_statement, $._expression],
     // Only the next line tells whether a comma at the end of a line continues a list.
     [$.without_clause],
     [$.only_clause],
@@ -507,8 +509,11 @@ module.exports = grammar({
         $.stop_statement,
         $.until_statement,
         $.sleep_statement,
+        $.spawn_statement,
         $.choose_statement,
         $.for_statement,
+        $.loop_statement,
+        $.while_statement,
         $.assert_statement,
         $.return_statement,
         $.fire_statement,
@@ -527,8 +532,13 @@ module.exports = grammar({
     until_statement: ($) => seq(alias($._await, 'await'), alias($._until, 'until'), field('condition', $._expression)),
     // Only the compiler knows whether `sleep(x)` calls a proc of that name. It is taken for a call here.
     sleep_statement: ($) => prec(-2, seq('sleep', $._expression)),
+    spawn_statement: ($) => seq(alias($._spawn, 'spawn'), field('call', $._expression)),
     choose_statement: ($) => seq(alias($._choose, 'choose'), $.draw, optional(seq('if', field('filter', $._expression)))),
     for_statement: ($) => seq('for', field('pattern', $._pattern), 'in', field('domain', $._expression), field('body', $.block)),
+    // `break` and `continue` are names here, as they are for the compiler's parser.
+    loop_statement: ($) => seq(alias($._loop, 'loop'), field('body', $.block)),
+    while_statement: ($) =>
+      seq(alias($._while, 'while'), field('condition', choice($._expression, $.let_condition)), field('body', $.block)),
     assert_statement: ($) => seq('assert', field('condition', $._expression), optional(seq(',', field('reason', $.string)))),
     return_statement: ($) => seq('return', optional($._expression)),
 
@@ -552,6 +562,7 @@ module.exports = grammar({
         $.self,
         $.identifier,
         $._soft_name,
+        alias($._while, $.identifier),
         $._constructor,
         $.tuple_expression,
         $.parenthesized_expression,

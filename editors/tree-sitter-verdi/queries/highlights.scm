@@ -29,14 +29,17 @@
   (reduce_clause)
 ] @keyword
 
-["await" "until" "sleep"] @keyword.coroutine
+["await" "until" "sleep" "spawn"] @keyword.coroutine
 ; `yield` is a name that stands alone.
 ((block (identifier) @keyword.coroutine) (#eq? @keyword.coroutine "yield"))
 ((arm body: (identifier) @keyword.coroutine) (#eq? @keyword.coroutine "yield"))
 
 ["fn" "proc"] @keyword.function
 ["if" "else" "match"] @keyword.conditional
-"for" @keyword.repeat
+["for" "loop" "while"] @keyword.repeat
+; `break` and `continue` are names that stand alone.
+((block (identifier) @keyword.repeat) (#any-of? @keyword.repeat "break" "continue"))
+((arm body: (identifier) @keyword.repeat) (#any-of? @keyword.repeat "break" "continue"))
 "return" @keyword.return
 ["in" "not" "is" "forall" "exists"] @keyword.operator
 

@@ -18,6 +18,7 @@
   (restrict_declaration)
   (block)
   (for_statement)
+  (while_statement)
   (quantified_expression)
   (count_expression)
   (list_expression)

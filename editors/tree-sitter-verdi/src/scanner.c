@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-enum Token { NEWLINE, GHOST, KEEPS, AWAIT, UNTIL, CHOOSE, ANSWER, USES };
+enum Token { NEWLINE, GHOST, KEEPS, AWAIT, UNTIL, CHOOSE, ANSWER, SPAWN, LOOP, WHILE, USES };
 
 void *tree_sitter_verdi_external_scanner_create(void) { return NULL; }
 void tree_sitter_verdi_external_scanner_destroy(void *payload) { (void)payload; }
@@ -166,6 +166,13 @@ static bool is_keyword(TSLexer *lexer, enum Token token) {
       return lexer->lookahead == '(' ? is_after_parentheses(lexer, "in") : is_before_operand(lexer, apart);
     case ANSWER:
       return lexer->lookahead >= 'A' && lexer->lookahead <= 'Z';
+    case SPAWN:
+      return is_before_operand_word(lexer);
+    case LOOP:
+      return lexer->lookahead == '{';
+    case WHILE:
+      // The grammar also takes this token for a name, if no block follows the operand.
+      return lexer->lookahead == '{' || lexer->lookahead == '-' || is_before_operand(lexer, true);
     default:
       return is_before_operand(lexer, apart);
   }
@@ -174,12 +181,13 @@ static bool is_keyword(TSLexer *lexer, enum Token token) {
 static bool scan_keyword(TSLexer *lexer, const bool *valid_symbols) {
   static const char *const spellings[] = {
     [GHOST] = "ghost", [KEEPS] = "keeps", [AWAIT] = "await", [UNTIL] = "until", [CHOOSE] = "choose", [ANSWER] = "answer",
+    [SPAWN] = "spawn", [LOOP] = "loop", [WHILE] = "while",
   };
 
   char word[WORD_MAX];
   if (!read_word(lexer, word)) return false;
   lexer->mark_end(lexer);
-  for (enum Token token = GHOST; token <= ANSWER; token++) {
+  for (enum Token token = GHOST; token <= WHILE; token++) {
     if (valid_symbols[token] && strcmp(word, spellings[token]) == 0) {
       lexer->result_symbol = token;
       return is_keyword(lexer, token);

@@ -105,11 +105,13 @@ test('soft keywords are names elsewhere', () => {
     'until',
     'sleep',
     'yield',
+    'spawn',
     'choose',
     'choosing',
     'answer',
   ];
-  for (const name of [...ofProofs, ...ofWaits, 'ordered', 'quiet', 'clocks', 'fair', 'unfair']) {
+  const ofLoops = ['loop', 'while', 'break', 'continue'];
+  for (const name of [...ofProofs, ...ofWaits, ...ofLoops, 'ordered', 'quiet', 'clocks', 'fair', 'unfair']) {
     for (const form of [
       '@ := 1',
       '@[0] := @',

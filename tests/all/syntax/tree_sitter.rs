@@ -188,8 +188,10 @@ fn the_list_of_keywords_is_the_compilers() {
     let named: BTreeSet<&str> = keywords.hard.iter().chain(&keywords.soft).map(String::as_str).collect();
     let known: BTreeSet<&str> = verdi_syntax::keywords().into_iter().collect();
     // The list has no words that are highlighted as literals or names. It includes the kinds of subjects of transformers,
-    // and `yield`, which is a name for the parser.
-    let apart = BTreeSet::from(["self", "true", "false", "_", "set", "map", "count", "machine", "yield"]);
+    // and `yield`, `break` and `continue`, which are names for the parser.
+    let apart = BTreeSet::from([
+        "self", "true", "false", "_", "set", "map", "count", "machine", "yield", "break", "continue",
+    ]);
     let differences: Vec<&&str> =
         named.symmetric_difference(&known).filter(|word| !apart.contains(**word)).collect();
     assert_eq!(differences, Vec::<&&str>::new());
