@@ -35,7 +35,7 @@ fn a_stopped_search_can_be_resumed() {
 
 #[test]
 fn a_search_with_choices_can_be_resumed() {
-    let (folder, check) = (Folder::new(), ["check", "examples/saga.verdi", "--json"]);
+    let (folder, check) = (Folder::new(), ["check", "examples/saga.verdi", "--json", "--no-reduce"]);
     let file = folder.path("a search");
     assert_eq!(verdic(&[&check[..], &["--max-worlds", "100", "--checkpoint", &file]].concat()).code, 3);
     let rest = verdic(&[&check[..], &["--resume", &file]].concat());
