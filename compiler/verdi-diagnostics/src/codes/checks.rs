@@ -7,8 +7,8 @@ codes! {
 the `invariant`, `liveness` and `monitor` declarations of the system, and the built-in `no_fault` and
 `deadlock_free`."#;
     V0502 "unknown rule" r#"The network has no rule with this name, so the rule cannot be bounded, restricted
-or fired. In the library, `flaky` adds `drop` and `timeout`, `busy` adds `duplicate`, and `crash` adds `crash`
-and `reboot`."#;
+or fired. In the library, `timed` adds `timeout`, `flaky` adds `drop`, `busy` adds `duplicate`, and `crash`
+adds `crash` and `reboot`."#;
     V0503 "no network" r#"A check must name the network it runs under. The same system may be correct if
 packets are only reordered, and wrong if they are lost.
 

@@ -40,7 +40,7 @@ node Client[2] {
     V0407 "timer of another node" r#"The timer belongs to another node kind. A node can start, stop and handle
 only its own timers."#;
     V0408 "recursion" r#"Functions and procs cannot call themselves, directly or through others. This
-guarantees that every handler terminates. To process a collection, use a comprehension, `sum(…)`, `max(…)`, or
+guarantees that every step terminates. To process a collection, use a comprehension, `sum(…)`, `max(…)`, or
 a `for` loop with a `var`."#;
     V0409 "ghost state affects the system" r#"Ghost fields exist only for properties: a deployed node does not
 have them. A handler may write any value to them, but nothing else may depend on them: no field that is not

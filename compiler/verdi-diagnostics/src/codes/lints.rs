@@ -27,7 +27,8 @@ without effect, and counts towards a bound on inputs."#;
 them by title, so give each its own."#;
     V0610 "a transformer does not pass this on" r#"A wrapped node only sees the events that its transformer gives
 it, and only what the transformer sends leaves it. Without `inner.timeout`, no timer of the subject has an effect,
-and no `yield`, `sleep`, `within` or `await until` ends by its timer. A check then passes without having run that code.
+no spawned thread begins, and no `yield`, `sleep`, `within` or `await until` ends by its timer. A check then
+passes without having run that code.
 
 ```verdi
 on start { emit(inner.start()) }

@@ -67,9 +67,9 @@ networks of `std.network` are in scope everywhere. Other files are named by thei
 ```verdi
 use "path/to/other.verdi".{KV}
 ```"#;
-    V0210 "unknown network" r#"There is no network with this name. The library has `sync`, `async`, `timed`,
-`flaky`, `busy` and `crash`, each of which adds faults to the one before. Declare your own with
-`network name extends async { … }`."#;
+    V0210 "unknown network" r#"There is no network with this name. The library has `sync`, `async`,
+`timed`, `flaky`, `busy` and `crash`, each of which adds faults to the one before. Declare your own
+with `network name extends async { … }`."#;
     V0211 "unknown system" r#"A system is expected here: its name with the arguments in parentheses, or a
 transformer applied to a system.
 

@@ -174,7 +174,8 @@ state log: List<int> = []  // not: int[], [int], List[int]
 ```"#;
     V0120 "keyword of another language" r#"Declare a function with `fn`, and a procedure that may change the
 state of its node with `proc`. Write `else if` for a further condition, `var` for a variable, `let` for a
-constant, and `for x in xs { … }` for a loop. There is no `while`: every handler terminates.
+constant, `for x in xs { … }`, `while c { … }` or `loop { … }` for a loop, and `spawn name(…)` to
+start a thread.
 
 ```verdi
 fn twice(n: int): int { n + n }

@@ -74,8 +74,8 @@ check "timers are not tried" S {
 }
 ```
 
-Add a check under a network that has such events. In the library, timers fire under `timed`, `flaky`,
-`busy` and `crash`, and nodes crash and reboot under `crash`.
+Add a check under a network that has such events. In the library, timers fire under `timed`,
+`flaky`, `busy` and `crash`, and nodes crash and reboot under `crash`.
 
 An unordered `Broker` of the library gets this warning too if a check fires no timers, or has `clocks`. Its
 timer `redeliver` then cannot repeat a message at any time, as a standard SQS queue may. Give it the argument
