@@ -61,6 +61,7 @@ mod tests;
 mod time;
 mod transformer;
 mod types;
+mod unused_calls;
 mod usefulness;
 mod uses;
 mod waiting;

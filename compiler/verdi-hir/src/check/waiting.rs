@@ -40,6 +40,7 @@ impl<'a> Checker<'a> {
         let systems: Vec<_> =
             self.declared.systems.iter().filter(|it| !it.decl.is_node).map(|it| it.id).collect();
         for system in systems {
+            self.remove_unused_calls(system);
             let (span, what, places_max) = match waits::rewrite(&mut self.program, system) {
                 Ok(()) | Err(Failure::Recursion) => continue,
                 Err(Failure::TooManyInHandler(span)) => (span, "a handler", HANDLER_PLACES_MAX),
