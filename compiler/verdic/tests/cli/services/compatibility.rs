@@ -3,14 +3,24 @@
 use crate::services::check;
 use crate::verdic;
 
-/// The trace names the wait for a lock by its line in the library, and has no choice for the reboot.
-#[test]
-fn a_saved_trace_with_a_database_can_be_replayed() {
+fn assert_replays(name: &str) {
     let [program, trace] =
-        ["verdi", "json"].map(|it| format!("compiler/verdic/tests/cli/services/saved.{it}"));
+        ["verdi", "json"].map(|it| format!("compiler/verdic/tests/cli/services/{name}.{it}"));
     let replayed = verdic(&["check", &program, "--replay", &trace]);
     assert_eq!(replayed.code, 0, "{}{}", replayed.out, replayed.err);
     assert!(replayed.out.contains("unfinished fails"), "{}", replayed.out);
+}
+
+/// The trace names the wait for a lock by its line in the library, and has no choice for the reboot.
+#[test]
+fn a_saved_trace_with_a_database_can_be_replayed() {
+    assert_replays("saved");
+}
+
+/// The trace tells messages and waits of one name apart by their positions.
+#[test]
+fn a_saved_trace_can_be_replayed_although_the_services_have_more_calls() {
+    assert_replays("numbered");
 }
 
 #[test]

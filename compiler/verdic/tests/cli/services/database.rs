@@ -7,7 +7,9 @@
 //! At first the rows 1 and 2 have the value 0, and there is no row 3.
 
 use crate::services::schedules::{Run, Scheduler, Step};
+use crate::services::statement::IfLocked::{NoWait, SkipLocked, Wait};
 use crate::services::statement::Isolation::{self, ReadCommitted, RepeatableRead, Serializable};
+use crate::services::statement::Search::{AnyEven, Ascending, Descending, Even, Everything, LargestEven};
 use crate::services::statement::Statement::{self, *};
 use crate::services::statement::{Answer, Table};
 use crate::services::{check, list};
@@ -51,9 +53,16 @@ fn numbered(session: usize, program: &[Statement]) -> Vec<Statement> {
     numbered.collect()
 }
 
+/// A session with one transaction, after which it gives back its advisory locks.
 fn transaction(statements: &[Statement]) -> Vec<Statement> {
     let end: &[_] = if statements.ends_with(&[Rollback]) { &[] } else { &[Commit] };
-    [&[Begin], statements, end].concat()
+    let mut program = [&[Begin], statements, end].concat();
+    for statement in statements {
+        if let SessionLock(key) | TrySessionLock(key) = *statement {
+            program.push(SessionUnlock(key));
+        }
+    }
+    program
 }
 
 fn runs_of(scheduler: &mut Scheduler, programs: &[&Vec<Statement>]) -> Vec<Run> {
@@ -62,10 +71,13 @@ fn runs_of(scheduler: &mut Scheduler, programs: &[&Vec<Statement>]) -> Vec<Run> 
 }
 
 /// Compares all orders of every two transactions, and of every transaction with every single statement.
-fn compare_pairs(scheduler: &mut Scheduler, isolation: Isolation, transactions: &[Vec<Statement>]) {
-    let singles =
-        [Get(1), GetAll, Put(1, 0), PutIfAbsent(1, 0), PutIfAbsent(3, 0), Remove(1), CompareAndSet(1, 0, 0)];
-    let singles = singles.map(|single| vec![single]);
+fn compare_pairs(
+    scheduler: &mut Scheduler,
+    isolation: Isolation,
+    transactions: &[Vec<Statement>],
+    singles: &[Statement],
+) {
+    let singles: Vec<_> = singles.iter().map(|single| vec![*single]).collect();
     let mut runs = Vec::new();
     for (i, first) in transactions.iter().enumerate() {
         for second in transactions[i..].iter().chain(&singles) {
@@ -73,9 +85,9 @@ fn compare_pairs(scheduler: &mut Scheduler, isolation: Isolation, transactions: 
         }
     }
     let waits = runs.iter().filter(|run| run.steps.iter().any(|step| !step.blocked.is_empty())).count();
-    let deadlocks = runs.iter().filter(|run| run.raced).count();
-    eprintln!("{isolation:?}: {} runs, {waits} with a wait, {deadlocks} with a deadlock", runs.len());
-    assert!(waits > 0 && deadlocks > 0);
+    let races = runs.iter().filter(|run| run.raced).count();
+    eprintln!("{isolation:?}: {} runs, {waits} with a wait, {races} with a race", runs.len());
+    assert!(waits > 0 && races > 0);
     assert_agrees(isolation, &runs);
 }
 
@@ -206,7 +218,42 @@ fn compare(isolation: Isolation) {
         &[Scan, Write(1, 0)],
         &[Write(1, 0), Rollback],
     ];
-    compare_pairs(&mut scheduler, isolation, &transactions.map(transaction));
+    let singles =
+        [Get(1), GetAll, Put(1, 0), PutIfAbsent(1, 0), PutIfAbsent(3, 0), Remove(1), CompareAndSet(1, 0, 0)];
+    compare_pairs(&mut scheduler, isolation, &transactions.map(transaction), &singles);
+}
+
+fn compare_queries(isolation: Isolation) {
+    let Some(mut scheduler) = Scheduler::start(isolation) else { return };
+    let transactions: [&[Statement]; _] = [
+        &[SelectForUpdate(Even, 1, Wait), Update(2, 2)],
+        &[SelectForUpdate(AnyEven, 1, SkipLocked)],
+        &[Update(2, 2), SelectForUpdate(LargestEven, 2, NoWait)],
+        &[Update(1, 1), Select(Descending, 1)],
+        &[Select(Ascending, 1), Update(2, 1)],
+        &[UpdateAll(2)],
+        &[Delete(1)],
+    ];
+    let singles = [GetFirst(Everything, 1), Modify(1, 2)];
+    compare_pairs(&mut scheduler, isolation, &transactions.map(transaction), &singles);
+
+    // Row 2 is replaced while a statement waits for row 1. A row that fails its second test stays locked.
+    let waiters = [SelectForUpdate(Ascending, 2, Wait), Update(1, 2)].map(|it| transaction(&[it]));
+    let holders = [transaction(&[Update(1, 1), Delete(2), Insert(2, 0)]), transaction(&[Update(1, 1)])];
+    let mut runs = runs_of(&mut scheduler, &[&holders[0], &waiters[0]]);
+    runs.extend(runs_of(&mut scheduler, &[&holders[1], &waiters[1], &vec![Remove(1)]]));
+    assert_agrees(isolation, &runs);
+}
+
+fn compare_advisory_locks(isolation: Isolation) {
+    let Some(mut scheduler) = Scheduler::start(isolation) else { return };
+    let transactions: [&[Statement]; _] = [
+        &[AdvisoryLock(1), Update(1, 2)],
+        &[Write(1, 0), SessionLock(1)],
+        &[TryAdvisoryLock(1), SessionUnlock(1)],
+        &[TrySessionLock(1), SessionLock(1), Rollback],
+    ];
+    compare_pairs(&mut scheduler, isolation, &transactions.map(transaction), &[]);
 }
 
 #[test]
@@ -222,6 +269,20 @@ fn repeatable_read_is_that_of_postgresql() {
 #[test]
 fn serializable_is_that_of_postgresql() {
     compare(Serializable);
+}
+
+#[test]
+fn queries_find_and_lock_the_rows_that_postgresql_does() {
+    for isolation in [ReadCommitted, RepeatableRead, Serializable] {
+        compare_queries(isolation);
+    }
+}
+
+#[test]
+fn advisory_locks_are_those_of_postgresql() {
+    for isolation in [ReadCommitted, RepeatableRead, Serializable] {
+        compare_advisory_locks(isolation);
+    }
 }
 
 /// Every statement on a row that exists and on one that does not, and enough on another row for cycles.
@@ -241,8 +302,50 @@ const STATEMENTS: [Statement; 13] = [
     Scan,
 ];
 
+/// Queries and advisory locks, and the writes that change what they find.
+const QUERIES: [Statement; 24] = [
+    Select(Everything, 2),
+    SelectForUpdate(AnyEven, 1, Wait),
+    Select(Even, 1),
+    Select(Descending, 1),
+    Select(LargestEven, 2),
+    SelectForUpdate(Even, 1, Wait),
+    SelectForUpdate(Descending, 2, Wait),
+    SelectForUpdate(LargestEven, 2, Wait),
+    SelectForUpdate(Even, 1, SkipLocked),
+    SelectForUpdate(Ascending, 2, NoWait),
+    Update(1, 1),
+    Update(1, 2),
+    Update(2, 1),
+    Update(2, 2),
+    UpdateAll(1),
+    Write(2, 0),
+    Insert(1, 0),
+    Insert(3, 0),
+    Delete(1),
+    AdvisoryLock(1),
+    TryAdvisoryLock(2),
+    SessionLock(2),
+    TrySessionLock(1),
+    SessionUnlock(2),
+];
+
+/// Whether a session may insert a key that another has deleted, and then run a query. With a snapshot from
+/// before the deletion, PostgreSQL then finds two rows with that key, and the model only one.
+fn may_find_two_rows(programs: &[Vec<Statement>]) -> bool {
+    let is_query =
+        |it: &Statement| matches!(it, Select(..) | SelectForUpdate(..) | Update(..) | UpdateAll(..));
+    programs.iter().enumerate().any(|(session, program)| {
+        program.iter().enumerate().any(|(at, statement)| {
+            let (Write(key, _) | Insert(key, _)) = *statement else { return false };
+            let mut others = programs[..session].iter().chain(&programs[session + 1..]).flatten();
+            others.any(|it| [Delete(key), Remove(key)].contains(it)) && program[at..].iter().any(is_query)
+        })
+    })
+}
+
 /// Compares random orders of two or three random sessions.
-fn compare_random(isolation: Isolation, count: usize) {
+fn compare_random(isolation: Isolation, count: usize, among: &[Statement], singles: &[Statement]) {
     let Some(mut scheduler) = Scheduler::start(isolation) else { return };
     // The generator of Knuth's MMIX.
     let mut seed = 1_u64;
@@ -250,18 +353,20 @@ fn compare_random(isolation: Isolation, count: usize) {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (seed >> 33) as usize % limit
     };
-    let singles = [GetAll, Put(1, 0), Put(3, 0), PutIfAbsent(1, 0), Remove(1), CompareAndSet(1, 0, 0)];
     let mut runs = Vec::new();
     for _ in 0..count {
         let mut programs = Vec::new();
         for session in 0..2 + below(2) {
-            let statements: Vec<_> = (0..=below(3)).map(|_| STATEMENTS[below(STATEMENTS.len())]).collect();
+            let statements: Vec<_> = (0..=below(3)).map(|_| among[below(among.len())]).collect();
             let program = match below(8) {
                 0 => vec![singles[below(singles.len())], singles[below(singles.len())]],
                 1 => transaction(&[&statements[..], &[Rollback]].concat()),
                 _ => transaction(&statements),
             };
             programs.push(numbered(session, &program));
+        }
+        if isolation != ReadCommitted && may_find_two_rows(&programs) {
+            continue;
         }
         let programs: Vec<_> = programs.iter().map(Vec::as_slice).collect();
         runs.push(scheduler.run(&programs, |ready| ready[below(ready.len())]));
@@ -272,7 +377,17 @@ fn compare_random(isolation: Isolation, count: usize) {
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn random_sessions_run_as_on_postgresql() {
+    let singles = [GetAll, Put(1, 0), Put(3, 0), PutIfAbsent(1, 0), Remove(1), CompareAndSet(1, 0, 0)];
     for isolation in [ReadCommitted, RepeatableRead, Serializable] {
-        compare_random(isolation, 3_000);
+        compare_random(isolation, 3_000, &STATEMENTS, &singles);
+    }
+}
+
+#[test]
+#[ignore = "takes minutes: tests/long runs it"]
+fn random_queries_run_as_on_postgresql() {
+    let singles = [GetFirst(LargestEven, 1), Modify(1, 1), Modify(2, 2), Put(1, 0), Put(3, 0), Remove(1)];
+    for isolation in [ReadCommitted, RepeatableRead, Serializable] {
+        compare_random(isolation, 3_000, &QUERIES, &singles);
     }
 }

@@ -10,6 +10,7 @@ use crate::services::statement::{Answer, Isolation, Statement};
 
 const SERIALIZATION_FAILURE: &str = "40001";
 const DEADLOCK_DETECTED: &str = "40P01";
+const LOCK_NOT_AVAILABLE: &str = "55P03";
 const SESSIONS_MAX: usize = 3;
 
 /// The table before each run, as in `replay.verdi`.
@@ -29,7 +30,8 @@ pub(crate) struct Step {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Run {
     pub(crate) steps: Vec<Step>,
-    /// Whether it could have ended otherwise: there was a deadlock, or several sessions waited.
+    /// Whether it could have ended otherwise: there was a deadlock, several sessions waited, or one waited
+    /// in a run with `UpdateAll`, which locks in any order.
     pub(crate) raced: bool,
 }
 
@@ -87,7 +89,7 @@ impl Scheduler {
 
     /// Runs the programs, and then reads the table. `pick` says which of the sessions that are ready goes on.
     ///
-    /// All transactions begin at once, and a session whose transaction has failed stops.
+    /// All transactions begin at once, and a session whose transaction has failed only unlocks.
     pub(crate) fn run(&mut self, programs: &[&[Statement]], mut pick: impl FnMut(&[usize]) -> usize) -> Run {
         self.monitor.query(RESET);
         let mut rest = programs.to_vec();
@@ -98,6 +100,12 @@ impl Scheduler {
             }
         }
         loop {
+            for (session, program) in rest.iter_mut().enumerate() {
+                if self.has_failed(session) {
+                    let unlock = program.iter().position(|it| matches!(it, Statement::SessionUnlock(_)));
+                    *program = &program[unlock.unwrap_or(program.len())..];
+                }
+            }
             let ready: Vec<_> =
                 (0..rest.len()).filter(|&s| !rest[s].is_empty() && self.is_ready(s)).collect();
             if ready.is_empty() {
@@ -110,12 +118,18 @@ impl Scheduler {
         }
         assert!(self.pending.is_empty(), "a transaction has no end: {programs:?}");
         self.step(0, Statement::GetAll);
+        let steps = &self.run.steps;
+        self.run.raced |= steps.iter().any(|step| matches!(step.statement, Statement::UpdateAll(_)))
+            && steps.iter().any(|step| !step.blocked.is_empty());
         std::mem::take(&mut self.run)
     }
 
     fn is_ready(&self, session: usize) -> bool {
-        let last = self.run.steps.iter().rposition(|step| step.session == session);
-        last.is_none_or(|last| !self.pending.contains(&last) && self.run.steps[last].answer != Answer::Failed)
+        self.pending.iter().all(|&step| self.run.steps[step].session != session)
+    }
+
+    fn has_failed(&self, session: usize) -> bool {
+        self.run.steps.iter().any(|step| step.session == session && step.answer == Answer::Failed)
     }
 
     /// Sends a statement, and waits until every session is idle or blocked.
@@ -158,7 +172,8 @@ impl Scheduler {
                     self.pending.push(step);
                 }
                 Err(state) => {
-                    assert!(state == SERIALIZATION_FAILURE || state == DEADLOCK_DETECTED, "error {state}");
+                    let aborts = [SERIALIZATION_FAILURE, DEADLOCK_DETECTED, LOCK_NOT_AVAILABLE];
+                    assert!(aborts.contains(&state.as_str()), "error {state}");
                     connection.query("ROLLBACK");
                     self.run.steps[step].answer = Answer::Failed;
                     self.run.raced |= state == DEADLOCK_DETECTED;

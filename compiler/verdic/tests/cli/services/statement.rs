@@ -22,7 +22,54 @@ impl Isolation {
     }
 }
 
-/// A call, with its key first and its values after it.
+/// A query. Those that list their keys have 1 to 3.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Search {
+    Everything,
+    /// The rows with even values in the whole table, by key.
+    AnyEven,
+    Ascending,
+    Descending,
+    /// The rows with even values, by key.
+    Even,
+    /// The rows with even values, the largest first.
+    LargestEven,
+}
+
+impl Search {
+    fn sql(self, limit: i64) -> String {
+        let rest = match self {
+            // Without the index, PostgreSQL reads the whole table, as the model does.
+            Self::Everything => "ORDER BY k + 0",
+            Self::AnyEven => "WHERE v % 2 = 0 ORDER BY k + 0",
+            Self::Ascending => "WHERE k IN (1, 2, 3) ORDER BY k",
+            Self::Descending => "WHERE k IN (1, 2, 3) ORDER BY k DESC",
+            Self::Even => "WHERE k IN (1, 2, 3) AND v % 2 = 0 ORDER BY k",
+            Self::LargestEven => "WHERE k IN (1, 2, 3) AND v % 2 = 0 ORDER BY v DESC, k",
+        };
+        format!("SELECT k, v FROM t {rest} LIMIT {limit}")
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum IfLocked {
+    Wait,
+    NoWait,
+    SkipLocked,
+}
+
+impl IfLocked {
+    fn sql(self) -> &'static str {
+        match self {
+            Self::Wait => "FOR UPDATE",
+            Self::NoWait => "FOR UPDATE NOWAIT",
+            Self::SkipLocked => "FOR UPDATE SKIP LOCKED",
+        }
+    }
+}
+
+/// A call, with its key first and its values after it. A search is followed by its limit. `Update`,
+/// `UpdateAll` and `Modify` add their last number to values that are even.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Statement {
     Begin,
@@ -41,6 +88,17 @@ pub(crate) enum Statement {
     PutIfAbsent(i64, i64),
     Remove(i64),
     CompareAndSet(i64, i64, i64),
+    GetFirst(Search, i64),
+    Modify(i64, i64),
+    Select(Search, i64),
+    SelectForUpdate(Search, i64, IfLocked),
+    Update(i64, i64),
+    UpdateAll(i64),
+    AdvisoryLock(i64),
+    TryAdvisoryLock(i64),
+    SessionLock(i64),
+    TrySessionLock(i64),
+    SessionUnlock(i64),
 }
 
 use Statement::*;
@@ -48,7 +106,17 @@ use Statement::*;
 impl Statement {
     /// Whether it is a transaction of its own.
     pub(crate) fn is_single(self) -> bool {
-        matches!(self, Get(..) | GetAll | Put(..) | PutIfAbsent(..) | Remove(..) | CompareAndSet(..))
+        matches!(
+            self,
+            Get(..)
+                | GetAll
+                | Put(..)
+                | PutIfAbsent(..)
+                | Remove(..)
+                | CompareAndSet(..)
+                | GetFirst(..)
+                | Modify(..)
+        )
     }
 
     pub(crate) fn sql(self) -> String {
@@ -72,17 +140,40 @@ impl Statement {
             Commit => "COMMIT".into(),
             Rollback => "ROLLBACK".into(),
             Next => "SELECT nextval('s')".into(),
+            Select(search, limit) | GetFirst(search, limit) => search.sql(limit),
+            SelectForUpdate(search, limit, if_locked) => format!("{} {}", search.sql(limit), if_locked.sql()),
+            Update(k, by) | Modify(k, by) => {
+                format!("UPDATE t SET v = v + {by} WHERE k = {k} AND v % 2 = 0 RETURNING k, v")
+            }
+            UpdateAll(by) => {
+                format!("UPDATE t SET v = v + {by} WHERE k IN (1, 2, 3) AND v % 2 = 0 RETURNING k, v")
+            }
+            AdvisoryLock(k) => format!("SELECT 1 FROM pg_advisory_xact_lock({k})"),
+            TryAdvisoryLock(k) => format!("SELECT 1 WHERE pg_try_advisory_xact_lock({k})"),
+            SessionLock(k) => format!("SELECT 1 FROM pg_advisory_lock({k})"),
+            TrySessionLock(k) => format!("SELECT 1 WHERE pg_try_advisory_lock({k})"),
+            SessionUnlock(k) => format!("SELECT 1 WHERE pg_advisory_unlock({k})"),
         }
     }
 
     /// What the rows that PostgreSQL has returned mean.
     pub(crate) fn answer(self, rows: &[Vec<i64>]) -> Answer {
         match self {
-            Begin | Write(..) | Put(..) | Commit | Rollback => Answer::Done,
-            Read(..) | ReadForUpdate(..) | Get(..) => Answer::Value(rows.last().map(|row| row[1])),
+            Begin | Write(..) | Put(..) | Commit | Rollback | AdvisoryLock(..) | SessionLock(..) => {
+                Answer::Done
+            }
+            Read(..) | ReadForUpdate(..) | Get(..) | Update(..) | Modify(..) => {
+                Answer::Value(rows.last().map(|row| row[1]))
+            }
             Next => Answer::Value(Some(rows[0][0])),
-            Scan | GetAll => Answer::Rows(Table(rows.iter().map(|row| (row[0], row[1])).collect())),
-            Insert(..) | PutIfAbsent(..) | Delete(..) | Remove(..) | CompareAndSet(..) => {
+            Scan | GetAll | UpdateAll(..) => {
+                Answer::Rows(Table(rows.iter().map(|row| (row[0], row[1])).collect()))
+            }
+            Select(..) | SelectForUpdate(..) | GetFirst(..) => {
+                Answer::Found(rows.iter().map(|row| (row[0], row[1])).collect())
+            }
+            Insert(..) | PutIfAbsent(..) | Delete(..) | Remove(..) | CompareAndSet(..)
+            | TryAdvisoryLock(..) | TrySessionLock(..) | SessionUnlock(..) => {
                 Answer::Changed(!rows.is_empty())
             }
         }
@@ -94,6 +185,7 @@ pub(crate) enum Answer {
     Done,
     Value(Option<i64>),
     Rows(Table),
+    Found(Vec<(i64, i64)>),
     Changed(bool),
     Failed,
 }
