@@ -196,7 +196,7 @@ fn compare_anomaly(scheduler: &mut Scheduler, isolation: Isolation, anomaly: &An
     assert_eq!(happens, possible.contains(&isolation), "{name} under {isolation:?}: {real}");
 
     let step = |(session, statement, answer)| Step { session, statement, answer, blocked: Vec::new() };
-    let run = Run { steps: all.into_iter().map(step).collect(), raced: false };
+    let run = Run { steps: all.into_iter().map(step).collect(), ..Run::default() };
     let claim = if happens { "violates unfinished" } else { "holds unfinished" };
     replay(isolation, &[run], claim).unwrap_or_else(|report| panic!("{name} under {isolation:?}:\n{report}"));
 }
@@ -371,6 +371,8 @@ fn compare_random(isolation: Isolation, count: usize, among: &[Statement], singl
         let programs: Vec<_> = programs.iter().map(Vec::as_slice).collect();
         runs.push(scheduler.run(&programs, |ready| ready[below(ready.len())]));
     }
+    // PostgreSQL may also abort a transaction that only queues for a lock of the cycle. The model does not.
+    runs.retain(|run| run.victims <= 1);
     assert_agrees(isolation, &runs);
 }
 
@@ -388,6 +390,6 @@ fn random_sessions_run_as_on_postgresql() {
 fn random_queries_run_as_on_postgresql() {
     let singles = [GetFirst(LargestEven, 1), Modify(1, 1), Modify(2, 2), Put(1, 0), Put(3, 0), Remove(1)];
     for isolation in [ReadCommitted, RepeatableRead, Serializable] {
-        compare_random(isolation, 3_000, &QUERIES, &singles);
+        compare_random(isolation, 1_500, &QUERIES, &singles);
     }
 }

@@ -33,6 +33,8 @@ pub(crate) struct Run {
     /// Whether it could have ended otherwise: there was a deadlock, several sessions waited, or one waited
     /// in a run with `UpdateAll`, which locks in any order.
     pub(crate) raced: bool,
+    /// The number of transactions that were aborted for a deadlock.
+    pub(crate) victims: usize,
 }
 
 impl fmt::Display for Run {
@@ -177,6 +179,7 @@ impl Scheduler {
                     connection.query("ROLLBACK");
                     self.run.steps[step].answer = Answer::Failed;
                     self.run.raced |= state == DEADLOCK_DETECTED;
+                    self.run.victims += usize::from(state == DEADLOCK_DETECTED);
                 }
             }
         }
