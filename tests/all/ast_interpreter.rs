@@ -86,16 +86,15 @@ fn system_that_waits(text: String, worlds_max: u64) -> String {
 
 #[test]
 fn both_agree_on_random_systems_that_wait() {
-    compare_systems_that_wait(systems::write_with_waits, 5);
+    compare_systems_that_wait(systems::write_with_waits);
 }
 
 #[test]
 fn both_agree_on_random_threads_and_loops() {
-    compare_systems_that_wait(systems::write_with_threads, 3);
+    compare_systems_that_wait(systems::write_with_threads);
 }
 
-/// More than so many tenths of the systems must come to a wait.
-fn compare_systems_that_wait(write: fn(u64) -> systems::System, tenths: usize) {
+fn compare_systems_that_wait(write: fn(u64) -> systems::System) {
     let seeds = shard(0..effort(120, 1_000));
     let worlds_max = effort(150, 100);
     let compared = on_all_cores(&seeds, |seed| {
@@ -119,10 +118,7 @@ fn compare_systems_that_wait(write: fn(u64) -> systems::System, tenths: usize) {
     }
     assert!(differences.is_empty(), "{differences}");
     let waiting = compared.iter().flat_map(|it| &it.checks).filter(|findings| findings.has_waits).count();
-    assert!(
-        waiting * 10 > seeds.len() * tenths,
-        "only {waiting} checks in which a handler waits were compared"
-    );
+    assert!(waiting * 10 > seeds.len() * 5, "only {waiting} checks in which a handler waits were compared");
 }
 
 #[test]

@@ -44,7 +44,8 @@ pub fn compare(session: &Session, title: &str, worlds_max: u64) -> Result<Compar
     let options = CheckOptions { reduce: true, worlds_max: Some(10 * worlds_max), ..options };
     let reduced = report(session, &options)?;
     same_facts(&full, &reduced, "the reduced search")?;
-    for row in reduced.rows.iter().filter(|row| row.trace.is_some()) {
+    // The run of an inconclusive row leads to a stop of time, which a replay does not look for.
+    for row in reduced.rows.iter().filter(|row| row.trace.is_some() && row.verdict != Verdict::Inconclusive) {
         replay_run(session, &reduced, row)?;
     }
 

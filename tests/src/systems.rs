@@ -59,10 +59,10 @@ pub fn write_with_waits(seed: u64) -> System {
     Writer { has_waits: true, ..writer }.all()
 }
 
-/// Such a system with `break` and `continue`. Two in three also wait, and have `loop`, `while` and `spawn`.
+/// Such a system with `loop`, `while`, `break`, `continue` and `spawn`.
 pub fn write_with_threads(seed: u64) -> System {
     let writer = if seed.is_multiple_of(4) { Writer::reducible(seed) } else { Writer::new(seed) };
-    Writer { has_waits: !seed.is_multiple_of(3), has_loops: true, ..writer }.all()
+    Writer { has_waits: true, has_loops: true, ..writer }.all()
 }
 
 /// A small system of a seed for tests of emission. Its names and strings are difficult to write in Rust.

@@ -72,6 +72,8 @@ pub struct Calls {
     pub holders: Vec<KindId>,
     /// The places that wait for one answer without a timeout, and whose code up to the next wait only computes, sends and asks.
     pub silent: Vec<u32>,
+    /// Whether some `loop` or `while` waits. It may then ask again after each timeout, without an end.
+    pub has_loops: bool,
 }
 
 impl Calls {

@@ -38,7 +38,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{ANSWER, Fairness, HIDDEN, Op, REPLIES, TICKET, WAITS};
 
 pub(crate) use reach::reached;
-pub(crate) use rest::{operands, stmt_operands, waits};
+pub use rest::waits;
+pub(crate) use rest::{operands, stmt_operands};
 
 /// The most places at which one handler can wait. One in a proc counts once for each way to reach it. The code that follows a wait is
 /// copied as far as it can run in one step, so its size can grow with the square of this number.
@@ -241,6 +242,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         first,
         places: Vec::new(),
         silent: Vec::new(),
+        has_loops: false,
         unlimited: BTreeSet::new(),
         lines: FxHashSet::default(),
         timeless_places: FxHashMap::default(),
@@ -275,6 +277,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     fields.extend((tickets != Tickets::Numbered).then(|| ("#place".into(), shared.wait_ty())));
     program.types[ticket].ctors = vec![Variant { name: TICKET.into(), span, fields }];
     members.silent_places = shared.silent;
+    members.has_loops = shared.has_loops;
     members.unlimited_waits = shared.unlimited.into_iter().collect();
     // A type needs a constructor.
     let nowhere =
@@ -298,6 +301,8 @@ struct Shared {
     places: Vec<Variant>,
     /// Those that are [silent](verdi_core::Calls::silent).
     silent: Vec<u32>,
+    /// See [`verdi_core::Calls::has_loops`].
+    has_loops: bool,
     /// See [`Members::unlimited_waits`].
     unlimited: BTreeSet<u32>,
     /// The lines that have a place.

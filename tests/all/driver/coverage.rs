@@ -237,6 +237,17 @@ fn each_round_of_a_loop_and_each_thread_counts() {
 }
 
 #[test]
+fn a_block_that_ends_after_a_wait_has_run() {
+    let stmts = "if seen > 0 {
+        seen := 0
+      } else { // else
+        await pause()
+      }";
+    let (session, report) = covered(&starting_with(stmts, "proc pause() { yield }", "S"));
+    assert_ne!(ran(&session, &report, "// else"), Some(0));
+}
+
+#[test]
 fn a_wait_that_never_begins_never_ran() {
     let stmts = "if seen > 0 {
         yield // first

@@ -13,7 +13,7 @@ impl Writer {
             0..=2 if self.is_in_loop => Some(self.jump()),
             3 | 4 if depth > 0 && self.waits.left > 0 => Some(self.waiting_loop(depth - 1)),
             5 if depth > 0 => Some(self.repetition(depth - 1)),
-            6 if self.has_waits => self.spawn(),
+            6 => self.spawn(),
             _ => None,
         }
     }

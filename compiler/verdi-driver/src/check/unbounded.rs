@@ -223,7 +223,8 @@ fn packets_moved(block: &Block, moved: Move) -> usize {
 }
 
 /// Whether a rule causes inputs that some node handles, or timeouts of the user's own timers. The end of a
-/// wait does not count: a handler that cannot resume is stuck, so it is better to bound what starts it.
+/// wait does not count: a handler that cannot resume is stuck, so it is better to bound what starts it. In
+/// a loop, a timeout starts the next round, and the requests of earlier rounds pile up.
 pub(super) fn causes_handled_event(program: &Program, rule: RuleId) -> bool {
     let inputs = program.fires(rule, |fire| matches!(fire, Fire::Input { .. }));
     let timeouts =
@@ -231,8 +232,10 @@ pub(super) fn causes_handled_event(program: &Program, rule: RuleId) -> bool {
     let handles_timers = |kind: &Kind| {
         kind.on_timeout.is_some() && kind.timers.iter().any(|timer| is_own_timer(program, kind, *timer))
     };
+    let retries = program.calls.as_ref().is_some_and(|calls| calls.has_loops)
+        && program.timers.iter().any(|timer| timer.ends_waits && timer.name == "within");
     let mut kinds = program.kinds.values();
-    kinds.any(|kind| (inputs && kind.on_input.is_some()) || (timeouts && handles_timers(kind)))
+    kinds.any(|kind| (inputs && kind.on_input.is_some()) || (timeouts && (retries || handles_timers(kind))))
 }
 
 fn delivers(program: &Program, rule: RuleId) -> bool {

@@ -173,7 +173,7 @@ impl<'p, 'c, 'a> Paths<'p, 'c, 'a> {
             WaitFor::Proc(id) if self.proc_always_waits(id) => return false,
             WaitFor::Proc(_) => "this proc can return without waiting",
             WaitFor::Answers(_, Quorum::All) => "this does not wait if there are no nodes",
-            WaitFor::Answers(_, Quorum::Count) => "this does not wait if the number is 0",
+            WaitFor::Answers(_, Quorum::Count) => "this does not count, because a number can be 0",
         };
         self.uncertain_wait.get_or_insert((span, why));
         true

@@ -233,12 +233,25 @@ impl BodyChecker<'_, '_> {
                 }
             }
             ast::ExprKind::Error => return None,
+            ast::ExprKind::Await { call, quorum: None, within: None } if self.names_proc(call) => {
+                let word = Span { end: call.span.start, ..callee.span };
+                report.fix("the spawner does not wait: remove `await`", word, "")
+            }
+            ast::ExprKind::Field(_, name) if self.find_proc(&name.text).is_some() => {
+                report.fix(format!("write `{}`", name.text), callee.span, name.text.as_str())
+            }
             _ => report.note("write a `proc` that does this, and `spawn name(…)`"),
         };
         if reports {
             self.report(report);
         }
         None
+    }
+
+    /// Whether an expression is the call of a proc.
+    fn names_proc(&mut self, call: &ast::Expr) -> bool {
+        let ast::ExprKind::Call(callee, _) = &call.kind else { return false };
+        matches!(&callee.kind, ast::ExprKind::Name(name) if self.find_proc(&name.text).is_some())
     }
 
     /// `sleep d`, or `yield`.

@@ -134,6 +134,8 @@ pub struct Members {
     pub calls: Vec<Call>,
     /// See [`verdi_core::Calls::silent`].
     pub silent_places: Vec<u32>,
+    /// See [`verdi_core::Calls::has_loops`].
+    pub has_loops: bool,
     /// The lines that wait for answers without `within`, in order.
     pub unlimited_waits: Vec<u32>,
     /// The inputs of all kinds.

@@ -22,6 +22,7 @@ impl<'a> Lowering<'a> {
             release: release as u32,
             holders,
             silent: members.silent_places.clone(),
+            has_loops: members.has_loops,
         });
     }
 

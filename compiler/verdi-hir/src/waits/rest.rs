@@ -14,7 +14,7 @@ use verdi_core::Op;
 pub(super) type Locals = PrimaryMap<LocalId, Local>;
 
 /// Whether an expression may wait.
-pub(crate) fn waits(expr: &Expr) -> bool {
+pub fn waits(expr: &Expr) -> bool {
     let mut found = false;
     preorder(expr, |node| found |= matches!(node, TreeNode::Expr(Expr { kind: ExprKind::Wait(..), .. })));
     found

@@ -276,6 +276,7 @@ impl Rewriter<'_> {
         });
         change_stmts(body, |stmt| {
             if let StmtKind::Loop(round) = &mut stmt.kind {
+                self.system.has_loops = true;
                 let value = level.result.clone().map(|result| self.system.none(stmt.span, result));
                 *stmt = one_round(stmt.span, std::mem::replace(round, nothing(stmt.span)), value);
             }

@@ -105,6 +105,18 @@ fn no_bound_is_recommended_on_timeouts_that_a_check_needs() {
 }
 
 #[test]
+fn a_retry_loop_without_a_bound_is_pointed_out() {
+    let text = "system S {
+      node Db { on call Get {} }
+      node App { on start { while await Db.Get within 1s == None {} } }
+      invariant one_thread: waiting(App) <= 1
+    }
+    check \"c\" S { under timed }";
+    let notes = notes(text, &["--max-worlds=100"]);
+    assert!(notes.contains("there is no bound on `timeout`"), "{notes}");
+}
+
+#[test]
 fn no_note_of_a_stopped_example_has_a_hidden_name() {
     for name in ["cache_aside", "job_queue", "leader_lease", "operator", "outbox", "saga", "threads"] {
         let ended = verdic(&["check", &format!("examples/{name}.verdi"), "--json", "--max-worlds=20"]);

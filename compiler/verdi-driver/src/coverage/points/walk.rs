@@ -57,8 +57,10 @@ impl Visitor for Walk<'_> {
                 let condition = operands.first().filter(|_| wait.until == WaitFor::Condition);
                 self.points.enabling.extend(condition.map(|condition| condition.span));
             }
-            // Lowering still passes on the value of such a block.
-            ExprKind::Block(..) if verdi_hir::diverges(expr) => _ = self.points.synthetic.insert(expr.span),
+            // Lowering passes on the value of such a block in a place that may never be reached.
+            ExprKind::Block(..) if verdi_hir::diverges(expr) || verdi_hir::waits(expr) => {
+                self.points.synthetic.insert(expr.span);
+            }
             // Only their parts can have places to count.
             _ => {}
         }
