@@ -2,8 +2,9 @@
 
 use super::Body;
 use super::rust_expr::{Ownership, Precedence, RustExpr};
+use super::uses::ReadSet;
 use verdi_core::{Op, Surface};
-use verdi_hir::hir::{CtorRef, Expr, ExprKind};
+use verdi_hir::hir::{CtorRef, Expr, ExprKind, Ty};
 
 /// How an operand is passed to a function or method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -272,8 +273,24 @@ impl<'a> Body<'_, 'a> {
         if let (ExprKind::Int(a), ExprKind::Int(b)) = (&a.kind, &b.kind) {
             return RustExpr::atom(holds(a, b).to_string());
         }
-        let (a, b) = (self.comparison_operand(a, std::slice::from_ref(b)), self.comparison_operand(b, &[]));
-        RustExpr::infix(&a, symbol, &b, Precedence::Compare)
+        let mut left = self.comparison_operand(a, std::slice::from_ref(b));
+        if self.must_be_copied_before(a, b) {
+            left = RustExpr::atom(format!("({{ {} }})", left.text()));
+        }
+        RustExpr::infix(&left, symbol, &self.comparison_operand(b, &[]), Precedence::Compare)
+    }
+
+    /// Whether a comparison would borrow a place while its right side changes it. Rust copies only numbers and
+    /// bools by itself.
+    fn must_be_copied_before(&self, left: &Expr, right: &Expr) -> bool {
+        let read_set = match left.kind {
+            ExprKind::SelfNode => ReadSet::of_node(),
+            ExprKind::Field(_) | ExprKind::Local(_) | ExprKind::Get(..) => ReadSet::of(left),
+            _ => return false,
+        };
+        self.emitter.is_copy(&left.ty)
+            && !matches!(left.ty, Ty::Int | Ty::Bool)
+            && read_set.is_changed_by(right, &self.emitter.procs)
     }
 
     fn comparison_operand(&mut self, e: &'a Expr, others: &[Expr]) -> RustExpr {

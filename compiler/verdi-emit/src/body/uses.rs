@@ -112,6 +112,11 @@ impl ReadSet {
         read_set
     }
 
+    /// The node itself, as `self` reads it.
+    pub(super) fn of_node() -> Self {
+        Self { node: true, ..Self::default() }
+    }
+
     pub(super) fn add(&mut self, e: &Expr) {
         visit::preorder(e, |node| {
             let TreeNode::Expr(e) = node else { return };

@@ -24,6 +24,11 @@ pub(super) const SIZES: Sizes = Sizes { segment: 16 << 10, log: 256 << 10 };
 const VISIT_TIME: Duration = Duration::from_secs(2);
 const REQUEST_TIME: Duration = Duration::from_secs(5);
 
+/// A node that always has more to do, as in `loop { yield }`, would stop virtual time. After so many turns in
+/// a row, each takes this long.
+const INSTANT_TURNS_MAX: u32 = 1_000;
+const BUSY_TURN_TIME: Duration = Duration::from_millis(10);
+
 /// So little that nodes do get full.
 const PENDING_BYTES: usize = 2 << 10;
 
@@ -64,6 +69,8 @@ struct Running<P: Process> {
     batch: Option<Batch>,
     /// When it will take a turn.
     wake_at: Option<Duration>,
+    /// How many turns in a row have asked for the next one at once.
+    instant_turns: u32,
     /// By node: the number of the visit that is under way.
     visits: Vec<Option<u64>>,
 }
@@ -133,7 +140,7 @@ impl<P: Process> Server<P> {
             let started = (self.clock.show(world.now), node.at());
             let engine = Engine::start(node, fresh, self.disk.clone(), settings)?;
             let visits = vec![None; P::Node::NAMES.len()];
-            Ok(Running { engine, journal, started, batch: None, wake_at: None, visits })
+            Ok(Running { engine, journal, started, batch: None, wake_at: None, instant_turns: 0, visits })
         });
         match started {
             Ok(running) => {
@@ -275,7 +282,11 @@ impl<P: Process> Server<P> {
             }
         }
         if let Some(next) = if is_stored { Some(now) } else { next } {
-            let after = self.clock.until(next + running.started.0, world.now);
+            let mut after = self.clock.until(next + running.started.0, world.now);
+            running.instant_turns = if after.is_zero() { running.instant_turns.saturating_add(1) } else { 0 };
+            if running.instant_turns > INSTANT_TURNS_MAX {
+                after = BUSY_TURN_TIME;
+            }
             if running.wake_at.is_none_or(|at| world.now + after < at) {
                 running.wake_at = Some(world.now + after);
                 world.arrange(after, Next::Arrive { node, arrival: Arrival::Turn { life } });
