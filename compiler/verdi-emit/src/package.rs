@@ -255,7 +255,7 @@ fn mentions(code: TokenStream, variants: bool, into: &mut FxHashSet<String>) {
                 let name = name.to_string();
                 let called = matches!(code.peek(), Some(TokenTree::Group(group)) if group.delimiter() == Delimiter::Parenthesis);
                 let is_type = name.starts_with(|c: char| c.is_ascii_uppercase());
-                let is_member = matches!(before.as_str(), "." | "::" | "fn");
+                let is_member = matches!(before.trim_start_matches('?'), "." | "::" | "fn");
                 in_enum |= name == "enum";
                 before.clone_from(&name);
                 if !is_member && !variants && (is_type || called) {
@@ -303,4 +303,16 @@ pub(crate) fn format(text: &str) -> String {
         before = line;
     }
     spaced
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_method_needs_no_import() {
+        let mut names = FxHashSet::default();
+        mentions("list()?.take(1).drop(2)".parse().expect("it is Rust"), false, &mut names);
+        assert_eq!(Vec::from_iter(names), ["list"]);
+    }
 }
