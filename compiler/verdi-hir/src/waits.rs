@@ -4,6 +4,7 @@
 //! A handler that comes to a wait stores its *place* and the variables that it still needs in a field of its node, under a *ticket*, and
 //! returns. The handler of the answer or timeout takes the entry out, and calls a proc with the rest of the code.
 //!
+//! - [`ghost_code`] ties the code of a proof to its place.
 //! - [`threads`] turns each `spawn` into the call of a proc that begins with a wait.
 //! - [`prepare`] makes explicit what the rest of a handler needs: its caller, its answer, its timer.
 //! - [`rest`] names what has been computed when a wait begins, and [`cut`] finds the code that follows it.
@@ -17,6 +18,7 @@
 
 mod cut;
 mod dispatch;
+mod ghost_code;
 mod prepare;
 mod reach;
 mod rest;
@@ -145,7 +147,8 @@ pub(crate) fn rewrite(program: &mut Program, system: SystemId) -> Result<(), Fai
     if members.calls.is_empty() && !members.kinds.values().any(kind_waits) {
         return Ok(());
     }
-    let (members, span) = (members.clone(), program.systems[system].span);
+    let (mut members, span) = (members.clone(), program.systems[system].span);
+    ghost_code::anchor(&mut members);
     let [ticket, wait] = [TICKET, "#Wait"].map(|name| {
         let def =
             TypeDef { name: name.into(), span, system: Some(system), params: Vec::new(), ctors: Vec::new() };

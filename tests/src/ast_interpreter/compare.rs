@@ -133,7 +133,10 @@ fn differences(findings: &Findings, report: &CheckReport) -> Vec<String> {
     let limits: Vec<String> = report.limits.iter().map(ToString::to_string).collect();
     let limits = limits.iter().filter_map(|limit| limit.split(' ').next());
     let limits: BTreeSet<String> = limits.map(str::to_owned).collect();
-    differ("what is held back", format!("{:?}", findings.held_back), format!("{limits:?}"));
+    // The interpreter keeps variables that a waiting handler no longer needs, so it may have deeper worlds.
+    let mut held_back = findings.held_back.clone();
+    held_back.retain(|limit| limit != "depth" || !findings.has_waits || limits.contains(limit));
+    differ("what is held back", format!("{held_back:?}"), format!("{limits:?}"));
     found
 }
 

@@ -66,7 +66,7 @@ impl BodyChecker<'_, '_> {
         };
         let reported = self.checker.diagnostics.len();
         let (labels, round) = self.in_loop(|b, labels| match condition.filter(|it| !is_true(it)) {
-            Some(condition) => b.round_of_while(word, condition, body, labels.whole),
+            Some(condition) => b.round_of_while(word, condition, body, labels),
             None => b.block(body, ValueUse::Discarded),
         });
         let has_errors = self.holes || self.checker.diagnostics[reported..].iter().any(Diagnostic::is_error);
@@ -86,12 +86,16 @@ impl BodyChecker<'_, '_> {
         word: Span,
         condition: &ast::Condition,
         body: &ast::Block,
-        whole: Label,
+        open: OpenLoop,
     ) -> Expr {
         let control = self.ghost_control;
-        let (tested, then) = self.scoped(|b| (b.condition(condition), b.block(body, ValueUse::Discarded)));
+        let (tested, then) = self.scoped(|b| {
+            let tested = b.condition(condition);
+            b.refuse_ghost_jump(word, open, "whether this loop ends");
+            (tested, b.block(body, ValueUse::Discarded))
+        });
         self.ghost_control = control;
-        let ends = block(word, vec![Stmt { span: word, kind: StmtKind::Leave(whole) }]);
+        let ends = block(word, vec![Stmt { span: word, kind: StmtKind::Leave(open.whole) }]);
         let span = Span { start: word.end, ..body.span };
         make(span, unit(), ExprKind::If(tested, Box::new(then), Some(Box::new(ends))))
     }
@@ -145,13 +149,16 @@ impl BodyChecker<'_, '_> {
             self.report(report.note("guards, comprehensions and ghost code cannot leave a loop around them"));
             return error_stmt(name.span);
         }
-        if let Some(ghost) = self.ghost_control.filter(|_| self.is_at_node() && !open.is_ghost) {
-            let message = format!("what follows this `{}` depends on ghost state", name.text);
-            self.report(
-                Diagnostic::error(codes::V0409, name.span, message).also(ghost, "ghost state is read here"),
-            );
-        }
+        self.refuse_ghost_jump(name.span, open, &format!("what follows this `{}`", name.text));
         StmtKind::Leave(if name.text == "break" { open.whole } else { open.round })
+    }
+
+    /// Reports if ghost state decides about a jump in a loop that a deployed node runs.
+    fn refuse_ghost_jump(&mut self, span: Span, open: OpenLoop, what: &str) {
+        if let Some(ghost) = self.ghost_control.filter(|_| self.is_at_node() && !open.is_ghost) {
+            let report = Diagnostic::error(codes::V0409, span, format!("{what} depends on ghost state"));
+            self.report(report.also(ghost, "ghost state is read here"));
+        }
     }
 
     /// `break` or `continue` where a value of any type is expected.

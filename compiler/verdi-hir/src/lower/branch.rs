@@ -116,7 +116,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
 
     /// Computes a branch into `result`.
     fn branch(&mut self, branch: &'a Expr, result: LocalId, ty: TyId) {
-        let value = self.expr(branch);
+        let value = self.unfitted(branch);
         self.store_result(branch.span, result, ty, value);
     }
 

@@ -1,6 +1,7 @@
 //! Expressions, lowered to statements that leave the value in an operand.
 
 use super::function::FunctionBuilder;
+use crate::check::diverges;
 use crate::hir::{Expr, ExprKind, FieldId, FoldKind, KindId, LocalId, Ty};
 use smol_str::SmolStr;
 use verdi_core::{Ambient, Context, Op, Operand, Rvalue, Span, Value};
@@ -93,13 +94,11 @@ impl<'a> FunctionBuilder<'_, 'a> {
             }
             ExprKind::Match(value, arms) => self.match_arms(expr, value, arms),
             ExprKind::Scope(label, body) => self.labelled(span, *label, body),
-            ExprKind::Block(stmts, result) => {
-                stmts.iter().for_each(|stmt| self.stmt(stmt));
-                match result {
-                    Some(result) => self.expr(result),
-                    None => self.unit(),
-                }
+            ExprKind::Block(..) if expr.ty != Ty::Tuple(Vec::new()) && diverges(expr) => {
+                let (value, ty) = (self.unfitted(expr), self.ty(&expr.ty));
+                self.fit(value, ty)
             }
+            ExprKind::Block(..) => self.unfitted(expr),
             ExprKind::Choose(list) => {
                 let (list, ty) = (self.expr(list), self.ty(&expr.ty));
                 self.assign(span, ty, Rvalue::Choose(list))
@@ -112,6 +111,16 @@ impl<'a> FunctionBuilder<'_, 'a> {
             | ExprKind::InnerHandler(..)
             | ExprKind::Machine(..)
             | ExprKind::Error => self.unit(),
+        }
+    }
+
+    /// The value of an expression. If that jumps instead, the operand may have any type.
+    pub(super) fn unfitted(&mut self, expr: &'a Expr) -> Operand {
+        let ExprKind::Block(stmts, result) = &expr.kind else { return self.expr(expr) };
+        stmts.iter().for_each(|stmt| self.stmt(stmt));
+        match result {
+            Some(result) => self.unfitted(result),
+            None => self.unit(),
         }
     }
 

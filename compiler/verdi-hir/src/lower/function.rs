@@ -326,7 +326,7 @@ impl<'a> Lowering<'a> {
 impl<'a> FunctionBuilder<'_, 'a> {
     /// Emits code, and the return of its value.
     pub(super) fn code_body(&mut self, code: &'a hir::Code, result: Option<TyId>) {
-        let value = self.expr(&code.body);
+        let value = self.unfitted(&code.body);
         if self.ended() {
             return;
         }

@@ -29,7 +29,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
             StmtKind::Update(place, op, args) => return self.update_place(span, place, *op, args),
             StmtKind::Expr(_) if self.lowering.keeps_requests && stmt.is_not_enabled() => return,
             StmtKind::Expr(expr) => {
-                self.expr(expr);
+                self.unfitted(expr);
                 return;
             }
             StmtKind::For(pattern, source, body) => return self.for_loop(pattern, source, body),

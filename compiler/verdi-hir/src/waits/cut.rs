@@ -26,15 +26,30 @@ impl<T> Remainder<T> {
     }
 }
 
+/// The variables that the later rounds of a loop bind.
+#[derive(Clone, Copy)]
+pub(super) enum LaterRounds {
+    /// New ones. Only then do the free variables of a remainder say what it needs.
+    OwnVariables,
+    /// Those of the current round, which ghost code refers to.
+    SameVariables,
+}
+
 /// The remainder of a body for each of its waits, by their numbers. `values` are the expressions that take their places.
-pub(super) fn remainders(body: &Expr, values: &[Expr], locals: &mut Locals) -> Vec<Remainder<Expr>> {
-    Cutter { values, locals, passed: 0 }.expr(&mut body.clone())
+pub(super) fn remainders(
+    body: &Expr,
+    values: &[Expr],
+    locals: &mut Locals,
+    rounds: LaterRounds,
+) -> Vec<Remainder<Expr>> {
+    Cutter { values, locals, rounds, passed: 0 }.expr(&mut body.clone())
 }
 
 /// Its methods abridge some code, and return the remainders for the waits in it.
 struct Cutter<'c> {
     values: &'c [Expr],
     locals: &'c mut Locals,
+    rounds: LaterRounds,
     /// The number of the next wait. Waits are numbered in postorder.
     passed: usize,
 }
@@ -89,7 +104,11 @@ impl Cutter<'_> {
         };
         let mut remainders = self.around_operands(stmt, stmt_operands, of_operands);
         for round in rounds {
-            let later = with_own_variables(&block(stmt.span, vec![stmt.clone()]), self.locals);
+            let later = block(stmt.span, vec![stmt.clone()]);
+            let later = match self.rounds {
+                LaterRounds::OwnVariables => with_own_variables(&later, self.locals),
+                LaterRounds::SameVariables => later,
+            };
             let with_later = |round| run(block(stmt.span, vec![run(round), run(later)]));
             remainders.push(round.within(first_wait..self.passed, with_later));
         }

@@ -1,6 +1,6 @@
 //! Cuts handlers and procs at their waits.
 
-use super::cut::{Remainder, remainders};
+use super::cut::{LaterRounds, Remainder, remainders};
 use super::rest::{
     Locals, change_exprs, change_stmts, free_variables, is_fixed, name_intermediates, prune, waits,
     with_used_variables,
@@ -104,7 +104,9 @@ impl Rewriter<'_> {
             });
         }
         let mut locals = code.locals.clone();
-        let remainders = remainders(&code.body, &values, &mut locals);
+        let rounds =
+            if self.system.has_proof { LaterRounds::SameVariables } else { LaterRounds::OwnVariables };
+        let remainders = remainders(&code.body, &values, &mut locals, rounds);
         self.add_timeless_places(&remainders, &targets);
         for ((found, proc), remainder) in cuts.iter().zip(rests).zip(remainders) {
             let mut body = remainder.code;
@@ -479,7 +481,9 @@ fn number_waits(code: &mut Code) -> Vec<Cut> {
 /// Adds to the operands of each wait the variables that it has to save.
 fn save_variables(code: &mut Code, cuts: &mut [Cut], values: &[Expr], level: &Level) {
     let Code { locals, body, .. } = code;
-    for (found, remainder) in cuts.iter_mut().zip(remainders(body, values, &mut locals.clone())) {
+    for (found, remainder) in
+        cuts.iter_mut().zip(remainders(body, values, &mut locals.clone(), LaterRounds::OwnVariables))
+    {
         let mut rest = remainder.code;
         prune(&mut rest);
         let mut needed = &free_variables(&rest) - &free_variables(&found.value);
