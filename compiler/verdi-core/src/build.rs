@@ -38,6 +38,7 @@ impl Program {
             observers: PrimaryMap::new(),
             transformed: None,
             calls: None,
+            wait_spans: Default::default(),
             start: None,
             prefix: None,
             ordered: None,

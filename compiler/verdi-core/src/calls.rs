@@ -21,6 +21,9 @@ pub const TICKET: &str = "#Ticket";
 /// Begins the name of the message that answers a call.
 pub const ANSWER: &str = "answer ";
 
+/// Begins the name of the place at which a spawned thread waits for its first step.
+pub const SPAWN: &str = "spawn ";
+
 /// Begins the name of a proc with the code that follows a wait.
 pub const CONTINUATION: &str = "after_line_";
 

@@ -28,8 +28,8 @@ mod walk;
 
 pub use build::FunctionBuilder;
 pub use calls::{
-    ANSWER, CONDITION, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, REPLIES, TICKET,
-    TICKETS, WAITS, is_hidden, shown_field,
+    ANSWER, CONDITION, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, REPLIES, SPAWN,
+    TICKET, TICKETS, WAITS, is_hidden, shown_field,
 };
 pub use ir::*;
 
@@ -38,7 +38,7 @@ pub use observers::*;
 pub use ops::*;
 pub use program::*;
 pub use refinement::RefinementMapping;
-pub use show::{show, show_folded};
+pub use show::{Shorthand, ValueNames, show, show_short};
 pub use time::{COUNTDOWNS, Clocks, Countdown, DEADLINES, Micros, NOW, PAUSES, SLIP, TICK, UNDECIDED};
 pub use transformed::{InnerHandler, TransformedSystem};
 pub use types::*;

@@ -4,6 +4,7 @@ use crate::{
 use cranelift_entity::{PrimaryMap, entity_impl};
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
+use std::collections::BTreeMap;
 
 /// A kind of node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Deserialize, Serialize)]
@@ -81,6 +82,9 @@ pub struct Program {
     pub transformed: Option<TransformedSystem>,
     /// The messages of calls, if their tickets are used again.
     pub calls: Option<crate::Calls>,
+    /// For reports, the source of each place in [`crate::WAITS`], by its constructor: the wait, and then the
+    /// `await` of each proc that it is in, innermost first.
+    pub wait_spans: BTreeMap<u32, Vec<Span>>,
     /// If nodes choose how they begin: the rule that starts them. It leads from a world that is only there for the search to each first
     /// world, and sets the last variable of the network to `true`. Its step is not counted.
     pub start: Option<RuleId>,

@@ -1,15 +1,28 @@
 use crate::{DataStyle, Program, Ty, TyId, Value};
+use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter, Write};
 
 /// A value as it is written in programs: `Client[0]`, `[1, 2]`, `set[1]`, `map["a": 1]`, `Data(seq: 1, body: Lock)`,
 /// `(1, "x")`, `Some(3)`, `caller 0`.
 pub fn show(program: &Program, ty: TyId, value: &Value) -> String {
-    show_folded(program, &[], ty, value)
+    show_short(program, Shorthand::default(), ty, value)
 }
 
-/// As [`show`], but shows only the constructor of data of these types: `Data(seq: 1, body: Transfer(..))`.
-pub fn show_folded(program: &Program, folds: &[TyId], ty: TyId, value: &Value) -> String {
-    DisplayValue { program, folds, ty, value }.to_string()
+/// As [`show`], but with some parts abbreviated.
+pub fn show_short(program: &Program, shorthand: Shorthand<'_>, ty: TyId, value: &Value) -> String {
+    DisplayValue { program, shorthand, ty, value }.to_string()
+}
+
+/// Names that stand for values, by their types.
+pub type ValueNames = BTreeMap<TyId, BTreeMap<Value, String>>;
+
+/// The parts of values that [`show_short`] abbreviates.
+#[derive(Clone, Copy, Default)]
+pub struct Shorthand<'a> {
+    /// The types of data whose constructor alone is shown: `Data(seq: 1, body: Transfer(..))`.
+    pub folds: &'a [TyId],
+    /// The values that are shown by a name: `Write(t: t1)`.
+    pub names: Option<&'a ValueNames>,
 }
 
 /// A value that is displayed as [`show`] does.
@@ -17,8 +30,8 @@ pub fn show_folded(program: &Program, folds: &[TyId], ty: TyId, value: &Value) -
 struct DisplayValue<'a> {
     /// The program, which has the types and the names of nodes.
     program: &'a Program,
-    /// The types of data whose constructor alone is shown.
-    folds: &'a [TyId],
+    /// What is abbreviated.
+    shorthand: Shorthand<'a>,
     /// The value's type.
     ty: TyId,
     /// The value.
@@ -27,6 +40,9 @@ struct DisplayValue<'a> {
 
 impl Display for DisplayValue<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        if let Some(name) = self.shorthand.names.and_then(|names| names.get(&self.ty)?.get(self.value)) {
+            return f.write_str(name);
+        }
         match (self.program.types.get(self.ty), self.value) {
             (Ty::Bool, Value::Bool(b)) => write!(f, "{b}"),
             (Ty::Int, Value::Int(n)) => write!(f, "{n}"),
@@ -44,7 +60,7 @@ impl Display for DisplayValue<'_> {
             (Ty::Data(id), Value::Data(tag, fields)) => {
                 let data = self.program.types.data(*id);
                 match data.ctors.get(*tag as usize) {
-                    Some(ctor) if self.folds.contains(&self.ty) && !fields.is_empty() => {
+                    Some(ctor) if self.shorthand.folds.contains(&self.ty) && !fields.is_empty() => {
                         write!(f, "{}(..)", ctor.shown_name())
                     }
                     Some(ctor) if ctor.fields.len() == fields.len() => self.data(f, data.style, ctor, fields),

@@ -21,7 +21,7 @@ pub(crate) mod request;
 pub(crate) mod rules;
 pub(crate) mod search;
 mod second_opinion;
-mod size;
+pub(crate) mod size;
 pub(crate) mod time;
 mod unbounded;
 pub(crate) mod unclaimed;

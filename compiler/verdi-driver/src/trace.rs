@@ -1,5 +1,8 @@
 //! Runs as data for people. All names and values are text, and each copy of a packet has an id, so that a renderer
 //! needs neither the program nor the machine.
+//!
+//! A run in which handlers wait is recorded twice. People see it with [names](Names) for threads and handles, and
+//! files for other tools have it [in full](Trace::in_full).
 
 mod build;
 mod calls;
@@ -7,26 +10,36 @@ mod choice;
 mod describe;
 mod diff;
 mod flight;
+mod handles;
 mod inner;
 mod itf;
 mod json;
 mod layer;
+mod names;
 mod printer;
 mod recorded;
+mod rows;
+mod threads;
 mod time;
 pub mod values;
+mod waiting;
 
 pub(crate) use build::is_ignored;
 pub use build::{Builder, trace_of};
 pub use choice::{choice_args, choice_from};
 pub(crate) use choice::{choosing, describe, list};
+pub(crate) use describe::shorten;
 pub use itf::{trace_itf, value_to_itf};
-pub(crate) use json::packet_json;
+pub(crate) use json::{ending_json, packet_json, shown_steps_json};
 pub use json::{steps_json, view_json};
 pub use layer::Layer;
+pub(crate) use names::Names;
 pub use printer::fault_text;
+pub(crate) use rows::Row;
 pub use time::Moment;
 pub(crate) use time::ignored_durations;
+pub use waiting::Waiter;
+pub(crate) use waiting::waiters;
 
 use serde_json::Value as Json;
 use std::borrow::Cow;
@@ -52,6 +65,12 @@ pub struct Trace {
     pub states: Vec<Json>,
     /// What people are shown instead, if `--layer` selects one layer.
     pub view: Option<Box<Trace>>,
+    /// The same steps without names for threads and handles, if these steps have any. Only it has `states` then.
+    pub full: Option<Box<Trace>>,
+    /// The name of each handle, and the value that it stands for.
+    pub handles: Vec<(String, String)>,
+    /// For each node, whether its own name is not enough to name its threads. Empty if threads have no names.
+    pub has_threads: Vec<bool>,
 }
 
 /// An explanation of the last world of a run.
@@ -61,6 +80,15 @@ pub struct Ending {
     pub headline: String,
     /// The facts behind it: what quantifiers drew, and which values were read.
     pub details: Vec<String>,
+    /// In a deadlock or an infinite run: the threads that wait.
+    pub waiting: Vec<Waiter>,
+}
+
+impl Ending {
+    /// An ending that lists no threads.
+    pub fn new(headline: String, details: Vec<String>) -> Self {
+        Self { headline, details, waiting: Vec::new() }
+    }
 }
 
 /// One firing of a rule.
@@ -77,8 +105,10 @@ pub struct Step {
     pub choice: Vec<Json>,
     /// What its handler chose, as tests write it after the step: ` choosing 1`. May be empty.
     pub choosing: String,
-    /// If it brings the answer to a call: `Worker[0] line 22: Db.Write(1, None) → true`.
-    pub call: Option<String>,
+    /// The call whose answer it brings.
+    pub call: Option<Call>,
+    /// The name of the thread that it continues.
+    pub thread: Option<String>,
     /// The event that the rule caused at a node.
     pub event: Event,
     /// The nodes whose handlers ran, and the names of the handlers.
@@ -93,6 +123,8 @@ pub struct Step {
     pub acts: Vec<Act>,
     /// The differences between the worlds before and after the step.
     pub changes: Vec<Change>,
+    /// What becomes of threads. Where these have no names, their waits are among the `changes`.
+    pub thread_changes: Vec<ThreadChange>,
     /// The fault of the step, if it has no world after it.
     pub fault: Option<String>,
     /// Its time, if the run has clocks.
@@ -109,6 +141,7 @@ impl Step {
             choice: Vec::new(),
             choosing: String::new(),
             call: None,
+            thread: None,
             event,
             handlers: Vec::new(),
             span: None,
@@ -116,6 +149,7 @@ impl Step {
             unsent: false,
             acts: Vec::new(),
             changes: Vec::new(),
+            thread_changes: Vec::new(),
             fault: None,
             moment: None,
         }
@@ -125,6 +159,43 @@ impl Step {
     pub fn is_tick(&self) -> bool {
         self.fault.is_none() && self.moment.as_ref().is_some_and(|it| it.passes > 0 && it.slip.is_none())
     }
+}
+
+/// A call that has been answered.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Call {
+    /// Where its caller waits: `line 22`.
+    pub place: String,
+    /// The request, as a call writes it: `Write(1, None)`.
+    pub request: String,
+    /// The value of the answer, or `done`.
+    pub answer: String,
+}
+
+/// What a step does to a thread.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ThreadChange {
+    /// The position of its node.
+    pub node: usize,
+    /// Its name.
+    pub thread: String,
+    /// What becomes of it.
+    pub fate: Fate,
+    /// The place at which it waits or has waited, with its variables. `None` if the user's code has no such place.
+    pub place: Option<String>,
+}
+
+/// What becomes of a thread in a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fate {
+    /// `spawn` creates it.
+    Spawned,
+    /// It comes to a wait.
+    Waits,
+    /// It runs to its end.
+    Ends,
+    /// Its node crashes.
+    Lost,
 }
 
 /// An event at a node.
@@ -250,6 +321,11 @@ impl Trace {
     /// Whether nothing happened after the start.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
+    }
+
+    /// The steps with all values in full, and without the names of threads.
+    pub fn in_full(&self) -> &Self {
+        self.full.as_deref().unwrap_or(self)
     }
 
     /// What people are shown: the view of one layer if there is one, and otherwise the run itself.

@@ -269,6 +269,7 @@ impl<'a> Lowering<'a> {
         self.refuse_second_resume();
         self.define_clock_rules();
         self.define_calls();
+        self.define_wait_spans();
     }
 
     /// Begins a program with the nodes of a system.

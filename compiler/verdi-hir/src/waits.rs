@@ -32,7 +32,7 @@ use cranelift_entity::PrimaryMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::{SmolStr, format_smolstr};
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{ANSWER, Fairness, HIDDEN, Op, REPLIES, TICKET, WAITS};
 
 pub(crate) use reach::reached;
@@ -238,6 +238,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         first,
         places: Vec::new(),
         silent: Vec::new(),
+        spans: BTreeMap::new(),
         unlimited: BTreeSet::new(),
         lines: FxHashSet::default(),
         timeless_places: FxHashMap::default(),
@@ -271,6 +272,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     fields.extend((tickets != Tickets::Numbered).then(|| ("#place".into(), shared.wait_ty())));
     program.types[ticket].ctors = vec![Variant { name: TICKET.into(), span, fields }];
     members.silent_places = shared.silent;
+    members.wait_spans = shared.spans;
     members.unlimited_waits = shared.unlimited.into_iter().collect();
     // A type needs a constructor.
     let nowhere =
@@ -294,6 +296,8 @@ struct Shared {
     places: Vec<Variant>,
     /// Those that are [silent](verdi_core::Calls::silent).
     silent: Vec<u32>,
+    /// See [`Members::wait_spans`].
+    spans: BTreeMap<u32, Vec<Span>>,
     /// See [`Members::unlimited_waits`].
     unlimited: BTreeSet<u32>,
     /// The lines that have a place.
@@ -447,7 +451,9 @@ impl Rewriter<'_> {
             let silent: Vec<u32> =
                 self.sites.iter().filter(|it| self.is_silent(it)).map(|it| it.ctor).collect();
             self.system.silent.extend(silent);
-            for Site { wait, .. } in &self.sites {
+            for Site { wait, span, ctor, rests, .. } in &self.sites {
+                let awaiting = rests.iter().skip(1).map(|rest| self.kind.procs[rest.proc].span);
+                self.system.spans.insert(*ctor, std::iter::once(*span).chain(awaiting).collect());
                 if wait.timeout_us.is_none()
                     && matches!(wait.until, WaitFor::Answer(_) | WaitFor::Answers(..))
                 {

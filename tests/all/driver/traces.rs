@@ -84,14 +84,13 @@ fn lock_server() -> Trace {
         nodes: vec!["Server".into(), "Client[0]".into(), "Client[1]".into()],
         steps,
         in_flight: vec![copy.clone(), copy],
-        ending: Ending {
-            headline: "mutual_exclusion fails".into(),
-            details: vec!["a = Client[0], b = Client[1]".into(), "a.held = true, b.held = true".into()],
-        },
-        back: None,
+        ending: Ending::new(
+            "mutual_exclusion fails".into(),
+            vec!["a = Client[0], b = Client[1]".into(), "a.held = true, b.held = true".into()],
+        ),
         vars: vec!["Server".into(), "packets".into()],
         states,
-        view: None,
+        ..Trace::default()
     }
 }
 

@@ -40,7 +40,7 @@ pub(super) fn begin(
         }
     };
     let (trace, as_test) = (run(options.tickets)?, run(Tickets::Ordered)?);
-    if options.tickets == Tickets::Reused && words(&trace) != words(&as_test) {
+    if options.tickets == Tickets::Reused && words(trace.in_full()) != words(as_test.in_full()) {
         let note =
             "a check does not know which of several waits is the oldest: let the test have one at a time";
         return Err(vec![refusal("a step of this test could end several waits").note(note)]);

@@ -3,7 +3,7 @@
 
 pub(super) mod observers;
 
-use crate::trace::{Ending, Layer, Trace, fault_text, trace_of};
+use crate::trace::{Ending, Layer, Trace, fault_text, trace_of, waiters};
 use verdi_core::{Program, PropertyId, PropertyKind, Span, Ty, show};
 use verdi_diagnostics::Files;
 use verdi_explore::{FaultSite, Run};
@@ -23,10 +23,10 @@ pub(crate) fn trace_for(
 ) -> Trace {
     let mut trace = trace_of(machine, &run.choices, layer);
     trace.ending = match &run.fault {
-        Some((fault, site)) => Ending {
-            headline: fault_headline(machine.program(), run, *site, &fault_text(fault)),
-            details: vec![place(files, fault.span)],
-        },
+        Some((fault, site)) => Ending::new(
+            fault_headline(machine.program(), run, *site, &fault_text(fault)),
+            vec![place(files, fault.span)],
+        ),
         None => explain_run(machine, files, property, run).unwrap_or_default(),
     };
     trace.ending.details.extend(crate::trace::ignored_durations(machine, &run.choices));
@@ -52,6 +52,9 @@ pub(crate) fn explain_run(
     }
     let mut ending = explain_world(machine, files, property, &world);
     ending.details.extend(observers::operations(machine, property, &steps, before.as_ref()));
+    if machine.program().properties[property].kind == PropertyKind::NoDeadlock {
+        ending.waiting = waiters(machine, files, &run.choices, run.choices.len());
+    }
     Some(ending)
 }
 
@@ -78,23 +81,23 @@ pub fn explain_world(machine: &Machine, files: &Files, property: PropertyId, wor
     let info = &program.properties[property];
     let name = &info.name;
     match info.kind {
-        PropertyKind::Reach => Ending { headline: format!("{name} is reached"), details: Vec::new() },
+        PropertyKind::Reach => Ending::new(format!("{name} is reached"), Vec::new()),
         PropertyKind::NoDeadlock => {
             let what = match machine.choices(world).enabled.is_empty() {
                 true => "no rule is enabled here",
                 false => "no step that can still happen changes anything",
             };
-            Ending { headline: format!("deadlock: {what}"), details: Vec::new() }
+            Ending::new(format!("deadlock: {what}"), Vec::new())
         }
         PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_) => Ending::default(),
         PropertyKind::Invariant => match machine.explain(property, world) {
             Some(explanation) => {
                 let mut details = facts(machine, files, info.parts.len(), &explanation);
                 details.push(place(files, explanation.span));
-                Ending { headline: format!("{name} fails"), details }
+                Ending::new(format!("{name} fails"), details)
             }
             None => observers::explain_failure(machine, files, property, world)
-                .unwrap_or_else(|| Ending { headline: format!("{name} fails"), details: Vec::new() }),
+                .unwrap_or_else(|| Ending::new(format!("{name} fails"), Vec::new())),
         },
     }
 }

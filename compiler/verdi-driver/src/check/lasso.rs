@@ -9,7 +9,7 @@ mod unrolled;
 use super::evidence::place;
 use super::time;
 use super::verdict::bound_text;
-use crate::trace::{Ending, Layer, Trace, describe, is_ignored, trace_of};
+use crate::trace::{Ending, Layer, Trace, describe, is_ignored, trace_of, waiters};
 use fairness::Reason;
 use std::collections::BTreeSet;
 use unrolled::Unrolled;
@@ -292,7 +292,8 @@ impl LassoViolation<'_> {
             ));
         }
         details.push(place(files, program.properties[case.property].span));
-        trace.ending = Ending { headline: format!("{} fails", case.name), details };
+        let waiting = waiters(run.real, files, &run.unrolled.choices, run.number(run.back));
+        trace.ending = Ending { headline: format!("{} fails", case.name), details, waiting };
         trace
     }
 }

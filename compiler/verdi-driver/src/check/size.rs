@@ -12,6 +12,7 @@ use super::request::Request;
 use super::unbounded::{causes_handled_event, rules_to_bound};
 use crate::notes::Note;
 use lost::lost_reductions;
+pub(crate) use multiplier::describe_field;
 use multiplier::multiplier;
 use remedies::Trials;
 use std::sync::Arc;

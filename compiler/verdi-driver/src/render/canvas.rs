@@ -6,11 +6,13 @@ use verdi_diagnostics::render::{Paint, Style, printable, width};
 pub(super) struct Canvas {
     /// A character and its colour; `None` for the second cell of a wide character.
     cells: Vec<Option<(char, Option<Paint>)>>,
+    /// A label that has no room between the lanes, and stands beside the chart.
+    pub(super) aside: Option<(String, Paint)>,
 }
 
 impl Canvas {
     pub(super) fn new(columns: usize) -> Self {
-        Self { cells: vec![Some((' ', None)); columns] }
+        Self { cells: vec![Some((' ', None)); columns], aside: None }
     }
 
     pub(super) fn width(&self) -> usize {
@@ -78,6 +80,7 @@ pub(super) struct Symbols {
     pub(super) down: char,
     pub(super) line: char,
     pub(super) dashed: char,
+    pub(super) call: char,
     pub(super) leave_right: char,
     pub(super) leave_left: char,
     pub(super) head_right: char,
@@ -101,6 +104,7 @@ impl Symbols {
                 down: ':',
                 line: '-',
                 dashed: '.',
+                call: '=',
                 leave_right: '+',
                 leave_left: '+',
                 head_right: '>',
@@ -120,6 +124,7 @@ impl Symbols {
             down: '┊',
             line: '─',
             dashed: '┄',
+            call: '═',
             leave_right: '├',
             leave_left: '┤',
             head_right: '▶',

@@ -8,9 +8,10 @@ use super::canvas::{Canvas, Symbols};
 use super::lines::{indented, wrap_painted};
 use super::trace_text::shown_line;
 use crate::numbers::amount;
-use crate::trace::{Act, Event, Packet, Step, Trace};
+use crate::trace::{Act, Call, Event, Packet, Row, Step, Trace, shorten};
 use std::collections::BTreeSet;
-use verdi_diagnostics::render::{Paint, Style, clip, width};
+use std::ops::Range;
+use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
 
 /// The range of the distance between lanes, in columns.
 const SPACING: std::ops::RangeInclusive<usize> = 7..=24;
@@ -20,6 +21,9 @@ const ROOMY: usize = 16;
 
 /// The least width of the column for changes of state.
 const MARGIN: usize = 30;
+
+/// About how many lines a label may take in that column.
+const ASIDE_LINES_MAX: usize = 3;
 
 /// A chart of a trace.
 struct Chart<'a> {
@@ -48,12 +52,14 @@ pub fn chart(trace: &Trace, style: &Style) -> String {
     let visible = trace.visible();
     let trace = &*visible.with_ticks_joined();
     let all: Vec<usize> = (0..trace.nodes.len()).collect();
-    let layout = Layout::new(all, trace.len(), longest_label(trace), style)
-        .or_else(|| Layout::new(taking_part(trace), trace.len(), longest_label(trace), style));
+    let rows = trace.rows();
+    let digits = rows.iter().map(|row| row.numbers.len()).max().unwrap_or(0);
+    let layout = Layout::new(all, digits, longest_label(trace), style)
+        .or_else(|| Layout::new(taking_part(trace), digits, longest_label(trace), style));
     let Some(layout) = layout else { return no_room(trace, style) };
     let symbols = Symbols::new(style.ascii);
     let mut chart = Chart { trace, style: *style, symbols, layout, has_numbers: true };
-    chart.header() + &chart.rows(0) + &chart.footer()
+    chart.header() + &chart.rows(&rows) + &chart.footer()
 }
 
 fn no_room(trace: &Trace, style: &Style) -> String {
@@ -80,22 +86,31 @@ impl LiveChart {
     /// Starts the chart of a run with at most `steps_max` steps. Also returns its first rows.
     pub fn new(trace: &Trace, steps_max: usize, style: &Style) -> (Self, String) {
         let all: Vec<usize> = (0..trace.nodes.len()).collect();
-        let layout = Layout::new(all, steps_max, Self::LABEL.max(longest_label(trace)), style);
+        let digits = steps_max.to_string().len();
+        // The row of a call has two numbers.
+        let digits = if trace.has_threads.is_empty() { digits } else { 2 * digits + 1 };
+        let layout = Layout::new(all, digits, Self::LABEL.max(longest_label(trace)), style);
         let mut live = Self { style: *style, layout, drawn: 0 };
         let header = live.draw(trace, |chart| chart.header()).unwrap_or_else(|| no_room(trace, style));
         let rows = live.rows(trace);
         (live, header + &rows)
     }
 
-    /// The rows for the steps since the last call.
+    /// The rows for the steps since the last call. A request is held back, because its answer may share its row.
     pub fn rows(&mut self, trace: &Trace) -> String {
-        let from = std::mem::replace(&mut self.drawn, trace.steps.len());
-        self.draw(trace, |chart| chart.rows(from)).unwrap_or_default()
+        let held_back = usize::from(trace.steps.last().is_some_and(|step| step.request().is_some()));
+        self.rows_of(trace, self.drawn..trace.steps.len() - held_back)
+    }
+
+    fn rows_of(&mut self, trace: &Trace, positions: Range<usize>) -> String {
+        self.drawn = positions.end;
+        self.draw(trace, |chart| chart.rows(&trace.rows_of(positions))).unwrap_or_default()
     }
 
     /// What follows the last row.
     pub fn footer(mut self, trace: &Trace) -> String {
-        self.draw(trace, |chart| chart.footer()).unwrap_or_default()
+        let rest = self.rows_of(trace, self.drawn..trace.steps.len());
+        rest + &self.draw(trace, |chart| chart.footer()).unwrap_or_default()
     }
 
     fn draw(&mut self, trace: &Trace, draw: impl FnOnce(&mut Chart<'_>) -> String) -> Option<String> {
@@ -109,9 +124,9 @@ impl LiveChart {
 }
 
 impl Layout {
-    /// A layout with lanes for these nodes; `None` if they do not fit.
-    fn new(lanes: Vec<usize>, steps: usize, label: usize, style: &Style) -> Option<Self> {
-        let gutter = steps.to_string().len().max(2) + 2;
+    /// A layout with lanes for these nodes, and numbers of so many `digits`; `None` if they do not fit.
+    fn new(lanes: Vec<usize>, digits: usize, label: usize, style: &Style) -> Option<Self> {
+        let gutter = digits.max(2) + 2;
         let room = style.width.saturating_sub(gutter + 2);
         if lanes.is_empty() || lanes.len() * SPACING.start() > room {
             return None;
@@ -150,19 +165,21 @@ impl Chart<'_> {
         canvas
     }
 
-    /// The rows for the steps from a position on.
-    fn rows(&mut self, from: usize) -> String {
-        let steps = self.trace.steps.iter().enumerate().skip(from);
-        steps.map(|(at, step)| self.step(at, step)).collect()
+    fn rows(&mut self, rows: &[Row<'_>]) -> String {
+        rows.iter().map(|row| self.step(row)).collect()
     }
 
-    /// The rows of one step.
-    fn step(&mut self, at: usize, step: &Step) -> String {
+    /// The lines of one step or call.
+    fn step(&mut self, row: &Row<'_>) -> String {
+        let step = &*row.step;
         if let Event::Reboot { at } = step.event {
             self.layout.down.remove(&at);
         }
         let mut rows = Vec::new();
-        self.event_row(&mut rows, step);
+        match (row.request, &step.call) {
+            (Some(request), Some(call)) => rows.push(self.call(request, call)),
+            _ => self.event_row(&mut rows, step),
+        }
         for act in &step.acts {
             match act {
                 Act::Add(packet) => rows.push(self.arrow(packet, End::Copied)),
@@ -179,7 +196,7 @@ impl Chart<'_> {
         if let Event::Crash { at } = step.event {
             self.layout.down.insert(at);
         }
-        self.join(at, step, rows)
+        self.join(row, &rows)
     }
 
     /// The packets in flight at the end, and the legend.
@@ -193,8 +210,7 @@ impl Chart<'_> {
                 continue;
             }
             drawn.push(like);
-            let row = self.arrow(packet, End::InFlight).render(&self.style);
-            out.push_str(&format!("{}{}\n", " ".repeat(gutter), row.trim_end()));
+            out.push_str(&self.lines("", &[self.arrow(packet, End::InFlight)], Vec::new()));
         }
         if let Some(text) = self.trace.continuation() {
             out.push_str(&indented(&wrap_painted(&text, gutter, Paint::Doubt, &self.style), gutter, 0));
@@ -213,6 +229,9 @@ impl Chart<'_> {
         let mut out = Vec::new();
         if self.trace.steps.iter().any(|step| matches!(step.event, Event::Deliver(_))) {
             out.push("@n sent in step n".to_owned());
+        }
+        if self.trace.steps.windows(2).any(|pair| pair[0].is_answered_by(&pair[1])) {
+            out.push(format!("{} a call and its answer", symbols.call));
         }
         if acts().any(|act| matches!(act, Act::Lose(_))) {
             out.push(format!("{} lost", symbols.lost));
@@ -241,7 +260,10 @@ impl Chart<'_> {
             Event::Start => {}
             Event::Input { at, body, .. } => rows.push(self.mark(*at, symbols.input, body, Paint::Name)),
             Event::Deliver(packet) => rows.push(self.arrow(packet, End::Arrives)),
-            Event::Timeout { at, timer } => rows.push(self.mark(*at, symbols.timeout, timer, Paint::Doubt)),
+            Event::Timeout { at, timer } => {
+                let label = step.thread.as_ref().filter(|_| timer.is_empty()).unwrap_or(timer);
+                rows.push(self.mark(*at, symbols.timeout, label, Paint::Doubt))
+            }
             Event::Crash { at } => rows.push(self.mark(*at, symbols.crash, &step.rule, Paint::Bad)),
             Event::Reboot { at } => rows.push(self.mark(*at, symbols.reboot, &step.rule, Paint::Good)),
             Event::Folded { .. } => {
@@ -265,52 +287,113 @@ impl Chart<'_> {
     }
 
     /// Adds the step's number on the left and its changes of state on the right.
-    fn join(&self, at: usize, step: &Step, mut rows: Vec<Canvas>) -> String {
-        let number = if self.trace.is_numbered(at) { step.number.to_string() } else { String::new() };
-        let changes: Vec<String> = step.changes.iter().map(|change| self.trace.change(change)).collect();
-        let shown = if self.layout.margin > 0 { changes.len() } else { 0 };
-        while rows.len() < shown.max(usize::from(at > 0)) {
-            rows.push(self.canvas(true));
+    fn join(&self, row: &Row<'_>, canvases: &[Canvas]) -> String {
+        let changes = if self.layout.margin > 0 { self.trace.changes(&row.step) } else { Vec::new() };
+        match canvases {
+            [] if row.at > 0 => self.lines(&row.numbers, &[self.canvas(true)], changes),
+            _ => self.lines(&row.numbers, canvases, changes),
         }
-        let mut out = String::new();
-        for (i, row) in rows.iter().enumerate() {
-            let gutter = if i == 0 {
-                format!("{number:>w$}  ", w = self.layout.gutter - 2)
-            } else {
-                " ".repeat(self.layout.gutter)
+    }
+
+    /// Drawn rows between the gutter and the margin. Labels come first in the margin, each beside its row.
+    fn lines(&self, number: &str, canvases: &[Canvas], changes: Vec<String>) -> String {
+        let (lanes, margin) = (self.canvas(true), self.layout.margin);
+        let mut lines: Vec<(&Canvas, Option<(String, Paint)>)> = Vec::new();
+        for canvas in canvases {
+            let Some((label, paint)) = &canvas.aside else {
+                lines.push((canvas, None));
+                continue;
             };
-            let mut line = format!("{}{}", self.style.paint(Paint::Faint, &gutter), row.render(&self.style));
-            if let Some(change) = changes.get(i).filter(|_| self.layout.margin > 0) {
-                let change = clip(&shown_line(change, &self.style), self.layout.margin, self.style.ascii);
-                line.push_str(&format!("  {}", self.style.paint(Paint::Faint, &change)));
-            }
+            let label = shorten(&shown_line(label, &self.style), ASIDE_LINES_MAX * margin, self.style.ascii);
+            let parts = wrap(&label, margin).into_iter().enumerate();
+            lines.extend(
+                parts.map(|(at, part)| (if at == 0 { canvas } else { &lanes }, Some((part, *paint)))),
+            );
+        }
+        let mut changes = changes.iter().map(|change| {
+            (shorten(&shown_line(change, &self.style), margin, self.style.ascii), Paint::Faint)
+        });
+        for (_, text) in lines.iter_mut().filter(|(_, text)| text.is_none()) {
+            *text = changes.next();
+        }
+        lines.extend(changes.map(|change| (&lanes, Some(change))));
+        let mut out = String::new();
+        for (at, (canvas, text)) in lines.iter().enumerate() {
+            let gutter = format!("{:>w$}  ", if at == 0 { number } else { "" }, w = self.layout.gutter - 2);
+            let text = text.as_ref().map_or_else(String::new, |(text, paint)| self.style.paint(*paint, text));
+            let line =
+                format!("{}{}  {text}", self.style.paint(Paint::Faint, &gutter), canvas.render(&self.style));
             out.push_str(line.trim_end());
             out.push('\n');
         }
         out
     }
 
-    /// A row with a symbol on the lane of a node and a label beside it.
+    /// A row with a symbol on the lane of a node. Its label stands beside it, up to the next lane, or else in the margin.
     fn mark(&self, node: usize, sign: char, text: &str, paint: Paint) -> Canvas {
         let mut canvas = self.canvas(true);
         let Some(position) = self.position(node) else { return canvas };
-        let column = self.column(position);
+        let (column, between) = (self.column(position), self.layout.spacing.saturating_sub(3));
         canvas.put(column, sign, paint);
-        let right = canvas.width().saturating_sub(column + 2);
-        if right >= width(text) || right >= column {
-            canvas.text(column + 2, &clip(text, right, self.style.ascii), paint);
+        let is_last = position + 1 == self.layout.lanes.len();
+        let right = if is_last { canvas.width().saturating_sub(column + 2) } else { between };
+        let left = if position == 0 { column.saturating_sub(1) } else { between };
+        if width(text) > left.max(right) && self.layout.margin > 0 {
+            canvas.aside = Some((text.to_owned(), paint));
+        } else if right >= width(text) || right >= left {
+            canvas.text(column + 2, &shorten(text, right, self.style.ascii), paint);
         } else {
-            let text = clip(text, column.saturating_sub(1), self.style.ascii);
+            let text = shorten(text, left, self.style.ascii);
             canvas.text(column.saturating_sub(width(&text) + 1), &text, paint);
         }
         canvas
     }
 
+    /// A row with a double line from a caller to the node that answers.
+    fn call(&self, request: &Packet, call: &Call) -> Canvas {
+        let label = shown_line(&format!("{} → {}", call.request, call.answer), &self.style);
+        let (Some(src), Some(dst)) = (self.position(request.src), self.position(request.dst)) else {
+            return self.canvas(true);
+        };
+        if src == dst {
+            return self.mark(request.src, self.symbols.itself, &label, Paint::Name);
+        }
+        let head = self.sign(End::Arrives, src < dst);
+        let (mut canvas, room) = self.shaft([src, dst], [self.symbols.call, head], Paint::Name);
+        let mut shown = label.as_str();
+        if width(&label) > room && self.layout.margin > 0 {
+            shown = call.request.split('(').next().unwrap_or_default();
+            canvas.aside = Some((label.clone(), Paint::Name));
+        }
+        self.label_shaft(&mut canvas, [src, dst], &shorten(shown, room, self.style.ascii), Paint::Name);
+        canvas
+    }
+
+    /// A row with a line and a head between the lanes at two positions, and the room for a label on it.
+    fn shaft(&self, [src, dst]: [usize; 2], [line, head]: [char; 2], paint: Paint) -> (Canvas, usize) {
+        let (mut canvas, rightward) = (self.canvas(true), src < dst);
+        let (low, high) = (self.column(src.min(dst)) + 1, self.column(src.max(dst)) - 1);
+        canvas.line(low, high, line, paint);
+        let leave = if rightward { self.symbols.leave_right } else { self.symbols.leave_left };
+        canvas.put(self.column(src), leave, paint);
+        canvas.put(if rightward { high } else { low }, head, paint);
+        (canvas, (high - low).saturating_sub(3))
+    }
+
+    /// Writes a label that fits into the middle of such a line.
+    fn label_shaft(&self, canvas: &mut Canvas, [src, dst]: [usize; 2], label: &str, paint: Paint) {
+        let (low, high) = (self.column(src.min(dst)) + 1, self.column(src.max(dst)) - 1);
+        canvas.text(
+            low + 1 + (high - low).saturating_sub(width(label) + usize::from(src < dst)) / 2,
+            label,
+            paint,
+        );
+    }
+
     /// A row with an arrow from the source of a packet to its destination.
     fn arrow(&self, packet: &Packet, end: End) -> Canvas {
-        let mut canvas = self.canvas(true);
         let (Some(src), Some(dst)) = (self.position(packet.src), self.position(packet.dst)) else {
-            return canvas;
+            return self.canvas(true);
         };
         let number = if self.has_numbers { format!(" @{}", packet.sent_in) } else { String::new() };
         let label = format!("{}{number}", packet.body);
@@ -324,18 +407,10 @@ impl Chart<'_> {
             let sign = if end == End::Arrives { self.symbols.itself } else { self.sign(end, true) };
             return self.mark(packet.src, sign, &label, paint);
         }
-        let (from, to) = (self.column(src), self.column(dst));
-        let rightward = from < to;
-        let (low, high) = if rightward { (from + 1, to - 1) } else { (to + 1, from - 1) };
-        canvas.line(low, high, line, paint);
-        canvas.put(from, if rightward { self.symbols.leave_right } else { self.symbols.leave_left }, paint);
-        canvas.put(if rightward { high } else { low }, self.sign(end, rightward), paint);
-        let room = (high - low).saturating_sub(3);
+        let (mut canvas, room) = self.shaft([src, dst], [line, self.sign(end, src < dst)], paint);
         if room > 0 {
             let label = if width(&label) > room { &packet.body } else { &label };
-            let label = clip(label, room, self.style.ascii);
-            let start = low + 1 + (high - low).saturating_sub(width(&label) + usize::from(rightward)) / 2;
-            canvas.text(start, &label, paint);
+            self.label_shaft(&mut canvas, [src, dst], &shorten(label, room, self.style.ascii), paint);
         }
         canvas
     }

@@ -1,6 +1,6 @@
 //! Runs as Mermaid `sequenceDiagram`s.
 
-use crate::trace::{Act, Event, Step, Trace};
+use crate::trace::{Act, Event, Row, Step, Trace};
 use std::fmt::Write;
 use verdi_diagnostics::render::printable;
 
@@ -19,22 +19,28 @@ pub fn mermaid(trace: &Trace) -> String {
     for (node, name) in trace.nodes.iter().enumerate() {
         let _ = writeln!(out, "  participant n{node} as {}", escape(name));
     }
-    for (at, step) in trace.steps.iter().enumerate() {
-        if trace.loop_start() == Some(at) {
+    let loop_start = trace.loop_start();
+    for row in trace.rows() {
+        let step = &*row.step;
+        if loop_start == Some(row.at) {
             out.push_str("  loop forever\n");
         }
-        event(&mut out, trace, step);
+        event(&mut out, trace, &row);
         acts(&mut out, step);
         for change in &step.changes {
             let over = change.node.map_or_else(|| over_all(trace), |node| format!("over n{node}"));
             let (path, before, after) = (escape(&change.path), escape(&change.before), escape(&change.after));
             let _ = writeln!(out, "  Note {over}: {path}: {before} → {after}");
         }
+        for change in &step.thread_changes {
+            let _ =
+                writeln!(out, "  Note over n{}: {}", change.node, escape(&trace.thread_change(step, change)));
+        }
         if let Some(fault) = &step.fault {
             let _ = writeln!(out, "  Note {}: runtime error: {}", over_all(trace), escape(fault));
         }
     }
-    match (trace.back, trace.loop_start()) {
+    match (trace.back, loop_start) {
         (_, Some(_)) => out.push_str("  end\n"),
         (Some(_), None) => {
             let _ = writeln!(out, "  Note {}: {}", over_all(trace), trace.continuation().unwrap_or_default());
@@ -45,8 +51,10 @@ pub fn mermaid(trace: &Trace) -> String {
         let _ =
             writeln!(out, "  n{}--)n{}: {} (still in flight)", packet.src, packet.dst, escape(&packet.body));
     }
-    if !trace.ending.headline.is_empty() {
-        let _ = writeln!(out, "  Note {}: {}", over_all(trace), escape(&trace.ending.headline));
+    let waiting = trace.ending.waiting.iter().map(|waiter| waiter.text.clone());
+    let notes = [trace.handle_lines().join(", "), trace.ending.headline.clone()].into_iter().chain(waiting);
+    for note in notes.filter(|note| !note.is_empty()) {
+        let _ = writeln!(out, "  Note {}: {}", over_all(trace), escape(&note));
     }
     out
 }
@@ -58,8 +66,17 @@ fn over_all(trace: &Trace) -> String {
     }
 }
 
-fn event(out: &mut String, trace: &Trace, step: &Step) {
+fn event(out: &mut String, trace: &Trace, row: &Row<'_>) {
+    let step = &*row.step;
+    if let (Some(request), Some(call)) = (row.request, &step.call) {
+        let label = format!("{} → {}", call.request, call.answer);
+        let _ = writeln!(out, "  n{}->>n{}: {}", request.src, request.dst, escape(&label));
+        return;
+    }
     let _ = match &step.event {
+        Event::Timeout { at, .. } if step.thread.is_some() => {
+            writeln!(out, "  Note over n{at}: {}", escape(&trace.headline(step)))
+        }
         Event::Start => Ok(()),
         Event::Input { at, body, .. } => writeln!(out, "  outside->>n{at}: {}", escape(body)),
         Event::Deliver(p) => writeln!(out, "  n{}->>n{}: {}", p.src, p.dst, escape(&p.body)),

@@ -5,7 +5,7 @@ use super::coverage_json::coverage_json;
 use super::ladder::ladder_json;
 use crate::options::{BoundFlag, flag_value};
 use crate::report::{CheckReport, Exit, Report, Row, TestOutcome, TestReport};
-use crate::trace::{Layer, Trace, packet_json, steps_json, view_json};
+use crate::trace::{Layer, Trace, ending_json, packet_json, steps_json, view_json};
 use serde_json::{Value as Json, json};
 use verdi_core::Expect;
 use verdi_diagnostics::render::json as diagnostics_json;
@@ -85,11 +85,8 @@ pub(super) fn add_run(value: &mut Json, trace: &Trace, layer: Layer) {
     if let Some(back) = trace.back {
         value["loop"] = back.into();
     }
-    value["ending"] = json!({
-        "headline": trace.ending.headline,
-        "details": trace.ending.details,
-        "in_flight": trace.in_flight.iter().map(|p| packet_json(trace, p)).collect::<Vec<_>>(),
-    });
+    value["ending"] = ending_json(&trace.ending);
+    value["ending"]["in_flight"] = trace.in_full().in_flight.iter().map(|p| packet_json(trace, p)).collect();
 }
 
 fn test_json(files: &Files, test: &TestReport) -> Json {

@@ -1,8 +1,7 @@
 //! Runs as numbered lists: the event of each step, and what it changed.
 
 use super::lines::{indented, wrap_painted};
-use crate::trace::{Act, Event, Step, Trace};
-use std::borrow::Cow;
+use crate::trace::{Event, Row, Step, Trace};
 use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 
 /// From this width on, the effects of a step are beside its headline instead of below.
@@ -16,48 +15,30 @@ pub fn trace_text(trace: &Trace, style: &Style) -> String {
     let visible = trace.visible();
     let trace = &*visible.with_ticks_joined();
     let mut out = String::new();
-    let digits = trace.len().to_string().len().max(2);
-    let rows = rows(trace);
-    let widths = rows.iter().map(|(_, step)| width(&shown_line(&trace.headline(step), style)));
+    let rows = trace.rows();
+    let widest = rows.iter().map(|row| row.numbers.len()).max().unwrap_or(0);
+    let digits = trace.len().to_string().len().max(2).max(widest.saturating_sub(3));
+    let widths = rows.iter().map(|row| width(&shown_line(&trace.headline(&row.step), style)));
     let longest = widths.filter(|&columns| columns <= style.width / 2).max().unwrap_or(0);
     let beside = (style.width >= BESIDE_FROM).then_some(longest);
-    for (number, step) in &rows {
-        let number = format!("{number:>width$}", width = digits + 3);
+    for Row { numbers, step, .. } in &rows {
+        let number = format!("{numbers:>width$}", width = digits + 3);
         step_text(&mut out, trace, step, &style.paint(Paint::Faint, &number), digits + 5, beside, style);
     }
     if let Some(text) = trace.continuation() {
         let sign = if style.ascii { "@" } else { "↺" };
         out.push_str(&format!("{sign:>width$}  {}\n", style.paint(Paint::Doubt, &text), width = digits + 3));
     }
+    if !trace.handles.is_empty() {
+        let legend = trace.handle_lines().join("; ");
+        out.push_str(&indented(
+            &limited(wrap_painted(&legend, digits + 5, Paint::Faint, style), style),
+            digits + 5,
+            0,
+        ));
+    }
     ending(&mut out, trace, style);
     out
-}
-
-/// The steps with their numbers. A request and its answer are one row if nothing comes between them.
-fn rows(trace: &Trace) -> Vec<(String, Cow<'_, Step>)> {
-    let mut rows: Vec<(String, Cow<'_, Step>)> = Vec::new();
-    let mut steps = trace.steps.iter().enumerate().peekable();
-    while let Some((at, step)) = steps.next() {
-        let call = steps.peek().and_then(|(_, next)| step.with_answer(next));
-        let row = match call {
-            Some(call) => {
-                steps.next();
-                // The row of the call says what was sent.
-                let is_request = |act: &Act| matches!((act, &step.event), (Act::Send(sent), Event::Deliver(it)) if sent.id == it.id);
-                if let Some((_, sender)) = rows.iter_mut().rfind(|(_, row)| row.acts.iter().any(is_request)) {
-                    sender.to_mut().acts.retain(|act| !is_request(act));
-                }
-                (format!("{}-{}", step.number, call.number), Cow::Owned(call))
-            }
-            None if step.is_tick() && trace.steps[at - 1].number + 1 < step.number => {
-                (format!("{}-{}", trace.steps[at - 1].number + 1, step.number), Cow::Borrowed(step))
-            }
-            None if trace.is_numbered(at) => (step.number.to_string(), Cow::Borrowed(step)),
-            None => (String::new(), Cow::Borrowed(step)),
-        };
-        rows.push(row);
-    }
-    rows
 }
 
 fn step_text(
@@ -113,7 +94,7 @@ struct Effect {
 /// The effects of a step. Short ones are joined into one line.
 fn effects(trace: &Trace, step: &Step, room: usize, style: &Style) -> Vec<Effect> {
     let all = trace.effects(step).into_iter().map(|text| shown_line(&text, style));
-    let changes = step.changes.len();
+    let changes = step.changes.len() + step.thread_changes.len();
     // A fault is the last effect.
     let fault = step.fault.as_ref().map(|_| all.len() - 1);
     let mut out: Vec<Effect> = Vec::new();
@@ -167,12 +148,25 @@ fn ending(out: &mut String, trace: &Trace, style: &Style) {
     for detail in &trace.ending.details {
         out.push_str(&indented(&limited(wrap(detail, room.saturating_sub(6)), style), 4, 2));
     }
+    waiters(out, trace, style);
     let packets: Vec<String> = grouped(trace);
     let what = if packets.is_empty() { "nothing".to_owned() } else { packets.join("; ") };
     let lines =
         limited(wrap(&shown_line(&format!("in flight: {what}"), style), room.saturating_sub(2)), style);
     let lines: Vec<String> = lines.iter().map(|line| style.paint(Paint::Faint, line)).collect();
     out.push_str(&indented(&lines, 2, 2));
+}
+
+/// Who waits for what.
+fn waiters(out: &mut String, trace: &Trace, style: &Style) {
+    for waiter in &trace.ending.waiting {
+        let text = shown_line(&waiter.text, style);
+        out.push_str(&indented(&limited(wrap_painted(&text, 8, Paint::Doubt, style), style), 2, 6));
+        for reason in &waiter.reasons {
+            let lines = wrap(&shown_line(reason, style), style.width.saturating_sub(6));
+            out.push_str(&indented(&limited(lines, style), 4, 2));
+        }
+    }
 }
 
 /// The packets in flight, with the number of equal ones. Those between two nodes keep their order.

@@ -1,25 +1,51 @@
 //! Replays a run and records it as a [`Trace`].
 
+use super::calls::{self, Requests};
 use super::choice::choice_args;
-use super::diff::{FOLDED, differences};
+use super::diff::{FOLDED, differences, internal_differences};
 use super::flight::Flight;
+use super::names::{Followed, Names};
 use super::printer::{ValuePrinter, fault_text, has_several_callers};
-use super::{Act, Change, Event, Layer, Packet, Step, Trace, inner, itf};
-use verdi_core::{HIDDEN, NOW, Program, TransformedSystem, TyId, is_hidden, show, shown_field};
+use super::{Act, Change, Event, Fate, Layer, Packet, Step, Trace, inner, itf};
+use verdi_core::{
+    HIDDEN, NOW, Program, SPAWN, Shorthand, TransformedSystem, TyId, WAITS, is_hidden, shown_field,
+};
 use verdi_machine::{Choice, Effect, Event as MachineEvent, Fault, Machine, NodeEvent, PacketMove, World};
 
 /// Builds a [`Trace`] step by step.
 pub struct Builder<'a> {
     machine: &'a Machine,
     program: &'a Program,
-    printer: ValuePrinter<'a>,
+    wording: Wording<'a>,
     flight: Flight<'a>,
     choices: Vec<Choice>,
     world: Option<World>,
     trace: Trace,
     callers: bool,
-    requests: super::calls::Requests,
+    requests: Requests,
     stopwatch: super::time::Stopwatch,
+    /// The builder of [`Trace::full`].
+    full: Option<Box<Builder<'a>>>,
+}
+
+/// How a trace writes values and waits.
+enum Wording<'a> {
+    /// As the worlds have them.
+    Full,
+    /// With only the constructors of data of these types.
+    Folded(&'a [TyId]),
+    /// With names for threads and handles.
+    Named(Box<Names<'a>>),
+}
+
+impl Wording<'_> {
+    fn printer<'p>(&'p self, program: &'p Program) -> ValuePrinter<'p> {
+        match self {
+            Self::Full => ValuePrinter { program, shorthand: Shorthand::default() },
+            Self::Folded(folds) => ValuePrinter { program, shorthand: Shorthand { folds, names: None } },
+            Self::Named(names) => names.printer(),
+        }
+    }
 }
 
 /// The trace of a run, up to the first fault; with a view if `layer` selects one.
@@ -32,18 +58,27 @@ pub fn trace_of(machine: &Machine, choices: &[Choice], layer: Layer) -> Trace {
 impl<'a> Builder<'a> {
     /// A trace with the start only.
     pub fn new(machine: &'a Machine) -> Self {
-        Self::with(machine, &[])
+        let full = machine.program().waits().then(|| Box::new(Self::with(machine, Wording::Full)));
+        Self { full, ..Self::for_people(machine) }
     }
 
-    /// Like [`Self::new`], but shows only the names of data of the types in `folds`.
-    fn with(machine: &'a Machine, folds: &'a [TyId]) -> Self {
+    /// Like [`Self::new`], for a trace that is never written for other tools.
+    pub(crate) fn for_people(machine: &'a Machine) -> Self {
         let program = machine.program();
-        let printer = ValuePrinter { program, folds };
+        Self::with(
+            machine,
+            if program.waits() { Wording::Named(Box::new(Names::new(program))) } else { Wording::Full },
+        )
+    }
+
+    fn with(machine: &'a Machine, wording: Wording<'a>) -> Self {
+        let program = machine.program();
         let mut builder = Self {
             machine,
             program,
-            printer,
-            flight: Flight::new(printer),
+            wording,
+            flight: Flight::new(program),
+            full: None,
             choices: Vec::new(),
             world: None,
             trace: Trace {
@@ -59,7 +94,11 @@ impl<'a> Builder<'a> {
         // No event of the trace has sent the packets that a test has left in flight.
         let left =
             first.iter().filter(|_| program.prefix.is_some()).flat_map(|world| world.packets().to_vec());
-        builder.flight.moved(0, &left.map(PacketMove::Added).collect::<Vec<_>>());
+        builder.flight.moved(
+            builder.wording.printer(program),
+            0,
+            &left.map(PacketMove::Added).collect::<Vec<_>>(),
+        );
         builder.record(None, &[], &ran, first);
         builder
     }
@@ -74,14 +113,22 @@ impl<'a> Builder<'a> {
         self.world.as_ref()
     }
 
+    /// The threads and handles of the last world, if handlers can wait.
+    pub(crate) fn names(&self) -> Option<&Names<'a>> {
+        if let Wording::Named(names) = &self.wording { Some(names) } else { None }
+    }
+
+    fn printer(&self) -> ValuePrinter<'_> {
+        self.wording.printer(self.program)
+    }
+
     /// Takes a step. After a fault, does nothing.
     pub fn step(&mut self, choice: &Choice) {
         let Some(world) = &self.world else { return };
         self.choices.push(choice.clone());
         let step = self.machine.step(world, choice);
-        if self.program.start == Some(choice.rule) {
-            self.trace.steps.clear();
-            self.trace.states.clear();
+        if let Some(full) = &mut self.full {
+            full.record(Some(choice), &step.moved, &step.ran, step.after.clone());
         }
         self.record(Some(choice), &step.moved, &step.ran, step.after);
     }
@@ -90,6 +137,8 @@ impl<'a> Builder<'a> {
     pub fn finish(mut self, layer: Layer) -> Trace {
         self.trace.view = self.view(layer).map(Box::new);
         self.trace.in_flight = self.flight.live();
+        self.trace.handles = self.names().map(|names| names.handles.legend.clone()).unwrap_or_default();
+        self.trace.full = self.full.map(|full| Box::new(full.finish(Layer::All)));
         self.trace
     }
 
@@ -100,7 +149,7 @@ impl<'a> Builder<'a> {
             Layer::All => None,
             Layer::Inner => Some(inner::trace_of(self.program, wrapped, &self.choices)),
             Layer::Outer => {
-                let mut outer = Builder::with(self.machine, &wrapped.carried);
+                let mut outer = Builder::with(self.machine, Wording::Folded(&wrapped.carried));
                 self.choices.iter().for_each(|choice| outer.step(choice));
                 Some(outer.finish(Layer::All))
             }
@@ -114,8 +163,13 @@ impl<'a> Builder<'a> {
         ran: &[NodeEvent],
         after: Result<World, Fault>,
     ) {
+        if choice.is_some_and(|choice| self.program.start == Some(choice.rule)) {
+            self.trace.steps.clear();
+            self.trace.states.clear();
+        }
         let number = self.trace.steps.len();
-        let (mut gone, added) = self.flight.moved(number, moved);
+        let followed = self.follow(choice, ran, after.as_ref().ok());
+        let (mut gone, added) = self.flight.moved(self.wording.printer(self.program), number, moved);
         let event = match (choice, ran.first()) {
             _ if number == 0 => Event::Start,
             (None, _) => Event::Start,
@@ -137,7 +191,9 @@ impl<'a> Builder<'a> {
                 .map_or("start", |choice| super::choice::rule_name(self.program, choice.rule))
                 .to_owned(),
             choosing: choice.map_or_else(String::new, |choice| self.choosing(choice)),
-            call: ran.first().and_then(|ran| self.requests.after(self.printer, ran)),
+            call: ran.first().and_then(|ran| self.requests.after(self.wording.printer(self.program), ran)),
+            thread: followed.thread,
+            thread_changes: followed.changes,
             args: choice.map_or_else(Vec::new, |choice| self.args(choice)),
             choice: choice.map_or_else(Vec::new, |choice| choice_args(self.program, choice)),
             handlers: self.handlers(ran),
@@ -153,21 +209,36 @@ impl<'a> Builder<'a> {
         };
         self.trace.steps.push(step);
         if let Ok(world) = &after
-            && self.printer.folds.is_empty()
+            && matches!(self.wording, Wording::Full)
         {
             self.trace.states.push(itf::world(self.program, world));
         }
         self.world = after.ok();
     }
 
+    /// Gives names to what the next step makes.
+    fn follow(&mut self, choice: Option<&Choice>, ran: &[NodeEvent], after: Option<&World>) -> Followed {
+        let Wording::Named(names) = &mut self.wording else { return Followed::default() };
+        let mut followed = names.follow(self.trace.steps.len(), choice, ran, [self.world.as_ref(), after]);
+        self.trace.has_threads.clone_from(&names.threads.has_threads);
+        // Without a world before it, the start lists no changes.
+        followed.changes.retain(|change| self.world.is_some() || change.fate == Fate::Spawned);
+        followed
+    }
+
     /// What follows a step in its line: the wait that it ends, and what it chose.
     fn choosing(&self, choice: &Choice) -> String {
         if self.program.start == Some(choice.rule) {
-            return super::calls::first_values(self.machine, choice);
+            return calls::first_values(self.machine, choice);
         }
-        let wait =
-            self.world.as_ref().and_then(|world| super::calls::ended_wait(self.program, world, choice));
-        wait.map_or_else(String::new, |place| format!(" ({place})")) + &super::choosing(self.program, choice)
+        let wait = self.world.as_ref().and_then(|world| calls::ended_wait(self.program, world, choice));
+        // The name of the thread says more than a place that is no line of the user's code.
+        let is_shown = |(node, place): &(u32, &str)| {
+            self.names().is_none()
+                || !place.starts_with(SPAWN) && !calls::has_internals(self.program.kind_of(*node))
+        };
+        let place = wait.filter(is_shown).map_or_else(String::new, |(_, place)| format!(" ({place})"));
+        place + &super::choice::choosing_with(self.printer(), choice)
     }
 
     /// The event at a node. If it is the arrival of a packet, takes the packet from `gone`: it is not lost.
@@ -184,11 +255,11 @@ impl<'a> Builder<'a> {
             MachineEvent::Input { caller, body } => Event::Input {
                 at,
                 caller: Some(*caller).filter(|_| self.callers),
-                body: show(self.program, self.program.special.input, body),
+                body: self.printer().show(self.program.special.input, body),
             },
             MachineEvent::Message { src, body } => {
                 let value = self.program.new_packet(*src, ran.node, body.clone());
-                let arrived = self.flight.new_packet(&value, number);
+                let arrived = self.flight.new_packet(self.wording.printer(self.program), &value, number);
                 let like = |p: &Packet| (p.src, p.dst, &p.body) == (arrived.src, arrived.dst, &arrived.body);
                 if let Some(found) = gone.iter().position(like) {
                     return Event::Deliver(gone.remove(found));
@@ -201,7 +272,8 @@ impl<'a> Builder<'a> {
     fn acts(&mut self, ran: &NodeEvent, number: usize) -> Vec<Act> {
         let at = ran.node as usize;
         let timer = |timer: u32| self.program.timers[timer as usize].name.to_string();
-        let is_unwritten = |effect: &Effect| super::calls::is_unwritten(self.program, ran, effect);
+        let is_unwritten = |effect: &Effect| calls::is_unwritten(self.program, ran, effect);
+        let printer = self.wording.printer(self.program);
         let act = |effect: &Effect| {
             Some(match effect {
                 Effect::Release { .. } => {
@@ -211,13 +283,15 @@ impl<'a> Builder<'a> {
                     return None;
                 }
                 _ if is_unwritten(effect) => return None,
-                Effect::Send { to, body } => {
-                    Act::Send(self.flight.send(&self.program.new_packet(ran.node, *to, body.clone()), number))
-                }
+                Effect::Send { to, body } => Act::Send(self.flight.send(
+                    printer,
+                    &self.program.new_packet(ran.node, *to, body.clone()),
+                    number,
+                )),
                 Effect::Output { to, body } => Act::Output {
                     at,
                     caller: to.filter(|_| self.callers),
-                    body: show(self.program, self.program.special.output, body),
+                    body: printer.show(self.program.special.output, body),
                 },
                 Effect::StartTimer(which) => Act::StartTimer(at, timer(*which)),
                 Effect::StopTimer(which) => Act::StopTimer(at, timer(*which)),
@@ -240,7 +314,7 @@ impl<'a> Builder<'a> {
         binders
             .iter()
             .zip(&choice.args)
-            .map(|(binder, value)| (binder.name.to_string(), self.printer.show(binder.ty, value)))
+            .map(|(binder, value)| (binder.name.to_string(), self.printer().show(binder.ty, value)))
             .collect()
     }
 
@@ -255,8 +329,15 @@ impl<'a> Builder<'a> {
                     carried |= old != new;
                     continue;
                 }
-                let Some(name) = shown_field(&field.name).filter(|_| field.name != NOW) else { continue };
-                let found = differences(self.printer, field.ty, name.to_owned(), old, new);
+                if old == new || field.name == NOW || self.names().is_some() && field.name.ends_with(WAITS) {
+                    continue;
+                }
+                let found =
+                    match (shown_field(&field.name), self.names().and_then(|names| names.revealed(field))) {
+                        (Some(name), _) => differences(self.printer(), field.ty, name.to_owned(), old, new),
+                        (None, Some(name)) => internal_differences(self.printer(), field.ty, name, old, new),
+                        (None, None) => continue,
+                    };
                 out.extend(found.into_iter().map(|d| d.at(Some(node as usize))));
             }
             if carried {
@@ -267,7 +348,7 @@ impl<'a> Builder<'a> {
         }
         for (id, var) in self.program.network.vars.iter().filter(|(_, var)| !is_hidden(&var.name)) {
             let found =
-                differences(self.printer, var.ty, var.name.to_string(), before.var(id), after.var(id));
+                differences(self.printer(), var.ty, var.name.to_string(), before.var(id), after.var(id));
             out.extend(found.into_iter().map(|d| d.at(None)));
         }
         out
@@ -275,7 +356,7 @@ impl<'a> Builder<'a> {
 
     /// Whether a field belongs to the carried system, so that only the fact of a change is shown.
     fn folds_field(&self, name: &str) -> bool {
-        !self.printer.folds.is_empty() && name.starts_with(TransformedSystem::INNER)
+        !self.printer().shorthand.folds.is_empty() && name.starts_with(TransformedSystem::INNER)
     }
 }
 

@@ -1,5 +1,6 @@
 //! Choices of a rule and its arguments: as text, and as JSON that can be read back.
 
+use super::printer::ValuePrinter;
 use super::values::{is_name, json_name, json_to_value, value_to_json};
 use crate::numbers::amount;
 use serde_json::Value as Json;
@@ -23,8 +24,13 @@ pub fn choice_args(program: &Program, choice: &Choice) -> Vec<Json> {
 
 /// What a handler has chosen, other than the wait to end: ` choosing 1, true`, or nothing.
 pub(crate) fn choosing(program: &Program, choice: &Choice) -> String {
-    let chosen = choice.chosen(program).filter(|(ty, _)| !program.is_hidden_ty(*ty));
-    let shown: Vec<String> = chosen.map(|(ty, value)| show(program, ty, value)).collect();
+    choosing_with(ValuePrinter { program, shorthand: Default::default() }, choice)
+}
+
+/// Like [`choosing`], in the words of a printer.
+pub(super) fn choosing_with(printer: ValuePrinter<'_>, choice: &Choice) -> String {
+    let chosen = choice.chosen(printer.program).filter(|(ty, _)| !printer.program.is_hidden_ty(*ty));
+    let shown: Vec<String> = chosen.map(|(ty, value)| printer.show(ty, value)).collect();
     if shown.is_empty() { String::new() } else { format!(" choosing {}", shown.join(", ")) }
 }
 

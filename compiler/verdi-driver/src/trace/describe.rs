@@ -1,7 +1,22 @@
 //! Steps, packets and changes as text.
 
-use super::{Act, Change, Event, Moment, Packet, Step, Trace};
+use super::{Act, Change, Event, Fate, Moment, Packet, Step, ThreadChange, Trace};
 use verdi_core::Micros;
+use verdi_diagnostics::render::{clip, printable, width};
+
+/// A text in at most `columns`. It ends after a whole argument if it can: `Vote(term: 1, …`.
+pub(crate) fn shorten(text: &str, columns: usize, ascii: bool) -> String {
+    let text = printable(text);
+    if width(&text) <= columns {
+        return text.into_owned();
+    }
+    let after_commas = text.match_indices(", ").map(|(at, comma)| at + comma.len());
+    let ends = after_commas.chain(text.find('(').map(|at| at + 1));
+    match ends.filter(|end| *end < 4 * columns && width(&text[..*end]) < columns).max() {
+        Some(end) => format!("{}{}", &text[..end], if ascii { '~' } else { '…' }),
+        None => clip(&text, columns, ascii),
+    }
+}
 
 impl Trace {
     /// For an infinite run: how it continues after the last step.
@@ -16,7 +31,31 @@ impl Trace {
 
     /// A step in one line: `deliver Lock  Client[0] → Server`.
     pub fn headline(&self, step: &Step) -> String {
-        format!("{}{}", step.call.clone().unwrap_or_else(|| self.firing(step)), step.choosing)
+        format!("{}{}", self.call(step).unwrap_or_else(|| self.firing(step)), step.choosing)
+    }
+
+    /// The call whose answer a step brings: `Worker[0] line 22: Db.Write(1, None) → true`.
+    fn call(&self, step: &Step) -> Option<String> {
+        let (call, Event::Deliver(answer)) = (step.call.as_ref()?, &step.event) else { return None };
+        let caller = match self.thread_name(step) {
+            Some(thread) => format!("{thread} at {},", self.node(answer.dst)),
+            None => self.node(answer.dst).to_owned(),
+        };
+        Some(format!("{caller} {}: {}.{} → {}", call.place, self.node(answer.src), call.request, call.answer))
+    }
+
+    /// The name of the thread that a step continues, unless that of its node is enough.
+    fn thread_name<'s>(&self, step: &'s Step) -> Option<&'s str> {
+        step.thread.as_deref().filter(|_| step.event.node().is_some_and(|at| self.has_threads(at)))
+    }
+
+    fn has_threads(&self, node: usize) -> bool {
+        self.has_threads.get(node) == Some(&true)
+    }
+
+    /// What the names of handles stand for: `t1 is Transaction(client: A, connection: 0)`.
+    pub fn handle_lines(&self) -> Vec<String> {
+        self.handles.iter().map(|(name, value)| format!("{name} is {value}")).collect()
     }
 
     fn firing(&self, step: &Step) -> String {
@@ -28,8 +67,14 @@ impl Trace {
                 format!("{rule} {body} at {}{from}", self.node(*at))
             }
             Event::Deliver(packet) => format!("{rule} {}", self.packet(packet)),
-            Event::Timeout { at, timer } if timer.is_empty() => format!("{rule} {}", self.node(*at)),
-            Event::Timeout { at, timer } => format!("{rule} {timer} at {}", self.node(*at)),
+            Event::Timeout { at, timer } if timer.is_empty() => match &step.thread {
+                Some(thread) => format!("{rule} {thread} at {}", self.node(*at)),
+                None => format!("{rule} {}", self.node(*at)),
+            },
+            Event::Timeout { at, timer } => match self.thread_name(step) {
+                Some(thread) => format!("{rule} {timer} for {thread} at {}", self.node(*at)),
+                None => format!("{rule} {timer} at {}", self.node(*at)),
+            },
             Event::Crash { at } | Event::Reboot { at } => format!("{rule} {}", self.node(*at)),
             Event::Network => self.passing_time(step).unwrap_or_else(|| self.quiet_headline(step)),
             Event::Folded { steps: 1, of } => format!("(1 step of {of})"),
@@ -84,7 +129,7 @@ impl Trace {
 
     /// What a step did, in short sentences. Changes of state come first.
     pub fn effects(&self, step: &Step) -> Vec<String> {
-        let mut out: Vec<String> = step.changes.iter().map(|change| self.change(change)).collect();
+        let mut out = self.changes(step);
         out.extend(self.time_effect(step));
         // The headline already names the packet.
         let named = matches!(step.event, Event::Network) && step.acts.len() == 1;
@@ -115,6 +160,31 @@ impl Trace {
             out.push(format!("runtime error: {fault}"));
         }
         out
+    }
+
+    /// The changes that a step makes to state and to threads.
+    pub fn changes(&self, step: &Step) -> Vec<String> {
+        let threads = step.thread_changes.iter().map(|change| self.thread_change(step, change));
+        step.changes.iter().map(|change| self.change(change)).chain(threads).collect()
+    }
+
+    /// What a step does to a thread: `App spawns index(3)`, `Upload waits at line 12`.
+    pub(crate) fn thread_change(&self, step: &Step, change: &ThreadChange) -> String {
+        let ThreadChange { thread, fate, place, .. } = change;
+        let (node, is_named) = (self.node(change.node), self.has_threads(change.node));
+        let subject = match is_named {
+            false => node.to_owned(),
+            true if step.event.node() == Some(change.node) => thread.clone(),
+            true => format!("{thread} at {node}"),
+        };
+        let place = place.as_ref().map_or_else(String::new, |place| format!(" at {place}"));
+        match fate {
+            Fate::Spawned => format!("{node} spawns {thread}"),
+            Fate::Waits => format!("{subject} waits{place}"),
+            Fate::Ends if is_named => format!("{subject} ends"),
+            Fate::Lost if is_named => format!("{subject} is lost{place}"),
+            Fate::Ends | Fate::Lost => format!("{subject} no longer waits{place}"),
+        }
     }
 
     /// A change: `Server.queue: [] → [Client[0]]`.

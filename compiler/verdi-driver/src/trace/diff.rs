@@ -1,7 +1,8 @@
 //! Differences between two values, as small as possible: the elements that changed instead of whole collections.
 
 use super::Change;
-use super::printer::ValuePrinter;
+use super::printer::{ValuePrinter, record};
+use std::collections::BTreeMap;
 use verdi_core::{DataStyle, Ty, TyId, Value};
 
 /// Two values that are not longer than this together are shown in full.
@@ -9,6 +10,9 @@ const WHOLE: usize = 64;
 
 /// Stands for a value that is not shown.
 pub(super) const FOLDED: &str = "..";
+
+/// Stands for the value of a key that a map lacks.
+const ABSENT: &str = "(absent)";
 
 /// A part in which two values differ.
 pub(super) struct Difference {
@@ -36,7 +40,7 @@ pub(super) fn differences(
     if before == after {
         return Vec::new();
     }
-    if printer.folds.contains(&ty) {
+    if printer.shorthand.folds.contains(&ty) {
         return vec![Difference { path, before: FOLDED.into(), after: FOLDED.into() }];
     }
     if let (Ty::Map(key, ty), Value::Map(old), Value::Map(new)) =
@@ -76,7 +80,53 @@ pub(super) fn differences(
     if parts.is_empty() { vec![whole] } else { parts }
 }
 
+/// The differences in a field that a service keeps to itself. A map has them for each field of each entry, and
+/// blank fields are left out of entries that come or go.
+pub(super) fn internal_differences(
+    printer: ValuePrinter<'_>,
+    ty: TyId,
+    path: String,
+    before: &Value,
+    after: &Value,
+) -> Vec<Difference> {
+    let (Ty::Map(key, ty), Value::Map(old), Value::Map(new)) = (printer.program.types.get(ty), before, after)
+    else {
+        return differences(printer, ty, path, before, after);
+    };
+    let mut found = Vec::new();
+    for (k, values) in paired(old, new) {
+        let path = format!("{path}[{}]", printer.show(*key, k));
+        match (values, record(printer.program, *ty)) {
+            ([old, new], _) if old == new => {}
+            ([Some(old), Some(new)], Some(record)) => {
+                for ((label, ty), (old, new)) in
+                    record.fields.iter().zip(old.fields().iter().zip(new.fields()))
+                {
+                    found.extend(differences(printer, *ty, format!("{path}.{label}"), old, new));
+                }
+            }
+            _ => {
+                let [before, after] =
+                    values.map(|it| it.map_or(ABSENT.into(), |it| printer.without_blanks(*ty, it)));
+                found.push(Difference { path, before, after });
+            }
+        }
+    }
+    found
+}
+
 type Entry = (Value, Value);
+
+/// The keys of two maps, each with its value in either.
+fn paired<'v>(old: &'v [Entry], new: &'v [Entry]) -> BTreeMap<&'v Value, [Option<&'v Value>; 2]> {
+    let mut pairs: BTreeMap<_, [Option<&Value>; 2]> = BTreeMap::new();
+    for (side, entries) in [old, new].into_iter().enumerate() {
+        for (key, value) in entries {
+            pairs.entry(key).or_default()[side] = Some(value);
+        }
+    }
+    pairs
+}
 
 fn entries(
     printer: ValuePrinter<'_>,
@@ -85,23 +135,15 @@ fn entries(
     old: &[Entry],
     new: &[Entry],
 ) -> Vec<Difference> {
-    let get = |entries: &[Entry], k: &Value| {
-        entries.binary_search_by(|(known, _)| known.cmp(k)).ok().map(|at| entries[at].1.clone())
-    };
-    let mut keys: Vec<&Value> = old.iter().chain(new).map(|(k, _)| k).collect();
-    keys.sort();
-    keys.dedup();
-    let absent = "(absent)".to_owned();
-    keys.into_iter()
-        .flat_map(|k| {
+    paired(old, new)
+        .into_iter()
+        .flat_map(|(k, values)| {
             let path = format!("{path}[{}]", printer.show(key, k));
-            match (get(old, k), get(new, k)) {
-                (Some(a), Some(b)) => differences(printer, ty, path, &a, &b),
-                (a, b) => {
-                    let shown = |v: Option<Value>| v.map_or(absent.clone(), |v| printer.show(ty, &v));
-                    vec![Difference { path, before: shown(a), after: shown(b) }]
-                }
+            if let [Some(a), Some(b)] = values {
+                return differences(printer, ty, path, a, b);
             }
+            let [before, after] = values.map(|it| it.map_or(ABSENT.into(), |it| printer.show(ty, it)));
+            vec![Difference { path, before, after }]
         })
         .collect()
 }

@@ -2,20 +2,20 @@
 
 use super::Packet;
 use super::printer::ValuePrinter;
-use verdi_core::{PacketStore, Value};
+use verdi_core::{PacketStore, Program, Value};
 use verdi_machine::PacketMove;
 
 /// The packets in flight with their ids, in the order in which they were sent. The oldest of several equal packets
 /// leaves first.
 pub(super) struct Flight<'a> {
-    printer: ValuePrinter<'a>,
+    program: &'a Program,
     live: Vec<(Value, Packet)>,
     next: usize,
 }
 
 impl<'a> Flight<'a> {
-    pub(super) fn new(printer: ValuePrinter<'a>) -> Self {
-        Self { printer, live: Vec::new(), next: 0 }
+    pub(super) fn new(program: &'a Program) -> Self {
+        Self { program, live: Vec::new(), next: 0 }
     }
 
     /// The packets in flight.
@@ -29,13 +29,13 @@ impl<'a> Flight<'a> {
     }
 
     /// A packet with a new id that is not in flight.
-    pub(super) fn new_packet(&mut self, value: &Value, step: usize) -> Packet {
+    pub(super) fn new_packet(&mut self, printer: ValuePrinter<'_>, value: &Value, step: usize) -> Packet {
         let fields = value.fields();
         let packet = Packet {
             id: self.next,
             src: fields[0].as_node() as usize,
             dst: fields[1].as_node() as usize,
-            body: self.printer.show(self.printer.program.special.message, &fields[2]),
+            body: printer.message(&fields[2]),
             sent_in: step,
         };
         self.next += 1;
@@ -43,11 +43,16 @@ impl<'a> Flight<'a> {
     }
 
     /// The packets that a rule itself removed and added, in order.
-    pub(super) fn moved(&mut self, number: usize, moved: &[PacketMove]) -> (Vec<Packet>, Vec<Packet>) {
+    pub(super) fn moved(
+        &mut self,
+        printer: ValuePrinter<'_>,
+        number: usize,
+        moved: &[PacketMove],
+    ) -> (Vec<Packet>, Vec<Packet>) {
         let (mut gone, mut added) = (Vec::new(), Vec::new());
         for moved in moved {
             match moved {
-                PacketMove::Added(value) => added.push(self.put(value, number)),
+                PacketMove::Added(value) => added.push(self.put(printer, value, number)),
                 PacketMove::Removed(value) => {
                     if let Some(at) = self.live.iter().position(|(known, _)| known == value) {
                         gone.push(self.live.remove(at).1);
@@ -59,11 +64,11 @@ impl<'a> Flight<'a> {
     }
 
     /// A packet that a node sends. If packets are a set, one that is already in flight is not added again.
-    pub(super) fn send(&mut self, value: &Value, number: usize) -> Packet {
-        let is_set = self.printer.program.network.packets == PacketStore::Set;
+    pub(super) fn send(&mut self, printer: ValuePrinter<'_>, value: &Value, number: usize) -> Packet {
+        let is_set = self.program.network.packets == PacketStore::Set;
         match self.find(value).filter(|_| is_set) {
             Some(known) => known.clone(),
-            None => self.put(value, number),
+            None => self.put(printer, value, number),
         }
     }
 
@@ -71,7 +76,7 @@ impl<'a> Flight<'a> {
     pub(super) fn change(&mut self, after: impl Fn(Value) -> Option<Value>) {
         let before = std::mem::take(&mut self.live).into_iter();
         self.live = before.filter_map(|(value, packet)| Some((after(value)?, packet))).collect();
-        if self.printer.program.network.packets == PacketStore::Set {
+        if self.program.network.packets == PacketStore::Set {
             let mut seen = std::collections::BTreeSet::new();
             self.live.retain(|(value, _)| seen.insert(value.clone()));
         }
@@ -79,8 +84,7 @@ impl<'a> Flight<'a> {
 
     /// Makes the packets one step older, if they have ages.
     pub(super) fn age(&mut self) {
-        let Some((step, delay)) =
-            self.printer.program.clocks.as_ref().and_then(|it| Some((it.step, it.delay?)))
+        let Some((step, delay)) = self.program.clocks.as_ref().and_then(|it| Some((it.step, it.delay?)))
         else {
             return;
         };
@@ -91,8 +95,8 @@ impl<'a> Flight<'a> {
         });
     }
 
-    fn put(&mut self, value: &Value, number: usize) -> Packet {
-        let packet = self.new_packet(value, number);
+    fn put(&mut self, printer: ValuePrinter<'_>, value: &Value, number: usize) -> Packet {
+        let packet = self.new_packet(printer, value, number);
         self.live.push((value.clone(), packet.clone()));
         packet
     }

@@ -63,7 +63,7 @@ struct InnerView<'a> {
 
 impl<'a> InnerView<'a> {
     fn printer(&self) -> ValuePrinter<'a> {
-        ValuePrinter { program: self.program, folds: &[] }
+        ValuePrinter { program: self.program, shorthand: Default::default() }
     }
 
     /// The start of all nodes, as one step.

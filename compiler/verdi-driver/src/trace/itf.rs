@@ -11,6 +11,7 @@ use verdi_machine::World;
 /// A run in the Informal Trace Format (Apalache's ADR 015). Each state has a variable `step` that describes the step
 /// before it. If the network has a variable of that name, it is called `step taken`.
 pub fn trace_itf(trace: &Trace, description: &str) -> Json {
+    let (back, trace) = (trace.back, trace.in_full());
     let step_var = if trace.vars.iter().any(|var| var == "step") { "step taken" } else { "step" };
     let mut vars: Vec<Json> = vec![step_var.into()];
     vars.extend(trace.vars.iter().map(|var| Json::from(var.as_str())));
@@ -36,7 +37,7 @@ pub fn trace_itf(trace: &Trace, description: &str) -> Json {
         "vars": vars,
         "states": states,
     });
-    if let Some(back) = trace.back {
+    if let Some(back) = back {
         itf["loop"] = back.into();
     }
     itf

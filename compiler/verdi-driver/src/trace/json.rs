@@ -1,13 +1,51 @@
 //! Traces as JSON, in our own format, which can be replayed.
 
-use super::{Act, Event, Packet, Step, Trace};
+use super::{Act, Ending, Event, Packet, Step, Trace, Waiter};
 use serde_json::{Value as Json, json};
 
-/// The steps after the start. `rule` and `args` are enough to replay a step; the rest is for people.
+/// The steps after the start. `rule` and `args` are enough to replay a step; the rest is for people. Values are
+/// written in full.
 pub fn steps_json(trace: &Trace) -> Json {
+    steps_in_words_of(trace.in_full(), trace)
+}
+
+/// Like [`steps_json`], with the names of threads and handles in all texts.
+pub(crate) fn shown_steps_json(trace: &Trace) -> Json {
+    steps_in_words_of(trace, trace)
+}
+
+fn steps_in_words_of(words: &Trace, trace: &Trace) -> Json {
     // The start is a step only if the nodes have chosen how to begin.
-    let steps = trace.steps.iter().enumerate().filter(|(at, step)| *at > 0 || !step.choice.is_empty());
-    steps.map(|(_, step)| step_json(trace, step)).collect()
+    let steps = words.steps.iter().enumerate().filter(|(at, step)| *at > 0 || !step.choice.is_empty());
+    let json = steps.map(|(at, step)| {
+        let mut json = step_json(words, step);
+        if let Some(thread) = &trace.steps[at].thread {
+            json["thread"] = thread.as_str().into();
+        }
+        json
+    });
+    json.collect()
+}
+
+/// The explanation of the end of a run. It has `waiting` only if it lists threads.
+pub(crate) fn ending_json(ending: &Ending) -> Json {
+    let mut json = json!({ "headline": ending.headline, "details": ending.details });
+    let waiter = |it: &Waiter| {
+        json!({
+            "node": it.node,
+            "thread": it.thread,
+            "file": it.file,
+            "line": it.line,
+            "source": it.source,
+            "forever": it.is_forever,
+            "text": it.text,
+            "reasons": it.reasons,
+        })
+    };
+    if !ending.waiting.is_empty() {
+        json["waiting"] = ending.waiting.iter().map(waiter).collect();
+    }
+    json
 }
 
 /// The steps of the view of one layer, if there is one. They cannot be replayed.

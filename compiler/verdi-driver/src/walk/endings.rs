@@ -5,7 +5,7 @@ use crate::check::evidence::trace_for;
 use crate::check::lasso::replay_lasso;
 use crate::check::replay::fault_in;
 use crate::check::time;
-use crate::trace::Layer;
+use crate::trace::{Layer, ending_json};
 use serde_json::{Value as Json, json};
 use std::collections::BTreeSet;
 use verdi_core::{Fairness, PropertyId, PropertyKind};
@@ -72,6 +72,7 @@ impl Walkable {
         Some(json!({
             "headline": trace.ending.headline,
             "details": trace.ending.details,
+            "waiting": ending_json(&trace.ending)["waiting"],
             "loop": back,
             "fair": (back + 1..run.worlds.len()).filter(is_fair).collect::<Vec<_>>(),
             "parts": parts.collect::<Vec<_>>(),

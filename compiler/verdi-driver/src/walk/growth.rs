@@ -1,10 +1,12 @@
 //! What makes a search large: the parts of the world that take many values, and the rules that lead to new worlds.
 
 use super::Walkable;
+use crate::check::size::describe_field;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde_json::{Value as Json, json};
 use std::collections::VecDeque;
 use std::hash::Hash;
+use verdi_core::{HIDDEN, is_hidden};
 use verdi_machine::{Fired, Model, World};
 
 /// The most worlds that are visited. More would hardly change the order of the causes.
@@ -40,7 +42,7 @@ pub fn growth(model: &Walkable) -> Json {
     let mut parts: Vec<(String, usize)> =
         parts.into_iter().map(|(part, values)| (part, values.len())).collect();
     parts.sort_by(|a, b| (b.1, &a.0).cmp(&(a.1, &b.0)));
-    let names = program.network.rules.values().map(|rule| rule.name.as_str());
+    let names = program.network.rules.values().map(|rule| rule.name.trim_start_matches(HIDDEN));
     let mut rules: Vec<(&str, (u64, u64))> = names.zip(rules).filter(|(_, (fired, _))| *fired > 0).collect();
     rules.sort_by(|a, b| (b.1.1, a.0).cmp(&(a.1.1, b.0)));
     json!({
@@ -57,19 +59,18 @@ pub fn growth(model: &Walkable) -> Json {
 /// The parts of a world with hashes of their values. Nodes of a kind are taken together.
 fn parts_of(model: &Walkable, world: &World) -> Vec<(String, u64)> {
     let program = model.machine.program();
+    let name = |kind: &str, field: &str| describe_field(kind, field).replace('`', "");
     let mut found = vec![("packets in flight".to_owned(), hash(&world.packets()))];
     for (id, node) in &program.nodes {
         let kind = &program.kinds[node.kind];
         let state = world.node(id.as_u32());
         let fields = kind.fields.iter();
-        found.extend(
-            fields.map(|(id, field)| (format!("{}.{}", kind.name, field.name), hash(state.field(id)))),
-        );
+        found.extend(fields.map(|(id, field)| (name(&kind.name, &field.name), hash(state.field(id)))));
         if !kind.timers.is_empty() {
-            found.push((format!("timers of {}", kind.name), hash(&state.armed())));
+            found.push((format!("the armed timers of {}", kind.name), hash(&state.armed())));
         }
     }
-    let vars = program.network.vars.iter();
+    let vars = program.network.vars.iter().filter(|(_, var)| !is_hidden(&var.name));
     found.extend(vars.map(|(id, var)| (var.name.to_string(), hash(world.var(id)))));
     found
 }

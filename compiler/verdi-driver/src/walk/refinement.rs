@@ -100,7 +100,7 @@ impl ClaimAt<'_> {
         });
         Some(json!({
             "title": format!("{} under {}", program.name, self.claim.refinement.network),
-            "world": world_json(program, last, first),
+            "world": world_json(program, last, first, None),
             "changes": changes.collect::<Vec<_>>(),
         }))
     }

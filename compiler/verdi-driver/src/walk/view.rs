@@ -7,7 +7,10 @@ use super::{Followed, Path, Walkable};
 use crate::check::evidence::explain_run;
 use crate::check::verdict::bound_text;
 use crate::render::svg;
-use crate::trace::{Layer, Trace, steps_json, trace_itf, trace_of};
+use crate::trace::{
+    Builder, Fate, Layer, Names, ThreadChange, Trace, ending_json, shown_steps_json, steps_json, trace_itf,
+    trace_of,
+};
 use serde_json::{Value as Json, json};
 use verdi_core::{Program, PropertyId, PropertyKind, Value};
 use verdi_explore::Run;
@@ -21,12 +24,16 @@ impl Walkable {
     pub fn view(&self, path: &Path) -> anyhow::Result<Json> {
         let program = self.machine.program();
         let run = self.follow(path)?;
-        let trace = trace_of(&self.machine, &run.choices, Layer::All);
+        let mut builder = Builder::for_people(&self.machine);
+        run.choices.iter().for_each(|choice| builder.step(choice));
+        let claims = self.claims_after(&run.choices);
+        let world = self.world_after(&run, path.len(), builder.names());
+        let possible = run.last_world().map(|world| self.possible(world, &claims, builder.names()));
+        let trace = builder.finish(Layer::All);
         let inner = program.transformed.as_ref().and_then(|_| {
             let inner = trace_of(&self.machine, &run.choices, Layer::Inner);
             inner.view.map(|view| steps_json(&view))
         });
-        let claims = self.claims_after(&run.choices);
         let mut properties = self.properties(&run);
         properties.extend(claims.iter().map(ClaimAt::property));
         Ok(json!({
@@ -34,13 +41,15 @@ impl Walkable {
             "uncounted": program.uncounted_steps(),
             "nodes": trace.nodes,
             "steps": self.steps(&trace),
+            "spawned": self.spawned_at_start(&trace),
+            "handles": trace.handle_lines(),
             "inner": inner,
             "fault": trace.steps.last().and_then(|step| step.fault.clone()),
             "endings": self.endings(&run),
-            "world": self.world_after(&run, path.len()),
+            "world": world,
             "subjects": claims.iter().map(ClaimAt::world).collect::<Vec<_>>(),
             "properties": properties,
-            "possible": run.last_world().map(|world| self.possible(world, &claims)),
+            "possible": possible,
         }))
     }
 
@@ -51,13 +60,17 @@ impl Walkable {
     /// A step is not possible.
     pub fn moments(&self, path: &Path) -> anyhow::Result<Vec<Json>> {
         let run = self.follow(path)?;
+        let mut builder = Builder::for_people(&self.machine);
         let moment = |at: usize| {
+            if at > 0 {
+                builder.step(&run.choices[at - 1]);
+            }
             let claims = self.claims_after(&run.choices[..at]);
             let properties = self.machine.program().properties.iter();
             let own = properties.map(|(id, property)| (property.name.to_string(), self.why(id, &run, at)));
             let all = own.chain(claims.iter().map(|claim| (claim.name(), claim.why())));
             json!({
-                "world": self.world_after(&run, at),
+                "world": self.world_after(&run, at, builder.names()),
                 "subjects": claims.iter().map(ClaimAt::world).collect::<Vec<_>>(),
                 "why": all.filter_map(|(name, why)| Some((name, why?))).collect::<serde_json::Map<_, _>>(),
             })
@@ -86,14 +99,20 @@ impl Walkable {
     /// The steps as traces have them, with what only the page shows.
     fn steps(&self, trace: &Trace) -> Json {
         let files = &self.session.files;
-        let mut steps = steps_json(trace);
+        let mut steps = shown_steps_json(trace);
         // The start is not always among them.
-        for (json, step) in steps.as_array_mut().into_iter().flatten().rev().zip(trace.steps.iter().rev()) {
+        for (json, (at, step)) in
+            steps.as_array_mut().into_iter().flatten().rev().zip(trace.steps.iter().enumerate().rev())
+        {
             json["file"] = step.span.map(|span| files.name(span.file)).into();
             json["line"] = step.span.map(|span| files.position(span.file, span.start).0).into();
             json["ignored"] = step.ignored.into();
-            json["call"] = step.call.clone().into();
+            json["is_answer"] = step.call.is_some().into();
+            json["is_answered"] =
+                trace.steps.get(at + 1).is_some_and(|next| step.is_answered_by(next)).into();
             json["choosing"] = step.choosing.clone().into();
+            let told = |change: &ThreadChange| json!({ "text": trace.thread_change(step, change), "is_spawn": change.fate == Fate::Spawned });
+            json["threads"] = step.thread_changes.iter().map(told).collect();
             if let Some(moment) = &step.moment {
                 json["at_ms"] = (moment.at as f64 / 1000.0).into();
             }
@@ -101,12 +120,18 @@ impl Walkable {
         steps
     }
 
+    /// What the nodes spawn when they start, unless the start is among the steps.
+    fn spawned_at_start(&self, trace: &Trace) -> Vec<String> {
+        let start = trace.steps.first().filter(|_| self.machine.program().start.is_none());
+        start.map(|step| trace.changes(step)).unwrap_or_default()
+    }
+
     fn claims_after<'a>(&'a self, choices: &'a [Choice]) -> Vec<ClaimAt<'a>> {
         self.claims.iter().map(|claim| claim.at(&self.machine, choices)).collect()
     }
 
-    fn world_after(&self, run: &Followed, steps: usize) -> Option<Json> {
-        Some(world_json(self.machine.program(), run.worlds[steps].as_ref()?, run.worlds[0].as_ref()?))
+    fn world_after(&self, run: &Followed, steps: usize, names: Option<&Names<'_>>) -> Option<Json> {
+        Some(world_json(self.machine.program(), run.worlds[steps].as_ref()?, run.worlds[0].as_ref()?, names))
     }
 
     /// Whether a property is true in a world. Liveness is about runs, so it has no value.
@@ -145,11 +170,11 @@ impl Walkable {
         }
         let run = Run { choices: run.choices[..steps].to_vec(), fault: None };
         let ending = explain_run(&self.machine, &self.session.files, id, &run)?;
-        Some(json!({ "headline": ending.headline, "details": ending.details }))
+        Some(ending_json(&ending))
     }
 
     /// The possible steps. For each, whether it changes anything, and which properties it makes false or reaches.
-    fn possible(&self, world: &World, claims: &[ClaimAt<'_>]) -> Json {
+    fn possible(&self, world: &World, claims: &[ClaimAt<'_>], names: Option<&Names<'_>>) -> Json {
         let program = self.machine.program();
         let choices = self.machine.choices(world);
         let steps: Vec<Json> = choices
@@ -184,6 +209,7 @@ impl Walkable {
                 json!({
                     "rule": rule.name.as_str(),
                     "text": step_text(program, choice),
+                    "thread": names.and_then(|names| names.thread_of(choice)),
                     "nodes": nodes_of(program, choice),
                     "outcome": outcome,
                     "breaks": breaks,

@@ -1,16 +1,19 @@
 //! The parts of a world, as JSON.
 
+use crate::trace::Names;
 use indexmap::IndexMap;
 use serde_json::{Value as Json, json};
-use verdi_core::{Durability, Program, Value, show};
+use verdi_core::{Durability, Program, Value, show, shown_field};
 use verdi_machine::World;
 
-/// The parts of a world. Fields say whether they are as in the first one.
-pub(super) fn world_json(program: &Program, world: &World, first: &World) -> Json {
-    let nodes = program.nodes.iter().map(|(id, node)| {
-        let kind = &program.kinds[node.kind];
-        let (state, begun) = (world.node(id.as_u32()), first.node(id.as_u32()));
+/// The parts of a world. Fields say whether they are as in the first one. A field has its `value` in full, and is
+/// `shown` with the names of threads and handles if that differs.
+pub(super) fn world_json(program: &Program, world: &World, first: &World, names: Option<&Names<'_>>) -> Json {
+    let nodes = program.nodes.iter().map(|(node_id, node)| {
+        let (kind, at) = (&program.kinds[node.kind], node_id.as_u32());
+        let (state, begun) = (world.node(at), first.node(at));
         let fields = kind.fields.iter().filter_map(|(id, field)| {
+            let name = shown_field(&field.name).map(str::to_owned).or_else(|| names?.revealed(field))?;
             let durability = match field.durability {
                 Durability::Volatile => "volatile",
                 Durability::Durable => "durable",
@@ -18,7 +21,14 @@ pub(super) fn world_json(program: &Program, world: &World, first: &World) -> Jso
             };
             let value = show(program, field.ty, state.field(id));
             let is_first = state.field(id) == begun.field(id);
-            Some(json!({ "name": verdi_core::shown_field(&field.name)?, "value": value, "durability": durability, "first": is_first }))
+            let mut json =
+                json!({ "name": name, "value": value, "durability": durability, "first": is_first });
+            if let Some(shown) =
+                names.map(|it| it.field(at, field, state.field(id))).filter(|it| *it != value)
+            {
+                json["shown"] = shown.into();
+            }
+            Some(json)
         });
         let timers = state.armed().iter().map(|timer| program.timers[*timer as usize].name.as_str());
         json!({
@@ -34,12 +44,12 @@ pub(super) fn world_json(program: &Program, world: &World, first: &World) -> Jso
     json!({
         "nodes": nodes.collect::<Vec<_>>(),
         "network": vars.collect::<Vec<_>>(),
-        "packets": packets(program, world),
+        "packets": packets(program, world, names),
     })
 }
 
 /// The packets in flight, each with its number of copies.
-fn packets(program: &Program, world: &World) -> Vec<Json> {
+fn packets(program: &Program, world: &World, names: Option<&Names<'_>>) -> Vec<Json> {
     let mut found: IndexMap<&Value, u64> = IndexMap::new();
     let all = world.packets();
     for packet in all.iter() {
@@ -50,7 +60,7 @@ fn packets(program: &Program, world: &World) -> Vec<Json> {
         Some(json!({
             "src": program.node_name(src.as_node()),
             "dst": program.node_name(dst.as_node()),
-            "body": show(program, program.special.message, body),
+            "body": names.map_or_else(|| show(program, program.special.message, body), |it| it.message(body)),
             "copies": copies,
         }))
     });

@@ -133,6 +133,8 @@ pub struct Members {
     pub calls: Vec<Call>,
     /// See [`verdi_core::Calls::silent`].
     pub silent_places: Vec<u32>,
+    /// See [`verdi_core::Program::wait_spans`].
+    pub wait_spans: std::collections::BTreeMap<u32, Vec<Span>>,
     /// The lines that wait for answers without `within`, in order.
     pub unlimited_waits: Vec<u32>,
     /// The inputs of all kinds.

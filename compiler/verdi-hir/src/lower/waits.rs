@@ -25,6 +25,14 @@ impl<'a> Lowering<'a> {
         });
     }
 
+    /// Says where the waits are in the source. Of a transformed system, only the innermost subject has any.
+    pub(super) fn define_wait_spans(&mut self) {
+        let systems = &self.hir.systems;
+        let inner = |system: &SystemId| systems[*system].transformed.map(|(_, subject)| subject);
+        let innermost = std::iter::successors(Some(self.system), inner).last().unwrap_or(self.system);
+        self.core.wait_spans.clone_from(&systems[innermost].members.wait_spans);
+    }
+
     /// Notes whether fairness matters to a check. That of a handler does not reach through a transformer, whose steps are others.
     pub(super) fn note_liveness(&mut self, check: &Check) {
         let properties = &self.members().properties;

@@ -169,10 +169,9 @@ impl Invariants {
                     ));
                     continue;
                 }
-                Err(fault) => Ending {
-                    headline: format!("{name} has a runtime error: {}", fault_text(&fault)),
-                    details: Vec::new(),
-                },
+                Err(fault) => {
+                    Ending::new(format!("{name} has a runtime error: {}", fault_text(&fault)), Vec::new())
+                }
             };
             invariant.is_done = true;
             self.violations.push(Violation { property: name.to_string(), place: place.to_owned(), ending });

@@ -334,7 +334,7 @@ impl<'a> ModelRun<'a> {
             self.report.violations.push(Violation {
                 property: PropertyKind::NO_FAULT.to_owned(),
                 place: entry.place.clone(),
-                ending: Ending { headline, details: Vec::new() },
+                ending: Ending::new(headline, Vec::new()),
             });
         } else {
             return EventResult::Unexplained(vec![format!("the handler fails in the model: {fault}")]);

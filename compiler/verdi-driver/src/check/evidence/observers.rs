@@ -24,7 +24,7 @@ pub(super) fn explain_failure(
         _ => fault_text(&fault),
     };
     let span = if observer.specification().is_some() { observer.span } else { fault.span };
-    Some(Ending { headline: format!("{name} fails: {reason}"), details: vec![place(files, span)] })
+    Some(Ending::new(format!("{name} fails: {reason}"), vec![place(files, span)]))
 }
 
 /// An operation of a client, with the numbers of the steps of its input and its answer. The steps of the test

@@ -29,7 +29,7 @@ pub(crate) fn ending(
     };
     let mismatch = last_mismatch(machine, refining, run);
     let details = mismatch.map(|mismatch| mismatch_details(refining.subject(), &mismatch));
-    Ending { headline, details: details.unwrap_or_default() }
+    Ending::new(headline, details.unwrap_or_default())
 }
 
 /// What the last step of a run does to the lifted world.

@@ -2,7 +2,7 @@
 
 use crate::options::{BoundFlag, ClocksFlag};
 use crate::results::{CheckReport, Row, TestReport};
-use crate::trace::steps_json;
+use crate::trace::{ending_json, steps_json};
 use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
 
@@ -44,10 +44,7 @@ pub fn trace_file(report: &CheckReport, row: &Row) -> Json {
         "under": report.options.under,
         "bounds": report.options.bounds.iter().map(BoundFlag::to_string).collect::<Vec<_>>(),
         "depth": report.options.depth,
-        "ending": row.trace.as_ref().map(|trace| json!({
-            "headline": trace.ending.headline,
-            "details": trace.ending.details,
-        })),
+        "ending": row.trace.as_ref().map(|trace| ending_json(&trace.ending)),
         "loop": row.trace.as_ref().and_then(|trace| trace.back),
         "steps": steps,
     });

@@ -63,7 +63,8 @@ fn describe_packets(message: &str) -> String {
     }
 }
 
-fn describe_field(kind: &str, field: &str) -> String {
+/// The words for a field of a kind, also for one that the compiler has added.
+pub(crate) fn describe_field(kind: &str, field: &str) -> String {
     // Under a transformer, the name has a prefix.
     let is_any = |names: &[&str]| names.iter().any(|name| field.contains(*name));
     if !is_hidden(field) {

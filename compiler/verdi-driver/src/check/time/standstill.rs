@@ -63,7 +63,7 @@ impl Standstill {
             "whatever happens next, a step is at its limit again, so no run from here has a tick".to_owned(),
             "a timer that is started after `0s` or less is due at once, and so is a `yield`".to_owned(),
         ];
-        let ending = Ending { headline: "time stops here".to_owned(), details };
+        let ending = Ending::new("time stops here".to_owned(), details);
         Some(Trace { ending, ..trace_of(machine, run, layer) })
     }
 }

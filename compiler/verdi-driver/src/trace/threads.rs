@@ -1,0 +1,247 @@
+//! Follows each handler that waits from wait to wait, and names it after what has started it.
+//!
+//! A world has only waits, under tickets that change from one to the next. A step takes up at most one wait. The
+//! waits that are new after it belong to that thread or to one that the event starts, unless they were spawned.
+
+use super::calls::{Part, has_internals, part_of_call, waits_field};
+use super::printer::ValuePrinter;
+use super::{Fate, ThreadChange, shorten};
+use std::collections::BTreeMap;
+use verdi_core::{Program, SPAWN, TyId, Value};
+use verdi_machine::{Choice, Effect, Event, NodeEvent, World};
+
+/// The most columns of a name, without its number.
+const NAME_MAX: usize = 40;
+
+/// A handler that waits.
+pub(super) struct Thread {
+    pub(super) node: u32,
+    pub(super) name: String,
+    /// Its name without a number.
+    stem: String,
+    pub(super) wait: Wait,
+    /// The number of the last step in which it has run.
+    pub(super) since: usize,
+    /// The requests of its wait that have not been answered, each with the node that it asks.
+    pub(super) requests: Vec<(u32, Value)>,
+    /// The node and the ticket of the wait that it has to answer.
+    pub(super) asker: Option<(u32, Value)>,
+}
+
+/// An entry among the waits of a node.
+#[derive(Clone)]
+pub(super) struct Wait {
+    pub(super) ticket: Value,
+    /// The place, with the variables.
+    pub(super) place: Value,
+    /// The type of places.
+    pub(super) ty: TyId,
+}
+
+impl Wait {
+    /// If a thread waits here for its first step: the proc with its arguments.
+    pub(super) fn spawned(&self, printer: ValuePrinter<'_>) -> Option<String> {
+        printer.ctor(self.ty, &self.place).filter(|ctor| ctor.name.starts_with(SPAWN))?;
+        Some(printer.without_labels(self.ty, &self.place).split_off(SPAWN.len()))
+    }
+}
+
+impl Thread {
+    /// Where it waits, with its variables, if that is a line of the user's code.
+    pub(super) fn place(&self, printer: ValuePrinter<'_>) -> Option<String> {
+        let is_hidden =
+            has_internals(printer.program.kind_of(self.node)) || self.wait.spawned(printer).is_some();
+        (!is_hidden).then(|| printer.show(self.wait.ty, &self.wait.place))
+    }
+
+    fn change(&self, printer: ValuePrinter<'_>, fate: Fate) -> ThreadChange {
+        ThreadChange { node: self.node as usize, thread: self.name.clone(), fate, place: self.place(printer) }
+    }
+}
+
+/// The threads of a run.
+#[derive(Default)]
+pub(super) struct Threads {
+    /// Those that wait, the oldest first.
+    pub(super) waiting: Vec<Thread>,
+    /// See [`super::Trace::has_threads`].
+    pub(super) has_threads: Vec<bool>,
+    /// For each node, how many threads with each stem have begun there.
+    begun: Vec<BTreeMap<String, usize>>,
+}
+
+/// An event in a step of a run.
+pub(super) struct Turn<'a> {
+    pub(super) printer: ValuePrinter<'a>,
+    pub(super) number: usize,
+    pub(super) choice: Option<&'a Choice>,
+    pub(super) ran: &'a NodeEvent,
+}
+
+impl Threads {
+    pub(super) fn new(program: &Program) -> Self {
+        let nodes = program.nodes.len();
+        Self { waiting: Vec::new(), has_threads: vec![false; nodes], begun: vec![BTreeMap::new(); nodes] }
+    }
+
+    /// The position of the thread that waits under a ticket.
+    pub(super) fn position(&self, node: u32, ticket: &Value) -> Option<usize> {
+        self.waiting.iter().position(|thread| thread.node == node && thread.wait.ticket == *ticket)
+    }
+
+    /// Adds the threads that a test has left in the first world. The run does not have what started them.
+    pub(super) fn inherit(&mut self, printer: ValuePrinter<'_>, world: &World) {
+        for node in 0..world.node_count() {
+            for wait in waits(printer.program, world, node) {
+                let stem = wait.spawned(printer).unwrap_or_else(|| "thread".to_owned());
+                self.begin(node, &stem, wait, 0);
+            }
+        }
+    }
+
+    /// The position of the thread that an event continues. `after` is `None` if the step faults.
+    pub(super) fn continued(&self, turn: &Turn<'_>, after: Option<&World>) -> Option<usize> {
+        let (program, node) = (turn.printer.program, turn.ran.node);
+        let ticket = match &turn.ran.event {
+            Event::Crash => return None,
+            Event::Message { body, .. } => match part_of_call(program, body) {
+                Some(Part::Answer(ticket)) => turn.ran.handler.and(Some(ticket)),
+                _ => None,
+            },
+            _ => turn.choice.and_then(|choice| choice.ticket(program)),
+        };
+        ticket.and_then(|ticket| self.position(node, ticket)).or_else(|| {
+            // A transformer hides answers in its own messages. Its tickets are never used again.
+            let left = waits(program, after?, node);
+            let is_left = |own: &Wait| left.iter().any(|it| it.ticket == own.ticket && it.place == own.place);
+            self.waiting.iter().position(|thread| thread.node == node && !is_left(&thread.wait))
+        })
+    }
+
+    /// Moves the threads of a node to where they are after an event.
+    pub(super) fn follow(&mut self, turn: &Turn<'_>, after: &World) -> Vec<ThreadChange> {
+        let (printer, node) = (turn.printer, turn.ran.node);
+        let (mut continued, mut changes) = (self.continued(turn, Some(after)), Vec::new());
+        let own = continued.map(|at| self.waiting[at].wait.ticket.clone());
+        let waits = waits(printer.program, after, node);
+        let is_new =
+            |wait: &&Wait| own.as_ref() == Some(&wait.ticket) || self.position(node, &wait.ticket).is_none();
+        let new: Vec<Wait> = waits.iter().filter(is_new).cloned().collect();
+        let (spawned, reached): (Vec<Wait>, Vec<Wait>) =
+            new.into_iter().partition(|it| it.spawned(printer).is_some());
+        for wait in reached {
+            let at = match continued.take() {
+                Some(at) => self.advance(at, wait, turn),
+                None => self.begin_handler(wait, turn),
+            };
+            changes.push(self.waiting[at].change(printer, Fate::Waits));
+        }
+        if let Some(at) = continued {
+            changes.push(self.waiting.remove(at).change(printer, Fate::Ends));
+        }
+        let is_gone =
+            |it: &mut Thread| it.node == node && waits.iter().all(|wait| wait.ticket != it.wait.ticket);
+        let fate = if turn.ran.event == Event::Crash { Fate::Lost } else { Fate::Ends };
+        changes.extend(self.waiting.extract_if(.., is_gone).map(|thread| thread.change(printer, fate)));
+        let mut spawns = Vec::new();
+        for wait in spawned {
+            let at = self.begin(node, &wait.spawned(printer).unwrap_or_default(), wait, turn.number);
+            self.has_threads[node as usize] = true;
+            spawns.push(self.waiting[at].change(printer, Fate::Spawned));
+        }
+        self.note_calls(turn);
+        [spawns, changes].concat()
+    }
+
+    /// Moves the thread at a position to its next wait, and returns that position.
+    fn advance(&mut self, at: usize, wait: Wait, turn: &Turn<'_>) -> usize {
+        let thread = &mut self.waiting[at];
+        match &turn.ran.event {
+            // It may still wait for the answers of others.
+            Event::Message { src, .. } if wait.ticket == thread.wait.ticket => {
+                thread.requests.retain(|(peer, _)| peer != src);
+            }
+            _ => thread.requests.clear(),
+        }
+        (thread.wait, thread.since) = (wait, turn.number);
+        at
+    }
+
+    /// Adds the thread of an event's handler, and returns its position.
+    fn begin_handler(&mut self, wait: Wait, turn: &Turn<'_>) -> usize {
+        let (printer, node) = (turn.printer, turn.ran.node);
+        let program = printer.program;
+        let stem = match &turn.ran.event {
+            Event::Start => "start".to_owned(),
+            Event::Crash | Event::Reboot => "reboot".to_owned(),
+            Event::Timeout(timer) => format!("timeout {}", program.timers[*timer as usize].name),
+            Event::Input { body, .. } => printer.without_labels(program.special.input, body),
+            Event::Message { body, .. } => printer.without_labels(program.special.message, body),
+        };
+        let at = self.begin(node, &stem, wait, turn.number);
+        if let Event::Message { src, body } = &turn.ran.event
+            && let Some(Part::Request(ticket)) = part_of_call(program, body)
+        {
+            self.waiting[at].asker = ticket.map(|ticket| (*src, ticket.clone()));
+            self.has_threads[node as usize] = true;
+        }
+        at
+    }
+
+    /// Adds a thread, and returns its position. It has a number if another with its name waits at its node.
+    fn begin(&mut self, node: u32, stem: &str, wait: Wait, since: usize) -> usize {
+        let (stem, begun) = (shorten(stem, NAME_MAX, false), &mut self.begun[node as usize]);
+        self.has_threads[node as usize] |= !begun.is_empty();
+        let count = begun.entry(stem.clone()).or_default();
+        *count += 1;
+        let has_twin = self.waiting.iter().any(|other| other.node == node && other.stem == stem);
+        let name = if has_twin { format!("{} {stem}", ordinal(*count)) } else { stem.clone() };
+        self.waiting.push(Thread { node, name, stem, wait, since, requests: Vec::new(), asker: None });
+        self.waiting.len() - 1
+    }
+
+    /// Notes the requests that an event sends, and the answers that it gives up.
+    fn note_calls(&mut self, turn: &Turn<'_>) {
+        let node = turn.ran.node;
+        for effect in &turn.ran.effects {
+            match effect {
+                Effect::Send { to, body } => {
+                    if let Some(Part::Request(Some(ticket))) = part_of_call(turn.printer.program, body)
+                        && let Some(at) = self.position(node, ticket)
+                    {
+                        self.waiting[at].requests.push((*to, body.clone()));
+                    }
+                }
+                Effect::Release { peer, ticket } => {
+                    let is_meant = |held: &Value| ticket.as_ref().is_none_or(|ticket| ticket == held);
+                    for thread in &mut self.waiting {
+                        if thread.node == *peer {
+                            thread.asker.take_if(|(asker, held)| *asker == node && is_meant(held));
+                        } else if thread.node == node && is_meant(&thread.wait.ticket) {
+                            thread.requests.retain(|(asked, _)| asked != peer);
+                        }
+                    }
+                }
+                Effect::Output { .. } | Effect::StartTimer(_) | Effect::StopTimer(_) => {}
+            }
+        }
+    }
+}
+
+fn waits(program: &Program, world: &World, node: u32) -> Vec<Wait> {
+    let Some((field, ty)) = waits_field(program, program.kind_of(node)) else { return Vec::new() };
+    let entries = world.node(node).field(field).as_map().iter();
+    entries.map(|(ticket, place)| Wait { ticket: ticket.clone(), place: place.clone(), ty }).collect()
+}
+
+/// `2nd`, `3rd`, `11th`.
+fn ordinal(number: usize) -> String {
+    let suffix = match (number % 100, number % 10) {
+        (11..=13, _) => "th",
+        (_, 1) => "st",
+        (_, 2) => "nd",
+        (_, 3) => "rd",
+        _ => "th",
+    };
+    format!("{number}{suffix}")
+}
