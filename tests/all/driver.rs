@@ -1,7 +1,9 @@
 //! `verdi-driver`: commands, reports, coverage and walks.
 
+mod charts;
 mod coverage;
 mod sessions;
+mod threads;
 mod traces;
 mod values;
 mod walks;

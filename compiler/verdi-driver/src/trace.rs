@@ -26,6 +26,7 @@ mod waiting;
 
 pub(crate) use build::is_ignored;
 pub use build::{Builder, trace_of};
+pub(crate) use calls::has_internals;
 pub use choice::{choice_args, choice_from};
 pub(crate) use choice::{choosing, describe, list};
 pub(crate) use describe::shorten;

@@ -175,6 +175,9 @@ fn svg_is_well_formed_whatever_the_text() {
     assert!(document.descendants().all(|node| node.tag_name().name() != "script"));
     let paths = document.descendants().filter(|node| node.tag_name().name() == "path").count();
     assert!(paths > 5, "{paths}");
+    trace.nodes[2] = "漢".repeat(50);
+    trace.ending.details.push("w".repeat(900));
+    super::charts::assert_legible(&Trace { back: Some(3), ..trace }, &"a long title ".repeat(20));
     insta::assert_snapshot!("svg", svg(&lock_server(), "lock server"));
 }
 

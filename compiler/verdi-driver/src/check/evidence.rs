@@ -53,7 +53,9 @@ pub(crate) fn explain_run(
     let mut ending = explain_world(machine, files, property, &world);
     ending.details.extend(observers::operations(machine, property, &steps, before.as_ref()));
     if machine.program().properties[property].kind == PropertyKind::NoDeadlock {
-        ending.waiting = waiters(machine, files, &run.choices, run.choices.len());
+        // A step that changes nothing may still be a round of a thread.
+        let settled = machine.choices(&world).enabled.is_empty().then_some(run.choices.len());
+        ending.waiting = waiters(machine, files, &run.choices, settled);
     }
     Some(ending)
 }

@@ -292,7 +292,7 @@ impl LassoViolation<'_> {
             ));
         }
         details.push(place(files, program.properties[case.property].span));
-        let waiting = waiters(run.real, files, &run.unrolled.choices, run.number(run.back));
+        let waiting = waiters(run.real, files, &run.unrolled.choices, trace.back);
         trace.ending = Ending { headline: format!("{} fails", case.name), details, waiting };
         trace
     }

@@ -227,10 +227,13 @@ impl Chart<'_> {
         let symbols = &self.symbols;
         let acts = || self.trace.steps.iter().flat_map(|step| &step.acts);
         let mut out = Vec::new();
-        if self.trace.steps.iter().any(|step| matches!(step.event, Event::Deliver(_))) {
+        let rows = self.trace.rows();
+        let is_numbered =
+            |row: &Row<'_>| row.request.is_none() && matches!(row.step.event, Event::Deliver(_));
+        if rows.iter().any(is_numbered) {
             out.push("@n sent in step n".to_owned());
         }
-        if self.trace.steps.windows(2).any(|pair| pair[0].is_answered_by(&pair[1])) {
+        if rows.iter().any(|row| row.request.is_some()) {
             out.push(format!("{} a call and its answer", symbols.call));
         }
         if acts().any(|act| matches!(act, Act::Lose(_))) {
@@ -288,7 +291,8 @@ impl Chart<'_> {
 
     /// Adds the step's number on the left and its changes of state on the right.
     fn join(&self, row: &Row<'_>, canvases: &[Canvas]) -> String {
-        let changes = if self.layout.margin > 0 { self.trace.changes(&row.step) } else { Vec::new() };
+        let changes =
+            if self.layout.margin > 0 { self.trace.changes(&row.step.abridged()) } else { Vec::new() };
         match canvases {
             [] if row.at > 0 => self.lines(&row.numbers, &[self.canvas(true)], changes),
             _ => self.lines(&row.numbers, canvases, changes),

@@ -29,13 +29,8 @@ pub fn trace_text(trace: &Trace, style: &Style) -> String {
         let sign = if style.ascii { "@" } else { "↺" };
         out.push_str(&format!("{sign:>width$}  {}\n", style.paint(Paint::Doubt, &text), width = digits + 3));
     }
-    if !trace.handles.is_empty() {
-        let legend = trace.handle_lines().join("; ");
-        out.push_str(&indented(
-            &limited(wrap_painted(&legend, digits + 5, Paint::Faint, style), style),
-            digits + 5,
-            0,
-        ));
+    for handle in trace.handle_lines() {
+        out.push_str(&indented(&wrap_painted(&handle, digits + 7, Paint::Faint, style), digits + 5, 2));
     }
     ending(&mut out, trace, style);
     out

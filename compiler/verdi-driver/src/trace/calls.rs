@@ -59,7 +59,7 @@ pub(super) fn waits_field(program: &Program, kind: &Kind) -> Option<(FieldId, Ty
 }
 
 /// Whether a kind is a node from a library that keeps its workings to itself.
-pub(super) fn has_internals(kind: &Kind) -> bool {
+pub(crate) fn has_internals(kind: &Kind) -> bool {
     kind.fields.values().any(|field| field.name.contains(INTERNAL))
 }
 

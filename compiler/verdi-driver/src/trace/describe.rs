@@ -4,15 +4,14 @@ use super::{Act, Change, Event, Fate, Moment, Packet, Step, ThreadChange, Trace}
 use verdi_core::Micros;
 use verdi_diagnostics::render::{clip, printable, width};
 
-/// A text in at most `columns`. It ends after a whole argument if it can: `Vote(term: 1, …`.
+/// A text in at most `columns`. It ends between words if it can: `Vote(term: 1, …`.
 pub(crate) fn shorten(text: &str, columns: usize, ascii: bool) -> String {
     let text = printable(text);
     if width(&text) <= columns {
         return text.into_owned();
     }
-    let after_commas = text.match_indices(", ").map(|(at, comma)| at + comma.len());
-    let ends = after_commas.chain(text.find('(').map(|at| at + 1));
-    match ends.filter(|end| *end < 4 * columns && width(&text[..*end]) < columns).max() {
+    let ends = text.match_indices([' ', '(']).map(|(at, _)| at + 1);
+    match ends.take_while(|end| width(&text[..*end]) < columns).last() {
         Some(end) => format!("{}{}", &text[..end], if ascii { '~' } else { '…' }),
         None => clip(&text, columns, ascii),
     }

@@ -1,6 +1,6 @@
 //! The rows of a list or chart. A request and its answer are one row if nothing comes between them.
 
-use super::{Act, Event, Packet, Step, Trace};
+use super::{Act, Event, Fate, Packet, Step, Trace};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -28,6 +28,13 @@ impl Step {
     pub(crate) fn is_answered_by(&self, next: &Self) -> bool {
         let is_own = matches!(&next.event, Event::Deliver(answer) if answer.sent_in == self.number);
         self.request().is_some() && next.call.is_some() && is_own
+    }
+
+    /// The step as charts tell it. After an answer, they leave out where its thread waits next.
+    pub(crate) fn abridged(&self) -> Self {
+        let mut step = self.clone();
+        step.thread_changes.retain(|change| self.call.is_none() || change.fate == Fate::Spawned);
+        step
     }
 
     fn with_answer(&self, next: &Self) -> Self {

@@ -22,7 +22,7 @@ pub struct Waiter {
     pub line: usize,
     /// The source of its wait.
     pub source: String,
-    /// Whether it never runs again in this run.
+    /// Whether it is known never to run again in this run.
     pub is_forever: bool,
     /// All of this in a sentence.
     pub text: String,
@@ -32,7 +32,12 @@ pub struct Waiter {
 
 /// The threads that wait after a run. Those that have not run after step `settled` never will. A thread that owes an
 /// answer to another is among the reasons of that one.
-pub(crate) fn waiters(machine: &Machine, files: &Files, choices: &[Choice], settled: usize) -> Vec<Waiter> {
+pub(crate) fn waiters(
+    machine: &Machine,
+    files: &Files,
+    choices: &[Choice],
+    settled: Option<usize>,
+) -> Vec<Waiter> {
     let program = machine.program();
     if !program.waits() {
         return Vec::new();
@@ -63,10 +68,10 @@ struct LastWorld<'a> {
 }
 
 impl LastWorld<'_> {
-    fn waiter(&self, thread: &Thread, settled: usize) -> Option<Waiter> {
+    fn waiter(&self, thread: &Thread, settled: Option<usize>) -> Option<Waiter> {
         let span = *self.spans(thread).first()?;
         let (node, source) = (self.machine.program().node_name(thread.node), self.source(span));
-        let is_forever = thread.since <= settled;
+        let is_forever = settled.is_some_and(|step| thread.since <= step);
         let verb = if is_forever { "waits forever" } else { "waits" };
         Some(Waiter {
             text: format!("{} at {node} {verb} at {}: `{source}`", thread.name, self.line(span)),

@@ -8,8 +8,8 @@ use crate::check::evidence::explain_run;
 use crate::check::verdict::bound_text;
 use crate::render::svg;
 use crate::trace::{
-    Builder, Fate, Layer, Names, ThreadChange, Trace, ending_json, shown_steps_json, steps_json, trace_itf,
-    trace_of,
+    Builder, Fate, Layer, Names, ThreadChange, Trace, ending_json, has_internals, shown_steps_json,
+    steps_json, trace_itf, trace_of,
 };
 use serde_json::{Value as Json, json};
 use verdi_core::{Program, PropertyId, PropertyKind, Value};
@@ -110,6 +110,11 @@ impl Walkable {
             json["is_answer"] = step.call.is_some().into();
             json["is_answered"] =
                 trace.steps.get(at + 1).is_some_and(|next| step.is_answered_by(next)).into();
+            for (json, change) in json["changes"].as_array_mut().into_iter().flatten().zip(&step.changes) {
+                let is_service = |node: usize| has_internals(self.machine.program().kind_of(node as u32));
+                json["is_held"] =
+                    (change.path.starts_with('_') && change.node.is_some_and(is_service)).into();
+            }
             json["choosing"] = step.choosing.clone().into();
             let told = |change: &ThreadChange| json!({ "text": trace.thread_change(step, change), "is_spawn": change.fate == Fate::Spawned });
             json["threads"] = step.thread_changes.iter().map(told).collect();

@@ -1,5 +1,6 @@
 // The questions that the server answers, and the shape of its answers.
 
+import { printable } from './printable.ts';
 import { answerFromFile, saved } from './saved/file.ts';
 
 export type Path = readonly number[];
@@ -59,6 +60,8 @@ export interface Change {
   field: string;
   before: string;
   after: string;
+  /** Whether the field is one that a service keeps to itself, such as its locks. */
+  is_held?: boolean;
 }
 
 export interface Step {
@@ -78,8 +81,12 @@ export interface Step {
   /** Where the first handler is. */
   file?: string | null;
   line?: number | null;
-  /** If the step brings the answer to a call: `Worker[0] line 22: Db.Read → 1`. */
-  call?: string | null;
+  /** Whether it brings the answer that a call waits for. */
+  is_answer?: boolean;
+  /** Whether it brings a request, and the next step brings the answer. */
+  is_answered?: boolean;
+  /** What it does to threads: `App spawns index(3)`, `Upload waits at line 12`. */
+  threads?: { text: string; is_spawn: boolean }[];
   /** The wait that the step ends, and what its handler chose: ` (line 8) choosing 1`. */
   choosing?: string;
   /** The time of the run after this step. Only checks with clocks have it. */
@@ -93,6 +100,8 @@ export interface Step {
 export interface Field {
   name: string;
   value: string;
+  /** The value with the names of threads and handles, if that differs. */
+  shown?: string;
   durability: 'volatile' | 'durable' | 'ghost';
   /** Whether it is as in the first world. */
   first: boolean;
@@ -114,6 +123,8 @@ export interface World {
 export interface Explanation {
   headline: string;
   details: string[];
+  /** In a deadlock or a loop: the threads that wait. */
+  waiting?: { text: string; reasons: string[] }[] | null;
 }
 
 /** What is wrong with a run as a whole: a runtime error, or a loop that violates a liveness property. */
@@ -155,6 +166,8 @@ export interface Property {
 export interface PossibleStep {
   rule: string;
   text: string;
+  /** The thread that it continues, if it is a timeout or a `resume`. */
+  thread: string | null;
   nodes: string[];
   outcome: 'changes' | 'idle' | 'held back' | 'fault';
   breaks: string[];
@@ -167,6 +180,10 @@ export interface View {
   uncounted: number;
   nodes: string[];
   steps: Step[];
+  /** What the nodes spawn when they start, unless the start is among the steps. */
+  spawned: string[];
+  /** What the names of handles stand for: `t1 is Transaction(client: App, connection: 0)`. */
+  handles: string[];
   /** The same run as the subject of a transformer sees it. */
   inner: Step[] | null;
   fault: string | null;
@@ -286,13 +303,16 @@ export class ImpossibleStep extends Error {
 /** The error that a response reports. It is JSON if the question was read, and text if the request was refused. */
 async function errorOf(response: Response): Promise<Error> {
   if (!response.headers.get('Content-Type')?.startsWith('application/json'))
-    return new Error(await response.text());
-  const { message, possible_steps } = (await response.json()) as {
+    return new Error(printable(await response.text()));
+  const { message, possible_steps } = printable(await response.json()) as {
     message: string;
     possible_steps: number | null;
   };
   return possible_steps === null ? new Error(message) : new ImpossibleStep(message, possible_steps);
 }
+
+/** The questions whose answers are saved as they are, and not shown. */
+const FILES: (keyof Questions)[] = ['chart', 'itf'];
 
 /** Asks the server, or the file that the page was saved in. An error has the message that it answered. */
 export async function ask<Q extends keyof Questions>(
@@ -311,5 +331,6 @@ export async function ask<Q extends keyof Questions>(
     throw new Error('verdic explore has stopped. Start it again and reload this page.');
   }
   if (!response.ok) throw await errorOf(response);
-  return (await response.json()) as Questions[Q][1];
+  const answer = (await response.json()) as Questions[Q][1];
+  return FILES.includes(name) ? answer : printable(answer);
 }

@@ -19,7 +19,7 @@ import { Source } from './source/source.tsx';
 
 export function App() {
   const [error, setError] = useState<Error | null>(null);
-  const { program, jobs, refresh } = useProgram(setError);
+  const { program, jobs, isBusy, refresh } = useProgram(setError);
   const { address, push, replace } = useAddress();
   const { frame, lost } = useWalk(program, address, replace, setError);
   const opening = useOpening(address, program?.version, replace, setError);
@@ -42,7 +42,8 @@ export function App() {
     if (program.errors) return <Message text={program.errors} />;
     if (program.checks.length === 0)
       return <Message text="This program has no checks. Add one to explore its worlds." />;
-    if (address.tab === 'results') return <Results {...jobProps('check')} check={check} open={open} />;
+    if (address.tab === 'results')
+      return <Results {...jobProps('check')} check={check} open={open} isBusy={isBusy} />;
     if (address.tab === 'ladder') return <LadderPanel {...jobProps('ladder')} show={show} />;
     if (address.tab === 'proofs') return <ProofsPanel {...jobProps('prove')} />;
     if (!frame) return <main />;

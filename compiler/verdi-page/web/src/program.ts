@@ -4,7 +4,7 @@ import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import { type Job, type JobKind, type Program, ask } from './api.ts';
 import { saved } from './saved/file.ts';
 
-/** The program, the last job of each kind, and a function that asks for both now. */
+/** The program, the last job of each kind, whether one is running, and a function that asks for these now. */
 export function useProgram(fail: (error: Error | null) => void) {
   const [program, setProgram] = useState<Program | null>(saved?.program ?? null);
   const [jobs, setJobs] = useState<Partial<Record<JobKind, Job>>>({});
@@ -39,5 +39,5 @@ export function useProgram(fail: (error: Error | null) => void) {
     poll();
     return () => clearTimeout(timer);
   }, [refresh]);
-  return { program, jobs, refresh };
+  return { program, jobs, isBusy: running.current, refresh };
 }

@@ -26,7 +26,9 @@ function choices({ at, run, now }: Frame, wanted: (text: string) => boolean, wit
     .map((step, index) => ({ step, index, isNext: run.path[at] === index }))
     .filter(
       ({ step, isNext }) =>
-        isNext || ((withIdle || step.outcome !== 'idle') && wanted(`${step.text} ${step.nodes.join(' ')}`)),
+        isNext ||
+        ((withIdle || step.outcome !== 'idle') &&
+          wanted(`${step.text} ${step.thread ?? ''} ${step.nodes.join(' ')}`)),
     )
     .map((choice, at) => ({
       ...choice,
@@ -44,7 +46,8 @@ function StepButton({ choice: { step, index, isNext, key }, take }: { choice: Ch
     >
       {key === null ? null : <kbd aria-hidden="true">{key}</kbd>}
       <span>
-        {step.text} {isNext ? <em>next in this run</em> : null}
+        {step.text} {step.thread ? <em>continues {step.thread}</em> : null}
+        {isNext ? <em>next in this run</em> : null}
         {step.breaks.length > 0 ? <em class="bad">breaks {step.breaks.join(', ')}</em> : null}
         {step.reaches.length > 0 ? <em class="good">reaches {step.reaches.join(', ')}</em> : null}
         {step.outcome === 'idle' ? <em>changes nothing</em> : null}

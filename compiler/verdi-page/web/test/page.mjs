@@ -7,6 +7,10 @@ import { root } from './explored.mjs';
 
 export const example = (name) => readFileSync(join(root, `examples/${name}.verdi`), 'utf8');
 
+/** The program of a recipe in the book. */
+export const recipe = (name) =>
+  readFileSync(join(root, `spec/src/recipes/${name}.md`), 'utf8').match(/```verdi.*\n([^]*?)```/)[1];
+
 export const panel = (page, name) => page.getByRole('region', { name, exact: true });
 
 export const button = (within, name) => within.getByRole('button', { name, exact: typeof name === 'string' });
@@ -51,6 +55,29 @@ export async function assertFits(page) {
     document.documentElement.scrollHeight - innerHeight,
   ]);
   assert.deepEqual(overflow, [0, 0]);
+}
+
+/** No label of the chart covers a line or another label, and neither the chart nor the world has to be scrolled sideways. */
+export async function assertLegible(page) {
+  const problems = await page.evaluate(() => {
+    const boxes = (selector) =>
+      [...document.querySelectorAll(selector)].map((it) => [it.textContent, it.getBoundingClientRect()]);
+    const meet = (a, b) =>
+      a.left < b.right && b.left < a.right && a.top + 0.5 < b.bottom && b.top + 0.5 < a.bottom;
+    const covering = (texts, others) =>
+      texts
+        .filter(([, a]) => [...texts, ...others].some(([, b]) => a !== b && meet(a, b)))
+        .map(([text]) => text);
+    const wide = [...document.querySelectorAll('.chart .body, .world .body')].filter(
+      (it) => it.scrollWidth > it.clientWidth,
+    );
+    return [
+      ...covering(boxes('.labels span, .rows .number'), boxes('.rows svg path, .rows svg circle')),
+      ...covering(boxes('.names span'), []),
+      ...wide.map((it) => `${it.parentElement.ariaLabel} is too wide`),
+    ];
+  });
+  assert.deepEqual(problems, []);
 }
 
 /** Types an expression, and returns its entry in the panel once that has a value or an error. */

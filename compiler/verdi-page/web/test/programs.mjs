@@ -124,3 +124,25 @@ export const SAYS_ODD_STRING = `system Says {
 }
 check "it is silent" Says { under async }
 `;
+
+/** A thread waits for a row that its own other transaction has locked. */
+export const SELF_LOCK = `use std.services.{Database, Isolation}
+
+system SelfLock {
+  node Db = Database<string, int>(ReadCommitted)
+  node App {
+    on start {
+      let outer = await Db.Begin
+      await Db.Write(outer, "a", 1)
+      let inner = await Db.Begin
+      await Db.Write(inner, "a", 2)
+      await Db.Commit(outer)
+    }
+  }
+}
+
+check "it never gets stuck" SelfLock { under async; holds deadlock_free }
+`;
+
+/** A string that would reverse the text after it. */
+export const REVERSING = SAYS_ODD_STRING.replace(ODD_STRING, '"abc\\u{202e}def"');

@@ -13,6 +13,7 @@ import { explored, launch, saved, verdic } from './explored.mjs';
 import {
   along,
   assertFits,
+  assertLegible,
   backAndForth,
   button,
   cursor,
@@ -21,8 +22,18 @@ import {
   marked,
   panel,
   partsOf,
+  recipe,
 } from './page.mjs';
-import { CALLS, LARGE, MAP, ODD_STRING, SAYS_ODD_STRING, STALE_READ } from './programs.mjs';
+import {
+  CALLS,
+  LARGE,
+  MAP,
+  ODD_STRING,
+  REVERSING,
+  SAYS_ODD_STRING,
+  SELF_LOCK,
+  STALE_READ,
+} from './programs.mjs';
 
 const shots = process.argv[2];
 const browser = await launch();
@@ -96,7 +107,7 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
         .innerText();
       assert.equal(
         label.replace(/\s+/g, ' '),
-        'RequestVote(term: 1, last: Position(index: 0, term: 0), pre: false)',
+        'RequestVote(term: 1, last: Position(index: 0, term: 0), pre: false) Replica[0] → Replica[2]',
       );
       assert.equal(await panel(page, 'Run').locator('.flight.delivered').count(), 4);
       assert.match(await panel(page, 'Source').locator('.handler').innerText(), /^\s*on message Vote/);
@@ -139,20 +150,75 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
     opened(browser, CALLS, async (page, url) => {
       await page.goto(url);
       await cursor(page, 8, 8);
-      assert.equal(await panel(page, 'Run').locator('[aria-current] .number').innerText(), '8');
+      assert.equal(await panel(page, 'Run').locator('[aria-current] .number').innerText(), '7-8');
       assert.match(
         await panel(page, 'Run').locator('[aria-current] .labels').innerText(),
-        /^line 13:\s+Db\.Write\(1\)\s+→\s+done$/,
+        /^Worker\[1] line 13:\s+Db\.Write\(1\)\s+→\s+done$/,
       );
       assert.match(
         await panel(page, 'Source').locator('.handler').innerText(),
         /^\s*await Db\.Write\(value \+ 1\)$/,
       );
       assert.equal((await along(page, 'Db.value')).length, 9);
+      await button(page, 'Previous').click();
+      await cursor(page, 7, 8);
+      assert.equal(await panel(page, 'Run').locator('[aria-current] .number').innerText(), '7');
       await button(panel(page, 'Run'), /^Step 0: start with Db.value = 0/).click();
       await cursor(page, 0, 8);
       await button(page, 'Previous').click();
       await page.getByText('Before the start', { exact: true }).waitFor();
+    }));
+
+  test(`${form}: a deadlock says who waits for what, and the database shows its locks`, () =>
+    opened(browser, SELF_LOCK, async (page, url) => {
+      await page.goto(url);
+      assert.match(
+        await page.getByRole('group', { name: 'Who waits for what' }).innerText(),
+        /^start at App waits forever at line 10: await Db\.Write\(inner, "a", 2\)\s+Db holds Write\(t2, "a", 2\) back/,
+      );
+      assert.match(await panel(page, 'Run').innerText(), /t1 is Transaction\(client: App, connection: 0\)/);
+      await button(panel(page, 'Run'), /^Step 3-4: App line 8: Db\.Write\(t1, "a", 1\) → true/).click();
+      await cursor(page, 4, 7);
+      assert.match(await panel(page, 'World').innerText(), /t1: Open\([^]*locks: set\["a"]/);
+    }));
+
+  test(`${form}: labels cover nothing, in a wide window and in a narrow one`, async () => {
+    for (const program of [recipe('database'), recipe('lease'), SELF_LOCK, example('kv_raft_bug')]) {
+      await opened(browser, program, async (page, url) => {
+        await page.goto(url);
+        await panel(page, 'Run').locator('.verdict').waitFor();
+        for (const width of [1280, 400]) {
+          await page.setViewportSize({ width, height: 800 });
+          await page.waitForFunction(() => {
+            const [body, rows] = ['.chart .body', '.rows'].map((it) => document.querySelector(it));
+            return body.clientWidth === rows.clientWidth;
+          });
+          await assertLegible(page);
+        }
+      });
+    }
+  });
+
+  test(`${form}: the invariants of the recipes can be typed`, async () => {
+    const invariants = {
+      database: 'Db.rows.get("wallet", 0) >= sum(r.paid for r in Request)',
+      lease: 'count(w in Worker if holds_lock(w)) <= 1',
+    };
+    for (const [name, text] of Object.entries(invariants)) {
+      await opened(browser, recipe(name), async (page, url) => {
+        await page.goto(url);
+        await panel(page, 'Run').locator('.verdict').waitFor();
+        assert.deepEqual((await along(page, text)).slice(-2), ['true', 'false']);
+      });
+    }
+  });
+
+  test(`${form}: a string cannot reverse the text around it`, () =>
+    opened(browser, REVERSING, async (page, url) => {
+      await page.goto(url);
+      await cursor(page, 1, 1);
+      assert.deepEqual((await marked(page)).added, ['"abc\\u{202e}def"']);
+      assert.ok(!(await page.locator('#app').innerText()).includes('\u202e'));
     }));
 
   test(`${form}: the source follows the cursor into the library`, () =>
@@ -330,6 +396,8 @@ const EXPRESSIONS = {
     'exists r in Replica: r.role == Leader && !r.log.is_empty()',
     'Replica[0].log[0].term',
     '1 in Replica[0].led',
+    '[r.led.get(1) for r in Replica]',
+    'Replica[0].led.get(1).or(7) + Replica[1].led.get(1, 9)',
   ],
   leader_lease_bug: [
     '[(n.index, n.now + 500ms) for n in Node]',
@@ -398,7 +466,6 @@ test('a program with errors opens on its counterexample once it is fixed', () =>
 test('large worlds and long runs can be explored', () =>
   explored(browser, LARGE, async (page, url) => {
     await page.goto(`${url}#check=1&tab=results`);
-    await button(page, 'Check').click();
     await button(page, 'Open the run (400 steps)').click();
     await cursor(page, 400, 400);
     await page.keyboard.press('ArrowLeft');
@@ -450,7 +517,7 @@ test('every view is accessible and fits the window', async () => {
     await inBothSchemes(page, 'explore');
     for (const { view, start } of JOBS) {
       await open(page, view);
-      await button(page, start).click();
+      if (view !== 'Results') await button(page, start).click();
       await button(page, `${start} again`).waitFor();
       await inBothSchemes(page, view.toLowerCase().replace(' ', '-'));
     }

@@ -2,14 +2,16 @@
 //! their coordinates are absolute.
 
 use super::text::LINE;
-use super::{AMBER, BLUE, GREEN, INK, Layout, MARGIN, PlacedRow, QUIET, RED};
+use super::{AMBER, BLUE, GREEN, INK, LANE, Layout, MARGIN, PlacedRow, QUIET, RED};
 use crate::trace::{Act, Event, Packet};
 use std::fmt::Write;
 
 /// The radius of the symbol of an event.
 const DOT: f64 = 4.0;
-/// How far the path of a packet from a node to itself leaves the lane.
-const BULGE: f64 = 26.0;
+/// The distance from a lane to the middle of the gap beside it.
+const BULGE: f64 = LANE as f64 / 2.0;
+/// The height within which an arrow turns into such a gap.
+const BEND: f64 = 24.0;
 /// How far a lost packet gets on its way.
 const LOST_AT: f64 = 0.6;
 /// The extent of the arrow of a packet that is still in flight.
@@ -72,16 +74,21 @@ impl Drawing<'_> {
         self.shape(&[tip, corner(0.38), corner(-0.38)], color);
     }
 
-    /// An arrow that ends at the edge of the symbol at `to`. It is curved if it stays on a lane.
+    /// An arrow that ends at the edge of the symbol at `to`. A long one follows the gap beside its destination, so
+    /// that it touches no event on its way.
     fn arrow(&mut self, from: Point, to: Point, color: &str, look: &str) {
-        let is_curved = (from.0 - to.0).abs() < DOT;
-        let via = if is_curved { (to.0 + BULGE, (from.1 + to.1) / 2.0) } else { from };
+        let rows_above = |y: f64| self.layout.rows.partition_point(|row| (row.y as f64) < y);
+        let passes_rows = rows_above(to.1) > rows_above(from.1) + 1;
+        let gap = to.0 + if from.0 < to.0 { -BULGE } else { BULGE };
+        let bend = BEND.min((to.1 - from.1) / 3.0);
+        let is_curved = passes_rows || (from.0 - to.0).abs() < DOT;
+        let [leaving, via] = if is_curved { [(gap, from.1 + bend), (gap, to.1 - bend)] } else { [from; 2] };
         let share = (DOT + 1.5) / (to.0 - via.0).hypot(to.1 - via.1);
         let tip = (to.0 - (to.0 - via.0) * share, to.1 - (to.1 - via.1) * share);
+        let [start, first, second, end] = [from, leaving, via, tip].map(|(x, y)| format!("{x:.1} {y:.1}"));
         let _ = writeln!(
             self.out,
-            "<path d=\"M{:.1} {:.1}Q{:.1} {:.1} {:.1} {:.1}\" stroke=\"{color}\" stroke-width=\"1.3\"{look}/>",
-            from.0, from.1, via.0, via.1, tip.0, tip.1
+            "<path d=\"M{start}C{first} {second} {end}\" stroke=\"{color}\" stroke-width=\"1.3\"{look}/>"
         );
         self.head(via, tip, color);
     }

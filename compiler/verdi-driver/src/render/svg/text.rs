@@ -2,7 +2,7 @@
 
 use super::{AMBER, COLUMNS_MAX, INK, QUIET, RED};
 use crate::render::junit::escape;
-use crate::trace::{Act, Event, Step, Trace, shorten};
+use crate::trace::{Act, Event, Packet, Step, Trace, shorten};
 use std::fmt::Write;
 use verdi_diagnostics::render::{printable, width, wrap};
 
@@ -16,6 +16,9 @@ const BASELINE: usize = 4;
 const LINES_MAX: usize = 6;
 /// The most effects of a step that are listed.
 const EFFECTS_MAX: usize = 12;
+
+/// The most characters of a message that never arrives.
+const PENDING_MAX: usize = 24;
 
 /// The width of so many characters.
 pub(super) fn length(columns: usize) -> usize {
@@ -85,13 +88,16 @@ pub(super) fn of_step(trace: &Trace, step: &Step) -> Vec<Line> {
         Event::Network => AMBER,
         Event::Input { .. } | Event::Deliver(_) | Event::Timeout { .. } | Event::Reboot { .. } => INK,
     };
-    let is_told = |act: &&Act| match act {
-        Act::Send(packet) => trace.in_flight.iter().any(|it| it.id == packet.id),
-        Act::Add(_) | Act::Lose(_) | Act::Output { .. } => true,
-        Act::StartTimer(..) | Act::StopTimer(..) => false,
-    };
-    let acts = step.acts.iter().filter(is_told).cloned().collect();
-    let mut effects = trace.effects(&Step { acts, fault: None, ..step.clone() });
+    let told =
+        |act: &Act| match act {
+            Act::Send(packet) => trace.in_flight.iter().any(|it| it.id == packet.id).then(|| {
+                Act::Send(Packet { body: shorten(&packet.body, PENDING_MAX, false), ..packet.clone() })
+            }),
+            Act::Add(_) | Act::Lose(_) | Act::Output { .. } => Some(act.clone()),
+            Act::StartTimer(..) | Act::StopTimer(..) => None,
+        };
+    let acts = step.acts.iter().filter_map(told).collect();
+    let mut effects = trace.effects(&Step { acts, fault: None, ..step.abridged() });
     if effects.len() > EFFECTS_MAX {
         let more = effects.split_off(EFFECTS_MAX - 1).len();
         effects.push(format!("and {more} more"));
@@ -110,12 +116,14 @@ pub(super) fn of_ending(trace: &Trace, columns: usize) -> Vec<Line> {
     let mut lines: Vec<(usize, Line)> = Vec::new();
     lines.extend(trace.continuation().map(|text| (0, Line::new(&text, AMBER))));
     lines.extend(trace.handle_lines().iter().map(|text| (0, Line::new(text, QUIET))));
+    if !lines.is_empty() {
+        lines.push((0, Line::new("", INK)));
+    }
     lines.push((0, Line::bold(&ending.headline, RED)));
     lines.extend(ending.details.iter().map(|detail| (2, Line::new(detail, INK))));
     for waiter in &ending.waiting {
         lines.push((0, Line::bold(&waiter.text, AMBER)));
         lines.extend(waiter.reasons.iter().map(|reason| (2, Line::new(reason, INK))));
     }
-    lines.retain(|(_, line)| !line.text.is_empty());
     lines.into_iter().flat_map(|(indent, line)| line.wrapped(indent, columns)).collect()
 }

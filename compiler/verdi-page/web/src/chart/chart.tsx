@@ -2,30 +2,29 @@
 
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { reveal } from '../reveal.ts';
-import { continuation, headline, loopOf } from '../run/ending.ts';
+import { headline, loopOf } from '../run/ending.ts';
 import { duration } from '../run/time.ts';
 import type { Frame } from '../run/walk.ts';
 import { useWidth } from '../width.ts';
 import { Drawing } from './drawing.tsx';
-import { type Row, layout } from './layout.ts';
+import { ChartEnding } from './ending.tsx';
+import { LINE_PX, type Layout, type Row, layout, numbersOf } from './layout.ts';
 
-/** The height of the names of the nodes, and of some context below them. */
-const HEAD_PX = 56;
+/** How much of the rows above the cursor stays visible below the names of the nodes. */
+const CONTEXT_PX = 32;
 
 interface RowProps {
   row: Row;
-  /** The number in the margin. */
-  number: number;
-  width: number;
+  /** The numbers in the margin. */
+  numbers: string;
   tense: 'past' | 'present' | 'future';
   repeats: boolean;
   isFair: boolean;
   visit: () => void;
 }
 
-function ChartRow({ row, number, width, tense, repeats, isFair, visit }: RowProps) {
-  const { step, height, point, side, lines, labels_px, time_ms } = row;
-  const place = side === 'right' ? { left: `${point.x}px` } : { right: `${width - point.x}px` };
+function ChartRow({ row, numbers, tense, repeats, isFair, visit }: RowProps) {
+  const { step, height, lines, labels_px, time_ms } = row;
   return (
     <li class={`${tense} ${repeats ? 'repeats' : ''}`}>
       <button
@@ -35,13 +34,13 @@ function ChartRow({ row, number, width, tense, repeats, isFair, visit }: RowProp
         aria-current={tense === 'present' ? 'step' : undefined}
         onClick={visit}
       >
-        <span class="spoken">{step ? `Step ${step.step}: ${step.text}` : 'Start of the run'}</span>
+        <span class="spoken">{step ? `Step ${numbersOf(step)}: ${step.text}` : 'Start of the run'}</span>
         <span class="number" aria-hidden="true">
-          {number < 0 ? '' : number}
+          {numbers}
         </span>
         {isFair ? <span class="fair">fair</span> : null}
         {time_ms === null ? null : <span class="time">{duration(time_ms)}</span>}
-        <span class={`labels ${side}`} style={place}>
+        <span class="labels">
           {lines.map(({ kind, text }, at) => (
             <span key={at} class={kind}>
               {text}
@@ -50,6 +49,26 @@ function ChartRow({ row, number, width, tense, repeats, isFair, visit }: RowProp
         </span>
       </button>
     </li>
+  );
+}
+
+/** The names of the nodes. As stairs, each has a line of its own, from which its lifeline leads down. */
+function Names({ nodes, chart: { width, margin_px, lane_px, names } }: { nodes: string[]; chart: Layout }) {
+  return (
+    <div
+      class={`names ${names}`}
+      style={{ width: `${width}px`, paddingLeft: `${margin_px}px` }}
+      aria-hidden="true"
+    >
+      {nodes.map((node, at) => (
+        <div
+          key={node}
+          style={{ width: `${lane_px}px`, paddingTop: names === 'stairs' ? `${at * LINE_PX}px` : 0 }}
+        >
+          <span>{node}</span>
+        </div>
+      ))}
+    </div>
   );
 }
 
@@ -70,7 +89,8 @@ function Toggle({
   );
 }
 
-export function Chart({ frame: { run, at }, visit }: { frame: Frame; visit: (at: number) => void }) {
+export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => void }) {
+  const { run, at } = frame;
   const [body, room_px] = useWidth<HTMLDivElement>();
   const [withChanges, setWithChanges] = useState(false);
   const [inner, setInner] = useState(false);
@@ -79,17 +99,28 @@ export function Chart({ frame: { run, at }, visit }: { frame: Frame; visit: (at:
   const loop = loopOf(run);
   const beforeLoop = loop === null ? null : loop - run.uncounted;
   const chart = useMemo(
-    () => layout(run.nodes, steps, room_px, withChanges, fair.length > 0, beforeLoop),
+    () =>
+      layout(run.nodes, steps, room_px, {
+        withChanges,
+        hasFairSteps: fair.length > 0,
+        loop: beforeLoop,
+        spawned: run.spawned,
+      }),
     [run, steps, room_px, withChanges],
   );
   const positionOf = ({ step }: Row): number => (step ? step.step + run.uncounted : 0);
-  // The inner system has several rows for some steps. Steps in which it does nothing share a row, and so do ticks.
+  // The inner system has several rows for some steps. Steps in which it does nothing share a row, and so do ticks and the two steps of a call.
   const reached = chart.rows.map(positionOf).find((position) => position >= at) ?? at;
   const cursor = chart.rows.findLastIndex((row) => positionOf(row) <= reached);
+  const numbers = (row: Row): string => {
+    if (positionOf(row) === reached && at < reached) return String(at - run.uncounted);
+    return row.step ? numbersOf(row.step) : run.uncounted > 0 ? '' : '0';
+  };
   const verdict = headline(run);
   useLayoutEffect(() => {
-    if (cursor === chart.rows.length - 1) body.current?.scrollTo({ top: chart.height });
-    reveal(body.current, '.present .labels', { top: HEAD_PX, left: chart.margin_px });
+    if (cursor === chart.rows.length - 1) body.current?.scrollTo({ top: body.current.scrollHeight });
+    const names_px = body.current?.querySelector<HTMLElement>('.names')?.offsetHeight ?? 0;
+    reveal(body.current, '.present .labels', { top: names_px + CONTEXT_PX, left: chart.margin_px });
   }, [chart, cursor, verdict]);
   return (
     <section class="chart panel" aria-label="Run">
@@ -106,26 +137,22 @@ export function Chart({ frame: { run, at }, visit }: { frame: Frame; visit: (at:
         </p>
       </div>
       <div ref={body} class="body">
+        <Names nodes={run.nodes} chart={chart} />
         <div
-          class="names"
-          style={{ width: `${chart.width}px`, paddingLeft: `${chart.left}px` }}
-          aria-hidden="true"
+          class="rows"
+          style={{
+            width: `${chart.width}px`,
+            '--numbers': `${chart.numbers_px}px`,
+            '--labels-left': `${chart.labels_left}px`,
+          }}
         >
-          {run.nodes.map((node) => (
-            <span key={node} title={node} style={{ width: `${chart.lane_px}px` }}>
-              {node}
-            </span>
-          ))}
-        </div>
-        <div class="rows" style={{ width: `${chart.width}px` }}>
           <Drawing layout={chart} cursor={cursor} />
           <ol>
             {chart.rows.map((row, index) => (
               <ChartRow
                 key={index}
                 row={row}
-                number={(positionOf(row) === reached ? at : positionOf(row)) - run.uncounted}
-                width={chart.width}
+                numbers={numbers(row)}
                 tense={positionOf(row) === reached ? 'present' : index < cursor ? 'past' : 'future'}
                 repeats={loop !== null && positionOf(row) > loop}
                 isFair={fair.includes(positionOf(row))}
@@ -134,11 +161,7 @@ export function Chart({ frame: { run, at }, visit }: { frame: Frame; visit: (at:
             ))}
           </ol>
         </div>
-        {loop === null ? null : (
-          <p class="loop">
-            ↺ From here on, {continuation(loop - run.uncounted, run.path.length - run.uncounted)}.
-          </p>
-        )}
+        <ChartEnding frame={frame} visit={visit} />
         {run.steps.length === 0 && run.possible && !verdict ? (
           <p class="hint quiet">Nothing has happened yet. Choose one of the next steps.</p>
         ) : null}

@@ -3,25 +3,28 @@
 import type { Arrow, Layout, Point } from './layout.ts';
 
 const DOT_PX = 4;
-/** How far the arrow of a node to itself leaves the lifeline. */
-const BULGE_PX = 28;
-/** An arrow that is flatter than this is bent at both ends, so that it passes between the labels of its rows. */
-const SLOPE_MIN = 0.7;
-const BEND_PX = 24;
+/** How far the handles of the arrow from a node to itself leave the lifeline. */
+const BULGE_PX = 13;
+/** The height within which an arrow turns into a gap between lanes. */
+const BEND_PX = 16;
 
 /** The direction in which an arrow leaves its start, and the one in which it reaches its end. Their lengths are those of Bézier handles. */
-function handles({ from, to }: Arrow): [Point, Point] {
-  const [x, y] = [to.x - from.x, to.y - from.y];
-  if (x === 0)
+function handles({ from, to, gap_x }: Arrow): [Point, Point] {
+  if (gap_x !== null)
     return [
-      { x: -BULGE_PX, y: y / 3 },
-      { x: BULGE_PX, y: y / 3 },
+      { x: gap_x - from.x, y: BEND_PX },
+      { x: to.x - gap_x, y: BEND_PX },
     ];
-  const handle =
-    y > 0 && y < Math.abs(x) * SLOPE_MIN
-      ? { x: Math.sign(x) * BEND_PX * 0.7, y: BEND_PX }
-      : { x: x / 3, y: y / 3 };
-  return [handle, handle];
+  const [x, y] = [(to.x - from.x) / 3, (to.y - from.y) / 3];
+  return x === 0
+    ? [
+        { x: -BULGE_PX, y },
+        { x: BULGE_PX, y },
+      ]
+    : [
+        { x, y },
+        { x, y },
+      ];
 }
 
 /** The outline of an arrow, with its head or, for a lost packet, a cross. */
@@ -46,7 +49,7 @@ function outline(arrow: Arrow): { shaft: string; head: string } {
 
 /** `cursor` is the last row that has happened. Later parts are faint, and the arrows that begin or end there are bold. */
 export function Drawing({
-  layout: { width, height, lanes, rows, arrows },
+  layout: { height, lanes, labels_left, rows, arrows },
   cursor,
 }: {
   layout: Layout;
@@ -55,29 +58,31 @@ export function Drawing({
   const tense = (first: number, last: number) =>
     first === cursor || last === cursor ? 'present' : first > cursor ? 'future' : '';
   return (
-    <>
-      <svg width={width} height={height} aria-hidden="true">
-        {arrows.map((arrow, at) => {
-          const { shaft, head } = outline(arrow);
-          return (
-            <g
-              key={at}
-              class={`flight ${arrow.fate} ${arrow.isCopy ? 'copy' : ''} ${tense(arrow.sent, arrow.ended)}`}
-            >
-              <path class="shaft" d={shaft} />
-              <path d={head} />
-            </g>
-          );
-        })}
-        {rows.map(({ step, point, hasDot }, at) =>
-          hasDot ? (
-            <circle key={at} class={`${step?.event} ${tense(at, at)}`} cx={point.x} cy={point.y} r={DOT_PX} />
-          ) : null,
-        )}
-      </svg>
-      <svg class="lifelines" width={width} height={height} aria-hidden="true">
-        <path d={lanes.map((x) => `M${x},0V${height}`).join('')} />
-      </svg>
-    </>
+    <svg width={labels_left} height={height} aria-hidden="true">
+      <path class="lifelines" d={lanes.map((x) => `M${x},0V${height}`).join('')} />
+      <path
+        class="leaders"
+        d={rows
+          .map(({ point, hasDot }) => (hasDot ? `M${point.x},${point.y}H${labels_left - 4}` : ''))
+          .join('')}
+      />
+      {arrows.map((arrow, at) => {
+        const { shaft, head } = outline(arrow);
+        return (
+          <g
+            key={at}
+            class={`flight ${arrow.fate} ${arrow.isCopy ? 'copy' : ''} ${arrow.isAnswer ? 'answer' : ''} ${tense(arrow.sent, arrow.ended)}`}
+          >
+            <path class="shaft" d={shaft} />
+            <path d={head} />
+          </g>
+        );
+      })}
+      {rows.map(({ step, point, hasDot }, at) =>
+        hasDot ? (
+          <circle key={at} class={`${step?.event} ${tense(at, at)}`} cx={point.x} cy={point.y} r={DOT_PX} />
+        ) : null,
+      )}
+    </svg>
   );
 }

@@ -18,25 +18,6 @@ export function networkAct({ event, acts }: Step): Act | undefined {
   return event === 'network' && acts.length === 1 ? acts[0] : undefined;
 }
 
-/** The step's text without the nodes, which its place in the chart shows. */
-function eventText(step: Step): string {
-  switch (step.event) {
-    case 'input':
-      return `${step.rule} ${step.body}${step.caller ? ` from caller ${step.caller}` : ''}`;
-    case 'deliver':
-      return `${step.rule === 'deliver' ? '' : `${step.rule} `}${step.call?.replace(/^.*? (line \d+): /, '$1: ') ?? step.packet?.body}`;
-    case 'timeout':
-      return `${step.rule} ${step.timer}`.trimEnd();
-    case 'crash':
-    case 'reboot':
-      return step.rule;
-    default: {
-      const packet = networkAct(step)?.packet;
-      return packet ? `${step.rule} ${packet.body}` : step.text;
-    }
-  }
-}
-
 /** One label for each message among some packets, so that a broadcast takes one line. The world lists these packets in full. */
 function byMessage(kind: Label['kind'], verb: string, packets: Packet[]): Label[] {
   return [...new Set(packets.map(({ body }) => body))].map((body) => {
@@ -56,13 +37,14 @@ export function labels(step: Step, pending: Packet[], withChanges: boolean): Lab
   const found: Label[] = [];
   const add = (kind: Label['kind'], text: string) => found.push({ kind, text });
   const isBad = step.event === 'crash' || networkAct(step)?.act === 'lose';
-  const text = eventText(step);
-  // The row of a request has its arguments already.
-  if (step.call) found.push({ kind: 'event', text, brief: text.replace(/\(.*\) → /, '(…) → ') });
-  else add(isBad ? 'bad' : step.event === 'folded' ? 'note' : 'event', text);
-  if (step.choosing && step.node) add('note', step.choosing.trim().replace(/^\((.*?)\)/, '$1'));
-  for (const { field, before, after } of withChanges ? step.changes : [])
-    add('change', `${field}: ${before} → ${after}`);
+  // An arrow says that a packet is delivered.
+  add(isBad ? 'bad' : step.event === 'folded' ? 'note' : 'event', step.text.replace(/^deliver /, ''));
+  // What a service holds for its clients is always shown.
+  for (const { node, field, before, after } of step.changes.filter(({ is_held }) => withChanges || is_held))
+    add('change', `${node === null ? '' : `${node}.`}${field}: ${before} → ${after}`);
+  for (const { text, is_spawn } of step.threads ?? []) {
+    if (is_spawn || withChanges) add(is_spawn ? 'note' : 'change', text);
+  }
   for (const { act, body, caller } of step.acts) {
     if (act === 'output') add('output', `output ${body}${caller ? ` to caller ${caller}` : ''}`);
   }
@@ -76,11 +58,12 @@ export function labels(step: Step, pending: Packet[], withChanges: boolean): Lab
   return found;
 }
 
-/** Breaks a text into lines of at most `room` characters, after commas or at spaces where possible. It is cut only if it needs more than `lines_max` lines. */
+/** Breaks a text into lines of at most `room` characters, after commas, at spaces or after `(` and `.` where possible. It is cut only if it needs more than `lines_max` lines. */
 export function wrap(text: string, room: number, lines_max: number): string[] {
   if (text.length <= room) return [text];
   if (lines_max === 1) return [`${text.slice(0, room - 1)}…`];
   const [comma, space] = [text.lastIndexOf(', ', room - 1) + 1, text.lastIndexOf(' ', room)];
-  const end = comma > room / 2 ? comma : space > INDENT.length ? space : room;
+  const inside = Math.max(...['(', '.'].map((sign) => text.lastIndexOf(sign, room - 1) + 1));
+  const end = comma > room / 2 ? comma : ([space, inside].find((end) => end > INDENT.length) ?? room);
   return [text.slice(0, end), ...wrap(INDENT + text.slice(end).trimStart(), room, lines_max - 1)];
 }

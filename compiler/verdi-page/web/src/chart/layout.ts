@@ -1,30 +1,42 @@
-// Where the parts of a sequence chart are, in pixels. Each step has a row of its own, so labels never overlap.
+// Where the parts of a sequence chart are, in pixels. All labels are in a column to the right of the lanes, and each step has a row of its
+// own. So no label covers an arrow, a lane or another label.
 
 import type { Step } from '../api.ts';
 import { timeAfter } from '../run/time.ts';
 import { CHARACTER_PX } from '../width.ts';
+import { type RowStep, withWholeCalls } from './calls.ts';
 import { type Flight, flights } from './flights.ts';
 import { type Label, labels, networkAct, wrap } from './labels.ts';
 import { gaps, withoutTicks } from './scale.ts';
 
-/** The width of the column with the numbers of the steps. */
+/** The least width of the column with the numbers of the steps. */
 export const NUMBERS_PX = 36;
 /** The width of the column with the times, if the run has them. */
 const TIMES_PX = 52;
 /** The width of the column that marks fair steps, if the run has a loop. */
 const FAIR_PX = 40;
-const LINE_PX = 15;
-const ROW_PADDING_PX = 7;
-const LANE_MIN_PX = 84;
-/** Lanes grow beyond this width only if that leaves room for labels outside the outer lifelines. */
-const LANE_PX = 140;
-/** The distance of a label from its event, with the label's padding. */
-const GAP_PX = 13;
-const LINES_MAX = 6;
+export const LINE_PX = 15;
+const ROW_PADDING_PX = 6;
+/** The range of the width of lanes that are narrower than their names. */
+const LANE_MIN_PX = 24;
+const LANE_MAX_PX = 56;
+/** An upper bound for the width of a character in the name of a node. */
+const NAME_CHARACTER_PX = 8.5;
+/** With more nodes than this, a line for each name would take too much of the panel. */
+const STAIRS_MAX = 5;
+/** Lanes get narrower to leave this much room for labels. */
+const LABELS_PX = 400;
+/** With less room for labels, the chart is wider than its panel. */
+const LABELS_MIN_PX = 150;
+/** The space on both sides of the labels. */
+const GAP_PX = 8;
+const LINES_MAX = 12;
 /** How far a lost packet gets on its way. */
 const LOST_AT = 0.6;
 /** The extent of the arrow of a pending packet. */
-const STUB: Point = { x: 10, y: 17 };
+const STUB: Point = { x: 9, y: 15 };
+/** How far the arrows of a whole call are above and below its row. */
+const CALL_PX = 3.5;
 
 export interface Point {
   x: number;
@@ -33,7 +45,7 @@ export interface Point {
 
 export interface Row {
   /** `null` for the start of the run. */
-  step: Step | null;
+  step: RowStep | null;
   top: number;
   height: number;
   /** The time after the step, if it differs from that of the row above. */
@@ -44,152 +56,147 @@ export interface Row {
   point: Point;
   /** Whether the event is on a lifeline. */
   hasDot: boolean;
-  /** The labels are on this side of the event. */
-  side: 'left' | 'right';
   lines: Label[];
 }
 
 export interface Arrow extends Flight {
   from: Point;
   to: Point;
+  /** For an arrow that passes other rows: the gap between two lanes that it follows, so that it touches none of their events. */
+  gap_x: number | null;
 }
 
 export interface Layout {
   width: number;
   height: number;
+  /** The width of the column with the numbers. */
+  numbers_px: number;
   /** The width of the columns with numbers, times and marks. */
   margin_px: number;
   lane_px: number;
-  /** Where the first lane begins. */
-  left: number;
+  /** The names of the nodes are side by side, each on a line of its own, or turned by a right angle. */
+  names: 'beside' | 'stairs' | 'turned';
   /** The position of each lifeline. */
   lanes: number[];
+  /** Where the labels begin. */
+  labels_left: number;
   rows: Row[];
   arrows: Arrow[];
+}
+
+export interface Options {
+  withChanges?: boolean;
+  hasFairSteps?: boolean;
+  /** The step after which a loop begins. */
+  loop?: number | null;
+  /** What the nodes spawn when they start. */
+  spawned?: readonly string[];
 }
 
 type LaneOf = (node: string) => number;
 
 const lostAt = (src: number, dst: number): number =>
-  src === dst ? src - 2 * STUB.x : src + (dst - src) * LOST_AT;
+  src === dst ? src - STUB.x : src + (dst - src) * LOST_AT;
 
-/** Where the event of a step is, and the side of it that no arrow comes from. */
-function place(
-  step: Step,
-  lane: LaneOf,
-  margin_px: number,
-): { x: number; hasDot: boolean; free: Row['side'] } {
+/** Where the event of a step is. */
+function place(step: Step, lane: LaneOf, margin_px: number): { x: number; hasDot: boolean } {
   const act = networkAct(step);
-  const packet = step.packet ?? act?.packet ?? step.acts.find(({ act }) => act === 'send')?.packet;
-  const [src, dst] = packet ? [lane(packet.src), lane(packet.dst)] : [0, 0];
-  if (step.packet) return { x: dst, hasDot: true, free: src > dst ? 'left' : 'right' };
-  if (act?.act === 'lose') return { x: lostAt(src, dst), hasDot: false, free: src > dst ? 'left' : 'right' };
-  const node = step.node ?? packet?.src;
-  return {
-    x: node === undefined ? margin_px : lane(node),
-    hasDot: node !== undefined,
-    free: dst > src ? 'left' : 'right',
-  };
+  if (act?.packet && act.act === 'lose')
+    return { x: lostAt(lane(act.packet.src), lane(act.packet.dst)), hasDot: false };
+  const node = step.node ?? (act?.packet ?? step.acts.find(({ act }) => act === 'send')?.packet)?.src;
+  return { x: node === undefined ? margin_px : lane(node), hasDot: node !== undefined };
 }
 
-/** Puts labels on the free side of an event if they fit there, and otherwise on the side with more room. */
-function fitted(
-  all: Label[],
-  free: Row['side'],
-  room_px: Record<Row['side'], number>,
-): Pick<Row, 'side' | 'lines'> {
-  const room = (side: Row['side']) => Math.floor((room_px[side] - GAP_PX) / CHARACTER_PX);
-  // A note may take a second line rather than push the event's label to the side of its arrow.
-  const fits = all.every(
-    ({ kind, text, brief }) => (brief && kind !== 'event' ? brief.length / 1.5 : text.length) <= room(free),
-  );
-  const side =
-    fits || room_px.left === room_px.right ? free : room_px.left > room_px.right ? 'left' : 'right';
-  const most = Math.max(8, room(side));
-  const lines = ({ kind, text, brief }: Label) =>
-    wrap(text.length > most ? (brief ?? text) : text, most, LINES_MAX).map((text) => ({ kind, text }));
-  return { side, lines: all.flatMap(lines) };
-}
-
-function arrow(flight: Flight, rows: Row[], lane: LaneOf): Arrow {
+function arrow(flight: Flight, rows: Row[], lane: LaneOf, lane_px: number): Arrow {
   const [src, dst] = [lane(flight.packet.src), lane(flight.packet.dst)];
-  const y = (row: number) => rows[row]?.point.y ?? 0;
+  const isOfCall = flight.fate === 'delivered' && rows[flight.ended]?.step?.request !== undefined;
+  const shift = isOfCall ? (flight.isAnswer ? CALL_PX : -CALL_PX) : 0;
+  const y = (row: number) => (rows[row]?.point.y ?? 0) + shift;
   const from = { x: src, y: y(flight.sent) };
   const to = {
     delivered: { x: dst, y: y(flight.ended) },
     lost: { x: lostAt(src, dst), y: y(flight.ended) },
     pending: { x: src + (dst < src ? -STUB.x : STUB.x), y: from.y + STUB.y },
   }[flight.fate];
-  return { ...flight, from, to };
+  const isLong = flight.fate === 'delivered' && flight.ended > flight.sent + 1 && src !== dst;
+  return { ...flight, from, to, gap_x: isLong ? dst - (Math.sign(dst - src) * lane_px) / 2 : null };
 }
+
+/** How wide the lanes are if they and the labels share `room_px`, and how their names are written. */
+function lanesIn(nodes: readonly string[], room_px: number): Pick<Layout, 'lane_px' | 'names'> {
+  const share_px = Math.floor((room_px - LABELS_PX) / Math.max(1, nodes.length));
+  const name_px = Math.ceil(Math.max(0, ...nodes.map(({ length }) => length)) * NAME_CHARACTER_PX) + GAP_PX;
+  const lane_px = Math.max(LANE_MIN_PX, Math.min(share_px, LANE_MAX_PX));
+  if (name_px <= Math.max(share_px, lane_px)) return { lane_px: Math.max(name_px, lane_px), names: 'beside' };
+  return { lane_px, names: nodes.length <= STAIRS_MAX ? 'stairs' : 'turned' };
+}
+
+/** The numbers of the steps in a row. */
+export const numbersOf = ({ step, request }: RowStep): string =>
+  request ? `${step - 1}-${step}` : `${step}`;
 
 /** Lays out a chart for a panel that is `room_px` wide. The chart is wider if there are too many nodes. */
 export function layout(
   nodes: readonly string[],
   run: readonly Step[],
   room_px: number,
-  withChanges: boolean,
-  hasFairSteps = false,
-  loop: number | null = null,
+  { withChanges = false, hasFairSteps = false, loop = null, spawned = [] }: Options = {},
 ): Layout {
-  const steps = withoutTicks(run, loop);
+  const steps = withWholeCalls(withoutTicks(run, loop), loop);
   const start_ms = timeAfter(steps, 0);
-  const margin_px = NUMBERS_PX + (start_ms === null ? 0 : TIMES_PX) + (hasFairSteps ? FAIR_PX : 0);
-  const share_px = Math.floor((room_px - margin_px) / Math.max(1, nodes.length));
-  const lane_px = Math.max(LANE_MIN_PX, Math.min(share_px, Math.max(LANE_PX, room_px / (nodes.length + 2))));
-  const width = Math.max(room_px, margin_px + lane_px * nodes.length);
-  const left = (margin_px + width - lane_px * nodes.length) / 2;
-  const lane: LaneOf = (node) => left + lane_px * (nodes.indexOf(node) + 0.5);
+  const digits = steps.reduce((most, step) => Math.max(most, numbersOf(step).length), 0);
+  const numbers_px = Math.max(NUMBERS_PX, Math.ceil(digits * CHARACTER_PX) + 12);
+  const margin_px = numbers_px + (start_ms === null ? 0 : TIMES_PX) + (hasFairSteps ? FAIR_PX : 0);
+  const { lane_px, names } = lanesIn(nodes, room_px - margin_px);
+  const lane: LaneOf = (node) => margin_px + lane_px * (nodes.indexOf(node) + 0.5);
+  const labels_left = margin_px + lane_px * nodes.length + GAP_PX;
+  const width = Math.max(room_px, labels_left + LABELS_MIN_PX);
+  const room = Math.floor((width - labels_left - GAP_PX) / CHARACTER_PX);
   const all = flights(steps);
   const rows: Row[] = [];
   let height = 0;
   const add = (
-    step: Step | null,
-    x: number,
+    step: RowStep | null,
+    { x, hasDot }: ReturnType<typeof place>,
     gap_px: number,
-    row: Pick<Row, 'side' | 'lines' | 'hasDot' | 'time_ms'>,
+    texts: Label[],
   ) => {
+    const lines = texts.flatMap(({ kind, text, brief }) =>
+      wrap(text.length > room ? (brief ?? text) : text, room, LINES_MAX).map((text) => ({ kind, text })),
+    );
     // An event happens after the time that passes before it. A row that only says so is centred in its gap.
     const labels_px = ROW_PADDING_PX + (step?.event === 'folded' ? gap_px / 2 : gap_px);
-    const own_px = row.lines.length * LINE_PX + 2 * ROW_PADDING_PX + gap_px;
-    rows.push({
-      ...row,
-      step,
-      top: height,
-      height: own_px,
-      labels_px,
-      point: { x, y: height + labels_px + LINE_PX / 2 },
-    });
+    const own_px = lines.length * LINE_PX + 2 * ROW_PADDING_PX + gap_px;
+    const time_ms = !step ? start_ms : gap_px > 0 ? (step.at_ms ?? null) : null;
+    const point = { x, y: height + labels_px + LINE_PX / 2 };
+    rows.push({ step, top: height, height: own_px, time_ms, labels_px, point, hasDot, lines });
     height += own_px;
   };
-  add(null, margin_px, 0, {
-    side: 'right',
-    lines: [{ kind: 'note', text: steps[0]?.event === 'start' ? 'before the start' : 'start' }],
-    hasDot: false,
-    time_ms: start_ms,
-  });
+  const start = [steps[0]?.event === 'start' ? 'before the start' : 'start', ...spawned];
+  add(
+    null,
+    { x: margin_px, hasDot: false },
+    0,
+    start.map((text) => ({ kind: 'note', text })),
+  );
   const gaps_px = gaps(steps);
   steps.forEach((step, at) => {
-    const { x, hasDot, free } = place(step, lane, margin_px);
     const pending = all
       .filter(({ fate, sent }) => fate === 'pending' && sent === rows.length)
       .map(({ packet }) => packet);
-    const visible = (room: number) => Math.min(room, room_px - margin_px);
-    const text = fitted(labels(step, pending, withChanges), free, {
-      left: visible(x - margin_px),
-      right: visible(width - x),
-    });
-    const gap_px = gaps_px[at] ?? 0;
-    add(step, x, gap_px, { ...text, hasDot, time_ms: gap_px > 0 ? (step.at_ms ?? null) : null });
+    add(step, place(step, lane, margin_px), gaps_px[at] ?? 0, labels(step, pending, withChanges));
   });
+  const arrows = all.map((flight) => arrow(flight, rows, lane, lane_px));
   return {
     width,
     height,
+    numbers_px,
     margin_px,
     lane_px,
-    left,
+    names,
     lanes: nodes.map(lane),
+    labels_left,
     rows,
-    arrows: all.map((flight) => arrow(flight, rows, lane)),
+    arrows,
   };
 }

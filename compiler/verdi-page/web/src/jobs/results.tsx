@@ -1,5 +1,6 @@
 // The verdicts of a check, and the runs that its search found.
 
+import { useEffect } from 'preact/hooks';
 import { type Step, rowsOf } from '../api.ts';
 import { continuation } from '../run/ending.ts';
 import { Causes } from './growth.tsx';
@@ -9,8 +10,13 @@ import { count } from './numbers.ts';
 export function Results({
   check,
   open,
+  isBusy,
   ...state
-}: JobProps & { check: number; open: (steps: Step[]) => void }) {
+}: JobProps & { check: number; open: (steps: Step[]) => void; isBusy: boolean }) {
+  // The search begins by itself, unless that would end another job.
+  useEffect(() => {
+    if (!state.job && !isBusy) state.start();
+  }, [check]);
   const rows = rowsOf(state.job);
   const first = rows[0];
   return (

@@ -43,7 +43,7 @@ export function ExpressionInput({ text, setText, add }: InputProps) {
         type="text"
         aria-label="Expression"
         aria-keyshortcuts="e"
-        placeholder="Type an expression and press Enter"
+        placeholder="Type an expression"
         autocapitalize="off"
         autocomplete="off"
         spellcheck={false}

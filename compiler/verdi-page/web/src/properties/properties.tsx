@@ -140,6 +140,12 @@ export function Properties({ frame, system, visit }: { frame: Frame; system: str
           <Why key={ending.headline} why={ending} frame={frame} visit={visit} />
         ))}
         {rows([2])}
+        {saved ? (
+          <p class="quiet">
+            This file evaluates its properties and simple expressions. Functions and patterns need{' '}
+            <code>verdic explore</code>.
+          </p>
+        ) : null}
         {properties.length + endings.length === 0 ? <p class="quiet">This check has no invariants.</p> : null}
       </div>
     </section>

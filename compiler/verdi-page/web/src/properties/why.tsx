@@ -12,7 +12,7 @@ interface WhyProps {
 }
 
 /** A line of an explanation. Code is highlighted, and the steps that it mentions are links. Strings stay as they are. */
-function Detail({ text, frame, visit }: Omit<WhyProps, 'why'> & { text: string }) {
+export function Detail({ text, frame, visit }: Omit<WhyProps, 'why'> & { text: string }) {
   const parts = text
     .split(/("(?:[^"\\]|\\.)*"|`(?:"(?:[^"\\]|\\.)*"|[^`"])*`|\bstep \d+)/)
     .map((part, at) => {
@@ -29,7 +29,7 @@ function Detail({ text, frame, visit }: Omit<WhyProps, 'why'> & { text: string }
         </button>
       );
     });
-  return <li>{parts}</li>;
+  return <>{parts}</>;
 }
 
 /** Whether a line of an explanation has the values of the quantified variables. */
@@ -53,7 +53,11 @@ export function Why({ why, frame, visit }: WhyProps) {
       })}
       <ul>
         {why.details.map((detail, at) =>
-          isBindings(detail) ? null : <Detail key={at} text={detail} frame={frame} visit={visit} />,
+          isBindings(detail) ? null : (
+            <li key={at}>
+              <Detail text={detail} frame={frame} visit={visit} />
+            </li>
+          ),
         )}
       </ul>
     </div>

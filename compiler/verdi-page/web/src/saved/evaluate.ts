@@ -8,7 +8,7 @@ import { formatDuration, parseDuration } from './duration.ts';
 import { type Expr, Unsupported, parseExpression } from './syntax.ts';
 
 const NOTE =
-  'a saved page evaluates fields, indexes, comparisons, logic, +, -, *, len, is_empty, quantifiers, count and sum; verdic explore evaluates any expression';
+  'a saved page evaluates its properties, fields, indexes, comparisons, logic, +, -, *, len, is_empty, get, or, quantifiers, count and sum; verdic explore evaluates any expression';
 
 /** The expression has no value in this world. */
 class Fault extends Error {}
@@ -155,13 +155,27 @@ function indexed(of: Value, index: Value): Value {
   return found;
 }
 
+/** The methods by their names and numbers of arguments. Each returns `undefined` for a value that does not have it. */
+const METHODS: Record<string, (of: Value, ...args: Value[]) => Value | undefined> = {
+  'len/0': (of) => atom(BigInt(size(of))),
+  'is_empty/0': (of) => atom(size(of) === 0),
+  'get/1': (of, key) => {
+    if (sortOf(of) !== 'map') return undefined;
+    const value = entry(of, key);
+    return value ? data('Some', [{ label: null, value }]) : atom('None');
+  },
+  'get/2': (of, key, otherwise) => (sortOf(of) === 'map' ? (entry(of, key) ?? otherwise) : undefined),
+  'or/1': (of, otherwise) => (sortOf(of) === 'option' ? (of.parts[0]?.value ?? otherwise) : undefined),
+};
+
+const size = (of: Value): number => (sortOf(of) === 'map' ? of.parts : elements(of)).length;
+
 function call(callee: Expr, args: Field[], scope: Scope): Value {
   if (callee.kind === 'name' && /^[A-Z]/.test(callee.text)) return data(named(callee.text, scope).text, args);
-  if (callee.kind !== 'field' || args.length > 0 || !['len', 'is_empty'].includes(callee.name))
-    refuse('this function is not known here');
-  const of = evaluate(callee.of, scope);
-  const { length } = sortOf(of) === 'map' ? of.parts : elements(of);
-  return atom(callee.name === 'len' ? BigInt(length) : length === 0);
+  const method = callee.kind === 'field' ? METHODS[`${callee.name}/${args.length}`] : undefined;
+  const result =
+    callee.kind === 'field' && method?.(evaluate(callee.of, scope), ...args.map(({ value }) => value));
+  return result || refuse('this function is not known here');
 }
 
 const contains = (all: Value, one: Value): boolean =>

@@ -1,6 +1,7 @@
 // The page as one file, which `verdic check --out run.html` writes. The file has one run, and answers in place of the server.
 
-import type { Evaluation, Explanation, Formula, Path, Program, Questions, Run, View } from '../api.ts';
+import type { Evaluation, Explanation, Formula, Part, Path, Program, Questions, Run, View } from '../api.ts';
+import { printable } from '../printable.ts';
 import { evaluateAlong } from './evaluate.ts';
 
 export interface Saved {
@@ -19,7 +20,7 @@ export interface Saved {
 const text = globalThis.document?.getElementById('saved')?.textContent;
 
 /** `null` if the page comes from a server. */
-export const saved: Saved | null = text ? (JSON.parse(text) as Saved) : null;
+export const saved: Saved | null = text ? printable(JSON.parse(text) as Saved) : null;
 
 /** The view of the first steps of the run. */
 function viewOf({ view, moments }: Saved, path: Path): View {
@@ -46,10 +47,36 @@ function viewOf({ view, moments }: Saved, path: Path): View {
   };
 }
 
-function evaluationOf({ program, view, moments, formulas }: Saved, formula: Formula): Evaluation | undefined {
+/** Equal for texts that differ only in the white space outside their strings. */
+const words = (text: string): string => (text.match(/"(?:[^"\\]|\\.)*"|\w+|\S/g) ?? []).join(' ');
+
+/** A part with this text that needs no variable of a quantifier. */
+function partNamed(part: Part, text: string): Part | undefined {
+  if (part.bindings) return undefined;
+  if (words(part.text) === words(text)) return part;
+  return part.parts.map((inner) => partNamed(inner, text)).find((found) => found);
+}
+
+/** The values that the compiler has saved for a text: the name or the source of a property, or a part that every world has. */
+function savedValues({ view, formulas }: Saved, text: string): Evaluation | undefined {
+  for (const evaluation of Object.values(formulas)) {
+    const worlds = 'worlds' in evaluation ? evaluation.worlds : [];
+    const parts = worlds.map((whole) => whole && partNamed(whole, text));
+    if (parts.some((part) => part) && parts.every((part) => part !== undefined)) return { worlds: parts };
+  }
+  const property = view.properties.find(({ name, source }) =>
+    [name, words(source ?? name)].includes(words(text)),
+  );
+  const part = (truth: boolean | null) => (truth === null ? null : { text, value: String(truth), parts: [] });
+  return property && { worlds: property.truth.map(part) };
+}
+
+function evaluationOf(file: Saved, formula: Formula): Evaluation | undefined {
+  const { program, view, moments, formulas } = file;
   if ('property' in formula) return formulas[formula.property];
   const worlds = moments.map(({ world }, at) => (at < view.uncounted ? null : world));
-  return evaluateAlong(formula.expression, worlds, program);
+  const own = evaluateAlong(formula.expression, worlds, program);
+  return 'error' in own ? (savedValues(file, formula.expression) ?? own) : own;
 }
 
 export function answerFromFile<Q extends keyof Questions>(

@@ -1,6 +1,6 @@
 // Arranges a world in tables: one for each kind of node, with a column for each node and a row for each field.
 
-import type { Node, World } from '../api.ts';
+import type { Field, Node, World } from '../api.ts';
 import { type Diff, diff } from './diff.ts';
 import { parseValue } from './value.ts';
 
@@ -30,6 +30,11 @@ const kindOf = (node: Node): string => node.name.replace(/\[\d+\]$/, '');
 
 const cell = (old: string | undefined, text: string): Diff => diff(parseValue(old ?? text), parseValue(text));
 
+/** A service shows a field of its own only from its first handle on, so a field may be missing. */
+const fieldOf = (node: Node | undefined, name: string) => node?.fields.find((field) => field.name === name);
+
+const text = (field: Field | undefined): string | undefined => field?.shown ?? field?.value;
+
 const timers = (node: Node | undefined): string | undefined => node && `set[${node.timers.join(', ')}]`;
 
 function nodeTable(kind: string, nodes: Node[], worlds: Worlds): Table {
@@ -37,11 +42,11 @@ function nodeTable(kind: string, nodes: Node[], worlds: Worlds): Table {
     nodes.map(({ name }) => world?.nodes.find((node) => node.name === name));
   const before = within(worlds.before);
   const all = [...nodes, ...before, ...within(worlds.last)].filter((node) => node !== undefined);
-  const rows = (nodes[0]?.fields ?? []).map(({ name, durability }, field): TableRow => ({
+  const rows = (nodes[0]?.fields ?? []).map(({ name, durability }): TableRow => ({
     name,
     modifier: durability === 'volatile' ? null : durability,
-    cells: nodes.map((node, at) => cell(before[at]?.fields[field]?.value, node.fields[field]?.value ?? '')),
-    initial: all.every((node) => node.fields[field]?.first),
+    cells: nodes.map((node, at) => cell(text(fieldOf(before[at], name)), text(fieldOf(node, name)) ?? '')),
+    initial: all.every((node) => fieldOf(node, name)?.first ?? true),
   }));
   if (all.some((node) => node.timers.length > 0)) {
     rows.push({
@@ -62,6 +67,16 @@ function networkTable({ now, before }: Worlds): Table {
     initial: false,
   }));
   return { kind: 'network', columns: ['Network'], rows };
+}
+
+/** A table as several with at most `columns_max` columns each, of about the same width. */
+export function split(table: Table, columns_max: number): Table[] {
+  const size = Math.ceil(table.columns.length / Math.ceil(table.columns.length / Math.max(1, columns_max)));
+  return Array.from({ length: Math.ceil(table.columns.length / size) }, (_, at) => {
+    const part = <T>(all: T[]) => all.slice(at * size, (at + 1) * size);
+    const rows = table.rows.map((row) => ({ ...row, cells: part(row.cells) }));
+    return { ...table, columns: part(table.columns), rows };
+  });
 }
 
 /** The tables for some nodes of a world, and for the variables of the network. Nodes without state have no table. */

@@ -1,5 +1,5 @@
 // Parses values as the server prints them: `Client[0]`, `[1, 2]`, `set[1]`, `map["a": 1]`, `Data(seq: 1)`, `(1, "x")`, `caller 0`, and the
-// place of a wait, `line 12 (n: 1)`.
+// place of a wait, `line 12 (n: 1)`. The name of a thread may have spaces: `2nd Go(0)`.
 
 export interface Value {
   /** The value as it was printed. */
@@ -19,7 +19,7 @@ export const closing = ({ open }: Value): string => (open.endsWith('(') ? ')' : 
 
 const atom = (text: string): Value => ({ text, open: '', parts: [] });
 
-const OPENING = /(?:set|map)?\[|[\w.]*\(|line \d+ \(/y;
+const OPENING = /(?:set|map)?\[|[\w. ]*\(/y;
 /** The colon in the answer to a call does not end a label. */
 const ANSWER = /answer \w+: /y;
 const ATOM = /"(?:[^"\\]|\\.)*"|[^,:()[\]]+(?:\[\d+\])?/y;

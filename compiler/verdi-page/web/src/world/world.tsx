@@ -5,12 +5,12 @@ import { reveal } from '../reveal.ts';
 import type { Frame } from '../run/walk.ts';
 import { CHARACTER_PX, useWidth } from '../width.ts';
 import { Packets } from './packets.tsx';
-import { type Table, type Worlds, tables } from './tables.ts';
+import { type Table, type TableRow, type Worlds, split, tables } from './tables.ts';
 import { Tree } from './tree.tsx';
 
 /** A table with more rows than this hides those that have their initial values. */
 const ROWS_MAX = 8;
-const COLUMN_MIN_PX = 140;
+const COLUMN_MIN_PX = 130;
 const CELL_PADDING_PX = 14;
 const HEAD_PX = 30;
 
@@ -25,7 +25,7 @@ interface TableProps {
 function StateTable({ table: { columns, rows }, active, names_px, width_px }: TableProps) {
   const [showsAll, setShowsAll] = useState(false);
   const hidden = rows.length > ROWS_MAX ? rows.filter((row) => row.initial) : [];
-  const column_px = Math.max(COLUMN_MIN_PX, Math.floor((width_px - names_px) / columns.length));
+  const column_px = Math.floor((width_px - names_px) / columns.length);
   const room = Math.floor((column_px - CELL_PADDING_PX) / CHARACTER_PX);
   return (
     <div>
@@ -80,15 +80,35 @@ function Contents({ worlds, active, width_px, wanted }: ContentsProps) {
   // A filter that matches no node is meant for messages.
   const nodes = worlds.now.nodes.filter((node) => wanted(node.name));
   const all = tables(worlds, nodes.length > 0 ? nodes : worlds.now.nodes);
-  const longest = Math.max(
-    0,
-    ...all.flatMap(({ rows }) => rows.map(({ name, modifier }) => `${name} ${modifier ?? ''}`.length)),
+  const longest_px = (text: (row: TableRow) => string) =>
+    Math.max(0, ...all.flatMap(({ rows }) => rows.map((row) => text(row).length))) * CHARACTER_PX +
+    CELL_PADDING_PX;
+  // A modifier may move to the next line, but a name stays whole.
+  const whole_px = Math.min(
+    width_px / 4,
+    longest_px(({ name, modifier }) => `${name} ${modifier ?? ''}`),
   );
-  const names_px = Math.floor(Math.min(width_px / 4, longest * CHARACTER_PX + CELL_PADDING_PX));
+  const names_px = Math.floor(
+    Math.min(
+      width_px / 2,
+      Math.max(
+        whole_px,
+        longest_px(({ name }) => name),
+      ),
+    ),
+  );
+  // Nodes that do not fit side by side get another table, because scrolling sideways would cut their words.
+  const fitting = all.flatMap((table) => split(table, Math.floor((width_px - names_px) / COLUMN_MIN_PX)));
   return (
     <>
-      {all.map((table) => (
-        <StateTable key={table.kind} table={table} active={active} names_px={names_px} width_px={width_px} />
+      {fitting.map((table) => (
+        <StateTable
+          key={`${table.kind} ${table.columns[0]}`}
+          table={table}
+          active={active}
+          names_px={names_px}
+          width_px={width_px}
+        />
       ))}
       <Packets now={worlds.now} before={worlds.before} wanted={wanted} />
     </>
