@@ -232,7 +232,7 @@ fn a_lost_request_is_a_reason() {
           node App { on start { await Db.Save(1) } }
           liveness ends: eventually waiting(App) == 0
         }
-        check "lost" S { under lossy; violates ends }"#,
+        check "lost" S { under flaky; violates ends }"#,
     );
     assert_tells(&trace, &["waits forever at line 3", "neither Save(1) nor an answer of Db is in flight"]);
 }

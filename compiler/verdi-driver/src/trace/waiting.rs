@@ -72,9 +72,15 @@ impl LastWorld<'_> {
         let span = *self.spans(thread).first()?;
         let (node, source) = (self.machine.program().node_name(thread.node), self.source(span));
         let is_forever = settled.is_some_and(|step| thread.since <= step);
-        let verb = if is_forever { "waits forever" } else { "waits" };
+        let (name, line) = (&thread.name, self.line(span));
+        let text = match (thread.wait.spawned(self.names.printer()).is_some(), is_forever) {
+            (true, true) => format!("{name} at {node} never begins ({line})"),
+            (true, false) => format!("{name} at {node} has not begun ({line})"),
+            (false, true) => format!("{name} at {node} waits forever at {line}: `{source}`"),
+            (false, false) => format!("{name} at {node} waits at {line}: `{source}`"),
+        };
         Some(Waiter {
-            text: format!("{} at {node} {verb} at {}: `{source}`", thread.name, self.line(span)),
+            text,
             node: node.to_owned(),
             thread: thread.name.clone(),
             file: self.files.name(span.file).to_owned(),
@@ -105,10 +111,12 @@ impl LastWorld<'_> {
     fn reasons(&self, thread: &Thread) -> Vec<String> {
         let Some((wait, awaiting)) = self.spans(thread).split_first() else { return Vec::new() };
         let mut reasons = Vec::new();
-        if !awaiting.is_empty() && !has_internals(self.machine.program().kind_of(thread.node)) {
-            let procs =
-                awaiting.iter().map(|span| format!("in `{}` ({})", self.source(*span), self.line(*span)));
-            reasons.push(procs.collect::<Vec<_>>().join(", "));
+        // A spawned thread awaits its proc without an `await` in the source.
+        let awaiting = awaiting.iter().filter(|span| self.files.slice(**span).starts_with("await"));
+        let procs: Vec<String> =
+            awaiting.map(|it| format!("in `{}` ({})", self.source(*it), self.line(*it))).collect();
+        if !procs.is_empty() && !has_internals(self.machine.program().kind_of(thread.node)) {
+            reasons.push(procs.join(", "));
         }
         if thread.requests.is_empty() {
             reasons.extend(self.values(&self.source(*wait), thread.node, Some(thread)));
