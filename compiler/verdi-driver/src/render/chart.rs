@@ -11,7 +11,7 @@ use crate::numbers::amount;
 use crate::trace::{Act, Call, Event, Packet, Row, Step, Trace, shorten};
 use std::collections::BTreeSet;
 use std::ops::Range;
-use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
+use verdi_diagnostics::render::{Paint, Style, clip, printable, width, wrap};
 
 /// The range of the distance between lanes, in columns.
 const SPACING: std::ops::RangeInclusive<usize> = 7..=24;
@@ -299,20 +299,21 @@ impl Chart<'_> {
         }
     }
 
-    /// Drawn rows between the gutter and the margin. Labels come first in the margin, each beside its row.
+    /// Drawn rows between the gutter and the margin. Labels come first in the margin, each beside its row. Without a
+    /// margin, they get lines of their own.
     fn lines(&self, number: &str, canvases: &[Canvas], changes: Vec<String>) -> String {
-        let (lanes, margin) = (self.canvas(true), self.layout.margin);
+        let (lanes, nothing, margin) = (self.canvas(true), Canvas::new(0), self.layout.margin);
+        let room = if margin > 0 { margin } else { self.style.width.saturating_sub(self.layout.gutter + 2) };
         let mut lines: Vec<(&Canvas, Option<(String, Paint)>)> = Vec::new();
         for canvas in canvases {
             let Some((label, paint)) = &canvas.aside else {
                 lines.push((canvas, None));
                 continue;
             };
-            let label = shorten(&shown_line(label, &self.style), ASIDE_LINES_MAX * margin, self.style.ascii);
-            let parts = wrap(&label, margin).into_iter().enumerate();
-            lines.extend(
-                parts.map(|(at, part)| (if at == 0 { canvas } else { &lanes }, Some((part, *paint)))),
-            );
+            let label = shorten(&shown_line(label, &self.style), ASIDE_LINES_MAX * room, self.style.ascii);
+            let mut parts = wrap(&label, room).into_iter().map(|part| (part, *paint));
+            lines.push((canvas, if margin > 0 { parts.next() } else { None }));
+            lines.extend(parts.map(|part| (if margin > 0 { &lanes } else { &nothing }, Some(part))));
         }
         let mut changes = changes.iter().map(|change| {
             (shorten(&shown_line(change, &self.style), margin, self.style.ascii), Paint::Faint)
@@ -333,22 +334,22 @@ impl Chart<'_> {
         out
     }
 
-    /// A row with a symbol on the lane of a node. Its label stands beside it, up to the next lane, or else in the margin.
+    /// A row with a symbol on the lane of a node. Its label stands beside it, up to the next lane, or else aside.
     fn mark(&self, node: usize, sign: char, text: &str, paint: Paint) -> Canvas {
         let mut canvas = self.canvas(true);
         let Some(position) = self.position(node) else { return canvas };
+        let text = &*printable(text);
         let (column, between) = (self.column(position), self.layout.spacing.saturating_sub(3));
         canvas.put(column, sign, paint);
         let is_last = position + 1 == self.layout.lanes.len();
         let right = if is_last { canvas.width().saturating_sub(column + 2) } else { between };
         let left = if position == 0 { column.saturating_sub(1) } else { between };
-        if width(text) > left.max(right) && self.layout.margin > 0 {
-            canvas.aside = Some((text.to_owned(), paint));
-        } else if right >= width(text) || right >= left {
-            canvas.text(column + 2, &shorten(text, right, self.style.ascii), paint);
+        if width(text) <= right {
+            canvas.text(column + 2, text, paint);
+        } else if width(text) <= left {
+            canvas.text(column - width(text) - 1, text, paint);
         } else {
-            let text = shorten(text, left, self.style.ascii);
-            canvas.text(column.saturating_sub(width(&text) + 1), &text, paint);
+            canvas.aside = Some((text.to_owned(), paint));
         }
         canvas
     }
@@ -365,7 +366,7 @@ impl Chart<'_> {
         let head = self.sign(End::Arrives, src < dst);
         let (mut canvas, room) = self.shaft([src, dst], [self.symbols.call, head], Paint::Name);
         let mut shown = label.as_str();
-        if width(&label) > room && self.layout.margin > 0 {
+        if width(&label) > room {
             shown = call.request.split('(').next().unwrap_or_default();
             canvas.aside = Some((label.clone(), Paint::Name));
         }

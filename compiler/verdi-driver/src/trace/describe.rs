@@ -36,11 +36,9 @@ impl Trace {
     /// The call whose answer a step brings: `Worker[0] line 22: Db.Write(1, None) → true`.
     fn call(&self, step: &Step) -> Option<String> {
         let (call, Event::Deliver(answer)) = (step.call.as_ref()?, &step.event) else { return None };
-        let caller = match self.thread_name(step) {
-            Some(thread) => format!("{thread} at {},", self.node(answer.dst)),
-            None => self.node(answer.dst).to_owned(),
-        };
-        Some(format!("{caller} {}: {}.{} → {}", call.place, self.node(answer.src), call.request, call.answer))
+        let thread = self.thread_name(step).map_or_else(String::new, |thread| format!(" in {thread}"));
+        let (caller, callee) = (self.node(answer.dst), self.node(answer.src));
+        Some(format!("{caller} {}{thread}: {callee}.{} → {}", call.place, call.request, call.answer))
     }
 
     /// The name of the thread that a step continues, unless that of its node is enough.

@@ -191,11 +191,11 @@ impl Threads {
     /// Adds a thread, and returns its position. It has a number if another with its name waits at its node.
     fn begin(&mut self, node: u32, stem: &str, wait: Wait, since: usize) -> usize {
         let (stem, begun) = (shorten(stem, NAME_MAX, false), &mut self.begun[node as usize]);
-        self.has_threads[node as usize] |= !begun.is_empty();
         let count = begun.entry(stem.clone()).or_default();
         *count += 1;
         let has_twin = self.waiting.iter().any(|other| other.node == node && other.stem == stem);
         let name = if has_twin { format!("{} {stem}", ordinal(*count)) } else { stem.clone() };
+        self.has_threads[node as usize] |= has_twin || begun.len() > 1;
         self.waiting.push(Thread { node, name, stem, wait, since, requests: Vec::new(), asker: None });
         self.waiting.len() - 1
     }

@@ -186,6 +186,7 @@ impl Rows<'_> {
     fn drawn(&mut self, label: &str, rows: &[Canvas]) {
         for (at, row) in rows.iter().enumerate() {
             self.row(if at == 0 { label } else { "" }, &row.render(self.style));
+            self.lines("", row.aside.as_ref().map_or(&[], |(text, _)| std::slice::from_ref(text)));
         }
     }
 
