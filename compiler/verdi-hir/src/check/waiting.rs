@@ -41,6 +41,7 @@ impl<'a> Checker<'a> {
         let systems: Vec<_> =
             self.declared.systems.iter().filter(|it| !it.decl.is_node).map(|it| it.id).collect();
         for system in systems {
+            self.remove_unused_calls(system);
             let (span, what, places_max) = match waits::rewrite(&mut self.program, system) {
                 Ok(()) | Err(Failure::Recursion) => continue,
                 Err(Failure::TooManyInHandler(span)) => (span, "a handler", HANDLER_PLACES_MAX),
@@ -228,7 +229,7 @@ impl BodyChecker<'_, '_> {
                 let names = kind.procs.values().map(|proc| proc.name.as_str());
                 match did_you_mean(report, name.span, &name.text, names) {
                     report if report.fix.is_some() => report,
-                    report => report.note(format!("declare it here: `proc {}() {{ … }}`", name.text)),
+                    report => report.note("a thread runs a `proc` that is declared in the same node"),
                 }
             }
             ast::ExprKind::Error => return None,
