@@ -6,7 +6,7 @@
 use super::calls::{Part, has_internals, part_of_call, waits_field};
 use super::printer::ValuePrinter;
 use super::{Fate, ThreadChange, shorten};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{Program, SPAWN, TyId, Value};
 use verdi_machine::{Choice, Effect, Event, NodeEvent, World};
 
@@ -42,7 +42,8 @@ impl Wait {
     /// If a thread waits here for its first step: the proc with its arguments.
     pub(super) fn spawned(&self, printer: ValuePrinter<'_>) -> Option<String> {
         printer.ctor(self.ty, &self.place).filter(|ctor| ctor.name.starts_with(SPAWN))?;
-        Some(printer.without_labels(self.ty, &self.place).split_off(SPAWN.len()))
+        let call = printer.without_labels(self.ty, &self.place).split_off(SPAWN.len());
+        Some(if call.ends_with(')') { call } else { call + "()" })
     }
 }
 
@@ -113,7 +114,7 @@ impl Threads {
         ticket.and_then(|ticket| self.position(node, ticket)).or_else(|| {
             // A transformer hides answers in its own messages. Its tickets are never used again.
             let left = waits(program, after?, node);
-            let is_left = |own: &Wait| left.iter().any(|it| it.ticket == own.ticket && it.place == own.place);
+            let is_left = |own: &Wait| under(&left, &own.ticket).is_some_and(|it| it.place == own.place);
             self.waiting.iter().position(|thread| thread.node == node && !is_left(&thread.wait))
         })
     }
@@ -122,11 +123,11 @@ impl Threads {
     pub(super) fn follow(&mut self, turn: &Turn<'_>, after: &World) -> Vec<ThreadChange> {
         let (printer, node) = (turn.printer, turn.ran.node);
         let (mut continued, mut changes) = (self.continued(turn, Some(after)), Vec::new());
-        let own = continued.map(|at| self.waiting[at].wait.ticket.clone());
+        let others =
+            self.waiting.iter().enumerate().filter(|(at, it)| it.node == node && Some(*at) != continued);
+        let taken: BTreeSet<&Value> = others.map(|(_, thread)| &thread.wait.ticket).collect();
         let waits = waits(printer.program, after, node);
-        let is_new =
-            |wait: &&Wait| own.as_ref() == Some(&wait.ticket) || self.position(node, &wait.ticket).is_none();
-        let new: Vec<Wait> = waits.iter().filter(is_new).cloned().collect();
+        let new: Vec<Wait> = waits.iter().filter(|wait| !taken.contains(&wait.ticket)).cloned().collect();
         let (spawned, reached): (Vec<Wait>, Vec<Wait>) =
             new.into_iter().partition(|it| it.spawned(printer).is_some());
         for wait in reached {
@@ -139,8 +140,7 @@ impl Threads {
         if let Some(at) = continued {
             changes.push(self.waiting.remove(at).change(printer, Fate::Ends));
         }
-        let is_gone =
-            |it: &mut Thread| it.node == node && waits.iter().all(|wait| wait.ticket != it.wait.ticket);
+        let is_gone = |it: &mut Thread| it.node == node && under(&waits, &it.wait.ticket).is_none();
         let fate = if turn.ran.event == Event::Crash { Fate::Lost } else { Fate::Ends };
         changes.extend(self.waiting.extract_if(.., is_gone).map(|thread| thread.change(printer, fate)));
         let mut spawns = Vec::new();
@@ -149,6 +149,11 @@ impl Threads {
             self.has_threads[node as usize] = true;
             spawns.push(self.waiting[at].change(printer, Fate::Spawned));
         }
+        debug_assert_eq!(
+            self.waiting.iter().filter(|it| it.node == node).count(),
+            waits.len(),
+            "a thread for each wait"
+        );
         self.note_calls(turn);
         [spawns, changes].concat()
     }
@@ -228,10 +233,15 @@ impl Threads {
     }
 }
 
+/// The waits of a node, in the order of their tickets.
 fn waits(program: &Program, world: &World, node: u32) -> Vec<Wait> {
     let Some((field, ty)) = waits_field(program, program.kind_of(node)) else { return Vec::new() };
     let entries = world.node(node).field(field).as_map().iter();
     entries.map(|(ticket, place)| Wait { ticket: ticket.clone(), place: place.clone(), ty }).collect()
+}
+
+fn under<'w>(waits: &'w [Wait], ticket: &Value) -> Option<&'w Wait> {
+    waits.binary_search_by(|wait| wait.ticket.cmp(ticket)).ok().map(|at| &waits[at])
 }
 
 /// `2nd`, `3rd`, `11th`.
