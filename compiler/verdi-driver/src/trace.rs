@@ -114,7 +114,7 @@ pub struct Step {
     pub event: Event,
     /// The nodes whose handlers ran, and the names of the handlers.
     pub handlers: Vec<(usize, String)>,
-    /// The first of these handlers in the source.
+    /// The source of the wait that it ends, or else of the first of these handlers.
     pub span: Option<Span>,
     /// Whether no handler accepted the event.
     pub ignored: bool,

@@ -167,6 +167,8 @@ fn threads_keep_their_names_and_only_twins_have_numbers() {
             "2nd Upload is lost at line 8",
         ],
     );
+    // All waits of `resume` have one handler, but each step points at its own.
+    assert_ne!(trace.steps[1].span, trace.steps[6].span);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Replays a run and records it as a [`Trace`].
 
-use super::calls::{self, Requests};
+use super::calls::{self, EndedWait, Requests};
 use super::choice::choice_args;
 use super::diff::{FOLDED, differences, internal_differences};
 use super::flight::Flight;
@@ -8,7 +8,7 @@ use super::names::{Followed, Names};
 use super::printer::{ValuePrinter, fault_text, has_several_callers};
 use super::{Act, Change, Event, Fate, Layer, Packet, Step, Trace, inner, itf};
 use verdi_core::{
-    HIDDEN, NOW, Program, SPAWN, Shorthand, TransformedSystem, TyId, WAITS, is_hidden, shown_field,
+    HIDDEN, NOW, Program, SPAWN, Shorthand, Span, TransformedSystem, TyId, WAITS, is_hidden, shown_field,
 };
 use verdi_machine::{Choice, Effect, Event as MachineEvent, Fault, Machine, NodeEvent, PacketMove, World};
 
@@ -197,9 +197,7 @@ impl<'a> Builder<'a> {
             args: choice.map_or_else(Vec::new, |choice| self.args(choice)),
             choice: choice.map_or_else(Vec::new, |choice| choice_args(self.program, choice)),
             handlers: self.handlers(ran),
-            span: ran
-                .iter()
-                .find_map(|ran| Some(self.program.kind_of(ran.node).handlers.get(ran.handler?)?.span)),
+            span: self.span(choice, ran),
             ignored: after.is_ok() && is_ignored(ran),
             unsent: false,
             event,
@@ -226,18 +224,30 @@ impl<'a> Builder<'a> {
         followed
     }
 
+    fn ended_wait(&self, choice: &Choice) -> Option<EndedWait<'a>> {
+        calls::ended_wait(self.program, self.world.as_ref()?, choice)
+    }
+
+    /// See [`Step::span`].
+    fn span(&self, choice: Option<&Choice>, ran: &[NodeEvent]) -> Option<Span> {
+        let handler = |ran: &NodeEvent| Some(self.program.kind_of(ran.node).handlers.get(ran.handler?)?.span);
+        choice.and_then(|choice| self.ended_wait(choice)?.span).or_else(|| ran.iter().find_map(handler))
+    }
+
     /// What follows a step in its line: the wait that it ends, and what it chose.
     fn choosing(&self, choice: &Choice) -> String {
         if self.program.start == Some(choice.rule) {
             return calls::first_values(self.machine, choice);
         }
-        let wait = self.world.as_ref().and_then(|world| calls::ended_wait(self.program, world, choice));
         // The name of the thread says more than a place that is no line of the user's code.
-        let is_shown = |(node, place): &(u32, &str)| {
+        let is_shown = |wait: &EndedWait<'_>| {
             self.names().is_none()
-                || !place.starts_with(SPAWN) && !calls::has_internals(self.program.kind_of(*node))
+                || !wait.place.starts_with(SPAWN) && !calls::has_internals(self.program.kind_of(wait.node))
         };
-        let place = wait.filter(is_shown).map_or_else(String::new, |(_, place)| format!(" ({place})"));
+        let place = self
+            .ended_wait(choice)
+            .filter(is_shown)
+            .map_or_else(String::new, |it| format!(" ({})", it.place));
         place + &super::choice::choosing_with(self.printer(), choice)
     }
 

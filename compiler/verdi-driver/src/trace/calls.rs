@@ -2,7 +2,7 @@
 
 use super::Call;
 use super::printer::ValuePrinter;
-use verdi_core::{Field, FieldId, HELD, INTERNAL, Kind, Program, Ty, TyId, Value, WAITS, show};
+use verdi_core::{Field, FieldId, HELD, INTERNAL, Kind, Program, Span, Ty, TyId, Value, WAITS, show};
 use verdi_machine::{Choice, Effect, Event, Machine, NodeEvent, World};
 
 /// A message of a call, with its ticket.
@@ -69,12 +69,24 @@ pub(super) fn ended_ticket<'c>(program: &Program, choice: &'c Choice) -> Option<
     Some((choice.args.iter().find(|it| matches!(it, Value::Node(_)))?.as_node(), ticket))
 }
 
-/// The node and the place of that wait, such as `line 32`.
-pub(super) fn ended_wait<'p>(program: &'p Program, world: &World, choice: &Choice) -> Option<(u32, &'p str)> {
+/// The wait that a timeout or `resume` ends.
+pub(super) struct EndedWait<'p> {
+    pub(super) node: u32,
+    /// Such as `line 32`.
+    pub(super) place: &'p str,
+    pub(super) span: Option<Span>,
+}
+
+pub(super) fn ended_wait<'p>(program: &'p Program, world: &World, choice: &Choice) -> Option<EndedWait<'p>> {
     let (node, ticket) = ended_ticket(program, choice)?;
     let (field, ty) = waits_field(program, program.kind_of(node))?;
-    let place = world.node(node).field(field).as_map().iter().find(|(key, _)| key == ticket)?.1.tag();
-    Some((node, program.types.as_data(ty)?.1.ctors.get(place as usize)?.shown_name()))
+    let tag = world.node(node).field(field).as_map().iter().find(|(key, _)| key == ticket)?.1.tag();
+    let place = program.types.as_data(ty)?.1.ctors.get(tag as usize)?.shown_name();
+    Some(EndedWait {
+        node,
+        place,
+        span: program.wait_spans.get(&tag).and_then(|spans| spans.first().copied()),
+    })
 }
 
 /// What the nodes have chosen at the start: ` with Peer[0].deaf = false, Peer[1] choosing 2`.

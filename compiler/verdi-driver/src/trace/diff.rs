@@ -29,6 +29,13 @@ impl Difference {
     }
 }
 
+impl Change {
+    /// Whether a map gains or loses the part.
+    pub(crate) fn adds_or_removes(&self) -> bool {
+        self.before == ABSENT || self.after == ABSENT
+    }
+}
+
 /// The parts in which two values of a type differ, in order. `path` leads to the values.
 pub(super) fn differences(
     printer: ValuePrinter<'_>,

@@ -4,9 +4,9 @@ use super::Walkable;
 use crate::check::size::describe_field;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde_json::{Value as Json, json};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
-use verdi_core::{HIDDEN, is_hidden};
+use verdi_core::{HIDDEN, Value, is_hidden};
 use verdi_machine::{Fired, Model, World};
 
 /// The most worlds that are visited. More would hardly change the order of the causes.
@@ -64,8 +64,12 @@ fn parts_of(model: &Walkable, world: &World) -> Vec<(String, u64)> {
     for (id, node) in &program.nodes {
         let kind = &program.kinds[node.kind];
         let state = world.node(id.as_u32());
-        let fields = kind.fields.iter();
-        found.extend(fields.map(|(id, field)| (name(&kind.name, &field.name), hash(state.field(id)))));
+        // Several fields that the compiler has added may be one part.
+        let mut values: BTreeMap<String, Vec<&Value>> = BTreeMap::new();
+        for (id, field) in &kind.fields {
+            values.entry(name(&kind.name, &field.name)).or_default().push(state.field(id));
+        }
+        found.extend(values.into_iter().map(|(part, values)| (part, hash(&values))));
         if !kind.timers.is_empty() {
             found.push((format!("the armed timers of {}", kind.name), hash(&state.armed())));
         }

@@ -112,8 +112,8 @@ impl Walkable {
                 trace.steps.get(at + 1).is_some_and(|next| step.is_answered_by(next)).into();
             for (json, change) in json["changes"].as_array_mut().into_iter().flatten().zip(&step.changes) {
                 let is_service = |node: usize| has_internals(self.machine.program().kind_of(node as u32));
-                json["is_held"] =
-                    (change.path.starts_with('_') && change.node.is_some_and(is_service)).into();
+                let is_internal = change.path.starts_with('_') && change.node.is_some_and(is_service);
+                json["is_held"] = (is_internal && !change.adds_or_removes()).into();
             }
             json["choosing"] = step.choosing.clone().into();
             let told = |change: &ThreadChange| json!({ "text": trace.thread_change(step, change), "is_spawn": change.fate == Fate::Spawned });

@@ -60,7 +60,7 @@ export interface Change {
   field: string;
   before: string;
   after: string;
-  /** Whether the field is one that a service keeps to itself, such as its locks. */
+  /** Whether it changes what a service holds for a client, such as the locks of a transaction. */
   is_held?: boolean;
 }
 

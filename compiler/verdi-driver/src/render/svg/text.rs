@@ -67,7 +67,8 @@ impl Page {
         for (at, line) in lines.iter().enumerate().filter(|(_, line)| !line.text.is_empty()) {
             let (x, y) = (x + length(line.indent), y + at * LINE + BASELINE);
             let weight = if line.is_bold { " font-weight=\"600\"" } else { "" };
-            let (color, text) = (line.color, escape(&line.text));
+            // Viewers would make one space of several.
+            let (color, text) = (line.color, escape(&line.text).replace("  ", " \u{a0}"));
             let _ =
                 writeln!(self.elements, "<text x=\"{x}\" y=\"{y}\" fill=\"{color}\"{weight}>{text}</text>");
             self.right = self.right.max(x + length(width(&line.text)));

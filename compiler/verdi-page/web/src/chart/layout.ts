@@ -19,13 +19,15 @@ export const LINE_PX = 15;
 const ROW_PADDING_PX = 6;
 /** The range of the width of lanes that are narrower than their names. */
 const LANE_MIN_PX = 24;
-const LANE_MAX_PX = 56;
+const LANE_MAX_PX = 110;
 /** An upper bound for the width of a character in the name of a node. */
 const NAME_CHARACTER_PX = 8.5;
 /** With more nodes than this, a line for each name would take too much of the panel. */
 const STAIRS_MAX = 5;
-/** Lanes get narrower to leave this much room for labels. */
+/** Lanes get narrower to leave up to this much room for labels. */
 const LABELS_PX = 400;
+/** They leave room for so many characters even if all labels are shorter, so that they rarely move while a run grows. */
+const LABEL_USUAL = 36;
 /** With less room for labels, the chart is wider than its panel. */
 const LABELS_MIN_PX = 150;
 /** The space on both sides of the labels. */
@@ -118,13 +120,13 @@ function arrow(flight: Flight, rows: Row[], lane: LaneOf, lane_px: number): Arro
     lost: { x: lostAt(src, dst), y: y(flight.ended) },
     pending: { x: src + (dst < src ? -STUB.x : STUB.x), y: from.y + STUB.y },
   }[flight.fate];
-  const isLong = flight.fate === 'delivered' && flight.ended > flight.sent + 1 && src !== dst;
-  return { ...flight, from, to, gap_x: isLong ? dst - (Math.sign(dst - src) * lane_px) / 2 : null };
+  const isLong = flight.fate === 'delivered' && flight.ended > flight.sent + 1;
+  return { ...flight, from, to, gap_x: isLong ? dst - ((dst < src ? -1 : 1) * lane_px) / 2 : null };
 }
 
-/** How wide the lanes are if they and the labels share `room_px`, and how their names are written. */
+/** How wide the lanes are if they share `room_px`, and how their names are written. */
 function lanesIn(nodes: readonly string[], room_px: number): Pick<Layout, 'lane_px' | 'names'> {
-  const share_px = Math.floor((room_px - LABELS_PX) / Math.max(1, nodes.length));
+  const share_px = Math.floor(room_px / Math.max(1, nodes.length));
   const name_px = Math.ceil(Math.max(0, ...nodes.map(({ length }) => length)) * NAME_CHARACTER_PX) + GAP_PX;
   const lane_px = Math.max(LANE_MIN_PX, Math.min(share_px, LANE_MAX_PX));
   if (name_px <= Math.max(share_px, lane_px)) return { lane_px: Math.max(name_px, lane_px), names: 'beside' };
@@ -147,12 +149,24 @@ export function layout(
   const digits = steps.reduce((most, step) => Math.max(most, numbersOf(step).length), 0);
   const numbers_px = Math.max(NUMBERS_PX, Math.ceil(digits * CHARACTER_PX) + 12);
   const margin_px = numbers_px + (start_ms === null ? 0 : TIMES_PX) + (hasFairSteps ? FAIR_PX : 0);
-  const { lane_px, names } = lanesIn(nodes, room_px - margin_px);
+  const all = flights(steps);
+  const texts = steps.map((step, at) => {
+    const pending = all.filter(({ fate, sent }) => fate === 'pending' && sent === at + 1);
+    return labels(
+      step,
+      pending.map(({ packet }) => packet),
+      withChanges,
+    );
+  });
+  const longest = texts.flat().reduce((most, { text }) => Math.max(most, text.length), LABEL_USUAL);
+  const { lane_px, names } = lanesIn(
+    nodes,
+    room_px - margin_px - Math.min(LABELS_PX, longest * CHARACTER_PX + 2 * GAP_PX),
+  );
   const lane: LaneOf = (node) => margin_px + lane_px * (nodes.indexOf(node) + 0.5);
   const labels_left = margin_px + lane_px * nodes.length + GAP_PX;
   const width = Math.max(room_px, labels_left + LABELS_MIN_PX);
   const room = Math.floor((width - labels_left - GAP_PX) / CHARACTER_PX);
-  const all = flights(steps);
   const rows: Row[] = [];
   let height = 0;
   const add = (
@@ -180,12 +194,7 @@ export function layout(
     start.map((text) => ({ kind: 'note', text })),
   );
   const gaps_px = gaps(steps);
-  steps.forEach((step, at) => {
-    const pending = all
-      .filter(({ fate, sent }) => fate === 'pending' && sent === rows.length)
-      .map(({ packet }) => packet);
-    add(step, place(step, lane, margin_px), gaps_px[at] ?? 0, labels(step, pending, withChanges));
-  });
+  steps.forEach((step, at) => add(step, place(step, lane, margin_px), gaps_px[at] ?? 0, texts[at] ?? []));
   const arrows = all.map((flight) => arrow(flight, rows, lane, lane_px));
   return {
     width,
