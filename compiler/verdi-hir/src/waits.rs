@@ -38,7 +38,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{ANSWER, Fairness, HIDDEN, Op, REPLIES, TICKET, WAITS};
 
 pub(crate) use reach::reached;
-pub(crate) use rest::{operands, stmt_operands, waits};
+pub use rest::waits;
+pub(crate) use rest::{operands, stmt_operands};
 
 /// The most places at which one handler can wait. One in a proc counts once for each way to reach it. The code that follows a wait is
 /// copied as far as it can run in one step, so its size can grow with the square of this number.
@@ -242,6 +243,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         places: Vec::new(),
         silent: Vec::new(),
         spans: BTreeMap::new(),
+        has_loops: false,
         unlimited: BTreeSet::new(),
         lines: FxHashSet::default(),
         timeless_places: FxHashMap::default(),
@@ -277,6 +279,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     program.types[ticket].ctors = vec![Variant { name: TICKET.into(), span, fields }];
     members.silent_places = shared.silent;
     members.wait_spans = shared.spans;
+    members.has_loops = shared.has_loops;
     members.unlimited_waits = shared.unlimited.into_iter().collect();
     // A type needs a constructor.
     let nowhere =
@@ -302,6 +305,8 @@ struct Shared {
     silent: Vec<u32>,
     /// See [`Members::wait_spans`].
     spans: BTreeMap<u32, Vec<Span>>,
+    /// See [`verdi_core::Calls::has_loops`].
+    has_loops: bool,
     /// See [`Members::unlimited_waits`].
     unlimited: BTreeSet<u32>,
     /// The lines that have a place.

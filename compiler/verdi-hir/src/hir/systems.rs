@@ -136,6 +136,8 @@ pub struct Members {
     pub silent_places: Vec<u32>,
     /// See [`verdi_core::Program::wait_spans`].
     pub wait_spans: std::collections::BTreeMap<u32, Vec<Span>>,
+    /// See [`verdi_core::Calls::has_loops`].
+    pub has_loops: bool,
     /// The lines that wait for answers without `within`, in order.
     pub unlimited_waits: Vec<u32>,
     /// The inputs of all kinds.
