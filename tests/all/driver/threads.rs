@@ -137,8 +137,7 @@ fn threads_keep_their_names_and_only_twins_have_numbers() {
             on timeout poll { await until false }
           }
         }
-        test "names" for S {
-          under crash
+        test "names" for S under crash {
           resume App
           deliver Go(0, true) from App to App
           timeout sleep at App

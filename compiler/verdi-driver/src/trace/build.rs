@@ -248,7 +248,7 @@ impl<'a> Builder<'a> {
             .ended_wait(choice)
             .filter(is_shown)
             .map_or_else(String::new, |it| format!(" ({})", it.place));
-        place + &super::choice::choosing_with(self.printer(), choice)
+        place + &super::choice::choosing_with(self.printer().unfolded(), choice)
     }
 
     /// The event at a node. If it is the arrival of a packet, takes the packet from `gone`: it is not lost.
@@ -265,7 +265,7 @@ impl<'a> Builder<'a> {
             MachineEvent::Input { caller, body } => Event::Input {
                 at,
                 caller: Some(*caller).filter(|_| self.callers),
-                body: self.printer().show(self.program.special.input, body),
+                body: self.printer().unfolded().show(self.program.special.input, body),
             },
             MachineEvent::Message { src, body } => {
                 let value = self.program.new_packet(*src, ran.node, body.clone());
@@ -301,7 +301,7 @@ impl<'a> Builder<'a> {
                 Effect::Output { to, body } => Act::Output {
                     at,
                     caller: to.filter(|_| self.callers),
-                    body: printer.show(self.program.special.output, body),
+                    body: printer.unfolded().show(self.program.special.output, body),
                 },
                 Effect::StartTimer(which) => Act::StartTimer(at, timer(*which)),
                 Effect::StopTimer(which) => Act::StopTimer(at, timer(*which)),

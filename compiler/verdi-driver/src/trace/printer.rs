@@ -15,6 +15,11 @@ impl<'a> ValuePrinter<'a> {
         show_short(self.program, self.shorthand, ty, value)
     }
 
+    /// The printer for what clients see and handlers choose, which no layer carries.
+    pub(super) fn unfolded(self) -> Self {
+        Self { shorthand: Shorthand { folds: &[], ..self.shorthand }, ..self }
+    }
+
     /// A message. Where values have names, a request reads like the call that has sent it.
     pub(super) fn message(&self, body: &Value) -> String {
         let ty = self.program.special.message;
