@@ -245,6 +245,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         first,
         places: Vec::new(),
         silent: Vec::new(),
+        spans: BTreeMap::new(),
         has_loops: false,
         unlimited: BTreeSet::new(),
         lines: FxHashSet::default(),
@@ -280,6 +281,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     fields.extend((tickets != Tickets::Numbered).then(|| ("#place".into(), shared.wait_ty())));
     program.types[ticket].ctors = vec![Variant { name: TICKET.into(), span, fields }];
     members.silent_places = shared.silent;
+    members.wait_spans = shared.spans;
     members.has_loops = shared.has_loops;
     members.unlimited_waits = shared.unlimited.into_iter().collect();
     // A type needs a constructor.
@@ -304,6 +306,8 @@ struct Shared {
     places: Vec<Variant>,
     /// Those that are [silent](verdi_core::Calls::silent).
     silent: Vec<u32>,
+    /// See [`Members::wait_spans`].
+    spans: BTreeMap<u32, Vec<Span>>,
     /// See [`verdi_core::Calls::has_loops`].
     has_loops: bool,
     /// See [`Members::unlimited_waits`].
@@ -462,7 +466,9 @@ impl Rewriter<'_> {
             let silent: Vec<u32> =
                 self.sites.iter().filter(|it| self.is_silent(it)).map(|it| it.ctor).collect();
             self.system.silent.extend(silent);
-            for Site { wait, .. } in &self.sites {
+            for Site { wait, span, ctor, rests, .. } in &self.sites {
+                let awaiting = rests.iter().skip(1).map(|rest| self.kind.procs[rest.proc].span);
+                self.system.spans.insert(*ctor, std::iter::once(*span).chain(awaiting).collect());
                 if wait.timeout_us.is_none()
                     && matches!(wait.until, WaitFor::Answer(_) | WaitFor::Answers(..))
                 {

@@ -84,14 +84,13 @@ fn lock_server() -> Trace {
         nodes: vec!["Server".into(), "Client[0]".into(), "Client[1]".into()],
         steps,
         in_flight: vec![copy.clone(), copy],
-        ending: Ending {
-            headline: "mutual_exclusion fails".into(),
-            details: vec!["a = Client[0], b = Client[1]".into(), "a.held = true, b.held = true".into()],
-        },
-        back: None,
+        ending: Ending::new(
+            "mutual_exclusion fails".into(),
+            vec!["a = Client[0], b = Client[1]".into(), "a.held = true, b.held = true".into()],
+        ),
         vars: vec!["Server".into(), "packets".into()],
         states,
-        view: None,
+        ..Trace::default()
     }
 }
 
@@ -176,6 +175,9 @@ fn svg_is_well_formed_whatever_the_text() {
     assert!(document.descendants().all(|node| node.tag_name().name() != "script"));
     let paths = document.descendants().filter(|node| node.tag_name().name() == "path").count();
     assert!(paths > 5, "{paths}");
+    trace.nodes[2] = "漢".repeat(50);
+    trace.ending.details.push("w".repeat(900));
+    super::charts::assert_legible(&Trace { back: Some(3), ..trace }, &"a long title ".repeat(20));
     insta::assert_snapshot!("svg", svg(&lock_server(), "lock server"));
 }
 

@@ -134,6 +134,8 @@ pub struct Members {
     pub calls: Vec<Call>,
     /// See [`verdi_core::Calls::silent`].
     pub silent_places: Vec<u32>,
+    /// See [`verdi_core::Program::wait_spans`].
+    pub wait_spans: std::collections::BTreeMap<u32, Vec<Span>>,
     /// See [`verdi_core::Calls::has_loops`].
     pub has_loops: bool,
     /// The lines that wait for answers without `within`, in order.
