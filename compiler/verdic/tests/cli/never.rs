@@ -26,7 +26,7 @@ fn assert_notes(system: &str, check: &str, expected: &[&str]) {
     }
 }
 
-const NO_TIMERS: &str = ": `async` fires no timers; use `under flaky` and `without drop`";
+const NO_TIMERS: &str = ": `async` fires no timers; use `under timed`";
 
 const REGISTERS: &str = "system Atomic {
   node Desk {

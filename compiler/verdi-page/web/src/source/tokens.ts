@@ -20,6 +20,8 @@ function kindOf(text: string, before: string, after: string): Token['kind'] {
   if (/^(?:\d|true$|false$)/.test(text)) return 'literal';
   if (/^[A-Z]/.test(text)) return 'type';
   if (HARD.has(text)) return 'keyword';
+  // An arm of a `match` may be a jump, and end with a comma.
+  if (/^(?:break|continue)$/.test(text) && /=> *$/.test(before)) return 'keyword';
   return SOFT.has(text) && !/(?:\.|\b(?:state|let|var|rule|fn) +)$/.test(before) && !USED_AS_NAME.test(after)
     ? 'keyword'
     : 'plain';
