@@ -237,3 +237,82 @@ fn a_lost_request_is_a_reason() {
     );
     assert_tells(&trace, &["waits forever at line 3", "neither Save(1) nor an answer of Db is in flight"]);
 }
+
+#[test]
+fn a_guard_is_blamed_only_if_it_refuses_and_with_its_own_values() {
+    let trace = run_of(
+        r#"type Job(size: int)
+        system S {
+          node Queue {
+            state n: int = 0
+            state room: int = 3
+            on call Take(n: int) when n < room { }
+            on call Look when room > 0 { }
+          }
+          node App {
+            state size: int = 99
+            state job: Job = Job(2)
+            on start { spawn look(); spawn idle(); await Queue.Take(7) }
+            proc look() { await Queue.Look }
+            proc idle() { await until job.size > 5 || exists size in [1]: size > 5 }
+          }
+          invariant reads: App.size > Queue.n
+        }
+        check "c" S { under sync; violates deadlock_free }"#,
+    );
+    let told = assert_tells(&trace, &["takes it only `when n < room`", "where n = 7, Queue.room = 3"]);
+    assert!(told.contains("no step can deliver Look to Queue\n") && !told.contains("App.size"), "{told}");
+}
+
+#[test]
+fn a_request_that_starves_is_not_on_its_way() {
+    let trace = run_of(
+        r#"system S {
+          node Lock {
+            state held: bool = false
+            on call Get when !held { held := true }
+            on call Put { held := false }
+          }
+          node Worker[2] {
+            state has: bool = false
+            on start { loop { await Lock.Get; has := true; await Lock.Put; has := false } }
+          }
+          liveness served: always eventually Worker[0].has
+        }
+        check "c" S { under async; violates served }"#,
+    );
+    let told = assert_tells(&trace, &["Worker[0] waits forever", "which takes it only `when !held`"]);
+    assert_eq!(told.matches("waits forever").count(), 1, "{told}");
+}
+
+#[test]
+fn threads_that_a_transformer_moves_together_are_not_mixed_up() {
+    let trace = run_of(
+        r#"transformer paired(S: system) from async to async {
+          message Pair(first: S.Message, second: S.Message)
+          node for S.Node {
+            state kept: Option<S.Message> = None
+            on start { pass(inner.start()) }
+            on timeout inner t { pass(inner.timeout(t)) }
+            on message Pair(first, second) from src { pass(inner.message(first, src)); pass(inner.message(second, src)) }
+            proc pass(effects: S.Effects) {
+              for (body, dst) in effects.sends {
+                if kept is Some(first) { send Pair(first, body) to dst; kept := None } else { kept := Some(body) }
+              }
+            }
+          }
+          lift { state n = n.inner; packets = [] }
+        }
+        system S {
+          node Db { on call Echo { } }
+          node App {
+            on start { spawn quick(); spawn stuck() }
+            proc quick() { await Db.Echo }
+            proc stuck() { await Db.Echo; await until false }
+          }
+        }
+        check "c" paired(S) { under async; violates deadlock_free }"#,
+    );
+    let told = assert_tells(&trace, &["thread at App waits forever", "await until false"]);
+    assert!(!told.contains("stuck() ends"), "{told}");
+}

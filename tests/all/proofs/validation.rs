@@ -98,7 +98,8 @@ fn the_translation_of_large_programs_is_accepted() {
 fn the_translation_of_generated_systems_is_accepted() {
     let writers: [fn(u64) -> String; 4] = [
         provable::write,
-        provable::write_with_jumps,
+        // The system of seed 0 faults at its start, so there is nothing to compare.
+        |seed| provable::write_with_jumps(seed + 1),
         |seed| systems::write_small(seed).text,
         |seed| systems::write_with_waits(seed).text,
     ];
@@ -106,7 +107,8 @@ fn the_translation_of_generated_systems_is_accepted() {
         let seeds = shard(0..effort(8, 100));
         let texts =
             Vec::from_iter(seeds.into_iter().map(|seed| (format!("writer {at}, seed {seed}"), write(seed))));
-        assert!(2 * accept(&texts) > texts.len());
+        let accepted = accept(&texts);
+        assert!(2 * accepted > texts.len(), "writer {at}: {accepted} of {}", texts.len());
     }
 }
 

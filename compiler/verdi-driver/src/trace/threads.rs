@@ -1,6 +1,6 @@
 //! Follows each handler that waits from wait to wait, and names it after what has started it.
 //!
-//! A world has only waits, under tickets that change from one to the next. A step takes up at most one wait. The
+//! A world has only waits, under tickets that change from one to the next. A handler takes up at most one wait. The
 //! waits that are new after it belong to that thread or to one that the event starts, unless they were spawned.
 
 use super::calls::{Part, has_internals, part_of_call, waits_field};
@@ -12,6 +12,9 @@ use verdi_machine::{Choice, Effect, Event, NodeEvent, World};
 
 /// The most columns of a name, without its number.
 const NAME_MAX: usize = 40;
+
+/// The name of a thread of which the run does not show what has started it.
+const UNKNOWN: &str = "thread";
 
 /// A handler that waits.
 pub(super) struct Thread {
@@ -94,7 +97,7 @@ impl Threads {
     pub(super) fn inherit(&mut self, printer: ValuePrinter<'_>, world: &World) {
         for node in 0..world.node_count() {
             for wait in waits(printer.program, world, node) {
-                let stem = wait.spawned(printer).unwrap_or_else(|| "thread".to_owned());
+                let stem = wait.spawned(printer).unwrap_or_else(|| UNKNOWN.to_owned());
                 self.begin(node, &stem, wait, 0);
             }
         }
@@ -113,10 +116,18 @@ impl Threads {
         };
         ticket.and_then(|ticket| self.position(node, ticket)).or_else(|| {
             // A transformer hides answers in its own messages. Its tickets are never used again.
-            let left = waits(program, after?, node);
-            let is_left = |own: &Wait| under(&left, &own.ticket).is_some_and(|it| it.place == own.place);
-            self.waiting.iter().position(|thread| thread.node == node && !is_left(&thread.wait))
+            match self.moved(node, &waits(program, after?, node))[..] {
+                [only] => Some(only),
+                _ => None,
+            }
         })
+    }
+
+    /// The positions of the threads of a node that are not among its waits as they were.
+    fn moved(&self, node: u32, waits: &[Wait]) -> Vec<usize> {
+        let is_left = |own: &Wait| under(waits, &own.ticket).is_some_and(|it| it.place == own.place);
+        let of_node = self.waiting.iter().enumerate().filter(|(_, thread)| thread.node == node);
+        of_node.filter(|(_, thread)| !is_left(&thread.wait)).map(|(at, _)| at).collect()
     }
 
     /// Moves the threads of a node to where they are after an event.
@@ -130,8 +141,24 @@ impl Threads {
         let new: Vec<Wait> = waits.iter().filter(|wait| !taken.contains(&wait.ticket)).cloned().collect();
         let (spawned, reached): (Vec<Wait>, Vec<Wait>) =
             new.into_iter().partition(|it| it.spawned(printer).is_some());
+        // A transformer may run several handlers in one step. Then it is not known which thread has come where.
+        let moved = if printer.program.transformed.is_some() { self.moved(node, &waits).len() } else { 0 };
+        let is_ambiguous = reached.len() > 1 || moved > 1 && !reached.is_empty();
+        if is_ambiguous {
+            continued = None;
+            self.waiting.retain(|it| it.node != node || under(&waits, &it.wait.ticket).is_some());
+            self.waiting.retain(|it| it.node != node || under(&reached, &it.wait.ticket).is_none());
+        }
+        for thread in self.waiting.iter_mut().filter(|it| it.node == node && moved > 1) {
+            // One that waits for more answers has the same ticket.
+            if let Some(wait) = under(&waits, &thread.wait.ticket).filter(|it| it.place != thread.wait.place)
+            {
+                (thread.wait, thread.since) = (wait.clone(), turn.number);
+            }
+        }
         for wait in reached {
             let at = match continued.take() {
+                None if is_ambiguous => self.begin(node, UNKNOWN, wait, turn.number),
                 Some(at) => self.advance(at, wait, turn),
                 None => self.begin_handler(wait, turn),
             };

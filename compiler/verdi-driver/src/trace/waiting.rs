@@ -4,7 +4,7 @@ use super::calls::{Part, has_internals, part_of_call};
 use super::threads::Thread;
 use super::{Builder, Names};
 use std::collections::BTreeSet;
-use verdi_core::{FileId, Fire, HIDDEN, Span, Value};
+use verdi_core::{FileId, Fire, HIDDEN, Span, TyId, Value};
 use verdi_diagnostics::Files;
 use verdi_machine::{Choice, Machine, Model, World};
 use verdi_syntax::one_line;
@@ -52,8 +52,8 @@ pub(crate) fn waiters(
     listed.sort_by_key(|thread| thread.node);
     let own = listed.iter().filter(|thread| !has_internals(program.kind_of(thread.node)));
     let home = own.filter_map(|thread| program.wait_spans.get(&thread.wait.place.tag())?.last()).next();
-    let enabled = machine.choices(world).enabled;
-    let end = LastWorld { machine, files, world, names, enabled, home: home.map(|span| span.file) };
+    let (enabled, refused) = (machine.choices(world).enabled, machine.refused(world));
+    let end = LastWorld { machine, files, world, names, enabled, refused, home: home.map(|span| span.file) };
     listed.into_iter().filter_map(|thread| end.waiter(thread, settled)).collect()
 }
 
@@ -63,6 +63,8 @@ struct LastWorld<'a> {
     world: &'a World,
     names: &'a Names<'a>,
     enabled: Vec<Choice>,
+    /// The steps that only their handlers keep from being enabled.
+    refused: Vec<Choice>,
     /// The file whose lines need no file name.
     home: Option<FileId>,
 }
@@ -87,7 +89,7 @@ impl LastWorld<'_> {
             line: self.files.position(span.file, span.start).0,
             source,
             is_forever,
-            reasons: self.reasons(thread),
+            reasons: self.reasons(thread, is_forever),
         })
     }
 
@@ -108,7 +110,7 @@ impl LastWorld<'_> {
         }
     }
 
-    fn reasons(&self, thread: &Thread) -> Vec<String> {
+    fn reasons(&self, thread: &Thread, is_forever: bool) -> Vec<String> {
         let Some((wait, awaiting)) = self.spans(thread).split_first() else { return Vec::new() };
         let mut reasons = Vec::new();
         // A spawned thread awaits its proc without an `await` in the source.
@@ -119,19 +121,27 @@ impl LastWorld<'_> {
             reasons.push(procs.join(", "));
         }
         if thread.requests.is_empty() {
-            reasons.extend(self.values(&self.source(*wait), thread.node, Some(thread)));
+            reasons.extend(self.values(
+                &self.source(*wait),
+                thread.node,
+                (thread.wait.ty, &thread.wait.place),
+            ));
         }
-        reasons
-            .extend(thread.requests.iter().flat_map(|(peer, request)| self.request(thread, *peer, request)));
+        reasons.extend(
+            thread
+                .requests
+                .iter()
+                .flat_map(|(peer, request)| self.request(thread, *peer, request, is_forever)),
+        );
         reasons
     }
 
-    /// The values of the variables of a thread and the fields of a node that some source names.
-    fn values(&self, source: &str, node: u32, thread: Option<&Thread>) -> Option<String> {
+    /// The values of the variables and the fields of a node that some source names. The variables are the
+    /// fields of a place or a request.
+    fn values(&self, source: &str, node: u32, (ty, holder): (TyId, &Value)) -> Option<String> {
         let (program, printer) = (self.machine.program(), self.names.printer());
         let variable = |name: &str| {
-            let wait = &thread?.wait;
-            let mut variables = printer.ctor(wait.ty, &wait.place)?.fields.iter().zip(wait.place.fields());
+            let mut variables = printer.ctor(ty, holder)?.fields.iter().zip(holder.fields());
             let ((_, ty), value) = variables.find(|((label, _), _)| label == name)?;
             Some(format!("{name} = {}", printer.show(*ty, value)))
         };
@@ -144,13 +154,13 @@ impl LastWorld<'_> {
             is_declared.then(|| format!("{}.{name} = {value}", program.node_name(node)))
         };
         let mut seen = BTreeSet::new();
-        let named = verdi_syntax::names(source).filter(|name| seen.insert(*name));
+        let named = verdi_syntax::free_names(source).into_iter().filter(|name| seen.insert(*name));
         let values: Vec<String> = named.filter_map(|name| variable(name).or_else(|| field(name))).collect();
         (!values.is_empty()).then(|| format!("where {}", values.join(", ")))
     }
 
     /// What has become of a request of a thread.
-    fn request(&self, thread: &Thread, peer: u32, request: &Value) -> Vec<String> {
+    fn request(&self, thread: &Thread, peer: u32, request: &Value, is_forever: bool) -> Vec<String> {
         let (program, ticket) = (self.machine.program(), &thread.wait.ticket);
         let (asked, text) = (program.node_name(peer), self.names.message(request));
         let owes = |it: &&Thread| {
@@ -161,7 +171,7 @@ impl LastWorld<'_> {
             let wait = self.spans(serving).first();
             let wait = wait.map(|span| format!(" at {}: `{}`", self.line(*span), self.source(*span)));
             let held = format!("{asked} holds {text} back{}", wait.unwrap_or_default());
-            return [vec![held], self.reasons(serving)].concat();
+            return [vec![held], self.reasons(serving, false)].concat();
         }
         let is = |packet: &Value, ends: [u32; 2], part: Part<'_>| {
             let fields = packet.fields();
@@ -180,14 +190,20 @@ impl LastWorld<'_> {
             choice.packets(program).any(is_request)
                 && program.fires(choice.rule, |it| matches!(it, Fire::Deliver(..)))
         };
-        if self.enabled.iter().any(delivers) {
-            return vec![format!("{text} is on its way to {asked}")];
+        match (self.guard(peer, request), self.enabled.iter().any(delivers)) {
+            (Some(guard), true) if is_forever => {
+                vec![format!("{text} never reaches {asked}, which takes it only `when {guard}`")]
+            }
+            (None, true) if is_forever => vec![format!("{text} stays in flight to {asked}")],
+            (_, true) => vec![format!("{text} is on its way to {asked}")],
+            (Some(guard), false) if self.refused.iter().any(delivers) => {
+                let refused =
+                    format!("no step can deliver {text} to {asked}, which takes it only `when {guard}`");
+                let values = self.values(&guard, peer, (program.special.message, request));
+                [refused].into_iter().chain(values).collect()
+            }
+            (_, false) => vec![format!("no step can deliver {text} to {asked}")],
         }
-        let Some(guard) = self.guard(peer, request) else {
-            return vec![format!("no step can deliver {text} to {asked}")];
-        };
-        let refused = format!("no step can deliver {text} to {asked}, which takes it only `when {guard}`");
-        [refused].into_iter().chain(self.values(&guard, peer, None)).collect()
     }
 
     /// The source of the condition under which a node takes a request.

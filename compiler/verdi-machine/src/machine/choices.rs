@@ -34,6 +34,17 @@ impl Machine {
         choices
     }
 
+    /// The firings that the network allows, but whose handler refuses the event or has nothing to choose from.
+    pub fn refused(&self, world: &World) -> Vec<Choice> {
+        let rules = self.program().network.rules.iter().filter(|(id, _)| !self.program().passes_time(*id));
+        let firings = rules.filter(|(id, _)| self.program().start != Some(*id)).flat_map(|(id, rule)| {
+            let drawn = draw(rule, &[], &|func, args| self.evaluate(world, func, args));
+            drawn.enabled.into_iter().map(move |args| Choice { rule: id, args })
+        });
+        let is_refused = |firing: &Choice| self.variants(world, firing).is_ok_and(|all| all.is_empty());
+        firings.filter(|firing| !self.overtakes(world, firing) && is_refused(firing)).collect()
+    }
+
     /// Adds a firing whose guard holds, or the bounds that hold it back.
     fn enabled(&self, world: &World, choice: Choice, choices: &mut Choices) {
         let held_back = choices.held_back.len();

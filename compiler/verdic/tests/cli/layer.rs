@@ -167,3 +167,17 @@ fn runs_scripts_and_tests_show_a_layer() {
     let failed = printed(&["run", &file, "--tests", "--layer", "inner"]);
     assert!(failed.contains("(1 step of batched)") && !failed.contains("Batch("), "{failed}");
 }
+
+#[test]
+fn the_inner_layer_of_a_system_that_waits_has_no_hidden_names() {
+    let folder = Folder::new();
+    let text = "system S {
+      node Db { on call Get { } }
+      node App { state done: bool = false; on start { await Db.Get; await Db.Get; done := true } }
+      invariant busy: !App.done
+    }
+    check \"c\" seq_num(S) { under async; violates busy }";
+    let file = folder.file("waits.verdi", text);
+    let printed = printed_in(&folder, &["check", &file, "--layer", "inner"]);
+    assert!(printed.contains("App.done") && !printed.contains('#'), "{printed}");
+}

@@ -273,14 +273,19 @@ fn serializable_is_that_of_postgresql() {
 
 #[test]
 fn queries_find_and_lock_the_rows_that_postgresql_does() {
-    for isolation in [ReadCommitted, RepeatableRead, Serializable] {
-        compare_queries(isolation);
-    }
+    compare_queries(ReadCommitted);
 }
 
 #[test]
 fn advisory_locks_are_those_of_postgresql() {
-    for isolation in [ReadCommitted, RepeatableRead, Serializable] {
+    compare_advisory_locks(ReadCommitted);
+}
+
+#[test]
+#[ignore = "takes a minute: tests/long runs it"]
+fn queries_and_advisory_locks_are_those_of_postgresql_with_snapshots() {
+    for isolation in [RepeatableRead, Serializable] {
+        compare_queries(isolation);
         compare_advisory_locks(isolation);
     }
 }
