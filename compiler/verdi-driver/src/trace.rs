@@ -1,7 +1,7 @@
 //! Runs as data for people. All names and values are text, and each copy of a packet has an id, so that a renderer
 //! needs neither the program nor the machine.
 //!
-//! A run in which handlers wait is recorded twice. People see it with [names](Names) for threads and handles, and
+//! A run in which handlers wait is recorded twice. People see it with names for threads and handles, and
 //! files for other tools have it [in full](Trace::in_full).
 
 mod build;
@@ -18,6 +18,7 @@ mod layer;
 mod names;
 mod printer;
 mod recorded;
+mod requests;
 mod rows;
 mod threads;
 mod time;

@@ -54,6 +54,7 @@ mod recursion;
 mod scope;
 mod services;
 mod signatures;
+mod spawn;
 mod stmt;
 mod subject;
 mod suggest;

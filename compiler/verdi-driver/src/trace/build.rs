@@ -1,11 +1,12 @@
 //! Replays a run and records it as a [`Trace`].
 
-use super::calls::{self, EndedWait, Requests};
+use super::calls::{self, EndedWait};
 use super::choice::choice_args;
 use super::diff::{FOLDED, differences, internal_differences};
 use super::flight::Flight;
 use super::names::{Followed, Names};
 use super::printer::{ValuePrinter, fault_text, has_several_callers};
+use super::requests::Requests;
 use super::{Act, Change, Event, Fate, Layer, Packet, Step, Trace, inner, itf};
 use verdi_core::{
     HIDDEN, NOW, Program, SPAWN, Shorthand, Span, TransformedSystem, TyId, WAITS, is_hidden, shown_field,

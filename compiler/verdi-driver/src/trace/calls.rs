@@ -1,7 +1,5 @@
-//! Calls in the words of the source: each answer with its request, and the line that waits for it.
+//! Calls and waits in the words of the source.
 
-use super::Call;
-use super::printer::ValuePrinter;
 use verdi_core::{Field, FieldId, HELD, INTERNAL, Kind, Program, Span, Ty, TyId, Value, WAITS, show};
 use verdi_machine::{Choice, Effect, Event, Machine, NodeEvent, World};
 
@@ -19,36 +17,6 @@ pub(super) fn part_of_call<'v>(program: &Program, body: &'v Value) -> Option<Par
     let (label, ty) = ctor.fields.last()?;
     let ticket = body.fields().last().filter(|_| verdi_core::is_hidden(label))?;
     Some(if program.is_ticket(*ty) { Part::Answer(ticket) } else { Part::Request(ticket.fields().first()) })
-}
-
-/// The requests that have arrived with a ticket: the asker, the node that is asked, the ticket, and `Write(1, None)`.
-#[derive(Default)]
-pub(super) struct Requests(Vec<(u32, u32, Value, String)>);
-
-impl Requests {
-    /// Notes a request. For an answer that a handler waits for, returns the whole call.
-    pub(super) fn after(&mut self, printer: ValuePrinter<'_>, ran: &NodeEvent) -> Option<Call> {
-        let (Event::Message { src, body }, program) = (&ran.event, printer.program) else { return None };
-        let ticket = match part_of_call(program, body)? {
-            Part::Request(ticket) => {
-                self.0.push((
-                    *src,
-                    ran.node,
-                    ticket?.clone(),
-                    printer.without_labels(program.special.message, body),
-                ));
-                return None;
-            }
-            Part::Answer(ticket) => ticket,
-        };
-        let (.., request) = self.0.iter().rfind(|it| (it.0, it.1, &it.2) == (ran.node, *src, ticket))?;
-        let place = program.kind_of(ran.node).handlers.get(ran.handler?)?.name.to_string();
-        let answer = match printer.ctor(program.special.message, body)?.fields.as_slice() {
-            [(_, ty), _ticket] => printer.show(*ty, &body.fields()[0]),
-            _ => "done".to_owned(),
-        };
-        Some(Call { place, request: request.clone(), answer })
-    }
 }
 
 /// The field of a kind that holds its waits, and the type of their places.
