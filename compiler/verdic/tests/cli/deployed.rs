@@ -53,10 +53,21 @@ fn keys_of_a_running_store_expire() {
 #[test]
 fn nodes_wait_choose_and_are_explained() {
     let file = format!("{RELEASE_FILES}/waits.verdi");
-    let folder = passes_as("guarded", &file, "Guarded", include_str!("deployed/waits.rs"), 6);
+    let folder = passes_as("guarded", &file, "Guarded", include_str!("deployed/waits.rs"), 5);
     let logs = ["Keeper", "Front"].map(|node| folder.path(&format!("guarded/{node}.jsonl")));
     let ended = verdic(&["trace", "check", &file, &logs[0], &logs[1]]);
     assert!(ended.code == 0 && ended.out.contains("events of 2 nodes"), "{}{}", ended.out, ended.err);
+}
+
+#[test]
+fn virtual_time_passes_while_a_node_spins() {
+    passes_as(
+        "spinning",
+        &format!("{RELEASE_FILES}/spin.verdi"),
+        "Spinning",
+        include_str!("deployed/spin.rs"),
+        1,
+    );
 }
 
 #[test]

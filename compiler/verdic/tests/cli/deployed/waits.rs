@@ -126,13 +126,6 @@ fn a_message_is_put_off_until_there_is_a_choice_and_recovery_repeats_it() {
     assert_eq!((sides, sums), ([1, 2, 3].into(), [vec![30], vec![40], vec![50]].into()));
 }
 
-#[test]
-fn a_thread_that_never_rests_stops_no_simulation() {
-    let simulate = ["simulate", "--seeds", "1", "--faults", "none", "--clients", "1", "spin"];
-    let ended = std::process::Command::new(env!("CARGO_BIN_EXE_guarded")).args(simulate).output().unwrap();
-    assert!(ended.status.success(), "{ended:?}");
-}
-
 /// `verdic trace check` reads them afterwards.
 #[test]
 fn logs_of_a_busy_run_are_written() {
