@@ -20,7 +20,7 @@ const RUNS_PER_CHECK: usize = 500;
 fn replay(isolation: Isolation, runs: &[Run], claims: &str) -> Result<(), String> {
     let system = include_str!("replay.verdi");
     check(&format!(
-        "{system}\ncheck \"replay\" Replay({isolation:?}, {}) {{ under stepwise; {claims} }}\n",
+        "{system}\ncheck \"replay\" Replay({isolation:?}, {}) {{ under stepwise; constraint !is_hasty(); {claims} }}\n",
         list(runs)
     ))
 }
