@@ -97,6 +97,7 @@ module.exports = grammar({
         $.proof_declaration,
         $.check_declaration,
         $.test_declaration,
+        $.program_declaration,
       ),
 
     use_declaration: ($) =>
@@ -477,6 +478,54 @@ module.exports = grammar({
       ),
     _node_reference: ($) => choice($._constructor, alias($._node_index, $.index_expression)),
     _node_index: ($) => seq(field('value', $._constructor), '[', field('index', $._expression), ']'),
+
+    // Programs: how the nodes of a system map to real processes and services
+
+    program_declaration: ($) =>
+      seq('program', field('title', $.string), 'for', field('subject', $.type_identifier), field('body', $.program_body)),
+
+    program_body: ($) => lines($, choice($.process_declaration, $.service_declaration)),
+
+    process_declaration: ($) =>
+      seq('node', field('name', $.type_identifier), 'runs', field('command', $.text), field('body', $.mapping_body)),
+
+    service_declaration: ($) =>
+      seq(
+        'node',
+        field('name', $.type_identifier),
+        'is',
+        field('protocol', $.identifier),
+        field('address', optional($.text)),
+        field('body', $.mapping_body),
+      ),
+
+    mapping_body: ($) => lines($, $._mapping),
+
+    _mapping: ($) =>
+      choice(
+        $.env_mapping,
+        $.input_mapping,
+        $.output_mapping,
+        $.start_mapping,
+        $.reset_mapping,
+        $.call_mapping,
+        $.state_mapping,
+        $.timeout_mapping,
+      ),
+
+    env_mapping: ($) => seq('env', field('name', $._any_name), '=', $.text),
+    input_mapping: ($) => seq('input', field('pattern', $._pattern), '=', $.text),
+    output_mapping: ($) => seq('output', field('pattern', $._pattern), '=', $.text),
+    start_mapping: ($) => seq('start', '=', $.text),
+    reset_mapping: ($) => seq('reset', '=', $.text),
+    call_mapping: ($) => seq('call', field('pattern', $._pattern), '=', $.text, field('answers', optional($.answers))),
+    state_mapping: ($) => seq('state', field('name', $.identifier), '=', $.text),
+    timeout_mapping: ($) => seq('timeout', field('timer', $.identifier), '=', choice($.text, field('call', $._constructor))),
+
+    answers: ($) => seq('{', $.answer_arm, repeat(seq($._arm_end, $.answer_arm)), optional($._arm_end), '}'),
+    answer_arm: ($) => seq(field('pattern', $._pattern), '=', $.text),
+
+    text: ($) => seq($.string, repeat(seq('++', $.string))),
 
     // Types
 

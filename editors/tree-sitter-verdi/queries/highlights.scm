@@ -23,6 +23,7 @@
   "packets" "var" "fair" "strong" "unfair" "rule" "restrict"
   "under" "bound" "only" "ordered" "quiet" "clocks" "per" "domain" "clients" "constraint" "symmetric" "holds" "proves" "violates" "reaches"
   "deadlock" "free" "refines" "linearizable" "as" "expect"
+  "program" "runs" "env" "reset"
   "on" "reboot" "timeout" "when" "from" "to" "at" "inner"
   "let" "send" "broadcast" "start" "stop" "assert" "deliver" "crash"
   "call" "of" "within" "choose" "choosing" "answer"
@@ -95,12 +96,16 @@
 (restrict_declaration binder: (identifier) @variable.parameter)
 (state_declaration name: (identifier) @variable.member)
 (timer_declaration name: (identifier) @variable.member)
+(state_mapping name: (identifier) @variable.member)
+(timeout_mapping timer: (identifier) @variable.member)
+(env_mapping name: (identifier) @variable.member)
 (field name: (identifier) @property)
 (field_expression field: (identifier) @property)
 (labelled_argument label: (identifier) @property)
 (labelled_pattern label: (identifier) @property)
 (domain_clause field: (identifier) @property)
 (packets_declaration discipline: (identifier) @constant.builtin)
+(service_declaration protocol: (identifier) @constant.builtin)
 ((await_expression quorum: (identifier) @constant.builtin) (#any-of? @constant.builtin "all" "majority"))
 (wildcard) @character.special
 

@@ -27,6 +27,10 @@
   (arguments)
   (arm)
   (if_expression)
+  (input_mapping)
+  (output_mapping)
+  (call_mapping)
+  (answer_arm)
 ] @local.scope
 
 ; Definitions
@@ -55,6 +59,7 @@
 (for_statement pattern: (identifier) @local.definition.var)
 (draw pattern: (identifier) @local.definition.var)
 (arm pattern: (identifier) @local.definition.var)
+(answer_arm pattern: (identifier) @local.definition.var)
 (constructor_pattern (identifier) @local.definition.var)
 (labelled_pattern pattern: (identifier) @local.definition.var)
 (tuple_pattern (identifier) @local.definition.var)

@@ -10,6 +10,7 @@ import { loadGrammar, scopes } from './tokenizer.mjs';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const KEYWORDS = JSON.parse(readFileSync(join(ROOT, 'editors/keywords.json'), 'utf8'));
+const OF_PROGRAMS = ['program', 'runs', 'env', 'reset'];
 const grammar = await loadGrammar();
 
 function programs(folder) {
@@ -48,7 +49,7 @@ const isKeyword = (scope = '') => /^(keyword|storage)\./.test(scope);
 function mustBeKeyword({ text, before, after }) {
   if (text === 'packets' || !/^\s*$/.test(before)) return false;
   // Rules of a network are steps of a test by their name.
-  if (['deliver', 'crash', 'reboot', 'timeout', 'input'].includes(text)) return false;
+  if (['deliver', 'crash', 'reboot', 'timeout', 'input', ...OF_PROGRAMS].includes(text)) return false;
   return /^\s+(?!(?:in|is|not)\b)[A-Za-z_"]/.test(after);
 }
 
@@ -111,7 +112,8 @@ test('soft keywords are names elsewhere', () => {
     'answer',
   ];
   const ofLoops = ['loop', 'while', 'break', 'continue'];
-  for (const name of [...ofProofs, ...ofWaits, ...ofLoops, 'ordered', 'quiet', 'clocks', 'fair', 'unfair']) {
+  const others = ['ordered', 'quiet', 'clocks', 'fair', 'unfair'];
+  for (const name of [...ofProofs, ...ofWaits, ...ofLoops, ...OF_PROGRAMS, ...others]) {
     for (const form of [
       '@ := 1',
       '@[0] := @',
@@ -130,6 +132,46 @@ test('soft keywords are names elsewhere', () => {
       }
     }
   }
+});
+
+/** The characters of a text whose scope passes a test, with a space between those that are apart. */
+function scoped(text, passes) {
+  const lines = scopes(grammar, text);
+  const kept = (line, number) => [...line].map((letter, at) => (passes(lines[number](at)) ? letter : ' '));
+  return text
+    .split('\n')
+    .map((line, number) => kept(line, number).join(''))
+    .join(' ')
+    .trim()
+    .replace(/ +/g, ' ');
+}
+
+test('only the strings in a `program` have placeholders', () => {
+  const text = String.raw`program "{title} ..." for S {
+    node Web runs "serve {port}" { env URL = "http://{Db}/" }
+    node Db is http {
+      call Get(key) = "GET /{#key} ..." { n = "200 {\"n\": {n}} {} {1} { n } \u{a0} .." }
+    }
+  }
+  let after = "{port} ..."`;
+  const placeholders = scoped(text, (scope) => scope === 'constant.other.placeholder.verdi');
+  assert.equal(placeholders, '{port} {Db} {#key} ... {n}');
+});
+
+test('the words of a `program` are names in its patterns and outside it', () => {
+  const text = `program "p" for S { node Db is redis { call Get(
+    env: runs,
+    reset
+  ) = "GET" { reset = "1"
+    start = "2" } } }
+  test "t" for S under n {
+    program "p"
+    reset Db
+    env x
+    runs "r"
+  }`;
+  const keywords = scoped(text, (scope) => isKeyword(scope) && scope !== 'keyword.operator.verdi');
+  assert.equal(keywords, 'program for node is call test for under');
 });
 
 /** What a capture of the tree-sitter grammar is called here. */
