@@ -32,6 +32,19 @@ test('a soft keyword that is used as a name has no colour', () => {
   assert.deepEqual(coloured('state := max(from, to)'), []);
 });
 
+test('the words of a `program` have a colour only there', () => {
+  const keywords = (line: string) =>
+    tokens(line)
+      .flatMap(({ kind, text }) => (kind === 'keyword' ? [text] : []))
+      .join(' ');
+  assert.equal(keywords('program "shop" for Shop {'), 'program for');
+  assert.equal(keywords('node Web runs "serve" { env URL = "u"; start = "POST /" }'), 'node runs env start');
+  assert.equal(keywords('  node Db is redis { reset = "FLUSHALL" }'), 'node is reset');
+  assert.equal(keywords('if reset { promise := program } else { env }'), 'if else');
+  assert.equal(keywords('let reset = match runs { reset => env, _ => program }'), 'let match');
+  assert.equal(keywords('  reset Db; program "p"; start tick'), 'start');
+});
+
 test('a handler ends with its block, and a wait is one line', () => {
   const files = [
     { name: 'a', text: '\n// on message Lock\n' },

@@ -13,6 +13,13 @@ const SOFT = new Set(keywords.soft);
 const TOKEN = /\/\/.*|"(?:[^"\\]|\\.)*"?|\w+|[^\w"/]+|\//g;
 /** After a soft keyword, these show that it is used as a name. */
 const USED_AS_NAME = /^(?:[.,()[\]:]|\s*(?:[:=!<>+-]=|[=<>+-]\s))/;
+/** These words of a `program` are common names, so they are keywords only between such texts. */
+const OF_PROGRAMS = new Map([
+  ['program', { before: /(?:^|;)\s*$/, after: /^\s*"(?:[^"\\]|\\.)*"\s*for\b/ }],
+  ['runs', { before: /\bnode\s+[A-Z]\w*\s+$/, after: /^\s*(?:"|$)/ }],
+  ['env', { before: /(?:^|[;{])\s*$/, after: /^\s+\w+\s*=(?![=>])/ }],
+  ['reset', { before: /(?:^|[;{])\s*$/, after: /^\s*=(?![=>])/ }],
+]);
 
 function kindOf(text: string, before: string, after: string): Token['kind'] {
   if (text.startsWith('//')) return 'comment';
@@ -22,6 +29,10 @@ function kindOf(text: string, before: string, after: string): Token['kind'] {
   if (HARD.has(text)) return 'keyword';
   // An arm of a `match` may be a jump, and end with a comma.
   if (/^(?:break|continue)$/.test(text) && /=> *$/.test(before)) return 'keyword';
+  // `start = "…"` is a rule of a `program`, like `reset = "…"`. Elsewhere, `start` is a usual soft keyword.
+  const place = OF_PROGRAMS.get(text === 'start' ? 'reset' : text);
+  if (place?.before.test(before) && place.after.test(after)) return 'keyword';
+  if (OF_PROGRAMS.has(text)) return 'plain';
   return SOFT.has(text) && !/(?:\.|\b(?:state|let|var|rule|fn) +)$/.test(before) && !USED_AS_NAME.test(after)
     ? 'keyword'
     : 'plain';
