@@ -30,6 +30,12 @@ pub enum Verdict {
     Unreached,
     /// A limit stopped the search before the property was decided.
     Inconclusive,
+    /// A real program has followed a run on which the property is false.
+    Confirmed,
+    /// A real program has followed every transition that can be forced on it.
+    Agrees,
+    /// A real program has done what its model does not.
+    Differs,
 }
 
 impl Verdict {
@@ -49,6 +55,9 @@ impl Verdict {
             Self::Reached => "reached",
             Self::Unreached => "unreached",
             Self::Inconclusive => "inconclusive",
+            Self::Confirmed => "confirmed",
+            Self::Agrees => "agrees",
+            Self::Differs => "differs",
         }
     }
 }
@@ -58,7 +67,7 @@ impl Verdict {
 pub struct Row {
     /// The property's name.
     pub property: String,
-    /// The property's kind; `None` in the only row of a replay that violates nothing.
+    /// The property's kind; `None` in a row that is about a whole replay or drive.
     pub kind: Option<PropertyKind>,
     /// What the check claims about the property.
     pub expect: Expect,
@@ -147,7 +156,7 @@ pub enum Limit {
 
 impl Limit {
     /// Several limits in one line.
-    pub(crate) fn list<'a>(limits: impl IntoIterator<Item = &'a Self>) -> String {
+    pub fn list<'a>(limits: impl IntoIterator<Item = &'a Self>) -> String {
         limits.into_iter().map(Self::to_string).collect::<Vec<_>>().join(", ")
     }
 }

@@ -15,6 +15,7 @@ mod checks;
 mod expressions;
 mod functions;
 mod ids;
+mod mappings;
 mod networks;
 mod patterns;
 mod proofs;
@@ -32,6 +33,7 @@ pub use expressions::{
 };
 pub use functions::{Code, FnDef, Local};
 pub use ids::{FnId, LocalId, NetworkId, ProcId, SystemId, TransformerId, TyParamId, TypeId};
+pub use mappings::{Hole, LineRule, MappedKind, Mapping, Piece, Protocol, Role, Template};
 pub use networks::{NetVar, Network, Rule};
 pub use patterns::{Pattern, PatternKind};
 pub use proofs::{Annotations, Keeps, Proof, ProofClaim};
@@ -71,6 +73,8 @@ pub struct Program {
     pub checks: Vec<Check>,
     /// Tests, in source order.
     pub tests: Vec<Test>,
+    /// `program` items, in source order.
+    pub mappings: Vec<Mapping>,
     /// The built-in types.
     pub builtin: Builtin,
     /// The places at which nodes of the library read their clock. In a check without `clocks`, time stands still for them.

@@ -364,6 +364,14 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "Declares one run, step by step, with what is expected on the way.",
     ),
     ("expect", "expect condition", "Fails the test if the condition is false in the current world."),
+    (
+        "program",
+        "program \"title\" for System { … }",
+        "Maps real processes and servers to the nodes of a system. Only `verdic drive` runs its commands.",
+    ),
+    ("runs", "node Kind runs \"command {port}\" { … }", "Starts a process for each node of the kind."),
+    ("env", "env NAME = \"…{Db}…\"", "Sets a variable in the environment of the process."),
+    ("reset", "reset = \"command\"", "Restores the first state of a server or process before each run."),
 ];
 
 /// How a keyword is written, and what that means.

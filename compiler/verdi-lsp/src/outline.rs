@@ -34,6 +34,7 @@ pub(crate) enum Kind {
     Proof,
     Check,
     Test,
+    Program,
 }
 
 /// A declaration.
@@ -132,6 +133,10 @@ impl Outline<'_> {
             Item::Test(decl) => {
                 let name = Name { text: decl.title.0.clone(), span: decl.title.1 };
                 self.named(Kind::Test, &name, decl.span, &decl.doc, Vec::new())
+            }
+            Item::Program(decl) => {
+                let name = Name { text: decl.title.0.clone(), span: decl.title.1 };
+                self.named(Kind::Program, &name, decl.span, &decl.doc, Vec::new())
             }
         })
     }

@@ -14,6 +14,11 @@ const LINES: &[(&str, &str, &str)] = &[
         "test \"…\" for System under network { … }",
         "test \"${1:what happens}\" for ${2:System} under ${3:async} {\n  $0\n}",
     ),
+    (
+        "program",
+        "program \"…\" for System { … }",
+        "program \"${1:name}\" for ${2:System} {\n  node ${3:Web} runs \"${4:command} {port\\}\" {\n    $0\n  }\n}",
+    ),
     ("network", "network name extends other { … }", "network ${1:name} extends ${2:async} {\n  $0\n}"),
     ("invariant", "invariant name: …", "invariant ${1:name}: $0"),
     ("liveness", "liveness name: p ~> q", "liveness ${1:name}: ${2:p} ~> ${3:q}"),

@@ -37,7 +37,7 @@ pub(crate) fn symbol_kind(kind: Kind) -> SymbolKind {
         Kind::Timer | Kind::Constant => SymbolKind::CONSTANT,
         Kind::Handler => SymbolKind::METHOD,
         Kind::Property | Kind::Monitor => SymbolKind::BOOLEAN,
-        Kind::Proof | Kind::Check | Kind::Test => SymbolKind::STRING,
+        Kind::Proof | Kind::Check | Kind::Test | Kind::Program => SymbolKind::STRING,
     }
 }
 

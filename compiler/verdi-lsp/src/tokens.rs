@@ -43,7 +43,7 @@ fn of_kind(kind: Kind) -> Option<SemanticTokenType> {
         Kind::System | Kind::Transformer | Kind::Node => SemanticTokenType::CLASS,
         Kind::Network => SemanticTokenType::NAMESPACE,
         Kind::Message | Kind::Call | Kind::Input | Kind::Output => SemanticTokenType::EVENT,
-        Kind::Handler | Kind::Proof | Kind::Check | Kind::Test => return None,
+        Kind::Handler | Kind::Proof | Kind::Check | Kind::Test | Kind::Program => return None,
     })
 }
 

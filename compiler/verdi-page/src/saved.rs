@@ -17,13 +17,22 @@ const SCRIPT_LINK: &str = r#"<script type="module" src="/app.js"></script>"#;
 const POLICY: &str = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; \
                       base-uri 'none'; form-action 'none'";
 
-/// An HTML file that steps through the run of a property.
+/// An HTML file that steps through the run of a property. `wire` is what a real program has done in it.
 ///
 /// # Errors
 /// The row has no run, or the run is not one of a check of the session.
-pub fn saved_run(session: &Arc<Session>, report: &CheckReport, row: &Row) -> anyhow::Result<String> {
+pub fn saved_run(
+    session: &Arc<Session>,
+    report: &CheckReport,
+    row: &Row,
+    wire: Option<Json>,
+) -> anyhow::Result<String> {
+    let mut data = answers(session, report, row)?;
+    if let Some(wire) = wire {
+        data["wire"] = wire;
+    }
     // No text of the program can end the element, or begin a comment in it.
-    let data = answers(session, report, row)?.to_string().replace('<', "\\u003c");
+    let data = data.to_string().replace('<', "\\u003c");
     let style =
         format!(r#"<meta http-equiv="Content-Security-Policy" content="{POLICY}"><style>{STYLE}</style>"#);
     let scripts = format!(

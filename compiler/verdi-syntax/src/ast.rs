@@ -12,6 +12,7 @@ mod networks;
 mod nodes;
 mod operators;
 mod patterns;
+mod programs;
 mod proofs;
 mod properties;
 mod statements;
@@ -31,6 +32,7 @@ pub use nodes::{
 };
 pub use operators::{BinaryOp, UnaryOp};
 pub use patterns::{Pattern, PatternArg, PatternKind};
+pub use programs::{Correspondence, MappedNode, MappingRule, MappingRuleKind, NodeRole, ProgramDecl, Text};
 pub use proofs::{Annotation, ClaimDecl, Position, ProofDecl, ProofItem, ProofStmt};
 pub use properties::{Eventuality, MonitorDecl, MonitorEvent, MonitorHandler, PropertyDecl, PropertyKind};
 pub use statements::{Block, Stmt, StmtKind};
@@ -82,6 +84,8 @@ pub enum Item {
     Check(CheckDecl),
     /// `test "…" for system under network { … }`.
     Test(TestDecl),
+    /// `program "…" for System { … }`.
+    Program(ProgramDecl),
     /// Text that could not be parsed.
     Error(Span),
 }

@@ -23,6 +23,12 @@ pub(crate) enum BlockKind {
     Check,
     /// Steps of a test or script.
     Steps,
+    /// The nodes of a program.
+    Program,
+    /// The rules for a node of a program.
+    Mapping,
+    /// The answers of such a rule.
+    Answers,
     /// Statements, or the arms of a `match`.
     Statements,
     /// The same in a rule of a network.
@@ -31,7 +37,7 @@ pub(crate) enum BlockKind {
 
 impl BlockKind {
     /// The blocks in which every line begins with a keyword.
-    pub(crate) const DECLARATIONS: [Self; 8] = [
+    pub(crate) const DECLARATIONS: [Self; 10] = [
         Self::File,
         Self::System,
         Self::Node,
@@ -40,6 +46,8 @@ impl BlockKind {
         Self::Lift,
         Self::Check,
         Self::Proof,
+        Self::Program,
+        Self::Mapping,
     ];
 
     /// The kind of a block that belongs to a line of this block. The line begins with `head`.
@@ -50,6 +58,9 @@ impl BlockKind {
             (Self::File, Some(Tok::KwProof)) => Self::Proof,
             (Self::File, Some(Tok::KwCheck)) => Self::Check,
             (Self::File, Some(Tok::KwTest)) => Self::Steps,
+            (Self::File, Some(Tok::KwProgram)) => Self::Program,
+            (Self::Program, Some(Tok::KwNode)) => Self::Mapping,
+            (Self::Mapping, _) => Self::Answers,
             (Self::File | Self::System | Self::Proof, Some(Tok::KwNode)) => Self::Node,
             (Self::System, Some(Tok::KwMonitor)) => Self::Monitor,
             (Self::System, Some(Tok::KwLift)) => Self::Lift,
@@ -72,6 +83,9 @@ impl BlockKind {
             Self::Proof => Tok::StartProof,
             Self::Check => Tok::StartClause,
             Self::Steps => Tok::StartStep,
+            Self::Program => Tok::StartProgram,
+            Self::Mapping => Tok::StartMapping,
+            Self::Answers => Tok::StartAnswer,
             Self::Statements | Self::Rules => Tok::StartStmt,
         }
     }
@@ -90,6 +104,7 @@ impl BlockKind {
                 Tok::KwCheck,
                 Tok::KwTest,
                 Tok::KwProof,
+                Tok::KwProgram,
             ],
             Self::System => &[
                 Tok::KwType,
@@ -151,7 +166,18 @@ impl BlockKind {
                 Tok::KwLinearizable,
             ],
             Self::Steps => &[Tok::KwExpect, Tok::KwInput, Tok::KwTimeout],
-            Self::Statements | Self::Rules => &[],
+            Self::Program => &[Tok::KwNode],
+            Self::Mapping => &[
+                Tok::KwEnv,
+                Tok::KwStart,
+                Tok::KwInput,
+                Tok::KwOutput,
+                Tok::KwCall,
+                Tok::KwReset,
+                Tok::KwState,
+                Tok::KwTimeout,
+            ],
+            Self::Answers | Self::Statements | Self::Rules => &[],
         }
     }
 
@@ -167,6 +193,9 @@ impl BlockKind {
             Self::Proof => "a member of a proof",
             Self::Check => "a clause",
             Self::Steps => "a step",
+            Self::Program => "a node of a program",
+            Self::Mapping => "a rule of a program",
+            Self::Answers => "an answer",
             Self::Statements | Self::Rules => "a statement",
         }
     }

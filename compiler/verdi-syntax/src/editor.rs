@@ -63,6 +63,7 @@ fn other_words(block: BlockKind) -> &'static [&'static str] {
         BlockKind::System | BlockKind::Node | BlockKind::Network => &["fn"],
         BlockKind::Proof => &["fn", "for"],
         BlockKind::Monitor | BlockKind::Lift | BlockKind::Check => &[],
+        BlockKind::Program | BlockKind::Mapping | BlockKind::Answers => &[],
         BlockKind::Steps => &["clocks"],
         BlockKind::Statements => &[
             "let",

@@ -242,7 +242,7 @@ impl<'t> Writer<'t> {
     /// Whether a statement, declaration or arm begins at `at`. Arms can also be separated by commas.
     fn starts_line(&self, at: usize) -> bool {
         let Some(top) = self.frames.last().filter(|f| f.lines) else { return false };
-        let arms = matches!(top.block, BlockKind::Statements | BlockKind::Rules);
+        let arms = matches!(top.block, BlockKind::Statements | BlockKind::Rules | BlockKind::Answers);
         let before = self.tokens[..at].iter().rev().find(|p| !p.is_comment());
         self.tokens[at].starts_line || (arms && before.is_some_and(|b| b.tok == Tok::Comma))
     }
@@ -302,6 +302,8 @@ fn starts_block(tok: Tok) -> bool {
             | Tok::KwAfter
             | Tok::KwCheck
             | Tok::KwTest
+            | Tok::KwProgram
+            | Tok::KwCall
     )
 }
 

@@ -29,7 +29,8 @@
 //! 5. A word is a keyword after a keyword that requires it: `extern system`, `fair rule`, `durable state`, `on
 //!    message`, `per node`, …
 //! 6. `from to at under per as every after extends` are keywords after a token that ends an operand, since two operands
-//!    never follow one another. So is `uses`, in the lines of proofs that can have it, which it also continues.
+//!    never follow one another. So is `uses`, in the lines of proofs that can have it, which it also continues, and `runs`
+//!    in a `program`.
 //! 7. `set[`, `map[`, and `count(` with an `in` among its arguments, are literals and comprehensions.
 //! 8. `await`, and the words that go with it, are keywords before an operand on the same line; see [`waiting`].
 //! 9. At the start of a statement, `spawn` is a keyword before a name, and `loop` and `while` are keywords if the
@@ -578,6 +579,9 @@ impl<'a> Layout<'a> {
 
     /// Rule 6: whether the word is a keyword between two operands.
     fn is_between_operands(&self, word: Tok, last: Option<Tok>) -> bool {
+        if word == Tok::KwRuns {
+            return last.is_some_and(ends_operand) && self.top() == BracketKind::Block(BlockKind::Program);
+        }
         if word == Tok::KwUses {
             return last.is_some_and(ends_operand) && self.can_have_uses();
         }

@@ -233,6 +233,7 @@ impl Failure<'_> {
                 | Tok::KwProof
                 | Tok::KwCheck
                 | Tok::KwTest
+                | Tok::KwProgram
         )
     }
 

@@ -102,6 +102,7 @@ tokens! {
     soft {
         KwUse "use", KwType "type", KwSystem "system", KwNetwork "network", KwTransformer "transformer",
         KwExtern "extern", KwCheck "check", KwTest "test",
+        KwProgram "program", KwRuns "runs", KwEnv "env", KwReset "reset",
         KwMessage "message", KwNode "node", KwInvariant "invariant", KwInductive "inductive",
         KwLiveness "liveness", KwEventually "eventually", KwAlways "always", KwMonitor "monitor", KwLift "lift",
         KwRequires "requires",
@@ -134,6 +135,7 @@ tokens! {
         ErrExpr "an error", ErrLine "an error",
         StartItem "", StartSystem "", StartNode "", StartNetwork "", StartMonitor "", StartLift "",
         StartProof "", StartClause "", StartStep "", StartStmt "",
+        StartProgram "", StartMapping "", StartAnswer "",
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::commands::check::CheckArgs;
 use crate::commands::completions::CompletionsArgs;
+use crate::commands::drive::DriveArgs;
 use crate::commands::emit::EmitArgs;
 use crate::commands::explain::ExplainArgs;
 use crate::commands::explore::ExploreArgs;
@@ -108,6 +109,10 @@ pub(crate) enum Command {
     Watch(Box<WatchArgs>),
     /// Debug the runs of a check in a browser
     Explore(ExploreArgs),
+    /// Test a real program against its model
+    ///
+    /// The processes of a `program` run unchanged. Their requests to PostgreSQL, Redis and HTTP are held and let go in the orders of a check.
+    Drive(Box<DriveArgs>),
     /// Prove invariants for any number of nodes, packets and steps
     Prove(ProveArgs),
     /// Run a system once, at random or from a script, and draw the run

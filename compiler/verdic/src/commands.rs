@@ -2,6 +2,7 @@
 
 pub(crate) mod check;
 pub(crate) mod completions;
+pub(crate) mod drive;
 pub(crate) mod emit;
 pub(crate) mod explain;
 pub(crate) mod explore;

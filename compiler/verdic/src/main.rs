@@ -12,8 +12,8 @@ mod reporter;
 
 use args::{Args, Command};
 use commands::{
-    check, completions, emit, explain, explore, fmt, guide, lsp, man, new, prove, replay, run, simulate,
-    stdlib, torture, trace_check, watch, worker,
+    check, completions, drive, emit, explain, explore, fmt, guide, lsp, man, new, prove, replay, run,
+    simulate, stdlib, torture, trace_check, watch, worker,
 };
 use console::Console;
 use std::process::ExitCode;
@@ -41,6 +41,7 @@ fn run_command(args: &Args) -> Exit {
     let result = match &args.command {
         Command::New(args) => new::run(args, &console),
         Command::Check(args) => check::run(args, &console),
+        Command::Drive(args) => drive::run(args, &console),
         Command::Prove(args) => prove::run(args, &console),
         Command::Run(args) => run::run(args, &console),
         Command::Emit(args) => emit::run(args, &console),

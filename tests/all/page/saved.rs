@@ -13,7 +13,7 @@ fn saved(text: &str, options: &CheckOptions) -> Option<String> {
     let session = Arc::new(Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]));
     let report = check_all(&session, options, &mut SilentReporter).ok()?.report;
     let check = report.checks.first()?;
-    saved_run(&session, check, check.rows.iter().find(|row| row.trace.is_some())?).ok()
+    saved_run(&session, check, check.rows.iter().find(|row| row.trace.is_some())?, None).ok()
 }
 
 fn data_of(html: &str) -> Option<Value> {

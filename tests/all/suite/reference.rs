@@ -101,7 +101,12 @@ fn declared(item: &Item) -> Option<&str> {
         Item::System(item) => &item.name,
         Item::Network(item) => &item.name,
         Item::Transformer(item) => &item.name,
-        Item::Use(_) | Item::Proof(_) | Item::Check(_) | Item::Test(_) | Item::Error(_) => return None,
+        Item::Use(_)
+        | Item::Proof(_)
+        | Item::Check(_)
+        | Item::Test(_)
+        | Item::Program(_)
+        | Item::Error(_) => return None,
     };
     Some(&name.text)
 }

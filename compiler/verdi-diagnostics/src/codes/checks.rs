@@ -124,4 +124,19 @@ check "leases do not overlap" Lease() {
 impossible if a program compares such instants with each other, keeps them in a set or as keys of a map, or uses how long ago they are.
 
 Compare with `now` instead, as in `now - last > timeout`, or count with an `int`. Otherwise, limit the time that passes: `bound tick <= 10`."#;
+    V0530 "a `program` does not fit its system" r#"A `program` says for each kind of node what stands for it, and has the rules that fit this:
+
+    program "wallet" for Wallet {
+      node Web runs "python3 wallet.py {port}" { … }   // env, start, input, output, call, reset, state, timeout
+      node Db is postgres "5432" { … }                 // input, call, reset, state, timeout
+      node Bank is http { … }                          // call: the model plays it
+    }
+
+What `verdic drive` sends to a process is an HTTP request, such as `"POST /pay amount=10"`. What it answers for a played service is a
+response, such as `"200 {}"`."#;
+    V0531 "unknown name in braces" r#"In the texts of a `program`, `{x}` stands for a variable of the rule's patterns, for a parameter of the system, or
+for `index`, the position of the node in its kind. A command and its `env` also know `{port}` and the addresses of nodes: `{Db}`, `{Db.port}`,
+`{Replica[1]}`. The command of a timer knows `{chosen}`.
+
+Braces around anything but a name are text. To write a name in braces as text, split it: `"{" ++ "print}"`."#;
 }

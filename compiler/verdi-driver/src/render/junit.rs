@@ -115,12 +115,15 @@ fn property_case(check: &CheckReport, row: &Row) -> Case {
 fn ladder_case(run: &CheckReport, row: &Row) -> Case {
     let outcome = match row.verdict {
         Verdict::Inconclusive => undecided(row),
-        Verdict::Violated | Verdict::Unreached => {
+        Verdict::Violated | Verdict::Unreached | Verdict::Confirmed | Verdict::Differs => {
             Outcome::Skipped { message: row.verdict.name().to_owned(), text: evidence(run, row) }
         }
-        Verdict::Proved | Verdict::Exhaustive | Verdict::Bounded | Verdict::Sampled | Verdict::Reached => {
-            Outcome::Passed
-        }
+        Verdict::Proved
+        | Verdict::Exhaustive
+        | Verdict::Bounded
+        | Verdict::Sampled
+        | Verdict::Reached
+        | Verdict::Agrees => Outcome::Passed,
     };
     Case { name: format!("{}: {} under {}", run.name, row.property, run.network), time: time(run), outcome }
 }

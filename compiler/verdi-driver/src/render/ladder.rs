@@ -150,10 +150,8 @@ fn cell_text(cell: &Cell<'_>) -> String {
         (Verdict::Reached, Some(steps)) => format!("reached in {steps}"),
         (Verdict::Reached, None) => "reached".into(),
         (Verdict::Unreached, _) => "not reached".into(),
-        (Verdict::Inconclusive, _) => "inconclusive".into(),
-        (Verdict::Proved, _) => "proved".into(),
         (Verdict::Exhaustive | Verdict::Bounded, _) => "holds".into(),
-        (Verdict::Sampled, _) => "sampled".into(),
+        (verdict, _) => verdict.name().into(),
     }
 }
 
@@ -166,15 +164,17 @@ fn short_cell(cell: &Cell<'_>) -> String {
         (Verdict::Reached, None) => "yes".into(),
         (Verdict::Unreached, _) => "never".into(),
         (Verdict::Inconclusive | Verdict::Sampled, _) => "?".into(),
-        (Verdict::Proved | Verdict::Exhaustive | Verdict::Bounded, _) => cell_text(cell),
+        _ => cell_text(cell),
     }
 }
 
 fn cell_paint(cell: &Cell<'_>) -> Paint {
     match cell.row.verdict {
-        Verdict::Violated => Paint::Bad,
+        Verdict::Violated | Verdict::Confirmed | Verdict::Differs => Paint::Bad,
         Verdict::Inconclusive | Verdict::Sampled | Verdict::Unreached => Paint::Doubt,
-        Verdict::Proved | Verdict::Exhaustive | Verdict::Bounded | Verdict::Reached => Paint::Good,
+        Verdict::Proved | Verdict::Exhaustive | Verdict::Bounded | Verdict::Reached | Verdict::Agrees => {
+            Paint::Good
+        }
     }
 }
 

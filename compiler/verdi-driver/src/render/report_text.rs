@@ -41,7 +41,7 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
 }
 
 /// The title of a check and what it is about.
-pub(super) fn heading(title: &str, subject: &str, style: &Style) -> String {
+pub fn heading(title: &str, subject: &str, style: &Style) -> String {
     let name = format!("\"{}\"", printable(title));
     let title = format!("{} {}", style.paint(Paint::Faint, "check"), style.paint(Paint::Strong, &name));
     let plain = format!("check {name}");
@@ -60,7 +60,7 @@ pub(super) fn shows_trace(row: &Row) -> bool {
 }
 
 /// Whether a verdict is as expected.
-pub(super) fn sign(row: &Row, style: &Style) -> (&'static str, Paint) {
+pub fn sign(row: &Row, style: &Style) -> (&'static str, Paint) {
     match (row.expected, row.verdict) {
         (_, Verdict::Inconclusive) => ("?", Paint::Doubt),
         (true, _) => (if style.ascii { "+" } else { "✓" }, Paint::Good),
@@ -116,6 +116,7 @@ fn meaning(row: &Row, report: &CheckReport) -> Option<String> {
     let within = || if limits.is_empty() { String::new() } else { format!(" within {limits}") };
     Some(match (row.verdict, row.expect, row.expected) {
         (Verdict::Inconclusive, ..) | (Verdict::Reached, _, true) => return None,
+        (Verdict::Confirmed | Verdict::Agrees | Verdict::Differs, ..) => return None,
         (_, _, _) if row.kind.is_none() => return None,
         (Verdict::Proved, ..) => "holds for any number of nodes from 1 on".into(),
         (Verdict::Violated, _, true) => "as expected".into(),

@@ -180,7 +180,7 @@ fn grouped(trace: &Trace) -> Vec<String> {
 }
 
 /// A line without colours, as the terminal can show it.
-pub(crate) fn shown_line(text: &str, style: &Style) -> String {
+pub fn shown_line(text: &str, style: &Style) -> String {
     ascii_symbols(printable(text).into_owned(), style)
 }
 

@@ -77,7 +77,7 @@ impl<'a> Checker<'a> {
         tables
     }
 
-    fn title(&mut self, titles: &mut IndexMap<SmolStr, Span>, (title, span): &(SmolStr, Span)) {
+    pub(super) fn title(&mut self, titles: &mut IndexMap<SmolStr, Span>, (title, span): &(SmolStr, Span)) {
         if let Some(first) = titles.get(title) {
             let warning =
                 Diagnostic::warning(codes::V0609, *span, format!("the title {title:?} is used twice"));

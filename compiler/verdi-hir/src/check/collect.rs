@@ -28,6 +28,7 @@ pub(super) struct Declarations<'a> {
     pub(super) instances: Vec<super::instances::Instance<'a>>,
     pub(super) checks: Vec<(usize, &'a ast::CheckDecl)>,
     pub(super) tests: Vec<(usize, &'a ast::TestDecl)>,
+    pub(super) programs: Vec<(usize, &'a ast::ProgramDecl)>,
     pub(super) uses: Vec<(usize, &'a ast::Use)>,
     /// The copies of networks with arguments: by the network, the file and declaration that use it, and the text.
     pub(super) applied_networks: IndexMap<(NetworkId, usize, Owner, SmolStr), NetworkId>,
@@ -129,6 +130,7 @@ impl<'a> Checker<'a> {
             }
             Item::Check(decl) => self.declared.checks.push((module, decl)),
             Item::Test(decl) => self.declared.tests.push((module, decl)),
+            Item::Program(decl) => self.declared.programs.push((module, decl)),
             Item::Error(_) => {}
         }
     }

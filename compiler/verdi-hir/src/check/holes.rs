@@ -48,7 +48,8 @@ fn has_holes(module: &Module) -> bool {
         | Item::Constant(_)
         | Item::Proof(_)
         | Item::Check(_)
-        | Item::Test(_) => false,
+        | Item::Test(_)
+        | Item::Program(_) => false,
     })
 }
 

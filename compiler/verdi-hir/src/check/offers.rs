@@ -349,6 +349,13 @@ impl Checker<'_> {
         }
     }
 
+    /// Offers the names that a rule of a `program` can be about.
+    pub(super) fn offer_declared(&mut self, name: &ast::Name, kind: OfferKind, known: &[(SmolStr, Span)]) {
+        if self.is_cursor(name.span) {
+            self.offer(known.iter().map(|(name, declaration)| declared(name, kind, "", *declaration)));
+        }
+    }
+
     pub(super) fn offer_properties(&mut self, name: &ast::Name, system: Option<SystemId>) {
         if !self.is_cursor(name.span) {
             return;

@@ -47,12 +47,16 @@ impl<'a> Checker<'a> {
             self.refer(name.span, self.program.transformers[id].span);
             return self.transformed(module, owner, e.span, name, id, args);
         }
+        self.unknown_system(module, name);
+        Subject::Error
+    }
+
+    pub(super) fn unknown_system(&mut self, module: usize, name: &ast::Name) {
         let mut known: Vec<SmolStr> = self.visible(module).flat_map(|m| m.systems.keys().cloned()).collect();
         known.extend(self.visible(module).flat_map(|m| m.transformers.keys().cloned()));
         let report =
             Diagnostic::error(codes::V0211, name.span, format!("there is no system `{}`", name.text));
         self.report(did_you_mean(report, name.span, &name.text, known.iter().map(SmolStr::as_str)));
-        Subject::Error
     }
 
     fn no_system(&mut self, span: Span) -> Subject {

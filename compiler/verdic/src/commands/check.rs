@@ -1,6 +1,6 @@
 //! `verdic check`.
 
-mod files;
+pub(super) mod files;
 mod forms;
 mod history;
 
@@ -8,7 +8,7 @@ use crate::console::Console;
 use crate::files::{programs, read_trace};
 use crate::options::{EXIT_CODES, OUTPUT, TraceArgs};
 use crate::reporter::ConsoleReporter;
-use files::Format;
+use files::{Format, TraceFiles};
 use forms::Form;
 use history::HistoryArgs;
 use std::path::PathBuf;
@@ -127,10 +127,27 @@ struct ReportArgs {
     print: Option<Form>,
 }
 
+impl CheckArgs {
+    fn trace_files(&self) -> TraceFiles<'_> {
+        TraceFiles {
+            out: self.reports.out.as_ref(),
+            format: self.reports.format,
+            chart: self.trace.chart.as_ref(),
+        }
+    }
+}
+
 pub(crate) fn run(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
-    let result = check(args, console);
-    // A program that reads the output finds an object there in any case.
-    if let (true, Err(error)) = (args.reports.json, &result) {
+    with_json_error(args.reports.json, console, check(args, console))
+}
+
+/// Prints the error of a command as JSON too, so that a program that reads the output finds an object in any case.
+pub(super) fn with_json_error(
+    is_json: bool,
+    console: &Console,
+    result: anyhow::Result<Exit>,
+) -> anyhow::Result<Exit> {
+    if let (true, Err(error)) = (is_json, &result) {
         let object = serde_json::json!({
             "version": 1,
             "checks": [],
@@ -149,7 +166,9 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         return history::run(args, console);
     }
     let files = programs(&args.files)?;
-    files::check_names(args, console, &files)?;
+    let ReportArgs { coverage, junit, sarif, json, .. } = &args.reports;
+    let reports: Vec<&PathBuf> = [junit, sarif].into_iter().chain(coverage).flatten().collect();
+    files::check_names(args.trace_files(), &reports, *json, &files, args.subject.replay.as_ref(), console)?;
     let session = Arc::new(match &args.subject.generic {
         Some(transformer) => generic::load(&files, transformer)?,
         None => Session::load(&Disk, &files),
@@ -241,7 +260,7 @@ fn finish(
         console.out(&format!("{}\n", summary_line(&report, &console.style)));
     }
     // Each file is written even if another cannot be.
-    let mut written = files::write_trace(args, console, session, &report);
+    let mut written = files::write_trace(args.trace_files(), console, session, &report, &|_, _| None);
     if let (Some(found), Some(Some(path))) = (&report.coverage, coverage) {
         written = written.and(console.write_report(path, &lcov(&session.files, found)));
     }

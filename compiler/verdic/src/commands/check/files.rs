@@ -1,6 +1,5 @@
 //! `--out` and `--chart`: a trace as a file.
 
-use super::{CheckArgs, ReportArgs};
 use crate::console::{Console, is_stdout};
 use crate::files::protect;
 use anyhow::ensure;
@@ -15,7 +14,7 @@ use verdi_driver::{Session, render, replay};
 
 /// The formats of `--out`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Format {
+pub(crate) enum Format {
     /// The steps and the chart, as in the report
     Text,
     /// The trace, for `--replay` and `verdic replay`
@@ -43,14 +42,35 @@ impl Format {
     }
 }
 
+/// The flags that ask for a trace as a file.
+#[derive(Clone, Copy)]
+pub(crate) struct TraceFiles<'a> {
+    pub(crate) out: Option<&'a PathBuf>,
+    pub(crate) format: Option<Format>,
+    pub(crate) chart: Option<&'a PathBuf>,
+}
+
+impl<'a> TraceFiles<'a> {
+    fn out_with_format(self) -> Option<(&'a PathBuf, Format)> {
+        self.out.map(|path| (path, self.format.unwrap_or_else(|| Format::of(path))))
+    }
+}
+
 /// Refuses a report that would replace an input, or another report. Reserves standard output for `-`.
-pub(super) fn check_names(args: &CheckArgs, console: &Console, programs: &[PathBuf]) -> anyhow::Result<()> {
-    let ReportArgs { out, format, coverage, junit, sarif, .. } = &args.reports;
-    let reports = || [junit, sarif, &args.trace.chart].into_iter().chain(coverage).flatten();
-    let inputs = [programs, args.subject.replay.as_slice()].concat();
+pub(crate) fn check_names(
+    traces: TraceFiles<'_>,
+    others: &[&PathBuf],
+    is_json: bool,
+    programs: &[PathBuf],
+    replayed: Option<&PathBuf>,
+    console: &Console,
+) -> anyhow::Result<()> {
+    let out = traces.out;
+    let reports = || others.iter().copied().chain(traces.chart);
+    let inputs: Vec<PathBuf> = programs.iter().chain(replayed).cloned().collect();
     protect(&inputs, reports())?;
     // A trace that was replayed may be written again.
-    let is_trace = format.or(out.as_deref().map(Format::of)) == Some(Format::Json);
+    let is_trace = matches!(traces.out_with_format(), Some((_, Format::Json)));
     protect(if is_trace { programs } else { &inputs }, out)?;
     let mut taken = BTreeSet::new();
     // A pipe or a terminal loses nothing.
@@ -59,7 +79,7 @@ pub(super) fn check_names(args: &CheckArgs, console: &Console, programs: &[PathB
         ensure!(is_new, "two reports would be written to `{}`: give one another name", path.display());
     }
     if reports().chain(out).any(|path| is_stdout(path)) {
-        ensure!(!args.reports.json, "`--json` uses standard output: give the report another name than `-`");
+        ensure!(!is_json, "`--json` uses standard output: give the report another name than `-`");
         console.reserve_out();
     }
     Ok(())
@@ -71,18 +91,18 @@ fn real_path(path: &Path) -> Option<PathBuf> {
     Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?))
 }
 
-/// Writes a trace to the files that the command line names.
-pub(super) fn write_trace(
-    args: &CheckArgs,
+/// Writes a trace to the files that the command line names. `wire` has what a real program has done in a run.
+pub(crate) fn write_trace(
+    files: TraceFiles<'_>,
     console: &Console,
     session: &Arc<Session>,
     report: &Report,
+    wire: &dyn Fn(&CheckReport, &Row) -> Option<serde_json::Value>,
 ) -> anyhow::Result<()> {
-    if args.reports.out.is_none() && args.trace.chart.is_none() {
+    if files.out.is_none() && files.chart.is_none() {
         return Ok(());
     }
-    let out =
-        args.reports.out.as_ref().map(|path| (path, args.reports.format.unwrap_or_else(|| Format::of(path))));
+    let out = files.out_with_format();
     let Some(Run { trace, origin }) = main_run(report, matches!(out, Some((_, Format::Html)))) else {
         console.err("note: there is no trace to write\n");
         return Ok(());
@@ -96,7 +116,7 @@ pub(super) fn write_trace(
             .err(&format!("note: what failed has no run, so this one is written: {}\n", printable(&title)));
     }
     let chart =
-        args.trace.chart.iter().try_for_each(|path| console.write_report(path, &render::svg(trace, &title)));
+        files.chart.iter().try_for_each(|path| console.write_report(path, &render::svg(trace, &title)));
     if let Some((path, format)) = out {
         let text = match (format, origin) {
             (Format::Text, _) => {
@@ -108,7 +128,9 @@ pub(super) fn write_trace(
             (Format::Json, Origin::Test(test)) => format!("{:#}\n", replay::test_trace_file(test)),
             (Format::Itf, _) => format!("{:#}\n", render::trace_itf(trace, &title)),
             (Format::Mermaid, _) => render::mermaid(trace),
-            (Format::Html, Origin::Check(check, row)) => verdi_page::saved_run(session, check, row)?,
+            (Format::Html, Origin::Check(check, row)) => {
+                verdi_page::saved_run(session, check, row, wire(check, row))?
+            }
             (Format::Html, Origin::Test(test)) => {
                 let Some(page) = page_of_test(session, report, test) else {
                     console.err(
@@ -182,6 +204,6 @@ fn page_of_test(session: &Arc<Session>, report: &Report, test: &TestReport) -> O
     let mut checks = report.checks.iter().filter(|it| it.system == test.system && it.network == test.network);
     checks.find_map(|check| {
         let row = Row { trace: Some(test.trace.clone()), ..check.rows.first()?.clone() };
-        verdi_page::saved_run(session, check, &row).ok()
+        verdi_page::saved_run(session, check, &row, None).ok()
     })
 }

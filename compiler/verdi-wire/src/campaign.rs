@@ -1,0 +1,249 @@
+//! The runs of one check: towards a violation, or through every transition, and again after a difference.
+
+use crate::chooser::{Chooser, Course, Goal, violates};
+use crate::model::{EdgeId, Graph, ROOT};
+use crate::network::{Network, Sighting};
+use crate::options::DriveOptions;
+use crate::rules::{NodeId, Rules};
+use crate::run::{Obstacle, Run, Scene};
+use crate::tally::Tally;
+use crate::watch::{Halt, Sides, Watch};
+use std::collections::BTreeSet;
+use std::time::Duration;
+use verdi_core::PropertyId;
+use verdi_driver::numbers::{amount, grouped};
+use verdi_machine::Exhausted;
+
+/// The most shorter runs that are tried for a difference.
+const SHORTER_MAX: usize = 8;
+
+/// A process that is about to end gets so long to do it, since that explains a difference better.
+const DYING_TIME: Duration = Duration::from_millis(100);
+
+/// What has happened in one run.
+pub(crate) struct Record {
+    pub(crate) story: Vec<Scene>,
+    /// The transitions that were asked for.
+    planned: Vec<EdgeId>,
+    /// The transitions of each way to explain it. They lack the one at which it has halted.
+    pub(crate) paths: Vec<Vec<EdgeId>>,
+    /// What the `state` rules have read, unless it has halted.
+    pub(crate) end: Result<Vec<String>, Halt>,
+    /// What its processes have printed, if it has halted and that may tell why.
+    pub(crate) outputs: Vec<String>,
+}
+
+/// What the runs have shown.
+pub(crate) enum Finding {
+    /// Every transition was forced, or cannot be.
+    Agrees,
+    /// The property fails in the first path of the record.
+    Confirmed(Record),
+    /// No violation can be forced.
+    Unconfirmed,
+    /// This run has halted.
+    Halted(Record),
+    /// This run has differed, but not again in fresh processes.
+    Unrepeatable(Record),
+}
+
+pub(crate) struct Campaign<'a, 'w> {
+    pub(crate) graph: Graph<'a, 'w>,
+    pub(crate) network: Network<'a, 'w>,
+    pub(crate) chooser: Chooser,
+    pub(crate) tally: Tally,
+    rules: &'a Rules,
+    options: &'a DriveOptions,
+    watch: &'a Watch<'w>,
+    /// The processes that the last run has left in the middle of something.
+    stale: Vec<NodeId>,
+    /// The transitions of the last run that has come to its end.
+    previous: Vec<EdgeId>,
+}
+
+impl Record {
+    /// The transitions up to the one at which it has halted.
+    pub(crate) fn attempted(&self) -> Vec<EdgeId> {
+        let path = &self.paths[0];
+        path.iter().chain(self.planned.get(path.len())).copied().collect()
+    }
+
+    pub(crate) fn sides(&self) -> Option<&Sides> {
+        if let Err(Halt::Differs(sides) | Halt::Undecided(sides)) = &self.end { Some(sides) } else { None }
+    }
+
+    fn differs(&self) -> bool {
+        matches!(self.end, Err(Halt::Differs(_)))
+    }
+}
+
+impl<'a, 'w> Campaign<'a, 'w> {
+    pub(crate) fn new(
+        graph: Graph<'a, 'w>,
+        network: Network<'a, 'w>,
+        rules: &'a Rules,
+        options: &'a DriveOptions,
+        watch: &'a Watch<'w>,
+    ) -> Self {
+        let chooser = Chooser::new(options.seed);
+        Self {
+            graph,
+            network,
+            chooser,
+            tally: Tally::default(),
+            rules,
+            options,
+            watch,
+            stale: Vec::new(),
+            previous: Vec::new(),
+        }
+    }
+
+    /// The transitions after the start, and how many of them have been forced.
+    pub(crate) fn coverage(&self) -> (u64, u64) {
+        let counted = || (0..self.graph.edges.len()).filter(|id| self.graph.is_counted(*id));
+        (counted().count() as u64, counted().filter(|id| self.chooser.covered.contains(id)).count() as u64)
+    }
+
+    /// Forces every transition, and then goes on at random if there is a time to fill.
+    pub(crate) fn cover(&mut self) -> Result<Finding, Halt> {
+        let (all, _) = self.coverage();
+        loop {
+            let is_covered = self.chooser.way(&mut self.graph, ROOT, &Goal::Cover)?.is_none();
+            if is_covered && self.options.time.is_none() {
+                return Ok(Finding::Agrees);
+            }
+            let forced = (self.chooser.covered.len() as u64).saturating_sub(1).min(all);
+            self.watch.status.replace(format!(
+                "{}, {} of {}",
+                amount(self.tally.runs, "run"),
+                grouped(forced),
+                amount(all, "transition")
+            ));
+            let record = self.run(if is_covered { Goal::Chance } else { Goal::Cover }, false);
+            match record.end {
+                Ok(_) => {}
+                Err(Halt::Stopped(Exhausted::Time)) if is_covered => return Ok(Finding::Agrees),
+                Err(_) => return self.after_halt(record),
+            }
+        }
+    }
+
+    /// Forces a shortest run on which a property fails.
+    pub(crate) fn confirm(&mut self, property: PropertyId) -> Result<Finding, Halt> {
+        while let Some(way) = self.chooser.way(&mut self.graph, ROOT, &Goal::Violate(property))? {
+            let record = self.run(Goal::Violate(property), false);
+            if record.end.is_err() {
+                return self.after_halt(record);
+            }
+            let violation = |path: &Vec<EdgeId>| {
+                path.iter().copied().find(|id| violates(&self.graph.edges[*id], property))
+            };
+            if record.paths.iter().all(|path| violation(path).is_some()) {
+                return Ok(Finding::Confirmed(record));
+            }
+            // The wire does not show whether it has happened, or the run has gone elsewhere.
+            let tried = record
+                .paths
+                .iter()
+                .find_map(violation)
+                .or(way.last().copied().filter(|_| record.planned.starts_with(&way)));
+            tried.into_iter().for_each(|id| self.chooser.bar(id, Obstacle::NotChosen));
+        }
+        Ok(Finding::Unconfirmed)
+    }
+
+    /// One run. It is `fresh` if it must not have any process of an earlier one.
+    fn run(&mut self, goal: Goal, is_fresh: bool) -> Record {
+        let is_careful = self.tally.runs == 0 || matches!(goal, Goal::Violate(_) | Goal::Repeat(_));
+        let stale = if is_fresh || self.options.restart {
+            self.rules.processes().collect()
+        } else {
+            std::mem::take(&mut self.stale)
+        };
+        let covered = self.chooser.covered.clone();
+        let mut run = Run::new(&mut self.graph, &mut self.network, &mut self.tally, self.rules, self.options);
+        let mut fault = None;
+        let mut course = Course::new(goal);
+        let mut end = run.begin(stale).and_then(|()| {
+            while let Some(id) = self.chooser.next(run.graph, run.state(), &mut course)? {
+                // What a program does where its model has a runtime error, the model does not say.
+                if run.graph.edges[id].target.is_none() {
+                    fault = Some(id);
+                    break;
+                }
+                let result = run.force(id)?;
+                self.chooser.learn(run.graph, &mut course, id, result);
+            }
+            run.end(is_careful)
+        });
+        let paths = run
+            .paths()
+            .enumerate()
+            .map(|(at, path)| path.iter().copied().chain(fault.filter(|_| at == 0)).collect())
+            .collect();
+        self.stale = if end.is_ok() { run.busy() } else { self.rules.processes().collect() };
+        let Run { story, planned, .. } = run;
+        let mut outputs = Vec::new();
+        if matches!(end, Err(Halt::Differs(_) | Halt::Undecided(_))) {
+            end = self.network.idle(DYING_TIME).and(end);
+        }
+        if end.is_ok() {
+            self.previous.clone_from(&planned);
+        } else {
+            // Only a run whose end was compared counts.
+            self.chooser.covered = covered;
+            let has_failed = self.network.hub.sightings.iter().any(Sighting::is_failure);
+            if has_failed || !matches!(end, Err(Halt::Differs(_))) {
+                outputs = self.network.outputs();
+            }
+        }
+        self.tally.runs += u64::from(!matches!(end, Err(Halt::Stopped(_))));
+        Record { story, planned, paths, end, outputs }
+    }
+
+    /// Looks for a shorter run with the difference of a record, and repeats that in fresh processes.
+    fn after_halt(&mut self, record: Record) -> Result<Finding, Halt> {
+        if !record.differs() {
+            return Ok(Finding::Halted(record));
+        }
+        self.watch.until.set(None);
+        self.watch.status.replace("repeating a difference".to_owned());
+        let counts = (self.tally.runs, self.chooser.covered.clone());
+        let previous = std::mem::take(&mut self.previous);
+        let mut found = None;
+        for path in self.shorter_runs(&record)?.into_iter().chain([record.planned.clone(), previous]) {
+            let again = self.run(Goal::Repeat(path), true);
+            if again.differs() || matches!(again.end, Err(Halt::Stopped(_))) {
+                found = Some(again);
+                break;
+            }
+        }
+        (self.tally.runs, self.chooser.covered) = counts;
+        Ok(found.map_or(Finding::Unrepeatable(record), Finding::Halted))
+    }
+
+    /// The shortest ways to transitions like the last of a record, if they are shorter than it.
+    fn shorter_runs(&mut self, record: &Record) -> Result<Vec<Vec<EdgeId>>, Halt> {
+        let Some(&last) = record.attempted().last() else { return Ok(Vec::new()) };
+        let rules = self.rules;
+        let headline = self.graph.edges[last].describe(rules);
+        let mut found: Vec<Vec<EdgeId>> = Vec::new();
+        while found.len() < SHORTER_MAX && found.iter().all(|path| path.last() != Some(&last)) {
+            let tried: BTreeSet<EdgeId> = found.iter().filter_map(|path| path.last().copied()).collect();
+            let is_last_try = found.len() + 1 == SHORTER_MAX;
+            let is_like = |id, edge: &crate::model::Edge| {
+                id == last
+                    || !is_last_try
+                        && !tried.contains(&id)
+                        && edge.target.is_some()
+                        && edge.describe(rules) == headline
+            };
+            match self.graph.path(ROOT, is_like, &self.chooser.barred)? {
+                Some(path) if path.len() < record.planned.len() => found.push(path),
+                _ => break,
+            }
+        }
+        Ok(found)
+    }
+}

@@ -1,0 +1,166 @@
+//! Which transition a run is to force next. Nothing here decides a verdict.
+
+use crate::model::{Action, Edge, EdgeId, Graph, StateId};
+use crate::run::Obstacle;
+use crate::watch::Halt;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use verdi_core::PropertyId;
+use verdi_machine::splitmix64;
+
+/// After so many steps, a run looks for nothing new.
+const STEPS_MAX: usize = 200;
+
+/// An outcome that the real side has avoided so often is given up.
+const MISSES_MAX: u32 = 3;
+
+/// What a run is for.
+#[derive(Clone, Debug)]
+pub(crate) enum Goal {
+    /// Transitions that no run has forced yet.
+    Cover,
+    /// A transition on which a property fails.
+    Violate(PropertyId),
+    Chance,
+    /// These transitions, as far as the real side follows them.
+    Repeat(Vec<EdgeId>),
+}
+
+pub(crate) struct Chooser {
+    pub(crate) covered: BTreeSet<EdgeId>,
+    /// The transitions that are no longer tried.
+    pub(crate) barred: BTreeSet<EdgeId>,
+    pub(crate) obstacles: BTreeSet<Obstacle>,
+    misses: BTreeMap<EdgeId, u32>,
+    random: u64,
+}
+
+/// How far a run has come towards its goal.
+pub(crate) struct Course {
+    goal: Goal,
+    plan: VecDeque<EdgeId>,
+    steps: usize,
+    /// Once the run only lets end what has begun: the states since then.
+    finishing: Option<BTreeSet<StateId>>,
+}
+
+impl Course {
+    pub(crate) fn new(goal: Goal) -> Self {
+        let plan =
+            if let Goal::Repeat(path) = &goal { path.iter().copied().collect() } else { VecDeque::new() };
+        Self { goal, plan, steps: 0, finishing: None }
+    }
+}
+
+pub(crate) fn violates(edge: &Edge, property: PropertyId) -> bool {
+    edge.violated.iter().any(|(violated, _)| *violated == property)
+}
+
+impl Chooser {
+    pub(crate) fn new(seed: u64) -> Self {
+        Self {
+            covered: BTreeSet::new(),
+            barred: BTreeSet::new(),
+            obstacles: BTreeSet::new(),
+            misses: BTreeMap::new(),
+            random: seed,
+        }
+    }
+
+    /// A shortest way from a state to a goal that names transitions.
+    pub(crate) fn way(
+        &self,
+        graph: &mut Graph<'_, '_>,
+        from: StateId,
+        goal: &Goal,
+    ) -> Result<Option<Vec<EdgeId>>, Halt> {
+        let is_wanted = |id: EdgeId, edge: &Edge| match goal {
+            Goal::Violate(property) => violates(edge, *property),
+            _ => edge.target.is_some() && !self.covered.contains(&id),
+        };
+        graph.path(from, is_wanted, &self.barred)
+    }
+
+    /// The next transition of a run, unless it is over.
+    pub(crate) fn next(
+        &mut self,
+        graph: &mut Graph<'_, '_>,
+        state: StateId,
+        course: &mut Course,
+    ) -> Result<Option<EdgeId>, Halt> {
+        let edges = graph.edges_of(state)?;
+        if !course.plan.front().is_some_and(|next| edges.contains(next)) {
+            course.plan.clear();
+        }
+        let open: Vec<EdgeId> =
+            edges.filter(|id| !self.barred.contains(id) && graph.edges[*id].target.is_some()).collect();
+        if course.plan.is_empty() && course.finishing.is_none() && course.steps < STEPS_MAX {
+            match &course.goal {
+                Goal::Cover | Goal::Violate(_) => {
+                    course.plan = self.way(graph, state, &course.goal)?.unwrap_or_default().into()
+                }
+                Goal::Chance => {
+                    self.random = splitmix64(self.random);
+                    course.plan.extend(open.get((self.random % open.len().max(1) as u64) as usize));
+                }
+                Goal::Repeat(_) => {}
+            }
+        }
+        if let Some(next) = course.plan.pop_front() {
+            return Ok(Some(next));
+        }
+        // No new inputs, and as few faults as possible.
+        let visited = course.finishing.get_or_insert_default();
+        visited.insert(state);
+        let rank = |id: EdgeId| match &graph.edges[id].action {
+            _ if graph.edges[id].target.is_some_and(|target| visited.contains(&target))
+                || visited.len() > STEPS_MAX =>
+            {
+                None
+            }
+            Action::Start | Action::Deliver(_) | Action::Answer(_) => Some((0, id)),
+            Action::Timeout { timer, .. } if verdi_core::is_hidden(timer) || timer == "sleep" => {
+                Some((1, id))
+            }
+            Action::Expire { .. } => Some((2, id)),
+            _ => None,
+        };
+        Ok(open.into_iter().filter_map(rank).min().map(|(_, id)| id))
+    }
+
+    /// Learns what has become of a transition that was to be forced.
+    pub(crate) fn learn(
+        &mut self,
+        graph: &Graph<'_, '_>,
+        course: &mut Course,
+        id: EdgeId,
+        result: Result<Vec<EdgeId>, Obstacle>,
+    ) {
+        let (obstacle, misses) = match result {
+            Ok(fitting) => {
+                course.steps += 1;
+                self.covered.extend(&fitting);
+                if matches!(course.goal, Goal::Violate(property) if violates(&graph.edges[fitting[0]], property))
+                {
+                    course.plan.clear();
+                    course.finishing.get_or_insert_default();
+                }
+                if fitting.contains(&id) {
+                    return;
+                }
+                (Obstacle::NotChosen, 1)
+            }
+            Err(obstacle) => (obstacle, MISSES_MAX),
+        };
+        course.plan.clear();
+        let count = self.misses.entry(id).or_default();
+        *count += misses;
+        if *count >= MISSES_MAX {
+            self.bar(id, obstacle);
+        }
+    }
+
+    pub(crate) fn bar(&mut self, id: EdgeId, obstacle: Obstacle) {
+        self.barred.insert(id);
+        self.obstacles.insert(obstacle);
+    }
+}

@@ -1,0 +1,39 @@
+//! `verdic drive`: real programs against a model, at the wire.
+//!
+//! The processes of a `program` run unchanged, with the addresses of their services pointing at ports of the driver.
+//! It holds their requests and answers, so it is the network. It takes a transition of the model, forces it, and
+//! compares what follows.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `term`, `lines` | values of the model; requests and answers as lines of text, and patterns for them |
+//! | `protocols` | PostgreSQL, Redis and HTTP as lines, without I/O |
+//! | `rules` | the mapping, for the nodes of one check |
+//! | `network` | all I/O: connections, processes and servers |
+//! | `model` | the transitions that can be forced |
+//! | `run` | forces transitions and compares; verdicts rest on it |
+//! | `chooser`, `campaign` | which transitions and runs are tried |
+//! | `subject`, `drive`, `record`, `report` | the command and its results |
+
+mod campaign;
+mod chooser;
+mod drive;
+mod lines;
+mod model;
+mod network;
+mod options;
+mod protocols;
+mod record;
+mod report;
+mod rules;
+mod run;
+mod subject;
+mod tally;
+mod term;
+mod watch;
+
+pub use drive::drive;
+pub use options::{DriveOptions, Timeouts};
+pub use record::record;
+pub use report::Driven;
+pub use subject::{Subject, subjects};

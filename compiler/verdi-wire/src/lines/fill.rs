@@ -1,0 +1,312 @@
+//! Writes values into commands, queries and requests, so that they stay values.
+//!
+//! A text is first taken apart with a mark in place of each value. Only then does each mark get its value, in
+//! the notation of its place.
+
+use super::sql::{self, Token};
+use crate::term::Term;
+use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode};
+use postgres_protocol::escape::{escape_identifier, escape_literal};
+use serde_json::Value as Json;
+use std::collections::VecDeque;
+use verdi_hir::hir::{Hole, Piece};
+
+/// Stands for a value. Unicode gives this code no character.
+const MARK: char = '\u{ffff}';
+
+/// What is escaped in a value of a path or form.
+const IN_VALUES: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
+
+/// A text with its values.
+#[derive(Clone, Debug)]
+pub(crate) struct Filled {
+    text: String,
+    values: Values,
+}
+
+/// The values that have not been written yet.
+#[derive(Clone, Debug)]
+struct Values(VecDeque<Term>);
+
+/// An HTTP request or response.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Message {
+    /// The method and the target, or the status.
+    pub(crate) head: String,
+    pub(crate) headers: Vec<(String, String)>,
+    pub(crate) body: String,
+}
+
+impl Values {
+    /// Replaces the marks of a part. `write` gets each value, and the text of the part before it.
+    fn put(&mut self, part: &str, mut write: impl FnMut(&Term, &str) -> String) -> String {
+        let mut out = String::new();
+        for (at, sign) in part.char_indices() {
+            match self.0.pop_front_if(|_| sign == MARK) {
+                Some(value) => out.push_str(&write(&value, &part[..at])),
+                None => out.push(sign),
+            }
+        }
+        out
+    }
+
+    fn put_text(&mut self, part: &str) -> String {
+        self.put(part, |value, _| value.text())
+    }
+
+    fn put_encoded(&mut self, part: &str) -> String {
+        self.put(part, |value, _| utf8_percent_encode(&value.text(), IN_VALUES).to_string())
+    }
+
+    fn put_json(&mut self, part: &str) -> String {
+        self.put(part, |value, before| match open_quote(before, &['"']) {
+            None => json(value).to_string(),
+            Some(_) => {
+                let string = Json::from(value.text()).to_string();
+                string[1..string.len() - 1].to_owned()
+            }
+        })
+    }
+
+    fn put_sql(&mut self, text: &str) -> String {
+        let written = |token: Token| match token {
+            Token::Space => " ".to_owned(),
+            Token::Word(word) => word,
+            Token::Name(name) => escape_identifier(&self.put_text(&name)),
+            Token::Text(text) => escape_literal(&self.put_text(&text)),
+            Token::Body(code) => escape_literal(&self.put_sql(&code)),
+            Token::Parameter(number) => format!("${number}"),
+            Token::Cast => "::".to_owned(),
+            Token::Sign(sign) => self.put(&sign.to_string(), |value, _| match value.present() {
+                None => "NULL".to_owned(),
+                Some(Term::Int(number)) if *number < 0 => format!("({number})"),
+                Some(plain @ (Term::Int(_) | Term::Bool(_))) => plain.text(),
+                Some(other) => escape_literal(&other.text()),
+            }),
+        };
+        if text.contains(MARK) {
+            sql::tokens(text).into_iter().map(written).collect()
+        } else {
+            text.to_owned()
+        }
+    }
+}
+
+impl Filled {
+    pub(crate) fn new(template: &[Piece], mut value_of: impl FnMut(&Hole) -> Term) -> Self {
+        let mut filled = Self { text: String::new(), values: Values(VecDeque::new()) };
+        for piece in template {
+            match piece {
+                Piece::Text(text) => filled.text.extend(text.chars().filter(|sign| *sign != MARK)),
+                Piece::Hole(hole) => {
+                    filled.text.push(MARK);
+                    filled.values.0.push_back(value_of(hole));
+                }
+            }
+        }
+        filled
+    }
+
+    /// The text with its values as they are.
+    pub(crate) fn plain(&self) -> String {
+        self.values.clone().put_text(&self.text)
+    }
+
+    /// Like [`Self::plain`], for reports: the headers of a request may be secret.
+    pub(crate) fn without_headers(&self) -> String {
+        self.values.clone().put_text(split_headers(&self.text).0)
+    }
+
+    /// Like [`Self::plain`], with `$NAME` replaced if that variable is set. Values are not searched for these.
+    pub(crate) fn expanded(&self) -> String {
+        self.values.clone().put_text(&with_variables(&self.text).0)
+    }
+
+    /// A command for the shell, and the variables of the environment in which it finds its values.
+    pub(crate) fn command(&self) -> (String, Vec<(String, String)>) {
+        let mut variables = Vec::new();
+        let command = self.values.clone().put(&self.text, |value, before| {
+            let text = value.text();
+            if !text.is_empty()
+                && text.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '.' | ':' | '-' | '_'))
+            {
+                return text;
+            }
+            let name = format!("VERDI_VALUE_{}", variables.len());
+            let reference = match open_quote(before, &['"', '\'']) {
+                None => format!("\"${{{name}}}\""),
+                Some('"') => format!("${{{name}}}"),
+                Some(_) => format!("'\"${{{name}}}\"'"),
+            };
+            variables.push((name, text));
+            reference
+        });
+        (command, variables)
+    }
+
+    pub(crate) fn sql(&self) -> String {
+        self.values.clone().put_sql(&self.text)
+    }
+
+    /// The arguments of a command for Redis, which is written as for `redis-cli`.
+    pub(crate) fn arguments(&self) -> Vec<String> {
+        let mut words = Vec::new();
+        let mut word: Option<String> = None;
+        let mut quote = None;
+        let mut signs = self.text.chars();
+        while let Some(sign) = signs.next() {
+            match (quote, sign) {
+                (None, _) if sign.is_whitespace() => words.extend(word.take()),
+                (None, '"' | '\'') if word.is_none() => (quote, word) = (Some(sign), Some(String::new())),
+                (Some(open), _) if open == sign => quote = None,
+                (Some('"'), '\\') => word.get_or_insert_default().extend(signs.next()),
+                _ => word.get_or_insert_default().push(sign),
+            }
+        }
+        let mut values = self.values.clone();
+        words.iter().chain(&word).map(|word| values.put_text(word)).collect()
+    }
+
+    /// `POST /path body name: value;` if `head_words` is 2, or `200 body name: value;` if it is 1.
+    pub(crate) fn message(&self, head_words: usize) -> Message {
+        const IN_TARGETS: &AsciiSet = &CONTROLS.add(b'"');
+        let mut values = self.values.clone();
+        let mut words = self.text.splitn(head_words + 1, ' ');
+        let head = values.put_encoded(&words.by_ref().take(head_words).collect::<Vec<_>>().join(" "));
+        let (body, headers) = split_headers(words.next().unwrap_or_default().trim());
+        let body = if is_json(body) { values.put_json(body) } else { values.put_encoded(body) };
+        let header = |(name, value): (&str, &str)| {
+            (name.to_owned(), values.put_text(value).replace(|c: char| c.is_ascii_control(), " "))
+        };
+        Message {
+            head: utf8_percent_encode(&head, IN_TARGETS).to_string(),
+            body,
+            headers: headers.into_iter().map(header).collect(),
+        }
+    }
+}
+
+pub(crate) fn is_json(body: &str) -> bool {
+    body.starts_with(['{', '[', '"'])
+}
+
+fn json(value: &Term) -> Json {
+    match value.present() {
+        None => Json::Null,
+        Some(Term::Bool(it)) => (*it).into(),
+        Some(Term::Int(it)) => (*it).into(),
+        Some(Term::List(items) | Term::Set(items)) => items.iter().map(json).collect(),
+        Some(Term::Map(entries)) => entries.iter().map(|(key, value)| (key.text(), json(value))).collect(),
+        Some(other) => other.text().into(),
+    }
+}
+
+/// The quote that is open at the end of a text. Backslashes escape, except in single quotes.
+fn open_quote(text: &str, quotes: &[char]) -> Option<char> {
+    let mut open = None;
+    let mut signs = text.chars();
+    while let Some(sign) = signs.next() {
+        match open {
+            Some('"') | None if sign == '\\' => _ = signs.next(),
+            None if quotes.contains(&sign) => open = Some(sign),
+            Some(quote) if quote == sign => open = None,
+            _ => {}
+        }
+    }
+    open
+}
+
+/// A body, and the headers that follow it as `name: value;`.
+fn split_headers(text: &str) -> (&str, Vec<(&str, &str)>) {
+    let name_at = |at: usize| {
+        let name = text[at..].split_once(": ")?.0;
+        (!name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_')))
+            .then_some(name)
+    };
+    let words = std::iter::once(0).chain(text.match_indices(' ').map(|(at, _)| at + 1));
+    let mut named = words.filter(|at| name_at(*at).is_some() && text.ends_with(';'));
+    let Some(first) = named.find(|at| open_quote(&text[..*at], &['"']).is_none()) else {
+        return (text, Vec::new());
+    };
+    let mut starts = vec![first];
+    starts.extend(named.filter(|at| text[..*at].ends_with("; ")));
+    starts.push(text.len());
+    let headers = starts
+        .windows(2)
+        .filter_map(|pair| text[pair[0]..pair[1]].trim_end().strip_suffix(';')?.split_once(": "));
+    (text[..first].trim_end(), headers.collect())
+}
+
+/// A text with `$NAME` and `${NAME}` replaced from the environment, and the names that are not set. These stay.
+pub(crate) fn with_variables(text: &str) -> (String, Vec<&str>) {
+    let mut parts = text.split('$');
+    let mut out = parts.next().unwrap_or_default().to_owned();
+    let mut unset = Vec::new();
+    for part in parts {
+        let braced = part.strip_prefix('{').and_then(|rest| rest.split_once('}'));
+        let end = part.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(part.len());
+        let (name, rest) = braced.unwrap_or_else(|| part.split_at(end));
+        match std::env::var(name) {
+            Ok(value) => out.extend([value.as_str(), rest]),
+            Err(_) => {
+                unset.extend(Some(name).filter(|name| !name.is_empty()));
+                out.extend(["$", part]);
+            }
+        }
+    }
+    (out, unset)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const AWKWARD: &str = "a' \"b\"; $(exit 1) `c` \\ & d=1\r\nx: y";
+
+    /// `%` is a hole for [`AWKWARD`].
+    fn filled(text: &str) -> Filled {
+        let pieces =
+            text.split('%').flat_map(|text| [Piece::Hole(Hole::Index), Piece::Text(text.to_owned())]);
+        Filled::new(&pieces.skip(1).collect::<Vec<_>>(), |_| Term::Str(AWKWARD.to_owned()))
+    }
+
+    #[test]
+    fn the_shell_gets_a_value_as_one_word_in_any_quotes() {
+        let (command, variables) = filled("printf \"$FORMAT\" % \"<%>\" '<%>'").command();
+        let mut shell = std::process::Command::new("sh");
+        let output = shell.args(["-c", &command]).envs(variables).env("FORMAT", "%s|").output().unwrap();
+        assert_eq!(String::from_utf8_lossy(&output.stdout), format!("{AWKWARD}|<{AWKWARD}>|<{AWKWARD}>|"));
+    }
+
+    #[test]
+    fn sql_gets_a_value_as_a_string() {
+        let strings: Vec<Token> = sql::tokens(&filled("SELECT %, '<%>'").sql())
+            .into_iter()
+            .filter(|it| *it != Token::Space)
+            .collect();
+        let expected = [Token::Text(AWKWARD.into()), Token::Sign(','), Token::Text(format!("<{AWKWARD}>"))];
+        assert_eq!(strings[1..], expected);
+    }
+
+    #[test]
+    fn redis_gets_a_value_as_one_argument() {
+        assert_eq!(
+            filled(r#"EVAL "return 'a \"b'" 1 k:% ''"#).arguments(),
+            ["EVAL", "return 'a \"b'", "1", &format!("k:{AWKWARD}"), ""]
+        );
+    }
+
+    #[test]
+    fn http_gets_a_value_in_the_notation_of_its_place() {
+        let request = filled(r#"POST /a/% {"a": %, "b": "x: %;"} x-key: %; cookie: a=1; b=2;"#).message(2);
+        assert_eq!(request.head.split(' ').count(), 2);
+        let body: Json = serde_json::from_str(&request.body).unwrap();
+        assert_eq!(body, serde_json::json!({ "a": AWKWARD, "b": format!("x: {AWKWARD};") }));
+        let headers = [("x-key".into(), AWKWARD.replace("\r\n", "  ")), ("cookie".into(), "a=1; b=2".into())];
+        assert_eq!(request.headers, headers);
+
+        let form = filled("POST / a=%&b=1").message(2).body;
+        let fields: Vec<_> = url::form_urlencoded::parse(form.as_bytes()).into_owned().collect();
+        assert_eq!(fields, [("a".into(), AWKWARD.into()), ("b".into(), "1".into())]);
+    }
+}

@@ -1,0 +1,247 @@
+//! Patterns of lines: words, `...` for any words, and holes for one value each.
+//!
+//! Case, spaces and quotes do not matter, except in values. A value is a string in quotes, or letters without a
+//! space between them. Next to `...` it must be a whole one, so that `{n} ...` does not find 10 in `10:30`.
+
+use super::words::{Line, is_gap, is_word_sign, letters};
+use rustc_hash::FxHashSet;
+use verdi_hir::hir::{Hole, Piece};
+
+/// The most letters of a value without quotes.
+const VALUE_MAX: usize = 4096;
+
+/// Marks that may follow a whole value, and those that may precede one.
+const CLOSERS: [char; 7] = [',', ';', '&', '?', ')', ']', '}'];
+const OPENERS: [char; 9] = [',', ';', '&', '?', '(', '[', '{', '=', ':'];
+
+#[derive(Debug)]
+pub(crate) struct Pattern {
+    items: Vec<Item>,
+}
+
+#[derive(Debug)]
+struct Item {
+    kind: ItemKind,
+    /// Whether a word of the line has to begin here. `None` where the pattern does not tell.
+    begins_word: Option<bool>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+enum ItemKind {
+    Letter(char),
+    Any,
+    Hole(Hole),
+}
+
+/// The holes of a pattern, each with the value that it has matched.
+pub(crate) type Captures<'p, 'l> = Vec<(&'p Hole, &'l str)>;
+
+impl Pattern {
+    pub(crate) fn new(template: &[Piece]) -> Self {
+        let mut pattern = Self { items: Vec::new() };
+        let mut is_apart = true;
+        for piece in template {
+            match piece {
+                Piece::Hole(hole) => pattern.push_wildcard(ItemKind::Hole(hole.clone()), &mut is_apart),
+                Piece::Text(text) => {
+                    for (position, words) in text.split("...").enumerate() {
+                        if position > 0 {
+                            pattern.push_wildcard(ItemKind::Any, &mut is_apart);
+                        }
+                        pattern.push_words(words, &mut is_apart);
+                    }
+                }
+            }
+        }
+        pattern
+    }
+
+    fn push_wildcard(&mut self, kind: ItemKind, is_apart: &mut bool) {
+        self.items.push(Item { kind, begins_word: std::mem::take(is_apart).then_some(true) });
+    }
+
+    fn push_words(&mut self, words: &str, is_apart: &mut bool) {
+        for letter in letters(words) {
+            let touches_wildcard = letter.at == 0 && !*is_apart;
+            let is_known = is_word_sign(letter.sign) && !touches_wildcard;
+            self.items.push(Item {
+                kind: ItemKind::Letter(letter.sign),
+                begins_word: is_known.then_some(letter.begins_word),
+            });
+        }
+        *is_apart = words.chars().next_back().map_or(*is_apart, is_gap);
+    }
+
+    /// Whether the line has this form, whatever its values are.
+    pub(crate) fn reads(&self, line: &Line) -> bool {
+        self.captures(line, &|_, _| true).is_some()
+    }
+
+    /// The first way to match the line in which each hole `accepts` its value.
+    pub(crate) fn captures<'p, 'l>(
+        &'p self,
+        line: &'l Line,
+        accepts: &dyn Fn(&Hole, &str) -> bool,
+    ) -> Option<Captures<'p, 'l>> {
+        let mut search = Search {
+            items: &self.items,
+            line,
+            accepts,
+            captures: Vec::new(),
+            failed: FxHashSet::default(),
+            hopeless_from: vec![line.letters.len() + 1; self.items.len()],
+        };
+        search.matches(0, 0).then_some(search.captures)
+    }
+}
+
+/// Backtracking that tries nothing twice.
+struct Search<'p, 'l, 'a> {
+    items: &'p [Item],
+    line: &'l Line,
+    accepts: &'a dyn Fn(&Hole, &str) -> bool,
+    captures: Captures<'p, 'l>,
+    /// Holes, and letters at which they have led to no match.
+    failed: FxHashSet<(usize, usize)>,
+    /// For each `...`, the letter from which on it leads to no match.
+    hopeless_from: Vec<usize>,
+}
+
+impl<'p, 'l> Search<'p, 'l, '_> {
+    /// Whether the items from `item` on match the letters from `at` on.
+    fn matches(&mut self, mut item: usize, mut at: usize) -> bool {
+        while let Some(Item { kind, begins_word }) = self.items.get(item) {
+            let letter = self.line.letters.get(at);
+            if begins_word.is_some_and(|wanted| wanted != letter.is_none_or(|letter| letter.begins_word)) {
+                return false;
+            }
+            match kind {
+                ItemKind::Any => return self.skips(item, at),
+                ItemKind::Hole(hole) => return self.fills(hole, item, at),
+                ItemKind::Letter(sign)
+                    if letter.is_some_and(|it| it.sign.to_lowercase().eq(sign.to_lowercase())) => {}
+                ItemKind::Letter(_) => return false,
+            }
+            item += 1;
+            at += 1;
+        }
+        at == self.line.letters.len()
+    }
+
+    fn skips(&mut self, item: usize, at: usize) -> bool {
+        let found = (at..self.hopeless_from[item]).any(|end| self.matches(item + 1, end));
+        self.hopeless_from[item] = self.hopeless_from[item].min(at);
+        found
+    }
+
+    fn fills(&mut self, hole: &'p Hole, item: usize, at: usize) -> bool {
+        if !self.failed.insert((item, at)) {
+            return false;
+        }
+        for (end, value) in self.values(item, at) {
+            self.captures.push((hole, value));
+            if (self.accepts)(hole, value) && self.matches(item + 1, end) {
+                return true;
+            }
+            self.captures.pop();
+        }
+        false
+    }
+
+    /// The values that a hole can take at a letter, each with the letter after it.
+    fn values(&self, item: usize, at: usize) -> Vec<(usize, &'l str)> {
+        let Line { letters, strings, .. } = self.line;
+        let here = strings[strings.partition_point(|it| it.letters.start < at)..].iter();
+        let mut values: Vec<(usize, &str)> = here
+            .take_while(|it| it.letters.start == at)
+            .map(|it| (it.letters.end, it.content.as_str()))
+            .collect();
+        let is_any = |item: Option<usize>| {
+            item.and_then(|item| self.items.get(item)).is_some_and(|it| it.kind == ItemKind::Any)
+        };
+        let must_close = is_any(Some(item + 1));
+        let is_inside =
+            letters.get(at).is_none_or(|letter| !letter.is_apart && !OPENERS.contains(&letters[at - 1].sign));
+        if must_close && !values.is_empty() || is_any(item.checked_sub(1)) && is_inside {
+            return values;
+        }
+        for end in at + 1..=letters.len().min(at + VALUE_MAX) {
+            let next = letters.get(end).filter(|next| !next.is_apart);
+            if !must_close || next.is_none_or(|next| CLOSERS.contains(&next.sign)) {
+                values.push((end, self.line.slice(at..end)));
+            }
+            if next.is_none() {
+                break;
+            }
+        }
+        values
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::lines::{as_value, quoted};
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    /// `%` is a hole.
+    fn pattern(text: &str) -> Pattern {
+        let pieces =
+            text.split('%').flat_map(|text| [Piece::Hole(Hole::Index), Piece::Text(text.to_owned())]);
+        Pattern::new(&pieces.skip(1).collect::<Vec<_>>())
+    }
+
+    fn has(text: &str, line: &str, value: &str) -> bool {
+        pattern(text).captures(&Line::new(line.to_owned()), &|_, found| found == value).is_some()
+    }
+
+    #[test]
+    fn words_match_in_any_case_and_spacing() {
+        for (text, line, expected) in [
+            ("SELECT ... FROM users ...", "select a, b from \"users\"", true),
+            ("SELECT ... FROM users ...", "SELECT a FROM users_old", false),
+            ("SELECT ... FROM users", "SELECT a FROM users WHERE b", false),
+            ("SELECT 1 ...", "SELECT 10 (a = 1)", false),
+            ("a=1", "a = 1", true),
+            ("ab", "a b", false),
+            ("... n = 5 ...", "n = 5.5", false),
+            ("... 5", "-5", false),
+            ("... key: ...", "idempotency-key: 1", false),
+            ("GET user_...", "GET user_17", true),
+            ("...", "", true),
+        ] {
+            assert_eq!(pattern(text).reads(&Line::new(line.to_owned())), expected, "{text} on {line}");
+        }
+    }
+
+    #[test]
+    fn a_hole_takes_a_whole_value() {
+        assert!(has("name = % ...", "name = 'a b' AND c", "a b"));
+        assert!(!has("name = % ...", "name = 'a b' AND c", "a"));
+        assert!(!has("at = % ...", "at = 10:30", "10"));
+        assert!(!has("... % EX", "SET a@b EX", "b"));
+        assert!(has("GET lock_%", "GET lock_7", "7"));
+        assert!(has("GET 'user:%:name'", "GET user:7:name", "7"));
+        assert!(has("(name = %)", "(name = '')", ""));
+        assert!(has("... id: % ...", r#"'{"id": "it''s \"x\"", "n": 1}'"#, "it's \"x\""));
+    }
+
+    #[test]
+    fn many_wildcards_take_no_long_time() {
+        let line = Line::new("a ".repeat(20_000));
+        assert!(!pattern("... a ... a ... % ... a ... b").reads(&line));
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+
+        #[test]
+        fn any_text_is_found_again_as_a_value(text in r#"[a-c1 '",;.(){}\\é]{0,8}"#) {
+            let in_sql = format!("SELECT a WHERE name = {} AND b = 'x'", quoted(&text));
+            prop_assert!(has("SELECT ... name = % AND ...", &in_sql, &text));
+            let in_redis = format!("SET {} 1", as_value(&text));
+            prop_assert!(has("SET % 1", &in_redis, &text));
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! A line as patterns see it: its letters without spaces and quotes, and where its words and strings begin.
+
+use std::ops::Range;
+
+/// Patterns see only so many bytes of a line.
+pub(crate) const LINE_MAX: usize = 1 << 20;
+
+/// A request or an answer.
+#[derive(Debug)]
+pub(crate) struct Line {
+    pub(crate) text: String,
+    pub(super) letters: Vec<Letter>,
+    /// In the order of their first letters. One string may contain others: JSON in SQL does.
+    pub(super) strings: Vec<Quoted>,
+}
+
+/// A character that is neither a space nor a quote.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Letter {
+    pub(super) sign: char,
+    /// Its offset in the text.
+    pub(super) at: usize,
+    /// Whether a space or a quote stands before it, or nothing.
+    pub(super) is_apart: bool,
+    /// Whether it begins a word. Each punctuation mark is a word.
+    pub(super) begins_word: bool,
+}
+
+/// A string in quotes.
+#[derive(Debug)]
+pub(super) struct Quoted {
+    pub(super) letters: Range<usize>,
+    /// Its value, without escapes.
+    pub(super) content: String,
+}
+
+impl Line {
+    pub(crate) fn new(mut text: String) -> Self {
+        text.truncate(text.floor_char_boundary(LINE_MAX));
+        let mut line = Self { letters: letters(&text), strings: Vec::new(), text };
+        let mut found = Vec::new();
+        for (range, content) in strings(&line.text, &['\'', '"']) {
+            let inside =
+                if line.text[range.start..].starts_with('\'') { &line.text[range.clone()] } else { "" };
+            let nested = strings(inside, &['"']).into_iter();
+            let start = range.start;
+            found.push((range, content));
+            found.extend(nested.map(|(inner, content)| {
+                (start + inner.start..start + inner.end, content.replace("''", "'"))
+            }));
+        }
+        let position = |offset: usize| line.letters.partition_point(|letter| letter.at < offset);
+        let quoted = |(range, content): (Range<usize>, String)| Quoted {
+            letters: position(range.start)..position(range.end),
+            content,
+        };
+        line.strings = found.into_iter().map(quoted).collect();
+        line
+    }
+
+    /// The text of some letters, of which there is at least one.
+    pub(super) fn slice(&self, letters: Range<usize>) -> &str {
+        let last = self.letters[letters.end - 1];
+        &self.text[self.letters[letters.start].at..last.at + last.sign.len_utf8()]
+    }
+}
+
+pub(super) fn is_word_sign(sign: char) -> bool {
+    sign.is_alphanumeric() || matches!(sign, '_' | '-')
+}
+
+pub(super) fn is_gap(sign: char) -> bool {
+    sign.is_whitespace() || matches!(sign, '\'' | '"')
+}
+
+pub(super) fn letters(text: &str) -> Vec<Letter> {
+    let mut letters = Vec::new();
+    let mut is_apart = true;
+    let mut is_in_word = false;
+    for (at, sign) in text.char_indices() {
+        if is_gap(sign) {
+            is_apart = true;
+            continue;
+        }
+        let is_digit = |c: char| c.is_ascii_digit();
+        let is_decimal_point =
+            sign == '.' && text[..at].ends_with(is_digit) && text[at + 1..].starts_with(is_digit);
+        let is_word = is_word_sign(sign) || is_decimal_point;
+        letters.push(Letter { sign, at, is_apart, begins_word: is_apart || !is_word || !is_in_word });
+        is_apart = false;
+        is_in_word = is_word;
+    }
+    letters
+}
+
+/// The outermost strings with their quotes, and their values. SQL doubles a single quote, and JSON escapes a
+/// double one. An apostrophe within a word opens nothing.
+fn strings(text: &str, quotes: &[char]) -> Vec<(Range<usize>, String)> {
+    let mut found = Vec::new();
+    let mut quotes = quotes.to_vec();
+    let mut from = 0;
+    while let Some(open) = text[from..].find(&quotes[..]).map(|at| from + at) {
+        let quote = char::from(text.as_bytes()[open]);
+        from = open + 1;
+        if text[..open].ends_with(char::is_alphanumeric) {
+            continue;
+        }
+        let Some(length) = string_length(&text[open..], quote) else {
+            // No later quote of this kind is closed either.
+            quotes.retain(|other| *other != quote);
+            continue;
+        };
+        from = open + length;
+        let inside = &text[open + 1..from - 1];
+        let content = match quote {
+            '"' => serde_json::from_str(&text[open..from]).unwrap_or_else(|_| inside.to_owned()),
+            _ => inside.replace("''", "'"),
+        };
+        found.push((open..from, content));
+    }
+    found
+}
+
+/// The length of the string at the start of a text, with both quotes.
+fn string_length(text: &str, quote: char) -> Option<usize> {
+    let mut signs = text.char_indices().skip(1).peekable();
+    while let Some((at, sign)) = signs.next() {
+        let is_doubled = sign == '\'' && signs.peek().is_some_and(|(_, next)| *next == '\'');
+        if quote == '"' && sign == '\\' || quote == '\'' && is_doubled {
+            signs.next();
+        } else if sign == quote {
+            return Some(at + 1);
+        }
+    }
+    None
+}

@@ -1,0 +1,404 @@
+//! The model as the driver can follow it: a graph whose transitions are one action and what must then be seen.
+//!
+//! It differs from the graph of a check in two ways.
+//! - Nobody can hold back a `resume` or the end of a `sleep` in a real node. They join the step before them.
+//! - A request whose guard is false can go to its server early, where it has to wait. From then on, the server
+//!   takes it as soon as the guard is true.
+//!
+//! Nothing here does I/O. States are expanded when they are first asked for.
+
+mod steps;
+
+pub(crate) use steps::{Action, Call, Effect, Reply};
+
+use crate::rules::{NodeId, Rules};
+use crate::watch::{Halt, Watch};
+use anyhow::anyhow;
+use rustc_hash::FxHashMap;
+use smol_str::SmolStr;
+use std::collections::{BTreeSet, VecDeque};
+use std::ops::Range;
+use steps::Translator;
+use verdi_core::{PropertyId, PropertyKind, Value, WAITS};
+use verdi_driver::numbers::{amount, grouped};
+use verdi_machine::{Choice, Fired, Machine, Model, Step, World};
+
+/// The most states. To force all transitions of so many would take days.
+const STATES_MAX: usize = 200_000;
+
+/// The most worlds that one action may lead through before all threads wait.
+const EAGER_MAX: usize = 10_000;
+
+pub(crate) type StateId = usize;
+pub(crate) type EdgeId = usize;
+
+/// The state before the nodes start.
+pub(crate) const ROOT: StateId = 0;
+
+/// A transition. Those of one state with the same action are its possible outcomes.
+#[derive(Debug)]
+pub(crate) struct Edge {
+    pub(crate) action: Action,
+    /// The step that the action is, if it is one, and those that follow by themselves.
+    pub(crate) choices: Vec<Choice>,
+    /// What its first step chooses, if the model plays the node. The driver can force that.
+    pub(crate) chosen: Vec<Value>,
+    pub(crate) effects: Vec<Effect>,
+    /// `None` if a step faults.
+    pub(crate) target: Option<StateId>,
+    /// The watched properties that fail on the way, each after so many choices.
+    pub(crate) violated: Vec<(PropertyId, usize)>,
+}
+
+struct State {
+    /// `None` at the root.
+    place: Option<Place>,
+    /// Whether a thread goes on by itself, but only the bounds keep the model from following it.
+    is_horizon: bool,
+    edges: Option<Range<EdgeId>>,
+}
+
+/// A world, and what the driver has done besides.
+#[derive(Clone)]
+struct Place {
+    world: World,
+    /// The requests in flight that have gone to their servers early, in order.
+    early: Vec<Value>,
+    /// The number of steps so far, if the check bounds it.
+    depth: u64,
+}
+
+type Key = (<Machine as Model>::Key, Vec<Value>, u64);
+
+/// A transition that is not finished yet.
+#[derive(Clone, Default)]
+struct Trail {
+    choices: Vec<Choice>,
+    effects: Vec<Effect>,
+    violated: Vec<(PropertyId, usize)>,
+}
+
+pub(crate) struct Graph<'a, 'w> {
+    pub(crate) machine: &'a Machine,
+    translator: Translator<'a>,
+    watch: &'a Watch<'w>,
+    /// The properties whose violations are of interest.
+    watched: Vec<PropertyId>,
+    states: Vec<State>,
+    ids: FxHashMap<Key, StateId>,
+    pub(crate) edges: Vec<Edge>,
+    /// Why steps of the model are left out, each with what to do about it.
+    pub(crate) unforced: BTreeSet<String>,
+    /// What the model does, and no rule can show.
+    pub(crate) unmapped: BTreeSet<String>,
+}
+
+impl<'a, 'w> Graph<'a, 'w> {
+    /// `guarded` has the calls whose guards stand for locks, with their nodes.
+    pub(crate) fn new(
+        machine: &'a Machine,
+        rules: &'a Rules,
+        guarded: Vec<(NodeId, SmolStr)>,
+        watched: Vec<PropertyId>,
+        watch: &'a Watch<'w>,
+    ) -> Self {
+        Self {
+            machine,
+            translator: Translator { program: machine.program(), rules, guarded },
+            watch,
+            watched,
+            states: vec![State { place: None, is_horizon: false, edges: None }],
+            ids: FxHashMap::default(),
+            edges: Vec::new(),
+            unforced: BTreeSet::new(),
+            unmapped: BTreeSet::new(),
+        }
+    }
+
+    pub(crate) fn world(&self, state: StateId) -> Option<&World> {
+        self.states[state].place.as_ref().map(|place| &place.world)
+    }
+
+    pub(crate) fn is_horizon(&self, state: StateId) -> bool {
+        self.states[state].is_horizon
+    }
+
+    /// Whether a handler of a node waits.
+    pub(crate) fn is_busy(&self, state: StateId, node: NodeId) -> bool {
+        let mut fields = self.machine.program().kind_of(node as u32).fields.iter();
+        let waits = fields.find(|(_, field)| field.name.ends_with(WAITS)).zip(self.world(state));
+        waits.is_some_and(|((id, _), world)| !world.node(node as u32).field(id).as_map().is_empty())
+    }
+
+    /// Whether a transition is one to force: it follows the start, and has no runtime error.
+    pub(crate) fn is_counted(&self, id: EdgeId) -> bool {
+        self.edges[id].action != Action::Start && self.edges[id].target.is_some()
+    }
+
+    pub(crate) fn is_complete(&self) -> bool {
+        self.states.iter().all(|state| state.edges.is_some())
+    }
+
+    /// The processes that act as soon as they run, without a request of the driver.
+    pub(crate) fn self_starting(&mut self) -> Result<Vec<NodeId>, Halt> {
+        let first = self.edges_of(ROOT)?;
+        let rules = self.translator.rules;
+        let acts = |node: NodeId| {
+            self.edges[first.clone()]
+                .iter()
+                .flat_map(|edge| &edge.effects)
+                .any(|it| it.sender() == Some(node))
+        };
+        Ok(rules
+            .processes()
+            .filter(|node| rules.nodes[*node].mapped.start.is_none() && acts(*node))
+            .collect())
+    }
+
+    pub(crate) fn state_count(&self) -> usize {
+        self.states.len() - 1
+    }
+
+    /// The transitions of a state.
+    pub(crate) fn edges_of(&mut self, state: StateId) -> Result<Range<EdgeId>, Halt> {
+        if let Some(edges) = &self.states[state].edges {
+            return Ok(edges.clone());
+        }
+        self.watch.tick(|| format!("{} of the model", amount(self.states.len() as u64, "world")))?;
+        if self.states.len() > STATES_MAX {
+            let most = grouped(STATES_MAX as u64);
+            return Err(anyhow!("the check has more than {most} worlds, which is too many to force; bound it, as with `--bound input=1`").into());
+        }
+        let first = self.edges.len();
+        match self.states[state].place.clone() {
+            None => self.begin()?,
+            Some(place) if !self.is_horizon(state) && self.goes_on(&place) => self.expand(&place)?,
+            Some(_) => {}
+        }
+        self.states[state].edges = Some(first..self.edges.len());
+        Ok(first..self.edges.len())
+    }
+
+    /// Expands every state.
+    pub(crate) fn complete(&mut self) -> Result<(), Halt> {
+        let mut state = 0;
+        while state < self.states.len() {
+            self.edges_of(state)?;
+            state += 1;
+        }
+        Ok(())
+    }
+
+    /// A shortest path from a state that ends with a wanted transition, and has none that is barred.
+    pub(crate) fn path(
+        &mut self,
+        from: StateId,
+        is_wanted: impl Fn(EdgeId, &Edge) -> bool,
+        barred: &BTreeSet<EdgeId>,
+    ) -> Result<Option<Vec<EdgeId>>, Halt> {
+        let mut parents: FxHashMap<StateId, Option<(StateId, EdgeId)>> = [(from, None)].into_iter().collect();
+        let mut queue = VecDeque::from([from]);
+        while let Some(state) = queue.pop_front() {
+            for id in self.edges_of(state)?.filter(|id| !barred.contains(id)) {
+                if is_wanted(id, &self.edges[id]) {
+                    let mut path: Vec<EdgeId> =
+                        std::iter::successors(Some((state, id)), |(state, _)| parents[state])
+                            .map(|(_, id)| id)
+                            .collect();
+                    path.reverse();
+                    return Ok(Some(path));
+                }
+                if let Some(target) = self.edges[id].target.filter(|target| !parents.contains_key(target)) {
+                    parents.insert(target, Some((state, id)));
+                    queue.push_back(target);
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Whether the check explores the successors of a world.
+    fn goes_on(&self, place: &Place) -> bool {
+        self.machine.depth_max().is_none_or(|most| place.depth < most)
+            && self.machine.expandable(&place.world) == Ok(true)
+    }
+
+    fn begin(&mut self) -> Result<(), Halt> {
+        let (ran, world) = self.machine.initial_step();
+        let trail = Trail { effects: self.translator.effects(&ran)?, ..Trail::default() };
+        let place = world.ok().map(|world| Place { world, early: Vec::new(), depth: 0 });
+        self.settle(&Action::Start, Vec::new(), place, trail)
+    }
+
+    fn expand(&mut self, place: &Place) -> Result<(), Halt> {
+        let program = self.machine.program();
+        for choice in self.machine.choices(&place.world).enabled {
+            // A request that waits in its server can no longer be lost.
+            if choice.packets(program).any(|packet| place.early.contains(packet))
+                || self.is_too_full(place, &choice)
+            {
+                continue;
+            }
+            let step = self.machine.step(&place.world, &choice);
+            match self.translator.action(&step) {
+                Ok(Some(action)) => {
+                    let is_played = step
+                        .ran
+                        .first()
+                        .is_none_or(|ran| self.translator.rules.nodes[ran.node as usize].is_played());
+                    let chosen = choice
+                        .chosen(program)
+                        .filter(|_| is_played)
+                        .map(|(_, value)| value.clone())
+                        .collect();
+                    let (after, trail) = self.follow(place, step, Trail::default())?;
+                    self.settle(&action, chosen, after, trail)?;
+                }
+                Ok(None) => {}
+                Err(reason) => _ = self.unforced.insert(reason),
+            }
+        }
+        let refused =
+            if self.translator.guarded.is_empty() { Vec::new() } else { self.machine.refused(&place.world) };
+        let packets: BTreeSet<&Value> = refused.iter().flat_map(|choice| choice.packets(program)).collect();
+        for packet in packets.into_iter().filter(|packet| !place.early.contains(packet)) {
+            if let Some(call) = self.translator.guarded_call(packet) {
+                let mut after = place.clone();
+                after.early.push(packet.clone());
+                after.early.sort();
+                self.settle(&Action::Probe(call), Vec::new(), Some(after), Trail::default())?;
+            }
+        }
+        Ok(())
+    }
+
+    fn is_too_full(&self, place: &Place, choice: &Choice) -> bool {
+        self.machine.program().packets_max.is_some()
+            && matches!(self.machine.fire(&place.world, choice), Fired::TooManyPackets)
+    }
+
+    /// The place and the trail after a step.
+    fn follow(
+        &self,
+        place: &Place,
+        step: Step<World>,
+        mut trail: Trail,
+    ) -> Result<(Option<Place>, Trail), Halt> {
+        let program = self.machine.program();
+        let waiting =
+            place.early.iter().filter(|packet| !step.choice.packets(program).any(|drawn| drawn == *packet));
+        let mut early: Vec<Value> =
+            waiting.filter_map(|packet| self.machine.packet_after(&place.world, &step, packet)).collect();
+        early.sort();
+        trail.effects.extend(self.translator.removals(&step));
+        trail.effects.extend(self.translator.effects(&step.ran)?);
+        let is_counted = self.machine.depth_max().is_some() && program.start != Some(step.choice.rule);
+        trail.choices.push(step.choice);
+        Ok((
+            step.after.ok().map(|world| Place { world, early, depth: place.depth + u64::from(is_counted) }),
+            trail,
+        ))
+    }
+
+    /// Takes all steps that happen by themselves, in every order, and adds a transition for each outcome.
+    fn settle(
+        &mut self,
+        action: &Action,
+        chosen: Vec<Value>,
+        place: Option<Place>,
+        trail: Trail,
+    ) -> Result<(), Halt> {
+        let mut outcomes = BTreeSet::new();
+        let mut seen = rustc_hash::FxHashSet::default();
+        let mut queue = VecDeque::from([(place, trail)]);
+        while let Some((place, mut trail)) = queue.pop_front() {
+            self.judge(place.as_ref(), &mut trail);
+            let mut effects = trail.effects.clone();
+            effects.sort();
+            let violated: BTreeSet<PropertyId> =
+                trail.violated.iter().map(|(property, _)| *property).collect();
+            let mut target = None;
+            if let Some(place) = place {
+                let key = (self.machine.key(&place.world), place.early.clone(), place.depth);
+                if !seen.insert((key.clone(), effects.clone(), violated.clone())) {
+                    continue;
+                }
+                if seen.len() > EAGER_MAX {
+                    return Err(anyhow!("a thread of the model runs on and on, and never waits for a call; `drive` cannot hold it").into());
+                }
+                target = self.ids.get(&key).copied();
+                if target.is_none() {
+                    let (eager, is_horizon) = self.eager_steps(&place);
+                    if !is_horizon && !eager.is_empty() {
+                        for step in eager {
+                            queue.push_back(self.follow(&place, step, trail.clone())?);
+                        }
+                        continue;
+                    }
+                    target = Some(self.states.len());
+                    self.ids.insert(key, self.states.len());
+                    self.states.push(State { place: Some(place), is_horizon, edges: None });
+                }
+            }
+            if outcomes.insert((target, effects, violated)) {
+                self.unmapped
+                    .extend(trail.effects.iter().filter_map(|effect| self.translator.missing_rule(effect)));
+                let Trail { choices, effects, violated } = trail;
+                self.edges.push(Edge {
+                    action: action.clone(),
+                    choices,
+                    chosen: chosen.clone(),
+                    effects,
+                    target,
+                    violated,
+                });
+            }
+        }
+        if outcomes.is_empty() && !seen.is_empty() {
+            let advice = "let it wait with `await until`";
+            self.unforced
+                .insert(format!("a thread of the model sleeps or yields in a loop without a call: {advice}"));
+        }
+        Ok(())
+    }
+
+    /// The steps that happen by themselves, and whether the check keeps the model from taking one.
+    fn eager_steps(&self, place: &Place) -> (Vec<Step<World>>, bool) {
+        let program = self.machine.program();
+        let eager = |choice: &Choice| {
+            let is_forced = program.start == Some(choice.rule)
+                || choice.packets(program).any(|packet| place.early.contains(packet));
+            let step = (is_forced || choice.ticket(program).is_some())
+                .then(|| self.machine.step(&place.world, choice))?;
+            (is_forced && !step.ran.is_empty() || self.translator.is_unstoppable(&step)).then_some(step)
+        };
+        let choices = self.machine.choices(&place.world);
+        let steps: Vec<Step<World>> = choices.enabled.iter().filter_map(eager).collect();
+        let is_cut = steps.iter().any(|step| {
+            !self.goes_on(place) && program.start != Some(step.choice.rule)
+                || self.is_too_full(place, &step.choice)
+        });
+        let is_held_back = !choices.held_back.is_empty()
+            && self.machine.held_back_steps(&place.world).iter().any(|(choice, _)| eager(choice).is_some());
+        (steps, is_cut || is_held_back)
+    }
+
+    /// Adds the watched properties that fail at the end of a trail. Without a place, its last step has faulted.
+    fn judge(&self, place: Option<&Place>, trail: &mut Trail) {
+        let program = self.machine.program();
+        let has_started = program.start.is_none() || !trail.choices.is_empty();
+        for &property in self.watched.iter().filter(|_| has_started || place.is_none()) {
+            let fails = match (program.properties[property].kind, place.map(|place| &place.world)) {
+                (PropertyKind::Invariant, Some(world)) => self.machine.holds(property, world) == Ok(false),
+                (PropertyKind::NoDeadlock, Some(world)) => {
+                    self.machine.is_dead(world, &self.machine.choices(world))
+                }
+                (PropertyKind::NoFault, None) => true,
+                _ => false,
+            };
+            if fails && trail.violated.iter().all(|(known, _)| *known != property) {
+                trail.violated.push((property, trail.choices.len()));
+            }
+        }
+    }
+}

@@ -1,0 +1,375 @@
+//! The real side: processes, servers, and a port on loopback for each pair of a process and a service.
+//!
+//! It knows the rules, but nothing of the model. One thread does all the work, and only within [`Network::pump`], so
+//! nothing changes while a run looks at what has been seen.
+
+mod address;
+mod control;
+mod link;
+mod process;
+mod servers;
+mod socket;
+mod start;
+
+pub(crate) use link::{ExchangeId, LinkId};
+pub(crate) use servers::TICK;
+pub(crate) use start::Restart;
+
+use crate::lines::Line;
+use crate::lines::shape::without_columns;
+use crate::options::DriveOptions;
+use crate::protocols::{Answer, Codec, Outgoing, http, postgres, redis};
+use crate::rules::{NodeId, Rules};
+use crate::term::Term;
+use crate::watch::{Halt, Watch};
+use address::Address;
+use anyhow::{Context, anyhow, ensure};
+use link::{Link, Origin};
+use mio::net::TcpListener;
+use mio::{Events, Interest, Poll, Token};
+use process::{Orphanage, Process};
+use socket::Socket;
+use std::collections::{BTreeMap, VecDeque};
+use std::io::{self, ErrorKind};
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::PathBuf;
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+use verdi_hir::hir::{Protocol, Role};
+
+/// The most requests that are remembered of those that have passed since the last step.
+const PASSED_MAX: usize = 10_000;
+
+/// Something that the model has to account for.
+#[derive(Clone, Debug)]
+pub(crate) struct Sighting {
+    pub(crate) from: NodeId,
+    /// `None` for a response to the driver.
+    pub(crate) to: Option<NodeId>,
+    pub(crate) line: Rc<Line>,
+    pub(crate) what: Seen,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Seen {
+    Request {
+        exchange: ExchangeId,
+        /// Its position among the calls of the service.
+        rule: usize,
+        is_poll: bool,
+        /// The call, if the driver has sent it for a node that the model plays.
+        written: Option<Term>,
+    },
+    Answer {
+        exchange: ExchangeId,
+        is_error: bool,
+    },
+    /// That of a process to an input, or to the request of `start` or of a timer.
+    Response {
+        is_input: bool,
+    },
+}
+
+/// An exchange that was not held.
+pub(crate) struct Passed {
+    pub(crate) asker: NodeId,
+    pub(crate) service: NodeId,
+    pub(crate) line: Rc<Line>,
+    /// It has one only outside a run.
+    pub(crate) rule: Option<usize>,
+    pub(crate) answer: String,
+}
+
+/// What all links share.
+pub(crate) struct Hub<'a> {
+    rules: &'a Rules,
+    poll: Poll,
+    /// Where each node listens. `None` if it is played or down.
+    addresses: Vec<Option<SocketAddr>>,
+    /// Whether the mapped requests of each node are held. Those of a process that is starting are not.
+    holds: Vec<bool>,
+    /// Whether nothing is ever held.
+    is_recording: bool,
+    /// The database that the driver resets and reads, for each server.
+    databases: BTreeMap<NodeId, String>,
+    /// What no step has explained yet, in order.
+    pub(crate) sightings: Vec<Sighting>,
+    /// How many sightings there have been.
+    pub(crate) seen: u64,
+    pub(crate) passed: VecDeque<Passed>,
+}
+
+/// Where a process finds a service.
+struct Port {
+    listener: TcpListener,
+    address: SocketAddr,
+    asker: NodeId,
+    service: NodeId,
+}
+
+pub(crate) struct Network<'a, 'w> {
+    pub(crate) hub: Hub<'a>,
+    options: &'a DriveOptions,
+    pub(crate) watch: &'a Watch<'w>,
+    /// Where commands run.
+    folder: PathBuf,
+    /// Their tokens are their positions. Those of links follow.
+    ports: Vec<Port>,
+    servers: BTreeMap<NodeId, Address>,
+    processes: BTreeMap<NodeId, Process>,
+    links: BTreeMap<LinkId, Link>,
+    next_link: LinkId,
+    /// The driver's own connection to each server of PostgreSQL or Redis.
+    sessions: BTreeMap<NodeId, LinkId>,
+    scripts: redis::Scripts,
+    /// What a server last said when it refused a process.
+    refusal: Option<String>,
+    /// The processes that run, and have not answered HTTP yet.
+    starting: Vec<NodeId>,
+    /// How often a process has been started.
+    pub(crate) starts: u64,
+    /// It comes last, so that it is dropped after the processes.
+    _orphanage: Orphanage,
+}
+
+impl Sighting {
+    /// Whether a process has responded with an error of its own, or has closed the connection instead.
+    pub(crate) fn is_failure(&self) -> bool {
+        matches!(self.what, Seen::Response { .. })
+            && (self.line.text.starts_with('5') || self.line.text == Answer::CLOSED)
+    }
+
+    pub(crate) fn describe(&self, rules: &Rules) -> String {
+        let (from, line) = (rules.name(self.from), without_columns(&self.line.text, "…"));
+        self.to.map_or_else(
+            || format!("{from} responds {line}"),
+            |to| format!("{from} → {}: {line}", rules.name(to)),
+        )
+    }
+}
+
+impl Passed {
+    pub(crate) fn describe(&self, rules: &Rules) -> String {
+        format!(
+            "{} → {}: {}",
+            rules.name(self.asker),
+            rules.name(self.service),
+            without_columns(&self.line.text, "…")
+        )
+    }
+}
+
+impl Hub<'_> {
+    fn see(&mut self, sighting: Sighting) {
+        self.seen += 1;
+        self.sightings.push(sighting);
+    }
+
+    fn pass(&mut self, passed: Passed) {
+        self.passed.push_back(passed);
+        if self.passed.len() > PASSED_MAX {
+            self.passed.pop_front();
+        }
+    }
+
+    /// Refuses a mapped request for another database than the one that the driver resets and reads.
+    fn compare_databases(&self, link: &Link) -> anyhow::Result<()> {
+        let used = link.session().and_then(|session| session.database.as_ref());
+        if let (Some(used), Some(own)) = (used, self.databases.get(&link.service)) {
+            let service = self.rules.name(link.service);
+            ensure!(
+                used == own,
+                "the program uses the database `{used}` of `{service}`, but `drive` resets `{own}`; name the right one in the address of `{service}`"
+            );
+        }
+        Ok(())
+    }
+
+    fn unreachable(&self, server: NodeId, error: &io::Error) -> anyhow::Error {
+        let address = self.addresses[server].map(|it| it.to_string()).unwrap_or_default();
+        anyhow!(
+            "cannot connect to `{}` at {address}: {error}; `drive` starts no servers, so start it first",
+            self.rules.name(server)
+        )
+    }
+}
+
+impl<'a, 'w> Network<'a, 'w> {
+    /// Opens the ports, and makes sure that the servers are there. No process runs yet.
+    pub(crate) fn open(
+        rules: &'a Rules,
+        folder: PathBuf,
+        options: &'a DriveOptions,
+        watch: &'a Watch<'w>,
+    ) -> anyhow::Result<Self> {
+        let mut servers = BTreeMap::new();
+        for (id, node) in rules.nodes.iter().enumerate() {
+            if let Role::Server(protocol, written) = &node.mapped.role {
+                let count = rules.nodes.iter().filter(|other| other.mapped.kind == node.mapped.kind).count();
+                let address =
+                    Address::of(written, *protocol, node.index as usize, count, &options.allowed_servers);
+                servers
+                    .insert(id, address.with_context(|| format!("cannot use the server `{}`", node.name))?);
+            }
+        }
+        let hub = Hub {
+            rules,
+            poll: Poll::new().context("cannot wait for connections")?,
+            addresses: rules.ids().map(|node| servers.get(&node).map(|address| address.socket)).collect(),
+            holds: vec![false; rules.nodes.len()],
+            is_recording: options.record,
+            databases: BTreeMap::new(),
+            sightings: Vec::new(),
+            seen: 0,
+            passed: VecDeque::new(),
+        };
+        let ports = ports(&hub).context("cannot listen on loopback")?;
+        for (node, address) in &servers {
+            Socket::connect(address.socket, hub.poll.registry(), Token(usize::MAX - 1))
+                .map_err(|error| hub.unreachable(*node, &error))?;
+        }
+        Ok(Self {
+            hub,
+            options,
+            watch,
+            folder,
+            next_link: ports.len(),
+            ports,
+            servers,
+            processes: BTreeMap::new(),
+            links: BTreeMap::new(),
+            sessions: BTreeMap::new(),
+            scripts: redis::Scripts::default(),
+            refusal: None,
+            starting: Vec::new(),
+            starts: 0,
+            _orphanage: Orphanage::open(),
+        })
+    }
+
+    /// Moves bytes, and waits at most so long for the first. `waits_for` is for the line of progress.
+    pub(crate) fn pump(&mut self, time: Duration, waits_for: impl FnOnce() -> String) -> Result<(), Halt> {
+        const EVENTS_MAX: usize = 1024;
+        self.watch.tick(waits_for)?;
+        let mut events = Events::with_capacity(EVENTS_MAX);
+        match self.hub.poll.poll(&mut events, Some(time)) {
+            Err(error) if error.kind() != ErrorKind::Interrupted => {
+                return Err(anyhow!("cannot wait for connections: {error}").into());
+            }
+            _ => {}
+        }
+        for Token(id) in events.iter().map(mio::event::Event::token) {
+            if id < self.ports.len() { self.accept(id)? } else { self.advance(id)? }
+        }
+        for (node, process) in &mut self.processes {
+            if let Some(status) = process.status() {
+                let hint =
+                    if status.success() { "; its command must keep running in the foreground" } else { "" };
+                return Err(anyhow!("`{}` has ended ({status}){hint}", self.hub.rules.name(*node)).into());
+            }
+        }
+        Ok(())
+    }
+
+    /// Moves bytes for some time.
+    pub(crate) fn idle(&mut self, time: Duration) -> Result<(), Halt> {
+        let began = Instant::now();
+        while began.elapsed() < time {
+            self.pump(TICK, String::new)?;
+        }
+        Ok(())
+    }
+
+    fn accept(&mut self, port: usize) -> anyhow::Result<()> {
+        let Port { asker, service, .. } = self.ports[port];
+        loop {
+            let stream = match self.ports[port].listener.accept() {
+                Ok((stream, _)) => stream,
+                Err(error) if error.kind() == ErrorKind::WouldBlock => return Ok(()),
+                Err(error)
+                    if matches!(error.kind(), ErrorKind::Interrupted | ErrorKind::ConnectionAborted) =>
+                {
+                    continue;
+                }
+                Err(error) => return Err(error).context("cannot accept a connection"),
+            };
+            // A process that was killed may have left connections in the queue.
+            if self.processes.contains_key(&asker) {
+                let client = Socket::new(stream, self.hub.poll.registry(), Token(self.next_link))
+                    .context("cannot accept a connection")?;
+                let codec = self.codec(service);
+                self.add_link(Origin::Node(asker), service, Some(client), codec, Outgoing::default())?;
+            }
+        }
+    }
+
+    fn codec(&self, service: NodeId) -> Box<dyn Codec> {
+        match self.hub.rules.nodes[service].protocol() {
+            Protocol::Postgres => Box::<postgres::Postgres>::default(),
+            Protocol::Redis => Box::new(redis::Redis::new(Rc::clone(&self.scripts))),
+            Protocol::Http => Box::<http::Http>::default(),
+        }
+    }
+
+    fn add_link(
+        &mut self,
+        origin: Origin,
+        service: NodeId,
+        client: Option<Socket>,
+        codec: Box<dyn Codec>,
+        out: Outgoing,
+    ) -> anyhow::Result<LinkId> {
+        let id = self.next_link;
+        self.next_link += 1;
+        let mut link = Link::new(id, origin, service, client, codec, out);
+        if self.hub.rules.nodes[service].protocol() != Protocol::Http {
+            link.connect(&self.hub).map_err(|error| self.hub.unreachable(service, &error))?;
+        }
+        self.links.insert(id, link);
+        Ok(id)
+    }
+
+    fn advance(&mut self, id: LinkId) -> anyhow::Result<()> {
+        let Some(link) = self.links.get_mut(&id) else { return Ok(()) };
+        link.advance(&mut self.hub)?;
+        if let Some(refusal) =
+            link.session().and_then(|session| session.refusal.as_ref()).filter(|_| link.asker().is_some())
+        {
+            self.refusal = Some(format!("`{}` has told it: {refusal}", self.hub.rules.name(link.service)));
+        }
+        // A process may give up a poll that no timer has asked for yet.
+        let is_own_poll = |it: &Sighting| matches!(it.what, Seen::Request { exchange, is_poll: true, .. } if exchange.link == id);
+        if link.is_over() || link.has_hung_up && !link.is_kept && self.hub.sightings.iter().any(is_own_poll) {
+            self.links.remove(&id);
+            self.hub.sightings.retain(|it| !is_own_poll(it));
+        }
+        Ok(())
+    }
+
+    /// What the processes have printed last, for an error. If one has ended, only its output.
+    pub(crate) fn outputs(&mut self) -> Vec<String> {
+        let has_any_ended = self.processes.values_mut().any(|process| process.status().is_some());
+        let mut lines = Vec::from_iter(self.refusal.clone());
+        for (node, process) in &mut self.processes {
+            let output = process.output();
+            if !output.is_empty() && process.status().is_some() == has_any_ended {
+                lines.push(format!("`{}` has printed:", self.hub.rules.name(*node)));
+                lines.extend(output.into_iter().map(|line| format!("  {line}")));
+            }
+        }
+        lines
+    }
+}
+
+/// A port for each process and each other node.
+fn ports(hub: &Hub<'_>) -> io::Result<Vec<Port>> {
+    let mut ports = Vec::new();
+    for (asker, service) in
+        hub.rules.processes().flat_map(|asker| hub.rules.ids().map(move |service| (asker, service)))
+    {
+        let mut listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0).into())?;
+        hub.poll.registry().register(&mut listener, Token(ports.len()), Interest::READABLE)?;
+        ports.push(Port { address: listener.local_addr()?, listener, asker, service });
+    }
+    Ok(ports)
+}

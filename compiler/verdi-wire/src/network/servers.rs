@@ -1,0 +1,308 @@
+//! The driver's own business with servers: commands of rules, and questions about locks.
+
+use super::address::Account;
+use super::link::{Link, Origin};
+use super::{LinkId, Network};
+use crate::lines::fill::Filled;
+use crate::lines::shape::without_columns;
+use crate::protocols::postgres::{self, Login, Postgres};
+use crate::protocols::{Answer, Outgoing, http, redis};
+use crate::rules::NodeId;
+use crate::watch::Halt;
+use anyhow::anyhow;
+use bytes::BytesMut;
+use std::time::{Duration, Instant};
+use verdi_hir::hir::Protocol;
+
+/// The longest time between two looks at the clock and the processes.
+pub(crate) const TICK: Duration = Duration::from_millis(20);
+
+/// How long a run waits for an answer that the model neither expects nor can ask about.
+const GRACE: Duration = Duration::from_millis(100);
+
+/// A request that waits for a lock.
+pub(crate) struct Blocked {
+    pub(crate) asker: NodeId,
+    pub(crate) service: NodeId,
+    pub(crate) is_mapped: bool,
+    pub(crate) text: String,
+    pub(crate) since: Instant,
+}
+
+impl Network<'_, '_> {
+    pub(super) fn encode(&self, node: NodeId, text: &Filled) -> BytesMut {
+        match self.hub.rules.nodes[node].protocol() {
+            Protocol::Postgres => postgres::query(&text.sql()),
+            Protocol::Redis => redis::command(&text.arguments()),
+            Protocol::Http => {
+                let host = self.servers.get(&node).map(|server| server.name.clone());
+                let host = host.or_else(|| self.hub.addresses[node].map(|address| address.to_string()));
+                http::request(&text.message(2), &host.unwrap_or_default())
+            }
+        }
+    }
+
+    /// Runs the command or query of a rule, and waits for its answer. An empty one does nothing.
+    pub(crate) fn command(&mut self, node: NodeId, text: &Filled) -> Result<Answer, Halt> {
+        let shown = text.without_headers();
+        if shown.trim().is_empty() {
+            return Ok(Answer::default());
+        }
+        if self.hub.rules.nodes[node].protocol() != Protocol::Http {
+            return self.query(node, self.encode(node, text), &shown);
+        }
+        self.await_start(node)?;
+        // What a process does for the driver is no part of the run.
+        let holds = self.hub.holds.clone();
+        if self.hub.rules.nodes[node].is_process() {
+            self.hub.holds.fill(false);
+        }
+        let link = self.send_http(Origin::Driver, node, text, None)?;
+        let answer = self.await_answer(link, &shown);
+        self.links.remove(&link);
+        self.hub.holds = holds;
+        answer
+    }
+
+    fn query(&mut self, server: NodeId, bytes: BytesMut, shown: &str) -> Result<Answer, Halt> {
+        let link = self.session(server)?;
+        self.ask(link, bytes, None)?;
+        self.await_answer(link, shown)
+    }
+
+    fn sql(&mut self, server: NodeId, sql: &str) -> Result<Vec<String>, Halt> {
+        Ok(self.query(server, postgres::query(sql), sql)?.cells.into_iter().flatten().collect())
+    }
+
+    /// The answer to the last request on a link of the driver. An error of the server is one of the command.
+    fn await_answer(&mut self, id: LinkId, shown: &str) -> Result<Answer, Halt> {
+        let began = Instant::now();
+        while let Some(link) = self.links.get_mut(&id) {
+            let name = self.hub.rules.name(link.service);
+            if let Some(refusal) = link.session().and_then(|session| session.refusal.as_ref()) {
+                return Err(anyhow!("`drive` cannot use `{name}`: {refusal}; {LOGIN}").into());
+            }
+            match link.answer.take() {
+                Some(answer) if answer.is_error => {
+                    return Err(anyhow!("`{name}` has answered `{shown}` with: {}", answer.line).into());
+                }
+                Some(answer) => return Ok(answer),
+                None if began.elapsed() > self.options.patience => {
+                    let seconds = self.options.patience.as_secs_f64();
+                    return Err(anyhow!("`{name}` has not answered `{shown}` in {seconds}s; check its address, or raise `--patience`").into());
+                }
+                None => self.pump(TICK, || format!("waiting for {name}"))?,
+            }
+        }
+        unreachable!("only the driver closes its own links")
+    }
+
+    /// The driver's connection to a server of PostgreSQL or Redis. It logs in at the first use.
+    pub(super) fn session(&mut self, server: NodeId) -> Result<LinkId, Halt> {
+        if let Some(link) = self.sessions.get(&server) {
+            return Ok(*link);
+        }
+        let Account { user, password, database } = self.account(server);
+        let mut out = Outgoing::default();
+        let mut greetings: Vec<(&str, BytesMut)> = Vec::new();
+        let (codec, database) = if self.hub.rules.nodes[server].protocol() == Protocol::Redis {
+            let database = database.unwrap_or_else(|| "0".to_owned());
+            let words =
+                |name: &str, rest: Vec<String>| redis::command(&[vec![name.to_owned()], rest].concat());
+            greetings.extend(
+                password
+                    .map(|password| ("AUTH", words("AUTH", user.into_iter().chain([password]).collect()))),
+            );
+            greetings.push(("SELECT", words("SELECT", vec![database.clone()])));
+            (self.codec(server), database)
+        } else {
+            let name = self.hub.rules.name(server);
+            let user =
+                user.ok_or_else(|| anyhow!("`drive` does not know as whom to log in at `{name}`; {LOGIN}"))?;
+            let database = database.unwrap_or_else(|| user.clone());
+            greetings.push(("SELECT 1", postgres::query("SELECT 1")));
+            (
+                Box::new(Postgres::logging_in(Login { user, password, database: database.clone() }, &mut out))
+                    as _,
+                database,
+            )
+        };
+        let link = self.add_link(Origin::Driver, server, None, codec, out)?;
+        for (shown, bytes) in greetings {
+            self.ask(link, bytes, None)?;
+            self.await_answer(link, shown)?;
+        }
+        self.sessions.insert(server, link);
+        self.hub.databases.insert(server, database);
+        Ok(link)
+    }
+
+    /// How to log in: as the address says, or else as the processes are told to, or as they have.
+    fn account(&self, server: NodeId) -> Account {
+        let mut account = self.servers[&server].account.clone();
+        let mut variables = Vec::new();
+        for port in self.ports.iter().filter(|port| port.service == server) {
+            let launch = self.launch(port.asker);
+            let texts = launch.environment.iter().map(|(_, value)| value).chain([&launch.shown]);
+            account =
+                texts.fold(account, |account, text| account.or(Account::in_text(text, port.address.port())));
+            variables.extend(launch.environment);
+        }
+        let sessions =
+            self.links.values().rev().filter(|link| link.service == server).filter_map(Link::session);
+        for session in sessions.filter(|session| session.refusal.is_none()) {
+            account = account.or(Account {
+                user: session.user.clone(),
+                password: None,
+                database: session.database.clone(),
+            });
+        }
+        let given =
+            |name: &str| variables.iter().find(|(known, _)| known == name).map(|(_, value)| value.clone());
+        match self.hub.rules.nodes[server].protocol() {
+            Protocol::Postgres => {
+                account.or(Account::in_variables(|name| given(name).or_else(|| std::env::var(name).ok())))
+            }
+            Protocol::Redis | Protocol::Http => account,
+        }
+    }
+
+    /// The links on which a service has a request of a node, and has not answered it.
+    fn busy_links(&self, service: NodeId) -> impl Iterator<Item = (&LinkId, &Link)> {
+        self.links.iter().filter(move |(_, link)| {
+            link.service == service && link.asker().is_some() && link.sent().is_some()
+        })
+    }
+
+    /// Those of them whose request waits at a server of PostgreSQL or Redis. The server says so.
+    fn blocked_links(&mut self, server: NodeId) -> Result<Vec<LinkId>, Halt> {
+        let busy: Vec<_> = self
+            .busy_links(server)
+            .map(|(id, link)| (*id, link.sent().map(|(sent, _)| sent.id), backend(link)))
+            .collect();
+        if busy.is_empty() {
+            return Ok(Vec::new());
+        }
+        let blocked: Vec<_> = match self.hub.rules.nodes[server].protocol() {
+            Protocol::Http => Vec::new(),
+            Protocol::Postgres => {
+                let backends: Vec<&str> =
+                    busy.iter().filter_map(|(.., backend)| backend.as_deref()).collect();
+                let sql = format!(
+                    "SELECT pid FROM unnest('{{{}}}'::int[]) pid WHERE pg_blocking_pids(pid) <> '{{}}'",
+                    backends.join(",")
+                );
+                let waiting = self.sql(server, &sql)?;
+                busy.into_iter()
+                    .filter(|(.., backend)| backend.as_ref().is_some_and(|it| waiting.contains(it)))
+                    .collect()
+            }
+            Protocol::Redis => {
+                let info = self
+                    .query(server, redis::command(&["INFO".to_owned(), "clients".to_owned()]), "INFO")?
+                    .cells;
+                let mut lines = info.iter().flatten().flat_map(|text| text.lines());
+                let count =
+                    lines.find_map(|line| line.strip_prefix("blocked_clients:")?.parse::<usize>().ok());
+                if count >= Some(busy.len()) { busy } else { Vec::new() }
+            }
+        };
+        let is_still_sent = |sent: &Option<_>| sent.is_some_and(|sent| self.is_unanswered(sent));
+        Ok(blocked.into_iter().filter(|(_, sent, _)| is_still_sent(sent)).map(|(id, ..)| id).collect())
+    }
+
+    /// Whether each request that a server has is answered or waits for a lock, so that nothing more will happen.
+    pub(crate) fn is_at_rest(&mut self) -> Result<bool, Halt> {
+        for service in self.hub.rules.ids() {
+            let node = &self.hub.rules.nodes[service];
+            let is_at_work = |link: &Link| {
+                link.sent().is_some_and(|(sent, since)| match node.protocol() {
+                    Protocol::Http if sent.is_awaited() => false,
+                    _ => sent.is_mapped && !node.is_process() || since.elapsed() < GRACE,
+                })
+            };
+            if self.busy_links(service).any(|(_, link)| is_at_work(link)) {
+                let blocked = self.blocked_links(service)?;
+                if self.busy_links(service).any(|(id, link)| is_at_work(link) && !blocked.contains(id)) {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(!self.links.values().any(|link| link.is_aborting() || link.is_held_up()))
+    }
+
+    /// The requests that wait for a lock of PostgreSQL.
+    pub(crate) fn blocked(&mut self) -> Result<Vec<Blocked>, Halt> {
+        let rules = self.hub.rules;
+        let mut found = Vec::new();
+        for service in rules.ids().filter(|node| rules.nodes[*node].protocol() == Protocol::Postgres) {
+            for link in self.blocked_links(service)?.iter().filter_map(|id| self.links.get(id)) {
+                let (Some(asker), Some((sent, since))) = (link.asker(), link.sent()) else { continue };
+                let line = sent
+                    .line
+                    .as_ref()
+                    .map_or_else(|| "statement".to_owned(), |line| without_columns(&line.text, "…"));
+                let text = format!(
+                    "{} waits for a lock in {}{line}",
+                    rules.name(asker),
+                    if sent.is_mapped { "" } else { "the unmapped " }
+                );
+                found.push(Blocked { asker, service, is_mapped: sent.is_mapped, text, since });
+            }
+        }
+        Ok(found)
+    }
+
+    /// How long PostgreSQL waits for a lock before it looks for a deadlock.
+    pub(crate) fn deadlock_time(&mut self, server: NodeId) -> Result<Duration, Halt> {
+        let setting = self.sql(server, "SELECT setting FROM pg_settings WHERE name = 'deadlock_timeout'")?;
+        Ok(Duration::from_millis(setting.first().and_then(|ms| ms.parse().ok()).unwrap_or(1000)))
+    }
+
+    /// Makes PostgreSQL abort the transaction of a connection, and free its locks.
+    pub(crate) fn abort(&mut self, id: LinkId) -> Result<(), Halt> {
+        let Some(link) = self.links.get(&id) else { return Ok(()) };
+        if let Some(((sent, _), backend)) = link.sent().zip(backend(link)) {
+            let sent = sent.id;
+            self.sql(link.service, &format!("SELECT pg_cancel_backend({backend})"))?;
+            let began = Instant::now();
+            while self.is_unanswered(sent) && began.elapsed() < self.options.patience {
+                self.pump(TICK, String::new)?;
+            }
+        }
+        if let Some(link) = self.links.get_mut(&id).filter(|link| link.sent().is_none()) {
+            link.abort();
+        }
+        Ok(self.advance(id)?)
+    }
+
+    /// Closes links, and waits until PostgreSQL has rolled back what they have left.
+    pub(super) fn close_links(&mut self, is_meant: impl Fn(&Link) -> bool) -> Result<(), Halt> {
+        let closed: Vec<Link> =
+            self.links.extract_if(.., |_, link| is_meant(link)).map(|(_, link)| link).collect();
+        for server in self.hub.rules.ids() {
+            let backends: Vec<String> =
+                closed.iter().filter(|link| link.service == server).filter_map(backend).collect();
+            // One that waits for a lock would not notice that its client has gone.
+            let sql = format!(
+                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid IN ({})",
+                backends.join(",")
+            );
+            let began = Instant::now();
+            while !backends.is_empty()
+                && began.elapsed() < self.options.patience
+                && !self.sql(server, &sql)?.is_empty()
+            {
+                self.pump(Duration::from_millis(1), String::new)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+const LOGIN: &str = "give its address as `postgres://user:password@127.0.0.1:5432/database`";
+
+/// The process of PostgreSQL that serves a link.
+fn backend(link: &Link) -> Option<String> {
+    Some(link.session()?.backend?.to_string())
+}

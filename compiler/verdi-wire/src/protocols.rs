@@ -1,0 +1,177 @@
+//! Cuts the bytes of a connection into requests and answers, and shows each as a line.
+//!
+//! A codec does no I/O, and knows nothing of rules. Bytes are passed on as they came.
+
+pub(crate) mod http;
+pub(crate) mod postgres;
+pub(crate) mod redis;
+
+use crate::term::Cell;
+use bytes::BytesMut;
+
+/// Reads both directions of one connection. The server gets its requests one at a time, in their order.
+pub(crate) trait Codec {
+    /// Takes the next request from what the client has sent, if it is complete.
+    fn request(&mut self, input: &mut BytesMut, out: &mut Outgoing) -> Result<Option<Request>, Breach>;
+
+    /// Takes the answer to the oldest request from what the server has sent, if it is complete. `has_ended` says
+    /// that no more will come.
+    fn answer(&mut self, input: &mut BytesMut, has_ended: bool) -> Result<Option<Answer>, Breach>;
+
+    /// Passes on what the server sends while it has no request.
+    fn idle(&mut self, input: &mut BytesMut, out: &mut Outgoing) -> Result<(), Breach>;
+
+    /// Whether the server takes a request now.
+    fn is_ready(&self) -> bool {
+        true
+    }
+
+    /// Called when the client has closed the connection.
+    fn hang_up(&self) -> Result<(), Breach> {
+        Ok(())
+    }
+
+    /// What is known of the connection.
+    fn session(&self) -> Option<&Session> {
+        None
+    }
+
+    /// Makes the server abort the open transaction, without a word to the client.
+    fn abort(&mut self, _out: &mut Outgoing) {}
+}
+
+/// Bytes that are still to be sent.
+#[derive(Debug, Default)]
+pub(crate) struct Outgoing {
+    pub(crate) to_client: BytesMut,
+    pub(crate) to_server: BytesMut,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Request {
+    pub(crate) bytes: BytesMut,
+    /// `None` for the housekeeping of drivers, which no rule sees.
+    pub(crate) line: Option<String>,
+    /// The statement with which it begins a transaction.
+    pub(crate) begins: Option<String>,
+    /// Whether it ends a transaction.
+    pub(crate) ends: bool,
+    /// Its answer, if the server is not to see it.
+    pub(crate) answer: Option<Answer>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Answer {
+    pub(crate) bytes: BytesMut,
+    pub(crate) line: String,
+    /// The values of its result, row after row.
+    pub(crate) cells: Vec<Cell>,
+    pub(crate) is_error: bool,
+    /// Whether the connection ends with it.
+    pub(crate) is_last: bool,
+}
+
+impl Answer {
+    /// The line of [`Self::closed`].
+    pub(crate) const CLOSED: &str = "closed";
+
+    /// That of a server which has closed the connection instead.
+    pub(crate) fn closed() -> Self {
+        Self { line: Self::CLOSED.to_owned(), is_error: true, is_last: true, ..Self::default() }
+    }
+}
+
+/// Who is connected to a server of PostgreSQL or Redis.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Session {
+    pub(crate) user: Option<String>,
+    pub(crate) database: Option<String>,
+    /// The process of the server.
+    pub(crate) backend: Option<i32>,
+    /// Why the server has refused the connection.
+    pub(crate) refusal: Option<String>,
+}
+
+/// Why a connection cannot be followed.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Breach {
+    /// The peer wants encryption.
+    Tls,
+    /// These bytes, as text, are no message of the protocol.
+    Garbled(String),
+}
+
+impl Breach {
+    fn at(bytes: &[u8]) -> Self {
+        const SHOWN_MAX: usize = 40;
+        match bytes {
+            // A handshake or an alert.
+            [0x15 | 0x16, 0x03, ..] => Self::Tls,
+            _ => Self::Garbled(bytes[..bytes.len().min(SHOWN_MAX)].escape_ascii().to_string()),
+        }
+    }
+}
+
+/// Bytes as text. What is no UTF-8 is shown in hexadecimal, so that different values stay different.
+fn text_of(bytes: &[u8]) -> String {
+    str::from_utf8(bytes).map_or_else(|_| format!("\\x{}", hex(bytes)), str::to_owned)
+}
+
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    /// Parts of messages of all three protocols.
+    const PARTS: [&[u8]; 18] = [
+        b"\0\0\0\x09\0\x03\0\0\0",
+        b"Z\0\0\0\x05I",
+        b"Q\0\0\0\x06a\0",
+        b"B\0\0\0\x08",
+        b"P\0\0\0\x08",
+        b"D\0\0\0\x08",
+        b"E\0\0\0\x08",
+        b"T\0\0\0\x08",
+        b"S\0\0\0\x04",
+        b"\0\0",
+        b"\xff\xff",
+        b"*1\r\n",
+        b"$1\r\na\r\n",
+        b"%1\r\n",
+        b"\r\n",
+        b"POST / HTTP/1.1\r\n",
+        b"HTTP/1.1 200 OK\r\n",
+        b"transfer-encoding: chunked\r\n\r\nffffffffffffffff",
+    ];
+
+    fn bytes() -> impl Strategy<Value = BytesMut> {
+        prop::collection::vec(prop::sample::select(&PARTS[..]), 0..10)
+            .prop_map(|parts| parts.concat()[..].into())
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { cases: 4000, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+
+        #[test]
+        fn any_bytes_are_taken_or_left_or_refused(requests in bytes(), answers in bytes()) {
+            let mut postgres = postgres::Postgres::default();
+            postgres.request(&mut PARTS[0].into(), &mut Outgoing::default()).unwrap();
+            let codecs: [Box<dyn Codec>; 3] = [Box::new(postgres), Box::<redis::Redis>::default(), Box::<http::Http>::default()];
+            for mut codec in codecs {
+                let (mut requests, mut answers, out) = (requests.clone(), answers.clone(), &mut Outgoing::default());
+                let mut count = 0;
+                while let Ok(Some(_)) = codec.request(&mut requests, out) {
+                    let _ = codec.answer(&mut answers, true);
+                    count += 1;
+                    prop_assert!(count < 100, "a codec makes requests of nothing");
+                }
+                let _ = codec.idle(&mut answers, out);
+            }
+        }
+    }
+}

@@ -1,0 +1,251 @@
+//! One run: do an action, and keep the states of the model that explain what is then seen.
+//!
+//! This is all that a verdict rests on. Which transitions are tried is decided elsewhere.
+
+mod act;
+mod belief;
+mod observe;
+
+pub(crate) use act::Obstacle;
+
+use crate::model::{EdgeId, Graph, StateId};
+use crate::network::{ExchangeId, Network, Restart, Seen};
+use crate::options::DriveOptions;
+use crate::rules::{NodeId, Rules};
+use crate::tally::Tally;
+use crate::term::{Cell, Term};
+use crate::watch::{Halt, Sides};
+use belief::{Belief, Explanation};
+use std::time::Duration;
+use verdi_core::show;
+
+/// How long a run waits at its end for what the model does not have: as a rule, and where that is worth time.
+const LINGER: Duration = Duration::from_millis(1);
+const CAREFUL_LINGER: Duration = Duration::from_millis(300);
+
+/// A step as it has happened.
+#[derive(Clone, Debug)]
+pub(crate) struct Scene {
+    /// Its number in the run of the model. A request that goes early has none.
+    pub(crate) number: Option<usize>,
+    pub(crate) headline: String,
+    /// What has gone over the wire.
+    pub(crate) lines: Vec<String>,
+}
+
+pub(crate) struct Run<'r, 'a, 'w> {
+    pub(crate) graph: &'r mut Graph<'a, 'w>,
+    network: &'r mut Network<'a, 'w>,
+    tally: &'r mut Tally,
+    rules: &'a Rules,
+    options: &'a DriveOptions,
+    /// Never empty. The first follows the transitions that were asked for, where it can.
+    beliefs: Vec<Belief>,
+    pub(crate) story: Vec<Scene>,
+    /// The transitions that were asked for and forced, and the one that is being forced.
+    pub(crate) planned: Vec<EdgeId>,
+    /// The answers that a process must not get until it has shown that its time is over.
+    withheld: Vec<ExchangeId>,
+    /// The requests that have waited for a lock.
+    blocked: Vec<ExchangeId>,
+}
+
+impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
+    pub(crate) fn new(
+        graph: &'r mut Graph<'a, 'w>,
+        network: &'r mut Network<'a, 'w>,
+        tally: &'r mut Tally,
+        rules: &'a Rules,
+        options: &'a DriveOptions,
+    ) -> Self {
+        Self {
+            graph,
+            network,
+            tally,
+            rules,
+            options,
+            beliefs: vec![Belief::at_root()],
+            story: Vec::new(),
+            planned: Vec::new(),
+            withheld: Vec::new(),
+            blocked: Vec::new(),
+        }
+    }
+
+    /// Brings the real side to its first state. The processes in `stale` are replaced.
+    pub(crate) fn begin(&mut self, stale: Vec<NodeId>) -> Result<(), Halt> {
+        let self_starting = self.graph.self_starting()?;
+        self.network.reset(&Restart { stale, self_starting })
+    }
+
+    /// The state that the next transition leaves.
+    pub(crate) fn state(&self) -> StateId {
+        self.beliefs[0].state
+    }
+
+    /// The transitions of each way to explain the run.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = &[EdgeId]> {
+        self.beliefs.iter().map(|belief| &belief.path[..])
+    }
+
+    /// Forces a transition of [`Self::state`] that has a target. Returns those that explain what has happened.
+    pub(crate) fn force(&mut self, id: EdgeId) -> Result<Result<Vec<EdgeId>, Obstacle>, Halt> {
+        if let Some(obstacle) = self.obstacle(&self.graph.edges[id]) {
+            return Ok(Err(obstacle));
+        }
+        let mut candidates = vec![(0, id)];
+        for (at, belief) in self.beliefs.iter().enumerate() {
+            for other in self.graph.edges_of(belief.state)?.filter(|other| (at, *other) != (0, id)) {
+                let edges = &self.graph.edges;
+                if edges[other].target.is_some()
+                    && self.is_same_action((&self.beliefs[0], &edges[id]), (belief, &edges[other]))
+                {
+                    candidates.push((at, other));
+                }
+            }
+        }
+        let edge = &self.graph.edges[id];
+        let taken: usize = self.beliefs[0].path.iter().map(|id| self.graph.edges[*id].choices.len()).sum();
+        let number = match self.story.len() {
+            0 => Some(0),
+            _ => {
+                (!edge.choices.is_empty()).then(|| taken + 1 - self.graph.machine.program().uncounted_steps())
+            }
+        };
+        self.story.push(Scene { number, headline: edge.describe(self.rules), lines: Vec::new() });
+        self.planned.push(id);
+        let told = self.act(id)?;
+        self.story.last_mut().into_iter().for_each(|scene| scene.lines.clone_from(&told));
+        let explanations = self.observe(&candidates)?;
+        Ok(Ok(self.accept(explanations)?))
+    }
+
+    fn accept(&mut self, explanations: Vec<Explanation>) -> Result<Vec<EdgeId>, Halt> {
+        self.tell(&explanations[0]);
+        self.take_sightings(&explanations[0]);
+        self.tally.steps += u64::from(self.story.len() > 1);
+        let edges = explanations.iter().map(|it| it.edge).collect();
+        let awaited = |beliefs: &[Belief]| -> Vec<ExchangeId> {
+            beliefs
+                .iter()
+                .flat_map(|belief| &belief.claims)
+                .filter(|claim| claim.call.ticket.is_some())
+                .map(|claim| claim.exchange)
+                .collect()
+        };
+        let before = awaited(&self.beliefs);
+        self.beliefs.clear();
+        for Explanation { after, .. } in explanations {
+            let violates = |id: &EdgeId| !self.graph.edges[*id].violated.is_empty();
+            match self.beliefs.iter_mut().find(|known| known.is_like(&after)) {
+                // A violation counts only if every way to explain the run has it.
+                Some(known) if known.path.iter().any(violates) && !after.path.iter().any(violates) => {
+                    *known = after
+                }
+                Some(_) => {}
+                None => self.beliefs.push(after),
+            }
+        }
+        let after = awaited(&self.beliefs);
+        for exchange in before.into_iter().filter(|exchange| !after.contains(exchange)) {
+            self.network.abandon(exchange, false)?;
+        }
+        std::mem::take(&mut self.withheld)
+            .into_iter()
+            .try_for_each(|exchange| self.network.hand_back(exchange))?;
+        self.note_lock_waits();
+        Ok(edges)
+    }
+
+    /// Removes the sightings that need no further explanation, and counts what has passed.
+    fn take_sightings(&mut self, explanation: &Explanation) {
+        let hub = &mut self.network.hub;
+        hub.passed.drain(..).for_each(|passed| self.tally.pass(self.rules, &passed));
+        for (at, sighting) in std::mem::take(&mut hub.sightings).into_iter().enumerate() {
+            match (&sighting.what, sighting.to) {
+                _ if explanation.unchecked.contains(&at) => self.tally.leave_unchecked(self.rules, &sighting),
+                _ if !explanation.explained.contains(&at) => hub.sightings.push(sighting),
+                (Seen::Request { rule, .. }, Some(service)) => {
+                    self.tally.matched(self.rules, service, *rule, &sighting.line)
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn note_lock_waits(&mut self) {
+        for claim in &self.beliefs[0].claims {
+            let is_server = !self.rules.nodes[claim.call.service].is_process();
+            if is_server
+                && self.network.is_unanswered(claim.exchange)
+                && !self.blocked.contains(&claim.exchange)
+            {
+                self.blocked.push(claim.exchange);
+                self.tally.lock_waits += 1;
+                let line = format!(
+                    "{} waits in {}",
+                    self.rules.name(claim.call.asker),
+                    self.rules.name(claim.call.service)
+                );
+                self.story.last_mut().into_iter().for_each(|scene| scene.lines.push(line.clone()));
+            }
+        }
+    }
+
+    /// Makes sure that nothing more comes, and compares the `state` rules. Returns what these have read.
+    pub(crate) fn end(&mut self, is_careful: bool) -> Result<Vec<String>, Halt> {
+        self.linger(if is_careful { CAREFUL_LINGER } else { LINGER })?;
+        let mut facts = Vec::new();
+        for (id, node) in self.rules.nodes.iter().enumerate() {
+            // A process that is down or in the middle of something cannot be asked.
+            if !node.is_process() || self.network.is_running(id) && !self.busy().contains(&id) {
+                for (name, query) in &node.mapped.states {
+                    let cells = self.network.command(id, &self.rules.scope(id).fill(query))?.cells;
+                    facts.push(self.compare_field(id, name, &cells)?);
+                }
+            }
+        }
+        Ok(facts)
+    }
+
+    /// Keeps the beliefs in which a field has the value that its query has read.
+    fn compare_field(&mut self, node: NodeId, name: &str, cells: &[Cell]) -> Result<String, Halt> {
+        let program = self.graph.machine.program();
+        let Some((field, info)) =
+            program.kind_of(node as u32).fields.iter().find(|(_, field)| field.name == name)
+        else {
+            unreachable!("the checker has found the field")
+        };
+        let value = |belief: &Belief| match self.graph.world(belief.state) {
+            Some(world) => world.node(node as u32).field(field),
+            None => unreachable!("the nodes have started"),
+        };
+        let shown = |belief: &Belief| show(program, info.ty, value(belief));
+        let is_real = |belief: &Belief| {
+            Term::of(program, info.ty, value(belief)).is_result(cells) || cells == [Some(shown(belief))]
+        };
+        let place = format!("{}.{name}", self.rules.name(node));
+        if !self.beliefs.iter().any(is_real) {
+            let (model, program) = (
+                format!("{place} is {}", shown(&self.beliefs[0])),
+                format!("its query reads {}", cells_text(cells)),
+            );
+            return Err(Halt::Differs(Sides { model, program, passed: Vec::new() }));
+        }
+        self.beliefs.retain(is_real);
+        Ok(format!("{place} is really {}", shown(&self.beliefs[0])))
+    }
+
+    /// The processes that are in the middle of something.
+    pub(crate) fn busy(&self) -> Vec<NodeId> {
+        self.rules
+            .processes()
+            .filter(|node| self.beliefs.iter().any(|belief| self.graph.is_busy(belief.state, *node)))
+            .collect()
+    }
+}
+
+fn cells_text(cells: &[Cell]) -> String {
+    let texts: Vec<&str> = cells.iter().map(|cell| cell.as_deref().unwrap_or("NULL")).collect();
+    if texts.is_empty() { "nothing".to_owned() } else { texts.join(", ") }
+}

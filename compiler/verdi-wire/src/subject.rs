@@ -1,0 +1,178 @@
+//! What a command is about: pairs of a check and a program, and the model of each.
+
+use crate::model::Graph;
+use crate::options::DriveOptions;
+use crate::rules::{NodeId, Rules};
+use crate::term::Term;
+use crate::watch::Watch;
+use anyhow::{anyhow, bail, ensure};
+use smol_str::SmolStr;
+use std::path::{Path, PathBuf};
+use verdi_core::PropertyId;
+use verdi_diagnostics::{Diagnostic, codes};
+use verdi_driver::prepare::{lowering_options, prepare};
+use verdi_driver::session::select_checks;
+use verdi_driver::{Error, Session};
+use verdi_hir::hir::{Check, Hole, Mapping, Piece, Protocol, Role};
+use verdi_interp::Interp;
+use verdi_machine::Machine;
+
+/// A check, and the program that is compared with it.
+#[derive(Clone, Copy)]
+pub struct Subject<'s> {
+    pub(crate) session: &'s Session,
+    pub(crate) check: &'s Check,
+    pub(crate) mapping: &'s Mapping,
+}
+
+/// A check as a transition system, with the rules for its nodes.
+pub(crate) struct Instance {
+    pub(crate) machine: Machine,
+    pub(crate) rules: Rules,
+    guarded: Vec<(NodeId, SmolStr)>,
+}
+
+/// The checks that the options select, each with its program.
+///
+/// # Errors
+/// There is none, or a check has several programs.
+pub fn subjects<'s>(session: &'s Session, options: &DriveOptions) -> anyhow::Result<Vec<Subject<'s>>> {
+    let mappings = select_programs(&session.program.mappings, options.program.as_deref())?;
+    let mut subjects = Vec::new();
+    for check in select_checks(session, options.check.as_deref())? {
+        let system = session.program.system_of(&check.subject);
+        let own: Vec<&Mapping> =
+            mappings.iter().copied().filter(|mapping| Some(mapping.system) == system).collect();
+        ensure!(
+            own.len() < 2,
+            "the check \"{}\" has several programs; name one with `--program`:\n{}",
+            check.title,
+            titles(own)
+        );
+        subjects.extend(own.first().map(|mapping| Subject { session, check, mapping }));
+    }
+    let system = &session.program.systems[mappings[0].system].name;
+    ensure!(
+        !subjects.is_empty(),
+        "the program \"{}\" is for `{system}`, but no selected check is; a check says what is forced",
+        mappings[0].title
+    );
+    Ok(subjects)
+}
+
+fn select_programs<'m>(all: &'m [Mapping], text: Option<&str>) -> anyhow::Result<Vec<&'m Mapping>> {
+    ensure!(!all.is_empty(), "there is no `program` to drive; `verdic explain V0530` shows one");
+    let Some(text) = text else { return Ok(all.iter().collect()) };
+    let exact: Vec<&Mapping> = all.iter().filter(|it| it.title == text).collect();
+    let partial: Vec<&Mapping> =
+        all.iter().filter(|it| it.title.to_lowercase().contains(&text.to_lowercase())).collect();
+    ensure!(
+        !partial.is_empty(),
+        "no title of a program contains `{text}`; the programs are\n{}",
+        titles(all)
+    );
+    Ok(if exact.is_empty() { partial } else { exact })
+}
+
+fn titles<'m>(mappings: impl IntoIterator<Item = &'m Mapping>) -> String {
+    mappings.into_iter().map(|it| format!("  {}", it.title)).collect::<Vec<_>>().join("\n")
+}
+
+impl Subject<'_> {
+    /// The folder in which the commands run.
+    pub(crate) fn folder(&self) -> PathBuf {
+        let folder = Path::new(self.session.file_of(self.mapping.span)).parent();
+        folder.filter(|folder| folder.components().next().is_some()).unwrap_or(Path::new(".")).to_owned()
+    }
+
+    /// The command that drives it again.
+    pub(crate) fn command(&self, options: &DriveOptions) -> String {
+        let mut files = vec![self.session.file_of(self.check.span), self.session.file_of(self.mapping.span)];
+        files.dedup();
+        let program = Some(self.mapping.title.as_str()).filter(|_| self.session.program.mappings.len() > 1);
+        options.command(&files, &self.check.title, program)
+    }
+
+    pub(crate) fn instance(&self, options: &DriveOptions) -> Result<Instance, Error> {
+        let mut lowering = lowering_options(self.session, &options.of_search(&self.check.title, 1))?;
+        lowering.probes.clone_from(&self.mapping.parameters);
+        let lowered = prepare(self.session, self.check, &lowering)?.lowered;
+        let calls = &self.session.program.systems[self.mapping.system].members.calls;
+        let refusal = match &lowered.program {
+            program if program.clocks.is_some() => {
+                Some(("has `clocks`", "a real program keeps its own time; use `under timed` instead"))
+            }
+            program if program.prefix.is_some() => {
+                Some(("begins with a test", "a real program begins at its start; leave out `from`"))
+            }
+            program if program.calls.is_none() && !calls.is_empty() => Some((
+                "has a network that makes or keeps packets",
+                "on the wire, a request can only be held or lost",
+            )),
+            _ => None,
+        };
+        if let Some((what, why)) = refusal {
+            let head =
+                verdi_core::Span { end: self.check.span.start + "check".len() as u32, ..self.check.span };
+            return Err(Diagnostic::error(
+                codes::V0530,
+                head,
+                format!("a check that {what} cannot be driven"),
+            )
+            .note(why)
+            .into());
+        }
+        let machine = Machine::new(Interp::new(lowered.program));
+        let program = machine.program();
+        let world = machine
+            .initial_step()
+            .1
+            .map_err(|_| anyhow!("the model has a runtime error at its start; `verdic check` shows it"))?;
+        let parameter = |probe: &verdi_core::FuncId| {
+            let value = machine.evaluate(&world, *probe, &[]).ok().zip(program.functions[*probe].result);
+            value.map_or_else(Term::unit, |(value, ty)| Term::of(program, ty, &value))
+        };
+        let rules = Rules::new(self.mapping, program, lowered.probes.iter().map(parameter).collect());
+        self.refuse_absent_nodes(&rules)?;
+        // The guards of the library's services stand for the pool of the client, and for the order of a connection.
+        let is_own = |call: &&verdi_hir::hir::Call| {
+            call.guard.is_some() && !self.session.program.library_files.contains(&call.span.file)
+        };
+        let servers = rules.ids().filter(|node| rules.nodes[*node].protocol() != Protocol::Http);
+        let of_server = |node: NodeId| {
+            let kind = rules.nodes[node].mapped.kind;
+            calls
+                .iter()
+                .filter(is_own)
+                .filter(move |call| call.kind == kind)
+                .map(move |call| (node, call.request.name.clone()))
+        };
+        let guarded = servers.flat_map(of_server).collect();
+        Ok(Instance { machine, rules, guarded })
+    }
+
+    fn refuse_absent_nodes(&self, rules: &Rules) -> anyhow::Result<()> {
+        for mapped in &self.mapping.kinds {
+            let Role::Process(command) = &mapped.role else { continue };
+            for piece in mapped.environment.iter().flat_map(|(_, text)| text).chain(command) {
+                if let Piece::Hole(Hole::Address { kind, index, .. }) = piece
+                    && rules.node_of(*kind, *index).is_none()
+                {
+                    let name = &self.session.program.systems[self.mapping.system].members.kinds[*kind].name;
+                    bail!(
+                        "the program needs the address of `{name}[{index}]`, but the check \"{}\" has no such node",
+                        self.check.title
+                    );
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Instance {
+    /// Its graph, which notes where the `watched` properties fail.
+    pub(crate) fn graph<'a, 'w>(&'a self, watched: Vec<PropertyId>, watch: &'a Watch<'w>) -> Graph<'a, 'w> {
+        Graph::new(&self.machine, &self.rules, self.guarded.clone(), watched, watch)
+    }
+}

@@ -1,0 +1,240 @@
+//! Values of the model with their names, and how programs spell them.
+
+use smol_str::SmolStr;
+use std::fmt::{self, Display, Formatter};
+use verdi_core::{Micros, Program, Ty, TyId, Value, is_hidden, show};
+
+/// A value that needs no program to be compared or shown. It has nothing that the compiler has added.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Term {
+    Bool(bool),
+    Int(i64),
+    Str(String),
+    /// A node, a caller, or the seconds of a duration.
+    Word(String),
+    List(Vec<Term>),
+    Set(Vec<Term>),
+    Map(Vec<(Term, Term)>),
+    Data(Data),
+}
+
+/// A constructor with its fields. The name of a tuple is empty.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Data {
+    pub(crate) tag: u32,
+    pub(crate) name: SmolStr,
+    pub(crate) fields: Vec<Term>,
+    /// Whether its type has no other constructor.
+    is_record: bool,
+}
+
+/// A cell of a result. `None` is `NULL` or `nil`.
+pub(crate) type Cell = Option<String>;
+
+impl Term {
+    pub(crate) fn of(program: &Program, ty: TyId, value: &Value) -> Self {
+        let all =
+            |ty: &TyId, items: &[Value]| items.iter().map(|item| Self::of(program, *ty, item)).collect();
+        match (program.types.get(ty), value) {
+            _ if program.types.is_time(ty) => Self::Word((Micros::of(value).us as f64 / 1e6).to_string()),
+            (_, Value::Bool(it)) => Self::Bool(*it),
+            (_, Value::Int(it)) => Self::Int(*it),
+            (_, Value::Str(it)) => Self::Str(it.to_string()),
+            (Ty::List(ty), Value::List(items)) => Self::List(all(ty, items)),
+            (Ty::Set(ty), Value::Set(items)) => Self::Set(all(ty, items)),
+            (Ty::Map(key, ty), Value::Map(entries)) => Self::Map(
+                entries
+                    .iter()
+                    .map(|(k, v)| (Self::of(program, *key, k), Self::of(program, *ty, v)))
+                    .collect(),
+            ),
+            (Ty::Data(id), Value::Data(tag, values)) => {
+                let ctors = &program.types.data(*id).ctors;
+                let ctor = &ctors[*tag as usize];
+                let declared =
+                    ctor.fields.iter().zip(values.iter()).filter(|((label, _), _)| !is_hidden(label));
+                let fields = declared.map(|((_, ty), value)| Self::of(program, *ty, value)).collect();
+                Self::Data(Data {
+                    tag: *tag,
+                    name: ctor.shown_name().into(),
+                    fields,
+                    is_record: ctors.len() == 1,
+                })
+            }
+            _ => Self::Word(show(program, ty, value)),
+        }
+    }
+
+    /// `()`.
+    pub(crate) fn unit() -> Self {
+        Self::Data(Data { tag: 0, name: SmolStr::default(), fields: Vec::new(), is_record: true })
+    }
+
+    /// The name of its constructor; empty if it has none.
+    pub(crate) fn name(&self) -> &str {
+        if let Self::Data(data) = self { &data.name } else { "" }
+    }
+
+    /// The fields of its constructor.
+    pub(crate) fn fields(&self) -> &[Self] {
+        if let Self::Data(data) = self { &data.fields } else { &[] }
+    }
+
+    /// The value without `Some` around it; `None` for `None`.
+    pub(crate) fn present(&self) -> Option<&Self> {
+        match (self.name(), self.fields()) {
+            ("None", []) => None,
+            ("Some", [inner]) => inner.present(),
+            _ => Some(self),
+        }
+    }
+
+    /// The handles of transactions that it is or contains.
+    pub(crate) fn transactions(&self) -> Vec<&Self> {
+        if self.name() == TRANSACTION {
+            vec![self]
+        } else {
+            self.fields().iter().flat_map(Self::transactions).collect()
+        }
+    }
+
+    /// The value as a program gets it, without quotes.
+    pub(crate) fn text(&self) -> String {
+        match self.present() {
+            None => "null".to_owned(),
+            Some(Self::Str(text)) => text.clone(),
+            Some(term) => term.to_string(),
+        }
+    }
+
+    /// Whether a program that writes this text means this value.
+    pub(crate) fn is_spelled(&self, text: &str) -> bool {
+        let is_among = |words: &[&str]| words.iter().any(|word| word.eq_ignore_ascii_case(text));
+        let Some(term) = self.present() else { return is_among(&["null", "nil", "none"]) };
+        match term {
+            Self::Bool(true) => is_among(&["true", "t", "1"]),
+            Self::Bool(false) => is_among(&["false", "f", "0"]),
+            Self::Int(number) => {
+                let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+                whole.parse() == Ok(*number) && fraction.chars().all(|digit| digit == '0')
+            }
+            Self::Str(own) | Self::Word(own) => own == text,
+            Self::List(items) | Self::Set(items) => {
+                let inside = text.strip_prefix(['[', '{']).and_then(|rest| rest.strip_suffix([']', '}']));
+                inside.is_some_and(|inside| {
+                    let parts = inside.split(',').map(str::trim).filter(|part| !part.is_empty());
+                    let cells: Vec<Cell> =
+                        parts.map(|part| Some(part.trim_matches('"').to_owned())).collect();
+                    cells.len() == items.len() && term.has_rows(&cells)
+                })
+            }
+            Self::Data(data) if data.fields.is_empty() => {
+                data.name.eq_ignore_ascii_case(&text.replace(['_', '-'], ""))
+            }
+            Self::Map(_) | Self::Data(_) => term.to_string() == text,
+        }
+    }
+
+    /// Whether the cells of a result, row after row, are this value. A collection has a row for each element,
+    /// and a tuple or record has a cell for each field.
+    pub(crate) fn is_result(&self, cells: &[Cell]) -> bool {
+        matches!(cells, [Some(text)] if self.is_spelled(text)) || self.has_rows(cells)
+    }
+
+    fn has_rows(&self, cells: &[Cell]) -> bool {
+        let mut rows: Vec<Vec<&Self>> = match self.present() {
+            None => Vec::new(),
+            Some(Self::List(items) | Self::Set(items)) => items.iter().map(Self::columns).collect(),
+            Some(Self::Map(entries)) => {
+                entries.iter().map(|(key, value)| [key.columns(), value.columns()].concat()).collect()
+            }
+            Some(term) => vec![term.columns()],
+        };
+        let Some(width) = rows.first().map(Vec::len) else { return matches!(cells, [] | [None]) };
+        let is_cell = |term: &Self, cell: &Cell| {
+            cell.as_ref().map_or(term.present().is_none(), |text| term.is_spelled(text))
+        };
+        let is_ordered = matches!(self.present(), Some(Self::List(_)));
+        cells.len() == rows.len() * width
+            && cells.chunks(width).all(|real| {
+                let found =
+                    rows.iter().position(|row| row.iter().zip(real).all(|(term, cell)| is_cell(term, cell)));
+                found.filter(|at| *at == 0 || !is_ordered).map(|at| rows.remove(at)).is_some()
+            })
+    }
+
+    fn columns(&self) -> Vec<&Self> {
+        match self {
+            Self::Data(data) if data.is_record && !data.fields.is_empty() => {
+                data.fields.iter().flat_map(Self::columns).collect()
+            }
+            _ => vec![self],
+        }
+    }
+}
+
+/// The type of the library whose values stand for connections.
+const TRANSACTION: &str = "Transaction";
+
+impl Display for Term {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let list = |items: &[Self]| items.iter().map(Self::to_string).collect::<Vec<_>>().join(", ");
+        match self {
+            Self::Bool(it) => write!(f, "{it}"),
+            Self::Int(it) => write!(f, "{it}"),
+            Self::Str(it) => write!(f, "{it:?}"),
+            Self::Word(it) => f.write_str(it),
+            Self::List(items) => write!(f, "[{}]", list(items)),
+            Self::Set(items) => write!(f, "set[{}]", list(items)),
+            Self::Map(entries) => {
+                let entries: Vec<String> =
+                    entries.iter().map(|(key, value)| format!("{key}: {value}")).collect();
+                write!(f, "map[{}]", entries.join(", "))
+            }
+            Self::Data(data) if data.name == TRANSACTION => f.write_str("t"),
+            Self::Data(data) if data.fields.is_empty() && !data.name.is_empty() => f.write_str(&data.name),
+            Self::Data(data) => write!(f, "{}({})", data.name, list(&data.fields)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn variant(name: &str, fields: Vec<Term>) -> Term {
+        Term::Data(Data { tag: 0, name: name.into(), fields, is_record: name.is_empty() })
+    }
+
+    fn cells(texts: &[&str]) -> Vec<Cell> {
+        texts.iter().map(|text| Some((*text).to_owned()).filter(|text| text != "-")).collect()
+    }
+
+    #[test]
+    fn scalars_have_the_spellings_of_servers() {
+        assert!(Term::Int(10).is_spelled("10.00") && !Term::Int(10).is_spelled("10.5"));
+        assert!(Term::Bool(true).is_spelled("t") && !Term::Bool(true).is_spelled("f"));
+        assert!(!Term::Str("a".into()).is_spelled("A"));
+        assert!(variant("InProgress", vec![]).is_spelled("in_progress"));
+        assert!(variant("None", vec![]).is_spelled("NULL") && !variant("None", vec![]).is_spelled("0"));
+        assert!(variant("Some", vec![Term::Int(1)]).is_spelled("1"));
+        assert!(Term::List(vec![Term::Int(1), Term::Int(2)]).is_spelled("{1,2}"));
+    }
+
+    #[test]
+    fn only_a_list_needs_its_rows_in_order() {
+        let items = vec![Term::Int(1), Term::Int(2)];
+        assert!(Term::Set(items.clone()).is_result(&cells(&["2", "1"])));
+        assert!(!Term::Set(items.clone()).is_result(&cells(&["1", "1"])));
+        assert!(!Term::List(items.clone()).is_result(&cells(&["2", "1"])));
+        assert!(!Term::List(items).is_result(&cells(&["1"])));
+    }
+
+    #[test]
+    fn an_entry_has_a_cell_for_each_field() {
+        let value = variant("", vec![Term::Int(5), variant("None", vec![])]);
+        let map = Term::Map(vec![(Term::Str("a".into()), value)]);
+        assert!(map.is_result(&cells(&["a", "5", "-"])) && !map.is_result(&cells(&["a", "5", "0"])));
+        assert!(Term::Map(Vec::new()).is_result(&[]) && !Term::Int(0).is_result(&[]));
+    }
+}

@@ -1,0 +1,87 @@
+//! Why work ends early, and the progress that is shown until then.
+
+use std::cell::{Cell, RefCell};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+use verdi_driver::Reporter;
+use verdi_machine::Exhausted;
+
+/// Why a run has not come to its end.
+#[derive(Debug)]
+pub(crate) enum Halt {
+    /// The program has done what the model does not.
+    Differs(Sides),
+    /// The program has done nothing yet, or has not waited long enough.
+    Undecided(Sides),
+    Stopped(Exhausted),
+    /// A process, a server or the mapping is unusable.
+    Failed(anyhow::Error),
+}
+
+/// What the model and the program do at the same point.
+#[derive(Clone, Debug)]
+pub(crate) struct Sides {
+    pub(crate) model: String,
+    pub(crate) program: String,
+    /// The last requests that no rule has matched.
+    pub(crate) passed: Vec<String>,
+}
+
+impl From<anyhow::Error> for Halt {
+    fn from(error: anyhow::Error) -> Self {
+        Self::Failed(error)
+    }
+}
+
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Looks after the clock and the user while others work or wait.
+pub(crate) struct Watch<'r> {
+    reporter: RefCell<&'r mut dyn Reporter>,
+    interrupt: Arc<AtomicBool>,
+    pub(crate) until: Cell<Option<Instant>>,
+    /// What the command has done so far.
+    pub(crate) status: RefCell<String>,
+    shown_at: Cell<Instant>,
+}
+
+impl<'r> Watch<'r> {
+    pub(crate) fn new(reporter: &'r mut dyn Reporter, time: Option<Duration>) -> Self {
+        Self {
+            interrupt: reporter.interrupt(),
+            reporter: RefCell::new(reporter),
+            until: Cell::new(time.map(|time| Instant::now() + time)),
+            status: RefCell::default(),
+            shown_at: Cell::new(Instant::now()),
+        }
+    }
+
+    /// Called often. `detail` says what takes the time.
+    pub(crate) fn tick(&self, detail: impl FnOnce() -> String) -> Result<(), Halt> {
+        let now = Instant::now();
+        if self.interrupt.load(Ordering::Relaxed) {
+            return Err(Halt::Stopped(Exhausted::Interrupted));
+        }
+        if self.until.get().is_some_and(|until| now >= until) {
+            return Err(Halt::Stopped(Exhausted::Time));
+        }
+        if now >= self.shown_at.get() + PROGRESS_INTERVAL {
+            self.shown_at.set(now);
+            let parts = [self.status.borrow().clone(), detail()];
+            let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
+            self.reporter.borrow_mut().still_working(&parts.join(", "));
+        }
+        Ok(())
+    }
+
+    pub(crate) fn advise(&self, text: &str) {
+        self.reporter.borrow_mut().advise(text);
+    }
+}
+
+impl Drop for Watch<'_> {
+    fn drop(&mut self) {
+        self.reporter.get_mut().done();
+    }
+}
