@@ -2,7 +2,7 @@
 
 use crate::chooser::{Chooser, Course, Goal, violates};
 use crate::model::{EdgeId, Graph, ROOT};
-use crate::network::{Network, Sighting};
+use crate::network::{Network, Seen};
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
 use crate::run::{Obstacle, Run, Scene};
@@ -193,7 +193,8 @@ impl<'a, 'w> Campaign<'a, 'w> {
         } else {
             // Only a run whose end was compared counts.
             self.chooser.covered = covered;
-            let has_failed = self.network.hub.sightings.iter().any(Sighting::is_failure);
+            let has_failed =
+                self.network.hub.sightings.iter().any(|it| it.is_failure() || matches!(it.what, Seen::End));
             if has_failed || !matches!(end, Err(Halt::Differs(_))) {
                 outputs = self.network.outputs();
             }
@@ -211,14 +212,19 @@ impl<'a, 'w> Campaign<'a, 'w> {
         self.watch.status.replace("repeating a difference".to_owned());
         let counts = (self.tally.runs, self.chooser.covered.clone());
         let previous = std::mem::take(&mut self.previous);
-        let mut found = None;
-        for path in self.shorter_runs(&record)?.into_iter().chain([record.planned.clone(), previous]) {
-            let again = self.run(Goal::Repeat(path), true);
-            if again.differs() || matches!(again.end, Err(Halt::Stopped(_))) {
-                found = Some(again);
+        let mut paths = Vec::new();
+        for path in self.shorter_runs(&record)? {
+            let shorter = self.run(Goal::Repeat(path), false);
+            if shorter.differs() && shorter.story.len() < record.story.len() {
+                paths.push(shorter.planned);
                 break;
             }
         }
+        paths.push(record.planned.clone());
+        // What has come too late for one run shows in the next.
+        paths.extend(Some(previous).filter(|previous| !previous.is_empty()));
+        let mut repeats = paths.into_iter().map(|path| self.run(Goal::Repeat(path), true));
+        let found = repeats.find(|again| again.differs() || matches!(again.end, Err(Halt::Stopped(_))));
         (self.tally.runs, self.chooser.covered) = counts;
         Ok(found.map_or(Finding::Unrepeatable(record), Finding::Halted))
     }

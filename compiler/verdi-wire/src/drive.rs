@@ -88,6 +88,10 @@ pub fn drive(
     warnings.extend(report.rows.iter().filter(is_idle_claim).map(|row| {
         format!("the check claims that `{}` is violated, but its model does not violate it", row.property)
     }));
+    let undecided = report.rows.iter().filter(|row| row.verdict == Verdict::Inconclusive);
+    warnings.extend(undecided.map(|row| {
+        format!("whether the model has `{}` was not decided; `verdic check` says why", row.property)
+    }));
     let (rows, evidence) = rows.into_iter().unzip();
     report.rows = rows;
     report.notes.clear();

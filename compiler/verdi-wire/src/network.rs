@@ -68,6 +68,8 @@ pub(crate) enum Seen {
     Response {
         is_input: bool,
     },
+    /// A process that serves nothing has done its work and ended. This stays until it is started again.
+    End,
 }
 
 /// An exchange that was not held.
@@ -141,6 +143,9 @@ impl Sighting {
 
     pub(crate) fn describe(&self, rules: &Rules) -> String {
         let (from, line) = (rules.name(self.from), without_columns(&self.line.text, "…"));
+        if matches!(self.what, Seen::End) {
+            return format!("{from} has ended");
+        }
         self.to.map_or_else(
             || format!("{from} responds {line}"),
             |to| format!("{from} → {}: {line}", rules.name(to)),
@@ -261,14 +266,33 @@ impl<'a, 'w> Network<'a, 'w> {
         for Token(id) in events.iter().map(mio::event::Event::token) {
             if id < self.ports.len() { self.accept(id)? } else { self.advance(id)? }
         }
-        for (node, process) in &mut self.processes {
-            if let Some(status) = process.status() {
-                let hint =
-                    if status.success() { "; its command must keep running in the foreground" } else { "" };
-                return Err(anyhow!("`{}` has ended ({status}){hint}", self.hub.rules.name(*node)).into());
+        self.notice_ends().map_err(Halt::from)
+    }
+
+    fn notice_ends(&mut self) -> anyhow::Result<()> {
+        let ended = self.processes.iter_mut().filter_map(|(node, process)| Some((*node, process.status()?)));
+        for (node, status) in ended.collect::<Vec<_>>() {
+            let name = self.hub.rules.name(node);
+            ensure!(status.success(), "`{name}` has ended ({status})");
+            ensure!(
+                !self.hub.rules.nodes[node].listens(),
+                "`{name}` has ended ({status}); its command must keep running in the foreground"
+            );
+            if !self.has_ended(node) {
+                self.hub.see(Sighting {
+                    from: node,
+                    to: None,
+                    line: Rc::new(Line::new(String::new())),
+                    what: Seen::End,
+                });
             }
         }
         Ok(())
+    }
+
+    /// Whether a process has ended by itself.
+    pub(crate) fn has_ended(&self, node: NodeId) -> bool {
+        self.hub.sightings.iter().any(|it| it.from == node && matches!(it.what, Seen::End))
     }
 
     /// Moves bytes for some time.

@@ -4,7 +4,7 @@ use crate::chooser::{Chooser, Course, Goal};
 use crate::drive::failure;
 use crate::lines::shape::{shape, verb, without_columns};
 use crate::model::{Action, Edge, EdgeId, Effect, Graph, ROOT};
-use crate::network::{Network, Passed, Restart, TICK};
+use crate::network::{Network, Passed, Restart, Seen, TICK};
 use crate::options::DriveOptions;
 use crate::rules::{Node, NodeId, Rules, first_reading};
 use crate::subject::Subject;
@@ -171,7 +171,7 @@ impl Recording {
     fn take(&mut self, network: &mut Network<'_, '_>, rules: &Rules) -> bool {
         let before = self.drafts.len();
         network.hub.passed.drain(..).for_each(|passed| self.add(rules, &passed));
-        for response in network.hub.sightings.drain(..) {
+        for response in network.hub.sightings.extract_if(.., |it| matches!(it.what, Seen::Response { .. })) {
             let status = verb(&response.line.text);
             let line = general(&response.line.text);
             match self

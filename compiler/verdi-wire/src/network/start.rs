@@ -140,7 +140,9 @@ impl Network<'_, '_> {
     pub(crate) fn reset(&mut self, restart: &Restart) -> Result<(), Halt> {
         let rules = self.hub.rules;
         for node in rules.processes() {
-            let is_stale = restart.stale.contains(&node) || restart.self_starting.contains(&node);
+            let is_stale = self.has_ended(node)
+                || restart.stale.contains(&node)
+                || restart.self_starting.contains(&node);
             if self.processes.contains_key(&node)
                 && (is_stale || self.owes_response(node) || self.is_stuck(node))
             {

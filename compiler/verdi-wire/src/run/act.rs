@@ -161,7 +161,8 @@ impl Run<'_, '_, '_> {
         let acts = effects.iter().any(|effect| effect.sender() == Some(node));
         let start = &self.rules.nodes[node].mapped.start;
         if !self.network.is_running(node) {
-            self.network.start(node, start.is_none() && (acts || is_first))?;
+            let acts_at_once = start.is_none() && acts || self.graph.self_starting()?.contains(&node);
+            self.network.start(node, acts_at_once)?;
         }
         match start {
             Some(request) if acts || is_first => {

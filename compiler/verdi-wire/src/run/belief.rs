@@ -145,6 +145,7 @@ impl Belief {
                 Seen::Response { is_input } if !contradicts(sighting, is_input, &owed, rules, network) => {
                     unchecked.push(at)
                 }
+                Seen::End if owed.is_empty() => {}
                 _ => extra.push(at),
             }
         }

@@ -4,6 +4,7 @@ use super::Run;
 use super::belief::Explanation;
 use crate::model::{Action, EdgeId, Effect, Reply};
 use crate::network::{Seen, TICK};
+use crate::rules::NodeId;
 use crate::watch::{Halt, Sides};
 use std::time::{Duration, Instant};
 
@@ -12,6 +13,9 @@ const DOUBT_TIME: Duration = Duration::from_millis(250);
 
 /// So long after PostgreSQL could have found a deadlock, a statement counts as blocked for good.
 const LOCK_MARGIN: Duration = Duration::from_millis(500);
+
+/// No response tells that a process without a port is done, so the end of a run waits so long for it.
+const WORKER_LINGER: Duration = Duration::from_millis(50);
 
 /// How many of the last unmapped requests a difference shows.
 const PASSED_SHOWN: usize = 3;
@@ -159,7 +163,7 @@ impl Run<'_, '_, '_> {
                         format!("{} of {} waits", claim.call.request, self.rules.name(claim.call.asker))
                     }));
                 }
-                Seen::Answer { .. } | Seen::Response { .. } => {}
+                Seen::Answer { .. } | Seen::Response { .. } | Seen::End => {}
             }
             program.push(text);
         }
@@ -193,6 +197,11 @@ impl Run<'_, '_, '_> {
                 .rules
                 .processes()
                 .find(|node| !self.graph.is_busy(state, *node) && self.network.owes_response(*node));
+            let is_at_work = |node: NodeId| {
+                let is_worker = !self.rules.nodes[node].listens() && self.network.is_running(node);
+                is_worker && !self.network.has_ended(node) && !self.graph.is_busy(state, node)
+            };
+            let time = if self.rules.processes().any(is_at_work) { time.max(WORKER_LINGER) } else { time };
             let left = time.saturating_sub(began.elapsed());
             self.network.pump(if late.is_some() { TICK } else { left.min(TICK) }, String::new)?;
             let Some(&last) = self.beliefs[0].path.last() else { break };
