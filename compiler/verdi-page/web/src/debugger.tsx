@@ -11,6 +11,7 @@ import type { Frame } from './run/walk.ts';
 import { saved } from './saved/file.ts';
 import { Source } from './source/source.tsx';
 import { Steps } from './steps.tsx';
+import { WirePanel } from './wire/wire.tsx';
 import { WorldPanel } from './world/world.tsx';
 
 interface DebuggerProps {
@@ -53,6 +54,7 @@ export function Debugger({ program, frame, controls, visit, take, fail }: Debugg
       </div>
       <Chart frame={frame} visit={visit} />
       <div class="inspector">
+        {saved?.wire ? <WirePanel wire={saved.wire} frame={frame} /> : null}
         <WorldPanel frame={frame} wanted={wanted} />
         <Properties frame={frame} system={program.checks[frame.model.check]?.system ?? ''} visit={visit} />
       </div>

@@ -26,7 +26,7 @@ export function Header({ checks, address, push }: { checks: Check[]; address: Ad
   return (
     <header>
       <h1>
-        verdic <span>{saved ? 'check' : 'explore'}</span>
+        verdic <span>{saved?.wire ? 'drive' : saved ? 'check' : 'explore'}</span>
       </h1>
       <p class="checks">
         {saved ? (

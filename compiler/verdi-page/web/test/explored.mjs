@@ -1,4 +1,4 @@
-// Opens `verdic explore`, or a file of `verdic check --out`, in a browser.
+// Opens `verdic explore`, or a file of `verdic check --out` or `verdic drive --out`, in a browser.
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -62,10 +62,10 @@ export const explored = (browser, program, visit, options = {}) =>
   });
 
 /** Saves the counterexample of a program as HTML, and calls `visit` with a page and the address of that file. The page must load nothing else. */
-export const saved = (browser, program, visit, { flags = [], ...options } = {}) =>
+export const saved = (browser, program, visit, { command = 'check', flags = [], ...options } = {}) =>
   withPage(browser, program, { offline: true, ...options }, async (page, file) => {
     const html = file.replace(/verdi$/, 'html');
-    const { status, stderr } = spawnSync(verdic, ['check', file, '--out', html, ...flags], {
+    const { status, stderr } = spawnSync(verdic, [command, file, '--out', html, ...flags], {
       encoding: 'utf8',
     });
     assert.ok(status === 0 || status === 1, stderr);

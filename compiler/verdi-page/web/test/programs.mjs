@@ -146,3 +146,45 @@ check "it never gets stuck" SelfLock { under async; holds deadlock_free }
 
 /** A string that would reverse the text after it. */
 export const REVERSING = SAYS_ODD_STRING.replace(ODD_STRING, '"abc\\u{202e}def"');
+
+/** The body of a request that looks like markup, and has a word that fits no panel. */
+export const ODD_REQUEST = `</script><b>${'x'.repeat(150)}</b>`;
+
+/** A server that repeats a request when its connection is lost. */
+const SHOP = `
+  const charge = () => fetch("http://" + process.env.BANK + "/charges", { method: "POST", body: "${ODD_REQUEST}" });
+  require("http").createServer(async (request, response) => {
+    if (request.method === "POST") await charge().catch(charge).catch(() => (response.statusCode = 502));
+    response.end();
+  }).listen(process.argv[1], "127.0.0.1");
+`;
+
+/** A model that tries only once, and plays the bank for that server. */
+export const RETRIES = `system Checkout {
+  node Bank {
+    on call Charge { }
+  }
+  node Shop {
+    input Buy
+    output Paid | Failed
+    on input Buy {
+      sleep 1ms
+      if await Bank.Charge within 5s != None { output Paid } else { output Failed }
+    }
+  }
+}
+
+check "it tries once" Checkout { under flaky; bound input <= 1; bound drop <= 1 }
+
+program "a shop" for Checkout {
+  node Shop runs ${JSON.stringify(`node -e '${SHOP}' {port}`)} {
+    env BANK = "{Bank}"
+    input Buy = "POST /buy"
+    output Paid = "200 ..."
+    output Failed = "502 ..."
+  }
+  node Bank is http {
+    call Charge = "POST /charges ..." { _ = "200 {}" }
+  }
+}
+`;

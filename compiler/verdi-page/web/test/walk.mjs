@@ -28,7 +28,9 @@ import {
   CALLS,
   LARGE,
   MAP,
+  ODD_REQUEST,
   ODD_STRING,
+  RETRIES,
   REVERSING,
   SAYS_ODD_STRING,
   SELF_LOCK,
@@ -71,6 +73,7 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
         'a == b = false',
       ]);
       await assertFits(page);
+      assert.equal(await panel(page, 'Wire').count(), 0);
       await backAndForth(page, 10);
       assert.deepEqual(await along(page, 'count(c in Client if c.held)'), [...'00000010112']);
 
@@ -494,6 +497,38 @@ async function audit(page, name) {
     if (shots) await page.screenshot({ path: join(shots, `${name}-${width}.png`), fullPage: true });
   }
 }
+
+test('a run of a real program shows the wire at each step, and ends with both sides', () =>
+  saved(
+    browser,
+    RETRIES,
+    async (page, url) => {
+      const seen = () => panel(page, 'Wire').locator('dd').allInnerTexts();
+      const difference = page.getByRole('group', { name: 'Difference' });
+      await page.goto(url);
+      await cursor(page, 3, 3);
+      const [model, program] = await difference.locator('dd').allInnerTexts();
+      assert.equal(model, 'Shop outputs Failed');
+      assert.ok(program.includes(ODD_REQUEST), program);
+      assert.deepEqual(await seen(), ['the connection is reset', program]);
+
+      // Step 2 ends the sleep, which the program does by itself.
+      for (const at of [2, 1]) {
+        await button(page, 'Previous').click();
+        await cursor(page, at, 3);
+        const [input, request] = await seen();
+        assert.equal(input, '→ Shop: POST /buy');
+        assert.ok(request.includes(ODD_REQUEST), request);
+      }
+      for (const colorScheme of ['light', 'dark']) {
+        await page.emulateMedia({ colorScheme });
+        await audit(page, `drive-${colorScheme}`);
+      }
+      for (const part of [difference, panel(page, 'Wire').locator('.body')])
+        assert.ok(await part.evaluate((it) => it.scrollWidth <= it.clientWidth));
+    },
+    { command: 'drive', bypassCSP: true },
+  ));
 
 const JOBS = [
   { view: 'Results', start: 'Check' },

@@ -1,9 +1,12 @@
-// What follows the last row of a chart: how the run goes on, who waits for what, and what the names of handles stand for.
+// What follows the last row of a chart: how a real program differs, how the run goes on, who waits for what,
+// and what the names of handles stand for.
 
 import type { View } from '../api.ts';
 import { Detail } from '../properties/why.tsx';
 import { continuation, explanation, loopOf } from '../run/ending.ts';
 import type { Frame } from '../run/walk.ts';
+import { saved } from '../saved/file.ts';
+import { Difference } from '../wire/wire.tsx';
 
 const loopText = (run: View, loop: number): string =>
   continuation(loop - run.uncounted, run.path.length - run.uncounted);
@@ -14,6 +17,7 @@ export function ChartEnding({ frame, visit }: { frame: Frame; visit: (at: number
   const waiting = explanation(run)?.waiting ?? [];
   return (
     <>
+      {saved?.wire ? <Difference wire={saved.wire} /> : null}
       {loop === null ? null : <p class="loop">↺ From here on, {loopText(run, loop)}.</p>}
       {waiting.length > 0 ? (
         <div class="waiting" role="group" aria-label="Who waits for what">

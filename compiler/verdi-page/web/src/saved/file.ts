@@ -2,6 +2,7 @@
 
 import type { Evaluation, Explanation, Formula, Part, Path, Program, Questions, Run, View } from '../api.ts';
 import { printable } from '../printable.ts';
+import type { Wire } from '../wire/scenes.ts';
 import { evaluateAlong } from './evaluate.ts';
 
 export interface Saved {
@@ -15,6 +16,8 @@ export interface Saved {
   moments: (Pick<View, 'world' | 'subjects'> & { why: Record<string, Explanation> })[];
   /** The properties that are violated or reached somewhere, by name. */
   formulas: Record<string, Evaluation>;
+  /** Only `verdic drive` writes it. */
+  wire?: Wire;
 }
 
 const text = globalThis.document?.getElementById('saved')?.textContent;
