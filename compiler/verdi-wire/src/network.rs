@@ -142,26 +142,24 @@ impl Sighting {
     }
 
     pub(crate) fn describe(&self, rules: &Rules) -> String {
-        let (from, line) = (rules.name(self.from), without_columns(&self.line.text, "…"));
-        if matches!(self.what, Seen::End) {
-            return format!("{from} has ended");
+        let from = rules.name(self.from);
+        match (self.to, &self.what) {
+            (Some(to), _) => travelling(rules, self.from, to, &self.line),
+            (None, Seen::End) => format!("{from} has ended"),
+            (None, _) => format!("{from} responds {}", self.line.text),
         }
-        self.to.map_or_else(
-            || format!("{from} responds {line}"),
-            |to| format!("{from} → {}: {line}", rules.name(to)),
-        )
     }
 }
 
 impl Passed {
     pub(crate) fn describe(&self, rules: &Rules) -> String {
-        format!(
-            "{} → {}: {}",
-            rules.name(self.asker),
-            rules.name(self.service),
-            without_columns(&self.line.text, "…")
-        )
+        travelling(rules, self.asker, self.service, &self.line)
     }
+}
+
+/// A line on its way from one node to another.
+fn travelling(rules: &Rules, from: NodeId, to: NodeId, line: &Line) -> String {
+    format!("{} → {}: {}", rules.name(from), rules.name(to), without_columns(&line.text, "…"))
 }
 
 impl Hub<'_> {

@@ -124,7 +124,7 @@ impl Driven {
             entry["unchecked"] = self.unchecked.clone().into();
             entry["notes"] = self.warnings.clone().into();
             if !evidence.story.is_empty() {
-                entry["wire"] = evidence.json();
+                entry["wire"] = evidence.json(row);
             }
         }
     }
@@ -132,15 +132,19 @@ impl Driven {
     /// The real side of the run of a row, as JSON has it.
     pub fn wire_json(&self, row: &Row) -> Option<Json> {
         let at = self.report.rows.iter().position(|own| own.property == row.property)?;
-        Some(self.evidence[at].json())
+        Some(self.evidence[at].json(row))
     }
 }
 
 impl Evidence {
-    fn json(&self) -> Json {
-        let scene =
-            |scene: &Scene| json!({ "step": scene.number, "text": scene.headline, "seen": scene.lines });
+    fn json(&self, row: &Row) -> Json {
+        let scene = |scene: &Scene| {
+            let seen: Vec<&String> = scene.released.iter().chain(&scene.lines).collect();
+            json!({ "step": scene.number, "text": scene.headline, "seen": seen })
+        };
         json!({
+            "verdict": verdict_name(row),
+            "reason": row.reason,
             "steps": self.story.iter().map(scene).collect::<Vec<_>>(),
             "difference": self.sides.as_ref().map(|it| json!({ "model": it.model, "program": it.program, "unmapped": it.passed })),
             "output": self.outputs,

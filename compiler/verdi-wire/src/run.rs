@@ -29,6 +29,8 @@ pub(crate) struct Scene {
     /// Its number in the run of the model. A request that goes early has none.
     pub(crate) number: Option<usize>,
     pub(crate) headline: String,
+    /// The request that it lets go. An earlier step has shown it.
+    pub(crate) released: Option<String>,
     /// What has gone over the wire.
     pub(crate) lines: Vec<String>,
 }
@@ -112,7 +114,12 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
                 (!edge.choices.is_empty()).then(|| taken + 1 - self.graph.machine.program().uncounted_steps())
             }
         };
-        self.story.push(Scene { number, headline: edge.describe(self.rules), lines: Vec::new() });
+        self.story.push(Scene {
+            number,
+            headline: edge.describe(self.rules),
+            released: None,
+            lines: Vec::new(),
+        });
         self.planned.push(id);
         let told = self.act(id)?;
         self.story.last_mut().into_iter().for_each(|scene| scene.lines.clone_from(&told));

@@ -1,7 +1,7 @@
 //! What a run does to requests and answers that are held, and what it asks about them.
 
 use super::link::{Exchange, Link, Origin};
-use super::{ExchangeId, LinkId, Network, Seen};
+use super::{ExchangeId, LinkId, Network, Seen, travelling};
 use crate::lines::fill::Filled;
 use crate::lines::shape::without_columns;
 use crate::protocols::{Outgoing, http};
@@ -23,6 +23,13 @@ impl Network<'_, '_> {
             change(exchange);
         }
         self.advance(id.link)
+    }
+
+    /// A request that is open, in words.
+    pub(crate) fn describe(&self, id: ExchangeId) -> Option<String> {
+        let link = self.links.get(&id.link)?;
+        let line = link.open.iter().find(|it| it.id == id)?.line.as_ref()?;
+        Some(travelling(self.hub.rules, link.asker()?, link.service, line))
     }
 
     /// Lets a request go to its service.

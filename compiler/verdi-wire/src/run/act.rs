@@ -124,6 +124,9 @@ impl Run<'_, '_, '_> {
             }
             Action::Deliver(call) | Action::Probe(call) => {
                 self.network.await_start(call.service)?;
+                if let Some(scene) = self.story.last_mut() {
+                    scene.released = self.network.describe(subjects[0]);
+                }
                 self.network.deliver(subjects[0])?;
                 let claims = self.beliefs.iter_mut().flat_map(|belief| &mut belief.claims);
                 claims

@@ -11,6 +11,8 @@ export interface Scene {
 }
 
 export interface Wire {
+  verdict: 'confirmed' | 'differs' | 'undecided';
+  reason: string;
   steps: Scene[];
   /** Both sides at the end of a run that differs or is undecided. */
   difference: { model: string; program: string; unmapped: string[] } | null;

@@ -41,18 +41,18 @@ export function WirePanel({ wire, frame }: { wire: Wire; frame: Frame }) {
   );
 }
 
-/** The heading is also true of an undecided run, in which the program may only have been slow. */
-export function Difference({ wire: { difference, output } }: { wire: Wire }) {
-  if (!difference) return null;
+/** The verdict on the run, and both sides if it has halted. */
+export function Difference({ wire: { verdict, reason, difference, output } }: { wire: Wire }) {
   const parts = Object.entries({
-    'The model': [difference.model],
-    'The program': [difference.program],
-    Unmapped: difference.unmapped,
+    'The model': difference ? [difference.model] : [],
+    'The program': difference ? [difference.program] : [],
+    Unmapped: difference?.unmapped ?? [],
     Output: output,
   });
   return (
     <div class="difference" role="group" aria-label="Difference">
-      <h3 class="bad">The model expected something else</h3>
+      <h3 class="bad">{verdict}</h3>
+      <p>{reason}</p>
       {parts.map(([name, lines]) =>
         lines.length > 0 ? (
           <dl key={name}>
