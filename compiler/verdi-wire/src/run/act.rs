@@ -124,6 +124,9 @@ impl Run<'_, '_, '_> {
             }
             Action::Deliver(call) | Action::Probe(call) => {
                 self.network.await_start(call.service)?;
+                if let Some(scene) = self.story.last_mut() {
+                    scene.released = self.network.describe(subjects[0]);
+                }
                 self.network.deliver(subjects[0])?;
                 let claims = self.beliefs.iter_mut().flat_map(|belief| &mut belief.claims);
                 claims
@@ -161,7 +164,8 @@ impl Run<'_, '_, '_> {
         let acts = effects.iter().any(|effect| effect.sender() == Some(node));
         let start = &self.rules.nodes[node].mapped.start;
         if !self.network.is_running(node) {
-            self.network.start(node, start.is_none() && (acts || is_first))?;
+            let acts_at_once = start.is_none() && acts || self.graph.self_starting()?.contains(&node);
+            self.network.start(node, acts_at_once)?;
         }
         match start {
             Some(request) if acts || is_first => {
