@@ -156,6 +156,10 @@ impl Rule {
         scope.fits(&self.line, line, generated)
     }
 
+    pub(crate) fn reads_answer(&self, line: &Line) -> bool {
+        self.answers.iter().any(|answer| answer.reads(line))
+    }
+
     /// Whether the first answer that reads a line stands for a value of the model.
     pub(crate) fn answer_fits(
         &self,

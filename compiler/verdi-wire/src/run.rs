@@ -5,6 +5,7 @@
 mod act;
 mod belief;
 mod observe;
+mod sides;
 
 pub(crate) use act::Obstacle;
 

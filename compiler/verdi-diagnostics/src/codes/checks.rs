@@ -96,8 +96,10 @@ values are those of a list, set or map that needs no system, and there are betwe
 them. Each has a name, or is a tuple with a name for each part: `for (n, quorum) in [(3, 2), (5, 3)]`."#;
     V0525 "a check cannot begin with this test" r#"`from "a test"` begins a check in the world in which a test of the same file ends:
 
-    test "a leader is elected" for Cluster(3) under flaky { … }
-    check "it stays the only one" Cluster(3) { under flaky; from "a leader is elected" }
+```text
+test "a leader is elected" for Cluster(3) under flaky { … }
+check "it stays the only one" Cluster(3) { under flaky; from "a leader is elected" }
+```
 
 The test must pass, and have the system, the arguments and the network of the check. The check needs `clients` for all of its callers, and cannot have `refines`.
 With `linearizable`, no caller of the test may begin an operation while it has an open one."#;
@@ -126,11 +128,13 @@ impossible if a program compares such instants with each other, keeps them in a 
 Compare with `now` instead, as in `now - last > timeout`, or count with an `int`. Otherwise, limit the time that passes: `bound tick <= 10`."#;
     V0530 "a `program` does not fit its system" r#"A `program` says for each kind of node what stands for it, and has the rules that fit this:
 
-    program "wallet" for Wallet {
-      node Web runs "python3 wallet.py {port}" { … }   // env, start, input, output, call, reset, state, timeout
-      node Db is postgres "5432" { … }                 // input, call, reset, state, timeout
-      node Bank is http { … }                          // call: the model plays it
-    }
+```text
+program "wallet" for Wallet {
+  node Web runs "python3 wallet.py {port}" { … }   // env, start, input, output, call, reset, state, timeout
+  node Db is postgres "5432" { … }                 // input, call, reset, state, timeout
+  node Bank is http { … }                          // call: the model plays it
+}
+```
 
 What `verdic drive` sends to a process is an HTTP request, such as `"POST /pay amount=10"`. What it answers for a played service is a
 response, such as `"200 {}"`."#;

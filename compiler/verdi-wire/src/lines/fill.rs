@@ -167,7 +167,8 @@ impl Filled {
         words.iter().chain(&word).map(|word| values.put_text(word)).collect()
     }
 
-    /// `POST /path body name: value;` if `head_words` is 2, or `200 body name: value;` if it is 1.
+    /// `POST /path body name: value;` if `head_words` is 2, or `200 body name: value;` if it is 1. Headers can
+    /// take their secrets from the environment.
     pub(crate) fn message(&self, head_words: usize) -> Message {
         const IN_TARGETS: &AsciiSet = &CONTROLS.add(b'"');
         let mut values = self.values.clone();
@@ -176,7 +177,10 @@ impl Filled {
         let (body, headers) = split_headers(words.next().unwrap_or_default().trim());
         let body = if is_json(body) { values.put_json(body) } else { values.put_encoded(body) };
         let header = |(name, value): (&str, &str)| {
-            (name.to_owned(), values.put_text(value).replace(|c: char| c.is_ascii_control(), " "))
+            (
+                name.to_owned(),
+                values.put_text(&with_variables(value).0).replace(|c: char| c.is_ascii_control(), " "),
+            )
         };
         Message {
             head: utf8_percent_encode(&head, IN_TARGETS).to_string(),

@@ -3,7 +3,7 @@
 use super::Run;
 use super::belief::Explanation;
 use crate::model::{Action, EdgeId, Effect, Reply};
-use crate::network::{Seen, TICK};
+use crate::network::TICK;
 use crate::rules::NodeId;
 use crate::watch::{Halt, Sides};
 use std::time::{Duration, Instant};
@@ -16,9 +16,6 @@ const LOCK_MARGIN: Duration = Duration::from_millis(500);
 
 /// No response tells that a process without a port is done, so the end of a run waits so long for it.
 const WORKER_LINGER: Duration = Duration::from_millis(50);
-
-/// How many of the last unmapped requests a difference shows.
-const PASSED_SHOWN: usize = 3;
 
 impl Run<'_, '_, '_> {
     /// Waits until some of the transitions explain all that is seen, and returns these. Each comes with the position
@@ -71,7 +68,7 @@ impl Run<'_, '_, '_> {
         }
     }
 
-    fn missing<'e>(&'e self, explanation: &'e Explanation) -> impl Iterator<Item = &'e Effect> {
+    pub(super) fn missing<'e>(&'e self, explanation: &'e Explanation) -> impl Iterator<Item = &'e Effect> {
         explanation.missing.iter().map(|at| &self.graph.edges[explanation.edge].effects[*at])
     }
 
@@ -131,51 +128,6 @@ impl Run<'_, '_, '_> {
             }
         }
         Ok(())
-    }
-
-    /// Both sides of a step that does not fit. What does fit is added to its story.
-    fn sides(&mut self, explanation: &Explanation, mut program: Vec<String>) -> Sides {
-        self.tell(explanation);
-        let sightings = &self.network.hub.sightings;
-        let mut model: Vec<String> =
-            self.missing(explanation).map(|effect| effect.describe(self.rules)).collect();
-        for sighting in explanation.extra.iter().map(|at| &sightings[*at]) {
-            let mut text = sighting.describe(self.rules);
-            match &sighting.what {
-                Seen::Request { exchange, rule, .. } => {
-                    let name =
-                        &self.rules.nodes[sighting.to.unwrap_or(sighting.from)].calls[*rule].source.name;
-                    let requests = self.missing(explanation).filter_map(|it| {
-                        if let Effect::Request(call) = it { Some(&call.request) } else { None }
-                    });
-                    let mut links = requests
-                        .flat_map(|it| it.transactions())
-                        .filter_map(|it| explanation.after.transactions.get(it));
-                    let is_elsewhere = links.any(|link| *link != exchange.link);
-                    text += &format!(
-                        " (the rule for {name}{})",
-                        if is_elsewhere { ", outside the connection of its transaction" } else { "" }
-                    );
-                }
-                Seen::Answer { exchange, .. } if model.is_empty() => {
-                    let claims = explanation.after.claims.iter().filter(|claim| claim.exchange == *exchange);
-                    model.extend(claims.map(|claim| {
-                        format!("{} of {} waits", claim.call.request, self.rules.name(claim.call.asker))
-                    }));
-                }
-                Seen::Answer { .. } | Seen::Response { .. } | Seen::End => {}
-            }
-            program.push(text);
-        }
-        let unchecked = explanation.unchecked.iter().map(|at| sightings[*at].describe(self.rules));
-        let mut passed: Vec<String> =
-            self.network.hub.passed.iter().map(|it| it.describe(self.rules)).chain(unchecked).collect();
-        passed.drain(..passed.len().saturating_sub(PASSED_SHOWN));
-        Sides {
-            model: if model.is_empty() { "nothing more".to_owned() } else { model.join("; ") },
-            program: program.join("; "),
-            passed,
-        }
     }
 
     /// Adds what a transition explains to the story of its step.

@@ -1,0 +1,79 @@
+//! A step that does not fit, in words.
+
+use super::Run;
+use super::belief::{Claim, Explanation};
+use crate::model::Effect;
+use crate::network::{Seen, Sighting};
+use crate::term::Term;
+use crate::watch::Sides;
+use verdi_hir::hir::{Hole, Piece};
+
+/// How many of the last unmapped requests a difference shows.
+const PASSED_SHOWN: usize = 3;
+
+impl Run<'_, '_, '_> {
+    /// Both sides of a step that does not fit. What does fit is added to its story.
+    pub(super) fn sides(&mut self, explanation: &Explanation, mut program: Vec<String>) -> Sides {
+        self.tell(explanation);
+        let sightings = &self.network.hub.sightings;
+        let mut model: Vec<String> =
+            self.missing(explanation).map(|effect| effect.describe(self.rules)).collect();
+        for sighting in explanation.extra.iter().map(|at| &sightings[*at]) {
+            let claim = explanation.after.claims.iter().find(
+                |claim| matches!(sighting.what, Seen::Answer { exchange, .. } if exchange == claim.exchange),
+            );
+            if let Some(claim) = claim.filter(|_| explanation.missing.is_empty()) {
+                model.push(format!("{} of {} waits", claim.call.request, self.rules.name(claim.call.asker)));
+            }
+            let hint = match claim {
+                Some(claim) => self.answer_hint(claim, sighting).filter(|_| !explanation.missing.is_empty()),
+                None => self.request_hint(explanation, sighting),
+            };
+            program.push(
+                sighting.describe(self.rules) + &hint.map(|hint| format!(" ({hint})")).unwrap_or_default(),
+            );
+        }
+        let unchecked = explanation.unchecked.iter().map(|at| sightings[*at].describe(self.rules));
+        let mut passed: Vec<String> =
+            self.network.hub.passed.iter().map(|it| it.describe(self.rules)).chain(unchecked).collect();
+        passed.drain(..passed.len().saturating_sub(PASSED_SHOWN));
+        Sides {
+            model: if model.is_empty() { "nothing more".to_owned() } else { model.join("; ") },
+            program: program.join("; "),
+            passed,
+        }
+    }
+
+    /// What the rules make of a request that the model does not expect.
+    fn request_hint(&self, explanation: &Explanation, sighting: &Sighting) -> Option<String> {
+        let Seen::Request { exchange, rule, .. } = &sighting.what else { return None };
+        let rule = &self.rules.nodes[sighting.to?].calls[*rule].source;
+        let namesake = self.missing(explanation).find_map(|effect| match effect {
+            Effect::Request(call) if call.asker == sighting.from && call.request.name() == rule.name => {
+                Some(&call.request)
+            }
+            _ => None,
+        });
+        let is_elsewhere = |handle: &&Term| {
+            explanation.after.transactions.get(handle).is_some_and(|link| *link != exchange.link)
+        };
+        let misfit = match namesake {
+            None => "",
+            Some(request) if request.transactions().iter().any(is_elsewhere) => {
+                ", outside the connection of its transaction"
+            }
+            Some(_) if rule.line.iter().any(|piece| matches!(piece, Piece::Hole(Hole::Generated(..)))) => {
+                ", with another value, or a generated name that is not equal where the model's is"
+            }
+            Some(_) => ", with other values",
+        };
+        Some(format!("the rule for {}{misfit}", rule.name))
+    }
+
+    /// Says so if the rule of a call does not know an answer at all.
+    fn answer_hint(&self, claim: &Claim, answer: &Sighting) -> Option<String> {
+        let rule = &self.rules.nodes[claim.call.service].calls[claim.rule];
+        (!rule.reads_answer(&answer.line))
+            .then(|| format!("no answer in the rule for {} matches this", rule.source.name))
+    }
+}
