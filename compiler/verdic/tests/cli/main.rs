@@ -11,6 +11,8 @@ mod codes;
 mod coverage;
 mod deployed;
 mod disk;
+#[cfg(unix)]
+mod drive;
 mod emit;
 mod explain;
 mod extern_machines;
@@ -44,6 +46,8 @@ mod readme;
 mod requirements;
 mod run;
 #[cfg(unix)]
+mod servers;
+#[cfg(unix)]
 mod services;
 mod shortcuts;
 #[cfg(unix)]
@@ -62,7 +66,7 @@ mod workbench;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 
 /// The results of a command.
 struct Ended {
@@ -78,6 +82,16 @@ impl Ended {
     /// The JSON object on standard output.
     fn json(&self) -> serde_json::Value {
         serde_json::from_str(&self.out).unwrap_or_else(|error| panic!("not JSON: {error}\n{}", self.out))
+    }
+}
+
+impl From<Output> for Ended {
+    fn from(output: Output) -> Self {
+        Self {
+            code: output.status.code().expect("no signal ended it"),
+            out: String::from_utf8(output.stdout).expect("it prints UTF-8"),
+            err: String::from_utf8(output.stderr).expect("it prints UTF-8"),
+        }
     }
 }
 
@@ -106,12 +120,7 @@ fn verdic_in(environment: &[(&str, &str)], args: &[&str], input: &[u8]) -> Ended
         .expect("the binary was built for this test");
     // A command that does not read its input may end before it is written.
     let _ = child.stdin.take().expect("it is piped").write_all(input);
-    let output = child.wait_with_output().expect("the binary ends");
-    Ended {
-        code: output.status.code().expect("no signal ended it"),
-        out: String::from_utf8(output.stdout).expect("it prints UTF-8"),
-        err: String::from_utf8(output.stderr).expect("it prints UTF-8"),
-    }
+    child.wait_with_output().expect("the binary ends").into()
 }
 
 /// A temporary folder.

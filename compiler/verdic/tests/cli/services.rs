@@ -6,9 +6,7 @@
 mod cache;
 mod compatibility;
 mod database;
-mod postgres;
 mod schedules;
-mod server;
 mod statement;
 
 use std::process::{Command, Stdio};

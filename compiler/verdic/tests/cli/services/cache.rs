@@ -7,8 +7,8 @@ use std::process::Command;
 
 use rustix::process::Signal;
 
+use crate::servers::{PATIENCE, Server, installed};
 use crate::services::check;
-use crate::services::server::{PATIENCE, Server, installed};
 
 const KEYS: [i64; 2] = [1, 2];
 

@@ -3,9 +3,9 @@
 use std::fmt;
 use std::time::{Duration, Instant};
 
+use crate::servers::PATIENCE;
+use crate::servers::postgres::{Connection, Postgres};
 use crate::services::list;
-use crate::services::postgres::{Connection, Postgres};
-use crate::services::server::PATIENCE;
 use crate::services::statement::{Answer, Isolation, Statement};
 
 const SERIALIZATION_FAILURE: &str = "40001";

@@ -1,8 +1,12 @@
-//! The process of a server.
+//! The servers that tests start for themselves.
+
+pub(crate) mod postgres;
 
 use std::io::Write;
+use std::net::{Ipv4Addr, TcpListener};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
@@ -20,6 +24,15 @@ pub(crate) fn installed(name: &str, folders: impl IntoIterator<Item = PathBuf>) 
         let _ = writeln!(std::io::stderr(), "skipped: {name} is not installed");
     }
     found
+}
+
+/// A port of loopback on which nothing listens, and which no other test gets.
+pub(crate) fn free_port() -> u16 {
+    static TRIED: AtomicU32 = AtomicU32::new(0);
+    // The system gives out only higher ports, so no other socket gets this one before its server does.
+    let next = || 10_000 + (std::process::id() % 100 * 100 + TRIED.fetch_add(1, Ordering::Relaxed)) as u16;
+    let mut ports = std::iter::repeat_with(next).take(1000);
+    ports.find(|port| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok()).expect("a port is free")
 }
 
 /// A running server. It ends when this is dropped.

@@ -8,12 +8,11 @@ use std::process::Command;
 
 use rustix::process::{Signal, geteuid};
 
-use crate::services::server::{PATIENCE, Server, installed};
+use crate::servers::{PATIENCE, Server, free_port, installed};
 
 /// The user and group that run the server instead of root, which PostgreSQL refuses.
 const NOBODY: u32 = 65534;
 
-const PORT: &str = "5432";
 const PROTOCOL_VERSION: u32 = 3 << 16;
 
 /// The rows of a result, or the SQLSTATE of an error.
@@ -22,11 +21,28 @@ pub(crate) type Rows = Result<Vec<Vec<i64>>, String>;
 pub(crate) struct Postgres {
     server: Server,
     folder: tempfile::TempDir,
+    pub(crate) port: u16,
 }
 
 impl Postgres {
-    /// Starts a server without data, if PostgreSQL is installed.
+    /// Starts a server without data, if PostgreSQL is installed. It listens only on a Unix socket.
     pub(crate) fn start() -> Option<Self> {
+        Self::launch(None)
+    }
+
+    /// Starts a server that also listens on loopback. There it admits only `app`, who owns the database of
+    /// that name and is no superuser.
+    pub(crate) fn on_loopback(password: Option<&str>) -> Option<Self> {
+        let mut postgres = Self::launch(Some(if password.is_some() { "scram-sha-256" } else { "trust" }))?;
+        let password = password.map_or_else(|| "NULL".to_owned(), |password| format!("'{password}'"));
+        let mut connection = postgres.connect();
+        connection.query(&format!("CREATE ROLE app LOGIN PASSWORD {password}"));
+        connection.query("CREATE DATABASE app OWNER app");
+        Some(postgres)
+    }
+
+    /// `login` is the method by which `app` logs in on loopback, if it may.
+    fn launch(login: Option<&str>) -> Option<Self> {
         // Debian keeps the programs of the server off the path.
         let versions = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
         let initdb = installed("initdb", versions.map(|version| version.path().join("bin")))?;
@@ -43,20 +59,32 @@ impl Postgres {
             command
         };
 
-        let options = ["--username=verdi", "--auth=trust", "--no-sync", "--no-locale"];
+        let options = ["--username=verdi", "--auth=trust", "--no-sync", "--no-locale", "--encoding=UTF8"];
         let created = command(&initdb).args(options).output().expect("it is installed");
         assert!(created.status.success(), "{}", String::from_utf8_lossy(&created.stderr));
 
+        if let Some(login) = login {
+            let rules = format!("local all all trust\nhost app app 127.0.0.1/32 {login}\n");
+            std::fs::write(folder.path().join("data/pg_hba.conf"), rules).expect("initdb has made it");
+        }
+
+        let port = free_port();
+        let host = if login.is_some() { "127.0.0.1" } else { "" };
         let mut postgres = command(&initdb.with_file_name("postgres"));
-        postgres.args(["-p", PORT, "-k"]).arg(folder.path());
-        postgres.args(["--listen_addresses=", "--fsync=off", "--autovacuum=off", "--deadlock_timeout=1ms"]);
+        postgres.args(["-h", host, "-p", &port.to_string(), "-k"]).arg(folder.path());
+        postgres.args([
+            "--password_encryption=scram-sha-256",
+            "--fsync=off",
+            "--autovacuum=off",
+            "--deadlock_timeout=1ms",
+        ]);
         // With the index, `Serializable` tracks single rows, and so commits as much as it can.
         postgres.args(["--enable_seqscan=off", "--jit=off"]);
-        Some(Self { server: Server::start(&mut postgres, Signal::INT), folder })
+        Some(Self { server: Server::start(&mut postgres, Signal::INT), folder, port })
     }
 
     pub(crate) fn connect(&mut self) -> Connection {
-        let socket = self.folder.path().join(format!(".s.PGSQL.{PORT}"));
+        let socket = self.folder.path().join(format!(".s.PGSQL.{}", self.port));
         self.server.connect(|| Connection::open(&socket))
     }
 }

@@ -1,0 +1,16 @@
+//! `verdic drive`.
+//!
+//! `programs/` has small programs in Python, each with its model. The variable `VARIANT` selects what a
+//! program does differently, such as a mistake. `packages/` has servers around other people's packages, for
+//! the long tests. A test is skipped if Python or one of its servers is not installed.
+
+mod failures;
+mod http;
+#[cfg(target_os = "linux")]
+mod leftovers;
+mod packages;
+mod postgres;
+mod redis;
+mod reports;
+mod stage;
+mod verdicts;
