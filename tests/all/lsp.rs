@@ -4,5 +4,6 @@ mod calls;
 mod client;
 mod features;
 mod files;
+mod mappings;
 mod programs;
 mod protocol;

@@ -43,6 +43,42 @@ fn lines_are_indented() {
 }
 
 #[test]
+fn the_rules_of_a_program_are_laid_out() {
+    let source = r#"program "p"for S{
+node Web runs"a  {port}"{env A="b";start="POST /"
+timeout poll=Find
+output Done( n )="{n}"}
+node Db is postgres"1"{
+reset="a"++
+"b"
+call Find( key ,.. )="c"{true="d",false="e"}
+call Add="f"{
+Some( n )="g",
+None="h"
+}
+}
+node Mail is http{ }
+}"#;
+    let expected = r#"program "p" for S {
+  node Web runs "a  {port}" { env A = "b"; start = "POST /"
+    timeout poll = Find
+    output Done(n) = "{n}" }
+  node Db is postgres "1" {
+    reset = "a" ++
+      "b"
+    call Find(key, ..) = "c" { true = "d", false = "e" }
+    call Add = "f" {
+      Some(n) = "g",
+      None = "h"
+    }
+  }
+  node Mail is http { }
+}
+"#;
+    check(source, expected);
+}
+
+#[test]
 fn comments_and_blank_lines_stay() {
     check(
         "\n\n// first  \n\n\n\n/// doc\nsystem S {   // trailing\n\n// own\nnode N {\n  // only\n}\n\n}\n// last\n\n",
