@@ -108,11 +108,13 @@ impl<'t> Cursor<'t> {
             "domain" => &[".x = []", " = []"],
             "check" | "test" => &[" {}", " under async {}"],
             "refines" => &[" under async"],
-            "state" | "durable" | "ghost" | "let" | "var" => &[" = 0"],
-            "input" | "timeout" => &[" at self"],
+            "state" | "durable" | "ghost" | "let" | "var" => &[" = 0", " = \"\""],
+            "input" | "timeout" => &[" at self", " = \"\""],
+            "call" | "output" => &[" = \"\""],
+            "program" => &[" {}"],
             "reaches" | "invariant" | "liveness" => &[": true", " ~> true"],
             "network" => &[" {}"],
-            "node" => &[" {}", ">"],
+            "node" => &[" {}", ">", " is http {}"],
             _ => &[" => {}", " {}", " := 0"],
         };
         std::iter::once("").chain(likely.iter().copied()).collect()
@@ -190,7 +192,10 @@ fn words(cursor: &Cursor<'_>, range: Range, with_gaps: bool) -> Vec<CompletionIt
     }
     let (text, start, _) = cursor.completed("");
     let mut items = Vec::new();
-    for word in first_words(&text, start as u32).unwrap_or_default() {
+    let words = first_words(&text, start as u32).unwrap_or_default();
+    // In a `program`, these words begin other lines than those of the snippets.
+    let with_gaps = with_gaps && !words.contains(&"reset") && words != ["node"];
+    for word in words {
         items.push(keyword(word, range));
         if let Some((shown, text)) = snippets::of_line(word).filter(|_| with_gaps) {
             items.push(CompletionItem {

@@ -45,6 +45,7 @@ impl Failure<'_> {
             .or_else(|| self.dash_comment())
             .or_else(|| self.dangling_else())
             .or_else(|| self.misspelt())
+            .or_else(|| self.unquoted_port())
             .or_else(|| self.missing_braces())
             .or_else(|| self.keyword_as_name())
             .or_else(|| self.event())
@@ -167,6 +168,18 @@ impl Failure<'_> {
             self.span(),
             near,
         ))
+    }
+
+    /// `is redis 6379`.
+    fn unquoted_port(&self) -> Option<Diagnostic> {
+        (self.tok(0)? == Tok::Int && self.tok(-2)? == Tok::Is && self.expects("string")).then(|| {
+            let quoted = format!("\"{}\"", self.word(0));
+            Diagnostic::error(V0101, self.span(), "the address of a server is a string").fix(
+                format!("write `{quoted}`"),
+                self.span(),
+                quoted,
+            )
+        })
     }
 
     /// A body without braces, or with its brace on the next line.

@@ -229,9 +229,14 @@ impl<'a, 'w> Campaign<'a, 'w> {
         Ok(found.map_or(Finding::Unrepeatable(record), Finding::Halted))
     }
 
-    /// The shortest ways to transitions like the last of a record, if they are shorter than it.
+    /// Shorter runs that may have the difference of a record: those to transitions like its last.
     fn shorter_runs(&mut self, record: &Record) -> Result<Vec<Vec<EdgeId>>, Halt> {
         let Some(&last) = record.attempted().last() else { return Ok(Vec::new()) };
+        if record.paths[0].len() == record.planned.len() {
+            // It has differed at its end. Each of these ends what it has begun.
+            let lengths = (1..record.planned.len()).take(SHORTER_MAX);
+            return Ok(lengths.map(|length| record.planned[..length].to_vec()).collect());
+        }
         let rules = self.rules;
         let headline = self.graph.edges[last].describe(rules);
         let mut found: Vec<Vec<EdgeId>> = Vec::new();

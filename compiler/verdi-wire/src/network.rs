@@ -135,6 +135,14 @@ pub(crate) struct Network<'a, 'w> {
 }
 
 impl Sighting {
+    /// The exchange whose request or answer it is.
+    pub(crate) fn exchange(&self) -> Option<ExchangeId> {
+        match self.what {
+            Seen::Request { exchange, .. } | Seen::Answer { exchange, .. } => Some(exchange),
+            Seen::Response { .. } | Seen::End => None,
+        }
+    }
+
     /// Whether a process has responded with an error of its own, or has closed the connection instead.
     pub(crate) fn is_failure(&self) -> bool {
         matches!(self.what, Seen::Response { .. })

@@ -36,8 +36,8 @@ pub(crate) trait Codec {
         None
     }
 
-    /// Makes the server abort the open transaction, without a word to the client.
-    fn abort(&mut self, _out: &mut Outgoing) {}
+    /// Has the server run statements, without a word to the client. It is not ready until it has.
+    fn interject(&mut self, _statements: &[&str], _out: &mut Outgoing) {}
 }
 
 /// Bytes that are still to be sent.

@@ -1,7 +1,7 @@
 //! Shows the progress of searches, and each result as soon as it is known.
 
 use crate::console::Console;
-use signal_hook::consts::SIGINT;
+use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, LazyLock};
@@ -21,6 +21,12 @@ pub(crate) fn catch_interrupts() {
     // If the handlers cannot be installed, Ctrl-C ends the command at once, which does no harm.
     let _ = flag::register_conditional_shutdown(SIGINT, code, Arc::clone(&INTERRUPTED))
         .and_then(|_| flag::register(SIGINT, Arc::clone(&INTERRUPTED)));
+}
+
+/// Makes a request to terminate act like the first Ctrl-C, for a command that has processes to end.
+pub(crate) fn catch_termination() {
+    // Without the handler, the command ends at once, and its processes notice that.
+    let _ = flag::register(SIGTERM, Arc::clone(&INTERRUPTED));
 }
 
 /// Whether the first Ctrl-C came.

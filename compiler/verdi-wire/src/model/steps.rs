@@ -398,7 +398,9 @@ impl Translator<'_> {
                 }
             }
             Effect::Answer(Reply { service, call, value, .. }) if nodes[*service].is_played() => {
-                let mut rules = nodes[*service].calls.iter().filter(|rule| rule.source.name == *call);
+                let mut rules =
+                    nodes[*service].calls.iter().filter(|rule| rule.source.name == *call).peekable();
+                rules.peek()?;
                 let is_known = rules.any(|rule| rule.response(&self.rules.scope(*service), value).is_some());
                 (!is_known).then(|| {
                     format!(

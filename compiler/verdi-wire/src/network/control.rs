@@ -64,7 +64,7 @@ impl Network<'_, '_> {
     /// Resets the connection of a process.
     pub(crate) fn cut(&mut self, link: LinkId) -> anyhow::Result<()> {
         self.links.get_mut(&link).into_iter().for_each(Link::cut);
-        self.hub.sightings.retain(|it| !matches!(it.what, Seen::Request { exchange, .. } | Seen::Answer { exchange, .. } if exchange.link == link));
+        self.hub.sightings.retain(|it| it.exchange().is_none_or(|exchange| exchange.link != link));
         self.advance(link)
     }
 

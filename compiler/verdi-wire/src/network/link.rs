@@ -48,6 +48,8 @@ pub(super) struct Link {
     pub(super) open: VecDeque<Exchange>,
     serial: u64,
     transaction: Transaction,
+    /// Whether the next statement has to fail, because its transaction was aborted.
+    is_doomed: bool,
     /// Whether the client has closed the connection itself.
     pub(super) has_hung_up: bool,
     /// Whether the server keeps the connection without its client, until the run ends.
@@ -112,6 +114,7 @@ impl Link {
             open: VecDeque::new(),
             serial: 0,
             transaction: Transaction::None,
+            is_doomed: false,
             has_hung_up: false,
             is_kept: false,
             is_closing: false,
@@ -137,7 +140,10 @@ impl Link {
 
     /// Whether the server has been told to abort the transaction, and has not done it yet.
     pub(super) fn is_aborting(&self) -> bool {
-        self.is_in_transaction() && !self.codec.is_ready() && !self.is_closing
+        let has_logged_in = self.session().is_some_and(|session| session.backend.is_some());
+        has_logged_in
+            && !self.codec.is_ready()
+            && self.server.as_ref().is_some_and(|server| !server.has_ended)
     }
 
     /// Whether a request has been let go, and is still behind the greeting or a request that passes.
@@ -206,8 +212,11 @@ impl Link {
         }
     }
 
+    /// Undoes the open transaction and frees all locks. Its next statement fails, but may still be prepared.
     pub(super) fn abort(&mut self) {
-        self.codec.abort(&mut self.out);
+        self.is_doomed = self.is_in_transaction() || self.open.iter().any(|exchange| exchange.request.ends);
+        let statements = ["ROLLBACK", "SELECT pg_advisory_unlock_all()", "BEGIN"];
+        self.codec.interject(&statements[..if self.is_doomed { 3 } else { 2 }], &mut self.out);
     }
 
     /// Answers the first exchange in place of a service that the model plays.
@@ -366,6 +375,8 @@ impl Link {
         let first = &mut self.open[0];
         if let Some(answer) = first.request.answer.take() {
             self.receive(answer, hub);
+        } else if first.line.is_some() && std::mem::take(&mut self.is_doomed) {
+            self.codec.interject(&["SELECT 1 / 0"], &mut self.out);
         } else if !service.is_played() {
             first.stage = Stage::Sent(Instant::now());
             self.out.to_server.unsplit(first.request.bytes.split());

@@ -1,61 +1,73 @@
 //! The processes of the user: how they start, what they print, and that none of them stays.
 
 use std::collections::VecDeque;
-use std::io::{self, Read};
+use std::io::{self, PipeWriter, Read, Write};
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
-use std::sync::{Arc, Mutex, PoisonError};
-use std::thread::JoinHandle;
-use std::time::{Duration, Instant};
+use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::time::Duration;
 
 /// How much of its last output is kept for each process, and how much of that an error shows.
 const OUTPUT_MAX: usize = 1 << 14;
 const LINES_SHOWN: usize = 20;
 
-/// How long the last output of a process that has ended may take.
-const OUTPUT_TIME: Duration = Duration::from_millis(200);
+/// How long the output that a process has written may take to be read.
+const OUTPUT_TIME: Duration = Duration::from_secs(5);
+
+/// What the leader of a process group runs. Its input is the id of a member. When that input ends, which is at
+/// the latest when `verdic` does, it kills the group. Before, it kills what the member has started in other groups.
+const GUARD: &str = r#"
+    end() { for child in $(cat /proc/$1/task/*/children); do end $child; done; kill -s KILL $1; }
+    read member; read nothing
+    set -- $(sed 's/.*) //' /proc/$member/stat)
+    [ "$3" = $$ ] && end $member
+    kill -s KILL 0
+"#;
 
 /// A command of the shell, with all that it has started. They are killed when this is dropped.
 pub(super) struct Process {
     child: Child,
-    /// The leader of their process group. It kills the group when its input ends, which is at the latest when
-    /// `verdic` does, however that happens.
     guard: Child,
-    output: Arc<Mutex<VecDeque<u8>>>,
-    reader: JoinHandle<()>,
+    /// Its standard output and error. We write a NUL there to learn when all before it has been read.
+    pipe: PipeWriter,
+    printed: Arc<(Mutex<Printed>, Condvar)>,
+}
+
+#[derive(Default)]
+struct Printed {
+    last: VecDeque<u8>,
+    nuls: usize,
 }
 
 impl Process {
     pub(super) fn start(command: &str, folder: &Path, environment: &[(String, String)]) -> io::Result<Self> {
         let mut guard = Command::new("sh");
-        guard
-            .args(["-c", "read line; kill -s KILL 0"])
-            .stdin(Stdio::piped())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null());
-        let guard = family::spawn(&mut guard, None)?;
-        let (mut pipe, printed) = io::pipe()?;
+        let mut guard = family::spawn(
+            guard.args(["-c", GUARD]).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()),
+            None,
+        )?;
+        let (mut reader, pipe) = io::pipe()?;
         let mut shell = Command::new("sh");
         shell
             .args(["-c", command])
             .current_dir(folder)
             .envs(environment.iter().map(|(name, value)| (name, value)));
         let child = family::spawn(
-            shell.stdin(Stdio::null()).stdout(printed.try_clone()?).stderr(printed),
+            shell.stdin(Stdio::null()).stdout(pipe.try_clone()?).stderr(pipe.try_clone()?),
             Some(&guard),
         )?;
-        let output: Arc<Mutex<VecDeque<u8>>> = Arc::default();
-        let kept = Arc::clone(&output);
-        let reader = std::thread::spawn(move || {
+        // It fails only if the command has killed its group, which shows as its end.
+        let _ = guard.stdin.as_mut().map(|input| writeln!(input, "{}", child.id()));
+        let printed: Arc<(Mutex<Printed>, Condvar)> = Arc::default();
+        let shared = Arc::clone(&printed);
+        std::thread::spawn(move || {
             let mut buffer = [0; 4096];
-            while let Ok(length @ 1..) = pipe.read(&mut buffer) {
-                let mut kept = kept.lock().unwrap_or_else(PoisonError::into_inner);
-                kept.extend(&buffer[..length]);
-                let excess = kept.len().saturating_sub(OUTPUT_MAX);
-                kept.drain(..excess);
+            while let Ok(length @ 1..) = reader.read(&mut buffer) {
+                shared.0.lock().unwrap_or_else(PoisonError::into_inner).add(&buffer[..length]);
+                shared.1.notify_all();
             }
         });
-        Ok(Self { child, guard, output, reader })
+        Ok(Self { child, guard, pipe, printed })
     }
 
     /// How the command has ended, if it has.
@@ -65,14 +77,24 @@ impl Process {
 
     /// The last lines that it has printed.
     pub(super) fn output(&mut self) -> Vec<String> {
-        let began = Instant::now();
-        while self.status().is_some() && !self.reader.is_finished() && began.elapsed() < OUTPUT_TIME {
-            std::thread::sleep(Duration::from_millis(1));
-        }
-        let mut kept = self.output.lock().unwrap_or_else(PoisonError::into_inner);
-        let text = String::from_utf8_lossy(kept.make_contiguous());
+        let (printed, grown) = &*self.printed;
+        let lock = || printed.lock().unwrap_or_else(PoisonError::into_inner);
+        let before = lock().nuls;
+        let is_marked = self.pipe.write_all(&[0]).is_ok();
+        let waited =
+            grown.wait_timeout_while(lock(), OUTPUT_TIME, |printed| is_marked && printed.nuls == before);
+        let (mut printed, _) = waited.unwrap_or_else(PoisonError::into_inner);
+        let text = String::from_utf8_lossy(printed.last.make_contiguous());
         let lines: Vec<&str> = text.trim_end().lines().collect();
         lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().map(|line| line.replace('\t', "  ")).collect()
+    }
+}
+
+impl Printed {
+    fn add(&mut self, bytes: &[u8]) {
+        self.nuls += bytes.iter().filter(|byte| **byte == 0).count();
+        self.last.extend(bytes.iter().filter(|byte| **byte != 0));
+        self.last.drain(..self.last.len().saturating_sub(OUTPUT_MAX));
     }
 }
 

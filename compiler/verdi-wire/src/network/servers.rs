@@ -37,7 +37,7 @@ impl Network<'_, '_> {
             Protocol::Http => {
                 let host = self.servers.get(&node).map(|server| server.name.clone());
                 let host = host.or_else(|| self.hub.addresses[node].map(|address| address.to_string()));
-                http::request(&text.message(2), &host.unwrap_or_default())
+                http::request(&text.message(2), &host.unwrap_or_else(|| "127.0.0.1".to_owned()))
             }
         }
     }
@@ -280,6 +280,9 @@ impl Network<'_, '_> {
     pub(super) fn close_links(&mut self, is_meant: impl Fn(&Link) -> bool) -> Result<(), Halt> {
         let closed: Vec<Link> =
             self.links.extract_if(.., |_, link| is_meant(link)).map(|(_, link)| link).collect();
+        self.hub
+            .sightings
+            .retain(|it| it.exchange().is_none_or(|exchange| self.links.contains_key(&exchange.link)));
         for server in self.hub.rules.ids() {
             let backends: Vec<String> =
                 closed.iter().filter(|link| link.service == server).filter_map(backend).collect();

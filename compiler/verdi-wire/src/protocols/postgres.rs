@@ -27,7 +27,7 @@ pub(crate) struct Postgres {
     /// What each request without an answer expects, the oldest first.
     unanswered: VecDeque<VecDeque<Expected>>,
     answering: Answering,
-    /// How many `ReadyForQuery` are due for an abort of ours.
+    /// How many `ReadyForQuery` are due for statements of ours.
     own_syncs: usize,
 }
 
@@ -104,9 +104,8 @@ impl Codec for Postgres {
         Some(&self.greeting.session)
     }
 
-    /// An error ends what a transaction has done and frees its locks. Its later statements fail.
-    fn abort(&mut self, out: &mut Outgoing) {
-        for sql in ["SELECT pg_advisory_unlock_all()", "SELECT 1 / 0"] {
+    fn interject(&mut self, statements: &[&str], out: &mut Outgoing) {
+        for sql in statements {
             own_statement(sql, &mut out.to_server);
         }
         frontend::sync(&mut out.to_server);

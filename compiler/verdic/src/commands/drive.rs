@@ -3,7 +3,7 @@
 use super::check::files::{Format, TraceFiles, check_names, write_trace};
 use crate::console::Console;
 use crate::options::{EXIT_CODES, OUTPUT};
-use crate::reporter::{ConsoleReporter, is_interrupted};
+use crate::reporter::{ConsoleReporter, catch_termination, is_interrupted};
 use std::path::PathBuf;
 use std::sync::Arc;
 use verdi_diagnostics::Diagnostic;
@@ -55,6 +55,7 @@ impl ReportArgs {
 }
 
 pub(crate) fn run(args: &DriveArgs, console: &Console) -> anyhow::Result<Exit> {
+    catch_termination();
     super::check::with_json_error(args.reports.json, console, drive_all(args, console))
 }
 
@@ -70,6 +71,9 @@ fn drive_all(args: &DriveArgs, console: &Console) -> anyhow::Result<Exit> {
     )?;
     let session = Arc::new(Session::load(&Disk, &args.files));
     if session.has_errors() {
+        if !reports.json {
+            console.diagnostics(&session.files, &session.diagnostics);
+        }
         return finish(reports, console, &session, session.diagnostics.clone(), &[]);
     }
     console.diagnostics(&session.files, &session.diagnostics);
@@ -95,7 +99,13 @@ fn drive_all(args: &DriveArgs, console: &Console) -> anyhow::Result<Exit> {
                 }
                 results.push(driven);
             }
-            Err(error) => diagnostics.extend(error.into_diagnostics()?),
+            Err(error) => {
+                let errors = error.into_diagnostics()?;
+                if !reports.json {
+                    console.diagnostics(&session.files, &errors);
+                }
+                diagnostics.extend(errors);
+            }
         }
         if is_interrupted() {
             break;
@@ -121,8 +131,6 @@ fn finish(
         let mut entries = object["checks"].as_array_mut().into_iter().flatten();
         results.iter().for_each(|driven| driven.extend_json(entries.by_ref()));
         console.out(&format!("{}\n", json_text(&object)));
-    } else if has_errors {
-        console.diagnostics(&session.files, &diagnostics);
     }
     let wire = |check: &CheckReport, row: &Row| {
         results.iter().find(|it| it.report.again == check.again)?.wire_json(row)
