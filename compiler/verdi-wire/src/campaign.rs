@@ -122,7 +122,7 @@ impl<'a, 'w> Campaign<'a, 'w> {
             ));
             let record = self.run(if is_covered { Goal::Chance } else { Goal::Cover }, false);
             match record.end {
-                Ok(_) => {}
+                Ok(_) => self.tally.random_runs += u64::from(is_covered),
                 Err(Halt::Stopped(Exhausted::Time)) if is_covered => return Ok(Finding::Agrees),
                 Err(_) => return self.after_halt(record),
             }

@@ -227,7 +227,10 @@ impl Judge<'_, '_, '_> {
     /// What has been forced so far, in words.
     fn progress(&self) -> String {
         let (all, forced) = self.campaign.coverage();
-        let runs = amount(self.campaign.tally.runs, "run");
+        let mut runs = amount(self.campaign.tally.runs, "run");
+        if self.campaign.tally.random_runs > 0 {
+            runs += &format!(" ({} at random)", grouped(self.campaign.tally.random_runs));
+        }
         if self.campaign.graph.is_complete() {
             format!("{} of {}, {runs}", grouped(forced), amount(all, "transition"))
         } else {

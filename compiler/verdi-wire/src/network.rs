@@ -57,6 +57,8 @@ pub(crate) enum Seen {
         /// Its position among the calls of the service.
         rule: usize,
         is_poll: bool,
+        /// Whether it has come in an earlier step.
+        is_old: bool,
         /// The call, if the driver has sent it for a node that the model plays.
         written: Option<Term>,
     },

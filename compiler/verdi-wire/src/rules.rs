@@ -80,6 +80,10 @@ impl Rules {
         self.ids().filter(|node| self.nodes[*node].is_process())
     }
 
+    pub(crate) fn first_of_kind(&self, node: NodeId) -> NodeId {
+        node - self.nodes[node].index as usize
+    }
+
     pub(crate) fn node_of(&self, kind: KindId, index: u32) -> Option<NodeId> {
         self.nodes.iter().position(|node| node.mapped.kind == kind && node.index == index)
     }
@@ -154,6 +158,16 @@ impl Rule {
     /// Whether a line has the values of a scope of this rule.
     pub(crate) fn fits(&self, scope: &Scope<'_>, line: &Line, generated: &mut Generated) -> bool {
         scope.fits(&self.line, line, generated)
+    }
+
+    /// A line of the rule, without the long parts that its pattern skips.
+    pub(crate) fn excerpt(&self, line: &Line) -> Option<String> {
+        self.line.excerpt(line)
+    }
+
+    /// An answer, without the long parts that its pattern skips.
+    pub(crate) fn answer_excerpt(&self, line: &Line) -> Option<String> {
+        self.answers.iter().find_map(|answer| answer.excerpt(line))
     }
 
     pub(crate) fn reads_answer(&self, line: &Line) -> bool {

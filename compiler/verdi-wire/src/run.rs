@@ -179,6 +179,11 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
                 _ => {}
             }
         }
+        for sighting in &mut hub.sightings {
+            if let Seen::Request { is_old, .. } = &mut sighting.what {
+                *is_old = true;
+            }
+        }
     }
 
     fn note_lock_waits(&mut self) {

@@ -4,7 +4,7 @@ use crate::lines::Line;
 use crate::lines::shape::{is_write, shape, summary, without_columns};
 use crate::network::{Passed, Sighting};
 use crate::protocols::Answer;
-use crate::rules::{NodeId, Rules};
+use crate::rules::{NodeId, Rules, first_reading};
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_diagnostics::Files;
 
@@ -15,6 +15,8 @@ const SHAPES_MAX: usize = 2;
 #[derive(Debug, Default)]
 pub(crate) struct Tally {
     pub(crate) runs: u64,
+    /// Those of them that have followed the last new transition.
+    pub(crate) random_runs: u64,
     pub(crate) steps: u64,
     pub(crate) lock_waits: u64,
     pub(crate) has_timed_out: bool,
@@ -29,6 +31,11 @@ pub(crate) struct Tally {
 impl Tally {
     pub(crate) fn pass(&mut self, rules: &Rules, passed: &Passed) {
         let protocol = rules.nodes[passed.service].protocol();
+        // A transaction without a mapped statement passes whole, so its end is nothing to mention.
+        if passed.rule.is_none() && first_reading(&rules.nodes[passed.service].calls, &passed.line).is_some()
+        {
+            return;
+        }
         let summary = summary(protocol, &passed.line.text);
         if self.unchecked.len() < KINDS_MAX && is_write(protocol, &passed.line.text) {
             self.writes.insert(summary.clone());
@@ -52,7 +59,7 @@ impl Tally {
 
     pub(crate) fn matched(&mut self, rules: &Rules, service: NodeId, rule: usize, line: &Line) {
         let node = &rules.nodes[service];
-        let shapes = self.shapes.entry((service - node.index as usize, rule)).or_default();
+        let shapes = self.shapes.entry((rules.first_of_kind(service), rule)).or_default();
         if shapes.len() < SHAPES_MAX {
             shapes.insert(shape(node.protocol(), &line.text));
         }

@@ -43,6 +43,7 @@ pub(crate) struct Watch<'r> {
     pub(crate) until: Cell<Option<Instant>>,
     /// What the command has done so far.
     pub(crate) status: RefCell<String>,
+    shown: RefCell<String>,
     shown_at: Cell<Instant>,
 }
 
@@ -53,6 +54,7 @@ impl<'r> Watch<'r> {
             reporter: RefCell::new(reporter),
             until: Cell::new(time.map(|time| Instant::now() + time)),
             status: RefCell::default(),
+            shown: RefCell::default(),
             shown_at: Cell::new(Instant::now()),
         }
     }
@@ -70,7 +72,10 @@ impl<'r> Watch<'r> {
             self.shown_at.set(now);
             let parts = [self.status.borrow().clone(), detail()];
             let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
-            self.reporter.borrow_mut().still_working(&parts.join(", "));
+            let text = parts.join(", ");
+            if !text.is_empty() && self.shown.replace(text.clone()) != text {
+                self.reporter.borrow_mut().still_working(&text);
+            }
         }
         Ok(())
     }

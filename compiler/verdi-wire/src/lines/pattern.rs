@@ -5,10 +5,15 @@
 
 use super::words::{Line, is_gap, is_word_sign, letters};
 use rustc_hash::FxHashSet;
+use std::ops::Range;
 use verdi_hir::hir::{Hole, Piece};
 
 /// The most letters of a value without quotes.
 const VALUE_MAX: usize = 4096;
+
+/// An excerpt keeps lines of so many bytes whole, and so many skipped letters of longer ones.
+const SHORT_LINE_MAX: usize = 70;
+const SKIPPED_MAX: usize = 24;
 
 /// Marks that may follow a whole value, and those that may precede one.
 const CLOSERS: [char; 7] = [',', ';', '&', '?', ')', ']', '}'];
@@ -83,15 +88,40 @@ impl Pattern {
         line: &'l Line,
         accepts: &dyn Fn(&Hole, &str) -> bool,
     ) -> Option<Captures<'p, 'l>> {
+        self.search(line, accepts).map(|search| search.captures)
+    }
+
+    /// A line that has this form. If it is long, `…` replaces the long parts that `...` skips.
+    pub(crate) fn excerpt(&self, line: &Line) -> Option<String> {
+        let mut text = line.text.clone();
+        // They are in order from the last to the first.
+        for letters in
+            self.search(line, &|_, _| true)?.skipped.into_iter().filter(|it| it.len() > SKIPPED_MAX)
+        {
+            let start = line.letters[letters.start].at;
+            // What is skipped at the end does not keep a reader from seeing the rest.
+            if line.text.len() > SHORT_LINE_MAX && letters.end < line.letters.len() {
+                text.replace_range(start..start + line.slice(letters).len(), "…");
+            }
+        }
+        Some(text)
+    }
+
+    fn search<'p, 'l, 'a>(
+        &'p self,
+        line: &'l Line,
+        accepts: &'a dyn Fn(&Hole, &str) -> bool,
+    ) -> Option<Search<'p, 'l, 'a>> {
         let mut search = Search {
             items: &self.items,
             line,
             accepts,
             captures: Vec::new(),
+            skipped: Vec::new(),
             failed: FxHashSet::default(),
             hopeless_from: vec![line.letters.len() + 1; self.items.len()],
         };
-        search.matches(0, 0).then_some(search.captures)
+        search.matches(0, 0).then_some(search)
     }
 }
 
@@ -101,6 +131,8 @@ struct Search<'p, 'l, 'a> {
     line: &'l Line,
     accepts: &'a dyn Fn(&Hole, &str) -> bool,
     captures: Captures<'p, 'l>,
+    /// The letters of each `...`, once the line has matched.
+    skipped: Vec<Range<usize>>,
     /// Holes, and letters at which they have led to no match.
     failed: FxHashSet<(usize, usize)>,
     /// For each `...`, the letter from which on it leads to no match.
@@ -129,9 +161,10 @@ impl<'p, 'l> Search<'p, 'l, '_> {
     }
 
     fn skips(&mut self, item: usize, at: usize) -> bool {
-        let found = (at..self.hopeless_from[item]).any(|end| self.matches(item + 1, end));
+        let found = (at..self.hopeless_from[item]).find(|end| self.matches(item + 1, *end));
         self.hopeless_from[item] = self.hopeless_from[item].min(at);
-        found
+        self.skipped.extend(found.map(|end| at..end));
+        found.is_some()
     }
 
     fn fills(&mut self, hole: &'p Hole, item: usize, at: usize) -> bool {
@@ -225,6 +258,15 @@ mod tests {
         assert!(has("GET 'user:%:name'", "GET user:7:name", "7"));
         assert!(has("(name = %)", "(name = '')", ""));
         assert!(has("... id: % ...", r#"'{"id": "it''s \"x\"", "n": 1}'"#, "it's \"x\""));
+    }
+
+    #[test]
+    fn an_excerpt_keeps_what_the_pattern_is_about() {
+        let line = Line::new(format!("SELECT 1 ({}is_closed = 'f', n = 1)", "a = 1, ".repeat(20)));
+        assert_eq!(
+            pattern("SELECT 1 (... is_closed = % ...)").excerpt(&line).unwrap(),
+            "SELECT 1 (… is_closed = 'f', n = 1)"
+        );
     }
 
     #[test]

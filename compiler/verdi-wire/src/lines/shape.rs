@@ -84,6 +84,10 @@ pub(crate) fn summary(protocol: Protocol, line: &str) -> String {
     let is_before_table = |word: &String| ["FROM", "INTO", "UPDATE"].contains(&word.to_uppercase().as_str());
     match words[from..].iter().position(is_before_table).map(|at| from + at).filter(|at| at + 1 < words.len())
     {
+        // The first column tells most updates of a table apart.
+        Some(at) if words[at].eq_ignore_ascii_case("UPDATE") && first_write(&words).is_some() => {
+            words[at..words.len().min(at + 4)].join(" ")
+        }
         Some(at) if first_write(&words).is_some() => words[from..at + 2].join(" "),
         Some(at) => format!("{} … {} {}", words[0], words[at], words[at + 1]),
         None => verdi_diagnostics::render::clip(&shape(protocol, line), 60, false),
@@ -132,7 +136,7 @@ mod tests {
     fn a_summary_names_the_table_or_the_path() {
         assert_eq!(summary(Protocol::Postgres, "SELECT a FROM users WHERE b = 1"), "SELECT … FROM users");
         assert_eq!(summary(Protocol::Postgres, "DELETE FROM users"), "DELETE FROM users");
-        assert_eq!(summary(Protocol::Postgres, "UPDATE users SET a = 1"), "UPDATE users");
+        assert_eq!(summary(Protocol::Postgres, "UPDATE users SET a = 1"), "UPDATE users SET a");
         assert_eq!(summary(Protocol::Http, "GET /v1/users/17?a=b x: y;"), "GET /v1/users/…");
     }
 

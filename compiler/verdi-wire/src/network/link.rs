@@ -267,8 +267,8 @@ impl Link {
         let line = request.line.clone().map(|text| Rc::new(Line::new(text)));
         let mut rule = line.as_ref().and_then(|line| first_reading(calls, line));
         if let Some(begin) = request.begins.as_ref().filter(|_| hub.is_recording) {
+            let rule = begin_rule(calls, begin).map(|(rule, _)| rule);
             let begin = Rc::new(Line::new(begin.clone()));
-            let rule = begin_rule(calls, &begin);
             hub.pass(Passed {
                 asker: self.asker().unwrap_or(self.service),
                 service: self.service,
@@ -285,10 +285,9 @@ impl Link {
         }
         if let (Transaction::Unmapped(begin), Some(_)) = (&self.transaction, rule) {
             // The server has had the `BEGIN`, so only the model takes this step.
-            let begin = Rc::new(Line::new(begin.clone()));
-            let rule = begin_rule(calls, &begin);
+            let (rule, line) = begin_rule(calls, begin).unzip();
             let answer = Some(Answer { line: "BEGIN".to_owned(), ..Answer::default() });
-            self.push(Request { answer, ..Request::default() }, rule.map(|_| begin), rule, None, hub);
+            self.push(Request { answer, ..Request::default() }, line, rule, None, hub);
             self.transaction = Transaction::Mapped;
         }
         if request.ends {
@@ -317,7 +316,8 @@ impl Link {
                 hub.rules.nodes[asker].polls_with(&hub.rules.nodes[self.service].calls[rule].source.name);
             is_mapped = !hub.is_recording && (is_poll || hub.holds[asker] || written.is_some());
             if is_mapped {
-                let what = Seen::Request { exchange: id, rule, is_poll, written: written.cloned() };
+                let what =
+                    Seen::Request { exchange: id, rule, is_poll, is_old: false, written: written.cloned() };
                 hub.see(Sighting { from: asker, to: Some(self.service), line: Rc::clone(line), what });
             }
         }
@@ -467,9 +467,12 @@ impl Link {
     }
 }
 
-/// The rule for a `BEGIN`. One without modes stands for all.
-fn begin_rule(calls: &[Rule], begin: &Line) -> Option<usize> {
-    first_reading(calls, begin).or_else(|| first_reading(calls, &Line::new("BEGIN".to_owned())))
+/// The rule for a `BEGIN`, with the line that it reads. One without modes stands for all.
+fn begin_rule(calls: &[Rule], begin: &str) -> Option<(usize, Rc<Line>)> {
+    [begin, "BEGIN"].into_iter().find_map(|text| {
+        let line = Line::new(text.to_owned());
+        Some((first_reading(calls, &line)?, Rc::new(line)))
+    })
 }
 
 impl Exchange {

@@ -120,13 +120,20 @@ impl Belief {
     ) -> Explanation {
         let sightings = &network.hub.sightings;
         let mut after = self.clone();
+        // A request that has waited behind another since an earlier step is not what this step has caused.
+        let rank = |at: &usize| match sightings[*at].what {
+            Seen::Request { exchange, is_old, .. } if !network.is_first(exchange) => (!is_old).then_some(1),
+            _ => Some(0),
+        };
+        let mut eligible: Vec<usize> = (0..sightings.len()).filter(|at| rank(at).is_some()).collect();
+        eligible.sort_by_key(rank);
         let (mut explained, mut missing) = (Vec::new(), Vec::new());
         for (position, effect) in effects.iter().enumerate() {
             if !effect.is_visible(rules) {
                 after.apply(effect, network);
                 continue;
             }
-            let mut open = (0..sightings.len()).filter(|at| !explained.contains(at));
+            let mut open = eligible.iter().copied().filter(|at| !explained.contains(at));
             match open.find(|at| after.accepts(effect, &sightings[*at], rules)) {
                 Some(at) => explained.push(at),
                 None => missing.push(position),

@@ -29,8 +29,8 @@ fn a_recording_drafts_the_rules_that_are_missing() {
         "broken.verdi --program without_call --record",
         0,
         &[
-            "// node Service // The model calls: Ask call Ask = \"POST /ask\" { _ = \"200 {}\" }",
-            "// node Web output _ = \"200\"",
+            "// node Service, after POST /go // The model calls: Ask call Ask = \"POST /ask\" { _ = \"200 {}\" }",
+            "// node Web, after POST /go output _ = \"200\"",
         ],
     );
     stage.assert(
