@@ -5,7 +5,7 @@ use crate::model::{EdgeId, Graph, ROOT};
 use crate::network::{Network, Seen};
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
-use crate::run::{Obstacle, Run, Scene};
+use crate::run::{Run, Scene};
 use crate::tally::Tally;
 use crate::watch::{Halt, Sides, Watch};
 use std::collections::BTreeSet;
@@ -109,7 +109,8 @@ impl<'a, 'w> Campaign<'a, 'w> {
     pub(crate) fn cover(&mut self) -> Result<Finding, Halt> {
         let (all, _) = self.coverage();
         loop {
-            let is_covered = self.chooser.way(&mut self.graph, ROOT, &Goal::Cover)?.is_none();
+            let way = self.chooser.way(&mut self.graph, ROOT, &Goal::Cover)?.unwrap_or_default();
+            let is_covered = way.is_empty();
             if is_covered && self.options.time.is_none() {
                 return Ok(Finding::Agrees);
             }
@@ -122,7 +123,9 @@ impl<'a, 'w> Campaign<'a, 'w> {
             ));
             let record = self.run(if is_covered { Goal::Chance } else { Goal::Cover }, false);
             match record.end {
-                Ok(_) => self.tally.random_runs += u64::from(is_covered),
+                Ok(_) if is_covered => self.tally.random_runs += 1,
+                Ok(_) if way.iter().all(|id| self.chooser.covered.contains(id)) => {}
+                Ok(_) => self.chooser.fail(&way, record.planned.starts_with(&way)),
                 Err(Halt::Stopped(Exhausted::Time)) if is_covered => return Ok(Finding::Agrees),
                 Err(_) => return self.after_halt(record),
             }
@@ -143,25 +146,22 @@ impl<'a, 'w> Campaign<'a, 'w> {
                 return Ok(Finding::Confirmed(record));
             }
             // The wire does not show whether it has happened, or the run has gone elsewhere.
-            let tried = record
-                .paths
-                .iter()
-                .find_map(violation)
-                .or(way.last().copied().filter(|_| record.planned.starts_with(&way)));
-            tried.into_iter().for_each(|id| self.chooser.bar(id, Obstacle::NotChosen));
+            self.chooser.fail(&way, record.planned.starts_with(&way));
         }
         Ok(Finding::Unconfirmed)
     }
 
     /// One run. It is `fresh` if it must not have any process of an earlier one.
     fn run(&mut self, goal: Goal, is_fresh: bool) -> Record {
-        let is_careful = self.tally.runs == 0 || matches!(goal, Goal::Violate(_) | Goal::Repeat(_));
+        if matches!(goal, Goal::Repeat(_)) {
+            self.tally.reactions.clear();
+        }
         let stale = if is_fresh || self.options.restart {
             self.rules.processes().collect()
         } else {
             std::mem::take(&mut self.stale)
         };
-        let covered = self.chooser.covered.clone();
+        let mut covered = self.chooser.covered.clone();
         let mut run = Run::new(&mut self.graph, &mut self.network, &mut self.tally, self.rules, self.options);
         let mut fault = None;
         let mut course = Course::new(goal);
@@ -175,7 +175,7 @@ impl<'a, 'w> Campaign<'a, 'w> {
                 let result = run.force(id)?;
                 self.chooser.learn(run.graph, &mut course, id, result);
             }
-            run.end(is_careful)
+            run.end()
         });
         let paths = run
             .paths()
@@ -183,6 +183,9 @@ impl<'a, 'w> Campaign<'a, 'w> {
             .map(|(at, path)| path.iter().copied().chain(fault.filter(|_| at == 0)).collect())
             .collect();
         self.stale = if end.is_ok() { run.busy() } else { self.rules.processes().collect() };
+        // Only a run whose end was compared counts, and only what nothing later in it has refuted.
+        covered.extend(if end.is_ok() { run.explaining() } else { BTreeSet::new() });
+        self.chooser.covered = covered;
         let Run { story, planned, .. } = run;
         let mut outputs = Vec::new();
         if matches!(end, Err(Halt::Differs(_) | Halt::Undecided(_))) {
@@ -191,8 +194,6 @@ impl<'a, 'w> Campaign<'a, 'w> {
         if end.is_ok() {
             self.previous.clone_from(&planned);
         } else {
-            // Only a run whose end was compared counts.
-            self.chooser.covered = covered;
             let has_failed =
                 self.network.hub.sightings.iter().any(|it| it.is_failure() || matches!(it.what, Seen::End));
             if has_failed || !matches!(end, Err(Halt::Differs(_))) {

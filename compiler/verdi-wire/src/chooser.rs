@@ -10,8 +10,9 @@ use verdi_machine::splitmix64;
 /// After so many steps, a run looks for nothing new.
 const STEPS_MAX: usize = 200;
 
-/// An outcome that the real side has avoided so often is given up.
+/// An outcome that the real side has avoided so often in a row is given up, and so is a goal that so many runs have missed.
 const MISSES_MAX: u32 = 3;
+const FAILURES_MAX: u32 = 12;
 
 /// What a run is for.
 #[derive(Clone, Debug)]
@@ -31,6 +32,7 @@ pub(crate) struct Chooser {
     pub(crate) barred: BTreeSet<EdgeId>,
     pub(crate) obstacles: BTreeSet<Obstacle>,
     misses: BTreeMap<EdgeId, u32>,
+    failures: BTreeMap<EdgeId, u32>,
     random: u64,
 }
 
@@ -62,6 +64,7 @@ impl Chooser {
             barred: BTreeSet::new(),
             obstacles: BTreeSet::new(),
             misses: BTreeMap::new(),
+            failures: BTreeMap::new(),
             random: seed,
         }
     }
@@ -122,6 +125,7 @@ impl Chooser {
                 Some((1, id))
             }
             Action::Expire { .. } => Some((2, id)),
+            Action::Probe(_) => Some((3, id)),
             _ => None,
         };
         Ok(open.into_iter().filter_map(rank).min().map(|(_, id)| id))
@@ -145,6 +149,7 @@ impl Chooser {
                     course.finishing.get_or_insert_default();
                 }
                 if fitting.contains(&id) {
+                    self.misses.remove(&id);
                     return;
                 }
                 (Obstacle::NotChosen, 1)
@@ -159,7 +164,18 @@ impl Chooser {
         }
     }
 
-    pub(crate) fn bar(&mut self, id: EdgeId, obstacle: Obstacle) {
+    /// Learns that a run along a way has not had its last transition. That counts more if each `is_followed` at first,
+    /// and only something later has shown that it was another.
+    pub(crate) fn fail(&mut self, way: &[EdgeId], is_followed: bool) {
+        let Some(&last) = way.last() else { return };
+        let count = self.failures.entry(last).or_default();
+        *count += if is_followed { FAILURES_MAX.div_ceil(MISSES_MAX) } else { 1 };
+        if *count >= FAILURES_MAX {
+            self.bar(last, Obstacle::NotChosen);
+        }
+    }
+
+    fn bar(&mut self, id: EdgeId, obstacle: Obstacle) {
         self.barred.insert(id);
         self.obstacles.insert(obstacle);
     }

@@ -92,6 +92,11 @@ pub fn drive(
     warnings.extend(undecided.map(|row| {
         format!("whether the model has `{}` was not decided; `verdic check` says why", row.property)
     }));
+    warnings.extend(
+        graph.ignores_inputs.then(|| {
+            "an input was not sent where the model ignores it, so its guard was not tested".to_owned()
+        }),
+    );
     let (rows, evidence) = rows.into_iter().unzip();
     report.rows = rows;
     report.notes.clear();

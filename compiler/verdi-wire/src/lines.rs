@@ -8,7 +8,7 @@ pub(crate) mod shape;
 pub(crate) mod sql;
 mod words;
 
-pub(crate) use pattern::Pattern;
+pub(crate) use pattern::{Found, Pattern};
 pub(crate) use words::Line;
 
 /// A text in single quotes, as lines show it.
@@ -18,6 +18,8 @@ pub(crate) fn quoted(text: &str) -> String {
 
 /// A text as one value of a line: in quotes if it would otherwise not be one.
 pub(crate) fn as_value(text: &str) -> String {
-    let is_plain = !text.is_empty() && !text.contains(|c: char| c.is_whitespace() || matches!(c, '\'' | '"'));
+    let is_plain = text != "nil"
+        && !text.is_empty()
+        && !text.contains(|c: char| c.is_whitespace() || matches!(c, '\'' | '"'));
     if is_plain { text.to_owned() } else { quoted(text) }
 }

@@ -41,7 +41,7 @@ pub(crate) struct Edge {
     pub(crate) action: Action,
     /// The step that the action is, if it is one, and those that follow by themselves.
     pub(crate) choices: Vec<Choice>,
-    /// What its first step chooses, if the model plays the node. The driver can force that.
+    /// What the nodes choose that the model plays. The driver can force that.
     pub(crate) chosen: Vec<Value>,
     pub(crate) effects: Vec<Effect>,
     /// `None` if a step faults.
@@ -74,6 +74,7 @@ type Key = (<Machine as Model>::Key, Vec<Value>, u64);
 #[derive(Clone, Default)]
 struct Trail {
     choices: Vec<Choice>,
+    chosen: Vec<Value>,
     effects: Vec<Effect>,
     violated: Vec<(PropertyId, usize)>,
 }
@@ -91,6 +92,8 @@ pub(crate) struct Graph<'a, 'w> {
     pub(crate) unforced: BTreeSet<String>,
     /// What the model does, and no rule can show.
     pub(crate) unmapped: BTreeSet<String>,
+    /// Whether some input has no handler in some state. It is not sent there.
+    pub(crate) ignores_inputs: bool,
 }
 
 impl<'a, 'w> Graph<'a, 'w> {
@@ -112,6 +115,7 @@ impl<'a, 'w> Graph<'a, 'w> {
             edges: Vec::new(),
             unforced: BTreeSet::new(),
             unmapped: BTreeSet::new(),
+            ignores_inputs: false,
         }
     }
 
@@ -123,11 +127,11 @@ impl<'a, 'w> Graph<'a, 'w> {
         self.states[state].is_horizon
     }
 
-    /// Whether a handler of a node waits.
-    pub(crate) fn is_busy(&self, state: StateId, node: NodeId) -> bool {
+    /// How many handlers of a node wait.
+    pub(crate) fn threads(&self, state: StateId, node: NodeId) -> usize {
         let mut fields = self.machine.program().kind_of(node as u32).fields.iter();
         let waits = fields.find(|(_, field)| field.name.ends_with(WAITS)).zip(self.world(state));
-        waits.is_some_and(|((id, _), world)| !world.node(node as u32).field(id).as_map().is_empty())
+        waits.map_or(0, |((id, _), world)| world.node(node as u32).field(id).as_map().len())
     }
 
     /// Whether a transition is one to force: it follows the start, and has no runtime error.
@@ -227,7 +231,7 @@ impl<'a, 'w> Graph<'a, 'w> {
         let (ran, world) = self.machine.initial_step();
         let trail = Trail { effects: self.translator.effects(&ran)?, ..Trail::default() };
         let place = world.ok().map(|world| Place { world, early: Vec::new(), depth: 0 });
-        self.settle(&Action::Start, Vec::new(), place, trail)
+        self.settle(&Action::Start, place, trail)
     }
 
     fn expand(&mut self, place: &Place) -> Result<(), Halt> {
@@ -242,19 +246,10 @@ impl<'a, 'w> Graph<'a, 'w> {
             let step = self.machine.step(&place.world, &choice);
             match self.translator.action(&step) {
                 Ok(Some(action)) => {
-                    let is_played = step
-                        .ran
-                        .first()
-                        .is_none_or(|ran| self.translator.rules.nodes[ran.node as usize].is_played());
-                    let chosen = choice
-                        .chosen(program)
-                        .filter(|_| is_played)
-                        .map(|(_, value)| value.clone())
-                        .collect();
                     let (after, trail) = self.follow(place, step, Trail::default())?;
-                    self.settle(&action, chosen, after, trail)?;
+                    self.settle(&action, after, trail)?;
                 }
-                Ok(None) => {}
+                Ok(None) => self.ignores_inputs = true,
                 Err(reason) => _ = self.unforced.insert(reason),
             }
         }
@@ -266,7 +261,7 @@ impl<'a, 'w> Graph<'a, 'w> {
                 let mut after = place.clone();
                 after.early.push(packet.clone());
                 after.early.sort();
-                self.settle(&Action::Probe(call), Vec::new(), Some(after), Trail::default())?;
+                self.settle(&Action::Probe(call), Some(after), Trail::default())?;
             }
         }
         Ok(())
@@ -293,6 +288,7 @@ impl<'a, 'w> Graph<'a, 'w> {
         trail.effects.extend(self.translator.removals(&step));
         trail.effects.extend(self.translator.effects(&step.ran)?);
         let is_counted = self.machine.depth_max().is_some() && program.start != Some(step.choice.rule);
+        trail.chosen.extend(self.translator.played_choices(&step));
         trail.choices.push(step.choice);
         Ok((
             step.after.ok().map(|world| Place { world, early, depth: place.depth + u64::from(is_counted) }),
@@ -301,13 +297,7 @@ impl<'a, 'w> Graph<'a, 'w> {
     }
 
     /// Takes all steps that happen by themselves, in every order, and adds a transition for each outcome.
-    fn settle(
-        &mut self,
-        action: &Action,
-        chosen: Vec<Value>,
-        place: Option<Place>,
-        trail: Trail,
-    ) -> Result<(), Halt> {
+    fn settle(&mut self, action: &Action, place: Option<Place>, trail: Trail) -> Result<(), Halt> {
         let mut outcomes = BTreeSet::new();
         let mut seen = rustc_hash::FxHashSet::default();
         let mut queue = VecDeque::from([(place, trail)]);
@@ -343,15 +333,8 @@ impl<'a, 'w> Graph<'a, 'w> {
             if outcomes.insert((target, effects, violated)) {
                 self.unmapped
                     .extend(trail.effects.iter().filter_map(|effect| self.translator.missing_rule(effect)));
-                let Trail { choices, effects, violated } = trail;
-                self.edges.push(Edge {
-                    action: action.clone(),
-                    choices,
-                    chosen: chosen.clone(),
-                    effects,
-                    target,
-                    violated,
-                });
+                let Trail { choices, chosen, effects, violated } = trail;
+                self.edges.push(Edge { action: action.clone(), choices, chosen, effects, target, violated });
             }
         }
         if outcomes.is_empty() && !seen.is_empty() {
@@ -363,7 +346,7 @@ impl<'a, 'w> Graph<'a, 'w> {
     }
 
     /// The steps that happen by themselves, and whether the check keeps the model from taking one.
-    fn eager_steps(&self, place: &Place) -> (Vec<Step<World>>, bool) {
+    fn eager_steps(&mut self, place: &Place) -> (Vec<Step<World>>, bool) {
         let program = self.machine.program();
         let eager = |choice: &Choice| {
             let is_forced = program.start == Some(choice.rule)
@@ -380,7 +363,14 @@ impl<'a, 'w> Graph<'a, 'w> {
         });
         let is_held_back = !choices.held_back.is_empty()
             && self.machine.held_back_steps(&place.world).iter().any(|(choice, _)| eager(choice).is_some());
-        (steps, is_cut || is_held_back)
+        let is_stuck = steps.is_empty() && self.translator.sleeps(&place.world);
+        if (is_held_back || is_stuck) && self.goes_on(place) {
+            let advice = "let timers fire, as `timed` does, and bound only `timeout within`";
+            self.unforced.insert(format!(
+                "the check holds back a `sleep` or `resume`, which a real node ends by itself: {advice}"
+            ));
+        }
+        (steps, is_cut || is_held_back || is_stuck)
     }
 
     /// Adds the watched properties that fail at the end of a trail. Without a place, its last step has faulted.

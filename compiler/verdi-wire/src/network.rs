@@ -66,9 +66,9 @@ pub(crate) enum Seen {
         exchange: ExchangeId,
         is_error: bool,
     },
-    /// That of a process to an input, or to the request of `start` or of a timer.
+    /// That of a process to the input of a caller, or to the request of `start` or of a timer.
     Response {
-        is_input: bool,
+        caller: Option<u32>,
     },
     /// A process that serves nothing has done its work and ended. This stays until it is started again.
     End,

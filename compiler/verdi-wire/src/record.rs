@@ -74,7 +74,7 @@ impl Recording<'_, '_> {
             }
             for rule in &mapped.inputs {
                 let scope = |edge: &Edge| match &edge.action {
-                    Action::Input { node: at, input } if *at == node => rules.bind(node, rule, input),
+                    Action::Input { node: at, input, .. } if *at == node => rules.bind(node, rule, input),
                     _ => None,
                 };
                 let path = self.graph.path(ROOT, |_, edge| scope(edge).is_some(), &BTreeSet::new())?;
@@ -97,7 +97,7 @@ impl Recording<'_, '_> {
         self.sections.push(Section::new(format!("after {}", request.message(2).head), expected));
         for _ in 0..ROUNDS {
             self.sections.last_mut().into_iter().for_each(Section::begin_round);
-            self.network.stimulate(node, request, true)?;
+            self.network.stimulate(node, request, None)?;
             self.await_quiet(false)?;
         }
         Ok(())

@@ -1,7 +1,7 @@
 //! The mapping of a `program`, for the nodes of one check: which line is which call, and what to send.
 
 use crate::lines::fill::Filled;
-use crate::lines::{Line, Pattern};
+use crate::lines::{Found, Line, Pattern};
 use crate::term::Term;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
@@ -255,8 +255,11 @@ impl Scope<'_> {
     }
 
     fn fits(&self, pattern: &Pattern, line: &Line, generated: &mut Generated) -> bool {
-        let accepts = |hole: &Hole, text: &str| {
-            matches!(hole, Hole::Generated(..)) || self.value(hole).is_some_and(|it| it.is_spelled(text))
+        let accepts = |hole: &Hole, found: Found<'_>| match (self.value(hole), found) {
+            _ if matches!(hole, Hole::Generated(..)) => true,
+            (Some(value), Found::Quoted(text)) => value.is_quoted_as(text),
+            (Some(value), Found::Bare(text)) => value.is_spelled(text),
+            (None, _) => false,
         };
         let Some(captures) = pattern.captures(line, &accepts) else { return false };
         captures.into_iter().all(|(hole, text)| match (hole, self.value(hole)) {

@@ -9,7 +9,7 @@ mod sides;
 
 pub(crate) use act::Obstacle;
 
-use crate::model::{EdgeId, Graph, StateId};
+use crate::model::{Action, EdgeId, Effect, Graph, StateId};
 use crate::network::{ExchangeId, Network, Restart, Seen};
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
@@ -17,12 +17,12 @@ use crate::tally::Tally;
 use crate::term::{Cell, Term};
 use crate::watch::{Halt, Sides};
 use belief::{Belief, Explanation};
+use std::collections::BTreeSet;
 use std::time::Duration;
 use verdi_core::show;
 
-/// How long a run waits at its end for what the model does not have: as a rule, and where that is worth time.
-const LINGER: Duration = Duration::from_millis(1);
-const CAREFUL_LINGER: Duration = Duration::from_millis(300);
+/// How long a process is watched for what the model does not have, the first time that it reacts in some way.
+const DWELL: Duration = Duration::from_millis(100);
 
 /// A step as it has happened.
 #[derive(Clone, Debug)]
@@ -91,6 +91,11 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
         self.beliefs.iter().map(|belief| &belief.path[..])
     }
 
+    /// The transitions of all these ways.
+    pub(crate) fn explaining(&self) -> BTreeSet<EdgeId> {
+        self.beliefs.iter().flat_map(|belief| &belief.edges).copied().collect()
+    }
+
     /// Forces a transition of [`Self::state`] that has a target. Returns those that explain what has happened.
     pub(crate) fn force(&mut self, id: EdgeId) -> Result<Result<Vec<EdgeId>, Obstacle>, Halt> {
         if let Some(obstacle) = self.obstacle(&self.graph.edges[id]) {
@@ -125,7 +130,19 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
         let told = self.act(id)?;
         self.story.last_mut().into_iter().for_each(|scene| scene.lines.clone_from(&told));
         let explanations = self.observe(&candidates)?;
-        Ok(Ok(self.accept(explanations)?))
+        let fitting = self.accept(explanations)?;
+        self.dwell(fitting[0])?;
+        Ok(Ok(fitting))
+    }
+
+    /// Waits until the process that a transition has made run is done. Only time shows that it sends nothing more.
+    fn dwell(&mut self, id: EdgeId) -> Result<(), Halt> {
+        let edge = &self.graph.edges[id];
+        let acted = edge.action.node().filter(|node| self.rules.nodes[*node].is_process());
+        let is_new = (acted.is_some() || edge.action == Action::Start)
+            && self.tally.reactions.insert(edge.reaction(self.rules));
+        let has_output = edge.effects.iter().any(|effect| matches!(effect, Effect::Output { .. }));
+        self.linger(if is_new { DWELL } else { Duration::ZERO }, acted.filter(|_| !has_output))
     }
 
     fn accept(&mut self, explanations: Vec<Explanation>) -> Result<Vec<EdgeId>, Halt> {
@@ -144,18 +161,14 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
         let before = awaited(&self.beliefs);
         self.beliefs.clear();
         for Explanation { after, .. } in explanations {
-            let violates = |id: &EdgeId| !self.graph.edges[*id].violated.is_empty();
             match self.beliefs.iter_mut().find(|known| known.is_like(&after)) {
-                // A violation counts only if every way to explain the run has it.
-                Some(known) if known.path.iter().any(violates) && !after.path.iter().any(violates) => {
-                    *known = after
-                }
-                Some(_) => {}
+                Some(known) => known.edges.extend(after.edges),
                 None => self.beliefs.push(after),
             }
         }
         let after = awaited(&self.beliefs);
-        for exchange in before.into_iter().filter(|exchange| !after.contains(exchange)) {
+        let claimed = self.beliefs.iter().flat_map(|belief| &belief.claims).map(|claim| claim.exchange);
+        for exchange in before.into_iter().chain(claimed).filter(|exchange| !after.contains(exchange)) {
             self.network.abandon(exchange, false)?;
         }
         std::mem::take(&mut self.withheld)
@@ -205,10 +218,13 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
         }
     }
 
-    /// Makes sure that nothing more comes, and compares the `state` rules. Returns what these have read.
-    pub(crate) fn end(&mut self, is_careful: bool) -> Result<Vec<String>, Halt> {
-        self.linger(if is_careful { CAREFUL_LINGER } else { LINGER })?;
+    /// Compares the `state` rules, and returns what they have read. Nothing more may come meanwhile.
+    pub(crate) fn end(&mut self) -> Result<Vec<String>, Halt> {
         let mut facts = Vec::new();
+        // The real side has gone on, where the model has not.
+        if self.graph.is_horizon(self.state()) {
+            return Ok(facts);
+        }
         for (id, node) in self.rules.nodes.iter().enumerate() {
             // A process that is down or in the middle of something cannot be asked.
             if !node.is_process() || self.network.is_running(id) && !self.busy().contains(&id) {
@@ -218,6 +234,7 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
                 }
             }
         }
+        self.linger(Duration::ZERO, None)?;
         Ok(facts)
     }
 
@@ -234,8 +251,11 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
             None => unreachable!("the nodes have started"),
         };
         let shown = |belief: &Belief| show(program, info.ty, value(belief));
+        // A query may also write the value as the language does, unless that could be the text of a string.
+        let is_literal = program.ty_name(info.ty) != "Option<string>";
         let is_real = |belief: &Belief| {
-            Term::of(program, info.ty, value(belief)).is_result(cells) || cells == [Some(shown(belief))]
+            Term::of(program, info.ty, value(belief)).is_result(cells)
+                || is_literal && cells == [Some(shown(belief))]
         };
         let place = format!("{}.{name}", self.rules.name(node));
         if !self.beliefs.iter().any(is_real) {
@@ -253,7 +273,7 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
     pub(crate) fn busy(&self) -> Vec<NodeId> {
         self.rules
             .processes()
-            .filter(|node| self.beliefs.iter().any(|belief| self.graph.is_busy(belief.state, *node)))
+            .filter(|node| self.beliefs.iter().any(|belief| self.graph.threads(belief.state, *node) > 0))
             .collect()
     }
 }

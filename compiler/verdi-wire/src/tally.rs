@@ -20,6 +20,8 @@ pub(crate) struct Tally {
     pub(crate) steps: u64,
     pub(crate) lock_waits: u64,
     pub(crate) has_timed_out: bool,
+    /// The ways in which processes have reacted, and were watched for more.
+    pub(crate) reactions: BTreeSet<String>,
     /// The summaries of what no rule has matched.
     pub(crate) unchecked: BTreeSet<String>,
     /// Those that may change a server.

@@ -26,6 +26,8 @@ pub(crate) struct Data {
     pub(crate) fields: Vec<Term>,
     /// Whether its type has no other constructor.
     is_record: bool,
+    /// Whether it is a `Transaction` of the library, which stands for a connection.
+    is_handle: bool,
 }
 
 /// A cell of a result. `None` is `NULL` or `nil`.
@@ -59,6 +61,8 @@ impl Term {
                     name: ctor.shown_name().into(),
                     fields,
                     is_record: ctors.len() == 1,
+                    is_handle: ctor.name == "Transaction"
+                        && ctor.fields.iter().map(|(label, _)| label).eq(&["client", "connection"]),
                 })
             }
             _ => Self::Word(show(program, ty, value)),
@@ -67,7 +71,13 @@ impl Term {
 
     /// `()`.
     pub(crate) fn unit() -> Self {
-        Self::Data(Data { tag: 0, name: SmolStr::default(), fields: Vec::new(), is_record: true })
+        Self::Data(Data {
+            tag: 0,
+            name: SmolStr::default(),
+            fields: Vec::new(),
+            is_record: true,
+            is_handle: false,
+        })
     }
 
     /// The name of its constructor; empty if it has none.
@@ -91,7 +101,7 @@ impl Term {
 
     /// The handles of transactions that it is or contains.
     pub(crate) fn transactions(&self) -> Vec<&Self> {
-        if self.name() == TRANSACTION {
+        if matches!(self, Self::Data(data) if data.is_handle) {
             vec![self]
         } else {
             self.fields().iter().flat_map(Self::transactions).collect()
@@ -123,8 +133,11 @@ impl Term {
                 let inside = text.strip_prefix(['[', '{']).and_then(|rest| rest.strip_suffix([']', '}']));
                 inside.is_some_and(|inside| {
                     let parts = inside.split(',').map(str::trim).filter(|part| !part.is_empty());
-                    let cells: Vec<Cell> =
-                        parts.map(|part| Some(part.trim_matches('"').to_owned())).collect();
+                    let cells: Vec<Cell> = parts
+                        .map(|part| {
+                            (!part.eq_ignore_ascii_case("null")).then(|| part.trim_matches('"').to_owned())
+                        })
+                        .collect();
                     cells.len() == items.len() && term.has_rows(&cells)
                 })
             }
@@ -135,10 +148,17 @@ impl Term {
         }
     }
 
+    /// Like [`Self::is_spelled`], for the text of a string. That is never the absence of a value.
+    pub(crate) fn is_quoted_as(&self, text: &str) -> bool {
+        self.present().is_some_and(|term| term.is_spelled(text))
+    }
+
     /// Whether the cells of a result, row after row, are this value. A collection has a row for each element,
     /// and a tuple or record has a cell for each field.
     pub(crate) fn is_result(&self, cells: &[Cell]) -> bool {
-        matches!(cells, [Some(text)] if self.is_spelled(text)) || self.has_rows(cells)
+        // JSON has no other way to say that there is no value.
+        let is_meant = |text: &str| self.present().map_or(text == "null", |term| term.is_spelled(text));
+        matches!(cells, [Some(text)] if is_meant(text)) || self.has_rows(cells)
     }
 
     fn has_rows(&self, cells: &[Cell]) -> bool {
@@ -152,7 +172,7 @@ impl Term {
         };
         let Some(width) = rows.first().map(Vec::len) else { return matches!(cells, [] | [None]) };
         let is_cell = |term: &Self, cell: &Cell| {
-            cell.as_ref().map_or(term.present().is_none(), |text| term.is_spelled(text))
+            cell.as_ref().map_or(term.present().is_none(), |text| term.is_quoted_as(text))
         };
         let is_ordered = matches!(self.present(), Some(Self::List(_)));
         cells.len() == rows.len() * width
@@ -173,9 +193,6 @@ impl Term {
     }
 }
 
-/// The type of the library whose values stand for connections.
-const TRANSACTION: &str = "Transaction";
-
 impl Display for Term {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let list = |items: &[Self]| items.iter().map(Self::to_string).collect::<Vec<_>>().join(", ");
@@ -191,7 +208,7 @@ impl Display for Term {
                     entries.iter().map(|(key, value)| format!("{key}: {value}")).collect();
                 write!(f, "map[{}]", entries.join(", "))
             }
-            Self::Data(data) if data.name == TRANSACTION => f.write_str("t"),
+            Self::Data(data) if data.is_handle => f.write_str("t"),
             Self::Data(data) if data.fields.is_empty() && !data.name.is_empty() => f.write_str(&data.name),
             Self::Data(data) => write!(f, "{}({})", data.name, list(&data.fields)),
         }
@@ -203,7 +220,7 @@ mod tests {
     use super::*;
 
     fn variant(name: &str, fields: Vec<Term>) -> Term {
-        Term::Data(Data { tag: 0, name: name.into(), fields, is_record: name.is_empty() })
+        Term::Data(Data { tag: 0, name: name.into(), fields, is_record: name.is_empty(), is_handle: false })
     }
 
     fn cells(texts: &[&str]) -> Vec<Cell> {

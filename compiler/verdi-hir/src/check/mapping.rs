@@ -76,7 +76,7 @@ impl Checker<'_> {
         };
         self.refer(name.span, self.program.systems[declared].span);
         let resolved = elaborate::resolve(&self.program, &Subject::System(declared, Vec::new(), Vec::new()));
-        if resolved.is_none() {
+        if resolved.is_none() && !matches!(self.program.systems[declared].alias, Some(Subject::Error)) {
             let report = Diagnostic::error(
                 codes::V0530,
                 name.span,

@@ -68,9 +68,22 @@ impl Values {
         })
     }
 
+    fn put_lua(&mut self, script: &str) -> String {
+        self.put(script, |value, before| {
+            let escaped: String = value.text().bytes().map(|byte| format!("\\{byte:03}")).collect();
+            match value.present() {
+                _ if open_quote(before, &['"', '\'']).is_some() => escaped,
+                None => "nil".to_owned(),
+                Some(plain @ (Term::Int(_) | Term::Bool(_))) => format!("({plain})"),
+                Some(_) => format!("'{escaped}'"),
+            }
+        })
+    }
+
     fn put_sql(&mut self, text: &str) -> String {
         let written = |token: Token| match token {
             Token::Space => " ".to_owned(),
+            Token::Comment(comment) => self.put(&comment, |_, _| String::new()),
             Token::Word(word) => word,
             Token::Name(name) => escape_identifier(&self.put_text(&name)),
             Token::Text(text) => escape_literal(&self.put_text(&text)),
@@ -164,7 +177,14 @@ impl Filled {
             }
         }
         let mut values = self.values.clone();
-        words.iter().chain(&word).map(|word| values.put_text(word)).collect()
+        words.extend(word);
+        let has_script = words
+            .first()
+            .is_some_and(|command| ["EVAL", "EVAL_RO"].contains(&command.to_uppercase().as_str()));
+        let argument = |(at, word): (usize, &String)| {
+            if has_script && at == 1 { values.put_lua(word) } else { values.put_text(word) }
+        };
+        words.iter().enumerate().map(argument).collect()
     }
 
     /// `POST /path body name: value;` if `head_words` is 2, or `200 body name: value;` if it is 1. Headers can
@@ -243,6 +263,15 @@ fn split_headers(text: &str) -> (&str, Vec<(&str, &str)>) {
 
 /// A text with `$NAME` and `${NAME}` replaced from the environment, and the names that are not set. These stay.
 pub(crate) fn with_variables(text: &str) -> (String, Vec<&str>) {
+    with_escaped_variables(text, str::to_owned)
+}
+
+/// Like [`with_variables`], for the user and password of a URL.
+pub(crate) fn with_encoded_variables(text: &str) -> (String, Vec<&str>) {
+    with_escaped_variables(text, |value| utf8_percent_encode(value, IN_VALUES).to_string())
+}
+
+fn with_escaped_variables(text: &str, escape: fn(&str) -> String) -> (String, Vec<&str>) {
     let mut parts = text.split('$');
     let mut out = parts.next().unwrap_or_default().to_owned();
     let mut unset = Vec::new();
@@ -251,7 +280,7 @@ pub(crate) fn with_variables(text: &str) -> (String, Vec<&str>) {
         let end = part.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(part.len());
         let (name, rest) = braced.unwrap_or_else(|| part.split_at(end));
         match std::env::var(name) {
-            Ok(value) => out.extend([value.as_str(), rest]),
+            Ok(value) => out.extend([&escape(&value), rest]),
             Err(_) => {
                 unset.extend(Some(name).filter(|name| !name.is_empty()));
                 out.extend(["$", part]);
@@ -298,6 +327,20 @@ mod tests {
             filled(r#"EVAL "return 'a \"b'" 1 k:% ''"#).arguments(),
             ["EVAL", "return 'a \"b'", "1", &format!("k:{AWKWARD}"), ""]
         );
+    }
+
+    #[test]
+    fn a_value_in_a_comment_or_a_script_is_no_code() {
+        let mut values = ["*/ a", "b"].into_iter().map(|text| Term::Str(text.to_owned()));
+        let template = [
+            Piece::Text("SELECT /* ".into()),
+            Piece::Hole(Hole::Index),
+            Piece::Text(" */ ".into()),
+            Piece::Hole(Hole::Index),
+        ];
+        assert_eq!(Filled::new(&template, |_| values.next().unwrap()).sql(), "SELECT /*  */ 'b'");
+        let script = &filled("EVAL \"return %, '%'\" 0").arguments()[1];
+        assert!(script.starts_with("return '\\097\\039") && script.matches('\'').count() == 4, "{script}");
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Patterns of lines: words, `...` for any words, and holes for one value each.
 //!
-//! Case, spaces and quotes do not matter, except in values. A value is a string in quotes, or letters without a
+//! Spaces and quotes do not matter, nor does case outside quotes and values. A value is a string in quotes, or letters without a
 //! space between them. Next to `...` it must be a whole one, so that `{n} ...` does not find 10 in `10:30`.
 
 use super::words::{Line, is_gap, is_word_sign, letters};
@@ -24,6 +24,14 @@ pub(crate) struct Pattern {
     items: Vec<Item>,
 }
 
+/// Where the reading of a pattern is.
+struct Reading {
+    /// Whether a space or a quote has come last, or nothing.
+    is_apart: bool,
+    /// The quote that is open.
+    quote: Option<char>,
+}
+
 #[derive(Debug)]
 struct Item {
     kind: ItemKind,
@@ -33,9 +41,27 @@ struct Item {
 
 #[derive(Debug, PartialEq, Eq)]
 enum ItemKind {
+    /// In any case.
     Letter(char),
+    /// A letter between quotes.
+    Exact(char),
     Any,
     Hole(Hole),
+}
+
+/// What a hole matches.
+#[derive(Clone, Copy)]
+pub(crate) enum Found<'l> {
+    /// The value of a string in quotes.
+    Quoted(&'l str),
+    Bare(&'l str),
+}
+
+impl<'l> Found<'l> {
+    fn text(self) -> &'l str {
+        let (Self::Quoted(text) | Self::Bare(text)) = self;
+        text
+    }
 }
 
 /// The holes of a pattern, each with the value that it has matched.
@@ -44,16 +70,16 @@ pub(crate) type Captures<'p, 'l> = Vec<(&'p Hole, &'l str)>;
 impl Pattern {
     pub(crate) fn new(template: &[Piece]) -> Self {
         let mut pattern = Self { items: Vec::new() };
-        let mut is_apart = true;
+        let reading = &mut Reading { is_apart: true, quote: None };
         for piece in template {
             match piece {
-                Piece::Hole(hole) => pattern.push_wildcard(ItemKind::Hole(hole.clone()), &mut is_apart),
+                Piece::Hole(hole) => pattern.push_wildcard(ItemKind::Hole(hole.clone()), reading),
                 Piece::Text(text) => {
                     for (position, words) in text.split("...").enumerate() {
                         if position > 0 {
-                            pattern.push_wildcard(ItemKind::Any, &mut is_apart);
+                            pattern.push_wildcard(ItemKind::Any, reading);
                         }
-                        pattern.push_words(words, &mut is_apart);
+                        pattern.push_words(words, reading);
                     }
                 }
             }
@@ -61,20 +87,26 @@ impl Pattern {
         pattern
     }
 
-    fn push_wildcard(&mut self, kind: ItemKind, is_apart: &mut bool) {
-        self.items.push(Item { kind, begins_word: std::mem::take(is_apart).then_some(true) });
+    fn push_wildcard(&mut self, kind: ItemKind, reading: &mut Reading) {
+        self.items.push(Item { kind, begins_word: std::mem::take(&mut reading.is_apart).then_some(true) });
     }
 
-    fn push_words(&mut self, words: &str, is_apart: &mut bool) {
+    fn push_words(&mut self, words: &str, reading: &mut Reading) {
+        let mut end = 0;
         for letter in letters(words) {
-            let touches_wildcard = letter.at == 0 && !*is_apart;
+            reading.pass(&words[end..letter.at]);
+            end = letter.at;
+            let touches_wildcard = letter.at == 0 && !reading.is_apart;
             let is_known = is_word_sign(letter.sign) && !touches_wildcard;
-            self.items.push(Item {
-                kind: ItemKind::Letter(letter.sign),
-                begins_word: is_known.then_some(letter.begins_word),
-            });
+            let kind = if reading.quote.is_some() {
+                ItemKind::Exact(letter.sign)
+            } else {
+                ItemKind::Letter(letter.sign)
+            };
+            self.items.push(Item { kind, begins_word: is_known.then_some(letter.begins_word) });
         }
-        *is_apart = words.chars().next_back().map_or(*is_apart, is_gap);
+        reading.pass(&words[end..]);
+        reading.is_apart = words.chars().next_back().map_or(reading.is_apart, is_gap);
     }
 
     /// Whether the line has this form, whatever its values are.
@@ -86,7 +118,7 @@ impl Pattern {
     pub(crate) fn captures<'p, 'l>(
         &'p self,
         line: &'l Line,
-        accepts: &dyn Fn(&Hole, &str) -> bool,
+        accepts: &dyn Fn(&Hole, Found<'_>) -> bool,
     ) -> Option<Captures<'p, 'l>> {
         self.search(line, accepts).map(|search| search.captures)
     }
@@ -110,7 +142,7 @@ impl Pattern {
     fn search<'p, 'l, 'a>(
         &'p self,
         line: &'l Line,
-        accepts: &'a dyn Fn(&Hole, &str) -> bool,
+        accepts: &'a dyn Fn(&Hole, Found<'_>) -> bool,
     ) -> Option<Search<'p, 'l, 'a>> {
         let mut search = Search {
             items: &self.items,
@@ -125,11 +157,19 @@ impl Pattern {
     }
 }
 
+impl Reading {
+    fn pass(&mut self, text: &str) {
+        for quote in text.chars().filter(|sign| matches!(sign, '\'' | '"')) {
+            self.quote = self.quote.map_or(Some(quote), |open| (open != quote).then_some(open));
+        }
+    }
+}
+
 /// Backtracking that tries nothing twice.
 struct Search<'p, 'l, 'a> {
     items: &'p [Item],
     line: &'l Line,
-    accepts: &'a dyn Fn(&Hole, &str) -> bool,
+    accepts: &'a dyn Fn(&Hole, Found<'_>) -> bool,
     captures: Captures<'p, 'l>,
     /// The letters of each `...`, once the line has matched.
     skipped: Vec<Range<usize>>,
@@ -152,7 +192,8 @@ impl<'p, 'l> Search<'p, 'l, '_> {
                 ItemKind::Hole(hole) => return self.fills(hole, item, at),
                 ItemKind::Letter(sign)
                     if letter.is_some_and(|it| it.sign.to_lowercase().eq(sign.to_lowercase())) => {}
-                ItemKind::Letter(_) => return false,
+                ItemKind::Exact(sign) if letter.is_some_and(|it| it.sign == *sign) => {}
+                ItemKind::Letter(_) | ItemKind::Exact(_) => return false,
             }
             item += 1;
             at += 1;
@@ -172,7 +213,7 @@ impl<'p, 'l> Search<'p, 'l, '_> {
             return false;
         }
         for (end, value) in self.values(item, at) {
-            self.captures.push((hole, value));
+            self.captures.push((hole, value.text()));
             if (self.accepts)(hole, value) && self.matches(item + 1, end) {
                 return true;
             }
@@ -182,13 +223,14 @@ impl<'p, 'l> Search<'p, 'l, '_> {
     }
 
     /// The values that a hole can take at a letter, each with the letter after it.
-    fn values(&self, item: usize, at: usize) -> Vec<(usize, &'l str)> {
+    fn values(&self, item: usize, at: usize) -> Vec<(usize, Found<'l>)> {
         let Line { letters, strings, .. } = self.line;
         let here = strings[strings.partition_point(|it| it.letters.start < at)..].iter();
-        let mut values: Vec<(usize, &str)> = here
+        let mut values: Vec<(usize, Found<'l>)> = here
             .take_while(|it| it.letters.start == at)
-            .map(|it| (it.letters.end, it.content.as_str()))
+            .map(|it| (it.letters.end, Found::Quoted(&it.content)))
             .collect();
+        let strings_here = values.len();
         let is_any = |item: Option<usize>| {
             item.and_then(|item| self.items.get(item)).is_some_and(|it| it.kind == ItemKind::Any)
         };
@@ -200,8 +242,9 @@ impl<'p, 'l> Search<'p, 'l, '_> {
         }
         for end in at + 1..=letters.len().min(at + VALUE_MAX) {
             let next = letters.get(end).filter(|next| !next.is_apart);
-            if !must_close || next.is_none_or(|next| CLOSERS.contains(&next.sign)) {
-                values.push((end, self.line.slice(at..end)));
+            let is_string = values[..strings_here].iter().any(|(known, _)| *known == end);
+            if !is_string && (!must_close || next.is_none_or(|next| CLOSERS.contains(&next.sign))) {
+                values.push((end, Found::Bare(self.line.slice(at..end))));
             }
             if next.is_none() {
                 break;
@@ -226,7 +269,7 @@ mod tests {
     }
 
     fn has(text: &str, line: &str, value: &str) -> bool {
-        pattern(text).captures(&Line::new(line.to_owned()), &|_, found| found == value).is_some()
+        pattern(text).captures(&Line::new(line.to_owned()), &|_, found| found.text() == value).is_some()
     }
 
     #[test]
@@ -243,6 +286,8 @@ mod tests {
             ("... key: ...", "idempotency-key: 1", false),
             ("GET user_...", "GET user_17", true),
             ("...", "", true),
+            ("SET a = 'paid'", "set A = 'paid'", true),
+            ("SET a = 'paid'", "SET a = 'PAID'", false),
         ] {
             assert_eq!(pattern(text).reads(&Line::new(line.to_owned())), expected, "{text} on {line}");
         }

@@ -56,7 +56,7 @@ pub(crate) fn shape(protocol: Protocol, line: &str) -> String {
                 }
                 Token::Word(word) | Token::Name(word) => word,
                 Token::Text(_) | Token::Body(_) | Token::Parameter(_) => "?".to_owned(),
-                Token::Space => " ".to_owned(),
+                Token::Space | Token::Comment(_) => " ".to_owned(),
                 Token::Cast | Token::Sign('-') => String::new(),
                 Token::Sign(sign) => sign.to_string(),
             };

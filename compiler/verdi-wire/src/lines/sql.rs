@@ -5,8 +5,8 @@ use super::quoted;
 /// A token of PostgreSQL's dialect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Token {
-    /// Spaces or a comment.
     Space,
+    Comment(String),
     /// A keyword, a name or a number.
     Word(String),
     /// A name in double quotes.
@@ -34,8 +34,8 @@ pub(crate) fn tokens(mut rest: &str) -> Vec<Token> {
         let past = |end: &str| rest[2..].find(end).map_or(rest.len(), |at| 2 + at + end.len());
         let (token, length) = match first {
             _ if first.is_whitespace() => (Token::Space, until(char::is_whitespace)),
-            _ if rest.starts_with("--") => (Token::Space, past("\n")),
-            _ if rest.starts_with("/*") => (Token::Space, past("*/")),
+            _ if rest.starts_with("--") => (Token::Comment(rest[..past("\n")].to_owned()), past("\n")),
+            _ if rest.starts_with("/*") => (Token::Comment(rest[..past("*/")].to_owned()), past("*/")),
             _ if rest.starts_with("::") => (Token::Cast, 2),
             'E' | 'e' if rest[1..].starts_with('\'') => string(rest, 1, Token::Text),
             '\'' => string(rest, 0, Token::Text),
@@ -111,7 +111,7 @@ fn shown(mut rest: &[Token], parameters: &[String]) -> Vec<Shown> {
     while let [first, after @ ..] = rest {
         rest = after;
         let text = match (first, after) {
-            (Token::Space, _) => {
+            (Token::Space | Token::Comment(_), _) => {
                 is_spaced = true;
                 continue;
             }

@@ -33,6 +33,7 @@ pub(crate) enum Action {
     Start,
     Input {
         node: NodeId,
+        caller: u32,
         input: Term,
     },
     Deliver(Call),
@@ -71,6 +72,7 @@ pub(crate) enum Effect {
     Answer(Reply),
     Output {
         node: NodeId,
+        caller: Option<u32>,
         output: Term,
     },
     /// A request leaves the network. It is lost, unless it `arrives`.
@@ -94,6 +96,22 @@ pub(crate) enum Effect {
 enum Message {
     Request(Call),
     Answer(Reply),
+}
+
+impl Action {
+    /// The node whose handler it runs.
+    pub(crate) fn node(&self) -> Option<NodeId> {
+        match self {
+            Self::Input { node, .. }
+            | Self::Expire { node, .. }
+            | Self::Timeout { node, .. }
+            | Self::Abort { node, .. }
+            | Self::Reboot(node) => Some(*node),
+            Self::Deliver(call) | Self::Probe(call) => Some(call.service),
+            Self::Answer(reply) => Some(reply.asker),
+            Self::Start | Self::Crash(_) | Self::Network { .. } => None,
+        }
+    }
 }
 
 impl Effect {
@@ -121,7 +139,9 @@ impl Effect {
                     rules.name(reply.asker)
                 )
             }
-            Self::Output { node, output } => format!("{} outputs {output}", rules.name(*node)),
+            Self::Output { node, caller, output } => {
+                format!("{} outputs {output}{}", rules.name(*node), later_caller(" to", *caller))
+            }
             Self::TakeRequest { .. } | Self::TakeAnswer { .. } | Self::Release { .. } => {
                 unreachable!("nobody sends it")
             }
@@ -139,7 +159,28 @@ impl Effect {
     }
 }
 
+/// A caller in words, unless it is the first, which most checks have alone.
+fn later_caller(preposition: &str, caller: Option<u32>) -> String {
+    caller
+        .filter(|caller| *caller > 0)
+        .map(|caller| format!("{preposition} caller {caller}"))
+        .unwrap_or_default()
+}
+
 impl super::Edge {
+    /// Its action and what that shows, in words that are the same for all nodes of a kind.
+    pub(crate) fn reaction(&self, rules: &Rules) -> String {
+        let effects = self
+            .effects
+            .iter()
+            .filter(|effect| effect.is_visible(rules))
+            .map(|effect| effect.describe(rules));
+        let text = std::iter::once(self.describe(rules)).chain(effects).collect::<Vec<_>>().join("; ");
+        rules
+            .ids()
+            .fold(text, |text, node| text.replace(rules.name(node), rules.name(rules.first_of_kind(node))))
+    }
+
     /// The transition in one line: `deliver Find  Web[0] → Db`.
     pub(crate) fn describe(&self, rules: &Rules) -> String {
         let request = |call: &Call| {
@@ -162,7 +203,9 @@ impl super::Edge {
         };
         match &self.action {
             Action::Start => "start".to_owned(),
-            Action::Input { node, input } => format!("input {input} at {}", rules.name(*node)),
+            Action::Input { node, caller, input } => {
+                format!("input {input} at {}{}", rules.name(*node), later_caller(" from", Some(*caller)))
+            }
             Action::Deliver(call) => format!("deliver {}", request(call)),
             Action::Probe(call) => format!("try early {}", request(call)),
             Action::Answer(reply) => format!("deliver {}", answer(reply)),
@@ -234,6 +277,26 @@ impl Translator<'_> {
         })
     }
 
+    /// Whether a thread of a real node sleeps.
+    pub(super) fn sleeps(&self, world: &World) -> bool {
+        let real = self.rules.ids().filter(|node| !self.rules.nodes[*node].is_played());
+        let mut armed = real
+            .flat_map(|node| world.node(node as u32).armed())
+            .map(|timer| &self.program.timers[*timer as usize]);
+        armed.any(|timer| timer.ends_waits && timer.name == "sleep")
+    }
+
+    /// What the nodes that the model plays choose in a step.
+    pub(super) fn played_choices(&self, step: &Step<World>) -> Vec<Value> {
+        let mut chosen = step.choice.chosen(self.program).map(|(_, value)| value.clone());
+        let mut played = Vec::new();
+        for ran in &step.ran {
+            let own: Vec<Value> = chosen.by_ref().take(ran.chosen.len()).collect();
+            played.extend(own.into_iter().filter(|_| self.rules.nodes[ran.node as usize].is_played()));
+        }
+        played
+    }
+
     /// What the driver does for a step; `None` if the step is an input that its node ignores.
     ///
     /// # Errors
@@ -242,7 +305,13 @@ impl Translator<'_> {
         let rule = &self.program.network.rules[step.choice.rule].name;
         let keeps_packet =
             step.moved.is_empty() && step.ran.iter().any(|ran| matches!(ran.event, Event::Message { .. }));
-        if keeps_packet || step.moved.iter().any(|moved| matches!(moved, PacketMove::Added(_))) {
+        if keeps_packet {
+            return Err(
+                "the network delivers a packet again and again, which no connection does: use `under flaky`"
+                    .to_owned(),
+            );
+        }
+        if step.moved.iter().any(|moved| matches!(moved, PacketMove::Added(_))) {
             return Err(format!("no connection repeats a request or an answer: add `without {rule}`"));
         }
         let Some(ran) = step.ran.first() else {
@@ -255,7 +324,7 @@ impl Translator<'_> {
         Ok(Some(match &ran.event {
             Event::Start => Action::Start,
             Event::Input { .. } if ran.handler.is_none() && step.after.is_ok() => return Ok(None),
-            Event::Input { body, .. } => {
+            Event::Input { caller, body } => {
                 let input = Term::of(self.program, self.program.special.input, body);
                 if !node.is_played() && self.rules.first_for(id, &node.mapped.inputs, &input).is_none() {
                     let name = input.name();
@@ -263,7 +332,7 @@ impl Translator<'_> {
                         "no rule of `{kind}` maps the input {input}: add `input {name} = \"…\"`, or leave it out with `only`"
                     ));
                 }
-                Action::Input { node: id, input }
+                Action::Input { node: id, caller: *caller, input }
             }
             Event::Message { src, body } => match self.message(*src, ran.node, body) {
                 Some(Message::Request(call)) => Action::Deliver(call),
@@ -348,8 +417,9 @@ impl Translator<'_> {
                         );
                     }
                 },
-                machine::Effect::Output { body, .. } if !self.rules.nodes[id].outputs.is_empty() => {
+                machine::Effect::Output { to, body } if !self.rules.nodes[id].outputs.is_empty() => {
                     effects.push(Effect::Output {
+                        caller: *to,
                         node: id,
                         output: Term::of(self.program, self.program.special.output, body),
                     });
@@ -409,7 +479,7 @@ impl Translator<'_> {
                     )
                 })
             }
-            Effect::Output { node, output }
+            Effect::Output { node, output, .. }
                 if self.rules.first_for(*node, &nodes[*node].mapped.outputs, output).is_none() =>
             {
                 Some(format!("no rule of `{}` maps the output {output}", kind(*node)))

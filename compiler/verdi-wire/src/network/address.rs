@@ -1,6 +1,6 @@
 //! Where a real server is, and how the driver logs in there.
 
-use crate::lines::fill::with_variables;
+use crate::lines::fill::{with_encoded_variables, with_variables};
 use anyhow::{Context, bail, ensure};
 use percent_encoding::percent_decode_str;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs};
@@ -32,14 +32,8 @@ impl Address {
         count: usize,
         allowed: &[String],
     ) -> anyhow::Result<Self> {
-        let (text, unset) = with_variables(written);
-        if let Some(name) = unset
-            .iter()
-            .find(|_| written.starts_with('$') || text.rsplit('@').next().is_some_and(|it| it.contains('$')))
-        {
-            bail!("the variable `{name}` is not set");
-        }
-        let all: Vec<&str> = text.split_whitespace().collect();
+        let words: Vec<String> = written.split_whitespace().map(expanded).collect::<anyhow::Result<_>>()?;
+        let all: Vec<&str> = words.iter().flat_map(|word| word.split_whitespace()).collect();
         ensure!(
             all.len() == count,
             "it needs one address for each node, with spaces between them, and has {} for {count}",
@@ -81,6 +75,18 @@ impl Address {
         };
         Ok(Self { socket, name, account: Account::in_url(&url) })
     }
+}
+
+/// An address with its variables. A password may contain any signs, and `$` before a name that is not set.
+fn expanded(written: &str) -> anyhow::Result<String> {
+    let (login, rest) = written.split_at(written.rfind('@').filter(|_| written.contains("://")).unwrap_or(0));
+    let ((login, unset_in_login), (rest, unset)) = (with_encoded_variables(login), with_variables(rest));
+    let is_whole =
+        |name: &&str| [format!(":${name}"), format!(":${{{name}}}")].iter().any(|end| login.ends_with(end));
+    if let Some(name) = unset.into_iter().chain(unset_in_login.into_iter().filter(is_whole)).next() {
+        bail!("the variable `{name}` is not set");
+    }
+    Ok(login + &rest)
 }
 
 impl Account {

@@ -1,6 +1,6 @@
 //! What a run does to requests and answers that are held, and what it asks about them.
 
-use super::link::{Exchange, Link, Origin};
+use super::link::{Exchange, Link, Origin, Written};
 use super::{ExchangeId, LinkId, Network, Seen, travelling};
 use crate::lines::fill::Filled;
 use crate::lines::shape::without_columns;
@@ -104,10 +104,15 @@ impl Network<'_, '_> {
         })
     }
 
-    /// Sends a request that makes a process act.
-    pub(crate) fn stimulate(&mut self, node: NodeId, request: &Filled, is_input: bool) -> Result<(), Halt> {
+    /// Sends a request that makes a process act. An input has a `caller`.
+    pub(crate) fn stimulate(
+        &mut self,
+        node: NodeId,
+        request: &Filled,
+        caller: Option<u32>,
+    ) -> Result<(), Halt> {
         self.await_start(node)?;
-        self.send_http(Origin::Stimulus { is_input }, node, request, None)?;
+        self.send_http(Origin::Stimulus { caller }, node, request, None)?;
         Ok(())
     }
 
@@ -131,6 +136,7 @@ impl Network<'_, '_> {
         call: Option<(usize, Term)>,
     ) -> anyhow::Result<LinkId> {
         let id = self.add_link(origin, node, None, Box::<http::Http>::default(), Outgoing::default())?;
+        let call = call.map(|(rule, term)| Written { rule, term, line: request.without_headers() });
         self.ask(id, self.encode(node, request), call)?;
         Ok(id)
     }
@@ -139,7 +145,7 @@ impl Network<'_, '_> {
         &mut self,
         id: LinkId,
         bytes: bytes::BytesMut,
-        call: Option<(usize, Term)>,
+        call: Option<Written>,
     ) -> anyhow::Result<()> {
         self.links.get_mut(&id).map_or(Ok(()), |link| link.ask(bytes, call, &mut self.hub))?;
         self.advance(id)
@@ -147,6 +153,29 @@ impl Network<'_, '_> {
 
     /// Whether a process has yet to respond to a request of the driver.
     pub(crate) fn owes_response(&self, node: NodeId) -> bool {
-        self.links.values().any(|link| matches!(link.origin, Origin::Stimulus { .. }) && link.service == node)
+        self.open_stimuli(node) > 0
+    }
+
+    /// How many requests of the driver a process has yet to respond to.
+    pub(crate) fn open_stimuli(&self, node: NodeId) -> usize {
+        self.links
+            .values()
+            .filter(|link| matches!(link.origin, Origin::Stimulus { .. }) && link.service == node)
+            .count()
+    }
+
+    /// How many mapped calls a node has got, and has yet to answer.
+    pub(crate) fn open_calls(&self, node: NodeId) -> usize {
+        self.links
+            .values()
+            .filter(|link| link.service == node && link.sent().is_some_and(|(sent, _)| sent.is_mapped))
+            .count()
+    }
+
+    /// Whether a process has begun a transaction that has no mapped statement yet.
+    pub(crate) fn has_unmapped_transaction(&self, node: NodeId) -> bool {
+        self.links
+            .values()
+            .any(|link| link.asker() == Some(node) && link.has_client() && link.is_before_transaction())
     }
 }

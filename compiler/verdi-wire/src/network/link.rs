@@ -30,9 +30,18 @@ pub(super) enum Origin {
     /// Those of a process, or of a node that the model plays.
     Node(NodeId),
     /// A request of the driver that makes a process act. Its response may be an output.
-    Stimulus { is_input: bool },
+    Stimulus { caller: Option<u32> },
     /// Those with which the driver looks at a server or resets it.
     Driver,
+}
+
+/// A call that the driver sends for a node that the model plays.
+pub(super) struct Written {
+    /// Its position among the calls of the service.
+    pub(super) rule: usize,
+    pub(super) term: Term,
+    /// What reports show of it.
+    pub(super) line: String,
 }
 
 pub(super) struct Link {
@@ -134,6 +143,10 @@ impl Link {
         self.client.is_some()
     }
 
+    pub(super) fn is_before_transaction(&self) -> bool {
+        matches!(self.transaction, Transaction::Unmapped(_))
+    }
+
     pub(super) fn is_in_transaction(&self) -> bool {
         self.transaction == Transaction::Mapped
     }
@@ -171,22 +184,22 @@ impl Link {
         Ok(())
     }
 
-    /// Adds a request of the driver. `call` is what the model has sent, with its rule, if it plays the asker.
+    /// Adds a request of the driver. `call` is there if the model plays the asker.
     pub(super) fn ask(
         &mut self,
         mut bytes: BytesMut,
-        call: Option<(usize, Term)>,
+        call: Option<Written>,
         hub: &mut Hub<'_>,
     ) -> anyhow::Result<()> {
         while let Some(request) =
             self.codec.request(&mut bytes, &mut self.out).map_err(|it| self.breach(&it, true, hub))?
         {
-            let line = request.line.clone().map(|text| Rc::new(Line::new(text)));
+            let line = call.as_ref().map(|call| Rc::new(Line::new(call.line.clone())));
             self.push(
                 request,
                 line,
-                call.as_ref().map(|(rule, _)| *rule),
-                call.as_ref().map(|(_, term)| term),
+                call.as_ref().map(|call| call.rule),
+                call.as_ref().map(|call| &call.term),
                 hub,
             );
         }
@@ -411,7 +424,7 @@ impl Link {
             Origin::Node(_) if first.is_mapped && !first.is_abandoned => {
                 Some(Seen::Answer { exchange: first.id, is_error: answer.is_error })
             }
-            Origin::Stimulus { is_input } => Some(Seen::Response { is_input }),
+            Origin::Stimulus { caller } => Some(Seen::Response { caller }),
             Origin::Node(_) | Origin::Driver => None,
         };
         if let Some(what) = what {

@@ -16,7 +16,9 @@ fn is_hidden(name: &str) -> bool {
         ["host", "connection", "keep-alive", "expect", "transfer-encoding", "te", "cookie", "authorization"];
     NAMES.contains(&name)
         || ["accept", "content-", "sec-fetch-", "proxy-"].iter().any(|start| name.starts_with(start))
-        || ["user-agent", "telemetry"].iter().any(|end| name.ends_with(end))
+        || ["user-agent", "telemetry", "api-key", "apikey", "auth-token", "access-token", "secret"]
+            .iter()
+            .any(|end| name.ends_with(end))
 }
 
 #[derive(Debug, Default)]

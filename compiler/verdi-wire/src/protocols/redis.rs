@@ -9,15 +9,15 @@ use redis_protocol::resp3::types::OwnedFrame as Resp3;
 use redis_protocol::{resp2, resp3};
 use sha1::{Digest, Sha1};
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 /// Commands that drivers send for themselves. Some have passwords.
 const HOUSEKEEPING: [&str; 10] =
     ["AUTH", "CLIENT", "COMMAND", "HELLO", "INFO", "PING", "QUIT", "READONLY", "SCRIPT", "SELECT"];
 
-/// Commands after which the server sends what nobody has asked for.
-const SUBSCRIPTIONS: [&str; 4] = ["MONITOR", "PSUBSCRIBE", "SSUBSCRIBE", "SUBSCRIBE"];
+/// How lists nest at most. The library reads them recursively.
+const DEPTH_MAX: usize = 64;
 
 /// The scripts that any connection has sent, by their hashes.
 pub(crate) type Scripts = Rc<RefCell<BTreeMap<String, String>>>;
@@ -28,8 +28,10 @@ pub(crate) struct Redis {
     session: Session,
     /// The commands since `MULTI`.
     queued: Option<Vec<String>>,
-    /// Whether the connection has subscribed. From then on, all its bytes just pass.
-    is_subscribed: bool,
+    /// Whether the connection has ever subscribed, so that the server may send messages that nobody has asked for.
+    has_subscribed: bool,
+    /// For each request without an answer, whether it has one besides such messages.
+    unanswered: VecDeque<bool>,
     /// Messages of the server that have come before an answer.
     pushed: BytesMut,
 }
@@ -70,6 +72,15 @@ impl Redis {
                 None => {}
             }
         }
+        if let ("SCRIPT", [exists, hashes @ ..]) = (words[0].as_str(), &words[1..])
+            && exists.eq_ignore_ascii_case("EXISTS")
+            && self.queued.is_none()
+            && !hashes.iter().all(|hash| self.scripts.borrow().contains_key(&hash.to_lowercase()))
+        {
+            let bytes = format!("*{}\r\n{}", hashes.len(), ":0\r\n".repeat(hashes.len())).as_str().into();
+            return Request { answer: Some(Answer { bytes, ..Answer::default() }), ..request };
+        }
+        self.unanswered.push_back(!is_subscription(&words[0]));
         if words[0].starts_with("EVAL") && words.len() > 1 {
             words[1] = words[1].split_whitespace().collect::<Vec<_>>().join(" ");
         }
@@ -83,7 +94,7 @@ impl Redis {
             (_, Some(queued)) => queued.push(line),
             ("SELECT", None) => self.session.database = words.get(1).cloned(),
             (name, None) => {
-                self.is_subscribed = SUBSCRIPTIONS.contains(&name);
+                self.has_subscribed |= is_subscription(name);
                 request.line = Some(line).filter(|_| !HOUSEKEEPING.contains(&name));
             }
         }
@@ -92,20 +103,20 @@ impl Redis {
 }
 
 impl Codec for Redis {
-    fn request(&mut self, input: &mut BytesMut, out: &mut Outgoing) -> Result<Option<Request>, Breach> {
-        if self.is_subscribed {
-            out.to_server.unsplit(input.split());
-            return Ok(None);
-        }
+    fn request(&mut self, input: &mut BytesMut, _: &mut Outgoing) -> Result<Option<Request>, Breach> {
         let Some((words, length)) = words(input)? else { return Ok(None) };
         Ok(Some(self.command(words, input.split_to(length))))
     }
 
     fn answer(&mut self, input: &mut BytesMut, _: bool) -> Result<Option<Answer>, Breach> {
+        if self.unanswered.pop_front_if(|has_answer| !*has_answer).is_some() {
+            return Ok(Some(Answer::default()));
+        }
         while let Some((reply, length)) = decode(input)? {
-            let is_push = input[0] == b'>' && !self.is_subscribed;
+            let is_push = input[0] == b'>' || self.has_subscribed && reply.is_message();
             self.pushed.unsplit(input.split_to(length));
             if !is_push {
+                self.unanswered.pop_front();
                 let is_error = matches!(reply, Reply::Error(_));
                 return Ok(Some(Answer {
                     bytes: self.pushed.split(),
@@ -129,6 +140,38 @@ impl Codec for Redis {
     fn session(&self) -> Option<&Session> {
         Some(&self.session)
     }
+}
+
+fn is_subscription(command: &str) -> bool {
+    command.to_uppercase().ends_with("SUBSCRIBE")
+}
+
+/// Whether the message at the start has lists within lists beyond [`DEPTH_MAX`], as far as it has come.
+fn is_too_deep(mut input: &[u8]) -> bool {
+    let mut open: Vec<usize> = Vec::new();
+    while let Some(end) = input.iter().position(|byte| *byte == b'\n').filter(|_| open.len() <= DEPTH_MAX) {
+        let count =
+            str::from_utf8(&input[1.min(end)..end]).ok().and_then(|text| text.trim().parse::<usize>().ok());
+        let (kind, rest) = (input[0], &input[end + 1..]);
+        input = match count.filter(|_| b"$!=".contains(&kind)) {
+            Some(length) => rest.get(length.saturating_add(2)..).unwrap_or_default(),
+            None => rest,
+        };
+        open.last_mut().into_iter().for_each(|left| *left -= 1);
+        match (kind, count) {
+            (b'*' | b'~' | b'>', Some(count @ 1..)) => open.push(count),
+            (b'%', Some(count @ 1..)) => open.push(count.saturating_mul(2)),
+            // Attributes come before the value that they belong to.
+            (b'|', Some(count)) => open.push(count.saturating_mul(2).saturating_add(1)),
+            _ => {
+                while open.pop_if(|left| *left == 0).is_some() {}
+                if open.is_empty() {
+                    break;
+                }
+            }
+        }
+    }
+    open.len() > DEPTH_MAX
 }
 
 /// The words of the command at the start, of which there is at least one, and its length.
@@ -157,6 +200,9 @@ fn decode(input: &[u8]) -> Result<Option<(Reply, usize)>, Breach> {
     if input.is_empty() {
         return Ok(None);
     }
+    if is_too_deep(input) {
+        return Err(Breach::at(input));
+    }
     // Neither version contains the other: they differ in how they write `nil`.
     match resp2::decode::decode(input) {
         Ok(found) => Ok(found.map(|(frame, length)| (Reply::from(frame), length))),
@@ -174,6 +220,14 @@ pub(crate) fn command(words: &[String]) -> BytesMut {
 }
 
 impl Reply {
+    /// Whether it is what a server of RESP2 sends to a subscriber.
+    fn is_message(&self) -> bool {
+        let Self::List(items) = self else { return false };
+        let is_kind =
+            |kind: &str| ["message", "pmessage", "smessage"].contains(&kind) || is_subscription(kind);
+        matches!(&items[..], [Self::Value(Some(kind)), _, _, ..] if is_kind(kind))
+    }
+
     fn show(&self) -> String {
         match self {
             Self::Value(cell) => cell.as_deref().map_or_else(|| "nil".to_owned(), as_value),
@@ -257,6 +311,30 @@ mod tests {
             assert_eq!(send(&mut codec, words).line, None);
         }
         assert_eq!(send(&mut codec, &["EXEC"]).line.unwrap(), "MULTI; INCR a; SET b 'x y'; EXEC");
+    }
+
+    #[test]
+    fn commands_are_seen_after_a_subscription() {
+        let mut codec = Redis::default();
+        send(&mut codec, &["SUBSCRIBE", "news"]);
+        assert_eq!(send(&mut codec, &["INCR", "a"]).line.unwrap(), "INCR a");
+        let mut input = "*3\r\n+subscribe\r\n+news\r\n:1\r\n:7\r\n".into();
+        assert_eq!(codec.answer(&mut input, false).unwrap().unwrap().line, "");
+        assert_eq!(codec.answer(&mut input, false).unwrap().unwrap().line, "7");
+    }
+
+    #[test]
+    fn a_script_exists_only_once_its_text_is_known() {
+        let answer = send(&mut Redis::default(), &["SCRIPT", "EXISTS", "ab"]).answer.unwrap();
+        assert_eq!(answer.bytes, "*1\r\n:0\r\n");
+    }
+
+    #[test]
+    fn lists_within_too_many_lists_are_refused() {
+        let nested = |depth: usize| {
+            decode(format!("{}:1\r\n", "*2\r\n$2\r\n*\n\r\n".repeat(depth)).as_bytes()).is_ok()
+        };
+        assert!(nested(DEPTH_MAX) && !nested(100_000));
     }
 
     #[test]

@@ -3,11 +3,12 @@
 use super::Run;
 use super::belief::{Belief, Claim, Place};
 use crate::lines::fill::Filled;
+use crate::lines::shape::is_write;
 use crate::model::{Action, Edge, EdgeId, Effect, Reply};
-use crate::network::ExchangeId;
+use crate::network::{ExchangeId, Passed};
 use crate::options::Timeouts;
 use crate::rules::{NodeId, Scope};
-use crate::watch::Halt;
+use crate::watch::{Halt, Sides};
 use verdi_hir::hir::Piece;
 
 /// Why a transition of the model has not been forced.
@@ -26,7 +27,7 @@ impl Obstacle {
         match self {
             Self::Order => "one connection keeps the order of its requests",
             Self::SharedConnection => "a timeout would also end another request on its connection",
-            Self::NotChosen => "the model allows several outcomes, and some never happened",
+            Self::NotChosen => "the model allows several outcomes, and the real side took others",
         }
     }
 }
@@ -96,19 +97,22 @@ impl Run<'_, '_, '_> {
         let mut told = Vec::new();
         match &action {
             Action::Start => rules.processes().try_for_each(|node| self.boot(node, &effects, true))?,
-            Action::Reboot(node) if rules.nodes[*node].is_process() => self.boot(*node, &effects, false)?,
+            Action::Reboot(node) if rules.nodes[*node].is_process() => {
+                self.boot(*node, &effects, false)?;
+                self.refuse_writes_at_boot()?;
+            }
             Action::Crash(node) if rules.nodes[*node].is_process() => {
                 self.network.kill(*node)?;
                 told.push("the process is killed".to_owned());
             }
-            Action::Input { node, input } => {
+            Action::Input { node, caller, input } => {
                 if let Some((rule, scope)) = rules.first_for(*node, &rules.nodes[*node].mapped.inputs, input)
                 {
                     told.push(self.prompt(
                         *node,
                         &scope,
                         &rules.nodes[*node].mapped.inputs[rule].line,
-                        true,
+                        Some(*caller),
                     )?);
                 }
             }
@@ -118,7 +122,7 @@ impl Run<'_, '_, '_> {
                         *node,
                         &rules.scope(*node).choosing(chosen.clone()),
                         command,
-                        false,
+                        None,
                     )?);
                 }
             }
@@ -135,10 +139,10 @@ impl Run<'_, '_, '_> {
             }
             Action::Answer(reply) => told.extend(self.hand_back(reply)?),
             Action::Expire { .. } => told.push(self.time_out(&subjects, &effects)?),
-            Action::Abort { transaction, .. } => {
+            Action::Abort { node, transaction, .. } => {
                 self.beliefs[0]
                     .transactions
-                    .get(transaction)
+                    .get(&(*node, transaction.clone()))
                     .copied()
                     .map_or(Ok(()), |link| self.network.abort(link))?;
                 told.push("the server aborts the transaction".to_owned());
@@ -169,11 +173,21 @@ impl Run<'_, '_, '_> {
         }
         match start {
             Some(request) if acts || is_first => {
-                self.network.stimulate(node, &self.rules.scope(node).fill(request), false)
+                self.network.stimulate(node, &self.rules.scope(node).fill(request), None)
             }
             _ if acts || is_first => Ok(()),
             _ => self.network.await_start(node),
         }
+    }
+
+    /// A process that starts is not held, because it could not get ready then. But the model must know its writes.
+    fn refuse_writes_at_boot(&self) -> Result<(), Halt> {
+        let is_mapped_write = |it: &&Passed| {
+            it.rule.is_some() && is_write(self.rules.nodes[it.service].protocol(), &it.line.text)
+        };
+        let Some(write) = self.network.hub.passed.iter().find(is_mapped_write) else { return Ok(()) };
+        let program = format!("{} (while it starts)", write.describe(self.rules));
+        Err(Halt::Differs(Sides { model: "nothing more".to_owned(), program, passed: Vec::new() }))
     }
 
     /// Sends the request of an input or a timer to a process, or runs its command on a server.
@@ -182,11 +196,11 @@ impl Run<'_, '_, '_> {
         node: NodeId,
         scope: &Scope<'_>,
         template: &[Piece],
-        is_input: bool,
+        caller: Option<u32>,
     ) -> Result<String, Halt> {
         let text = self.fill(scope, template);
         if self.rules.nodes[node].is_process() {
-            self.network.stimulate(node, &text, is_input)?;
+            self.network.stimulate(node, &text, caller)?;
         } else {
             self.network.command(node, &text)?;
         }

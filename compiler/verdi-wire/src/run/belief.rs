@@ -4,19 +4,26 @@ use crate::model::{Call, Edge, EdgeId, Effect, ROOT, Reply, StateId};
 use crate::network::{ExchangeId, LinkId, Network, Seen, Sighting};
 use crate::rules::{Generated, NodeId, Rules, first_reading};
 use crate::term::Term;
-use std::collections::BTreeMap;
-use verdi_core::Value;
+use std::collections::{BTreeMap, BTreeSet};
+use verdi_core::{PropertyId, Value};
+
+/// The most ways in which the requests of one step are paired with the calls of a transition.
+const PAIRINGS_MAX: usize = 24;
 
 #[derive(Clone, Debug)]
 pub(super) struct Belief {
     pub(super) state: StateId,
     /// The transitions that have led there.
     pub(super) path: Vec<EdgeId>,
+    /// These, and those of the beliefs that have become like it.
+    pub(super) edges: BTreeSet<EdgeId>,
+    /// The watched properties that have failed on the way.
+    violated: BTreeSet<PropertyId>,
     /// The calls whose request is in flight, or for whose answer a node waits.
     pub(super) claims: Vec<Claim>,
     pub(super) generated: Generated,
-    /// The connection of each handle of a transaction.
-    pub(super) transactions: BTreeMap<Term, LinkId>,
+    /// The connection of each handle of a transaction, by its server.
+    pub(super) transactions: BTreeMap<(NodeId, Term), LinkId>,
 }
 
 /// A real exchange as a call of the model.
@@ -40,6 +47,7 @@ pub(super) enum Place {
 }
 
 /// How far a transition explains what has been seen.
+#[derive(Clone)]
 pub(super) struct Explanation {
     pub(super) edge: EdgeId,
     /// The belief after it, as far as it is explained.
@@ -59,6 +67,8 @@ impl Belief {
         Self {
             state: ROOT,
             path: Vec::new(),
+            edges: BTreeSet::new(),
+            violated: BTreeSet::new(),
             claims: Vec::new(),
             generated: Generated::default(),
             transactions: BTreeMap::new(),
@@ -69,6 +79,13 @@ impl Belief {
     pub(super) fn is_like(&self, other: &Self) -> bool {
         (self.state, &self.claims, &self.generated, &self.transactions)
             == (other.state, &other.claims, &other.generated, &other.transactions)
+            && self.violated == other.violated
+    }
+
+    /// Whether a call has the handle of a transaction that is on another connection.
+    pub(super) fn is_elsewhere(&self, call: &Call, link: LinkId) -> bool {
+        let own = |handle: &Term| self.transactions.get(&(call.service, handle.clone()));
+        call.request.transactions().into_iter().filter_map(own).any(|own| *own != link)
     }
 
     /// The position of the claim for a request in flight. Requests that nobody waits for can be equal: of these,
@@ -96,67 +113,44 @@ impl Belief {
             .filter(move |claim| claim.call.asker == asker && claim.call.ticket.as_ref() == Some(ticket))
     }
 
-    /// Pairs the effects of a transition with what has been seen.
+    /// The ways to pair the effects of a transition with what has been seen. Equal requests have several.
     pub(super) fn explain(
         &self,
         id: EdgeId,
         edge: &Edge,
         rules: &Rules,
         network: &Network<'_, '_>,
-    ) -> Explanation {
-        let mut explanation = self.compare(id, &edge.effects, rules, network);
-        explanation.after.state = edge.target.unwrap_or(self.state);
-        explanation.after.path.push(id);
-        explanation
+    ) -> Vec<Explanation> {
+        let mut start = self.unexplained(id);
+        start.after.state = edge.target.unwrap_or(self.state);
+        start.after.path.push(id);
+        start.after.edges.insert(id);
+        start.after.violated.extend(edge.violated.iter().map(|(property, _)| *property));
+        let mut all = vec![start];
+        for (position, effect) in edge.effects.iter().enumerate() {
+            all = all
+                .into_iter()
+                .flat_map(|so_far| so_far.with(position, effect, rules, network))
+                .take(PAIRINGS_MAX)
+                .collect();
+        }
+        all.into_iter().map(|explanation| explanation.judged(&edge.effects, rules, network)).collect()
     }
 
-    /// Pairs some effects of a transition with what has been seen. The belief stays in its state.
-    pub(super) fn compare(
-        &self,
-        id: EdgeId,
-        effects: &[Effect],
-        rules: &Rules,
-        network: &Network<'_, '_>,
-    ) -> Explanation {
-        let sightings = &network.hub.sightings;
-        let mut after = self.clone();
-        // A request that has waited behind another since an earlier step is not what this step has caused.
-        let rank = |at: &usize| match sightings[*at].what {
-            Seen::Request { exchange, is_old, .. } if !network.is_first(exchange) => (!is_old).then_some(1),
-            _ => Some(0),
-        };
-        let mut eligible: Vec<usize> = (0..sightings.len()).filter(|at| rank(at).is_some()).collect();
-        eligible.sort_by_key(rank);
-        let (mut explained, mut missing) = (Vec::new(), Vec::new());
-        for (position, effect) in effects.iter().enumerate() {
-            if !effect.is_visible(rules) {
-                after.apply(effect, network);
-                continue;
-            }
-            let mut open = eligible.iter().copied().filter(|at| !explained.contains(at));
-            match open.find(|at| after.accepts(effect, &sightings[*at], rules)) {
-                Some(at) => explained.push(at),
-                None => missing.push(position),
-            }
+    /// What has been seen after the effects of the last transition.
+    pub(super) fn remainder(&self, rules: &Rules, network: &Network<'_, '_>) -> Option<Explanation> {
+        Some(self.unexplained(*self.path.last()?).judged(&[], rules, network))
+    }
+
+    fn unexplained(&self, edge: EdgeId) -> Explanation {
+        Explanation {
+            edge,
+            after: self.clone(),
+            explained: Vec::new(),
+            missing: Vec::new(),
+            extra: Vec::new(),
+            unchecked: Vec::new(),
         }
-        let (mut extra, mut unchecked) = (Vec::new(), Vec::new());
-        for (at, sighting) in sightings.iter().enumerate().filter(|(at, _)| !explained.contains(at)) {
-            let owed: Vec<&Effect> = missing
-                .iter()
-                .map(|at| &effects[*at])
-                .filter(|it| it.sender() == Some(sighting.from))
-                .collect();
-            match sighting.what {
-                // A request behind another has not arrived yet, and a poll waits for its timer.
-                Seen::Request { exchange, is_poll, .. } if is_poll || !network.is_first(exchange) => {}
-                Seen::Response { is_input } if !contradicts(sighting, is_input, &owed, rules, network) => {
-                    unchecked.push(at)
-                }
-                Seen::End if owed.is_empty() => {}
-                _ => extra.push(at),
-            }
-        }
-        Explanation { edge: id, after, explained, missing, extra, unchecked }
     }
 
     /// Follows an effect that does not show on the wire.
@@ -197,9 +191,7 @@ impl Belief {
                 let fits = written
                     .as_ref()
                     .map_or_else(|| mapped.fits(&scope, line, &mut generated), |it| *it == call.request);
-                let is_elsewhere =
-                    |handle: &&Term| self.transactions.get(handle).is_some_and(|link| *link != exchange.link);
-                if !fits || call.request.transactions().iter().any(is_elsewhere) {
+                if !fits || self.is_elsewhere(call, exchange.link) {
                     return false;
                 }
                 self.claims.push(Claim {
@@ -226,10 +218,16 @@ impl Belief {
                     return false;
                 }
                 self.transactions.extend(
-                    reply.value.transactions().into_iter().map(|handle| (handle.clone(), exchange.link)),
+                    reply
+                        .value
+                        .transactions()
+                        .into_iter()
+                        .map(|handle| ((reply.service, handle.clone()), exchange.link)),
                 );
             }
-            (Effect::Output { node, output }, Seen::Response { .. }) if node == from => {
+            (Effect::Output { node, caller, output }, Seen::Response { caller: asker })
+                if node == from && asker.is_none_or(|asker| Some(asker) == *caller) =>
+            {
                 let outputs = &rules.nodes[*node].outputs;
                 let Some(rule) = first_reading(outputs, line).map(|at| &outputs[at]) else { return false };
                 if !rules
@@ -243,6 +241,63 @@ impl Belief {
         }
         self.generated = generated;
         true
+    }
+}
+
+impl Explanation {
+    /// The ways to go on with the effect at a position.
+    fn with(
+        mut self,
+        position: usize,
+        effect: &Effect,
+        rules: &Rules,
+        network: &Network<'_, '_>,
+    ) -> Vec<Self> {
+        if !effect.is_visible(rules) {
+            self.after.apply(effect, network);
+            return vec![self];
+        }
+        let mut ways = Vec::new();
+        let open = network.hub.sightings.iter().enumerate().filter(|(at, _)| !self.explained.contains(at));
+        for (at, sighting) in open {
+            // A request that has waited behind another since an earlier step is not what this step has caused.
+            if matches!(sighting.what, Seen::Request { exchange, is_old: true, .. } if !network.is_first(exchange))
+            {
+                continue;
+            }
+            let mut way = self.clone();
+            if way.after.accepts(effect, sighting, rules) {
+                way.explained.push(at);
+                ways.push(way);
+            }
+        }
+        if ways.is_empty() {
+            self.missing.push(position);
+            ways.push(self);
+        }
+        ways
+    }
+
+    /// Sorts the sightings that no effect has accounted for.
+    fn judged(mut self, effects: &[Effect], rules: &Rules, network: &Network<'_, '_>) -> Self {
+        for (at, sighting) in
+            network.hub.sightings.iter().enumerate().filter(|(at, _)| !self.explained.contains(at))
+        {
+            let missing = self.missing.iter().map(|at| &effects[*at]);
+            let owed: Vec<&Effect> = missing.filter(|it| it.sender() == Some(sighting.from)).collect();
+            match sighting.what {
+                // A request behind another has not arrived yet, and a poll waits for its timer.
+                Seen::Request { exchange, is_poll, .. } if is_poll || !network.is_first(exchange) => {}
+                Seen::Response { caller }
+                    if !contradicts(sighting, caller.is_some(), &owed, rules, network) =>
+                {
+                    self.unchecked.push(at)
+                }
+                Seen::End if owed.is_empty() => {}
+                _ => self.extra.push(at),
+            }
+        }
+        self
     }
 }
 

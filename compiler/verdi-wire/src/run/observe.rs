@@ -16,9 +16,6 @@ const DOUBT_TIME: Duration = Duration::from_millis(250);
 /// So long after PostgreSQL could have found a deadlock, a statement counts as blocked for good.
 const LOCK_MARGIN: Duration = Duration::from_millis(500);
 
-/// No response tells that a process without a port is done, so the end of a run waits so long for it.
-const WORKER_LINGER: Duration = Duration::from_millis(50);
-
 impl Run<'_, '_, '_> {
     /// Waits until some of the transitions explain all that is seen, and returns these. Each comes with the position
     /// of its belief.
@@ -30,17 +27,8 @@ impl Run<'_, '_, '_> {
             let waits_for = format!("waiting at step {}", self.story.len() - 1);
             self.network.pump(pause, || waits_for)?;
             let seen = self.network.hub.seen;
-            let explain = |&(belief, id): &(usize, EdgeId)| {
-                let edge = &self.graph.edges[id];
-                let mut explanation = self.beliefs[belief].explain(id, edge, self.rules, self.network);
-                // Beyond the bounds, the model does not say what is too much.
-                explanation.extra.retain(|_| {
-                    !edge.target.is_some_and(|target| self.graph.is_horizon(target))
-                        || !explanation.missing.is_empty()
-                });
-                explanation
-            };
-            let mut all: Vec<Explanation> = candidates.iter().map(explain).collect();
+            let mut all: Vec<Explanation> =
+                candidates.iter().flat_map(|(belief, id)| self.explain(*belief, *id)).collect();
             all.sort_by_key(|it| (!it.extra.is_empty(), it.missing.len() + it.extra.len()));
             if !all[0].extra.is_empty() {
                 return Err(Halt::Differs(self.sides(&all[0], Vec::new())));
@@ -68,6 +56,16 @@ impl Run<'_, '_, '_> {
                 return Err(Halt::Undecided(self.sides(&all[0], vec![self.silence(&all[0])])));
             }
         }
+    }
+
+    fn explain(&self, belief: usize, id: EdgeId) -> Vec<Explanation> {
+        let edge = &self.graph.edges[id];
+        let mut all = self.beliefs[belief].explain(id, edge, self.rules, self.network);
+        // Beyond the bounds, the model does not say what is too much.
+        if edge.target.is_some_and(|target| self.graph.is_horizon(target)) {
+            all.iter_mut().filter(|it| it.missing.is_empty()).for_each(|it| it.extra.clear());
+        }
+        all
     }
 
     pub(super) fn missing<'e>(&'e self, explanation: &'e Explanation) -> impl Iterator<Item = &'e Effect> {
@@ -152,37 +150,40 @@ impl Run<'_, '_, '_> {
         }
     }
 
-    /// Waits for the responses of the processes whose handlers have ended, and a little longer. Nothing else may come.
-    pub(super) fn linger(&mut self, time: Duration) -> Result<(), Halt> {
+    /// Waits for the responses of the handlers that have ended, and at least so long. Nothing else may come.
+    /// `acted` is the process that the last step has made run, unless it has had an output.
+    pub(super) fn linger(&mut self, time: Duration, acted: Option<NodeId>) -> Result<(), Halt> {
         let began = Instant::now();
         let state = self.beliefs[0].state;
         while !self.graph.is_horizon(state) {
-            let late = self
-                .rules
-                .processes()
-                .find(|node| !self.graph.is_busy(state, *node) && self.network.owes_response(*node));
-            let is_at_work = |node: NodeId| {
-                let is_worker = !self.rules.nodes[node].listens() && self.network.is_running(node);
-                is_worker && !self.network.has_ended(node) && !self.graph.is_busy(state, node)
+            // Where a later handler may give the output, a response need not come.
+            let is_late = |node: &NodeId| {
+                let must_respond = self.rules.nodes[*node].outputs.is_empty()
+                    || acted == Some(*node) && began.elapsed() < DOUBT_TIME;
+                let stimuli = if must_respond { self.network.open_stimuli(*node) } else { 0 };
+                stimuli + self.network.open_calls(*node) > self.graph.threads(state, *node)
             };
-            let time = if self.rules.processes().any(is_at_work) { time.max(WORKER_LINGER) } else { time };
+            let late = self.rules.processes().find(is_late);
             let left = time.saturating_sub(began.elapsed());
-            self.network.pump(if late.is_some() { TICK } else { left.min(TICK) }, String::new)?;
-            let Some(&last) = self.beliefs[0].path.last() else { break };
-            let rest = self.beliefs[0].compare(last, &[], self.rules, self.network);
+            let Some(rest) = self.beliefs[0].remainder(self.rules, self.network) else { break };
             if !rest.extra.is_empty() {
                 return Err(Halt::Differs(self.sides(&rest, Vec::new())));
             }
-            self.take_sightings(&rest);
             match late {
-                None if left.is_zero() => break,
-                Some(node) if began.elapsed() > self.options.patience && self.network.owes_response(node) => {
-                    let model = format!("{} has ended its handlers", self.rules.name(node));
+                Some(node) if began.elapsed() > self.options.patience => {
+                    let model = format!("a handler of {} has ended", self.rules.name(node));
                     let program = format!("no response in {}s", self.options.patience.as_secs_f64());
                     return Err(Halt::Undecided(Sides { model, ..self.sides(&rest, vec![program]) }));
                 }
-                _ => {}
+                _ => self.take_sightings(&rest),
             }
+            if late.is_none() && left.is_zero() {
+                break;
+            }
+            let step = self.story.len() - 1;
+            self.network.pump(if late.is_some() { TICK } else { left.min(TICK) }, || {
+                format!("waiting at step {step}")
+            })?;
         }
         Ok(())
     }

@@ -4,8 +4,9 @@ use super::Run;
 use super::belief::{Claim, Explanation};
 use crate::model::Effect;
 use crate::network::{Seen, Sighting};
-use crate::term::Term;
+use crate::rules::NodeId;
 use crate::watch::Sides;
+use std::collections::BTreeSet;
 use verdi_hir::hir::{Hole, Piece};
 
 /// How many of the last unmapped requests a difference shows.
@@ -27,7 +28,9 @@ impl Run<'_, '_, '_> {
             }
             let hint = match claim {
                 Some(claim) => self.answer_hint(claim, sighting).filter(|_| !explanation.missing.is_empty()),
-                None => self.request_hint(explanation, sighting),
+                None => self
+                    .request_hint(explanation, sighting)
+                    .or_else(|| self.caller_hint(explanation, sighting)),
             };
             program.push(
                 sighting.describe(self.rules) + &hint.map(|hint| format!(" ({hint})")).unwrap_or_default(),
@@ -36,6 +39,16 @@ impl Run<'_, '_, '_> {
         let unchecked = explanation.unchecked.iter().map(|at| sightings[*at].describe(self.rules));
         let mut passed: Vec<String> =
             self.network.hub.passed.iter().map(|it| it.describe(self.rules)).chain(unchecked).collect();
+        let askers = self.missing(explanation).filter_map(Effect::sender);
+        let begun: BTreeSet<NodeId> =
+            askers.filter(|node| self.network.has_unmapped_transaction(*node)).collect();
+        let note = |node: &NodeId| {
+            format!(
+                "a BEGIN of {}, which counts only with its first mapped statement",
+                self.rules.name(*node)
+            )
+        };
+        passed.extend(begun.iter().map(note));
         passed.drain(..passed.len().saturating_sub(PASSED_SHOWN));
         Sides {
             model: if model.is_empty() { "nothing more".to_owned() } else { model.join("; ") },
@@ -44,22 +57,27 @@ impl Run<'_, '_, '_> {
         }
     }
 
+    /// Whom a response goes to, if the model has an output for somebody else.
+    fn caller_hint(&self, explanation: &Explanation, sighting: &Sighting) -> Option<String> {
+        let Seen::Response { caller: Some(own) } = sighting.what else { return None };
+        let is_for_other =
+            |effect: &Effect| matches!(effect, Effect::Output { caller, .. } if *caller != Some(own));
+        self.missing(explanation).any(is_for_other).then(|| format!("to caller {own}"))
+    }
+
     /// What the rules make of a request that the model does not expect.
     fn request_hint(&self, explanation: &Explanation, sighting: &Sighting) -> Option<String> {
         let Seen::Request { exchange, rule, .. } = &sighting.what else { return None };
         let rule = &self.rules.nodes[sighting.to?].calls[*rule].source;
         let namesake = self.missing(explanation).find_map(|effect| match effect {
             Effect::Request(call) if call.asker == sighting.from && call.request.name() == rule.name => {
-                Some(&call.request)
+                Some(call)
             }
             _ => None,
         });
-        let is_elsewhere = |handle: &&Term| {
-            explanation.after.transactions.get(handle).is_some_and(|link| *link != exchange.link)
-        };
         let misfit = match namesake {
             None => "",
-            Some(request) if request.transactions().iter().any(is_elsewhere) => {
+            Some(call) if explanation.after.is_elsewhere(call, exchange.link) => {
                 ", outside the connection of its transaction"
             }
             Some(_) if rule.line.iter().any(|piece| matches!(piece, Piece::Hole(Hole::Generated(..)))) => {

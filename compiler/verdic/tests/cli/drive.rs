@@ -14,4 +14,5 @@ mod postgres;
 mod redis;
 mod reports;
 mod stage;
+mod subtle;
 mod verdicts;

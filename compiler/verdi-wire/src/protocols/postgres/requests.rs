@@ -186,8 +186,11 @@ fn is_begin(line: &str) -> bool {
 }
 
 fn is_end(line: &str) -> bool {
-    matches!(verb(line).as_str(), "COMMIT" | "END" | "ROLLBACK" | "ABORT")
-        && !line.split(' ').any(|word| word.eq_ignore_ascii_case("TO"))
+    let has = |wanted: &str| line.split(' ').skip(1).take(2).any(|word| word.eq_ignore_ascii_case(wanted));
+    match verb(line).as_str() {
+        "COMMIT" | "END" | "ROLLBACK" | "ABORT" => !has("TO") && !has("PREPARED"),
+        verb => verb == "PREPARE" && has("TRANSACTION"),
+    }
 }
 
 /// A request for some statements, without its bytes. A `BEGIN` that it leaves open is not part of its line.

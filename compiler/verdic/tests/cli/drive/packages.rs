@@ -86,8 +86,13 @@ fn ioredis_counts_a_request_twice_in_the_same_run_each_time() {
     stage.assert("rates.verdi --check multiplexed", 0, &["one connection keeps the order of its requests"]);
     let first =
         stage.assert("rates.verdi --check resent", 0, &["confirmed counts_once", "Redis.count is really 2"]);
+    // The answers of Redis have the milliseconds that a key has left.
+    let timeless = |report: &str| -> Vec<String> {
+        let before_time = |line: &str| line.split(", 3").next().unwrap_or(line).to_owned();
+        report.lines().map(before_time).collect()
+    };
     for _ in 1..50 {
-        assert_eq!(stage.assert("rates.verdi --check resent", 0, &[]).out, first.out);
+        assert_eq!(timeless(&stage.assert("rates.verdi --check resent", 0, &[]).out), timeless(&first.out));
     }
 }
 

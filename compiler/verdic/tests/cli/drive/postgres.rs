@@ -38,7 +38,11 @@ fn one_mapping_serves_each_use_of_the_protocol() {
 fn equal_transactions_of_one_process_are_told_apart() {
     let Some(stage) = with_postgres() else { return };
     stage.assert("threads.verdi", 0, &["✓ agrees"]);
-    stage.assert("threads.verdi --record", 0, &["// Begin matches \"BEGIN READ WRITE\"", "// Commit matches"]);
+    stage.assert(
+        "threads.verdi --record",
+        0,
+        &["// Begin matches \"BEGIN READ WRITE\"", "// Commit matches"],
+    );
 }
 
 #[test]
