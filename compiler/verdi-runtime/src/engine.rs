@@ -41,9 +41,10 @@ const TIMERS_HELD: Duration = Duration::from_millis(200);
 /// How long a node stands still for a backup at most. A leader that is silent for longer might be replaced.
 pub(crate) const HOLD_MAX: Duration = Duration::from_millis(200);
 
-/// Why a node stops that has more than its leader.
+/// Why a node stops that has more than its leader, and talks to nobody after its next start.
 const LOST: &str = "this node has committed entries that the others have lost, because a majority has come back with old data. To keep \
-                    the entries, start this node alone, back it up, and restore the cluster from that. To drop them, replace this node";
+                    the entries, start this node, back it up without the others, and restore the cluster from that. To drop them, replace \
+                    this node";
 
 /// What a node sends to another.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -232,7 +233,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     }
 
     /// Checks that the last event has done nothing that the rules of meetings should have prevented.
-    fn verify(&self) -> Result<(), Fault> {
+    fn verify(&mut self) -> Result<(), Fault> {
         let known = self.settings.logic.len().max(1);
         if self.node.applied().iter().any(|input| (known..usize::MAX).contains(&input.caller.generation())) {
             let reason =
@@ -242,9 +243,16 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         if let Some((index, term)) = self.folders.committed()
             && self.node.process().term_at(index).is_some_and(|found| found != term)
         {
-            return Err(FaultKind::Assert(LOST).here());
+            return Err(self.witness_loss());
         }
         Ok(())
+    }
+
+    /// Marks the folder, so that no later start lets a leader replace the entries that only this node has. Returns why it stops.
+    fn witness_loss(&mut self) -> Fault {
+        // The node stops in any case, and for the more important reason.
+        let _ = self.folders.become_witness();
+        FaultKind::Assert(LOST).here()
     }
 
     /// Notes the inputs that the last event has applied, and tells their clients of faults.
@@ -418,7 +426,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// Lets the node stand still for a backup. While all nodes do, their states together are one state of the cluster. Returns false if it
     /// does not take part or is joining, since its data may be of another cluster or missing, or if it stands still for somebody else.
     pub(crate) fn hold(&mut self, now: Duration) -> bool {
-        let can = self.waits_for().is_empty()
+        let can = (self.waits_for().is_empty() || self.folders.is_witness())
             && self.folders.joins().is_none()
             && self.stop.is_none()
             && self.held(now).is_none();

@@ -10,11 +10,11 @@
 #[cfg(test)]
 mod tests;
 
-use crate::disk::{Disk, File};
+use crate::disk::Disk;
 use crate::journal::JournalError;
+use crate::record;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::io::{ErrorKind, Read, Write};
 
 /// The number of marks that a folder keeps. A node that missed more starts of another one cannot compare them.
 const MARKS: usize = 16;
@@ -124,16 +124,13 @@ struct Contents {
     /// they know. Two majorities have a node in common, so two clusters from one backup differ here.
     #[serde(default)]
     origins: BTreeMap<String, u64>,
+    #[serde(default)]
+    is_witness: bool,
 }
 
 impl Contents {
     fn read<D: Disk>(disk: &D) -> Result<Self, JournalError> {
-        let (file, mut text) = (format!("{disk}/{FILE}"), String::new());
-        match disk.open(FILE).and_then(|mut file| file.read_to_string(&mut text)) {
-            Ok(_) => serde_json::from_str(&text).map_err(|_| JournalError::Damaged { file, offset: 0 }),
-            Err(error) if error.kind() == ErrorKind::NotFound => Ok(Self { shown: true, ..Self::default() }),
-            Err(source) => Err(JournalError::Disk { action: "read", file, source }),
-        }
+        Ok(record::read(disk, FILE)?.unwrap_or_else(|| Self { shown: true, ..Self::default() }))
     }
 }
 
@@ -293,6 +290,15 @@ impl<D: Disk> Folders<D> {
         self.change(|contents| contents.committed = contents.committed.max(Some((index, term))))
     }
 
+    /// Whether the node has found that it has committed entries which the others have lost.
+    pub(crate) fn is_witness(&self) -> bool {
+        self.contents.is_witness
+    }
+
+    pub(crate) fn become_witness(&mut self) -> Result<(), JournalError> {
+        self.change(|contents| contents.is_witness = true)
+    }
+
     /// Notes that another node accepts this folder.
     pub(crate) fn shown(&mut self) -> Result<(), JournalError> {
         if self.contents.shown { Ok(()) } else { self.change(|contents| contents.shown = true) }
@@ -425,18 +431,7 @@ impl<D: Disk> Folders<D> {
     }
 
     fn write(&self) -> Result<(), JournalError> {
-        let new = format!("{FILE}.new");
-        let text = serde_json::to_string(&self.contents).unwrap_or_default() + "\n";
-        let written = self.disk.create(&new, 0).and_then(|mut file| {
-            file.write_all(text.as_bytes())?;
-            file.sync()
-        });
-        let written = written.and_then(|()| self.disk.rename(&new, FILE)).and_then(|()| self.disk.sync());
-        written.map_err(|source| JournalError::Disk {
-            action: "write",
-            file: format!("{}/{FILE}", self.disk),
-            source,
-        })
+        record::write(&self.disk, FILE, &self.contents)
     }
 }
 

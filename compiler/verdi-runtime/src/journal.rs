@@ -12,8 +12,8 @@
 //!
 //! A file is written under a temporary name, synced, and renamed. Only then are the files that it replaces removed. Each frame of the
 //! log records which events were on the disk when it was written. So recovery can distinguish a write that a crash interrupted from
-//! damage: in the second case, a later frame shows that the damaged part had been synced. For the very last frame this is impossible,
-//! as for any log on a single disk, unless it is the first of its segment.
+//! damage: in the second case, a later frame shows that the damaged part had been synced. A clean stop records the end of the log in the
+//! identity. After a crash, damage to the very last frame cannot be told from an interruption, unless it is the first of its segment.
 
 mod frame;
 mod identity;
@@ -33,6 +33,7 @@ use crate::disk::{Disk, File};
 use crate::journal_error::Doing;
 use crate::node::{Batch, Node, Position};
 use crate::process::Process;
+use crate::record;
 use frame::Frame;
 use identity::{Identity, Segment};
 use std::io::{Read, Write};
@@ -58,6 +59,7 @@ pub struct Journal<D: Disk> {
     /// A newer snapshot, which counts as soon as the log has reached its position.
     next_snapshot: Option<Written>,
     snapshot_asked: bool,
+    is_end_in_doubt: bool,
     failed: bool,
 }
 
@@ -144,6 +146,7 @@ impl<D: Disk> Journal<D> {
             snapshot: None,
             next_snapshot: None,
             snapshot_asked: false,
+            is_end_in_doubt: false,
             failed: false,
         }
     }
@@ -167,7 +170,7 @@ impl<D: Disk> Journal<D> {
             file.sync()
         });
         written.doing("write", &disk, || new.clone())?;
-        identity::settle(&disk, &new, &snapshot::name(at))?;
+        record::settle(&disk, &new, &snapshot::name(at))?;
         let (_, snapshot) = snapshot::read::<P, D>(&disk, at, snapshot::name(at))?;
         Self::begin_after(disk, Identity::new::<P>(cluster, me), snapshot, sizes)
     }
@@ -185,13 +188,13 @@ impl<D: Disk> Journal<D> {
         sizes: Sizes,
     ) -> Result<(), JournalError> {
         let snapshot = Snapshot { at, process, clock: crate::Time::default() }.write(&disk)?;
-        identity::settle(&disk, &snapshot::new_name(at), &snapshot::name(at))?;
+        record::settle(&disk, &snapshot::new_name(at), &snapshot::name(at))?;
         Self::begin_after(disk, Identity::new::<P>(cluster, me), snapshot, sizes)
     }
 
     fn begin_after(disk: D, identity: Identity, snapshot: Written, sizes: Sizes) -> Result<(), JournalError> {
         let mut journal = Self::new(disk, sizes, identity);
-        journal.at = snapshot.at;
+        (journal.at, journal.identity.closed_at) = (snapshot.at, Some(snapshot.at));
         // The identity is written last. Without it, the folder is not taken for that of a new node.
         journal.next_segment(&[], snapshot.at)
     }
@@ -200,6 +203,7 @@ impl<D: Disk> Journal<D> {
     /// mean that they are on the disk.
     fn recover<P: Process>(&mut self, me: P::Node, seed: u64) -> Result<Node<P>, JournalError> {
         let recovered = recovery::recover(&self.disk, me, seed, &self.identity)?;
+        self.is_end_in_doubt = self.identity.closed_at.take().is_none();
         (self.snapshot, self.segments) = (recovered.snapshot, recovered.segments);
         (self.at, self.synced) = (recovered.tail_from - 1, recovered.tail_from - 1);
         self.next_segment(&recovered.tail, recovered.node.at())?;
@@ -247,6 +251,28 @@ impl<D: Disk> Journal<D> {
             journal.next_snapshot = Some(snapshot);
             journal.replace_snapshot()
         })
+    }
+
+    /// Syncs the log and records its end, so that recovery notices damage to the last write too. Nothing can be written afterwards.
+    ///
+    /// # Errors
+    /// Those of the disk. Then the folder is as after a crash.
+    pub fn close(&mut self) -> Result<(), JournalError> {
+        let closed = self.guarded(|journal| {
+            if journal.segment.is_none() {
+                return Ok(());
+            }
+            journal.sync()?;
+            journal.identity.closed_at = Some(journal.at);
+            identity::write(&journal.disk, &journal.identity)
+        });
+        self.failed = true;
+        closed
+    }
+
+    /// Whether recovery had no record of the end of the log. Then it cannot tell damage to the last write from an interruption.
+    pub fn is_end_in_doubt(&self) -> bool {
+        self.is_end_in_doubt
     }
 
     /// The disk that it is on.
@@ -306,7 +332,7 @@ impl<D: Disk> Journal<D> {
             segment.sync().doing("sync", &self.disk, || new.into())?;
         }
         self.synced = up_to;
-        identity::settle(&self.disk, new, &log_name(Some(first)))?;
+        record::settle(&self.disk, new, &log_name(Some(first)))?;
         self.identity.begun = true;
         self.identity.newest = Some(Segment { first, bytes: size, filled: !events.is_empty() });
         identity::write(&self.disk, &self.identity)?;
@@ -318,7 +344,7 @@ impl<D: Disk> Journal<D> {
     fn replace_snapshot(&mut self) -> Result<(), JournalError> {
         let Some(next) = self.next_snapshot.take_if(|next| next.at <= self.at) else { return Ok(()) };
         self.sync()?;
-        identity::settle(&self.disk, &snapshot::new_name(next.at), &snapshot::name(next.at))?;
+        record::settle(&self.disk, &snapshot::new_name(next.at), &snapshot::name(next.at))?;
         self.snapshot = Some(next);
         self.snapshot_asked = false;
         if self.identity.taken_over.take().is_some() {

@@ -9,6 +9,9 @@ use std::io;
 const REPLACE: &str = "start the node with an empty folder, and run `remove-server` and `add-server` for it. \
                        If the system lacks these commands, `restore` a backup. Never put a copy of the folder back";
 
+/// `ENFILE` and `EMFILE`, which have no [`io::ErrorKind`].
+const TOO_MANY_FILES: [i32; 2] = [23, 24];
+
 /// Why a journal cannot be opened or written. The node must stop, or must not start.
 #[derive(Debug)]
 pub enum JournalError {
@@ -80,6 +83,10 @@ impl fmt::Display for JournalError {
                     }
                     io::ErrorKind::NotADirectory | io::ErrorKind::AlreadyExists => {
                         "A file is in the way: check `data` in the cluster file"
+                    }
+                    _ if source.raw_os_error().is_some_and(|code| cfg!(unix) && TOO_MANY_FILES.contains(&code)) => {
+                        "The node stops, but has lost nothing that it promised to keep: raise the limit on open files \
+                         and start it again"
                     }
                     _ => {
                         "The node stops, because it is unknown what is on the disk now: look for disk errors in the \

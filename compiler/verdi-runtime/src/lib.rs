@@ -55,6 +55,7 @@ pub mod node;
 mod os;
 pub mod process;
 mod random;
+mod record;
 pub mod replay;
 #[cfg(feature = "net")]
 pub mod serve;

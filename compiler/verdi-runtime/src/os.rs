@@ -12,6 +12,23 @@ pub(crate) enum Signal {
     Continue,
 }
 
+/// Lets this process open at least so many files, as far as its hard limit allows. Returns how many it may open.
+#[cfg(unix)]
+pub(crate) fn allow_open_files(needed: usize) -> usize {
+    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+    let limit = getrlimit(Resource::Nofile);
+    let current = limit.current.unwrap_or(u64::MAX);
+    let raised = (needed as u64).min(limit.maximum.unwrap_or(u64::MAX));
+    let is_raised =
+        raised > current && setrlimit(Resource::Nofile, Rlimit { current: Some(raised), ..limit }).is_ok();
+    usize::try_from(if is_raised { raised } else { current }).unwrap_or(usize::MAX)
+}
+
+#[cfg(not(unix))]
+pub(crate) fn allow_open_files(needed: usize) -> usize {
+    needed
+}
+
 /// Lets no file of a process grow beyond so many bytes.
 #[cfg(target_os = "linux")]
 pub(crate) fn limit_file_size(process: u32, bytes: u64) -> Result<()> {

@@ -5,6 +5,8 @@
 
 mod blocking;
 mod clients;
+mod copy;
+mod descriptors;
 mod handle;
 mod http;
 mod log;
@@ -70,7 +72,6 @@ struct Host<P: Process> {
     wake: Rc<Notify>,
     tasks: Tasks,
     introduction: Introduction,
-    folder: Folder,
     /// By node: the connection for visits.
     lines: Vec<Cell<Option<meeting::Line>>>,
     /// The clients that want unrequested outputs.
@@ -122,7 +123,7 @@ fn run_here<P: Process>(
 }
 
 async fn run<P: Process>(
-    cluster: Cluster,
+    mut cluster: Cluster,
     me: P::Node,
     stop: impl Future<Output = ()>,
     opened: impl FnOnce(Rc<Host<P>>),
@@ -131,6 +132,7 @@ async fn run<P: Process>(
     if let Some(tls) = &cluster.security.tls {
         check_uses(tls)?;
     }
+    descriptors::reserve(&mut cluster);
     let introduction = Introduction {
         cluster: cluster.name.clone(),
         protocol: P::PROTOCOL,
@@ -160,6 +162,11 @@ async fn run<P: Process>(
         }
     }
     let Opened { mut node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
+    if journal.is_end_in_doubt() {
+        tracing::warn!(
+            "{me} has no record of a clean stop, so damage to the last write of its log would pass for an interrupted write"
+        );
+    }
     if place.spare && !fresh {
         tracing::warn!(
             "{me} has run: remove its `spare = true` from the cluster files, or emptied nodes may found another cluster without it"
@@ -194,7 +201,7 @@ async fn run<P: Process>(
     };
     node.follow_clock(machine_time(), Duration::ZERO);
     let started = Instant::now();
-    let engine = Engine::start(node, fresh, folder.clone(), settings)?;
+    let engine = Engine::start(node, fresh, folder, settings)?;
     let wake = Rc::new(Notify::new());
     let host = Rc::new(Host {
         me,
@@ -208,7 +215,6 @@ async fn run<P: Process>(
         tasks: Tasks::new(wake.clone()),
         wake,
         introduction: introduction.clone(),
-        folder,
         lines: P::Node::NAMES.iter().map(|_| Cell::default()).collect(),
         listeners: RefCell::default(),
         shows_state: tokio::sync::Mutex::default(),

@@ -194,6 +194,7 @@ fn a_program_that_is_refused_leaves_the_folder_to_the_earlier_one() {
     let own = std::fs::read_to_string(&file).unwrap();
     let mut other: serde_json::Value = serde_json::from_str(&own).unwrap();
     other["promised"] = serde_json::json!([1, 3]);
+    other["checksum"] = serde_json::Value::Null;
     std::fs::write(&file, other.to_string()).unwrap();
     let refused = verdi_runtime::serve::serve_until::<Next>(
         nodes.cluster.clone(),

@@ -108,6 +108,14 @@ impl Simulated {
         Some((name.clone(), at))
     }
 
+    /// Flips a bit or zeroes a sector among the last written bytes of a file. Returns whether there was one.
+    pub(crate) fn damage_end(&self) -> bool {
+        let state = &mut *self.state();
+        let chosen = state.random.below(state.names.len() as u64) as usize;
+        let contents = state.names.values().nth(chosen).and_then(|id| state.files.get_mut(id));
+        contents.is_some_and(|contents| contents.damage_end(&mut state.random))
+    }
+
     /// Changes the contents of a file.
     #[cfg(any(test, feature = "fuzz"))]
     pub(crate) fn change<T>(&self, name: &str, change: impl FnOnce(&mut Vec<u8>) -> T) -> Option<T> {

@@ -2,7 +2,6 @@
 //! program; [`folders`](crate::folders) has the rules for that.
 
 use super::{Action, Engine, LOST, Stop, all};
-use crate::FaultKind;
 use crate::disk::Disk;
 use crate::folders::{Meeting, Standing};
 use crate::node::Event;
@@ -68,7 +67,7 @@ impl Peer {
 impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(crate) fn talks_to(&self, node: P::Node) -> bool {
         let peer = &self.peers[node.index()];
-        matches!((&peer.accepted, &peer.welcomed), (Some(Ok(())), Some(Ok(()))))
+        matches!((&peer.accepted, &peer.welcomed), (Some(Ok(())), Some(Ok(())))) && !self.folders.is_witness()
     }
 
     /// Whether a node is up and takes part, as far as this one knows.
@@ -219,9 +218,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// Decides whether to talk to a node.
     fn judge(&mut self, node: P::Node, other: Standing) -> Result<(), String> {
-        if self.leads_again(&other) {
-            self.stop = Some(Stop::Fault(FaultKind::Assert(LOST).here()));
-            return Err("it has entries that the leader has lost".into());
+        if !self.folders.is_witness() && self.leads_again(&other) {
+            self.stop = Some(Stop::Fault(self.witness_loss()));
+        }
+        if self.folders.is_witness() {
+            return Err("it has entries that the others have lost".into());
         }
         let relies_on = self.node.process().relies_on(node) || self.catching_up() == Some(node);
         let judged = match self.settings.forgetful {
@@ -405,6 +406,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// Why the node does not take part; empty if it does. Nodes that are no members have no say, and nor has a minority.
     pub(super) fn waits_for(&self) -> String {
+        if self.folders.is_witness() {
+            return format!("It talks to nobody: {LOST}");
+        }
         let (mut reasons, mut refusals) = (Vec::new(), BTreeMap::<&str, Vec<&str>>::new());
         let counts = |node: &P::Node| self.is_new || self.node.process().relies_on(*node);
         for node in self.others().filter(counts) {

@@ -86,20 +86,27 @@ struct Joiner(Engine<Replica, Simulated, ()>);
 
 const NOW: Duration = Duration::ZERO;
 
+fn start(disk: Simulated, is_new: bool) -> Engine<Replica, Simulated, ()> {
+    let settings = Settings {
+        logic: Vec::new(),
+        spare: Vec::new(),
+        request_time: Duration::from_secs(1),
+        pending_bytes: 1,
+        started_us: 1,
+        mark: 1,
+        events: None,
+        forgetful: false,
+    };
+    Engine::start(Node::new(Server(2), 0).unwrap(), is_new, disk, settings).unwrap()
+}
+
 impl Joiner {
     fn new() -> Self {
-        let settings = Settings {
-            logic: Vec::new(),
-            spare: Vec::new(),
-            request_time: Duration::from_secs(1),
-            pending_bytes: 1,
-            started_us: 1,
-            mark: 1,
-            events: None,
-            forgetful: false,
-        };
-        let mut this =
-            Self(Engine::start(Node::new(Server(2), 0).unwrap(), true, Simulated::new(0), settings).unwrap());
+        Self::on(Simulated::new(0))
+    }
+
+    fn on(disk: Simulated) -> Self {
+        let mut this = Self(start(disk, true));
         this.meet(2, 3, false);
         assert_eq!(this.0.folders.joins(), Some(3));
         this.meet(2, 3, false);
@@ -200,13 +207,21 @@ fn a_node_that_has_missed_its_addition_forgets_a_leader_that_is_gone() {
 }
 
 #[test]
-fn a_node_stops_if_its_term_has_a_second_leader() {
+fn a_node_stops_if_its_term_has_a_second_leader_and_then_talks_to_nobody() {
     for (term, stops) in [(2, false), (1, true)] {
-        let Joiner(mut engine) = Joiner::new();
+        let disk = Simulated::new(0);
+        let Joiner(mut engine) = Joiner::on(disk.clone());
         let mut leader =
             Folders::open(Simulated::new(0), 7, false).unwrap().standing(Server(0).name(), false, &[]);
         leader.folder.marks.last.push(8);
-        engine.receive(Standing { leads: true, term: Some(term), ..leader }, NOW);
+        let leader = Standing { leads: true, term: Some(term), ..leader };
+        engine.receive(leader.clone(), NOW);
         assert_eq!(engine.turn(NOW, &mut Vec::new()).is_err(), stops, "term {term}");
+
+        let mut engine = start(disk, false);
+        engine.visited(Server(0), Visit::Answered(Box::new(Welcome { own: leader, refusal: None })), NOW);
+        engine.turn(NOW, &mut Vec::new()).unwrap();
+        assert_eq!(engine.talks_to(Server(0)), !stops, "term {term}");
+        assert_eq!(engine.unready().is_some_and(|reason| reason.contains(LOST)), stops, "term {term}");
     }
 }

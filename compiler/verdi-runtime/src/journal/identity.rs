@@ -1,10 +1,10 @@
 use super::{JournalError, Position};
-use crate::disk::{Disk, File};
+use crate::disk::Disk;
 use crate::journal_error::Doing;
 use crate::process::Process;
+use crate::record;
 use serde::{Deserialize, Serialize};
 use std::fmt;
-use std::io::{ErrorKind, Read, Write};
 
 /// Which node a folder belongs to.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -24,6 +24,9 @@ pub(super) struct Identity {
     /// The position of the state with which this program took over from an earlier one, until there is another snapshot.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) taken_over: Option<Position>,
+    /// The last event of the log, from a clean stop until the next start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) closed_at: Option<Position>,
 }
 
 /// A segment of the log.
@@ -50,6 +53,7 @@ impl Identity {
             begun: false,
             newest: None,
             taken_over: None,
+            closed_at: None,
         }
     }
 
@@ -88,8 +92,14 @@ pub(super) fn take<P: Process, D: Disk>(
         write(disk, &wanted)?;
         return Ok(wanted);
     };
-    if (Identity { handlers: P::HANDLERS, begun: false, newest: None, taken_over: None, ..found.clone() })
-        != wanted
+    if (Identity {
+        handlers: P::HANDLERS,
+        begun: false,
+        newest: None,
+        taken_over: None,
+        closed_at: None,
+        ..found.clone()
+    }) != wanted
     {
         let (found, wanted) = (found.to_string(), wanted.to_string());
         return Err(JournalError::Foreign { folder: disk.to_string(), found, wanted });
@@ -101,28 +111,9 @@ pub(super) fn take<P: Process, D: Disk>(
 }
 
 pub(super) fn read<D: Disk>(disk: &D) -> Result<Option<Identity>, JournalError> {
-    let mut text = String::new();
-    match disk.open(IDENTITY).and_then(|mut file| file.read_to_string(&mut text)) {
-        Ok(_) => {}
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-        Err(error) => return Err(error).doing("read", disk, || IDENTITY.into()),
-    }
-    let damaged = |_| JournalError::Damaged { file: crate::journal_error::path(disk, IDENTITY), offset: 0 };
-    serde_json::from_str(&text).map(Some).map_err(damaged)
+    record::read(disk, IDENTITY)
 }
 
 pub(super) fn write<D: Disk>(disk: &D, identity: &Identity) -> Result<(), JournalError> {
-    let new = "identity.new";
-    let text = serde_json::to_string(identity).unwrap_or_default() + "\n";
-    let written = disk.create(new, 0).and_then(|mut file| {
-        file.write_all(text.as_bytes())?;
-        file.sync()
-    });
-    written.doing("write", disk, || new.into())?;
-    settle(disk, new, IDENTITY)
-}
-
-/// Gives a synced file its final name.
-pub(super) fn settle<D: Disk>(disk: &D, new: &str, name: &str) -> Result<(), JournalError> {
-    disk.rename(new, name).and_then(|()| disk.sync()).doing("rename", disk, || new.into())
+    record::write(disk, IDENTITY, identity)
 }

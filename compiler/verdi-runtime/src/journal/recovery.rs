@@ -23,7 +23,7 @@ pub(super) fn recover<P: Process, D: Disk>(
     disk: &D,
     me: P::Node,
     seed: u64,
-    &Identity { newest, taken_over, .. }: &Identity,
+    &Identity { newest, taken_over, closed_at, .. }: &Identity,
 ) -> Result<Recovered<P>, JournalError> {
     let is_unfinished =
         |name: &String| name.ends_with(".new") && !(taken_over.is_some() && name == successor::FIRST);
@@ -55,7 +55,7 @@ pub(super) fn recover<P: Process, D: Disk>(
         return Err(missing(newest.first));
     }
     let mut replay =
-        Replay { disk, node, next: segments[begin], tail: Vec::new(), tail_from: segments[begin] };
+        Replay { disk, node, closed_at, next: segments[begin], tail: Vec::new(), tail_from: segments[begin] };
     for (index, first) in segments.iter().enumerate().skip(begin) {
         let size = newest.filter(|newest| newest.first == *first).map_or(0, |newest| newest.bytes);
         replay.segment(*first, segments.get(index + 1).copied(), size)?;
@@ -83,6 +83,8 @@ pub(super) fn recover<P: Process, D: Disk>(
 struct Replay<'a, P: Process, D: Disk> {
     disk: &'a D,
     node: Node<P>,
+    /// The last event, if a clean stop has recorded it.
+    closed_at: Option<Position>,
     /// The position of the next event in the log.
     next: Position,
     tail: Vec<u8>,
@@ -106,7 +108,7 @@ impl<P: Process, D: Disk> Replay<'_, P, D> {
                 let was_synced =
                     |from| Frame::read(&bytes, from).is_some_and(|later| later.synced >= self.next);
                 let written = bytes.iter().rposition(|byte| *byte != 0).unwrap_or(0);
-                if end.is_some() || (offset..written).any(was_synced) {
+                if end.is_some() || self.closed_at >= Some(self.next) || (offset..written).any(was_synced) {
                     return Err(damaged(offset));
                 }
                 break;

@@ -71,7 +71,16 @@ impl<P: Process> Snapshot<P> {
     /// # Errors
     /// Those of the disk.
     pub fn write_to<D: Disk>(&self, disk: &D, name: &str) -> io::Result<Written> {
-        let file = BufWriter::with_capacity(1 << 18, disk.create(name, 0)?);
+        self.write_into(disk.create(name, 0)?, File::sync)
+    }
+
+    /// Writes the bytes of the file to anything, which `finish` gets in the end.
+    pub(crate) fn write_into<W: Write + 'static>(
+        &self,
+        sink: W,
+        finish: impl FnOnce(&mut W) -> io::Result<()>,
+    ) -> io::Result<Written> {
+        let file = BufWriter::with_capacity(1 << 18, sink);
         let parts = Rc::new(RefCell::new(PartsFile { file, at: 0 }));
         let rest = match P::READS_CLOCK {
             true => apart::to_bytes(&(&self.process, self.clock), Box::new(Rc::clone(&parts)))?,
@@ -82,7 +91,7 @@ impl<P: Process> Snapshot<P> {
         parts.write_part(&rest)?;
         parts.file.write_all(&rest_at.to_le_bytes())?;
         parts.file.flush()?;
-        parts.file.get_mut().sync()?;
+        finish(parts.file.get_mut())?;
         Ok(Written { at: self.at, bytes: parts.at })
     }
 }
@@ -138,13 +147,13 @@ struct PartsFile<F> {
     at: u64,
 }
 
-impl<F: File> Parts for Rc<RefCell<PartsFile<BufWriter<F>>>> {
+impl<F: Write> Parts for Rc<RefCell<PartsFile<BufWriter<F>>>> {
     fn write(&mut self, part: &[u8]) -> io::Result<()> {
         self.borrow_mut().write_part(part)
     }
 }
 
-impl<F: File> PartsFile<BufWriter<F>> {
+impl<F: Write> PartsFile<BufWriter<F>> {
     fn write_part(&mut self, part: &[u8]) -> io::Result<()> {
         let len = u32::try_from(part.len()).map_err(|_| Error::other("a value has more than 4 GiB"))?;
         self.file.write_all(&len.to_le_bytes())?;

@@ -38,7 +38,7 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
     {
         return Ok(false);
     }
-    let Opened { node, fresh, .. } =
+    let Opened { node, journal, fresh } =
         Journal::open_sized::<S::Before>(disk.clone(), cluster, before, 0, sizes)?;
     let mut identity = Identity::new::<S>(cluster, me);
     if !fresh {
@@ -54,6 +54,7 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
             .doing("write", disk, || FIRST.into())?;
         disk.sync().doing("sync", disk, String::new)?;
         (identity.begun, identity.taken_over) = (true, Some(node.at()));
+        identity.closed_at = (!journal.is_end_in_doubt()).then(|| node.at());
     }
     identity::write(disk, &identity)?;
     if !fresh {

@@ -221,6 +221,31 @@ fn damage_is_never_taken_for_a_cut_write() {
 }
 
 #[test]
+fn after_a_clean_stop_the_last_write_is_certain() {
+    let mut run = Run::new(4);
+    run.go_on(3).unwrap();
+    let Opened { mut node, mut journal, .. } = run.open().unwrap();
+    assert!(journal.is_end_in_doubt());
+    run.handle(&mut node, Event::Input { caller: Caller(1), input: Add(7) });
+    let batch = node.take_batch().unwrap();
+    journal.append(&batch).unwrap();
+    journal.close().unwrap();
+    assert!(matches!(journal.append(&batch), Err(JournalError::Stopped)));
+
+    let log = run.fill_segments(1);
+    let written = run.disk.change(&log, |bytes| bytes.iter().rposition(|byte| *byte != 0)).flatten().unwrap();
+    for at in 0..=written {
+        let damaged = run.disk.fork();
+        damaged.change(&log, |bytes| bytes[at..].fill(0));
+        let opened = Journal::open::<Numbers>(damaged, "test", Server(0), 1);
+        assert!(matches!(opened, Err(JournalError::Damaged { .. })), "zeros from {at} on");
+    }
+    run.promised = batch.up_to;
+    assert!(!run.open().unwrap().journal.is_end_in_doubt());
+    assert!(run.open().unwrap().journal.is_end_in_doubt(), "that start has not ended cleanly");
+}
+
+#[test]
 fn settled_damage_is_refused() {
     for seed in 0..300 {
         let mut run = Run::new(seed);
@@ -236,7 +261,8 @@ fn settled_damage_is_refused() {
 
 fn change_identity(disk: &Simulated, change: impl FnOnce(&mut serde_json::Map<String, serde_json::Value>)) {
     let rewrite = |bytes: &mut Vec<u8>| {
-        let mut identity = serde_json::from_slice(bytes).unwrap();
+        let mut identity: serde_json::Map<_, _> = serde_json::from_slice(bytes).unwrap();
+        identity.remove("checksum");
         change(&mut identity);
         *bytes = serde_json::to_vec(&identity).unwrap();
     };

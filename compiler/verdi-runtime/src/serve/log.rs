@@ -112,7 +112,11 @@ fn work(
                     snapshot_due: journal.snapshot_due(),
                 })
             }
-            Job::Stop => return,
+            Job::Stop => {
+                return journal
+                    .close()
+                    .unwrap_or_else(|error| tracing::warn!("cannot record the end of the log: {error}"));
+            }
             Job::Adopt(written) => written.and_then(|written| journal.adopt(written)).map(|()| Done::Adopted),
         };
         let failed = done.is_err();

@@ -1,9 +1,8 @@
 //! Connections of nodes that start, and of the tools of operators. They use the port for clients.
 
-use super::{Host, meeting, seed};
+use super::{Host, copy, meeting};
 use crate::cluster::Cluster;
-use crate::disk::Disk;
-use crate::engine::{Engine, HOLD_MAX, Refusal};
+use crate::engine::{Engine, Refusal};
 use crate::folders::Meeting;
 use crate::net::frame::decode;
 use crate::net::handshake::{Greeted, Introduction, send};
@@ -15,11 +14,9 @@ use crate::translation::Translation;
 use anyhow::Result;
 use futures_util::future::join_all;
 use serde::de::DeserializeOwned;
-use std::io::{self, Read};
+use std::io;
 use std::rc::Rc;
 use std::time::Duration;
-use tokio::io::{AsyncWrite, AsyncWriteExt};
-use tokio::sync::oneshot;
 
 /// The longest request, in bytes.
 const REQUEST_MAX: usize = 64 << 10;
@@ -96,7 +93,7 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
                 let reason = "a node runs a later program: make the backup with that one";
                 send(&mut writer, &Copied::Err(reason.into())).await?;
             }
-            Request::Copy => copy(host, &mut writer).await?,
+            Request::Copy => copy::send_state(host, &mut writer).await?,
         }
     }
 }
@@ -137,50 +134,4 @@ async fn input<P: Process>(
 
 fn status<P: Process>(host: &Host<P>) -> Status {
     host.engine.borrow().status(host.peers.connected())
-}
-
-/// A file that is removed in the end.
-struct Scratch<D: Disk>(D, String);
-
-impl<D: Disk> Drop for Scratch<D> {
-    fn drop(&mut self) {
-        // When the node starts again, it removes what is left.
-        let _ = self.0.remove(&self.1);
-    }
-}
-
-async fn copy<P: Process>(host: &Host<P>, writer: &mut (impl AsyncWrite + Unpin)) -> io::Result<()> {
-    let Some(snapshot) = host.change(Engine::copy) else {
-        let reason = format!("the node stood still for longer than {} ms, and went on", HOLD_MAX.as_millis());
-        return send(writer, &Copied::Err(reason)).await;
-    };
-    let number = seed().map_err(io::Error::other)?;
-    // Writing the state takes a while, and must not keep the node from working.
-    let (disk, name) = (host.folder.in_background(), format!("backup-{number}.new"));
-    let file = Scratch(disk.clone(), name.clone());
-    let (done, written) = oneshot::channel();
-    std::thread::Builder::new().name("backup".into()).spawn(move || {
-        // The connection may be gone.
-        let _ = done.send(snapshot.write_to(&disk, &name));
-    })?;
-    let written = written.await.unwrap_or_else(|_| Err(io::Error::other("the thread has ended")));
-    let opened = written.and_then(|written| Ok((written, file.0.open(&file.1)?)));
-    let (written, mut source) = match opened {
-        Ok(opened) => opened,
-        Err(error) => {
-            tracing::warn!("cannot write the copy for a backup: {error}");
-            return send(writer, &Copied::Err(format!("cannot write the copy: {error}"))).await;
-        }
-    };
-    tracing::info!("sends {} bytes for a backup", written.bytes());
-    send(writer, &Copied::Ok((written.position(), written.bytes()))).await?;
-    let mut chunk = vec![0; CHUNK];
-    loop {
-        let len = source.read(&mut chunk)?;
-        if len == 0 {
-            return writer.flush().await;
-        }
-        writer.write_all(&(len as u32).to_le_bytes()).await?;
-        writer.write_all(chunk.get(..len).unwrap_or_default()).await?;
-    }
 }

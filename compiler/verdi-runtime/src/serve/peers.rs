@@ -13,9 +13,10 @@ use serde::Serialize;
 use std::cell::Cell;
 use std::io;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpListener;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, Semaphore};
 
 /// While a longer message arrives, the timers of its receiver wait.
 const LONG: usize = 4 << 20;
@@ -128,15 +129,20 @@ impl Link {
     }
 }
 
-/// Accepts connections of nodes with greater indices.
+/// Accepts connections of nodes with greater indices. Until they have greeted, the limit of the cluster file applies.
 async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener, introduction: Introduction) {
     let me = host.me.index();
+    let free = Arc::new(Semaphore::new(host.cluster.limits.connections.max(1)));
     loop {
+        // The semaphore is never closed.
+        let Ok(permit) = free.clone().acquire_owned().await else { return };
         let (stream, address) = super::next_connection(&listener).await;
         let (host, introduction) = (host.clone(), introduction.clone());
         host.tasks.clone().spawn(async move {
             let later = |party| matches!(party, Party::Node(from) if from as usize > me);
-            match introduction.accept(stream, later).await {
+            let greeted = introduction.accept(stream, later).await;
+            drop(permit);
+            match greeted {
                 Ok(greeted) => serve(&host, greeted).await,
                 Err(error) => {
                     host.counters.strangers.add(1);

@@ -35,7 +35,7 @@ pub enum Failure {
     SyncError,
     /// For a while, a disk is full.
     FullDisk,
-    /// A bit of a file flips while the node is down. This happens to only one node.
+    /// A bit of a file flips while the node is down, or the end of a file is damaged after a clean stop. This happens to only one node.
     Damage,
     /// A node loses its disk. It is removed from the members of the system, and added again with an empty disk. This happens to one node at
     /// a time.
@@ -222,7 +222,13 @@ fn begin<P: Process>(failure: Failure, node: usize, servers: &mut [Server<P>], w
             let is_well = |other: &Server<P>| !other.damaged && other.spoiled.is_none();
             let others_well = servers.iter().enumerate().all(|(at, other)| at == node || is_well(other));
             let server = &mut servers[node];
-            let can = others_well && server.running().is_none() && server.disk.damage().is_some();
+            let can = others_well
+                && match server.running() {
+                    None => server.disk.damage().is_some(),
+                    Some(_) => {
+                        world.random.chance(0.25) && server.stop_cleanly(world) && server.disk.damage_end()
+                    }
+                };
             server.damaged |= can;
             return can;
         }

@@ -161,6 +161,13 @@ impl<P: Process> Server<P> {
         world.arrange(after, Next::Begin { node: self.me.index() });
     }
 
+    /// Stops the node as SIGTERM does, and starts it again soon. Returns whether its journal could be closed.
+    pub(super) fn stop_cleanly(&mut self, world: &mut World<P>) -> bool {
+        let is_closed = self.process.as_mut().is_some_and(|running| running.journal.close().is_ok());
+        self.restart(world, |_| {});
+        is_closed
+    }
+
     /// Starts the node again with another disk.
     pub(super) fn replace_disk(&mut self, disk: Simulated, world: &mut World<P>) {
         self.restart(world, |server| (server.disk, server.damaged) = (disk, false));

@@ -61,6 +61,22 @@ fn never_wrong(seeds: std::ops::Range<u64>) {
 }
 
 #[test]
+fn damage_after_a_clean_stop_loses_nothing() {
+    let mut refusals = 0;
+    for seed in 0..100 {
+        let failures = vec![(Failure::Damage, Duration::from_millis(500))];
+        let outcome =
+            Cluster::new(Settings { failures, time: Duration::from_secs(4), ..settings::<true>(seed) }).run();
+        assert_eq!(wrong(&outcome), None, "seed {seed}");
+        for stopped in outcome.stopped.iter().flatten() {
+            assert!(stopped.reason.contains("is damaged"), "seed {seed}: {}", stopped.reason);
+            refusals += 1;
+        }
+    }
+    assert!(refusals > 30, "{refusals}");
+}
+
+#[test]
 fn state_that_is_not_durable_is_found() {
     assert!((0..100).any(|seed| wrong(&Cluster::new(settings::<false>(seed)).run()).is_some()));
 }

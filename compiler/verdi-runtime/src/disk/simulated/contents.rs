@@ -49,6 +49,18 @@ impl Contents {
         self.lost = self.overwritten.len();
     }
 
+    /// Flips a bit or zeroes a sector among the last written bytes. Returns whether there are any.
+    pub(super) fn damage_end(&mut self, random: &mut Random) -> bool {
+        let Some(last) = self.data.iter().rposition(|byte| *byte != 0) else { return false };
+        let at = last - random.below(last.min(SECTOR) as u64 + 1) as usize;
+        if random.chance(0.5) {
+            self.data[at] ^= 1 << random.below(8);
+        } else {
+            self.data.chunks_mut(SECTOR).skip(at / SECTOR).take(1).for_each(|sector| sector.fill(0));
+        }
+        true
+    }
+
     /// A loss of power. Of the data that was not synced, either nothing is kept, or everything, or everything up to some byte, or some
     /// sectors. Data that a sync failed to write is lost.
     pub(super) fn cut_power(&mut self, random: &mut Random) {

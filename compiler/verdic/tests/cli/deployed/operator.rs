@@ -4,6 +4,7 @@ mod store;
 
 use futures_util::future::join_all;
 use kv::{Input, Member, Node, Output};
+use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -26,6 +27,21 @@ impl Store {
         std::fs::remove_dir_all(self.folder.path().join("data")).unwrap();
         self.succeeds(&["restore", backup]);
         (0..3).for_each(|node| self.serve(node));
+    }
+
+    /// Waits until a node has ended.
+    fn exit_code(&mut self, node: usize) -> Option<i32> {
+        let (since, process) = (Instant::now(), self.nodes[node].as_mut().unwrap());
+        while process.try_wait().unwrap().is_none() {
+            assert!(since.elapsed() < PATIENCE, "the node goes on");
+            std::thread::sleep(Duration::from_millis(50));
+        }
+        process.wait().unwrap().code()
+    }
+
+    /// What a node has logged since its last start.
+    fn log(&self, node: usize) -> String {
+        std::fs::read_to_string(self.folder.path().join(format!("{node}.log"))).unwrap()
     }
 
     fn client(&self) -> Client<Member> {
@@ -197,15 +213,64 @@ fn a_node_stops_rather_than_drop_what_a_majority_has_lost() {
     std::fs::rename(copy, store.data(1)).unwrap();
     (1..3).for_each(|node| store.serve(node));
     assert_eq!(store.eventually(&["get", "a"]), "Missing\n");
-    for _ in 0..2 {
-        store.serve(0);
-        let (since, node) = (Instant::now(), store.nodes[0].as_mut().unwrap());
-        while node.try_wait().unwrap().is_none() {
-            assert!(since.elapsed() < PATIENCE, "the node goes on");
-            std::thread::sleep(Duration::from_millis(50));
-        }
-        assert_eq!(node.wait().unwrap().code(), Some(3));
-    }
+    store.serve(0);
+    assert_eq!(store.exit_code(0), Some(3));
+
+    // A service manager starts it again.
+    store.serve(0);
+    store.wait("talks to nobody", 1);
+    store.eventually(&["put", "a", "later"]);
+    store.succeeds(&["backup", "kept", "--without", "1", "--without", "2"]);
+    store.restore("kept");
+    assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"3\")\n");
+}
+
+#[test]
+fn damage_to_the_last_write_is_refused_after_a_clean_stop() {
+    let mut store = Store::start();
+    store.eventually(&["transfer", "Replica[0]"]);
+    store.eventually(&["put", "a", "the last value"]);
+    let process = store.nodes[0].as_ref().unwrap().id().to_string();
+    assert!(Command::new("sh").args(["-c", "kill $0", &process]).status().unwrap().success());
+    assert_eq!(store.exit_code(0), Some(0));
+
+    let files = std::fs::read_dir(store.data(0)).unwrap().map(|entry| entry.unwrap().path());
+    let log =
+        files.filter(|path| path.file_name().unwrap().to_string_lossy().starts_with("log-")).max().unwrap();
+    let mut bytes = std::fs::read(&log).unwrap();
+    let last = bytes.iter().rposition(|byte| *byte != 0).unwrap();
+    bytes[last] ^= 1;
+    std::fs::write(log, bytes).unwrap();
+    store.serve(0);
+    assert_eq!(store.exit_code(0), Some(4));
+    assert!(store.log(0).contains("is damaged"), "{}", store.log(0));
+
+    store.kill(1);
+    store.serve(1);
+    store.wait("takes part", 2);
+    assert!(store.log(1).contains("no record of a clean stop"), "{}", store.log(1));
+}
+
+#[test]
+fn idle_connections_leave_descriptors_for_the_data() {
+    let mut store = Store::new();
+    let mut limited = Command::new("sh");
+    limited.args(["-c", "ulimit -n 180 && exec $0 serve 0 2> 0.log"]).arg(store.command(&[]).get_program());
+    store.nodes[0] = Some(limited.current_dir(store.folder.path()).spawn().unwrap());
+    (1..3).for_each(|node| store.serve(node));
+    store.wait("takes part", 3);
+    assert!(store.log(0).contains("takes 20 connections at each port instead of 1024"), "{}", store.log(0));
+
+    let place = Cluster::read::<Node>(&store.file()).unwrap().nodes.remove(0);
+    let addresses = [place.http.unwrap(), place.peers];
+    let idle: Vec<_> = addresses.iter().cycle().take(200).map(|to| TcpStream::connect(to).unwrap()).collect();
+    // It writes the new mark of this node to a file.
+    store.kill(1);
+    store.serve(1);
+    store.wait("takes part", 3);
+    assert!(!store.log(0).contains("open files"), "{}", store.log(0));
+    drop(idle);
+    store.eventually(&["transfer", "Replica[0]"]);
 }
 
 #[test]
