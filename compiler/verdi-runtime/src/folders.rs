@@ -233,6 +233,11 @@ impl<D: Disk> Folders<D> {
         }
     }
 
+    /// Whether a node that has run is of the cluster of this one.
+    pub(crate) fn is_of_same_cluster(&self, other: &Standing) -> bool {
+        other.is_of_cluster(self.contents.marks.backup, &self.contents.origins).is_ok()
+    }
+
     /// The last mark of a node, if it has ever been seen.
     pub(crate) fn mark_of(&self, node: &str) -> Option<u64> {
         self.contents.others.get(node).map(|seen| seen.mark)

@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 /// A field that the runtime adds to the state while a change of members is not known to be committed.
 pub(crate) const CHANGING: &str = "members_change";
 
+/// How [`Status::waits_for`] begins if the node has entries that the others have lost.
+pub(crate) const WITNESS: &str = "It talks to nobody";
+
 /// The condition of a node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Status {
@@ -24,6 +27,11 @@ impl Status {
     /// Whether the node counts another one among the members.
     pub(crate) fn has_member(&self, name: &str) -> bool {
         self.relies_on.iter().any(|member| member == name)
+    }
+
+    /// Whether the node has entries that the others have lost.
+    pub(crate) fn is_witness(&self) -> bool {
+        self.waits_for.starts_with(WITNESS)
     }
 
     /// The term in which the node leads, if the system has leaders. One that was deposed may not know it yet.

@@ -171,35 +171,42 @@ impl<const KEEPS: bool, const VERSION: u64> Process for Numbers<KEEPS, VERSION> 
     }
 }
 
-impl Successor for Numbers<true, 2> {
-    type Before = Numbers;
+macro_rules! succeeds {
+    ($new:literal, $before:ty) => {
+        impl Successor for Numbers<true, $new> {
+            type Before = $before;
 
-    fn state(before: &Numbers) -> Result<Option<Self>, Fault> {
-        Ok(Some(Self { numbers: before.numbers.clone(), ..Self::new(before.me)? }))
-    }
+            fn state(before: &$before) -> Result<Option<Self>, Fault> {
+                Ok(Some(Self { numbers: before.numbers.clone(), ..Self::new(before.me)? }))
+            }
 
-    fn message_now(before: &Message) -> Option<Message> {
-        Some(before.clone())
-    }
+            fn message_now(before: &Message) -> Option<Message> {
+                Some(before.clone())
+            }
 
-    fn message_before(message: &Message) -> Option<Message> {
-        Some(message.clone())
-    }
+            fn message_before(message: &Message) -> Option<Message> {
+                Some(message.clone())
+            }
 
-    fn input_now(before: &Add) -> Option<Add> {
-        Some(before.clone())
-    }
+            fn input_now(before: &Add) -> Option<Add> {
+                Some(before.clone())
+            }
 
-    fn input_before(input: &Add) -> Option<Add> {
-        // The earlier program does not know negative numbers.
-        Some(input.clone()).filter(|Add(number)| *number >= 0)
-    }
+            fn input_before(input: &Add) -> Option<Add> {
+                // The earlier program does not know negative numbers.
+                Some(input.clone()).filter(|Add(number)| *number >= 0)
+            }
 
-    fn output_now(before: &Answer) -> Option<Answer> {
-        Some(before.clone())
-    }
+            fn output_now(before: &Answer) -> Option<Answer> {
+                Some(before.clone())
+            }
 
-    fn output_before(output: &Answer) -> Option<Answer> {
-        Some(output.clone())
-    }
+            fn output_before(output: &Answer) -> Option<Answer> {
+                Some(output.clone())
+            }
+        }
+    };
 }
+
+succeeds!(2, Numbers);
+succeeds!(3, Numbers<true, 2>);

@@ -11,7 +11,8 @@ use crate::net::request::{CHUNK, Copied, Request};
 use crate::node::Position;
 use crate::process::{Identity, Process};
 use crate::serve::operator::ask;
-use anyhow::{Context, Result, ensure};
+use crate::status::Status;
+use anyhow::{Context, Result, bail, ensure};
 use futures_util::future::join_all;
 use std::io::{BufWriter, Write};
 use std::path::Path;
@@ -40,6 +41,7 @@ pub fn backup<P: Process>(
         let operator = Introduction { before: None, ..client::operator::<P>(cluster)? };
         let nodes: Vec<P::Node> = crate::engine::all::<P>().filter(|node| !without.contains(node)).collect();
         ensure!(!nodes.is_empty(), "there is no node left to copy");
+        check_histories(cluster, &operator, &nodes).await?;
         let mut last = None;
         for _ in 0..ATTEMPTS {
             let connections = connect(cluster, &operator, &nodes).await?;
@@ -55,6 +57,24 @@ pub fn backup<P: Process>(
         }
         Err(last.unwrap_or_else(|| anyhow::anyhow!("no node answered"))).context("the nodes cannot be copied")
     })
+}
+
+/// Checks that no node has entries which another has lost: a restore could keep only one of the two histories. Nodes that do not answer
+/// are reported later.
+async fn check_histories<N: Identity>(cluster: &Cluster, operator: &Introduction, nodes: &[N]) -> Result<()> {
+    let asked = nodes.iter().map(|node| ask::<Status>(operator, cluster, node.index(), &Request::Status));
+    let statuses = join_all(asked).await;
+    let first = |is_witness| {
+        let is_such = |status: &Result<Status>| status.as_ref().is_ok_and(|it| it.is_witness() == is_witness);
+        statuses.iter().position(is_such).and_then(|at| nodes.get(at))
+    };
+    if let (Some(witness), Some(other)) = (first(true), first(false)) {
+        bail!(
+            "{witness} has committed entries that {other} has lost, and a backup can keep only one history. Leave out either \
+             {witness} or all others with `--without`"
+        );
+    }
+    Ok(())
 }
 
 async fn connect<N: Identity>(

@@ -6,7 +6,7 @@ use crate::disk::Disk;
 use crate::folders::{Meeting, Standing};
 use crate::node::Event;
 use crate::process::{Identity, Process, named};
-use crate::status::{field, some_node};
+use crate::status::{WITNESS, field, some_node};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -112,6 +112,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     fn leads_again(&self, other: &Standing) -> bool {
         let Meeting { node, marks, .. } = &other.folder;
         other.leads
+            && self.folders.is_of_same_cluster(other)
             && self
                 .node
                 .process()
@@ -407,7 +408,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// Why the node does not take part; empty if it does. Nodes that are no members have no say, and nor has a minority.
     pub(super) fn waits_for(&self) -> String {
         if self.folders.is_witness() {
-            return format!("It talks to nobody: {LOST}");
+            return format!("{WITNESS}: {LOST}");
         }
         let (mut reasons, mut refusals) = (Vec::new(), BTreeMap::<&str, Vec<&str>>::new());
         let counts = |node: &P::Node| self.is_new || self.node.process().relies_on(*node);

@@ -38,7 +38,7 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
     {
         return Ok(false);
     }
-    let Opened { node, journal, fresh } =
+    let Opened { node, mut journal, fresh } =
         Journal::open_sized::<S::Before>(disk.clone(), cluster, before, 0, sizes)?;
     let mut identity = Identity::new::<S>(cluster, me);
     if !fresh {
@@ -49,6 +49,10 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
             found: found.to_string(),
             wanted: identity.to_string(),
         })?;
+        if found.taken_over.is_some() {
+            // The earlier program still needs the file that this one is about to write.
+            journal.adopt(Snapshot::of(&node).write(disk)?)?;
+        }
         Snapshot { at: node.at(), process, clock }
             .write_to(disk, FIRST)
             .doing("write", disk, || FIRST.into())?;

@@ -162,6 +162,30 @@ fn a_new_program_takes_over_whenever_it_is_interrupted() {
 }
 
 #[test]
+fn a_second_take_over_can_be_interrupted_before_any_snapshot() {
+    type Third = Numbers<true, 3>;
+    let take_over =
+        |disk: &Simulated| super::take_over::<Third, _>(disk, "test", Server(0), Server(0), SIZES);
+    let mut run = Run::new(5);
+    run.go_on(10).unwrap();
+    let numbers = run.open().unwrap().node.process().numbers.clone();
+    super::take_over::<Numbers<true, 2>, _>(&run.disk, "test", Server(0), Server(0), SIZES).unwrap();
+    for (operations, loses_power) in (1..80).flat_map(|count| [(count, false), (count, true)]) {
+        let disk = run.disk.fork();
+        disk.stop_after(operations);
+        let _ = take_over(&disk);
+        if loses_power {
+            disk.cut_power()
+        } else {
+            disk.restart()
+        }
+        take_over(&disk).unwrap();
+        let opened = Journal::open_sized::<Third>(disk, "test", Server(0), 1, SIZES).unwrap();
+        assert!(opened.node.process().numbers == numbers, "{operations} operations");
+    }
+}
+
+#[test]
 fn a_write_can_end_at_any_byte() {
     let mut run = Run::new(3);
     let Opened { mut node, mut journal, .. } = run.open().unwrap();

@@ -29,6 +29,11 @@ impl Store {
         (0..3).for_each(|node| self.serve(node));
     }
 
+    fn signal(&self, node: usize, name: &str) {
+        let process = self.nodes[node].as_ref().unwrap().id().to_string();
+        assert!(Command::new("sh").args(["-c", "kill -s $0 $1", name, &process]).status().unwrap().success());
+    }
+
     /// Waits until a node has ended.
     fn exit_code(&mut self, node: usize) -> Option<i32> {
         let (since, process) = (Instant::now(), self.nodes[node].as_mut().unwrap());
@@ -197,6 +202,15 @@ fn one_node_restores_a_cluster_twice() {
 
 #[test]
 fn a_node_stops_rather_than_drop_what_a_majority_has_lost() {
+    keeps_what_a_majority_has_lost(false);
+}
+
+#[test]
+fn a_node_that_was_only_suspended_keeps_what_a_majority_has_lost() {
+    keeps_what_a_majority_has_lost(true);
+}
+
+fn keeps_what_a_majority_has_lost(is_suspended: bool) {
     let mut store = Store::start();
     store.eventually(&["transfer", "Replica[0]"]);
     // Node 1 is put back to a copy that has its current mark, as one does that is made while it runs.
@@ -207,19 +221,30 @@ fn a_node_stops_rather_than_drop_what_a_majority_has_lost() {
     for value in ["1", "2", "3"] {
         store.eventually(&["put", "a", value]);
     }
-    (0..2).for_each(|node| store.kill(node));
+    if is_suspended {
+        store.signal(0, "STOP")
+    } else {
+        store.kill(0)
+    }
+    store.kill(1);
     std::fs::copy(marks, copy.join("folders")).unwrap();
     std::fs::remove_dir_all(store.data(1)).unwrap();
     std::fs::rename(copy, store.data(1)).unwrap();
     (1..3).for_each(|node| store.serve(node));
-    assert_eq!(store.eventually(&["get", "a"]), "Missing\n");
-    store.serve(0);
+    assert_eq!(store.eventually(&["get", "a", "--node", "1"]), "Missing\n");
+    if is_suspended {
+        store.signal(0, "CONT")
+    } else {
+        store.serve(0)
+    }
     assert_eq!(store.exit_code(0), Some(3));
 
     // A service manager starts it again.
     store.serve(0);
     store.wait("talks to nobody", 1);
     store.eventually(&["put", "a", "later"]);
+    let (told, is_made) = store.run(&["backup", "mixed"]);
+    assert!(!is_made && told.contains("only one history"), "{told}");
     store.succeeds(&["backup", "kept", "--without", "1", "--without", "2"]);
     store.restore("kept");
     assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"3\")\n");
@@ -230,8 +255,7 @@ fn damage_to_the_last_write_is_refused_after_a_clean_stop() {
     let mut store = Store::start();
     store.eventually(&["transfer", "Replica[0]"]);
     store.eventually(&["put", "a", "the last value"]);
-    let process = store.nodes[0].as_ref().unwrap().id().to_string();
-    assert!(Command::new("sh").args(["-c", "kill $0", &process]).status().unwrap().success());
+    store.signal(0, "TERM");
     assert_eq!(store.exit_code(0), Some(0));
 
     let files = std::fs::read_dir(store.data(0)).unwrap().map(|entry| entry.unwrap().path());
