@@ -1,10 +1,11 @@
-//! The function through which nodes apply inputs to their machine. It tells the runtime what came of each, and keeps a fault of the machine
-//! from stopping the node.
+//! The functions through which nodes apply inputs to their machine and fire its timers. They tell the runtime what came of each, and keep
+//! a fault of the machine from stopping the node.
 
 use crate::Emitter;
+use crate::names::labels;
 use crate::signature::Signature;
 use verdi_hir::Replicated;
-use verdi_hir::hir::{FnId, MachineOp, SystemId};
+use verdi_hir::hir::{FnDef, FnId, MachineOp, SystemId, TIMEOUT, Ty};
 
 impl Emitter<'_> {
     /// The signature of what a call of a function calls. For `S.apply` of the outermost machine, which only nodes call, this is the function
@@ -71,5 +72,44 @@ impl Emitter<'_> {
             signature.name
         );
         (signature, text)
+    }
+
+    /// If a function fires the timers of a machine and may fault: its text under another name, and a function in its place that does not.
+    pub(crate) fn firing(&mut self, def: &FnDef, signature: &Signature, text: &str) -> Option<String> {
+        let state = &def.code.locals[*def.code.params.first()?].ty;
+        let (Ty::Data(id, _), TIMEOUT, true) = (state, def.name.as_str(), signature.faults) else {
+            return None;
+        };
+        let (clock, timers) = self.time_fields(*id)?;
+        let timers: Vec<String> = timers.iter().map(|due| format!("&mut state.{due}")).collect();
+        let (name, inner) =
+            (&signature.name, self.functions.names.unique(format!("{}_handlers", signature.name)));
+        let (reference, owned) = if signature.borrows[0] { ("&", "state.clone()") } else { ("", "state") };
+        Some(format!(
+            "/// Fires the earliest timer. If its handler faults, the state stays as it was, and the timer fires again later.\n\
+             pub fn {name}(state: {reference}{}) -> Result<{}, Fault> {{ Ok(verdi_runtime::machine::firing({owned}, |state| {}, \
+             |state| verdi_runtime::machine::postpone([{}], state.{clock}))) }}\n\n{}",
+            self.ty(state),
+            self.ty(&def.result),
+            signature.call(&inner, [("state", false)]),
+            timers.join(", "),
+            text.replacen(&format!("pub fn {name}("), &format!("fn {inner}("), 1)
+        ))
+    }
+
+    /// In the state of a timed machine: the field with its clock, and those that say when its timers are due. They come last, around one
+    /// that says whether it has started.
+    pub(crate) fn time_fields(&self, state: verdi_hir::hir::TypeId) -> Option<(String, Vec<String>)> {
+        let fields = &self.program.types[state].ctors.first()?.fields;
+        let mut names = labels(fields);
+        let timers = names.split_off(fields.iter().rposition(|(_, ty)| *ty == Ty::Bool)? + 1);
+        Some((names.into_iter().nth_back(1)?, timers))
+    }
+
+    /// What follows a call of a function in a handler. An input may start a timer with any duration, and the time until the instant at
+    /// which that is due must not overflow.
+    pub(crate) fn after_call(&self, id: FnId) -> String {
+        let is_due = self.program.fns[id].name == verdi_hir::hir::DUE;
+        if is_due { format!(".map(|due| due.max({}::default()))", self.names.time) } else { String::new() }
     }
 }

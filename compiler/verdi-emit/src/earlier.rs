@@ -86,6 +86,13 @@ pub(crate) fn constant_in(text: &str, name: &str) -> Option<String> {
     Some(value.split(';').next()?.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
+/// How to call the function with this name, or this name and a number, whose first parameter has a type.
+pub(crate) fn function_of(functions: &str, name: &str, ty: &str) -> Option<Signature> {
+    let numbered = std::iter::once(name.to_owned()).chain((2..).map(|number| format!("{name}_{number}")));
+    let all = numbered.map_while(|name| signature(functions, &name));
+    all.filter(|(_, first)| first.as_deref() == Some(ty)).map(|(signature, _)| signature).next()
+}
+
 /// How to call a function in the text of a module, and the name of its first parameter's type.
 pub(crate) fn signature(functions: &str, name: &str) -> Option<(Signature, Option<String>)> {
     let file = syn::parse_file(functions).ok()?;

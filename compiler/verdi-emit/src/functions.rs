@@ -12,6 +12,8 @@ use verdi_hir::hir::FnId;
 pub(crate) struct Functions {
     pub(crate) signatures: BTreeMap<FnId, Signature>,
     texts: BTreeMap<FnId, String>,
+    /// What is emitted in place of some of these texts. It differs only at a fault, so it is not part of the fingerprint.
+    guarded: BTreeMap<FnId, String>,
     /// The signatures and texts of the functions that nodes call in place of `S.apply`.
     pub(crate) on_nodes: BTreeMap<FnId, (Signature, String)>,
     /// The names of these functions, and of those that return parameters of the system.
@@ -23,6 +25,7 @@ impl Default for Functions {
         Self {
             signatures: BTreeMap::new(),
             texts: BTreeMap::new(),
+            guarded: BTreeMap::new(),
             on_nodes: BTreeMap::new(),
             names: imported().collect(),
         }
@@ -50,6 +53,8 @@ impl Emitter<'_> {
             let (text, found) = self.attempt(id, &signature);
             if found == signature {
                 let text = if is_upgraded { self.upgraded(def, &found, &text) } else { text };
+                let guarded = self.firing(def, &found, &text);
+                self.functions.guarded.extend(guarded.map(|text| (id, text)));
                 self.functions.texts.insert(id, text);
                 self.functions.signatures.insert(id, found.clone());
                 return found;
@@ -88,7 +93,9 @@ impl Emitter<'_> {
 
     /// `functions.rs`, if there are any.
     pub(crate) fn functions_module(&mut self) -> Option<String> {
-        let mut text = self.functions_text();
+        let Functions { texts, guarded, .. } = &self.functions;
+        let mut text: String =
+            texts.iter().map(|(id, text)| guarded.get(id).unwrap_or(text).as_str()).collect();
         text.extend(self.functions.on_nodes.values().map(|(_, text)| text.as_str()));
         if text.is_empty() {
             return None;

@@ -33,7 +33,7 @@ mod upgrade;
 
 pub use earlier::Earlier;
 pub use names::crate_name;
-pub use package::{Package, Runtime};
+pub use package::{LOCK, Package, Runtime};
 pub use source::Source;
 
 use data::DataTypes;
@@ -166,10 +166,8 @@ impl<'a> Emitter<'a> {
 
     /// Prepares to take over from an earlier crate.
     fn take_over(&mut self, earlier: &Earlier) -> Result<(), String> {
-        let machine = verdi_hir::Replicated::outermost(self.program, self.applied.system);
-        let is_timed =
-            machine.as_ref().is_some_and(|it| verdi_hir::is_timed(&self.program.systems[it.machine].members));
-        let defers = machine.is_some_and(|machine| machine.defers);
+        let defers =
+            verdi_hir::Replicated::outermost(self.program, self.applied.system).is_some_and(|it| it.defers);
         let difference = if !earlier.has_protocol(&self.protocol()) || earlier.defers() != defers {
             "its types differ from those of this system"
         } else if !self.has_handlers_of(earlier) {
@@ -180,9 +178,6 @@ impl<'a> Emitter<'a> {
         };
         if self.machine.is_some() {
             return Err(format!("{difference}, and its machine is `extern`"));
-        }
-        if is_timed {
-            return Err(format!("{difference}, and its machine has a clock or timers"));
         }
         self.succession = Some(Succession::new(self.program, self.applied.system, &mut self.names, earlier)?);
         Ok(())

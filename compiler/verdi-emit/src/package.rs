@@ -13,6 +13,9 @@ use verdi_hir::lower::LoweredSystem;
 /// The names and contents of the files of `verdi-runtime`.
 const RUNTIME: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/runtime.rs"));
 
+/// The file with the versions of the dependencies. Cargo changes it, so it is only written once.
+pub const LOCK: &str = "Cargo.lock";
+
 /// The location of `verdi-runtime` for an emitted crate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Runtime {
@@ -61,16 +64,17 @@ impl Package {
         }
         let mut files = vec![
             ("Cargo.toml".to_owned(), manifest),
+            (LOCK.to_owned(), lock(name)),
             ("README.md".to_owned(), readme),
             (".gitignore".to_owned(), "/target\n/data\n".to_owned()),
             ("src/main.rs".to_owned(), layout(format(&main))),
         ];
         files.extend(modules.files.into_iter().map(|(name, text)| (format!("src/{name}"), text)));
-        let mut own = Vec::new();
+        let mut own = vec![LOCK.to_owned()];
         if let (Some(name), Some(test)) = (modules.own, modules.test) {
             files.push((format!("tests/{name}"), layout(test.replace("{library}", &library))));
             // The user's code may need further dependencies, so the manifest belongs to the user as well.
-            own = vec!["Cargo.toml".to_owned(), format!("src/{name}")];
+            own.extend(["Cargo.toml".to_owned(), format!("src/{name}")]);
         }
         if *runtime == Runtime::Vendored {
             files
@@ -78,6 +82,16 @@ impl Package {
         }
         Ok(Self { files, own, notes: modules.notes })
     }
+}
+
+/// The contents of [`LOCK`]: the versions that `verdi-runtime` is tested with, and the crate itself at its place in the alphabet.
+fn lock(name: &str) -> String {
+    let mut entries: Vec<&str> = include_str!("dependencies.lock").split_inclusive("\n\n").collect();
+    let own = format!(
+        "[[package]]\nname = \"{name}\"\nversion = \"0.1.0\"\ndependencies = [\n \"serde\",\n \"verdi-runtime\",\n]\n\n"
+    );
+    entries.insert(entries.partition_point(|entry| *entry < own.as_str()), &own);
+    entries.concat().trim_end().to_owned() + "\n"
 }
 
 /// Text for the inside of a string of TOML.

@@ -19,7 +19,25 @@ impl<'a> Emitter<'a> {
             Some(Shape::Variant(members, _)) => fill(CHANGES, &[("members", &members)]),
             _ => String::new(),
         };
-        fill(&(TEXT.to_owned() + &changes), &[("command", &command), ("kind", &self.names.kinds[&id].ty)])
+        let elections = if self.elects(kind) { ELECTIONS } else { "" };
+        fill(
+            &[TEXT, &changes, elections].concat(),
+            &[("command", &command), ("kind", &self.names.kinds[&id].ty)],
+        )
+    }
+
+    /// Whether a kind has what [`ELECTIONS`] and the runtime use, and no other durable state besides its log.
+    fn elects(&self, kind: &Kind) -> bool {
+        let members = &self.system.members;
+        let durable = fields(kind, Durability::Durable);
+        let has = |name: &str, ty: Ty| durable.iter().any(|field| field.name == name && field.ty == ty);
+        let position = durable.iter().find(|field| field.name == "base").map(|field| &field.ty);
+        let asks = |message: &Variant| message.name == "RequestVote" && field(message, "last") == position;
+        durable.len() == 6
+            && has("term", Ty::Int)
+            && has("voted", Ty::Bool)
+            && members.messages.iter().any(asks)
+            && members.timers.iter().any(|timer| timer.name == "election")
     }
 
     /// The constructor beside that for requests whose entries change the members, if there is one.
@@ -109,5 +127,17 @@ fn last_change(&self, after: i64) -> Option<(i64, bool)> {
         <members> { replicas, .. } => Some((index, replicas.contains(&node.me))),
         _ => None,
     })
+}
+";
+
+const ELECTIONS: &str = "
+fn promises(&self) -> Option<[i64; 3]> {
+    let Self::<kind>(node) = self;
+    Some([node.durable.term, node.durable.voted.into(), node.durable.reserved])
+}
+
+fn candidacy(message: &Message) -> Option<(i64, i64)> {
+    let Message::RequestVote { last, .. } = message else { return None };
+    Some((last.term, last.index))
 }
 ";

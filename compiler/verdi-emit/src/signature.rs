@@ -13,7 +13,7 @@ pub(crate) struct Signature {
 impl Signature {
     /// A call of the function at this path, without `?`. Each argument is a variable, and whether it is
     /// a reference.
-    pub(crate) fn call(&self, path: &str, args: [(&str, bool); 3]) -> String {
+    pub(crate) fn call<const N: usize>(&self, path: &str, args: [(&str, bool); N]) -> String {
         let each = args.iter().zip(&self.borrows).map(|((arg, is_reference), borrows)| {
             match (*borrows, *is_reference) {
                 (true, false) => format!("&{arg}"),

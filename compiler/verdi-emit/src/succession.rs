@@ -4,6 +4,7 @@
 //! nodes. The state of the machine that the nodes replicate stays that of the earlier program until the first input that was taken when all
 //! nodes ran the new one.
 
+mod time;
 mod translation;
 mod types;
 
@@ -42,15 +43,23 @@ pub(crate) struct Successors {
     pub(crate) notes: Vec<String>,
 }
 
+/// The functions of the machine, which replace those of the earlier program.
+pub(crate) struct MachineFunctions {
+    apply: Signature,
+    init: Signature,
+    advance: Option<Signature>,
+    due: Option<Signature>,
+}
+
 /// The machine of the earlier program.
 struct MachineBefore {
     /// The type of its state on nodes.
     state: String,
     /// An expression for its first state.
     init: String,
-    /// The function that applies inputs.
-    apply: String,
-    signature: Signature,
+    /// The module with its functions, and the one that applies inputs.
+    module: String,
+    apply: Signature,
 }
 
 impl Succession {
@@ -78,6 +87,10 @@ impl Succession {
         &self.logic
     }
 
+    pub(crate) fn is_timed(&self) -> bool {
+        self.machine.advance.is_some()
+    }
+
     /// See [`Emitter::type_on_nodes`].
     pub(crate) fn type_on_nodes(&self, id: TypeId) -> Option<&str> {
         (self.machine.state == id && !self.in_machine).then_some(&self.state)
@@ -92,9 +105,13 @@ impl Succession {
             let name = format!("{}::default", self.state);
             return Some(Signature { name, borrows: Vec::new(), faults: false });
         }
-        let name = format!("super::{}::apply", self.module);
-        let is_apply = id == self.machine.apply;
-        is_apply.then(|| Signature { name, borrows: vec![false, true, false], faults: true })
+        let (name, borrows, faults) = match Some(id) {
+            it if it == self.machine.advance => ("advance", vec![false, false], true),
+            it if it == self.machine.due => ("due", vec![true], false),
+            _ if id == self.machine.apply => ("apply", vec![false, true, false], true),
+            _ => return None,
+        };
+        Some(Signature { name: format!("super::{}::{name}", self.module), borrows, faults })
     }
 
     /// See [`Emitter::machine_place`].
@@ -114,8 +131,8 @@ impl Succession {
             return Ok(MachineBefore {
                 init: format!("{before}::{module}::{state}::default()"),
                 state,
-                apply: format!("{before}::{module}::apply"),
-                signature: Signature {
+                module,
+                apply: Signature {
                     name: "apply".to_owned(),
                     borrows: vec![false, true, false],
                     faults: true,
@@ -130,8 +147,8 @@ impl Succession {
         Ok(MachineBefore {
             state,
             init: format!("{before}::{module}::{INIT}(){}", init.question_mark()),
-            apply: format!("{before}::{module}::{APPLY}"),
-            signature,
+            module: module.to_owned(),
+            apply: signature,
         })
     }
 }
@@ -156,26 +173,31 @@ impl Emitter<'_> {
         self.succession.as_ref().is_some_and(|succession| succession.machine.state == id)
     }
 
-    /// The functions of the machine, which replace those of the earlier program. `None` if this program takes over from none.
-    pub(crate) fn machine_functions(&mut self) -> Option<(Signature, Signature)> {
+    /// `None` if this program takes over from none.
+    pub(crate) fn machine_functions(&mut self) -> Option<MachineFunctions> {
         let machine = self.succession.as_ref()?.machine.clone();
         self.in_machine(true, |emitter| {
-            Some((emitter.function(machine.apply), emitter.function(machine.init)))
+            Some(MachineFunctions {
+                apply: emitter.function(machine.apply),
+                init: emitter.function(machine.init),
+                advance: machine.advance.map(|id| emitter.function(id)),
+                due: machine.due.map(|id| emitter.function(id)),
+            })
         })
     }
 
-    /// The modules with the earlier program and the translations. `apply` and `init` are functions of the machine, and `modules` the
-    /// others of the crate.
+    /// The modules with the earlier program and the translations. `modules` are the others of the crate.
     ///
     /// # Errors
     /// What cannot be translated.
     pub(crate) fn succession_modules(
         &self,
-        (apply, init): &(Signature, Signature),
+        machine: &MachineFunctions,
         modules: &[(String, String)],
     ) -> Result<Successors, String> {
         let Some(succession) = &self.succession else { return Ok(Successors::default()) };
-        let Succession { state, before, earlier, .. } = succession;
+        let (Succession { state, before, earlier, .. }, MachineFunctions { apply, init, .. }) =
+            (succession, machine);
         let machine_before = succession.machine_before()?;
         let old = Side::new(before, earlier.modules(), &machine_before.state);
         let texts = modules.iter().map(|(name, text)| (name.as_str(), text.as_str()));
@@ -195,13 +217,17 @@ impl Emitter<'_> {
             let args = [(state, false), ("input", is_reference), ("caller", false)];
             signature.call(path, args) + signature.question_mark()
         };
-        let apply_before = call(&machine_before.signature, &machine_before.apply, "before", false);
+        let (time, started) = self.time_functions(succession, &machine_before, machine)?;
+        let path = format!("{before}::{}::{}", machine_before.module, machine_before.apply.name);
+        let apply_before = call(&machine_before.apply, &path, "before", false);
         let apply = call(apply, &format!("super::{functions}::{}", apply.name), "machine", true);
         let init = format!("super::{functions}::{}(){}", init.name, init.question_mark());
         let input_before = translator.function(Way::Back, &Type::named("Input"), &Type::named("Input"))?;
         let output = translator.function(Way::Forward, &Type::named("Output"), &Type::named("Output"))?;
         let (output_type, outputs) = outputs(earlier.defers(), succession.machine.defers);
         let values = [
+            ("time", time.as_str()),
+            ("started", &started),
             ("Output", output_type),
             ("outputs", outputs),
             ("before", before.as_str()),
@@ -286,6 +312,8 @@ pub fn apply(
     Ok((Versioned::Now(after), outputs))
 }
 
+<time>
+
 impl Continues<<Before>> for <Own> {
     fn initial() -> Result<Self, Fault> {
         Ok(<init>)
@@ -294,6 +322,7 @@ impl Continues<<Before>> for <Own> {
     fn continuing(it: &<Before>) -> Result<Self, Fault> {
         <now>
         let new = Self::initial()?;
+        <started>
         let state = || Some(<continued>);
         state().ok_or_else(unknown)
     }

@@ -115,7 +115,9 @@ impl Emitter<'_> {
         let upgrade = self.upgrade.as_ref().map(|upgrade| upgrade.logic.as_slice());
         let earlier =
             upgrade.or(self.succession.as_ref().map(Succession::logic)).unwrap_or_default().iter().copied();
-        let own = fingerprint(&self.functions_text(), parameters);
+        // Inputs need not reach the code of timers, which is part of the handlers.
+        let timers = self.succession.as_ref().filter(|it| it.is_timed()).and_then(|_| self.handlers());
+        let own = fingerprint(&self.functions_text(), parameters).map(|own| own ^ timers.unwrap_or(0));
         let all: Vec<String> = earlier.chain(own).map(|number| format!("{number:#x}")).collect();
         format!("&[{}]", all.join(", "))
     }

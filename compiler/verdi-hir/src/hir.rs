@@ -31,7 +31,7 @@ pub use checks::{
 pub use expressions::{
     Arm, Clauses, Condition, Expr, ExprKind, FoldKind, Label, MachineOp, Quorum, Wait, WaitFor,
 };
-pub use functions::{Code, FnDef, Local};
+pub use functions::{ADVANCE, Code, DUE, FnDef, Local, TIMEOUT};
 pub use ids::{FnId, LocalId, NetworkId, ProcId, SystemId, TransformerId, TyParamId, TypeId};
 pub use mappings::{Hole, LineRule, MappedKind, Mapping, Piece, Protocol, Role, Template};
 pub use networks::{NetVar, Network, Rule};

@@ -1,6 +1,6 @@
 //! Machines that transformers run on the nodes of a system.
 
-use crate::hir::{FnId, MachineOp, Program, SystemId, Ty, TypeId};
+use crate::hir::{ADVANCE, DUE, FnDef, FnId, MachineOp, Program, SystemId, Ty, TypeId};
 
 /// A machine in a transformed system.
 #[derive(Clone, Debug)]
@@ -15,6 +15,10 @@ pub struct Replicated {
     pub apply: FnId,
     /// `S.defers`. Then the function `apply` returns pairs: the caller that an output names, if any, and the output.
     pub defers: bool,
+    /// `S.advance` and `S.due`, if the machine is timed and they are used.
+    pub advance: Option<FnId>,
+    /// See [`Self::advance`].
+    pub due: Option<FnId>,
 }
 
 impl Replicated {
@@ -34,13 +38,23 @@ impl Replicated {
 
     fn find(program: &Program, system: SystemId, machine: SystemId) -> Option<Self> {
         let function = |op: MachineOp| {
-            let is_it =
-                |def: &crate::hir::FnDef| def.system == Some(system) && def.machine_op == Some((op, machine));
+            let is_it = |def: &FnDef| def.system == Some(system) && def.machine_op == Some((op, machine));
             program.fns.iter().find(|(_, def)| is_it(def))
         };
         let ((init, def), (apply, _)) = (function(MachineOp::Init)?, function(MachineOp::Apply)?);
         let Ty::Data(state, _) = def.result else { return None };
+        let of_state = |name: &str| {
+            let is_it = |def: &FnDef| {
+                let first = def.code.params.first().map(|param| &def.code.locals[*param].ty);
+                def.name == name
+                    && def.system == Some(system)
+                    && matches!(first, Some(Ty::Data(id, _)) if *id == state)
+            };
+            program.fns.iter().find_map(|(id, def)| is_it(def).then_some(id))
+        };
         Some(Self {
+            advance: of_state(ADVANCE),
+            due: of_state(DUE),
             machine,
             state,
             init,

@@ -12,7 +12,7 @@ use crate::service::{Number, Service};
 use anyhow::Result;
 use driver::{Driver, Request};
 use std::time::{Duration, Instant};
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{mpsc, oneshot, watch};
 
 pub use crate::conversation::CallError;
 
@@ -24,6 +24,8 @@ const QUEUE: usize = 1024;
 pub struct Client<S: Service> {
     requests: mpsc::Sender<Request<S>>,
     patience: Duration,
+    /// Closed when the task of the client has ended.
+    ended: watch::Receiver<()>,
 }
 
 /// The settings of a client.
@@ -45,7 +47,7 @@ impl Default for Options {
 
 impl<S: Service> Clone for Client<S> {
     fn clone(&self) -> Self {
-        Self { requests: self.requests.clone(), patience: self.patience }
+        Self { requests: self.requests.clone(), patience: self.patience, ended: self.ended.clone() }
     }
 }
 
@@ -58,8 +60,22 @@ impl<S: Service> Client<S> {
         let introduction = introduction::<S>(cluster, false)?;
         let (requests, queue) = mpsc::channel(QUEUE);
         let nodes = cluster.nodes.iter().map(|place| place.clients.clone()).collect();
-        tokio::spawn(Driver::new(nodes, introduction, options, cluster.limits.input_bytes, queue).run());
-        Ok(Self { requests, patience: options.patience })
+        let driver = Driver::new(nodes, introduction, options, cluster.limits.input_bytes, queue);
+        let (running, ended) = watch::channel(());
+        tokio::spawn(async move {
+            driver.run().await;
+            drop(running);
+        });
+        Ok(Self { requests, patience: options.patience, ended })
+    }
+
+    /// Waits until all clones are dropped, and the session has forgotten the large answers that it kept for repetitions. A client that is
+    /// only dropped does the same, but not if its runtime ends first.
+    pub async fn close(self) {
+        let Self { requests, mut ended, .. } = self;
+        drop(requests);
+        // Nothing is ever sent, so this ends with an error.
+        let _ = ended.changed().await;
     }
 
     /// Sends a command and waits for the output. If the system has sessions, the command takes effect once, even if it has to be

@@ -58,9 +58,14 @@ impl Clock {
         crate::Duration::from_micros(self.origin.as_micros().saturating_sub(machine.as_micros())).to_wait()
     }
 
+    /// What it shows.
+    pub(crate) fn shows(&self, now: Duration) -> Time {
+        self.last.max(later(self.origin, now))
+    }
+
     /// Takes the next reading.
     pub(crate) fn read(&mut self, now: Duration) {
-        self.last = self.last.max(later(self.origin, now));
+        self.last = self.shows(now);
     }
 
     /// Reserves more time if the last reading needs that. Returns whether it does: then its event must be on the disk before its effects.
@@ -73,7 +78,7 @@ impl Clock {
     }
 }
 
-fn micros(duration: Duration) -> i64 {
+pub(crate) fn micros(duration: Duration) -> i64 {
     i64::try_from(duration.as_micros()).unwrap_or(i64::MAX)
 }
 

@@ -4,13 +4,18 @@
 #[cfg(test)]
 mod tests;
 
+use crate::data::bytes::bytes;
 use crate::engine::Answer;
 use crate::service::{Number, Told};
+use serde::Serialize;
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 use std::time::Duration;
 
 const LATE: &str = "there was no output in time";
+
+/// A client that has nothing more to ask lets its session forget answers of more than so many bytes.
+const LARGE: i64 = 1 << 10;
 
 /// What a node that has not started says instead of the number of its cluster.
 pub(crate) const UNKNOWN: u64 = u64::MAX;
@@ -56,7 +61,7 @@ pub(crate) enum Payload<I> {
 /// A call as it was made.
 struct Request<I, T> {
     payload: Payload<I>,
-    /// `None` for the call that registers the client itself.
+    /// `None` for the calls of the client itself: it registers, or releases answers.
     ticket: Option<T>,
     until: Duration,
 }
@@ -91,6 +96,8 @@ pub(crate) struct Conversation<I, O, T> {
     /// The call that registers the client, while it waits for its number, and the requests that wait for it.
     registering: Option<u64>,
     postponed: Vec<Request<I, T>>,
+    /// The last call with a large answer, until a later one tells the session to forget that.
+    remembered: Option<Call<I, T>>,
     next: u64,
     calls: BTreeMap<u64, Call<I, T>>,
     /// The first call that was not sent on the current connection. `None` without a connection.
@@ -104,7 +111,7 @@ pub(crate) struct Conversation<I, O, T> {
     results: VecDeque<(T, Result<O, CallError>)>,
 }
 
-impl<I: Clone, O, T> Conversation<I, O, T> {
+impl<I: Clone, O: Serialize, T> Conversation<I, O, T> {
     /// A client without a connection. It leaves a node that is silent for this long.
     pub(crate) fn new(sessions: Option<Sessions<I, O>>, silence: Duration) -> Self {
         Self {
@@ -113,6 +120,7 @@ impl<I: Clone, O, T> Conversation<I, O, T> {
             cluster: None,
             registering: None,
             postponed: Vec::new(),
+            remembered: None,
             next: 1,
             calls: BTreeMap::new(),
             unsent: None,
@@ -135,6 +143,15 @@ impl<I: Clone, O, T> Conversation<I, O, T> {
             self.heard(now);
         }
         self.accept(Request { payload, ticket: Some(ticket), until });
+    }
+
+    /// Lets the session forget large answers, if no call waits. For that, the call with the last of them is repeated as one that is done.
+    pub(crate) fn release(&mut self, now: Duration) {
+        let Some(call) = self.remembered.take_if(|_| self.calls.is_empty()) else { return };
+        let Payload::Numbered(input) = call.request.payload else { return };
+        let payload = Payload::Repeatable(input(Number { done: self.next as i64, ..call.number }));
+        self.heard(now);
+        self.accept(Request { payload, ticket: None, until: now + 2 * self.least_silence });
     }
 
     /// Reports a new connection, and the number of the cluster in the greeting of its node.
@@ -211,6 +228,9 @@ impl<I: Clone, O, T> Conversation<I, O, T> {
     /// As [`Self::connected`].
     pub(crate) fn tick(&mut self, now: Duration) -> Result<(), &'static str> {
         self.expire(LATE, now);
+        if now.saturating_sub(self.last_heard) > self.least_silence {
+            self.release(now);
+        }
         if self.sessions.is_some() && !self.is_idle() && now.saturating_sub(self.last_heard) > self.silence {
             // All inputs are sent again. If nodes are silent because they are busy, that must not be what keeps them so.
             self.silence = self.silence.saturating_mul(2);
@@ -250,6 +270,9 @@ impl<I: Clone, O, T> Conversation<I, O, T> {
         self.next += 1;
         let done = self.calls.keys().next().copied().unwrap_or(id);
         let number = Number { client: self.client.unwrap_or_default(), number: id as i64, done: done as i64 };
+        if matches!(request.payload, Payload::Numbered(_)) {
+            self.remembered.take_if(|call| call.number.number < number.done);
+        }
         self.calls.insert(id, Call { request, number, is_open: false, is_in_doubt: false });
     }
 
@@ -268,7 +291,9 @@ impl<I: Clone, O, T> Conversation<I, O, T> {
     /// A restored cluster does not know the session, or gives its number to another client. Calls that cannot have taken effect move to a
     /// new session, and the others fail.
     fn leave_session(&mut self) {
-        self.client = None;
+        (self.client, self.remembered) = (None, None);
+        // A release has the number of the client in it.
+        self.calls.retain(|id, call| call.request.ticket.is_some() || self.registering == Some(*id));
         let is_numbered = |call: &Call<I, T>| matches!(call.request.payload, Payload::Numbered(_));
         self.fail_if("the cluster was restored from a backup", |call| {
             is_numbered(call) && call.may_have_effect()
@@ -280,10 +305,12 @@ impl<I: Clone, O, T> Conversation<I, O, T> {
     }
 
     fn finish(&mut self, id: u64, output: O) {
-        let Some(call) = self.calls.remove(&id) else { return };
+        let Some(mut call) = self.calls.remove(&id) else { return };
         let told = self.sessions.as_ref().and_then(|sessions| (sessions.told)(&output));
         let repeats = call.repeats();
-        match (told, call.request.ticket) {
+        let is_large = matches!(call.request.payload, Payload::Numbered(_)) && bytes(&output) > LARGE;
+        match (told, call.request.ticket.take()) {
+            (_, None) if self.registering != Some(id) => {}
             (Some(Told::Registered(client)), None) => self.registered(Ok(client)),
             (_, None) => self.registered(Err("the system does not give this client a number")),
             (Some(Told::Expired), Some(ticket)) if repeats => {
@@ -292,6 +319,9 @@ impl<I: Clone, O, T> Conversation<I, O, T> {
                 self.results.push_back((ticket, Err(CallError::Unknown(reason.into()))));
             }
             (_, Some(ticket)) => self.results.push_back((ticket, Ok(output))),
+        }
+        if is_large && self.remembered.as_ref().is_none_or(|other| other.number.number < call.number.number) {
+            self.remembered = Some(call);
         }
     }
 
@@ -315,7 +345,8 @@ impl<I: Clone, O, T> Conversation<I, O, T> {
         let error = if call.may_have_effect() { CallError::Unknown } else { CallError::Declined };
         match call.request.ticket {
             Some(ticket) => self.results.push_back((ticket, Err(error(reason.into())))),
-            None => self.registered(Err(reason)),
+            None if self.registering == Some(id) => self.registered(Err(reason)),
+            None => {}
         }
     }
 

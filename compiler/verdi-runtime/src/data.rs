@@ -7,6 +7,8 @@ mod int;
 mod list;
 mod map;
 mod set;
+#[cfg(feature = "net")]
+pub(crate) mod sizes;
 #[cfg(test)]
 mod tests;
 mod time;

@@ -8,10 +8,10 @@ mod simulated;
 pub(crate) use folder::sync_folder;
 pub use folder::{Appender, Folder};
 pub(crate) use folder::{create_private, private};
-pub use simulated::{Simulated, SimulatedFile};
+pub use simulated::{Simulated, SimulatedFile, SimulatedReader};
 
 use std::fmt::{Debug, Display};
-use std::io::{Read, Result, Seek, Write};
+use std::io::{ErrorKind, Read, Result, Seek, Write};
 
 /// A folder of files. It is displayed as its path, and a clone refers to the same folder.
 pub trait Disk: Clone + Debug + Display + Send + Sync + 'static {
@@ -67,4 +67,12 @@ pub trait File: Write + Debug + Send + 'static {
     /// # Errors
     /// Those of the system.
     fn sync(&mut self) -> Result<()>;
+
+    /// Overwrites bytes within the size that the file was created with. The next `write` goes on where the last one ended.
+    ///
+    /// # Errors
+    /// Those of the system. With `Unsupported`, a journal cannot tell damage to its last write from an interruption.
+    fn write_at(&mut self, _offset: u64, _bytes: &[u8]) -> Result<()> {
+        Err(ErrorKind::Unsupported.into())
+    }
 }

@@ -3,8 +3,11 @@
 //! carry out its [`Action`]s.
 
 mod admission;
+mod clocks;
 mod counters;
+mod doubt;
 mod meeting;
+mod report;
 mod requests;
 mod status;
 #[cfg(test)]
@@ -13,15 +16,19 @@ mod tests;
 pub(crate) use admission::{Refusal, Taken};
 pub(crate) use counters::Counters;
 pub(crate) use meeting::{Visit, Welcome};
+pub(crate) use report::Report;
 
 use crate::disk::Disk;
 use crate::events::EventLog;
 use crate::folders::{Folders, Standing};
+use crate::journal::doubt::Reach;
 use crate::journal::{JournalError, Snapshot};
 use crate::members::Change;
 use crate::node::{Batch, Event, Node, Position, Released};
-use crate::process::{Caller, Identity, Process};
+use crate::process::{Caller, Identity, Process, Timer};
 use crate::{Fault, FaultKind, Time};
+use clocks::Clocks;
+use doubt::{Doubt, ELECTION};
 use meeting::Peer;
 use requests::Requests;
 use serde::{Deserialize, Serialize};
@@ -82,8 +89,8 @@ pub(crate) enum Action<P: Process, A> {
     Answer(A, Answer<P::Output>),
     /// An output for all clients that listen.
     Announce(P::Output),
-    /// Append this to the journal, and then call [`Engine::stored`]. There is one at a time.
-    Write(Batch),
+    /// Append this to the journal, and then call [`Engine::stored`]. There is one at a time. It has a reach if other nodes could repair it.
+    Write(Batch, Option<Reach>),
     /// Show this to a node, and then call [`Engine::visited`], even if it does not answer.
     Visit(P::Node, Box<Standing>),
     /// A line for the operator's log.
@@ -109,6 +116,8 @@ pub(crate) struct Settings {
     pub(crate) pending_bytes: usize,
     /// Microseconds since 1970. Callers are numbered from here, so that an output from before a restart is not taken for an answer.
     pub(crate) started_us: u64,
+    /// What the clock of the host shows.
+    pub(crate) date: Time,
     /// A random number, which marks this start.
     pub(crate) mark: u64,
     pub(crate) events: Option<EventLog<Box<dyn Write>>>,
@@ -120,6 +129,8 @@ pub(crate) struct Settings {
 pub(crate) struct Engine<P: Process, D: Disk, A> {
     node: Node<P>,
     folders: Folders<D>,
+    doubt: Doubt<D>,
+    clocks: Clocks,
     settings: Settings,
     requests: Requests<A>,
     /// By index. The entry of the node itself is not used.
@@ -145,6 +156,8 @@ pub(crate) struct Engine<P: Process, D: Disk, A> {
     held_until: Duration,
     /// What was last logged about the node's condition, and when it was last looked at.
     reported: (status::Condition, Duration),
+    /// The fault of the machine's timers that was logged last. They are tried again and again.
+    timer_fault: Option<Fault>,
     /// Why the node must stop. It handles no more events, and nothing more leaves it.
     stop: Option<Stop>,
 }
@@ -161,6 +174,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         settings: Settings,
     ) -> Result<Self, JournalError> {
         let me = node.me();
+        let doubt = Doubt::read(disk.clone(), node.process())?;
         let mut folders = Folders::open(disk, settings.mark, is_new)?;
         let members = all::<P>().filter(|other| *other != me && node.process().relies_on(*other));
         folders.admit_program(&settings.logic, members.map(Identity::name))?;
@@ -171,6 +185,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             needed_since: None,
             node,
             folders,
+            doubt,
+            clocks: Clocks::new(settings.date),
             settings,
             peers: all::<P>().map(|_| Peer::new(!P::DURABLE)).collect(),
             changes: Change::all::<P>().collect(),
@@ -182,8 +198,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             timers_from: Duration::ZERO,
             held_until: Duration::ZERO,
             reported: Default::default(),
+            timer_fault: None,
             stop: None,
         };
+        engine.warn_of_doubt();
+        engine.compare_clocks(Duration::ZERO);
         if !is_new {
             engine.reboot(Duration::ZERO);
         }
@@ -191,7 +210,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         Ok(engine)
     }
 
-    /// Drops the volatile state of a node that has replayed its journal. The folder keeps how far it knew the log to be committed.
+    /// Drops the volatile state of the node. The folder keeps how far it knew the log to be committed.
     fn reboot(&mut self, now: Duration) {
         let process = self.node.process();
         if let Some(end) = process.replicated_log()
@@ -203,11 +222,6 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.happen(Event::Reboot, now);
     }
 
-    /// Reports what the machine's clock shows.
-    pub(crate) fn follow_clock(&mut self, machine: Time, now: Duration) {
-        self.node.follow_clock(machine, now);
-    }
-
     /// Handles a packet of another node.
     pub(crate) fn packet(&mut self, source: P::Node, packet: PacketOf<P>, now: Duration) {
         if self.is_new || !self.talks_to(source) {
@@ -215,12 +229,20 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         }
         self.peers[source.index()].absence = None;
         match packet {
+            Packet::Message(message) if self.asks_too_much(&message) || self.leads_blindly(now) => {
+                self.counters.messages_dropped.add(1);
+            }
             Packet::Message(message) => {
                 self.counters.messages_received.add(1);
                 self.happen(Event::Message { source, message }, now);
             }
             Packet::Output(caller, output) => self.answer(caller, output),
         }
+    }
+
+    /// Whether the node leads, and might give requests a time that is long past.
+    fn leads_blindly(&self, now: Duration) -> bool {
+        self.is_time_unknown(now) && self.leads()
     }
 
     /// Runs an event. Returns whether a handler accepted it, or `None` if the node has to stop.
@@ -268,6 +290,16 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     fn follow_applied(&mut self) {
         let mut latest = 0;
         for input in self.node.applied() {
+            if let (Caller::ANYBODY, Some(fault)) = (input.caller, &input.fault) {
+                self.counters.timers_failed.add(1);
+                if self.timer_fault.replace(fault.clone()).as_ref() != Some(fault) {
+                    let text = fault.describe::<P>();
+                    self.actions.push(Action::Warn(format!(
+                        "a timer of the machine failed, had no effect, and is tried again each second: {text}"
+                    )));
+                }
+                continue;
+            }
             self.requests.applied(input.caller);
             if input.caller.generation() < self.settings.logic.len() {
                 latest = latest.max(input.caller.generation());
@@ -319,7 +351,12 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         for _ in 0..self.node.process().timers().len().max(1) {
             let is_due = self.next_timer().is_some_and(|at| at <= now);
             let Some(timer) = is_due.then(|| self.node.due(now)).flatten() else { break };
-            self.happen(Event::Timeout(timer), now);
+            if self.abstains().is_some() && timer.name() == ELECTION && !self.leads() {
+                // It must forget its leader all the same, or it would refuse the votes that others need.
+                self.reboot(now);
+            } else {
+                self.happen(Event::Timeout(timer), now);
+            }
         }
         while let Some(message) = self.node.retry() {
             self.happen(message, now);
@@ -334,7 +371,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             && let Some(batch) = self.node.take_batch()
         {
             self.is_writing = true;
-            self.actions.push(Action::Write(batch));
+            let reach = self.begin_writing();
+            self.actions.push(Action::Write(batch, reach));
         }
         while let Some(released) = self.node.release() {
             self.leave(released);
@@ -344,7 +382,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             self.actions.push(Action::Answer(asker, Answer::TimedOut));
         }
         let visit = self.visit_others(now);
-        self.report(now);
+        self.log_changes(now);
         actions.append(&mut self.actions);
         let own = (!self.own.is_empty()).then_some(now);
         let sweep = (self.requests.len() > 0).then_some(now + SWEEP);
@@ -365,6 +403,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.is_writing = false;
         self.node.stored(up_to);
         self.stored = up_to;
+        self.doubt.stored();
+        self.settle_doubt();
         self.finish_joining();
     }
 
@@ -402,7 +442,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     }
 
     fn send(&mut self, to: P::Node, packet: PacketOf<P>) {
-        if self.talks_to(to) {
+        let is_withheld =
+            self.abstains().is_some() && matches!(&packet, Packet::Message(it) if P::candidacy(it).is_some());
+        if self.talks_to(to) && !is_withheld {
             self.actions.push(Action::Send(to, packet));
         } else {
             self.counters.messages_dropped.add(1);

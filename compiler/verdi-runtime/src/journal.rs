@@ -8,13 +8,18 @@
 //! - `log-N`: the events from position N on;
 //! - `snapshot-N`: the state after the event at position N;
 //! - `successor.new`: the state with which a program took over from one with other types, until there is a snapshot;
+//! - `doubt`, while the node may have lost entries of a replicated log;
 //! - `restoring`, while a backup is being restored, and `restored-N.new` from then until the node starts.
 //!
-//! A file is written under a temporary name, synced, and renamed. Only then are the files that it replaces removed. Each frame of the
-//! log records which events were on the disk when it was written. So recovery can distinguish a write that a crash interrupted from
-//! damage: in the second case, a later frame shows that the damaged part had been synced. A clean stop records the end of the log in the
-//! identity. After a crash, damage to the very last frame cannot be told from an interruption, unless it is the first of its segment.
+//! A file is written under a temporary name, synced, and renamed. Only then are the files that it replaces removed.
+//!
+//! Recovery must tell a write that a crash interrupted from one that was damaged later. So each sync is followed by another, of a record
+//! of the log's end in a distant block: what that record counts and the log lacks is damage. Entries of a replicated log share one sync
+//! with their record, because other nodes have them too. If they are missing, the node is in doubt until a leader has repaired its log.
+//! Folders of earlier releases have no such record. There, damage shows only if a later frame says that the damaged part was synced.
 
+pub(crate) mod doubt;
+mod end;
 mod frame;
 mod identity;
 mod recovery;
@@ -34,9 +39,14 @@ use crate::journal_error::Doing;
 use crate::node::{Batch, Node, Position};
 use crate::process::Process;
 use crate::record;
+use doubt::Reach;
+use end::End;
 use frame::Frame;
 use identity::{Identity, Segment};
-use std::io::{Read, Write};
+use std::io::{ErrorKind, Read, Write};
+
+/// If the disk has no room for a segment, one of this fraction of its size is tried.
+const SMALLER: u64 = 32;
 
 /// The log of a node, open for writing. After an error it is unknown what is on the disk, so the journal writes nothing more and the
 /// node must stop.
@@ -47,8 +57,9 @@ pub struct Journal<D: Disk> {
     identity: Identity,
     /// The segment that is being written; `None` before the first event.
     segment: Option<D::File>,
-    /// Its length.
+    /// The bytes of its frames, and the most that it has room for.
     len: u64,
+    capacity: u64,
     /// The first position of each segment, in order.
     segments: Vec<Position>,
     /// The last event that was appended, and the last that is certain to be on the disk.
@@ -59,7 +70,6 @@ pub struct Journal<D: Disk> {
     /// A newer snapshot, which counts as soon as the log has reached its position.
     next_snapshot: Option<Written>,
     snapshot_asked: bool,
-    is_end_in_doubt: bool,
     failed: bool,
 }
 
@@ -117,6 +127,8 @@ impl<D: Disk> Journal<D> {
         seed: u64,
         sizes: Sizes,
     ) -> Result<Opened<P, D>, JournalError> {
+        // A process that was killed may have renamed a file without a sync. What this one builds on that must not outlast it.
+        disk.sync().doing("sync", &disk, String::new)?;
         restoring::check(&disk)?;
         let identity = identity::take::<P, D>(&disk, cluster, me)?;
         let fresh = !identity.begun;
@@ -140,13 +152,13 @@ impl<D: Disk> Journal<D> {
             identity,
             segment: None,
             len: 0,
+            capacity: 0,
             segments: Vec::new(),
             at: 0,
             synced: 0,
             snapshot: None,
             next_snapshot: None,
             snapshot_asked: false,
-            is_end_in_doubt: false,
             failed: false,
         }
     }
@@ -194,7 +206,7 @@ impl<D: Disk> Journal<D> {
 
     fn begin_after(disk: D, identity: Identity, snapshot: Written, sizes: Sizes) -> Result<(), JournalError> {
         let mut journal = Self::new(disk, sizes, identity);
-        (journal.at, journal.identity.closed_at) = (snapshot.at, Some(snapshot.at));
+        journal.at = snapshot.at;
         // The identity is written last. Without it, the folder is not taken for that of a new node.
         journal.next_segment(&[], snapshot.at)
     }
@@ -203,7 +215,9 @@ impl<D: Disk> Journal<D> {
     /// mean that they are on the disk.
     fn recover<P: Process>(&mut self, me: P::Node, seed: u64) -> Result<Node<P>, JournalError> {
         let recovered = recovery::recover(&self.disk, me, seed, &self.identity)?;
-        self.is_end_in_doubt = self.identity.closed_at.take().is_none();
+        if let Some(reach) = recovered.doubt {
+            doubt::raise(&self.disk, reach)?;
+        }
         (self.snapshot, self.segments) = (recovered.snapshot, recovered.segments);
         (self.at, self.synced) = (recovered.tail_from - 1, recovered.tail_from - 1);
         self.next_segment(&recovered.tail, recovered.node.at())?;
@@ -217,15 +231,19 @@ impl<D: Disk> Journal<D> {
     /// # Errors
     /// Those of the disk: the node must stop.
     pub fn append(&mut self, batch: &Batch) -> Result<(), JournalError> {
+        self.append_entries(batch, None)
+    }
+
+    /// The same, and faster if there is a `reach`. Then the batch must promise nothing but a replicated log that goes this far.
+    pub(crate) fn append_entries(&mut self, batch: &Batch, reach: Option<Reach>) -> Result<(), JournalError> {
         self.guarded(|journal| {
-            let room = journal.sizes.segment.saturating_sub(journal.len);
-            if journal.segment.is_none() || room < frame::bytes(&batch.records) {
+            if journal.capacity.saturating_sub(journal.len) < frame::bytes(&batch.records) {
                 journal.sync()?;
                 journal.next_segment(&batch.records, batch.up_to)?;
             } else {
                 journal.write(&batch.records, batch.up_to)?;
                 if batch.sync {
-                    journal.sync()?;
+                    journal.sync_with_end(reach)?;
                 }
             }
             journal.replace_snapshot()
@@ -253,26 +271,14 @@ impl<D: Disk> Journal<D> {
         })
     }
 
-    /// Syncs the log and records its end, so that recovery notices damage to the last write too. Nothing can be written afterwards.
+    /// Syncs the log, and leaves no doubt about its end. Nothing can be written afterwards.
     ///
     /// # Errors
     /// Those of the disk. Then the folder is as after a crash.
     pub fn close(&mut self) -> Result<(), JournalError> {
-        let closed = self.guarded(|journal| {
-            if journal.segment.is_none() {
-                return Ok(());
-            }
-            journal.sync()?;
-            journal.identity.closed_at = Some(journal.at);
-            identity::write(&journal.disk, &journal.identity)
-        });
+        let closed = self.guarded(|journal| journal.sync_with_end(None));
         self.failed = true;
         closed
-    }
-
-    /// Whether recovery had no record of the end of the log. Then it cannot tell damage to the last write from an interruption.
-    pub fn is_end_in_doubt(&self) -> bool {
-        self.is_end_in_doubt
     }
 
     /// The disk that it is on.
@@ -303,38 +309,66 @@ impl<D: Disk> Journal<D> {
     }
 
     fn sync(&mut self) -> Result<(), JournalError> {
-        if let Some(segment) = &mut self.segment
-            && self.synced < self.at
-        {
-            segment.sync().doing("sync", &self.disk, || log_name(self.segments.last().copied()))?;
-            self.synced = self.at;
-            if let Some(newest) = self.identity.newest.as_mut().filter(|newest| !newest.filled) {
-                newest.filled = true;
-                identity::write(&self.disk, &self.identity)?;
-            }
+        if self.synced < self.at { self.sync_segment() } else { Ok(()) }
+    }
+
+    fn sync_segment(&mut self) -> Result<(), JournalError> {
+        let Some(segment) = &mut self.segment else { return Ok(()) };
+        segment.sync().doing("sync", &self.disk, || log_name(self.segments.last().copied()))?;
+        let has_events = std::mem::replace(&mut self.synced, self.at) < self.at;
+        if let Some(newest) = self.identity.newest.as_mut().filter(|newest| has_events && !newest.filled) {
+            newest.filled = true;
+            identity::write(&self.disk, &self.identity)?;
         }
         Ok(())
+    }
+
+    /// Syncs the log and the record of its end: at once if there is a `reach`, and otherwise one after the other.
+    fn sync_with_end(&mut self, reach: Option<Reach>) -> Result<(), JournalError> {
+        if !self.identity.newest.is_some_and(|newest| newest.has_end) {
+            return self.sync();
+        }
+        if reach.is_none() {
+            self.sync()?;
+        }
+        let Some(segment) = &mut self.segment else { return Ok(()) };
+        let end = End { synced: self.synced, written: self.at, reach: reach.unwrap_or_default() };
+        let written = segment.write_at(self.capacity.next_multiple_of(end::BLOCK), &end.to_bytes());
+        written.doing("write", &self.disk, || log_name(self.segments.last().copied()))?;
+        self.sync_segment()
     }
 
     /// Starts a segment with these events, and syncs them. All earlier events must be on the disk.
     fn next_segment(&mut self, events: &[u8], up_to: Position) -> Result<(), JournalError> {
         let (first, new) = (self.at + 1, "log.new");
-        let size = self.sizes.segment.max(frame::bytes(events));
-        self.segment = Some(self.disk.create(new, size).doing("create", &self.disk, || new.into())?);
-        self.len = 0;
+        let create = |size: u64| {
+            let capacity = size.max(frame::bytes(events));
+            Ok((self.disk.create(new, capacity.next_multiple_of(end::BLOCK) + end::BLOCK)?, capacity))
+        };
+        let created = create(self.sizes.segment).or_else(|error: std::io::Error| match error.kind() {
+            ErrorKind::StorageFull | ErrorKind::QuotaExceeded => create(self.sizes.segment / SMALLER),
+            _ => Err(error),
+        });
+        let (mut segment, capacity) = created.doing("create", &self.disk, || new.into())?;
+        // Nothing reads the file before it is synced.
+        let end = End { synced: up_to, written: up_to, reach: Reach::default() };
+        let has_end = match segment.write_at(capacity.next_multiple_of(end::BLOCK), &end.to_bytes()) {
+            Err(error) if error.kind() == ErrorKind::Unsupported => false,
+            written => written.map(|()| true).doing("write", &self.disk, || new.into())?,
+        };
+        (self.segment, self.len, self.capacity) = (Some(segment), 0, capacity);
         if !events.is_empty() {
             self.write(events, up_to)?;
         }
         self.at = up_to;
         // An empty segment is synced as well, because its length has to survive.
-        self.synced = first - 1;
         if let Some(segment) = &mut self.segment {
             segment.sync().doing("sync", &self.disk, || new.into())?;
         }
         self.synced = up_to;
         record::settle(&self.disk, new, &log_name(Some(first)))?;
         self.identity.begun = true;
-        self.identity.newest = Some(Segment { first, bytes: size, filled: !events.is_empty() });
+        self.identity.newest = Some(Segment { first, bytes: capacity, filled: !events.is_empty(), has_end });
         identity::write(&self.disk, &self.identity)?;
         self.segments.retain(|segment| *segment < first);
         self.segments.push(first);

@@ -8,7 +8,7 @@ mod drawn;
 mod tests;
 
 pub(crate) use applied::{Applied, record};
-pub use applied::{applying, attempting};
+pub use applied::{applying, attempting, firing, postpone};
 
 use crate::process::{Caller, Process, Wire};
 use crate::{Fault, List, Random};

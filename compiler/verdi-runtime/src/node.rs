@@ -173,6 +173,11 @@ impl<P: Process> Node<P> {
         if P::READS_CLOCK { self.clock.lead(machine) } else { Duration::ZERO }
     }
 
+    /// What its clock shows, if the system reads it.
+    pub(crate) fn clock_at(&self, now: Duration) -> Option<Time> {
+        P::READS_CLOCK.then(|| self.clock.shows(now))
+    }
+
     /// The time of the last event, if the system reads the clock.
     pub fn clock(&self) -> Option<Time> {
         P::READS_CLOCK.then_some(self.clock.last)

@@ -29,6 +29,12 @@ pub(crate) fn allow_open_files(needed: usize) -> usize {
     needed
 }
 
+/// The number of files that this process has open, if the system says.
+pub(crate) fn open_files() -> Option<usize> {
+    // Reading the list takes one more.
+    Some(std::fs::read_dir("/dev/fd").ok()?.count().saturating_sub(1))
+}
+
 /// Lets no file of a process grow beyond so many bytes.
 #[cfg(target_os = "linux")]
 pub(crate) fn limit_file_size(process: u32, bytes: u64) -> Result<()> {

@@ -294,6 +294,16 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         None
     }
 
+    /// If the system elects its leaders as the library's `raft` does: the durable state of this node besides the replicated log.
+    fn promises(&self) -> Option<[i64; 3]> {
+        None
+    }
+
+    /// In such a system: the term and the index of the last entry of a node that asks for a vote with a message.
+    fn candidacy(_message: &Self::Message) -> Option<(i64, i64)> {
+        None
+    }
+
     /// The state with which a node of a restored cluster begins, if all of them can begin with the replicated log of this one.
     fn copy_for(&self, _node: Self::Node) -> Option<Self> {
         None

@@ -30,6 +30,7 @@ use crate::os::{StopRequests, ignore_hangups};
 use crate::process::{Identity, Process};
 use crate::{Time, clock};
 use anyhow::{Context, Result};
+use futures_util::FutureExt;
 use log::Log;
 use metrics::Latencies;
 use peers::Peers;
@@ -46,8 +47,11 @@ use tokio::sync::{Notify, oneshot};
 pub use crate::engine::Answer;
 pub use handle::{Handle, spawn};
 
-/// How long a node that stops waits until its last effects are sent.
+/// How long a node that stops waits for another to take the lead, and then until its last effects are sent.
 const FAREWELL: Duration = Duration::from_millis(500);
+
+/// The interval at which a leader that stops asks another node to take over.
+const HAND_OVER: Duration = Duration::from_millis(10);
 
 /// How long an input without a connection of its own waits for a busy node, before it is declined.
 const QUEUED: Duration = Duration::from_secs(1);
@@ -62,6 +66,7 @@ type ServedEngine<P> = Engine<P, Folder, Asker<<P as Process>::Output>>;
 struct Host<P: Process> {
     me: P::Node,
     cluster: Cluster,
+    folder: Folder,
     peers: Rc<Peers>,
     counters: Rc<Counters>,
     latencies: Latencies,
@@ -82,7 +87,7 @@ struct Host<P: Process> {
     turned: Notify,
 }
 
-/// Runs a node until the process gets SIGTERM or SIGINT. It ignores SIGHUP.
+/// Runs a node until the process gets SIGTERM or SIGINT. A leader then hands over. It ignores SIGHUP.
 ///
 /// # Errors
 /// If the node cannot start, or has to stop because of a fault, a disk error or a panic.
@@ -161,12 +166,7 @@ async fn run<P: Process>(
             tracing::info!("took over the data of the program before this one");
         }
     }
-    let Opened { mut node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
-    if journal.is_end_in_doubt() {
-        tracing::warn!(
-            "{me} has no record of a clean stop, so damage to the last write of its log would pass for an interrupted write"
-        );
-    }
+    let Opened { node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
     if place.spare && !fresh {
         tracing::warn!(
             "{me} has run: remove its `spare = true` from the cluster files, or emptied nodes may found another cluster without it"
@@ -195,17 +195,18 @@ async fn run<P: Process>(
         request_time: cluster.limits.request_time(),
         pending_bytes: cluster.limits.pending_bytes,
         started_us: SystemTime::UNIX_EPOCH.elapsed().map_or(1, |time| time.as_micros() as u64),
+        date: machine_time(),
         mark: seed()?,
         events: if cluster.log.events { Some(events(&place)?) } else { None },
         forgetful: false,
     };
-    node.follow_clock(machine_time(), Duration::ZERO);
     let started = Instant::now();
-    let engine = Engine::start(node, fresh, folder, settings)?;
+    let engine = Engine::start(node, fresh, folder.clone(), settings)?;
     let wake = Rc::new(Notify::new());
     let host = Rc::new(Host {
         me,
         cluster,
+        folder,
         peers: Rc::new(peers),
         counters: engine.counters().clone(),
         operators,
@@ -230,6 +231,7 @@ async fn run<P: Process>(
     peers::start(&host, listener, &introduction);
     host.run(&mut log, stop).await?;
     tracing::info!("{me} stops");
+    host.run(&mut log, tokio::time::timeout(FAREWELL, host.hand_over()).map(drop)).await?;
     // After the timeout, clients without an answer do not know whether their inputs took effect.
     let _ = tokio::time::timeout(FAREWELL, host.finish(&mut log)).await;
     Ok(())
@@ -249,11 +251,8 @@ impl<P: Process> Host<P> {
     /// The engine and its time, for something that may run handlers. That time stands still while the machine is suspended, so their
     /// clock is set first.
     fn engine_now(&self) -> (RefMut<'_, ServedEngine<P>>, Duration) {
-        let (mut engine, machine, now) =
-            (self.engine.borrow_mut(), P::READS_CLOCK.then(machine_time), self.now());
-        if let Some(machine) = machine {
-            engine.follow_clock(machine, now);
-        }
+        let (mut engine, date, now) = (self.engine.borrow_mut(), machine_time(), self.now());
+        engine.follow_clock(date, now);
         (engine, now)
     }
 
@@ -351,7 +350,7 @@ impl<P: Process> Host<P> {
                 Action::Send(to, packet) => self.send(to, &packet),
                 Action::Answer(asker, answer) => asker.answer(answer),
                 Action::Announce(output) => self.announce(&output),
-                Action::Write(batch) => log.append(batch),
+                Action::Write(batch, reach) => log.append(batch, reach),
                 Action::Visit(node, standing) => {
                     self.tasks.clone().spawn(meeting::visit(self.clone(), node, *standing));
                 }
@@ -388,6 +387,16 @@ impl<P: Process> Host<P> {
         }
     }
 
+    /// Hands the lead to another member, so that clients need not wait for an election.
+    async fn hand_over(&self) {
+        loop {
+            let Some(input) = self.engine.borrow().hand_over() else { return };
+            // If this is declined, the next round asks another node, or finds none.
+            let _ = self.call(input, 0).await;
+            tokio::time::sleep(HAND_OVER).await;
+        }
+    }
+
     /// Waits until all events are on the disk and all their effects have been sent.
     async fn finish(self: &Rc<Self>, log: &mut Log) -> Result<()> {
         loop {
@@ -400,19 +409,6 @@ impl<P: Process> Host<P> {
         }
         self.peers.flush().await;
         Ok(())
-    }
-
-    fn gauges(&self) -> [(&'static str, &'static str, u64); 3] {
-        let engine = self.engine.borrow();
-        [
-            ("events", "Events that the node has seen in its life.", engine.node().at()),
-            ("inputs_waiting", "Inputs that wait for their output.", engine.waiting() as u64),
-            (
-                "nodes_connected",
-                "Other nodes that this one is connected with.",
-                self.peers.connected() as u64,
-            ),
-        ]
     }
 }
 

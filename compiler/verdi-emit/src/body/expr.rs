@@ -86,7 +86,10 @@ impl<'a> Body<'_, 'a> {
                     })
                     .collect();
                 let name = path(&self.emitter.names.functions, &signature.name);
-                let call = format!("{name}({})", args.join(", "));
+                let mut call = format!("{name}({})", args.join(", "));
+                if let Site::Node(_) = self.site {
+                    call += &self.emitter.after_call(*id);
+                }
                 if signature.faults { self.fault(call) } else { RustExpr::atom(call) }
             }
             ExprKind::CallProc(id, args) => {

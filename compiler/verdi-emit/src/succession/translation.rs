@@ -246,6 +246,13 @@ impl<'s> Translator<'s> {
         if !old.name.is_empty() || !new.name.is_empty() {
             return self.value(Way::Forward, from, to, place);
         }
+        if let (Some(old), Some(new)) = (clock_fields(old), clock_fields(new))
+            && old != new
+        {
+            return Err(format!(
+                "`{to}` gains or loses a field `now` or `started`, names that its clock has too. Use another name"
+            ));
+        }
         let (mut fields, mut is_whole) = (String::new(), true);
         for (name, ty) in &new.fields {
             match old.fields.iter().find(|(old, _)| old == name) {
@@ -334,6 +341,14 @@ impl<'s> Translator<'s> {
             "fn state(before: &Self::Before) -> Result<Option<Self>, Fault> {{ match before {{ {arms} }} }}"
         ))
     }
+}
+
+/// If this is the state of a timed machine: the fields for its clock and for whether it has started. Their names depend on the others.
+fn clock_fields(state: &Constructor) -> Option<[&str; 2]> {
+    let mut fields =
+        state.fields.iter().map(|(name, _)| name.as_str()).rev().skip_while(|name| name.contains("_due"));
+    let (started, now) = (fields.next()?, fields.next()?);
+    (now.starts_with("now") && started.starts_with("started")).then_some([now, started])
 }
 
 /// The constructor that a value has in the other program. A type with a single constructor is a struct, so its name is not known: then

@@ -8,7 +8,8 @@ use crate::build::{
     pair, read, tuple, unpack, update, variable, when, wildcard,
 };
 use crate::hir::{
-    Clauses, Code, CtorRef, Event, Expr, ExprKind, FieldId, FnId, Local, LocalId, Stmt, StmtKind, Ty,
+    ADVANCE, Clauses, Code, CtorRef, DUE, Event, Expr, ExprKind, FieldId, FnId, Local, LocalId, Stmt,
+    StmtKind, TIMEOUT, Ty,
 };
 use cranelift_entity::PrimaryMap;
 use verdi_core::{Op, Span};
@@ -49,7 +50,7 @@ impl Elaboration<'_> {
         }
         let first = first.unwrap_or_else(|| self.due_after(span, origin(span), None));
         let code = Code { params: vec![param], locals, body: block_with(span, stmts, first) };
-        self.add_fn("S.due", span, ty, false, code)
+        self.add_fn(DUE, span, ty, false, code)
     }
 
     /// `S.advance(state, time)`: sets the clock, and fires the timers that are due then, the earliest first.
@@ -89,7 +90,7 @@ impl Elaboration<'_> {
         }
         let ty = result.ty.clone();
         let code = Code { params: params.into(), locals, body: block_with(span, stmts, result) };
-        self.add_fn("S.advance", span, ty, false, code)
+        self.add_fn(ADVANCE, span, ty, false, code)
     }
 
     /// `S.due(state) is Some(due) && due <= state.now`.
@@ -160,7 +161,7 @@ impl Elaboration<'_> {
         for handler in kind.handlers.iter().filter(|handler| matches!(handler.event, Event::Timeout(_))) {
             stmts.push(self.handler_attempt(handler, &[timer], &context, &mut locals));
         }
-        self.machine_fn("S.timeout", vec![state], locals, stmts, &machine)
+        self.machine_fn(TIMEOUT, vec![state], locals, stmts, &machine)
     }
 
     /// The `S.Timer` that fires next, in a state in which one is armed. `None` if the machine has no timers.

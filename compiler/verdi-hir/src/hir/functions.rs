@@ -28,6 +28,15 @@ pub struct Local {
     pub mutable: bool,
 }
 
+/// The name of the function for `S.advance` of a timed machine.
+pub const ADVANCE: &str = "S.advance";
+
+/// That of the function for `S.due`.
+pub const DUE: &str = "S.due";
+
+/// That of the function with which `S.advance` fires the earliest timer.
+pub const TIMEOUT: &str = "S.timeout";
+
 /// A pure function.
 #[derive(Clone, Debug)]
 pub struct FnDef {

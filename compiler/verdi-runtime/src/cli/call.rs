@@ -230,12 +230,13 @@ fn ask<S: Service>(
     }
     let patience = asking.patience()?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let output = runtime.block_on(async {
-        let options = client::Options { patience, ..client::Options::default() };
-        anyhow::Ok(ask(Client::new(&cluster, options)?).await?)
-    })?;
-    writeln!(std::io::stdout(), "{}", show(&output)?)?;
-    Ok(())
+    runtime.block_on(async {
+        let client = Client::new(&cluster, client::Options { patience, ..client::Options::default() })?;
+        let output = ask(client.clone()).await?;
+        let written = writeln!(std::io::stdout(), "{}", show(&output)?);
+        client.close().await;
+        Ok(written?)
+    })
 }
 
 /// A value in the notation of the language: `Found(value: "1")`.

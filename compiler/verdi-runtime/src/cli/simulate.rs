@@ -187,6 +187,7 @@ fn failures<P: Process>(list: &str, has_members: bool, with_events: bool) -> Res
             .iter()
             .chain(Failure::OF_CLOCKS.iter().filter(|_| P::READS_CLOCK))
             .copied()
+            .chain((P::READS_CLOCK && has_members).then_some(Failure::WrongDate))
             .chain(can.into_iter().map(|(failure, _)| failure))
             .collect()),
         "none" => Ok(Vec::new()),

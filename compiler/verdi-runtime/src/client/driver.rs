@@ -101,6 +101,7 @@ impl<S: Service> Driver<S> {
                 unsent.clear();
                 written = 0;
             }
+            self.release_at_end();
             self.encode_inputs(&mut unsent);
             self.deliver();
             if self.is_done() {
@@ -150,6 +151,13 @@ impl<S: Service> Driver<S> {
                 self.conversation.call(payload, answer, until, self.started.elapsed());
             }
             None => self.closed = true,
+        }
+        self.release_at_end();
+    }
+
+    fn release_at_end(&mut self) {
+        if self.closed {
+            self.conversation.release(self.started.elapsed());
         }
     }
 

@@ -111,3 +111,44 @@ fn each_call_that_waits_for_the_session_has_its_own_time() {
     register(&mut client, 7);
     assert!(client.next_input().is_some() && client.next_result().is_none());
 }
+
+/// A client whose inputs are the `done` of its requests, and which has had an answer of this size.
+fn with_answer(bytes: usize) -> Conversation<i64, String, ()> {
+    let told = |output: &String| output.parse().ok().map(Told::Registered);
+    let mut client = Conversation::new(Some(Sessions { register: REGISTER, told }), Duration::from_secs(1));
+    client.call(Payload::Numbered(Box::new(|number| number.done)), (), END, NOW);
+    client.connected(0, NOW).unwrap();
+    for (input, output) in [(REGISTER, "7".to_owned()), (2, "v".repeat(bytes))] {
+        let (id, sent) = client.next_input().unwrap();
+        assert_eq!(sent, input);
+        client.answered(id, Answer::Output(output), NOW);
+    }
+    assert!(client.next_result().is_some());
+    client
+}
+
+#[test]
+fn an_idle_client_releases_large_answers() {
+    for (bytes, release) in [(10, None), (10_000, Some((3, 3)))] {
+        let mut client = with_answer(bytes);
+        client.tick(Duration::from_secs(2)).unwrap();
+        assert_eq!(client.next_input(), release);
+        client.answered(3, Answer::Output("v".repeat(bytes)), NOW);
+        client.release(NOW);
+        assert!(client.is_idle() && client.next_result().is_none());
+    }
+}
+
+#[test]
+fn a_restored_cluster_gets_no_release_for_a_session_that_is_gone() {
+    for is_made in [false, true] {
+        let mut client = with_answer(10_000);
+        if is_made {
+            client.release(NOW);
+        }
+        client.disconnected("lost", NOW);
+        client.connected(1, NOW).unwrap();
+        client.release(NOW);
+        assert_eq!(client.next_input(), None);
+    }
+}

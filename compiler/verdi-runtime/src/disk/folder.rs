@@ -49,6 +49,14 @@ impl Folder {
     pub fn in_background(&self) -> Self {
         Self { in_background: true, ..self.clone() }
     }
+
+    /// The bytes that its disk has left, if the system says.
+    pub fn free_bytes(&self) -> Option<u64> {
+        #[cfg(unix)]
+        return rustix::fs::statvfs(&self.path).ok().map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize));
+        #[cfg(not(unix))]
+        None
+    }
 }
 
 impl fmt::Display for Folder {
@@ -170,5 +178,19 @@ impl Write for Appender {
 impl File for Appender {
     fn sync(&mut self) -> Result<()> {
         self.file.sync_data()
+    }
+
+    #[cfg(unix)]
+    fn write_at(&mut self, offset: u64, bytes: &[u8]) -> Result<()> {
+        std::os::unix::fs::FileExt::write_all_at(&self.file, bytes, offset)
+    }
+
+    #[cfg(not(unix))]
+    fn write_at(&mut self, offset: u64, bytes: &[u8]) -> Result<()> {
+        use std::io::{Seek, SeekFrom};
+        let end = self.file.stream_position()?;
+        self.file.seek(SeekFrom::Start(offset))?;
+        self.file.write_all(bytes)?;
+        self.file.seek(SeekFrom::Start(end)).map(drop)
     }
 }

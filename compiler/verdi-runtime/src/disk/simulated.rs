@@ -5,7 +5,7 @@ use crate::Random;
 use contents::Contents;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::io::{Cursor, Error, ErrorKind, Result, Write};
+use std::io::{Cursor, Error, ErrorKind, Read, Result, Seek, SeekFrom, Write};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// A folder in memory that can be made to fail as disks do. The details of failures depend only on its seed.
@@ -22,9 +22,14 @@ struct State {
     names_kept: BTreeMap<String, u64>,
     next: u64,
     full: bool,
+    /// The greatest size that a file can be created with.
+    largest_file: u64,
     lying: bool,
     fail_write: bool,
     fail_sync: bool,
+    /// The number of calls up to one that fails.
+    fail_call: Option<u64>,
+    has_descriptors: bool,
     /// The number of operations left before the power fails.
     left: Option<u64>,
 }
@@ -39,9 +44,12 @@ impl Simulated {
             names_kept: BTreeMap::new(),
             next: 0,
             full: false,
+            largest_file: u64::MAX,
             lying: false,
             fail_write: false,
             fail_sync: false,
+            fail_call: None,
+            has_descriptors: true,
             left: None,
         })))
     }
@@ -53,6 +61,11 @@ impl Simulated {
     /// Sets whether the disk is full.
     pub fn set_full(&self, full: bool) {
         self.state().full = full;
+    }
+
+    /// Sets the greatest size that the disk has room for in a new file.
+    pub(crate) fn set_room(&self, bytes: u64) {
+        self.state().largest_file = bytes;
     }
 
     /// Sets whether syncs do nothing, but report success.
@@ -69,6 +82,16 @@ impl Simulated {
     /// the power fails.
     pub fn fail_sync(&self) {
         self.state().fail_sync = true;
+    }
+
+    /// Makes the call with this number fail, whatever it does. 1 is the next.
+    pub(crate) fn fail_call(&self, number: u64) {
+        self.state().fail_call = Some(number);
+    }
+
+    /// Sets whether files and the folder can be opened.
+    pub(crate) fn set_descriptors(&self, has_descriptors: bool) {
+        self.state().has_descriptors = has_descriptors;
     }
 
     /// Makes the power fail during the operation with this number, where 1 is the next. It and all operations after it fail.
@@ -91,7 +114,7 @@ impl Simulated {
         self.state().cut_power();
     }
 
-    /// Flips a bit in synced data that is followed by more synced data. Damage there can be distinguished from an interrupted write.
+    /// Flips a bit in synced data that is followed by more synced data.
     /// Returns the file and the offset, if there is such a bit.
     pub fn damage(&self) -> Option<(String, u64)> {
         let state = &mut *self.state();
@@ -108,12 +131,14 @@ impl Simulated {
         Some((name.clone(), at))
     }
 
-    /// Flips a bit or zeroes a sector among the last written bytes of a file. Returns whether there was one.
-    pub(crate) fn damage_end(&self) -> bool {
+    /// Damages a block of any file, often the end of the newest part of the log. Returns whether there was one.
+    pub(crate) fn damage_block(&self) -> bool {
         let state = &mut *self.state();
-        let chosen = state.random.below(state.names.len() as u64) as usize;
-        let contents = state.names.values().nth(chosen).and_then(|id| state.files.get_mut(id));
-        contents.is_some_and(|contents| contents.damage_end(&mut state.random))
+        let any = state.names.values().nth(state.random.below(state.names.len() as u64) as usize);
+        let newest = state.names.values().max_by_key(|id| (state.files[id].settled > 0, **id));
+        let chosen = if state.random.chance(0.5) { newest } else { any };
+        let contents = chosen.and_then(|id| state.files.get_mut(id));
+        contents.is_some_and(|contents| contents.damage_block(&mut state.random))
     }
 
     /// Changes the contents of a file.
@@ -146,6 +171,18 @@ impl Simulated {
 }
 
 impl State {
+    /// Counts a call, which may be the one that fails.
+    fn call(&mut self) -> Result<()> {
+        self.fail_call = self.fail_call.map(|left| left.saturating_sub(1));
+        self.fail_call.take_if(|left| *left == 0).map_or(Ok(()), |_| Err(io_error()))
+    }
+
+    /// Counts a call that opens something.
+    fn call_opening(&mut self) -> Result<()> {
+        self.call()?;
+        if self.has_descriptors { Ok(()) } else { Err(Error::other("too many open files")) }
+    }
+
     /// Counts an operation. Returns whether the power fails during it.
     fn begin(&mut self) -> Result<bool> {
         match &mut self.left {
@@ -188,6 +225,10 @@ impl State {
     }
 }
 
+fn io_error() -> Error {
+    Error::other("input/output error")
+}
+
 fn no_power() -> Error {
     Error::other("the power has failed")
 }
@@ -200,21 +241,26 @@ impl fmt::Display for Simulated {
 
 impl Disk for Simulated {
     type File = SimulatedFile;
-    type Reader = Cursor<Vec<u8>>;
+    type Reader = SimulatedReader;
 
     fn list(&self) -> Result<Vec<String>> {
-        Ok(self.state().names.keys().cloned().collect())
+        let mut state = self.state();
+        state.call_opening()?;
+        Ok(state.names.keys().cloned().collect())
     }
 
     fn open(&self, name: &str) -> Result<Self::Reader> {
-        let state = self.state();
-        Ok(Cursor::new(state.files[&state.find(name)?].data.clone()))
+        let mut state = self.state();
+        state.call_opening()?;
+        let bytes = Cursor::new(state.files[&state.find(name)?].data.clone());
+        Ok(SimulatedReader { disk: self.clone(), bytes })
     }
 
     fn create(&self, name: &str, size: u64) -> Result<SimulatedFile> {
         let mut state = self.state();
         state.begin_whole()?;
-        if state.full {
+        state.call_opening()?;
+        if state.full || size > state.largest_file {
             return Err(ErrorKind::StorageFull.into());
         }
         let id = state.next;
@@ -222,12 +268,13 @@ impl Disk for Simulated {
         state.files.insert(id, Contents::new(size as usize));
         state.names.insert(name.to_owned(), id);
         drop(state);
-        Ok(SimulatedFile { disk: self.clone(), id, at: 0 })
+        Ok(SimulatedFile { disk: self.clone(), id })
     }
 
     fn rename(&self, from: &str, to: &str) -> Result<()> {
         let mut state = self.state();
         state.begin_whole()?;
+        state.call()?;
         let id = state.find(from)?;
         state.names.remove(from);
         state.names.insert(to.to_owned(), id);
@@ -237,6 +284,7 @@ impl Disk for Simulated {
     fn remove(&self, name: &str) -> Result<()> {
         let mut state = self.state();
         state.begin_whole()?;
+        state.call()?;
         state.find(name)?;
         state.names.remove(name);
         Ok(())
@@ -245,6 +293,7 @@ impl Disk for Simulated {
     fn sync(&self) -> Result<()> {
         let state = &mut *self.state();
         state.begin_whole()?;
+        state.call_opening()?;
         if !state.lying {
             state.names_kept = state.names.clone();
             state.files.retain(|id, _| state.names.values().any(|named| named == id));
@@ -253,30 +302,54 @@ impl Disk for Simulated {
     }
 }
 
-/// A file of a [`Simulated`] disk.
+/// A file of a [`Simulated`] disk that is read.
+#[derive(Debug)]
+pub struct SimulatedReader {
+    disk: Simulated,
+    bytes: Cursor<Vec<u8>>,
+}
+
+impl Read for SimulatedReader {
+    fn read(&mut self, buffer: &mut [u8]) -> Result<usize> {
+        self.disk.state().call()?;
+        self.bytes.read(buffer)
+    }
+}
+
+impl Seek for SimulatedReader {
+    fn seek(&mut self, to: SeekFrom) -> Result<u64> {
+        self.bytes.seek(to)
+    }
+}
+
+/// A file of a [`Simulated`] disk that is written.
 #[derive(Debug)]
 pub struct SimulatedFile {
     disk: Simulated,
     id: u64,
-    at: usize,
 }
 
-impl Write for SimulatedFile {
-    fn write(&mut self, bytes: &[u8]) -> Result<usize> {
+impl SimulatedFile {
+    fn put(&self, bytes: &[u8], write: impl FnOnce(&mut Contents, &[u8])) -> Result<()> {
         let state = &mut *self.disk.state();
         let fails = state.begin()?;
         let part = if fails { state.random.below(bytes.len() as u64 + 1) as usize } else { bytes.len() };
         if state.full {
             return Err(ErrorKind::StorageFull.into());
         }
-        if std::mem::take(&mut state.fail_write) {
-            return Err(Error::other("input/output error"));
+        if std::mem::take(&mut state.fail_write) || state.call().is_err() {
+            return Err(io_error());
         }
         if let Some(contents) = state.files.get_mut(&self.id) {
-            contents.write(self.at, &bytes[..part]);
+            write(contents, &bytes[..part]);
         }
-        self.at += part;
-        if fails { Err(no_power()) } else { Ok(part) }
+        if fails { Err(no_power()) } else { Ok(()) }
+    }
+}
+
+impl Write for SimulatedFile {
+    fn write(&mut self, bytes: &[u8]) -> Result<usize> {
+        self.put(bytes, Contents::append).map(|()| bytes.len())
     }
 
     fn flush(&mut self) -> Result<()> {
@@ -285,13 +358,18 @@ impl Write for SimulatedFile {
 }
 
 impl File for SimulatedFile {
+    fn write_at(&mut self, offset: u64, bytes: &[u8]) -> Result<()> {
+        self.put(bytes, |contents, bytes| contents.write(offset as usize, bytes))
+    }
+
     fn sync(&mut self) -> Result<()> {
         let state = &mut *self.disk.state();
         state.begin_whole()?;
+        let fails = state.call().is_err();
         let Some(contents) = state.files.get_mut(&self.id) else { return Ok(()) };
-        if std::mem::take(&mut state.fail_sync) {
+        if std::mem::take(&mut state.fail_sync) || fails {
             contents.lose();
-            return Err(Error::other("input/output error"));
+            return Err(io_error());
         }
         if !state.lying {
             contents.sync();

@@ -30,7 +30,7 @@ impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NotNow(reason) | Self::Harmful(reason) => f.write_str(reason),
-            Self::Unhandled => f.write_str("no handler accepts it"),
+            Self::Unhandled => f.write_str("no handler takes it"),
         }
     }
 }
@@ -69,6 +69,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     ) -> Result<Taken, Refusal> {
         if let Some(reason) = self.cannot_serve() {
             return Err(Refusal::NotNow(reason.into()));
+        }
+        if self.leads_blindly(now) {
+            return Err(Refusal::NotNow("it has yet to compare its clock with others".into()));
         }
         if !self.is_known_to_all(&input) {
             return Err(Refusal::NotNow("not all members run a program with this input".into()));
@@ -160,8 +163,22 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             Change::Add(node) | Change::Lead(node) if !self.is_present(node) => {
                 Err(Refusal::NotNow(format!("{node} is down, or does not take part")))
             }
+            Change::Lead(node) if !self.may_lead(node) => {
+                Err(Refusal::NotNow(format!("{node} stands for no election; its log says why")))
+            }
             _ => Ok(()),
         }
+    }
+
+    fn may_lead(&self, node: P::Node) -> bool {
+        self.peers[node.index()].heard.is_none_or(|heard| !heard.report.abstains)
+    }
+
+    /// If the node leads: the input with which it hands over to the member that is most up to date, if there is one.
+    pub(crate) fn hand_over(&self) -> Option<P::Input> {
+        let heirs = self.others().filter(|node| self.permits(Change::Lead(*node)).is_ok());
+        let heir = heirs.max_by_key(|node| self.peers[node.index()].heard.map(|heard| heard.report.reach))?;
+        self.changes.iter().find(|(change, _)| *change == Change::Lead(heir)).map(|(_, input)| input.clone())
     }
 
     /// Whether a change ends the addition of a node that has not caught up: it removes that node, or adds another while that one is away.

@@ -33,6 +33,8 @@ counters! {
     inputs_declined,
     /// Inputs that had no output in time.
     inputs_timed_out,
+    /// Timeouts of the replicated machine that had a runtime error.
+    timers_failed,
     /// Outputs that nobody waited for.
     outputs_unclaimed,
     /// Messages to other nodes.

@@ -1,7 +1,8 @@
 //! Nodes visit each other all the time, and show their [`Standing`]. Two nodes talk only after each has accepted the other's folder and
 //! program; [`folders`](crate::folders) has the rules for that.
 
-use super::{Action, Engine, LOST, Stop, all};
+use super::report::Heard;
+use super::{Action, Engine, LOST, Report, Stop, all};
 use crate::disk::Disk;
 use crate::folders::{Meeting, Standing};
 use crate::node::Event;
@@ -28,7 +29,7 @@ pub(crate) struct Welcome {
 /// How a visit ends.
 #[derive(Clone, Debug)]
 pub(crate) enum Visit {
-    Answered(Box<Welcome>),
+    Answered(Box<Welcome>, Option<Report>),
     /// The node is of version 0.1.0, which neither shows its folder nor looks at that of others.
     Unaware,
     /// It did not answer, for this reason.
@@ -44,6 +45,15 @@ pub(super) struct Peer {
     welcomed: Option<Result<(), String>>,
     /// Why it seems to be down.
     pub(super) absence: Option<String>,
+    /// Its answer to the last visit, unless it has been absent since; or that its release gives no such answer.
+    pub(super) heard: Option<Heard>,
+    pub(super) is_silent: bool,
+    /// Whether the clock of its host was last reported to differ.
+    pub(super) has_other_time: bool,
+    /// The mark of a start after which it was in doubt, and the term and the time in which this node first saw that as a leader.
+    pub(super) repair: Option<(Option<u64>, Option<i64>, Duration)>,
+    /// When the last visit began.
+    visited_at: Duration,
     /// `None` during a visit.
     next_visit: Option<Duration>,
     pause: Duration,
@@ -58,6 +68,11 @@ impl Peer {
             accepted: verdict.clone(),
             welcomed: verdict,
             absence: None,
+            heard: None,
+            is_silent: false,
+            has_other_time: false,
+            repair: None,
+            visited_at: Duration::ZERO,
             next_visit: (!trusted).then_some(Duration::ZERO),
             pause: PAUSE.0,
         }
@@ -79,10 +94,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// Reports that the connection with a node has ended.
     pub(crate) fn disconnected(&mut self, node: P::Node) {
-        self.peers[node.index()].absence = Some("the connection was lost".into());
+        let peer = &mut self.peers[node.index()];
+        (peer.absence, peer.heard) = (Some("the connection was lost".into()), None);
     }
 
-    fn others(&self) -> impl Iterator<Item = P::Node> + use<P, D, A> {
+    pub(super) fn others(&self) -> impl Iterator<Item = P::Node> + use<P, D, A> {
         let me = self.node.me();
         all::<P>().filter(move |node| *node != me)
     }
@@ -103,7 +119,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.node.process().replicated_log().map_or(0, |end| end.commit)
     }
 
-    fn term(&self) -> Option<i64> {
+    pub(super) fn term(&self) -> Option<i64> {
         field(&self.node.process().summary(), "term")?.parse().ok()
     }
 
@@ -159,6 +175,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(super) fn visit_others(&mut self, now: Duration) -> Option<Duration> {
         for node in self.others() {
             if self.peers[node.index()].next_visit.take_if(|at| *at <= now).is_some() {
+                self.peers[node.index()].visited_at = now;
                 self.actions.push(Action::Visit(node, Box::new(self.standing())));
             }
         }
@@ -166,7 +183,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     }
 
     /// Lets the next visits happen now, because there is news.
-    fn hurry(&mut self, nodes: impl Iterator<Item = P::Node>, now: Duration) {
+    pub(super) fn hurry(&mut self, nodes: impl Iterator<Item = P::Node>, now: Duration) {
         for node in nodes {
             let peer = &mut self.peers[node.index()];
             (peer.next_visit, peer.pause) = (peer.next_visit.map(|_| now), PAUSE.0);
@@ -193,6 +210,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(crate) fn visited(&mut self, node: P::Node, visit: Visit, now: Duration) {
         let peer = &mut self.peers[node.index()];
         (peer.next_visit, peer.pause) = (Some(now + peer.pause), (2 * peer.pause).min(PAUSE.1));
+        peer.is_silent = matches!(visit, Visit::Unaware | Visit::Answered(_, None));
+        peer.heard = match visit {
+            Visit::Answered(_, Some(report)) => Some(Heard { report, asked: peer.visited_at, answered: now }),
+            _ => None,
+        };
         match visit {
             Visit::Absent(reason) => peer.absence = Some(reason),
             Visit::Unaware => {
@@ -203,7 +225,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 (peer.standing, peer.absence) = (None, None);
                 (peer.accepted, peer.welcomed) = (Some(accepted), Some(Ok(())));
             }
-            Visit::Answered(welcome) => {
+            Visit::Answered(welcome, _) => {
                 let is_welcome = welcome.refusal.is_none();
                 peer.welcomed = Some(welcome.refusal.map_or(Ok(()), Err));
                 // The verdict is kept for later.
@@ -214,6 +236,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 }
             }
         }
+        self.report_clock_of(node);
+        self.make_way_for_repair(node, now);
         self.reconsider(now);
     }
 
@@ -251,6 +275,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// Draws the conclusions from what the others have shown.
     pub(super) fn reconsider(&mut self, now: Duration) {
         let before = (self.is_new, self.folders.promised(), self.folders.generation(), self.folders.joins());
+        self.compare_clocks(now);
+        self.lower_bound(now);
+        self.settle_doubt();
         self.agree_on_epoch();
         self.agree_on_logic();
         if self.is_new {

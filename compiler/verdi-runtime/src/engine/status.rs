@@ -31,6 +31,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(crate) fn status(&self, connected: usize) -> Status {
         let mut state = self.node.process().summary();
         state.extend(self.is_changing().then(|| (CHANGING, "true".to_owned())));
+        state.extend(self.abstains().map(|reason| ("stands for no election", format!("because {reason}"))));
         Status {
             waits_for: self.waits_for(),
             events: self.node.at(),
@@ -46,6 +47,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         let is_leaderless = condition.leaderless.is_some_and(|since| since + LEADERLESS < *looked_at);
         let is_stuck = condition.behind.is_some_and(|(_, since)| since + LEADERLESS < *looked_at);
         let reason = self.cannot_serve().or(is_leaderless.then_some("it has no leader"));
+        let reason = reason.or(self.doubt.bound.and(self.abstains()));
         let reason = reason.or(is_stuck.then_some("it does not catch up with its leader"));
         Some(self.waits_for()).filter(|reason| !reason.is_empty()).or(reason.map(Into::into))
     }
@@ -68,7 +70,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     }
 
     /// Logs elections, changes of members, and why the node does not take part.
-    pub(super) fn report(&mut self, now: Duration) {
+    pub(super) fn log_changes(&mut self, now: Duration) {
         if now < self.reported.1 + LOOK {
             return;
         }

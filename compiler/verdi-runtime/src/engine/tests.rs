@@ -93,6 +93,7 @@ fn start(disk: Simulated, is_new: bool) -> Engine<Replica, Simulated, ()> {
         request_time: Duration::from_secs(1),
         pending_bytes: 1,
         started_us: 1,
+        date: Time::default(),
         mark: 1,
         events: None,
         forgetful: false,
@@ -123,7 +124,11 @@ impl Joiner {
                 &[],
             );
             let own = Standing { relies_on, leads: other == 0, commit, is_changing, ..folder };
-            self.0.visited(Server(other), Visit::Answered(Box::new(Welcome { own, refusal: None })), NOW);
+            self.0.visited(
+                Server(other),
+                Visit::Answered(Box::new(Welcome { own, refusal: None }), None),
+                NOW,
+            );
         }
     }
 
@@ -136,7 +141,7 @@ impl Joiner {
         let mut actions = Vec::new();
         self.0.turn(now, &mut actions).unwrap();
         for action in actions {
-            if let Action::Write(batch) = action {
+            if let Action::Write(batch, _) = action {
                 self.0.stored(batch.up_to);
             }
         }
@@ -219,7 +224,11 @@ fn a_node_stops_if_its_term_has_a_second_leader_and_then_talks_to_nobody() {
         assert_eq!(engine.turn(NOW, &mut Vec::new()).is_err(), stops, "term {term}");
 
         let mut engine = start(disk, false);
-        engine.visited(Server(0), Visit::Answered(Box::new(Welcome { own: leader, refusal: None })), NOW);
+        engine.visited(
+            Server(0),
+            Visit::Answered(Box::new(Welcome { own: leader, refusal: None }), None),
+            NOW,
+        );
         engine.turn(NOW, &mut Vec::new()).unwrap();
         assert_eq!(engine.talks_to(Server(0)), !stops, "term {term}");
         assert_eq!(engine.unready().is_some_and(|reason| reason.contains(LOST)), stops, "term {term}");

@@ -24,9 +24,6 @@ pub(super) struct Identity {
     /// The position of the state with which this program took over from an earlier one, until there is another snapshot.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) taken_over: Option<Position>,
-    /// The last event of the log, from a clean stop until the next start.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) closed_at: Option<Position>,
 }
 
 /// A segment of the log.
@@ -34,11 +31,14 @@ pub(super) struct Identity {
 pub(super) struct Segment {
     /// The position of its first event.
     pub(super) first: Position,
-    /// The size of its file.
+    /// The least size of its file.
     pub(super) bytes: u64,
     /// Whether events in it are known to have been synced.
     #[serde(default)]
     pub(super) filled: bool,
+    /// Whether it has a record of the [end](super::end) of the log.
+    #[serde(default)]
+    pub(super) has_end: bool,
 }
 
 impl Identity {
@@ -53,7 +53,6 @@ impl Identity {
             begun: false,
             newest: None,
             taken_over: None,
-            closed_at: None,
         }
     }
 
@@ -92,14 +91,8 @@ pub(super) fn take<P: Process, D: Disk>(
         write(disk, &wanted)?;
         return Ok(wanted);
     };
-    if (Identity {
-        handlers: P::HANDLERS,
-        begun: false,
-        newest: None,
-        taken_over: None,
-        closed_at: None,
-        ..found.clone()
-    }) != wanted
+    if (Identity { handlers: P::HANDLERS, begun: false, newest: None, taken_over: None, ..found.clone() })
+        != wanted
     {
         let (found, wanted) = (found.to_string(), wanted.to_string());
         return Err(JournalError::Foreign { folder: disk.to_string(), found, wanted });

@@ -1,3 +1,5 @@
+use super::doubt::Reach;
+use super::end::{BLOCK, End};
 use super::frame::Frame;
 use super::identity::Identity;
 use super::{JournalError, LOG, Snapshot, Written, log_name, position, snapshot, successor};
@@ -16,6 +18,8 @@ pub(super) struct Recovered<P: Process> {
     /// The last events, which are not known to be synced, and the position of the first of them.
     pub(super) tail: Vec<u8>,
     pub(super) tail_from: Position,
+    /// How far the replicated log went with a last write that is missing.
+    pub(super) doubt: Option<Reach>,
 }
 
 /// Restores a node from its last snapshot and the events after it.
@@ -23,7 +27,7 @@ pub(super) fn recover<P: Process, D: Disk>(
     disk: &D,
     me: P::Node,
     seed: u64,
-    &Identity { newest, taken_over, closed_at, .. }: &Identity,
+    &Identity { newest, taken_over, .. }: &Identity,
 ) -> Result<Recovered<P>, JournalError> {
     let is_unfinished =
         |name: &String| name.ends_with(".new") && !(taken_over.is_some() && name == successor::FIRST);
@@ -55,12 +59,12 @@ pub(super) fn recover<P: Process, D: Disk>(
         return Err(missing(newest.first));
     }
     let mut replay =
-        Replay { disk, node, closed_at, next: segments[begin], tail: Vec::new(), tail_from: segments[begin] };
+        Replay { disk, node, end: None, next: segments[begin], tail: Vec::new(), tail_from: segments[begin] };
     for (index, first) in segments.iter().enumerate().skip(begin) {
         let size = newest.filter(|newest| newest.first == *first).map_or(0, |newest| newest.bytes);
         replay.segment(*first, segments.get(index + 1).copied(), size)?;
     }
-    let Replay { node, next, mut tail, mut tail_from, .. } = replay;
+    let Replay { node, end, next, mut tail, mut tail_from, .. } = replay;
     if node.at() == 0 {
         let what = "event in its log".to_owned();
         return Err(JournalError::Missing { folder: disk.to_string(), what });
@@ -73,18 +77,27 @@ pub(super) fn recover<P: Process, D: Disk>(
     {
         return Err(JournalError::Damaged { file: path(disk, &log_name(Some(last))), offset: 0 });
     }
+    // A later segment is one whose creation was interrupted, or that an earlier release began.
+    if let Some(newest) =
+        newest.filter(|it| it.has_end && end.is_none() && segments.last() == Some(&it.first))
+    {
+        let (file, offset) =
+            (path(disk, &log_name(Some(newest.first))), newest.bytes.next_multiple_of(BLOCK));
+        return Err(JournalError::Damaged { file, offset });
+    }
+    let doubt = end.filter(|end| end.written > node.at()).map(|end| end.reach);
     if next <= node.at() {
         // The snapshot is newer than the end of the log.
         (tail, tail_from) = (Vec::new(), node.at() + 1);
     }
-    Ok(Recovered { node, snapshot, segments, tail, tail_from })
+    Ok(Recovered { node, snapshot, segments, tail, tail_from, doubt })
 }
 
 struct Replay<'a, P: Process, D: Disk> {
     disk: &'a D,
     node: Node<P>,
-    /// The last event, if a clean stop has recorded it.
-    closed_at: Option<Position>,
+    /// What the segment that was read last says of the end of the log.
+    end: Option<End>,
     /// The position of the next event in the log.
     next: Position,
     tail: Vec<u8>,
@@ -92,23 +105,28 @@ struct Replay<'a, P: Process, D: Disk> {
 }
 
 impl<P: Process, D: Disk> Replay<'_, P, D> {
-    /// Replays the events of a segment, up to the first one of the next segment. Its file has at least this size.
-    fn segment(&mut self, first: Position, end: Option<Position>, size: u64) -> Result<(), JournalError> {
+    /// Replays the events of a segment, up to the first one of the next segment. Unless it has a record of its end, its
+    /// file has at least this size.
+    fn segment(&mut self, first: Position, until: Option<Position>, size: u64) -> Result<(), JournalError> {
         let name = log_name(Some(first));
         let (mut bytes, mut offset) = (Vec::new(), 0);
         let mut file = self.disk.open(&name).doing("open", self.disk, || name.clone())?;
         file.read_to_end(&mut bytes).doing("read", self.disk, || name.clone())?;
         let damaged = |offset| JournalError::Damaged { file: path(self.disk, &name), offset: offset as u64 };
-        if (bytes.len() as u64) < size {
+        self.end = End::read(&bytes);
+        if self.end.is_some() {
+            bytes.truncate(bytes.len() - BLOCK as usize);
+        } else if (bytes.len() as u64) < size {
             return Err(damaged(bytes.len()));
         }
-        while end.is_none_or(|end| self.next < end) {
+        while until.is_none_or(|until| self.next < until) {
             let Some(frame) = Frame::read(&bytes, offset).filter(|frame| frame.first == self.next) else {
                 // A crash may lose a write and keep a later one, but it never loses a synced write.
                 let was_synced =
                     |from| Frame::read(&bytes, from).is_some_and(|later| later.synced >= self.next);
                 let written = bytes.iter().rposition(|byte| *byte != 0).unwrap_or(0);
-                if end.is_some() || self.closed_at >= Some(self.next) || (offset..written).any(was_synced) {
+                let is_recorded = self.end.is_some_and(|end| end.synced >= self.next);
+                if until.is_some() || is_recorded || (offset..written).any(was_synced) {
                     return Err(damaged(offset));
                 }
                 break;

@@ -58,7 +58,6 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
             .doing("write", disk, || FIRST.into())?;
         disk.sync().doing("sync", disk, String::new)?;
         (identity.begun, identity.taken_over) = (true, Some(node.at()));
-        identity.closed_at = (!journal.is_end_in_doubt()).then(|| node.at());
     }
     identity::write(disk, &identity)?;
     if !fresh {

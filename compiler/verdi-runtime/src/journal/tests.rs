@@ -1,3 +1,5 @@
+use super::doubt::{self, Reach};
+use super::end::BLOCK;
 use super::{Journal, JournalError, Opened, Sizes, Snapshot, log_name};
 use crate::disk::{Disk, Folder, Simulated};
 use crate::node::{Event, Node, Position};
@@ -13,16 +15,15 @@ const SIZES: Sizes = Sizes { segment: 600, log: 10_000 };
 struct Run {
     disk: Simulated,
     states: BTreeMap<Position, Numbers>,
-    /// The last event that the journal said was on the disk, and the last but one.
+    /// The last event that the journal said was on the disk.
     promised: Position,
-    promised_before: Position,
     random: Random,
 }
 
 impl Run {
     fn new(seed: u64) -> Self {
         let (disk, random) = (Simulated::new(seed), Random::new(seed));
-        Self { disk, states: BTreeMap::new(), promised: 0, promised_before: 0, random }
+        Self { disk, states: BTreeMap::new(), promised: 0, random }
     }
 
     /// Opens the journal, and holds the node against what it was.
@@ -60,7 +61,7 @@ impl Run {
             if let Some(batch) = node.take_batch() {
                 journal.append(&batch)?;
                 if batch.sync {
-                    (self.promised_before, self.promised) = (self.promised, batch.up_to);
+                    self.promised = batch.up_to;
                 }
             }
         }
@@ -83,6 +84,11 @@ impl Run {
         node.handle(event, Duration::ZERO).unwrap();
         self.states.insert(node.at(), node.process().clone());
     }
+}
+
+/// Where the frames of a segment end, without any zeros.
+fn written(segment: &[u8]) -> usize {
+    segment[..segment.len() - BLOCK as usize].iter().rposition(|byte| *byte != 0).unwrap() + 1
 }
 
 #[test]
@@ -197,8 +203,8 @@ fn a_write_can_end_at_any_byte() {
         run.handle(&mut node, Event::Input { caller: Caller(1), input: Add(number) });
         journal.append(&node.take_batch().unwrap()).unwrap();
         let after = run.disk.change(&log, |bytes| bytes.clone()).unwrap();
-        let written = after.iter().rposition(|byte| *byte != 0).unwrap() + 1;
-        for end in 0..=after.len() {
+        let written = written(&after);
+        for end in 0..=written + 1 {
             let torn = before.fork();
             torn.change(&log, |bytes| bytes[..end].copy_from_slice(&after[..end])).unwrap();
             let opened = Journal::open::<Numbers>(torn, "test", Server(0), 1).unwrap();
@@ -220,7 +226,8 @@ fn damage_is_never_taken_for_a_cut_write() {
             let name = &names[run.random.below(names.len() as u64) as usize];
             let random = &mut run.random;
             disk.change(name, |bytes| {
-                let at = random.below(bytes.len() as u64) as usize;
+                let at = random.below(bytes.len() as u64) as usize
+                    % if random.chance(0.7) { 600 } else { usize::MAX };
                 match random.below(4) {
                     0 => bytes.truncate(at),
                     1 => bytes[at..].iter_mut().take(64).for_each(|byte| *byte = random.draw() as u8),
@@ -232,10 +239,7 @@ fn damage_is_never_taken_for_a_cut_write() {
                 Ok(opened) => {
                     harmless += 1;
                     let at = opened.node.at();
-                    // Damage to the last frame looks like a crash.
-                    let least =
-                        if name.starts_with("log-") { run.promised_before.min(at) } else { run.promised };
-                    assert!(at >= least && at > 0, "{name}: {at}, and {} was promised", run.promised);
+                    assert!(at >= run.promised, "{name}: {at}, and {} was promised", run.promised);
                     assert_eq!(opened.node.process(), &run.states[&at]);
                 }
             }
@@ -245,28 +249,64 @@ fn damage_is_never_taken_for_a_cut_write() {
 }
 
 #[test]
-fn after_a_clean_stop_the_last_write_is_certain() {
-    let mut run = Run::new(4);
-    run.go_on(3).unwrap();
-    let Opened { mut node, mut journal, .. } = run.open().unwrap();
-    assert!(journal.is_end_in_doubt());
-    run.handle(&mut node, Event::Input { caller: Caller(1), input: Add(7) });
-    let batch = node.take_batch().unwrap();
-    journal.append(&batch).unwrap();
-    journal.close().unwrap();
-    assert!(matches!(journal.append(&batch), Err(JournalError::Stopped)));
-
-    let log = run.fill_segments(1);
-    let written = run.disk.change(&log, |bytes| bytes.iter().rposition(|byte| *byte != 0)).flatten().unwrap();
-    for at in 0..=written {
-        let damaged = run.disk.fork();
-        damaged.change(&log, |bytes| bytes[at..].fill(0));
-        let opened = Journal::open::<Numbers>(damaged, "test", Server(0), 1);
-        assert!(matches!(opened, Err(JournalError::Damaged { .. })), "zeros from {at} on");
+fn a_missing_last_write_is_refused_or_leaves_a_doubt() {
+    let reach = Reach { term: 3, index: 8 };
+    for (entries, is_closed) in [(None, false), (Some(reach), false), (Some(reach), true)] {
+        let mut run = Run::new(4);
+        run.go_on(3).unwrap();
+        let Opened { mut node, mut journal, .. } = run.open().unwrap();
+        let log = run.fill_segments(1);
+        let start = journal.len as usize;
+        run.handle(&mut node, Event::Input { caller: Caller(1), input: Add(7) });
+        journal.append_entries(&node.take_batch().unwrap(), entries).unwrap();
+        if is_closed {
+            journal.close().unwrap();
+        }
+        let end = run.disk.change(&log, |bytes| written(bytes)).unwrap();
+        for at in 0..end {
+            let damaged = run.disk.fork();
+            damaged.change(&log, |bytes| bytes[at..end].fill(0));
+            let open =
+                || Journal::open_sized::<Numbers>(damaged.clone(), "test", Server(0), 1, SIZES).map(drop);
+            match open() {
+                Err(error) => assert!(matches!(error, JournalError::Damaged { .. }), "{error}"),
+                Ok(()) => {
+                    assert!(entries.is_some() && !is_closed && at + 8 >= start, "zeros from {at} on");
+                    // It outlasts the segment that showed it.
+                    open().unwrap();
+                    assert_eq!(doubt::read(&damaged).unwrap(), Some(reach));
+                }
+            }
+        }
+        run.open().unwrap();
+        assert_eq!(doubt::read(&run.disk).unwrap(), None);
     }
-    run.promised = batch.up_to;
-    assert!(!run.open().unwrap().journal.is_end_in_doubt());
-    assert!(run.open().unwrap().journal.is_end_in_doubt(), "that start has not ended cleanly");
+}
+
+#[test]
+fn any_call_may_fail() {
+    for (seed, call) in (0..4).flat_map(|seed| (1..150).map(move |call| (seed, call))) {
+        let mut run = Run::new(seed);
+        run.go_on(40).unwrap();
+        run.disk.fail_call(call);
+        for _ in 0..3 {
+            if let Err(error) = run.go_on(10) {
+                assert!(matches!(error, JournalError::Disk { .. }), "seed {seed}, call {call}: {error}");
+            }
+        }
+        run.disk.fail_call(u64::MAX);
+        run.disk.cut_power();
+        run.go_on(1).unwrap();
+    }
+}
+
+#[test]
+fn a_node_starts_on_a_disk_without_room_for_a_whole_segment() {
+    let mut run = Run::new(2);
+    run.go_on(5).unwrap();
+    run.disk.set_room(6 << 20);
+    let opened = Journal::open::<Numbers>(run.disk.clone(), "test", Server(0), 1).unwrap();
+    assert_eq!((opened.node.at(), opened.journal.capacity), (run.promised, 1 << 20));
 }
 
 #[test]
@@ -293,6 +333,11 @@ fn change_identity(disk: &Simulated, change: impl FnOnce(&mut serde_json::Map<St
     disk.change("identity", rewrite).unwrap();
 }
 
+/// Makes the identity one of an earlier release, which expects no record of the end of the log.
+fn forget_end(disk: &Simulated) {
+    change_identity(disk, |it| drop(it["newest"].as_object_mut().unwrap().remove("has_end").unwrap()));
+}
+
 /// Whether a copy of a folder is refused as damaged if its newest segment is all zeros.
 fn refuses_zeros(disk: &Simulated) -> bool {
     let disk = disk.fork();
@@ -300,7 +345,7 @@ fn refuses_zeros(disk: &Simulated) -> bool {
     disk.change(&last, |bytes| bytes.fill(0)).unwrap();
     match Journal::open_sized::<Numbers>(disk, "test", Server(0), 1, SIZES) {
         Ok(_) => false,
-        Err(JournalError::Damaged { file, offset: 0 }) if file.ends_with(&last) => true,
+        Err(JournalError::Damaged { file, .. }) if file.ends_with(&last) => true,
         Err(error) => panic!("{error}"),
     }
 }
@@ -311,6 +356,7 @@ fn a_newest_segment_of_zeros_is_damage() {
     run.fill_segments(2);
     assert!(refuses_zeros(&run.disk));
     // Older versions say less about it, or nothing.
+    forget_end(&run.disk);
     change_identity(&run.disk, |it| drop(it["newest"].as_object_mut().unwrap().remove("filled").unwrap()));
     assert!(refuses_zeros(&run.disk));
     change_identity(&run.disk, |identity| drop(identity.remove("newest")));
@@ -327,9 +373,12 @@ fn a_segment_after_a_snapshot_may_be_empty_until_it_is_synced() {
     let state = &mut scratch.open("state").unwrap();
     Journal::restore::<Numbers>(run.disk.clone(), "test", Server(0), node.at(), state, SIZES).unwrap();
     let Opened { mut node, mut journal, .. } = run.open().unwrap();
-    assert!(!refuses_zeros(&run.disk));
+    let earlier = run.disk.fork();
+    forget_end(&earlier);
+    assert!(!refuses_zeros(&earlier));
     run.handle(&mut node, Event::Input { caller: Caller(1), input: Add(1) });
     journal.append(&node.take_batch().unwrap()).unwrap();
+    forget_end(&run.disk);
     assert!(refuses_zeros(&run.disk));
 }
 
@@ -362,11 +411,12 @@ fn the_newest_segment_is_missed() {
     let error = open(removed).unwrap_err().to_string();
     assert!(error.contains("has no log of the events from"), "{error}");
 
-    let cut = run.disk.fork();
-    let len = cut.change(&newest, |bytes| bytes.len() - 1).unwrap();
-    cut.change(&newest, |bytes| bytes.truncate(len)).unwrap();
-    let error = open(cut).unwrap_err().to_string();
-    assert!(error.contains(&format!("{newest}` is damaged from byte {len} on")), "{error}");
+    for len in [100, 2 * BLOCK as usize - 1] {
+        let cut = run.disk.fork();
+        cut.change(&newest, |bytes| bytes.truncate(len)).unwrap();
+        let error = open(cut).unwrap_err().to_string();
+        assert!(error.contains(&format!("{newest}` is damaged")), "{error}");
+    }
 
     // A folder that an older version wrote does not say which segment is the newest. Opening it adds that.
     let old = run.disk.fork();

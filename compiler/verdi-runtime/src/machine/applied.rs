@@ -1,10 +1,13 @@
 //! Emitted handlers apply inputs to their machine through these functions, so that the runtime learns what came of each.
 
-use crate::{Caller, Fault, FaultKind, List, data::Data};
+use crate::{Caller, Fault, FaultKind, List, Time, data::Data};
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// An input that was applied to the machine.
+/// A timer whose handler has faulted fires again after this time.
+const RETRY_US: i64 = 1_000_000;
+
+/// An input that was applied to the machine, or a timeout that failed. That has no caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Applied {
     pub(crate) caller: Caller,
@@ -50,4 +53,25 @@ pub fn attempting<S: Clone, O: Data>(
     let result = catch_unwind(AssertUnwindSafe(|| apply(state.clone()))).unwrap_or(Err(panicked));
     note(caller, result.as_ref().err().cloned());
     result.unwrap_or((state, List::new()))
+}
+
+/// Fires the earliest timer of a machine. If its handler faults, there are no outputs and the state stays as it was, but `postpone` lets
+/// the timer fire again later. So time goes on, and a program that corrects the handler finds the timer armed.
+pub fn firing<S: Clone, O: Data>(
+    mut state: S,
+    fire: impl FnOnce(S) -> Result<(S, List<O>), Fault>,
+    postpone: impl FnOnce(&mut S),
+) -> (S, List<O>) {
+    fire(state.clone()).unwrap_or_else(|fault| {
+        note(Caller::ANYBODY, Some(fault));
+        postpone(&mut state);
+        (state, List::new())
+    })
+}
+
+/// Makes the earliest of some timers due a second after `now`. Of several that are due at once, this is the first.
+pub fn postpone<const N: usize>(timers: [&mut Option<Time>; N], now: Time) {
+    if let Some(due) = timers.into_iter().flatten().min_by_key(|due| **due) {
+        *due = Time::from_micros(now.as_micros().saturating_add(RETRY_US));
+    }
 }

@@ -29,6 +29,8 @@ pub(crate) enum Request {
     Instruct(Vec<u8>),
     /// The answer is the [`Standing`] of the node. Earlier versions do not know this.
     Standing,
+    /// As `Visit`, but the answer also has a [`Report`](crate::engine::Report). Earlier versions do not know this.
+    Compare(Box<Standing>),
 }
 
 /// How a node answers another one that shows its folder.

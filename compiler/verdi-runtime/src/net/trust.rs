@@ -6,7 +6,7 @@ use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::ServerCertVerifier;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
-use rustls::server::WebPkiClientVerifier;
+use rustls::server::{ClientCertVerifierBuilder, WebPkiClientVerifier};
 use rustls::{CertificateError, ClientConfig, RootCertStore, ServerConfig};
 use std::path::Path;
 use std::sync::Arc;
@@ -20,7 +20,16 @@ pub(crate) type Certificate = CertificateDer<'static>;
 #[derive(Clone)]
 pub(crate) struct Trust {
     pub(crate) secret: Option<hmac::Key>,
-    tls: Option<(TlsAcceptor, TlsConnector)>,
+    tls: Option<Ends>,
+}
+
+/// The ends of connections with TLS.
+#[derive(Clone)]
+struct Ends {
+    connector: TlsConnector,
+    acceptor: TlsAcceptor,
+    /// It also takes a client that shows no certificate.
+    lenient: TlsAcceptor,
 }
 
 impl Trust {
@@ -37,7 +46,7 @@ impl Trust {
     /// Connects to `host:port`.
     pub(crate) async fn connect(&self, address: &str) -> Result<Box<dyn Stream>> {
         let stream = super::connect(address).await?;
-        let Some((_, connector)) = &self.tls else { return Ok(Box::new(stream)) };
+        let Some(Ends { connector, .. }) = &self.tls else { return Ok(Box::new(stream)) };
         let host = address.rsplit_once(':').map_or(address, |(host, _)| host);
         let host = ServerName::try_from(host.trim_matches(['[', ']']).to_owned())?;
         let stream = connector.connect(host, stream).await;
@@ -46,12 +55,31 @@ impl Trust {
 
     /// Accepts an incoming connection. With TLS, also returns the certificate of the other end.
     pub(crate) async fn accept(&self, stream: TcpStream) -> Result<(Box<dyn Stream>, Option<Certificate>)> {
-        super::tune(&stream)?;
-        let Some((acceptor, _)) = &self.tls else { return Ok((Box::new(stream), None)) };
-        let stream = acceptor.accept(stream).await.context("the TLS handshake failed")?;
-        let certificate = stream.get_ref().1.peer_certificates().and_then(<[_]>::first).cloned();
-        Ok((Box::new(stream), certificate))
+        accept(self.tls.as_ref().map(|ends| &ends.acceptor), stream).await
     }
+
+    /// The same, but the other end need not show a certificate.
+    pub(crate) async fn accept_anybody(
+        &self,
+        stream: TcpStream,
+    ) -> Result<(Box<dyn Stream>, Option<Certificate>)> {
+        accept(self.tls.as_ref().map(|ends| &ends.lenient), stream).await
+    }
+
+    pub(crate) fn has_tls(&self) -> bool {
+        self.tls.is_some()
+    }
+}
+
+async fn accept(
+    acceptor: Option<&TlsAcceptor>,
+    stream: TcpStream,
+) -> Result<(Box<dyn Stream>, Option<Certificate>)> {
+    super::tune(&stream)?;
+    let Some(acceptor) = acceptor else { return Ok((Box::new(stream), None)) };
+    let stream = acceptor.accept(stream).await.context("the TLS handshake failed")?;
+    let certificate = stream.get_ref().1.peer_certificates().and_then(<[_]>::first).cloned();
+    Ok((Box::new(stream), certificate))
 }
 
 /// Reads a secret. `name` is what errors call it.
@@ -73,7 +101,7 @@ pub(crate) fn is_same(one: &hmac::Key, other: &hmac::Key) -> bool {
 }
 
 /// TLS in which both ends need a certificate signed by the authority of the cluster.
-fn tls(files: &Tls) -> Result<(TlsAcceptor, TlsConnector)> {
+fn tls(files: &Tls) -> Result<Ends> {
     #[expect(
         deprecated,
         reason = "the provider that knows post-quantum algorithms takes a C compiler and minutes to build"
@@ -82,20 +110,21 @@ fn tls(files: &Tls) -> Result<(TlsAcceptor, TlsConnector)> {
     let roots = authority(files)?;
     let chain = certificates(&files.certificate)?;
     let key = PrivateKeyDer::from_pem_file(&files.key).with_context(|| unusable(&files.key))?;
-    let verifier = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone())
-        .build()
-        .context("no verifier")?;
-    let server = ServerConfig::builder_with_provider(provider.clone())
-        .with_safe_default_protocol_versions()?
-        .with_client_cert_verifier(verifier)
-        .with_single_cert(chain.clone(), key.clone_key())
-        .with_context(|| unusable(&files.certificate))?;
+    let verifier = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone());
+    let accepting = |verifier: ClientCertVerifierBuilder| -> Result<TlsAcceptor> {
+        let server = ServerConfig::builder_with_provider(provider.clone())
+            .with_safe_default_protocol_versions()?
+            .with_client_cert_verifier(verifier.build().context("no verifier")?)
+            .with_single_cert(chain.clone(), key.clone_key());
+        Ok(Arc::new(server.with_context(|| unusable(&files.certificate))?).into())
+    };
+    let (acceptor, lenient) = (accepting(verifier.clone())?, accepting(verifier.allow_unauthenticated())?);
     let client = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()?
         .with_root_certificates(roots)
         .with_client_auth_cert(chain, key)
         .with_context(|| unusable(&files.certificate))?;
-    Ok((TlsAcceptor::from(Arc::new(server)), TlsConnector::from(Arc::new(client))))
+    Ok(Ends { connector: Arc::new(client).into(), acceptor, lenient })
 }
 
 /// Checks that a certificate allows both uses that a node has for it: others connect to the node, and it connects to others.

@@ -45,6 +45,10 @@ const METHODS: [Method; 9] = [
     Method::PATCH,
 ];
 
+/// The header with the number that tells a cluster from one that was restored or founded again. Those give out the same numbers of
+/// sessions and leases, so a request with another epoch is refused.
+const EPOCH: &str = "verdi-epoch";
+
 const ROUTES: &str = "there are POST /input, GET /health, GET /ready, GET /metrics and GET /state\n";
 
 /// Serves HTTP requests: `POST /input`, `GET /health`, `GET /ready`, `GET /metrics` and, if the cluster file allows it, `GET /state`.
@@ -61,19 +65,21 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
         };
         let (host, trust) = (host.clone(), trust.clone());
         host.tasks.clone().spawn(async move {
-            let (mut stream, certificate) = match tokio::time::timeout(PATIENCE, trust.accept(stream)).await {
-                Ok(Ok(accepted)) => accepted,
-                refused => {
-                    host.counters.strangers.add(1);
-                    let reason = refused.map_or("it was too slow".into(), |error| {
-                        error.err().map_or_else(String::new, |error| format!("{error:#}"))
-                    });
-                    tracing::warn!("refused {address} at the port for HTTP: {reason}");
-                    return;
-                }
-            };
+            let (mut stream, certificate) =
+                match tokio::time::timeout(PATIENCE, trust.accept_anybody(stream)).await {
+                    Ok(Ok(accepted)) => accepted,
+                    refused => {
+                        host.counters.strangers.add(1);
+                        let reason = refused.map_or("it was too slow".into(), |error| {
+                            error.err().map_or_else(String::new, |error| format!("{error:#}"))
+                        });
+                        tracing::warn!("refused {address} at the port for HTTP: {reason}");
+                        return;
+                    }
+                };
             let visitor = Visitor {
                 is_surplus: is_full,
+                is_stranger: trust.has_tls() && certificate.is_none(),
                 is_operator: host.operators.admit(certificate.as_ref()),
                 sends_too_much: Cell::new(false),
             };
@@ -82,7 +88,7 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
             server
                 .timer(TokioTimer::new())
                 .header_read_timeout(PATIENCE)
-                .keep_alive(!is_full)
+                .keep_alive(!is_full && !visitor.is_stranger)
                 .half_close(true);
             if let Err(error) = server.serve_connection(TokioIo::new(&mut stream), answer).await {
                 tracing::debug!("a connection over HTTP ended: {error}");
@@ -101,6 +107,8 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
 struct Visitor {
     /// Whether it is beyond the limit of the cluster file.
     is_surplus: bool,
+    /// Whether it lacks the certificate that the cluster asks for, as the probes of load balancers do.
+    is_stranger: bool,
     /// Whether it may give operators' commands without their secret.
     is_operator: bool,
     /// Whether a body was refused for its length. The rest of it may still be on its way.
@@ -119,13 +127,17 @@ async fn answer<P: Process>(
         || trust.secret.as_ref().is_none_or(|secret| token.is_some_and(|token| is_same(secret, &token)));
     // hyper leaves out the body of the answer to HEAD.
     let reads = matches!(*request.method(), Method::GET | Method::HEAD);
-    let reply = match request.uri().path() {
+    let mut reply = match request.uri().path() {
         _ if !names_host(&request) => text(StatusCode::BAD_REQUEST, "send one `Host` header\n".into()),
         _ if !METHODS.contains(request.method()) => text(StatusCode::NOT_IMPLEMENTED, ROUTES.into()),
         "/health" | "/ready" | "/metrics" | "/state" if !reads => other_method("GET, HEAD"),
         "/input" if request.method() != Method::POST => other_method("POST"),
         "/health" => health(host),
         "/ready" => ready(host),
+        _ if visitor.is_stranger => {
+            host.counters.strangers.add(1);
+            text(StatusCode::FORBIDDEN, "without a certificate, there are only /health and /ready\n".into())
+        }
         "/metrics" => metrics(host, is_allowed),
         _ if visitor.is_surplus => text(
             StatusCode::SERVICE_UNAVAILABLE,
@@ -142,8 +154,16 @@ async fn answer<P: Process>(
         }
         _ => text(StatusCode::NOT_FOUND, ROUTES.into()),
     };
+    if let Some(epoch) = epoch(host).filter(|_| is_allowed && !visitor.is_stranger) {
+        reply.headers_mut().insert(EPOCH, epoch);
+    }
     visitor.sends_too_much.set(reply.status() == StatusCode::PAYLOAD_TOO_LARGE);
     Ok(reply)
+}
+
+/// The value of the header [`EPOCH`], once the node has started.
+fn epoch<P: Process>(host: &Host<P>) -> Option<HeaderValue> {
+    host.engine.borrow().epoch().map(HeaderValue::from)
 }
 
 /// Whether a request has as many `Host` headers as RFC 9112, 3.2 asks for.
@@ -170,8 +190,7 @@ fn other_method(allowed: &'static str) -> Reply {
 
 /// The metrics. Only those of the state need authorization.
 fn metrics<P: Process>(host: &Host<P>, is_allowed: bool) -> Reply {
-    let state = if is_allowed { host.engine.borrow().node().process().summary() } else { Vec::new() };
-    match metrics::render(&host.counters, &host.latencies, &host.gauges(), &state) {
+    match metrics::of(host, is_allowed) {
         Ok(body) => reply(StatusCode::OK, metrics::FORMAT, body.into_bytes()),
         Err(error) => {
             text(StatusCode::INTERNAL_SERVER_ERROR, format!("the metrics cannot be shown: {error}\n"))
@@ -211,6 +230,7 @@ fn health<P: Process>(host: &Host<P>) -> Reply {
 }
 
 async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>, is_operator: bool) -> Reply {
+    let expected = request.headers().get(EPOCH).cloned();
     let (body, limit) = (request.into_body(), host.cluster.limits.input_bytes);
     // Reading the body would ask for it with `100 Continue`.
     if body.size_hint().lower() > limit as u64 {
@@ -238,6 +258,15 @@ async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>, is_operat
     if !is_operator && host.operators.is_command(&input) {
         super::operator::log_refusal("a command");
         return text(StatusCode::FORBIDDEN, format!("{NoOperator}\n"));
+    }
+    match (expected, epoch(host)) {
+        (Some(_), None) => return declined(&Refusal::NotNow("it has not started yet".into())),
+        (Some(expected), Some(epoch)) if expected != epoch => {
+            let reason = "this cluster was restored or founded again since that `Verdi-Epoch`: register again, and forget the \
+                          numbers that it gave you\n";
+            return text(StatusCode::PRECONDITION_FAILED, reason.into());
+        }
+        _ => {}
     }
     let answer = match host.call(input, body.len()).await {
         Ok(answer) => answer.ok_or(()),

@@ -1,13 +1,17 @@
 use super::metrics::Latencies;
 use crate::disk::Folder;
 use crate::engine::Engine;
-use crate::journal::{Journal, JournalError, Snapshot, Written};
+use crate::journal::doubt::Reach;
+use crate::journal::{Journal, JournalError, Sizes, Snapshot, Written};
 use crate::node::{Batch, Node, Position};
 use crate::process::Process;
 use std::sync::mpsc;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
+
+/// The interval at which a node that writes looks at the space on its disk.
+const LOOK: Duration = Duration::from_secs(1);
 
 /// The thread that writes and syncs the log. Meanwhile the node continues, and its next events collect.
 pub(super) struct Log {
@@ -29,7 +33,7 @@ impl Drop for Log {
 }
 
 enum Job {
-    Append(Batch),
+    Append(Batch, Option<Reach>),
     Adopt(Result<Written, JournalError>),
     Stop,
 }
@@ -53,9 +57,9 @@ impl Log {
     }
 
     /// Gives the thread a batch.
-    pub(super) fn append(&self, batch: Batch) {
+    pub(super) fn append(&self, batch: Batch, reach: Option<Reach>) {
         // This fails only if the thread has ended after an error, which `done` returns.
-        let _ = self.jobs.send(Job::Append(batch));
+        let _ = self.jobs.send(Job::Append(batch, reach));
     }
 
     /// Waits for the next result of the thread.
@@ -96,16 +100,33 @@ impl Log {
     }
 }
 
+/// Warns when the disk begins to be too small for the log until its next snapshot. Returns whether it is.
+fn report_space(disk: &Folder, was_tight: bool) -> bool {
+    let tight = disk.free_bytes().filter(|free| *free < Sizes::default().log);
+    if let Some(free) = tight.filter(|_| !was_tight) {
+        tracing::warn!(
+            "the disk of `{disk}` has only {} MiB left, and the node stops when it is full",
+            free >> 20
+        );
+    }
+    tight.is_some()
+}
+
 fn work(
     mut journal: Journal<Folder>,
     queue: &mpsc::Receiver<Job>,
     results: &UnboundedSender<Result<Done, JournalError>>,
 ) {
+    let (mut look_at, mut is_tight) = (Instant::now(), false);
     for job in queue {
         let done = match job {
-            Job::Append(batch) => {
+            Job::Append(batch, reach) => {
                 let start = Instant::now();
-                journal.append(&batch).map(|()| Done::Stored {
+                if start >= look_at {
+                    look_at = start + LOOK;
+                    is_tight = report_space(journal.disk(), is_tight);
+                }
+                journal.append_entries(&batch, reach).map(|()| Done::Stored {
                     up_to: batch.up_to,
                     bytes: batch.records.len(),
                     took: start.elapsed(),

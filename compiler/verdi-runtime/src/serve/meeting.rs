@@ -20,14 +20,21 @@ const PATIENCE: Duration = Duration::from_secs(2);
 /// A connection that is kept from one visit to the next.
 pub(super) struct Line {
     greeted: Greeted,
-    /// Whether the other node is of a version that knows only [`Request::Meet`].
-    is_earlier: bool,
+    manner: Manner,
+}
+
+/// The latest request for a visit that the release of the other node knows.
+#[derive(Clone, Copy, PartialEq)]
+enum Manner {
+    Compare,
+    Visit,
+    Meet,
 }
 
 /// Shows a node the standing of this one, and tells the engine how it answers.
 pub(super) async fn visit<P: Process>(host: Rc<Host<P>>, node: P::Node, standing: Standing) {
     let visit = match tokio::time::timeout(PATIENCE, exchange(&host, node, standing)).await {
-        Ok(Ok(welcome)) => Visit::Answered(Box::new(welcome)),
+        Ok(Ok(visit)) => visit,
         // Version 0.1.0 only knows nodes and clients. Any other error may be over in a moment.
         Ok(Err(error)) if format!("{error:#}").contains(NO_MESSAGE) => Visit::Unaware,
         Ok(Err(error)) => Visit::Absent(format!("{error:#}")),
@@ -36,37 +43,42 @@ pub(super) async fn visit<P: Process>(host: Rc<Host<P>>, node: P::Node, standing
     host.change(|engine, now| engine.visited(node, visit, now));
 }
 
-async fn exchange<P: Process>(host: &Host<P>, node: P::Node, standing: Standing) -> Result<Welcome> {
+async fn exchange<P: Process>(host: &Host<P>, node: P::Node, standing: Standing) -> Result<Visit> {
     let kept = &host.lines[node.index()];
     if let Some(mut line) = kept.take()
-        && let Ok(welcome) = line.show(&standing).await
+        && let Ok(visit) = line.show(&standing).await
     {
         kept.set(Some(line));
-        return Ok(welcome);
+        return Ok(visit);
     }
     let introduction = Introduction { party: Party::Operator, ..host.introduction.clone() };
-    let mut line =
-        Line { greeted: introduction.greet_node(&host.cluster, node.index()).await?, is_earlier: false };
-    let welcome = match line.show(&standing).await {
-        // It closes the connection at a request that it does not know.
-        Err(error) if error.kind() == ErrorKind::UnexpectedEof => {
-            line = Line {
-                greeted: introduction.greet_node(&host.cluster, node.index()).await?,
-                is_earlier: true,
-            };
-            line.show(&standing).await?
+    let mut manner = Manner::Compare;
+    loop {
+        let mut line = Line { greeted: introduction.greet_node(&host.cluster, node.index()).await?, manner };
+        match line.show(&standing).await {
+            // It closes the connection at a request that it does not know.
+            Err(error) if error.kind() == ErrorKind::UnexpectedEof && manner != Manner::Meet => {
+                manner = if manner == Manner::Compare { Manner::Visit } else { Manner::Meet };
+            }
+            visit => return Ok(visit.inspect(|_| kept.set(Some(line)))?),
         }
-        welcome => welcome?,
-    };
-    kept.set(Some(line));
-    Ok(welcome)
+    }
 }
 
 impl Line {
-    async fn show(&mut self, standing: &Standing) -> std::io::Result<Welcome> {
-        if !self.is_earlier {
-            return self.ask(&Request::Visit(Box::new(standing.clone()))).await;
-        }
+    async fn show(&mut self, standing: &Standing) -> std::io::Result<Visit> {
+        let (welcome, report) = match self.manner {
+            Manner::Compare => {
+                let (welcome, report) = self.ask(&Request::Compare(Box::new(standing.clone()))).await?;
+                (welcome, Some(report))
+            }
+            Manner::Visit => (self.ask(&Request::Visit(Box::new(standing.clone()))).await?, None),
+            Manner::Meet => (self.meet(standing).await?, None),
+        };
+        Ok(Visit::Answered(Box::new(welcome), report))
+    }
+
+    async fn meet(&mut self, standing: &Standing) -> std::io::Result<Welcome> {
         let EarlierWelcome { own, answer } = self.ask(&Request::Meet(standing.folder.clone())).await?;
         let status: Status = self.ask(&Request::Status).await?;
         let (leads, commit) = (status.leads().is_some(), status.commit());

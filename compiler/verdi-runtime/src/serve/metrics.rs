@@ -1,6 +1,10 @@
+use super::Host;
+use crate::data::sizes::sizes;
 use crate::engine::{Answer, Counters};
+use crate::os::{allow_open_files, open_files};
+use crate::process::Process;
 use prometheus::core::Collector;
-use prometheus::{Gauge, Histogram, HistogramOpts, IntCounter, Opts, TextEncoder};
+use prometheus::{Counter, Gauge, GaugeVec, Histogram, HistogramOpts, IntCounter, Opts, TextEncoder};
 use std::time::{Duration, Instant};
 
 /// The upper bounds of the buckets of histograms, in seconds.
@@ -55,15 +59,45 @@ impl Stopwatch {
     }
 }
 
-/// The media type of what [`render`] returns.
+/// The media type of what [`of`] returns.
 pub(crate) const FORMAT: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// All metrics in the text format of Prometheus. `state` has short fields of the node's state; numbers become values, others labels.
-pub(crate) fn render(
+/// All metrics of a node in the text format of Prometheus. Those of its state are left out unless it `shows_state`.
+pub(super) fn of<P: Process>(host: &Host<P>, shows_state: bool) -> prometheus::Result<String> {
+    let (engine, now) = host.engine_now();
+    let (offset, lead) = engine.clock_offsets(now);
+    let mut gauges = vec![
+        ("events", "Events that the node has seen in its life.", engine.node().at() as f64),
+        ("inputs_waiting", "Inputs that wait for their output.", engine.waiting() as f64),
+        ("nodes_connected", "Other nodes that this one is connected with.", host.peers.connected() as f64),
+        ("abstains", "1 if the node stands for no election.", engine.abstains().is_some().into()),
+        (
+            "clock_offset_seconds",
+            "The greatest difference between the clocks of this host and another.",
+            offset,
+        ),
+        ("clock_lead_seconds", "How far the clock of the node is ahead of that of its host.", lead),
+    ];
+    let free = host.folder.free_bytes();
+    gauges.extend(
+        free.map(|free| ("disk_free_bytes", "Space left on the disk of the data folder.", free as f64)),
+    );
+    if let Some(open) = open_files() {
+        gauges.push(("open_files", "File descriptors that the process has.", open as f64));
+        gauges.push(("open_files_limit", "The most that it may have.", allow_open_files(0) as f64));
+    }
+    let process = Some(engine.node().process()).filter(|_| shows_state);
+    let (state, sizes) = process.map(|process| (process.summary(), sizes(process))).unwrap_or_default();
+    render(&host.counters, &host.latencies, &gauges, &state, &sizes)
+}
+
+/// `state` has short fields of the node's state; numbers become values, others labels. `sizes` has its collections.
+fn render(
     counters: &Counters,
     latencies: &Latencies,
-    gauges: &[(&str, &str, u64)],
+    gauges: &[(&str, &str, f64)],
     state: &[(&str, String)],
+    sizes: &[(String, usize)],
 ) -> prometheus::Result<String> {
     let mut families = Vec::new();
     for (name, help, value) in counters.all() {
@@ -73,8 +107,17 @@ pub(crate) fn render(
     }
     for (name, help, value) in gauges {
         let gauge = Gauge::new(format!("verdi_{name}"), *help)?;
-        gauge.set(*value as f64);
+        gauge.set(*value);
         families.extend(gauge.collect());
+    }
+    let log = Counter::new("verdi_log_seconds_total", "Time that writing to the log took, syncs included.")?;
+    log.inc_by(latencies.log_writes.get_sample_sum());
+    families.extend(log.collect());
+    if !sizes.is_empty() {
+        let options = Opts::new("verdi_state_elements", "Elements of each collection in the node's state.");
+        let elements = GaugeVec::new(options, &["field"])?;
+        sizes.iter().for_each(|(field, size)| elements.with_label_values(&[field]).set(*size as f64));
+        families.extend(elements.collect());
     }
     families.extend(latencies.inputs.collect());
     families.extend(latencies.log_writes.collect());
@@ -104,7 +147,7 @@ mod tests {
     #[test]
     fn fields_of_the_state_are_one_family() {
         let state = [("term", "-7".to_owned()), ("name", "\"a\"\n\t".to_owned())];
-        let text = render(&Counters::default(), &Latencies::new().unwrap(), &[], &state).unwrap();
+        let text = render(&Counters::default(), &Latencies::new().unwrap(), &[], &state, &[]).unwrap();
         let family = "# TYPE verdi_state gauge\nverdi_state{field=\"term\"} -7\n\
                       verdi_state{field=\"name\",value=\"\\\"a\\\"\\n\t\"} 1\n";
         assert!(text.ends_with(family), "{text}");

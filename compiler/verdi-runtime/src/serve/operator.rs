@@ -78,6 +78,10 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
                 let welcome = host.change(|engine, now| engine.receive(*other, now));
                 send(&mut writer, &welcome).await?;
             }
+            Request::Compare(other) => {
+                let answer = host.change(|engine, now| (engine.receive(*other, now), engine.report(now)));
+                send(&mut writer, &answer).await?;
+            }
             // Its copy is refused, so it need not stand still.
             Request::Hold if before.is_some() => send(&mut writer, &true).await?,
             Request::Hold => send(&mut writer, &host.change(Engine::hold)).await?,

@@ -1,5 +1,5 @@
 use super::operator::Operator;
-use super::server::Server;
+use super::server::{SIZES, Server};
 use super::{Arrival, Next, World};
 use crate::Random;
 use crate::process::Process;
@@ -33,9 +33,9 @@ pub enum Failure {
     WriteError,
     /// A sync fails, and the data that it should have synced is lost at the next power cut.
     SyncError,
-    /// For a while, a disk is full.
+    /// For a while, a disk is full, or nearly.
     FullDisk,
-    /// A bit of a file flips while the node is down, or the end of a file is damaged after a clean stop. This happens to only one node.
+    /// Any block of any file is damaged while the node is down, after a clean stop or a crash. This happens to only one node.
     Damage,
     /// A node loses its disk. It is removed from the members of the system, and added again with an empty disk. This happens to one node at
     /// a time.
@@ -61,6 +61,12 @@ pub enum Failure {
     Skew,
     /// A clock stands still for up to a second, or jumps that far ahead.
     Slip,
+    /// Any one call to the file system fails.
+    IoError,
+    /// For a while, a node can open no files.
+    NoDescriptors,
+    /// For a while, the date of a machine is hours ahead or behind. This happens to only one machine.
+    WrongDate,
 }
 
 impl Failure {
@@ -95,6 +101,8 @@ impl Failure {
         Self::FullDisk,
         Self::Damage,
         Self::Absence,
+        Self::IoError,
+        Self::NoDescriptors,
     ];
 }
 
@@ -135,7 +143,9 @@ pub(super) fn fail<P: Process>(
     world: &mut World<P>,
 ) {
     let others = std::mem::replace(&mut world.random, Random::new(seed));
-    let node = world.random.below(servers.len() as u64) as usize;
+    let node = world.random.below(servers.len() as u64);
+    let node = if failure == Failure::WrongDate { world.settings.seed % servers.len() as u64 } else { node }
+        as usize;
     let happened = if failure == Failure::Restore || Failure::OF_MEMBERS.contains(&failure) {
         operator.act(failure, node, servers, world)
     } else {
@@ -178,6 +188,10 @@ fn begin<P: Process>(failure: Failure, node: usize, servers: &mut [Server<P>], w
         }
         Failure::Drift => server.clock.set_speed(900_000 + world.random.below(200_001), world.now),
         Failure::Skew => server.clock.skew_us = world.random.below(4_000_001) as i64 - 2_000_000,
+        Failure::WrongDate => {
+            let hours = (1 + world.random.below(12) as i64) * if world.random.chance(0.7) { 1 } else { -1 };
+            server.clock.skew_us = hours * 3_600_000_000;
+        }
         Failure::Slip => {
             let by = world.between(Duration::from_millis(1), Duration::from_secs(1));
             if world.random.chance(0.5) {
@@ -203,10 +217,13 @@ fn begin<P: Process>(failure: Failure, node: usize, servers: &mut [Server<P>], w
             world.arrange(Duration::ZERO, Next::End { node, life });
         }
         Failure::Blackout => {
+            // The machines may hold out for a moment, and fail in the middle of their next writes.
+            let moment = Duration::from_millis(if world.random.chance(0.5) { 30 } else { 0 });
             for (node, server) in servers.iter_mut().enumerate() {
                 let Some(life) = server.running() else { continue };
                 server.loses_power = true;
-                world.arrange(Duration::ZERO, Next::End { node, life });
+                server.disk.stop_after(1 + world.random.below(3));
+                world.arrange(moment, Next::End { node, life });
             }
         }
         Failure::SlowDisks => {
@@ -216,18 +233,32 @@ fn begin<P: Process>(failure: Failure, node: usize, servers: &mut [Server<P>], w
         }
         Failure::WriteError => server.disk.fail_write(),
         Failure::SyncError => server.disk.fail_sync(),
+        Failure::IoError => {
+            let mut calls = 8;
+            if world.random.chance(0.5) && server.running().is_some() {
+                // Most kinds of calls are only made at a start.
+                server.restart(world, |_| {});
+                calls = 60;
+            }
+            server.disk.fail_call(1 + world.random.below(calls));
+        }
+        Failure::NoDescriptors => server.disk.set_descriptors(false),
+        Failure::FullDisk if world.random.chance(0.3) => server.disk.set_room(SIZES.segment),
         Failure::FullDisk => server.disk.set_full(true),
         Failure::Lie => server.disk.set_lying(true),
         Failure::Damage => {
             let is_well = |other: &Server<P>| !other.damaged && other.spoiled.is_none();
             let others_well = servers.iter().enumerate().all(|(at, other)| at == node || is_well(other));
             let server = &mut servers[node];
+            if others_well && server.running().is_some() && world.random.chance(0.3) {
+                server.interrupt(world);
+            }
             let can = others_well
-                && match server.running() {
-                    None => server.disk.damage().is_some(),
-                    Some(_) => {
-                        world.random.chance(0.25) && server.stop_cleanly(world) && server.disk.damage_end()
-                    }
+                && server.running().is_none()
+                && if world.random.chance(0.2) {
+                    server.disk.damage().is_some()
+                } else {
+                    server.disk.damage_block()
                 };
             server.damaged |= can;
             return can;
@@ -263,9 +294,13 @@ pub(super) fn mend<P: Process>(
         Failure::Delay => world.links.delay = 0.0,
         Failure::Partition => world.links.cut.iter_mut().for_each(|row| row.fill(false)),
         Failure::Drift => server.clock.set_speed(1_000_000, world.now),
-        Failure::Skew => server.clock.skew_us = 0,
+        Failure::Skew | Failure::WrongDate => server.clock.skew_us = 0,
+        Failure::NoDescriptors => server.disk.set_descriptors(true),
         Failure::SlowDisks => servers.iter_mut().for_each(|server| server.slow_disk = false),
-        Failure::FullDisk => server.disk.set_full(false),
+        Failure::FullDisk => {
+            server.disk.set_full(false);
+            server.disk.set_room(u64::MAX);
+        }
         Failure::Lie => server.disk.set_lying(false),
         _ => {}
     }

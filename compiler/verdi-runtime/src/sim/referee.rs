@@ -2,6 +2,7 @@
 
 use crate::machine::Applied;
 use crate::process::{Caller, Process};
+use crate::status::Status;
 use std::collections::BTreeMap;
 
 #[derive(Debug, Default)]
@@ -14,6 +15,8 @@ pub(super) struct Referee {
     committed: Option<(i64, i64)>,
     /// The generation of the backup that the cluster was restored from.
     least_generation: usize,
+    /// Whether the only member has had a wrong date. It had nobody to ask.
+    has_lost_time: bool,
     /// The first error.
     pub(super) wrong: Option<String>,
 }
@@ -38,6 +41,14 @@ impl Referee {
     pub(super) fn observe<P: Process>(&mut self, state: &P) {
         let committed = state.replicated_log().and_then(|end| Some((end.commit, state.term_at(end.commit)?)));
         self.committed = self.committed.max(committed);
+    }
+
+    /// The clock of a node is far ahead. As a leader, it would end all leases at once.
+    pub(super) fn is_ahead(&mut self, node: &str, status: &Status) {
+        self.has_lost_time |= status.relies_on.len() == 1;
+        if status.leads().is_some() && !self.has_lost_time {
+            self.object(format!("{node} leads with a clock that is far ahead"));
+        }
     }
 
     /// Whether a node has everything that was committed.

@@ -6,6 +6,7 @@ use super::{Arrival, Failure, Next, Stopped, World};
 use crate::disk::Simulated;
 use crate::engine::{self, Action, Answer, Engine, Stop, Visit};
 use crate::events::EventLog;
+use crate::journal::doubt::Reach;
 use crate::journal::{Journal, JournalError, Opened, Sizes, Snapshot, Written};
 use crate::node::Batch;
 use crate::process::{Identity, Process};
@@ -29,6 +30,9 @@ const REQUEST_TIME: Duration = Duration::from_secs(5);
 const INSTANT_TURNS_MAX: u32 = 1_000;
 const BUSY_TURN_TIME: Duration = Duration::from_millis(10);
 
+/// Only a wrong date puts a clock so far ahead.
+const FAR_AHEAD_US: i64 = 1_800_000_000;
+
 /// So little that nodes do get full.
 const PENDING_BYTES: usize = 2 << 10;
 
@@ -48,7 +52,7 @@ pub(super) struct Server<P: Process> {
     pub(super) slow_disk: bool,
     /// How much longer than usual it will be down the next time.
     pub(super) absence: Duration,
-    /// Whether a bit of its files has flipped.
+    /// Whether its files were damaged.
     pub(super) damaged: bool,
     /// Since when its folder lacks data that it had as a member: it is empty, damaged, or an old copy.
     pub(super) spoiled: Option<Duration>,
@@ -66,7 +70,7 @@ struct Running<P: Process> {
     /// What the clock showed at its start, and the number of events that the node had seen.
     started: (Duration, u64),
     /// The batch that the disk will write next.
-    batch: Option<Batch>,
+    batch: Option<(Batch, Option<Reach>)>,
     /// When it will take a turn.
     wake_at: Option<Duration>,
     /// How many turns in a row have asked for the next one at once.
@@ -116,7 +120,9 @@ impl<P: Process> Server<P> {
             return;
         }
         self.life += 1;
+        let date = self.clock.date(world.now);
         let settings = engine::Settings {
+            date,
             logic: self.program.clone(),
             spare: Vec::new(),
             request_time: REQUEST_TIME,
@@ -130,13 +136,11 @@ impl<P: Process> Server<P> {
             forgetful: world.settings.forgetful,
         };
         let opened = Journal::open_sized(self.disk.clone(), CLUSTER, self.me, world.random.draw(), SIZES);
-        let date = self.clock.date(world.now);
         let lead = opened.as_ref().map_or(Duration::ZERO, |opened| opened.node.clock_lead(date));
         if !lead.is_zero() && lead <= crate::clock::RESERVED {
             return world.arrange(lead, Next::Begin { node: self.me.index() });
         }
-        let started = opened.and_then(|Opened { mut node, journal, fresh }| {
-            node.follow_clock(date, Duration::ZERO);
+        let started = opened.and_then(|Opened { node, journal, fresh }| {
             let started = (self.clock.show(world.now), node.at());
             let engine = Engine::start(node, fresh, self.disk.clone(), settings)?;
             let visits = vec![None; P::Node::NAMES.len()];
@@ -161,11 +165,18 @@ impl<P: Process> Server<P> {
         world.arrange(after, Next::Begin { node: self.me.index() });
     }
 
-    /// Stops the node as SIGTERM does, and starts it again soon. Returns whether its journal could be closed.
-    pub(super) fn stop_cleanly(&mut self, world: &mut World<P>) -> bool {
-        let is_closed = self.process.as_mut().is_some_and(|running| running.journal.close().is_ok());
-        self.restart(world, |_| {});
-        is_closed
+    /// Ends the process by SIGTERM, by SIGKILL or by a loss of power, and starts it again soon.
+    pub(super) fn interrupt(&mut self, world: &mut World<P>) {
+        let way = world.random.below(3);
+        if let Some(running) = self.process.as_mut().filter(|_| way == 0) {
+            // If this fails, the folder is as after a crash.
+            let _ = running.journal.close();
+        }
+        self.restart(world, |server| {
+            if way == 1 {
+                server.disk.cut_power();
+            }
+        });
     }
 
     /// Starts the node again with another disk.
@@ -210,9 +221,10 @@ impl<P: Process> Server<P> {
                 }
             }
             Arrival::Visit { visitor, number, standing } => {
-                let welcome = self.with_engine(world, |engine, now| engine.receive(*standing, now));
-                let visit =
-                    welcome.map_or(Visit::Absent("it is down".into()), |it| Visit::Answered(Box::new(it)));
+                let answer = self.with_engine(world, |engine, now| {
+                    Visit::Answered(Box::new(engine.receive(*standing, now)), Some(engine.report(now)))
+                });
+                let visit = answer.unwrap_or(Visit::Absent("it is down".into()));
                 world.call(self.me, visitor, Arrival::Visited { host: self.me, number, visit });
             }
             Arrival::Visited { host, number, visit } => {
@@ -260,18 +272,22 @@ impl<P: Process> Server<P> {
         if running.engine.node().at() > before {
             world.referee.applied(self.me.name(), &self.program, running.engine.node().applied());
             world.referee.observe(running.engine.node().process());
+            let true_us = BEGINNING_US as i64 + world.now.as_micros() as i64;
+            if running.engine.node().clock().is_some_and(|time| time.as_micros() > true_us + FAR_AHEAD_US) {
+                world.referee.is_ahead(self.me.name(), &running.engine.status(0));
+            }
         }
         let mut is_stored = false;
         for action in actions {
             match action {
                 Action::Send(to, packet) => world.send(self.me, to, packet),
                 Action::Answer(asker, answer) => world.answer(asker, answer),
-                Action::Write(batch) => {
+                Action::Write(batch, reach) => {
                     if world.settings.hasty {
                         running.engine.hasten(batch.up_to);
                         is_stored = true;
                     }
-                    running.batch = Some(batch);
+                    running.batch = Some((batch, reach));
                     let longest = Duration::from_micros(if self.slow_disk { 50_000 } else { 500 });
                     let after = world.between(Duration::from_micros(50), longest);
                     world.arrange(after, Next::Write { node, life });
@@ -304,8 +320,8 @@ impl<P: Process> Server<P> {
 
     pub(super) fn write(&mut self, life: u64, world: &mut World<P>) {
         let Some(running) = self.process.as_mut().filter(|_| life == self.life) else { return };
-        let Some(batch) = running.batch.take() else { return };
-        let written = running.journal.append(&batch).and_then(|()| {
+        let Some((batch, reach)) = running.batch.take() else { return };
+        let written = running.journal.append_entries(&batch, reach).and_then(|()| {
             let due = running.journal.snapshot_due();
             due.then(|| Snapshot::of(running.engine.node()).write(&self.disk)).transpose()
         });

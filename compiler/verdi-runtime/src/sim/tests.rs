@@ -61,7 +61,7 @@ fn never_wrong(seeds: std::ops::Range<u64>) {
 }
 
 #[test]
-fn damage_after_a_clean_stop_loses_nothing() {
+fn damage_after_any_stop_loses_nothing() {
     let mut refusals = 0;
     for seed in 0..100 {
         let failures = vec![(Failure::Damage, Duration::from_millis(500))];

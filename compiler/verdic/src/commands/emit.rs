@@ -14,7 +14,7 @@ use std::process::{Command, Stdio};
 use verdi_driver::Error;
 use verdi_driver::Session;
 use verdi_driver::emission::{
-    Check, Earlier, PackageOptions, Regression, Runtime, broken_variant, crate_name, emit, regressions,
+    Check, Earlier, LOCK, PackageOptions, Regression, Runtime, broken_variant, crate_name, emit, regressions,
 };
 use verdi_driver::report::Exit;
 
@@ -88,8 +88,8 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     for note in &package.notes {
         console.out(&format!("  {note}\n"));
     }
+    let kept: Vec<&str> = kept.iter().map(|(path, _)| path.as_str()).filter(|path| *path != LOCK).collect();
     if !kept.is_empty() {
-        let kept: Vec<&str> = kept.iter().map(|(path, _)| path.as_str()).collect();
         console.out(&format!("kept {}, which are yours\n", kept.join(" and ")));
     }
     Ok(Exit::AsExpected)

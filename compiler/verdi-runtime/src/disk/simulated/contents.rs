@@ -33,7 +33,11 @@ impl Contents {
         }
         self.overwritten.push((at, self.data[at..end].to_vec()));
         self.data[at..end].copy_from_slice(bytes);
-        self.end = end;
+    }
+
+    pub(super) fn append(&mut self, bytes: &[u8]) {
+        self.write(self.end, bytes);
+        self.end += bytes.len();
     }
 
     pub(super) fn sync(&mut self) {
@@ -49,20 +53,25 @@ impl Contents {
         self.lost = self.overwritten.len();
     }
 
-    /// Flips a bit or zeroes a sector among the last written bytes. Returns whether there are any.
-    pub(super) fn damage_end(&mut self, random: &mut Random) -> bool {
-        let Some(last) = self.data.iter().rposition(|byte| *byte != 0) else { return false };
-        let at = last - random.below(last.min(SECTOR) as u64 + 1) as usize;
-        if random.chance(0.5) {
-            self.data[at] ^= 1 << random.below(8);
-        } else {
-            self.data.chunks_mut(SECTOR).skip(at / SECTOR).take(1).for_each(|sector| sector.fill(0));
+    /// Flips a bit, or fills a sector or a page with zeros or noise: anywhere, or among the last written bytes. Returns whether there are any.
+    pub(super) fn damage_block(&mut self, random: &mut Random) -> bool {
+        let Some(last) = self.end.checked_sub(1) else { return false };
+        let at = match random.chance(0.7) {
+            true => last - random.below(last.min(32) as u64 + 1) as usize,
+            false => random.below(self.data.len() as u64) as usize,
+        };
+        let size = if random.chance(0.5) { SECTOR } else { 8 * SECTOR };
+        let Some(block) = self.data.chunks_mut(size).nth(at / size) else { return false };
+        match random.below(4) {
+            0 => block.fill(0),
+            1 => block.fill_with(|| random.draw() as u8),
+            _ => block[at % size] ^= 1 << random.below(8),
         }
         true
     }
 
-    /// A loss of power. Of the data that was not synced, either nothing is kept, or everything, or everything up to some byte, or some
-    /// sectors. Data that a sync failed to write is lost.
+    /// A loss of power. Of the data that was not synced, either nothing is kept, or everything, or everything up to some byte, or only
+    /// the last write, or some sectors. Data that a sync failed to write is lost.
     pub(super) fn cut_power(&mut self, random: &mut Random) {
         let (all, lost) = (std::mem::take(&mut self.overwritten), std::mem::take(&mut self.lost));
         let (start, end) = all
@@ -74,12 +83,16 @@ impl Contents {
             self.data[*at..at + bytes.len()].copy_from_slice(bytes);
         }
         if start < end {
-            match random.below(4) {
+            match random.below(5) {
                 0 => {}
                 1 => self.data[start..end].copy_from_slice(&written[start..end]),
                 2 => {
                     let end = start + random.below((end - start) as u64) as usize;
                     self.data[start..end].copy_from_slice(&written[start..end]);
+                }
+                3 => {
+                    let last = all.last().map_or(0..0, |(at, bytes)| *at..at + bytes.len());
+                    self.data[last.clone()].copy_from_slice(&written[last]);
                 }
                 _ => {
                     for sector in start / SECTOR..end.div_ceil(SECTOR) {
