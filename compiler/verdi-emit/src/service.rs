@@ -3,7 +3,7 @@
 use crate::Emitter;
 use crate::names::variants;
 use std::fmt::Write;
-use verdi_hir::hir::{Ty, Variant};
+use verdi_hir::hir::{SystemId, Ty, Variant};
 
 /// The fields of the input that contains the others in a system with sessions. The library's `sessions` has such an input, an input
 /// `Register`, and outputs `Registered(client)` and `Expired`. Any system with all of these has sessions.
@@ -54,6 +54,26 @@ impl Emitter<'_> {
             carrier.is_some()
         );
         self.module("service", "The interface for clients.", "", &text)
+    }
+
+    /// The method that finds a request of the library's `sessions` with an input that its machine does not have.
+    pub(crate) fn is_misplaced(&self) -> String {
+        let subject = |system: &SystemId| Some(self.program.systems[*system].transformed?.1);
+        let mut layers = std::iter::successors(Some(self.applied.system), subject);
+        let Some((_, machine)) = layers.find_map(|it| self.library_transformer(it).filter(|(name, _)| *name == "sessions"))
+        else {
+            return String::new();
+        };
+        // The inputs of a subject come first.
+        let (inputs, own) = (&self.system.members.inputs, self.program.systems[machine].members.inputs.len());
+        let names = variants(inputs);
+        let Some(request) = (own..inputs.len()).find(|at| inputs[*at].name == "Request") else { return String::new() };
+        let others: Vec<String> = names[own..].iter().map(|name| format!("Input::{name} {{ .. }}")).collect();
+        format!(
+            "\nfn is_misplaced(input: &Input) -> bool {{ matches!(input, Input::{} {{ input, .. }} if matches!(**input, {})) }}\n",
+            names[request],
+            others.join(" | ")
+        )
     }
 
     /// The methods for a system with sessions. Commands that change the state are sent within the session, and others directly.

@@ -269,6 +269,11 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         true
     }
 
+    /// Whether an input carries another that does not belong there, as a request of a session that opens a session.
+    fn is_misplaced(_input: &Self::Input) -> bool {
+        false
+    }
+
     /// The fields of the state with short values, for operators: numbers, nodes, and constructors without fields.
     fn summary(&self) -> Vec<(&'static str, String)> {
         Vec::new()

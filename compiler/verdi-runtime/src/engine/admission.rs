@@ -24,12 +24,15 @@ pub(crate) enum Refusal {
     Unhandled,
     /// An operator's command would do harm.
     Harmful(String),
+    /// See [`Process::is_misplaced`].
+    Misplaced,
 }
 
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NotNow(reason) | Self::Harmful(reason) => f.write_str(reason),
+            Self::Misplaced => f.write_str("a `Request` can only carry an input of the machine"),
             Self::Unhandled => f.write_str("no handler takes it"),
         }
     }
@@ -67,6 +70,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         always_waits: bool,
         now: Duration,
     ) -> Result<Taken, Refusal> {
+        if P::is_misplaced(&input) {
+            return Err(Refusal::Misplaced);
+        }
         if let Some(reason) = self.cannot_serve() {
             return Err(Refusal::NotNow(reason.into()));
         }

@@ -17,6 +17,9 @@ use std::time::Duration;
 /// Clocks that differ by no more than this agree.
 const TOLERANCE_US: i64 = 1_000_000;
 
+/// A node whose own clock is further ahead leaves the lead to others. Following a host that agrees does not take it so far.
+const AHEAD_US: i64 = 2 * TOLERANCE_US;
+
 /// What a node knows of the time.
 #[derive(Default)]
 pub(super) struct Clocks {
@@ -122,15 +125,15 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             };
             let own = origin(self.node.clock_at(now).unwrap_or_default(), now);
             let behind =
-                members.iter().filter_map(said).filter(|other| other.lead(own) < -TOLERANCE_US).count();
+                members.iter().filter_map(said).filter(|other| other.lead(own) < -AHEAD_US).count();
             let ends = reached(|it| it.earliest).zip(reached(|it| it.latest));
             self.clocks.agreed = ends.map(|(earliest, latest)| Origin { earliest, latest });
             let is_ahead = 2 * behind > members.len();
             if is_ahead && !self.clocks.is_ahead {
                 let me = self.node.me();
                 self.actions.push(Action::Warn(format!(
-                    "the clock of {me} is ahead of those of a majority and cannot go back, so {me} stands for no election. To let it \
-                     lead again, replace it with an empty folder"
+                    "the clock of {me} is ahead of those of a majority and cannot go back, so {me} leaves the lead to them. To end \
+                     that, replace it with an empty folder"
                 )));
             }
             self.clocks.is_ahead = is_ahead;

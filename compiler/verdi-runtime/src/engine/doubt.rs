@@ -15,6 +15,9 @@ use std::time::Duration;
 /// How long a leader tries to repair a log before it steps down.
 const REPAIR: Duration = Duration::from_secs(1);
 
+/// How long a node whose clock is ahead lets the others try to elect a leader.
+const NEEDED: Duration = Duration::from_secs(10);
+
 /// The timer after which a node stands for election.
 pub(super) const ELECTION: &str = "election";
 
@@ -76,7 +79,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// Why the node stands for no election.
     pub(crate) fn abstains(&self) -> Option<&'static str> {
         let doubt = self.doubt.bound.map(|_| "it is not sure of the end of its log");
-        doubt.or(self.clocks.is_ahead.then_some("its clock is ahead of those of a majority"))
+        // A majority that elects nobody needs this node, whatever its clock shows.
+        let is_needless = self.clocks.is_ahead && !self.is_leaderless_for(NEEDED);
+        doubt.or(is_needless.then_some("its clock is ahead of those of a majority"))
     }
 
     /// Whether a message asks for a vote for a log that may lack what this node has acknowledged.

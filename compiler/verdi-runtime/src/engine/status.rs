@@ -44,12 +44,16 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// Why clients should ask another node.
     pub(crate) fn unready(&self) -> Option<String> {
         let (condition, looked_at) = &self.reported;
-        let is_leaderless = condition.leaderless.is_some_and(|since| since + LEADERLESS < *looked_at);
         let is_stuck = condition.behind.is_some_and(|(_, since)| since + LEADERLESS < *looked_at);
-        let reason = self.cannot_serve().or(is_leaderless.then_some("it has no leader"));
-        let reason = reason.or(self.doubt.bound.and(self.abstains()));
+        let reason = self.cannot_serve().or(self.doubt.bound.and(self.abstains()));
+        let reason = reason.or(self.is_leaderless_for(LEADERLESS).then_some("it has no leader"));
         let reason = reason.or(is_stuck.then_some("it does not catch up with its leader"));
         Some(self.waits_for()).filter(|reason| !reason.is_empty()).or(reason.map(Into::into))
+    }
+
+    pub(super) fn is_leaderless_for(&self, duration: Duration) -> bool {
+        let (condition, looked_at) = &self.reported;
+        condition.leaderless.is_some_and(|since| since + duration < *looked_at)
     }
 
     /// The members, as far as this node knows them.

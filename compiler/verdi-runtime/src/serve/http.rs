@@ -14,11 +14,13 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use ring::hmac;
 use serde::Serialize;
 use std::cell::Cell;
+use std::collections::VecDeque;
+use std::net::SocketAddr;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::net::TcpListener;
-use tokio::sync::Semaphore;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{Semaphore, oneshot};
 
 type Reply = Response<Full<Bytes>>;
 
@@ -55,7 +57,14 @@ const ROUTES: &str = "there are POST /input, GET /health, GET /ready, GET /metri
 pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener, trust: Trust) {
     let free = Arc::new(Semaphore::new(host.cluster.limits.connections));
     let spare = Arc::new(Semaphore::new(SPARE));
+    // Dropping one of these closes a spare connection.
+    let mut surplus: VecDeque<oneshot::Sender<()>> = VecDeque::new();
     loop {
+        surplus.retain(|open| !open.is_closed());
+        if spare.available_permits() == 0 {
+            // The oldest makes room, so that silent connections cannot keep out a probe.
+            surplus.pop_front();
+        }
         // The semaphores are never closed.
         let Ok(last) = spare.clone().acquire_owned().await else { return };
         let (stream, address) = super::next_connection(&listener).await;
@@ -63,43 +72,50 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
             Ok(permit) => (permit, false),
             Err(_) => (last, true),
         };
+        let (open, closed) = oneshot::channel();
+        surplus.extend(is_full.then_some(open));
         let (host, trust) = (host.clone(), trust.clone());
         host.tasks.clone().spawn(async move {
-            let (mut stream, certificate) =
-                match tokio::time::timeout(PATIENCE, trust.accept_anybody(stream)).await {
-                    Ok(Ok(accepted)) => accepted,
-                    refused => {
-                        host.counters.strangers.add(1);
-                        let reason = refused.map_or("it was too slow".into(), |error| {
-                            error.err().map_or_else(String::new, |error| format!("{error:#}"))
-                        });
-                        tracing::warn!("refused {address} at the port for HTTP: {reason}");
-                        return;
-                    }
-                };
-            let visitor = Visitor {
-                is_surplus: is_full,
-                is_stranger: trust.has_tls() && certificate.is_none(),
-                is_operator: host.operators.admit(certificate.as_ref()),
-                sends_too_much: Cell::new(false),
-            };
-            let answer = hyper::service::service_fn(|request| answer(&host, &trust, request, &visitor));
-            let mut server = hyper::server::conn::http1::Builder::new();
-            server
-                .timer(TokioTimer::new())
-                .header_read_timeout(PATIENCE)
-                .keep_alive(!is_full && !visitor.is_stranger)
-                .half_close(true);
-            if let Err(error) = server.serve_connection(TokioIo::new(&mut stream), answer).await {
-                tracing::debug!("a connection over HTTP ended: {error}");
-            }
-            if visitor.sends_too_much.get() {
-                // Closing with unread bytes resets the connection, and the client may never see the answer.
-                let mut nowhere = tokio::io::sink();
-                let _ = tokio::time::timeout(PATIENCE, tokio::io::copy(&mut stream, &mut nowhere)).await;
+            tokio::select! {
+                biased;
+                () = serve(&host, &trust, stream, address, is_full) => {}
+                _ = closed, if is_full => {}
             }
             drop(permit);
         });
+    }
+}
+
+/// Answers the requests on a connection.
+async fn serve<P: Process>(host: &Host<P>, trust: &Trust, stream: TcpStream, address: SocketAddr, is_surplus: bool) {
+    let accepted = tokio::time::timeout(PATIENCE, trust.accept_anybody(stream)).await;
+    let (mut stream, certificate) = match accepted.unwrap_or_else(|_| Err(anyhow::anyhow!("it was too slow"))) {
+        Ok(accepted) => accepted,
+        Err(error) => {
+            host.counters.strangers.add(1);
+            return tracing::warn!("refused {address} at the port for HTTP: {error:#}");
+        }
+    };
+    let visitor = Visitor {
+        is_surplus,
+        is_stranger: trust.has_tls() && certificate.is_none(),
+        is_operator: host.operators.admit(certificate.as_ref()),
+        sends_too_much: Cell::new(false),
+    };
+    let answer = hyper::service::service_fn(|request| answer(host, trust, request, &visitor));
+    let mut server = hyper::server::conn::http1::Builder::new();
+    server
+        .timer(TokioTimer::new())
+        .header_read_timeout(PATIENCE)
+        .keep_alive(!is_surplus && !visitor.is_stranger)
+        .half_close(true);
+    if let Err(error) = server.serve_connection(TokioIo::new(&mut stream), answer).await {
+        tracing::debug!("a connection over HTTP ended: {error}");
+    }
+    if visitor.sends_too_much.get() {
+        // Closing with unread bytes resets the connection, and the client may never see the answer.
+        let mut nowhere = tokio::io::sink();
+        let _ = tokio::time::timeout(PATIENCE, tokio::io::copy(&mut stream, &mut nowhere)).await;
     }
 }
 
@@ -271,6 +287,7 @@ async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>, is_operat
     let answer = match host.call(input, body.len()).await {
         Ok(answer) => answer.ok_or(()),
         Err(Refusal::Harmful(reason)) => return text(StatusCode::CONFLICT, format!("{reason}\n")),
+        Err(refusal @ Refusal::Misplaced) => return text(StatusCode::BAD_REQUEST, format!("{refusal}\n")),
         Err(refusal) => return declined(&refusal),
     };
     match answer {

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 pub(super) struct Referee {
     /// The logic by which each input was first applied.
     logics: BTreeMap<Caller, u64>,
-    /// By call: the number of attempts that a node has taken, and that have not failed.
-    attempts: BTreeMap<u64, u32>,
+    /// By call: the number of attempts that a node has taken, and that have not failed. One may fail before it is counted.
+    attempts: BTreeMap<u64, i32>,
     /// The index and the term of the last entry that is known to be committed.
     committed: Option<(i64, i64)>,
     /// The generation of the backup that the cluster was restored from.
@@ -70,7 +70,7 @@ impl Referee {
 
     /// An attempt of a call has ended without effect.
     pub(super) fn failed(&mut self, call: u64) {
-        self.attempts.entry(call).and_modify(|attempts| *attempts = attempts.saturating_sub(1));
+        *self.attempts.entry(call).or_default() -= 1;
     }
 
     /// A call has ended. If its client was told that it had no effect, that must be true.

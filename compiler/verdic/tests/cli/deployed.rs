@@ -31,7 +31,7 @@ const RELEASE_FILES: &str = "compiler/verdic/tests/cli/deployed";
 
 #[test]
 fn event_logs_of_the_releases_are_explained() {
-    for (release, events) in [(1, "132 events of 3 nodes"), (2, "101 events of 3 nodes")] {
+    for (release, events) in [(1, "132 events of 3 nodes"), (2, "101 events of 3 nodes"), (3, "events of 3 nodes")] {
         let logs = [0, 1, 2]
             .map(|node| format!("{RELEASE_FILES}/release-{release}/data/replica-{node}.events.jsonl"));
         let check = ["trace", "check", "examples/kv_raft.verdi", "--system", SYSTEM];
@@ -42,12 +42,32 @@ fn event_logs_of_the_releases_are_explained() {
 
 #[test]
 fn an_operator_changes_restores_and_overloads_a_store() {
-    passes_as("kv", "examples/kv_raft.verdi", SYSTEM, TESTS, 16);
+    passes_as("kv", "examples/kv_raft.verdi", SYSTEM, TESTS, 23);
 }
 
 #[test]
-fn keys_of_a_running_store_expire() {
-    passes_as("leased", "examples/kv_raft.verdi", "LeasedStore", include_str!("deployed/leases.rs"), 1);
+fn keys_of_an_upgraded_store_expire() {
+    let (folder, file) = (Folder::new(), format!("{RELEASE_FILES}/release-3/leased.verdi"));
+    let ended = verdic(&["emit", &file, "--system", "LeasedStore", "--out", &folder.path("earlier")]);
+    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+    let emit = ["examples/kv_raft.verdi", "--system", "LeasedStore", "--upgrade-from", &folder.path("earlier")];
+    passes("leased", &emit, include_str!("deployed/leases.rs"), 3);
+}
+
+#[test]
+fn a_timer_that_faults_stops_no_node() {
+    let file = format!("{RELEASE_FILES}/reminders.verdi");
+    passes_as("reminding", &file, "raft(Reminders)", include_str!("deployed/reminders.rs"), 1);
+}
+
+#[test]
+fn the_emitted_lock_file_is_complete() {
+    let folder = Folder::new();
+    for name in ["alpha", "locks", "zulu"] {
+        assert_eq!(verdic(&["emit", "examples/lock_server.verdi", "--out", &folder.path(name)]).code, 0);
+        let output = cargo().args(["tree", "--locked"]).current_dir(folder.path(name)).output().expect("there is a cargo");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    }
 }
 
 #[test]
@@ -106,16 +126,24 @@ fn nodes_read_their_clocks_and_are_explained() {
 
 /// Emits a system as a crate with a name, and runs a number of tests in it. All crates share a target folder, so their names must differ.
 fn passes_as(name: &str, file: &str, system: &str, tests: &str, count: usize) -> Folder {
+    passes(name, &[file, "--system", system], tests, count)
+}
+
+fn cargo() -> Command {
+    Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
+}
+
+/// The same, with any arguments of `emit`.
+fn passes(name: &str, emit: &[&str], tests: &str, count: usize) -> Folder {
     // Without optimization, nodes are so slow that large values cost them their leader. Only this crate is given such values.
-    let profile = if system == SYSTEM {
+    let profile = if emit.contains(&SYSTEM) {
         format!("\n[profile.dev.package.{name}]\nopt-level = 1\n")
     } else {
         String::new()
     };
     let (folder, root) = (Folder::new(), Path::new(env!("CARGO_MANIFEST_DIR")).join("../.."));
     let (out, runtime) = (folder.path(name), ["--runtime", "compiler/verdi-runtime"]);
-    let emit = ["emit", file, "--system", system, "--out", &out];
-    let ended = verdic(&[&emit[..], &runtime].concat());
+    let ended = verdic(&[&["emit", "--out", &out], emit, &runtime].concat());
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     let inside = |path: &str| format!("{name}/{path}");
     folder.file(&inside("Cargo.toml"), folder.read(&inside("Cargo.toml")) + MORE + &profile);
@@ -124,7 +152,7 @@ fn passes_as(name: &str, file: &str, system: &str, tests: &str, count: usize) ->
     std::fs::create_dir_all(folder.path(&inside("tests/store"))).expect("a new folder");
     folder.file(&inside("tests/store/mod.rs"), include_str!("deployed/store.rs"));
     folder.file(&inside("tests/operator.rs"), tests);
-    let output = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
+    let output = cargo()
         .args(["test", "--test", "operator"])
         .current_dir(&out)
         .env("CARGO_TARGET_DIR", PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("deployed"))

@@ -37,7 +37,8 @@ fn outputs(inputs: &[(u64, Input)]) -> Vec<(u128, Output)> {
         if let Some((_, input)) = inputs.pop_front_if(|(at, _)| *at == now) {
             events.push_back((Id::FRONT, Event::Input { caller: Caller(1), input }));
         } else {
-            events.extend(nodes.iter_mut().find_map(|node| Some((node.me(), Event::Timeout(node.due(now)?)))));
+            events
+                .extend(nodes.iter_mut().find_map(|node| Some((node.me(), Event::Timeout(node.due(now)?)))));
         }
     }
 }

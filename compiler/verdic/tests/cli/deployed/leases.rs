@@ -1,9 +1,9 @@
-//! Runs a cluster of the store with leases on this machine.
+//! Runs a cluster of the store with leases on this machine. Its program takes over from that of the third release.
 
 mod store;
 
 use std::time::{Duration, Instant};
-use store::Store;
+use store::{Store, release_files, store_of_release};
 
 const TTL: Duration = Duration::from_secs(2);
 
@@ -30,4 +30,23 @@ fn a_key_expires_once_and_never_early_though_its_leader_is_killed() {
         let found = store.eventually(&["watch", "a", "null", "--node", node]);
         assert_eq!(found, "Changed(revision: 4, value: \"2\")\n");
     }
+}
+
+/// It ran `put a 1`, `grant 36500d`, `claim lock ann 1`, a backup, `put-for b 1 2s`, and `kill -9`.
+#[test]
+fn folders_and_backups_of_the_third_release_open() {
+    let mut store = store_of_release("release-3/leased");
+    for _ in 0..2 {
+        assert_eq!(store.eventually(&["get", "b"]), "Missing\n");
+        assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"1\")\n");
+        assert_eq!(store.eventually(&["claim", "lock", "ben", "1"]), "Taken(value: \"ann\")\n");
+        store.restore(release_files("release-3/leased/backup").to_str().unwrap());
+    }
+}
+
+#[test]
+fn no_leader_follows_a_wrong_date() {
+    let faults = ["--faults", "wrong-date,partition,crash", "--clients", "1"];
+    let report = Store::new().succeeds(&[&["simulate", "--seeds", "4"], &faults[..]].concat());
+    assert!(report.contains("wrong-date"), "{report}");
 }

@@ -4,29 +4,18 @@ mod store;
 
 use futures_util::future::join_all;
 use kv::{Input, Member, Node, Output};
+use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::{Duration, Instant};
-use store::{PATIENCE, Store};
+use store::{PATIENCE, Store, release_files, store_of_release};
 use verdi_runtime::client::{Client, Options};
 use verdi_runtime::cluster::Cluster;
 
 impl Store {
     fn file(&self) -> PathBuf {
         self.folder.path().join("cluster.toml")
-    }
-
-    fn data(&self, node: usize) -> PathBuf {
-        self.folder.path().join(format!("data/replica-{node}"))
-    }
-
-    /// Kills all nodes, and starts a new cluster with a backup.
-    fn restore(&mut self, backup: &str) {
-        (0..3).for_each(|node| self.kill(node));
-        std::fs::remove_dir_all(self.folder.path().join("data")).unwrap();
-        self.succeeds(&["restore", backup]);
-        (0..3).for_each(|node| self.serve(node));
     }
 
     fn signal(&self, node: usize, name: &str) {
@@ -44,9 +33,39 @@ impl Store {
         process.wait().unwrap().code()
     }
 
-    /// What a node has logged since its last start.
-    fn log(&self, node: usize) -> String {
-        std::fs::read_to_string(self.folder.path().join(format!("{node}.log"))).unwrap()
+    /// Flips a bit in the last write of a log. The record of its end is in the last block.
+    fn damage_last_write(&self, node: usize) {
+        let files = std::fs::read_dir(self.data(node)).unwrap().map(|entry| entry.unwrap().path());
+        let log = files
+            .filter(|path| path.file_name().unwrap().to_string_lossy().starts_with("log-"))
+            .max()
+            .unwrap();
+        let mut bytes = std::fs::read(&log).unwrap();
+        let last = bytes[..1 << 20].iter().rposition(|byte| *byte != 0).unwrap();
+        bytes[last] ^= 1;
+        std::fs::write(log, bytes).unwrap();
+    }
+
+    /// Makes an entry with the value of `a` the last write of these nodes. The first input of a node writes more.
+    fn end_logs_with(&self, value: &str, nodes: &[&str]) {
+        for value in ["earlier", value] {
+            self.eventually(&["put", "a", value]);
+            nodes.iter().for_each(|node| drop(self.eventually(&["get", "a", "--node", node])));
+        }
+    }
+
+    fn connect_http(&self) -> TcpStream {
+        TcpStream::connect(Cluster::read::<Node>(&self.file()).unwrap().nodes.remove(0).http.unwrap())
+            .unwrap()
+    }
+
+    /// The response of the first node to a request, which is given up to its headers.
+    fn http(&self, start: &str, headers: &str, body: &str) -> String {
+        let (mut stream, mut response, len) = (self.connect_http(), String::new(), body.len());
+        let request = format!("{start} HTTP/1.0\r\n{headers}Content-Length: {len}\r\n\r\n{body}");
+        stream.write_all(request.as_bytes()).unwrap();
+        stream.read_to_string(&mut response).unwrap();
+        response
     }
 
     fn client(&self) -> Client<Member> {
@@ -257,22 +276,99 @@ fn damage_to_the_last_write_is_refused_after_a_clean_stop() {
     store.eventually(&["put", "a", "the last value"]);
     store.signal(0, "TERM");
     assert_eq!(store.exit_code(0), Some(0));
-
-    let files = std::fs::read_dir(store.data(0)).unwrap().map(|entry| entry.unwrap().path());
-    let log =
-        files.filter(|path| path.file_name().unwrap().to_string_lossy().starts_with("log-")).max().unwrap();
-    let mut bytes = std::fs::read(&log).unwrap();
-    let last = bytes.iter().rposition(|byte| *byte != 0).unwrap();
-    bytes[last] ^= 1;
-    std::fs::write(log, bytes).unwrap();
+    store.damage_last_write(0);
     store.serve(0);
     assert_eq!(store.exit_code(0), Some(4));
     assert!(store.log(0).contains("is damaged"), "{}", store.log(0));
+}
 
+#[test]
+fn a_node_that_has_lost_its_last_write_elects_nobody_who_lacks_it() {
+    let mut store = Store::start();
+    store.eventually(&["transfer", "Replica[0]"]);
+    store.kill(2);
+    store.end_logs_with("kept", &["0", "1"]);
+    (0..2).for_each(|node| store.kill(node));
+    store.damage_last_write(1);
+    (1..3).for_each(|node| store.serve(node));
+    store.wait("not sure of the end of its log", 1);
+    let (told, is_answered) = store.run(&["get", "a", "--timeout", "2"]);
+    assert!(!is_answered, "{told}");
+    store.serve(0);
+    assert_eq!(store.eventually(&["get", "a", "--node", "1"]), "Found(value: \"kept\")\n");
+    store.eventually(&["transfer", "Replica[1]"]);
+}
+
+#[test]
+fn a_leader_that_stays_lets_a_lost_write_be_repaired() {
+    let mut store = Store::start();
+    store.eventually(&["transfer", "Replica[0]"]);
+    store.end_logs_with("kept", &["0", "1"]);
     store.kill(1);
+    store.damage_last_write(1);
     store.serve(1);
-    store.wait("takes part", 2);
-    assert!(store.log(1).contains("no record of a clean stop"), "{}", store.log(1));
+    assert_eq!(store.eventually(&["get", "a", "--node", "1"]), "Found(value: \"kept\")\n");
+}
+
+#[test]
+fn a_cluster_comes_back_if_all_last_writes_are_missing() {
+    let mut store = Store::start();
+    store.end_logs_with("torn", &["0", "1", "2"]);
+    (0..3).for_each(|node| store.kill(node));
+    (0..3).for_each(|node| store.damage_last_write(node));
+    (0..3).for_each(|node| store.serve(node));
+    store.eventually(&["put", "b", "1"]);
+}
+
+#[test]
+fn a_session_forgets_the_large_answer_of_a_command() {
+    let store = Store::start();
+    store.eventually(&["put", "a", &"v".repeat(50_000)]);
+    // A snapshot follows.
+    for _ in 0..26 {
+        assert!(store.eventually(&["compare-and-set", "a", "null", "mine"]).starts_with("Differs"));
+    }
+    store.succeeds(&["backup", "copy"]);
+    let bytes = std::fs::metadata(store.folder.path().join("copy")).unwrap().len();
+    assert!(bytes < 3 * 12 * 50_000, "{bytes}");
+}
+
+#[test]
+fn an_http_client_can_tell_that_the_store_was_restored() {
+    let mut store = Store::start();
+    store.eventually(&["put", "a", "1", "--node", "0"]);
+    let nested = r#"{"Request":{"client":1,"number":9,"done":9,"input":"Register"}}"#;
+    let response = store.http("POST /input", "", nested);
+    assert!(
+        response.contains(" 400 ") && response.contains("only carry an input of the machine"),
+        "{response}"
+    );
+    let epoch = response.lines().find(|line| line.starts_with("verdi-epoch")).unwrap().to_owned() + "\r\n";
+    assert!(store.http("POST /input", &epoch, nested).contains(" 400 "));
+
+    store.succeeds(&["backup", "copy"]);
+    store.restore("copy");
+    store.eventually(&["get", "a", "--node", "0"]);
+    let response = store.http("POST /input", &epoch, r#"{"Delete":{"key":"a"}}"#);
+    assert!(response.contains(" 412 "), "{response}");
+    assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"1\")\n");
+}
+
+#[test]
+fn silent_connections_do_not_hide_the_metrics() {
+    let mut store = Store::new();
+    let cluster = std::fs::read_to_string(store.file()).unwrap() + "\n[limits]\nconnections = 4\n";
+    std::fs::write(store.file(), cluster).unwrap();
+    store.serve(0);
+    store.wait("does not take part", 1);
+    let _silent: Vec<TcpStream> = (0..40).map(|_| store.connect_http()).collect();
+    let metrics = store.http("GET /metrics", "", "");
+    for name in
+        ["disk_free_bytes", "open_files_limit", "clock_offset_seconds", "log_us_total", "log_seconds_total"]
+    {
+        assert!(metrics.contains(&format!("\nverdi_{name} ")), "{name}: {metrics}");
+    }
+    assert!(metrics.contains("verdi_state_elements{field=\"machine.sessions\"} 0"), "{metrics}");
 }
 
 #[test]
@@ -320,26 +416,6 @@ fn a_backup_does_not_mix_a_restored_cluster_with_the_one_before() {
     assert!(!is_made && told.contains("are of different clusters"), "{told}");
 }
 
-fn release_files(name: &str) -> PathBuf {
-    PathBuf::from(std::env::var_os("RELEASE_FILES").unwrap()).join(name)
-}
-
-/// A store whose nodes run on copies of the folders that a release has written. The zeros at the ends of their logs were cut off.
-fn store_of_release(name: &str) -> Store {
-    let (mut store, data) = (Store::new(), release_files(name).join("data"));
-    assert!(Command::new("cp").arg("-R").arg(data).arg(store.folder.path()).status().unwrap().success());
-    for node in 0..3 {
-        let Ok(files) = std::fs::read_dir(store.data(node)) else { continue };
-        for log in
-            files.map(Result::unwrap).filter(|file| file.file_name().to_string_lossy().starts_with("log-"))
-        {
-            std::fs::File::options().write(true).open(log.path()).unwrap().set_len(32 << 20).unwrap();
-        }
-        store.serve(node);
-    }
-    store
-}
-
 /// It ran `put a 1`, `put a 2`, and `kill -9`.
 #[test]
 fn folders_of_the_first_release_open() {
@@ -365,5 +441,14 @@ fn folders_and_backups_of_the_second_release_open() {
     let mut store = store_of_release("release-2");
     assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"2\")\n");
     store.restore(release_files("release-2/backup").to_str().unwrap());
+    assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"1\")\n");
+}
+
+/// It ran the same.
+#[test]
+fn folders_and_backups_of_the_third_release_open() {
+    let mut store = store_of_release("release-3");
+    assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"2\")\n");
+    store.restore(release_files("release-3/backup").to_str().unwrap());
     assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"1\")\n");
 }

@@ -1,6 +1,9 @@
 //! A cluster of an emitted store on this machine. This is a module of the tests of its crate.
 
+#![allow(dead_code, reason = "each crate uses a part")]
+
 use std::net::TcpListener;
+use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
@@ -95,4 +98,41 @@ impl Store {
     pub fn eventually(&self, args: &[&str]) -> String {
         self.succeeds(&[args, &["--timeout", "60"]].concat())
     }
+
+    pub fn data(&self, node: usize) -> PathBuf {
+        self.folder.path().join(format!("data/replica-{node}"))
+    }
+
+    /// Kills all nodes, and starts a new cluster with a backup.
+    pub fn restore(&mut self, backup: &str) {
+        (0..3).for_each(|node| self.kill(node));
+        std::fs::remove_dir_all(self.folder.path().join("data")).unwrap();
+        self.succeeds(&["restore", backup]);
+        (0..3).for_each(|node| self.serve(node));
+    }
+
+    /// What a node has logged since its last start.
+    pub fn log(&self, node: usize) -> String {
+        std::fs::read_to_string(self.folder.path().join(format!("{node}.log"))).unwrap()
+    }
+}
+
+pub fn release_files(name: &str) -> PathBuf {
+    PathBuf::from(std::env::var_os("RELEASE_FILES").unwrap()).join(name)
+}
+
+/// A store whose nodes run on copies of the folders that a release has written. The zeros at the ends of their logs were cut off.
+pub fn store_of_release(name: &str) -> Store {
+    let (mut store, data) = (Store::new(), release_files(name).join("data"));
+    assert!(Command::new("cp").arg("-R").arg(data).arg(store.folder.path()).status().unwrap().success());
+    for node in 0..3 {
+        let Ok(files) = std::fs::read_dir(store.data(node)) else { continue };
+        for log in
+            files.map(Result::unwrap).filter(|file| file.file_name().to_string_lossy().starts_with("log-"))
+        {
+            std::fs::File::options().write(true).open(log.path()).unwrap().set_len(32 << 20).unwrap();
+        }
+        store.serve(node);
+    }
+    store
 }
