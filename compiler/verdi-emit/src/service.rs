@@ -60,14 +60,17 @@ impl Emitter<'_> {
     pub(crate) fn is_misplaced(&self) -> String {
         let subject = |system: &SystemId| Some(self.program.systems[*system].transformed?.1);
         let mut layers = std::iter::successors(Some(self.applied.system), subject);
-        let Some((_, machine)) = layers.find_map(|it| self.library_transformer(it).filter(|(name, _)| *name == "sessions"))
+        let Some((_, machine)) =
+            layers.find_map(|it| self.library_transformer(it).filter(|(name, _)| *name == "sessions"))
         else {
             return String::new();
         };
         // The inputs of a subject come first.
         let (inputs, own) = (&self.system.members.inputs, self.program.systems[machine].members.inputs.len());
         let names = variants(inputs);
-        let Some(request) = (own..inputs.len()).find(|at| inputs[*at].name == "Request") else { return String::new() };
+        let Some(request) = (own..inputs.len()).find(|at| inputs[*at].name == "Request") else {
+            return String::new();
+        };
         let others: Vec<String> = names[own..].iter().map(|name| format!("Input::{name} {{ .. }}")).collect();
         format!(
             "\nfn is_misplaced(input: &Input) -> bool {{ matches!(input, Input::{} {{ input, .. }} if matches!(**input, {})) }}\n",

@@ -176,7 +176,12 @@ impl Emitter<'_> {
             each("node.reboot(fx)"),
             each("node.crash()"),
             each("node.take_changed()"),
-            self.recorded() + &self.may_answer() + &self.is_misplaced() + &self.summary() + &self.relies_on() + methods,
+            self.recorded()
+                + &self.may_answer()
+                + &self.is_misplaced()
+                + &self.summary()
+                + &self.relies_on()
+                + methods,
         )
     }
 

@@ -124,8 +124,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 ends.into_iter().nth_back(members.len() / 2)
             };
             let own = origin(self.node.clock_at(now).unwrap_or_default(), now);
-            let behind =
-                members.iter().filter_map(said).filter(|other| other.lead(own) < -AHEAD_US).count();
+            let behind = members.iter().filter_map(said).filter(|other| other.lead(own) < -AHEAD_US).count();
             let ends = reached(|it| it.earliest).zip(reached(|it| it.latest));
             self.clocks.agreed = ends.map(|(earliest, latest)| Origin { earliest, latest });
             let is_ahead = 2 * behind > members.len();

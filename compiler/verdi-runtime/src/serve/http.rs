@@ -87,9 +87,16 @@ pub(super) async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener,
 }
 
 /// Answers the requests on a connection.
-async fn serve<P: Process>(host: &Host<P>, trust: &Trust, stream: TcpStream, address: SocketAddr, is_surplus: bool) {
+async fn serve<P: Process>(
+    host: &Host<P>,
+    trust: &Trust,
+    stream: TcpStream,
+    address: SocketAddr,
+    is_surplus: bool,
+) {
     let accepted = tokio::time::timeout(PATIENCE, trust.accept_anybody(stream)).await;
-    let (mut stream, certificate) = match accepted.unwrap_or_else(|_| Err(anyhow::anyhow!("it was too slow"))) {
+    let (mut stream, certificate) = match accepted.unwrap_or_else(|_| Err(anyhow::anyhow!("it was too slow")))
+    {
         Ok(accepted) => accepted,
         Err(error) => {
             host.counters.strangers.add(1);

@@ -31,7 +31,9 @@ const RELEASE_FILES: &str = "compiler/verdic/tests/cli/deployed";
 
 #[test]
 fn event_logs_of_the_releases_are_explained() {
-    for (release, events) in [(1, "132 events of 3 nodes"), (2, "101 events of 3 nodes"), (3, "events of 3 nodes")] {
+    for (release, events) in
+        [(1, "132 events of 3 nodes"), (2, "101 events of 3 nodes"), (3, "events of 3 nodes")]
+    {
         let logs = [0, 1, 2]
             .map(|node| format!("{RELEASE_FILES}/release-{release}/data/replica-{node}.events.jsonl"));
         let check = ["trace", "check", "examples/kv_raft.verdi", "--system", SYSTEM];
@@ -50,7 +52,8 @@ fn keys_of_an_upgraded_store_expire() {
     let (folder, file) = (Folder::new(), format!("{RELEASE_FILES}/release-3/leased.verdi"));
     let ended = verdic(&["emit", &file, "--system", "LeasedStore", "--out", &folder.path("earlier")]);
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-    let emit = ["examples/kv_raft.verdi", "--system", "LeasedStore", "--upgrade-from", &folder.path("earlier")];
+    let emit =
+        ["examples/kv_raft.verdi", "--system", "LeasedStore", "--upgrade-from", &folder.path("earlier")];
     passes("leased", &emit, include_str!("deployed/leases.rs"), 3);
 }
 
@@ -65,7 +68,11 @@ fn the_emitted_lock_file_is_complete() {
     let folder = Folder::new();
     for name in ["alpha", "locks", "zulu"] {
         assert_eq!(verdic(&["emit", "examples/lock_server.verdi", "--out", &folder.path(name)]).code, 0);
-        let output = cargo().args(["tree", "--locked"]).current_dir(folder.path(name)).output().expect("there is a cargo");
+        let output = cargo()
+            .args(["tree", "--locked"])
+            .current_dir(folder.path(name))
+            .output()
+            .expect("there is a cargo");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     }
 }

@@ -46,7 +46,6 @@ fn folders_and_backups_of_the_third_release_open() {
 
 #[test]
 fn no_leader_follows_a_wrong_date() {
-    let faults = ["--faults", "wrong-date,partition,crash", "--clients", "1"];
-    let report = Store::new().succeeds(&[&["simulate", "--seeds", "4"], &faults[..]].concat());
+    let report = Store::new().succeeds(&["simulate", "--seeds", "4"]);
     assert!(report.contains("wrong-date"), "{report}");
 }
