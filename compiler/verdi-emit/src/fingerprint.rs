@@ -2,9 +2,8 @@
 
 use crate::names::APPLY;
 use crate::tokens::{has_word, tokens};
-use proc_macro2::{Delimiter, TokenTree};
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write;
 
 /// A number for the functions that apply inputs, with the constants that they use. `None` if there are none.
 pub(crate) fn fingerprint(functions: &str, system: &str) -> Option<u64> {
@@ -29,8 +28,18 @@ pub(crate) fn hash(text: &str) -> u64 {
 
 /// The functions and constants of a module by name, without comments and attributes.
 pub(crate) fn items(text: &str) -> BTreeMap<String, String> {
+    let spaced = |item: Vec<TokenTree>| item.iter().map(|token| format!("{token} ")).collect();
+    tokens_of_items(text).into_iter().map(|(name, item)| (name, spaced(item))).collect()
+}
+
+/// The same as code, in which no space splits a `::`.
+pub(crate) fn code_of_items(text: &str) -> String {
+    tokens_of_items(text).into_values().flatten().collect::<TokenStream>().to_string()
+}
+
+fn tokens_of_items(text: &str) -> BTreeMap<String, Vec<TokenTree>> {
     let mut found = BTreeMap::new();
-    let (mut item, mut name) = (String::new(), None);
+    let (mut item, mut name) = (Vec::new(), None);
     let mut all = tokens(text).into_iter().peekable();
     while let Some(token) = all.next() {
         match &token {
@@ -49,7 +58,7 @@ pub(crate) fn items(text: &str) -> BTreeMap<String, String> {
             TokenTree::Group(group) => group.delimiter() == Delimiter::Brace,
             _ => false,
         };
-        let _ = write!(item, "{token} ");
+        item.push(token);
         if is_end {
             let item = std::mem::take(&mut item);
             if let Some(name) = name.take() {

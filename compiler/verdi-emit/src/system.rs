@@ -254,9 +254,9 @@ impl Emitter<'_> {
         }
     }
 
-    /// The method that says which nodes are members, if a kind keeps that in `members`: a set of nodes, or a list of such sets.
+    /// The methods that say which nodes are members, if a kind keeps that in `members`: a set of nodes, or a list of such sets.
     fn relies_on(&self) -> String {
-        let members = |kind: &Kind| {
+        let members = |kind: &Kind, in_list: &str| {
             [(Durability::Volatile, "node"), (Durability::Durable, "node.durable")].iter().find_map(
                 |(durability, owner)| {
                     let fields = fields(kind, *durability);
@@ -265,28 +265,31 @@ impl Emitter<'_> {
                     match &fields[at].ty {
                         Ty::Set(node) if is_node(node) => Some(format!("{place}.contains(&other)")),
                         Ty::List(sets) if matches!(&**sets, Ty::Set(node) if is_node(node)) => {
-                            Some(format!("{place}.iter().any(|members| members.contains(&other))"))
+                            Some(format!("{place}.iter().{in_list}(|members| members.contains(&other))"))
                         }
                         _ => None,
                     }
                 },
             )
         };
-        let kinds = self.system.members.kinds.values().zip(self.names.kinds.values());
-        let found: Vec<(&str, Option<String>)> =
-            kinds.map(|(kind, names)| (names.ty.as_str(), members(kind))).collect();
-        if found.iter().all(|(_, members)| members.is_none()) {
+        let kinds = || self.system.members.kinds.values().zip(self.names.kinds.values());
+        if kinds().all(|(kind, _)| members(kind, "any").is_none()) {
             return String::new();
         }
-        let arms: String = found
-            .into_iter()
-            .map(|(ty, members)| match members {
-                Some(members) => format!("Self::{ty}(node) => {members},\n"),
-                None => format!("Self::{ty}(_) => true,\n"),
-            })
-            .collect();
+        let method = |name: &str, in_list: &str| {
+            let arms = kinds().map(|(kind, names)| match members(kind, in_list) {
+                Some(members) => format!("Self::{}(node) => {members},\n", names.ty),
+                None => format!("Self::{}(_) => true,\n", names.ty),
+            });
+            format!(
+                "\nfn {name}(&self, other: Node) -> bool {{ match self {{ {} }} }}\n",
+                arms.collect::<String>()
+            )
+        };
         format!(
-            "\nconst HAS_MEMBERS: bool = true;\n\nfn relies_on(&self, other: Node) -> bool {{ match self {{ {arms} }} }}\n"
+            "\nconst HAS_MEMBERS: bool = true;\n{}{}",
+            method("relies_on", "any"),
+            method("is_member", "last().is_some_and")
         )
     }
 

@@ -284,6 +284,11 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         true
     }
 
+    /// Whether a node is among the members that count for majorities: those of the last change, committed or not.
+    fn is_member(&self, node: Self::Node) -> bool {
+        self.relies_on(node)
+    }
+
     /// How far the log of this node goes, if the system replicates one.
     fn replicated_log(&self) -> Option<LogEnd> {
         None

@@ -92,10 +92,15 @@ struct Host<P: Process> {
 /// # Errors
 /// If the node cannot start, or has to stop because of a fault, a disk error or a panic.
 pub fn serve<P: Process>(cluster: Cluster, me: P::Node) -> Result<()> {
+    // Recovery may take long. The handler outlives the runtime that it is installed with.
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
+    let entered = runtime.enter();
+    if let Err(error) = ignore_hangups() {
+        tracing::warn!("SIGHUP will end this node: {error}");
+    }
+    drop(entered);
+    runtime.shutdown_background();
     serve_until::<P>(cluster, me, async {
-        if let Err(error) = ignore_hangups() {
-            tracing::warn!("SIGHUP will end this node: {error}");
-        }
         let Ok(mut stop) = StopRequests::listen() else { return std::future::pending().await };
         stop.next().await;
     })

@@ -45,7 +45,7 @@ impl<'s> Translator<'s> {
                 added.join(", ")
             ));
         }
-        let names = NameScope::from_iter(["apply", "unknown", "node", "node_before"]);
+        let names = NameScope::from_iter(["apply", "advance", "due", "unknown", "node", "node_before"]);
         let node = |name: &str, from: &Side, to: &Side| {
             format!(
                 "fn {name}(it: &{}) -> Option<{to}> {{ <{to} as verdi_runtime::process::Identity>::from_index(verdi_runtime::process::Identity::index(*it)) }}\n\n",
@@ -253,6 +253,11 @@ impl<'s> Translator<'s> {
                 "`{to}` gains or loses a field `now` or `started`, names that its clock has too. Use another name"
             ));
         }
+        if let Some(name) = taken_deadline(old, new).or_else(|| taken_deadline(new, old)) {
+            return Err(format!(
+                "`{to}` gains or loses a field `{name}`, a name that the deadline of its timer has too. Use another name"
+            ));
+        }
         let (mut fields, mut is_whole) = (String::new(), true);
         for (name, ty) in &new.fields {
             match old.fields.iter().find(|(old, _)| old == name) {
@@ -349,6 +354,16 @@ fn clock_fields(state: &Constructor) -> Option<[&str; 2]> {
         state.fields.iter().map(|(name, _)| name.as_str()).rev().skip_while(|name| name.contains("_due"));
     let (started, now) = (fields.next()?, fields.next()?);
     (now.starts_with("now") && started.starts_with("started")).then_some([now, started])
+}
+
+/// A field that is the deadline of a timer in the state of one machine, and that the other machine declares.
+fn taken_deadline<'c>(one: &'c Constructor, other: &Constructor) -> Option<&'c str> {
+    let declared = |state: &Constructor| {
+        let [now, _] = clock_fields(state)?;
+        state.fields.iter().position(|(name, _)| name == now)
+    };
+    let (hidden, declared) = (&one.fields[declared(one)?..], &other.fields[..declared(other)?]);
+    hidden.iter().map(|(name, _)| name.as_str()).find(|name| declared.iter().any(|it| it.0 == *name))
 }
 
 /// The constructor that a value has in the other program. A type with a single constructor is a struct, so its name is not known: then

@@ -77,7 +77,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             return Err(Refusal::NotNow(reason.into()));
         }
         if self.leads_blindly(now) {
-            return Err(Refusal::NotNow("it has yet to compare its clock with others".into()));
+            return Err(Refusal::NotNow("no majority has confirmed its clock yet".into()));
         }
         if !self.is_known_to_all(&input) {
             return Err(Refusal::NotNow("not all members run a program with this input".into()));

@@ -20,6 +20,9 @@ const TOLERANCE_US: i64 = 1_000_000;
 /// A node whose own clock is further ahead leaves the lead to others. Following a host that agrees does not take it so far.
 const AHEAD_US: i64 = 2 * TOLERANCE_US;
 
+/// A node does not lead with a clock that may be so far behind. Stopping for less would let two hosts that drift apart stop a cluster.
+const DISPUTED_US: i64 = 10 * TOLERANCE_US;
+
 /// What a node knows of the time.
 #[derive(Default)]
 pub(super) struct Clocks {
@@ -28,7 +31,10 @@ pub(super) struct Clocks {
     compared: i64,
     /// The greatest origin that a majority of the members has reached, once so many have answered.
     agreed: Option<Origin>,
-    /// Whether the node's own clock is ahead of those of a majority.
+    /// A much later one that may be right, because the members that have answered differ. And whether they have not, since the start.
+    disputed: Option<i64>,
+    was_undisputed: bool,
+    /// Whether the node's own clock was ahead of those of a majority, when a majority last said so or denied it.
     pub(super) is_ahead: bool,
 }
 
@@ -63,6 +69,36 @@ impl Clocks {
     /// What the clock of the host shows.
     pub(super) fn host(&self, now: Duration) -> Time {
         Time::from_micros(self.host.saturating_add(micros(now)))
+    }
+
+    /// Compares the origin of the node's `own` clock with those that are `known` of so many members.
+    fn compare(&mut self, own: i64, known: &[Origin], members: usize) {
+        let sorted = |end: fn(&Origin) -> i64| {
+            let mut ends: Vec<i64> = known.iter().map(end).collect();
+            ends.sort_unstable();
+            ends.into_iter()
+        };
+        let (mut earliest, mut latest) = (sorted(|it| it.earliest), sorted(|it| it.latest));
+        let highest = earliest.clone().nth(members / 2);
+        let ends = earliest.nth_back(members / 2).zip(latest.nth_back(members / 2));
+        self.agreed = ends.map(|(earliest, latest)| Origin { earliest, latest });
+        self.disputed =
+            highest.filter(|it| self.agreed.is_some_and(|agreed| agreed.lead(*it) < -DISPUTED_US));
+        self.was_undisputed |= self.agreed.is_some() && self.disputed.is_none();
+        let behind = known.iter().filter(|other| other.lead(own) < -AHEAD_US).count();
+        self.is_ahead = 2 * behind > members || self.is_ahead && 2 * (known.len() - behind) <= members;
+    }
+
+    /// Whether a node's `own` clock may be far behind. One that has run since a majority agreed is not, unless its host says so.
+    fn may_be_behind(&self, own: i64) -> bool {
+        let is_behind_host = self.host.saturating_sub(own) > TOLERANCE_US;
+        match (self.agreed, self.disputed) {
+            (None, _) => is_behind_host,
+            (Some(_), None) => false,
+            (Some(_), Some(later)) => {
+                later.saturating_sub(own) > DISPUTED_US && (is_behind_host || !self.was_undisputed)
+            }
+        }
     }
 }
 
@@ -108,7 +144,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.clocks.compared = self.clocks.host;
         if self.needs_agreement() {
             let members: Vec<P::Node> =
-                all::<P>().filter(|node| self.node.process().relies_on(*node)).collect();
+                all::<P>().filter(|node| self.node.process().is_member(*node)).collect();
             let said =
                 |node: &P::Node| self.peers[node.index()].heard.map(|it| Origin::of(it.report.clock, &it));
             // Nodes of earlier releases do not say, and are taken to agree.
@@ -118,32 +154,26 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 .iter()
                 .filter_map(|node| if is_as_host(node) { Some(host) } else { said(node) })
                 .collect();
-            let reached = |end: fn(&Origin) -> i64| {
-                let mut ends: Vec<i64> = known.iter().map(end).collect();
-                ends.sort_unstable();
-                ends.into_iter().nth_back(members.len() / 2)
-            };
-            let own = origin(self.node.clock_at(now).unwrap_or_default(), now);
-            let behind = members.iter().filter_map(said).filter(|other| other.lead(own) < -AHEAD_US).count();
-            let ends = reached(|it| it.earliest).zip(reached(|it| it.latest));
-            self.clocks.agreed = ends.map(|(earliest, latest)| Origin { earliest, latest });
-            let is_ahead = 2 * behind > members.len();
-            if is_ahead && !self.clocks.is_ahead {
+            let was_ahead = self.clocks.is_ahead;
+            self.clocks.compare(
+                origin(self.node.clock_at(now).unwrap_or_default(), now),
+                &known,
+                members.len(),
+            );
+            if self.clocks.is_ahead && !was_ahead {
                 let me = self.node.me();
                 self.actions.push(Action::Warn(format!(
                     "the clock of {me} is ahead of those of a majority and cannot go back, so {me} leaves the lead to them. To end \
                      that, replace it with an empty folder"
                 )));
             }
-            self.clocks.is_ahead = is_ahead;
         }
         self.follow_agreement(now);
     }
 
-    /// Whether the clock of the host is ahead of the node's, and no majority has said yet which is right.
+    /// Whether another clock is ahead of the node's, and no majority has said yet which is right.
     pub(super) fn is_time_unknown(&self, now: Duration) -> bool {
-        let lag = |own: Time| self.clocks.host.saturating_sub(origin(own, now));
-        self.clocks.agreed.is_none() && self.node.clock_at(now).is_some_and(|own| lag(own) > TOLERANCE_US)
+        self.node.clock_at(now).is_some_and(|own| self.clocks.may_be_behind(origin(own, now)))
     }
 
     /// How far the host of a node is ahead of this one.
@@ -171,5 +201,51 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         let greatest = self.others().filter_map(|node| self.lead_of(node)).map(i64::unsigned_abs).max();
         let own = self.node.clock_at(now).map_or(0, |own| origin(own, now).saturating_sub(self.clocks.host));
         (greatest.unwrap_or(0) as f64 / 1e6, own as f64 / 1e6)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const HOUR: i64 = 3_600_000_000;
+
+    /// Lets a node of three members compare its `own` clock with that of its host, which comes first, and with those of others.
+    fn compare(clocks: &mut Clocks, own: i64, known: &[i64]) {
+        clocks.host = known[0];
+        clocks.compare(own, &Vec::from_iter(known.iter().map(|it| Origin { earliest: *it, latest: *it })), 3);
+    }
+
+    #[test]
+    fn a_node_that_is_ahead_stays_so_when_the_leader_is_gone() {
+        for host in [0, HOUR] {
+            let clocks = &mut Clocks::default();
+            for known in [&[host, 0, 0][..], &[host, 0], &[host]] {
+                compare(clocks, HOUR, known);
+                assert!(clocks.is_ahead, "{known:?}");
+            }
+            compare(clocks, HOUR, &[HOUR, HOUR]);
+            assert!(!clocks.is_ahead);
+        }
+    }
+
+    #[test]
+    fn two_hosts_that_differ_after_a_restart_wait_for_the_third() {
+        for hosts in [[0, HOUR], [HOUR, 0]] {
+            let clocks = &mut Clocks::default();
+            compare(clocks, 0, &hosts);
+            assert!(clocks.may_be_behind(0), "{hosts:?}");
+            compare(clocks, 0, &[hosts[0], hosts[1], 0]);
+            assert!(!clocks.may_be_behind(0), "{hosts:?}");
+        }
+    }
+
+    #[test]
+    fn a_clock_that_was_confirmed_or_differs_little_is_trusted() {
+        let clocks = &mut Clocks::default();
+        for known in [[0, 3 * TOLERANCE_US], [0, HOUR]] {
+            compare(clocks, 0, &known);
+            assert!(!clocks.may_be_behind(0), "{known:?}");
+        }
     }
 }

@@ -68,7 +68,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(super) fn begin_writing(&mut self) -> Option<Reach> {
         let process = self.node.process();
         self.doubt.writing = reach(process);
-        let members: Vec<bool> = all::<P>().map(|node| process.relies_on(node)).collect();
+        let members: Vec<bool> = all::<P>().map(|node| process.is_member(node)).collect();
         let is_alone = members.iter().filter(|is_member| **is_member).count() < 2;
         let promised = Some((process.promises()?, members));
         let is_repairable = self.doubt.promised == promised && !is_alone;
@@ -103,8 +103,15 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// a leader may commit the entry between those of the first.
     pub(super) fn lower_bound(&mut self, now: Duration) {
         let Some(bound) = self.doubt.bound else { return };
-        let members = self.others().filter(|node| self.node.process().relies_on(*node));
-        let heard = members.map(|node| self.peers[node.index()].heard.filter(|heard| !heard.report.leads));
+        // A node whose removal may not be committed may still lead.
+        let (process, committed) = (self.node.process(), self.folders.committed().map_or(0, |it| it.0));
+        let is_changing = process.last_change(committed.max(self.commit())).is_some();
+        let members =
+            self.others().filter(|node| process.is_member(*node) || is_changing && process.relies_on(*node));
+        // An empty or foreign folder says nothing about what the member has stored.
+        let heard = members.map(|node| {
+            self.peers[node.index()].heard.filter(|heard| self.is_present(node) && !heard.report.leads)
+        });
         let Some(heard) = heard.collect::<Option<Vec<Heard>>>() else { return };
         let since = *self.doubt.leaderless_at.get_or_insert(now);
         if heard.iter().all(|heard| heard.asked > since) {

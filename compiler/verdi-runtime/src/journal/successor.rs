@@ -42,7 +42,9 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
         Journal::open_sized::<S::Before>(disk.clone(), cluster, before, 0, sizes)?;
     let mut identity = Identity::new::<S>(cluster, me);
     if !fresh {
-        let clock = node.clock().unwrap_or_default().max(Time::now());
+        // A replica believes its host only when a majority agrees.
+        let confirmed = node.clock().filter(|_| node.process().replicated_log().is_some());
+        let clock = confirmed.unwrap_or_else(|| node.clock().unwrap_or_default().max(Time::now()));
         let process = clock::during(clock, || S::state(node.process())).0.map_err(JournalError::Fault)?;
         let process = process.ok_or_else(|| JournalError::Foreign {
             folder: disk.to_string(),

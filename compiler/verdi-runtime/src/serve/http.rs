@@ -153,14 +153,14 @@ async fn answer<P: Process>(
     let mut reply = match request.uri().path() {
         _ if !names_host(&request) => text(StatusCode::BAD_REQUEST, "send one `Host` header\n".into()),
         _ if !METHODS.contains(request.method()) => text(StatusCode::NOT_IMPLEMENTED, ROUTES.into()),
+        path if visitor.is_stranger && !matches!(path, "/health" | "/ready") => {
+            host.counters.strangers.add(1);
+            text(StatusCode::FORBIDDEN, "without a certificate, there are only /health and /ready\n".into())
+        }
         "/health" | "/ready" | "/metrics" | "/state" if !reads => other_method("GET, HEAD"),
         "/input" if request.method() != Method::POST => other_method("POST"),
         "/health" => health(host),
         "/ready" => ready(host),
-        _ if visitor.is_stranger => {
-            host.counters.strangers.add(1);
-            text(StatusCode::FORBIDDEN, "without a certificate, there are only /health and /ready\n".into())
-        }
         "/metrics" => metrics(host, is_allowed),
         _ if visitor.is_surplus => text(
             StatusCode::SERVICE_UNAVAILABLE,

@@ -164,6 +164,30 @@ fn a_transformer_that_forgets_at_a_restart_is_named() {
     }
 }
 
+/// The counter with a timer, a `Duration` as a parameter, and a type whose name a function of every timed machine has.
+fn timed_counter(step: &str, more: &str) -> String {
+    let timer = format!(
+        "{more}; state last: Due = Due(0); timer tick; on start {{ start tick after pause }}; on timeout tick {{ last := Due({step}) }}"
+    );
+    format!("type Due(n: int)\n{}", counter("1", &timer).replace("Counter", "Counter(pause: Duration = 1s)"))
+}
+
+#[test]
+fn the_names_and_parameters_of_a_timed_machine_survive_an_upgrade() {
+    let (folder, field) = (Folder::new(), "state other: int = 0");
+    let first = timed_counter("1", field);
+    assert_eq!(emit(&folder, &first, "one", None).code, 0);
+    let ended = emit(&folder, &first.replace("sum + 1", "sum + 2"), "two", Some("one"));
+    assert_eq!(ended.code, 0, "{}", ended.err);
+
+    assert_eq!(emit(&folder, &timed_counter("2", field), "three", Some("one")).code, 0);
+    let code = std::fs::read_to_string(folder.path("three/src/succession.rs")).unwrap();
+    assert_eq!(code.matches("fn due(").count(), 1, "{code}");
+
+    let ended = emit(&folder, &timed_counter("1", "state tick_due: Option<Time> = None"), "four", Some("one"));
+    assert!(ended.code == 2 && ended.err.contains("`tick_due`"), "{}", ended.err);
+}
+
 #[test]
 #[ignore = "takes minutes to build: tests/long runs it"]
 fn a_program_that_takes_over_has_no_warnings() {

@@ -294,9 +294,32 @@ fn a_node_that_has_lost_its_last_write_elects_nobody_who_lacks_it() {
     store.wait("not sure of the end of its log", 1);
     let (told, is_answered) = store.run(&["get", "a", "--timeout", "2"]);
     assert!(!is_answered, "{told}");
+
+    // A volume that is not mounted says nothing about the write.
+    let away = store.data(0).with_extension("away");
+    std::fs::rename(store.data(0), &away).unwrap();
+    store.serve(0);
+    let (told, is_answered) = store.run(&["get", "a", "--timeout", "2"]);
+    assert!(!is_answered, "{told}");
+    store.kill(0);
+    std::fs::remove_dir_all(store.data(0)).unwrap();
+    std::fs::rename(away, store.data(0)).unwrap();
+
     store.serve(0);
     assert_eq!(store.eventually(&["get", "a", "--node", "1"]), "Found(value: \"kept\")\n");
     store.eventually(&["transfer", "Replica[1]"]);
+}
+
+#[test]
+fn a_node_in_doubt_does_not_wait_for_one_that_was_removed() {
+    let mut store = Store::start();
+    store.eventually(&["remove-server", "Replica[2]"]);
+    store.kill(2);
+    store.end_logs_with("torn", &["0", "1"]);
+    (0..2).for_each(|node| store.kill(node));
+    (0..2).for_each(|node| store.damage_last_write(node));
+    (0..2).for_each(|node| store.serve(node));
+    store.eventually(&["put", "b", "1"]);
 }
 
 #[test]
