@@ -79,7 +79,8 @@ impl Clocks {
             ends.into_iter()
         };
         let (mut earliest, mut latest) = (sorted(|it| it.earliest), sorted(|it| it.latest));
-        let highest = earliest.clone().nth(members / 2);
+        // If all have answered, waiting would settle nothing.
+        let highest = earliest.clone().nth(members / 2).filter(|_| known.len() < members);
         let ends = earliest.nth_back(members / 2).zip(latest.nth_back(members / 2));
         self.agreed = ends.map(|(earliest, latest)| Origin { earliest, latest });
         self.disputed =
@@ -238,6 +239,13 @@ mod tests {
             compare(clocks, 0, &[hosts[0], hosts[1], 0]);
             assert!(!clocks.may_be_behind(0), "{hosts:?}");
         }
+    }
+
+    #[test]
+    fn two_members_that_differ_do_not_wait() {
+        let mut clocks = Clocks::default();
+        clocks.compare(0, &[0, HOUR].map(|it| Origin { earliest: it, latest: it }), 2);
+        assert!(!clocks.may_be_behind(0));
     }
 
     #[test]
