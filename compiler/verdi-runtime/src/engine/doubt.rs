@@ -135,7 +135,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(super) fn make_way_for_repair(&mut self, node: P::Node, now: Duration) {
         let (leads, term, reach) = (self.leads(), self.term(), self.reach());
         let peer = &mut self.peers[node.index()];
-        if !leads || !peer.heard.and_then(|heard| heard.report.doubt).is_some_and(|bound| bound <= reach) {
+        if !leads || peer.heard.and_then(|heard| heard.report.doubt).is_none_or(|bound| bound > reach) {
             return;
         }
         let start = self.folders.mark_of(node.name());
