@@ -184,7 +184,8 @@ fn the_names_and_parameters_of_a_timed_machine_survive_an_upgrade() {
     let code = std::fs::read_to_string(folder.path("three/src/succession.rs")).unwrap();
     assert_eq!(code.matches("fn due(").count(), 1, "{code}");
 
-    let ended = emit(&folder, &timed_counter("1", "state tick_due: Option<Time> = None"), "four", Some("one"));
+    let ended =
+        emit(&folder, &timed_counter("1", "state tick_due: Option<Time> = None"), "four", Some("one"));
     assert!(ended.code == 2 && ended.err.contains("`tick_due`"), "{}", ended.err);
 }
 
