@@ -27,7 +27,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 use subject::{Goal, Target, goal_of, goals};
 use text::{SystemText, arguments_text, one_line};
-use transformed::{Carried, prove_transformed};
+use transformed::{Carried, claim_of_parts, prove_transformed};
 use validation::validate_proofs;
 use verdi_core::PacketStore;
 use verdi_hir::hir::{Check, Domain, ExprKind, Members, NetworkId, Program, TestStep, TestStepKind, Ty};
@@ -50,6 +50,8 @@ pub struct ProveOptions {
     pub system: Option<String>,
     /// Only the invariant of this name.
     pub only: Option<String>,
+    /// Only this claim of a proof by hand, as if the others were true: its name, or the end of `file:line`.
+    pub claim: Option<String>,
     /// Tries a proof at once, without a search for a run that violates an invariant.
     pub skips_search: bool,
     /// Who gets the conditions that the built-in solver leaves undecided.
@@ -58,7 +60,7 @@ pub struct ProveOptions {
     pub certificates: Option<PathBuf>,
     /// The SMT solver that has to agree with them.
     pub check_with: Option<String>,
-    /// The folder for invariants that are found, with which the next proof begins.
+    /// The folder for the invariants and hints that are found, with which the next proof begins.
     pub cache: Option<PathBuf>,
     /// The most time for all proofs together.
     pub time: Option<Duration>,
@@ -99,7 +101,7 @@ pub fn prove_all(
         let reports = prove_goal(session, &goal, hints.cloned().unwrap_or_default(), options, &watch)?;
         done.push((goal.general, reports));
     }
-    Ok(done.into_iter().flat_map(|(_, reports)| reports).collect())
+    by_hand::with_claim(done.into_iter().flat_map(|(_, reports)| reports).collect(), options)
 }
 
 /// One report for all arguments, or one for those of each check if these say more.
@@ -119,7 +121,8 @@ fn prove_goal(
         return goal.variants.iter().map(|variant| attempt(variant, &hints)).collect();
     }
     let mut general = attempt(&goal.general, &hints)?;
-    let is_done = general.properties.iter().all(|row| row.is_proved() || !goal.general.wants(&row.name));
+    let is_done = general.properties.iter().all(|row| row.is_proved() || !goal.general.wants(&row.name))
+        && !general.claims.iter().any(ProofRow::is_open);
     if is_done || general.shows_bug() || general.stopped.is_some() {
         return Ok(vec![general]);
     }
@@ -135,10 +138,10 @@ fn prove_goal(
 
 /// The exit code for some reports.
 pub fn proofs_exit(reports: &[ProofReport]) -> Exit {
-    let verdicts = || reports.iter().flat_map(|report| &report.properties).map(|row| &row.verdict);
+    let verdicts = || reports.iter().flat_map(ProofReport::rows).map(|row| &row.verdict);
     if verdicts().any(|verdict| matches!(verdict, ProofVerdict::Violated)) {
         Exit::Failed
-    } else if verdicts().all(|verdict| matches!(verdict, ProofVerdict::Proved))
+    } else if verdicts().all(|verdict| matches!(verdict, ProofVerdict::Proved | ProofVerdict::Follows))
         && reports.iter().all(|report| report.refused.is_none())
     {
         Exit::AsExpected
@@ -243,6 +246,7 @@ fn never_gives(program: &Program, check: &Check, input: u32) -> bool {
 fn prove(prover: Prover<'_, '_>, target: &Target<'_>) -> anyhow::Result<ProofReport> {
     let report = match by_hand::of_system(prover, target)? {
         Some(report) => report,
+        None if prover.options.claim.is_some() => return claim_of_parts(prover, target),
         None => match prove_transformed(prover, target)? {
             Carried::Proofs(report) => *report,
             Carried::Nothing(why) => prove_directly(prover, target, why.into_iter().collect())?,
@@ -303,7 +307,7 @@ fn prove_directly(
     let text = SystemText::of(session, system.span);
     let extend = |added: &[String]| text.as_ref()?.reload(session, added);
     let name = target.file_name(program);
-    let cache = options.cache.as_ref().map(|folder| Cache::new(folder, &name));
+    let cache = options.cache.as_ref().map(|folder| Cache::of_invariants(folder, &name));
     let remembered = cache
         .as_ref()
         .map(Cache::read)

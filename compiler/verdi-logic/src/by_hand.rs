@@ -1,20 +1,29 @@
 //! Proofs by hand. The invariants are inductive together, each lemma follows from them and the lemmas before it, and each `assert` and `keeps`
 //! holds where it stands.
 
-use crate::induction::{Condition, Problem, WORK_OF_CONDITION, routes_of};
+mod goals;
+mod hints;
+mod search;
+
+use crate::induction::{Condition, Problem, WORK_OF_CONDITION};
 use crate::logic::smtlib::script;
-use crate::logic::{Family, Head, Sort, Term, all, forall, give_up, scratch, with_store};
-use crate::solver::external::{Attempt, ExternalSolvers, POLL};
+use crate::logic::{Term, all, give_up, scratch, with_store};
+use crate::solver::external::{ExternalSolvers, POLL};
 use crate::solver::refutes;
 use crate::solver::work::Work;
-use crate::translate::{ASSIGNED, Assertion, Obligations, Step, Translator, World, definitions};
-use crate::value::Type;
+use crate::translate::{Translator, World, definitions};
+use goals::{Aim, Goal, Goals};
+use hints::{Core, Fingerprints, Hint, Key};
+use search::Way;
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::thread;
 use verdi_core::Span;
-use verdi_hir::hir::{Code, Proof, ProofClaim};
+use verdi_hir::hir::{Code, Proof};
+
+pub use hints::Hints;
 
 /// The most threads that check a proof. Each needs the memory of the whole translation.
 const THREADS_MAX: usize = 4;
@@ -25,6 +34,17 @@ const STACK: usize = 256 << 20;
 /// So many parts of a goal are tried together, if the whole is too hard.
 const GROUP: usize = 8;
 
+/// How a proof is checked.
+#[derive(Clone, Copy, Debug)]
+pub struct Checking<'c> {
+    /// What earlier checks have found.
+    pub hints: &'c Hints,
+    /// Whether hints are made for the conditions that have none. That about doubles their time.
+    pub with_hints: bool,
+    /// Whether findings have their conditions.
+    pub with_conditions: bool,
+}
+
 /// What was found about a claim, an `assert` or a `keeps`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
@@ -34,6 +54,10 @@ pub struct Finding {
     pub conditions: Vec<Condition>,
     /// Why it is not proved, if it is not.
     pub gap: Option<Gap>,
+    /// The claims that it has needed and that its `uses` lacks, by position.
+    pub unlisted: BTreeSet<usize>,
+    /// The hints that have helped, and those that were made.
+    pub hints: Hints,
 }
 
 /// Why something is not proved.
@@ -52,7 +76,7 @@ pub enum Gap {
 /// As [`prove`](crate::prove).
 pub fn prove_by_hand(
     problem: Problem<'_>,
-    with_conditions: bool,
+    options: Checking<'_>,
     progress: &dyn Fn(usize, usize),
 ) -> Result<Vec<Finding>, &'static str> {
     let proof = problem.system.members.proof.as_deref().ok_or("a system without a proof")?;
@@ -63,8 +87,7 @@ pub fn prove_by_hand(
         let (stop, external) = (|| is_over.load(Relaxed), &ExternalSolvers::new(&solvers));
         let problem =
             Problem { program, system, network, arguments, time, work: &Work::new(&stop), external };
-        let checked =
-            with_store(|| Checker::new(problem, proof, with_conditions).take_turns(&next, &|_, _| {}));
+        let checked = with_store(|| Checker::new(problem, proof, options).take_turns(&next, &|_, _| {}));
         (checked.unwrap_or_default(), external.trusted())
     };
     thread::scope(|scope| {
@@ -72,7 +95,7 @@ pub fn prove_by_hand(
         let spawn = |_| thread::Builder::new().stack_size(STACK).spawn_scoped(scope, help).ok();
         let helpers: Vec<_> = (1..threads).filter_map(spawn).collect();
         let findings = with_store(|| {
-            let checker = Checker::new(problem, proof, with_conditions);
+            let checker = Checker::new(problem, proof, options);
             let mut checked = checker.take_turns(&next, progress);
             for helper in helpers {
                 while !helper.is_finished() {
@@ -90,6 +113,23 @@ pub fn prove_by_hand(
     })
 }
 
+/// Checks some claims, `assert`s and `keeps` as if all others were true, which proves nothing. They are chosen by their [spans](Finding::span).
+///
+/// # Errors
+/// As [`prove`](crate::prove).
+pub fn check_alone(
+    problem: Problem<'_>,
+    options: Checking<'_>,
+    is_chosen: &dyn Fn(Span) -> bool,
+) -> Result<Vec<Finding>, &'static str> {
+    let proof = problem.system.members.proof.as_deref().ok_or("a system without a proof")?;
+    with_store(|| {
+        let checker = Checker::new(problem, proof, options);
+        let chosen = (0..checker.goals.of.len()).filter(|at| is_chosen(checker.goals.of[*at].0));
+        chosen.map(|at| checker.check(at, &checker.usable(at).collect()).0).collect()
+    })
+}
+
 /// One condition of a proof by hand, which was tried as if all claims were true.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sampled {
@@ -99,6 +139,8 @@ pub struct Sampled {
     pub title: String,
     /// Whether a solver has proved it.
     pub is_proved: bool,
+    /// Whether a hint has helped.
+    pub is_hinted: bool,
 }
 
 /// Translates all conditions of a proof, and tries some of them, for tests of a proof that takes minutes.
@@ -108,11 +150,13 @@ pub struct Sampled {
 /// As [`prove`](crate::prove), and if a condition has no formula.
 pub fn sample_by_hand(
     problem: Problem<'_>,
+    hints: &Hints,
     choose: impl FnOnce(usize) -> Vec<usize>,
 ) -> Result<Vec<Sampled>, &'static str> {
     let proof = problem.system.members.proof.as_deref().ok_or("a system without a proof")?;
     with_store(|| {
-        let checker = Checker::new(problem, proof, false);
+        let checker =
+            Checker::new(problem, proof, Checking { hints, with_hints: false, with_conditions: false });
         let mut open = Vec::new();
         for (at, (_, goals)) in checker.goals.of.iter().enumerate() {
             let usable = checker.usable(at).collect();
@@ -128,7 +172,8 @@ pub fn sample_by_hand(
             let (at, goal) = open[position];
             let (finding, _) =
                 checker.check_goals(at, std::slice::from_ref(goal), &checker.usable(at).collect());
-            Sampled { span: finding.span, title: goal.title.clone(), is_proved: finding.gap.is_none() }
+            let (is_proved, is_hinted) = (finding.gap.is_none(), finding.hints.has_core());
+            Sampled { span: finding.span, title: goal.title.clone(), is_proved, is_hinted }
         };
         choose(open.len()).into_iter().map(sampled).collect()
     })
@@ -143,102 +188,41 @@ pub fn fulfils(problem: Problem<'_>, requirement: &Code) -> bool {
     }) == Ok(true)
 }
 
-/// Something to prove in one case.
-struct Goal {
-    title: String,
-    /// See [`Step::since`].
-    since: Option<usize>,
-    given: Term,
-    aim: Aim,
-}
-
-/// What a goal says.
-enum Aim {
-    Formula(Term),
-    /// Its claim holds after the step at this position. These formulas are large together, so each is made when it is needed.
-    After(usize),
-}
-
-struct Goals<'g> {
-    translator: Translator<'g>,
-    steps: Vec<Step>,
-    /// For each world in which claims are assumed: their values, and then the routes of packets.
-    values: Vec<Vec<Term>>,
-    /// Those of each claim, and then of each `assert` and `keeps`.
-    of: Vec<(Span, Vec<Goal>)>,
-}
-
-impl<'g> Goals<'g> {
-    fn new(problem: Problem<'g>, proof: &Proof) -> Self {
-        let mut translator = Translator::new(problem);
-        let before = translator.any_world();
-        translator.obligations.worlds.push(before.clone());
-        let mut steps: Vec<Step> =
-            [translator.start()].into_iter().chain(translator.steps(&before)).collect();
-        let Obligations { assertions, parts, worlds } = std::mem::take(&mut translator.obligations);
-        steps.extend(parts);
-        let has_routes = problem.system.members.kinds.len() > 1;
-        let routes = if has_routes { routes_of(&translator, &worlds, &steps) } else { Vec::new() };
-        let mut values = Vec::new();
-        for (at, world) in worlds.iter().enumerate() {
-            let claims = proof.claims.iter().map(|it| translator.holds(&it.code, world));
-            values.push(claims.chain([routes.get(at).copied().unwrap_or(Term::TRUE)]).collect());
-        }
-        let mut of = Vec::new();
-        for claim in &proof.claims {
-            let goals = match claim.is_lemma {
-                true => vec![of_lemma(&mut translator, claim, &before)],
-                false => {
-                    Vec::from_iter(steps.iter().enumerate().map(|(at, Step { title, since, given, .. })| {
-                        Goal { title: title.clone(), since: *since, given: *given, aim: Aim::After(at) }
-                    }))
-                }
-            };
-            of.push((claim.span, goals));
-        }
-        for Assertion { span, title, since, given, goal } in assertions {
-            let known = of[proof.claims.len()..].iter().position(|it| it.0 == span);
-            let at = known.map_or(of.len(), |at| at + proof.claims.len());
-            of.extend(known.is_none().then_some((span, Vec::new())));
-            of[at].1.push(Goal { title, since, given, aim: Aim::Formula(goal) });
-        }
-        Self { translator, steps, values, of }
-    }
-}
-
-/// A lemma with a parameter may be assumed for the smaller values from 0 on.
-fn of_lemma(translator: &mut Translator<'_>, lemma: &ProofClaim, world: &World) -> Goal {
-    let [smaller, own] =
-        [Term::variable(Sort::Int), Type::Atom(Sort::Int).unknown("induction", &[]).0.term()];
-    let holds = translator.holds_for(&lemma.code, world, smaller);
-    let hypothesis = forall(&[smaller], smaller.is_within(Term::ZERO, own).implies(holds));
-    let given = if lemma.code.params.is_empty() { Term::TRUE } else { hypothesis };
-    Goal {
-        title: "where the invariants hold".to_owned(),
-        since: Some(0),
-        given,
-        aim: Aim::Formula(holds.replace(&[(smaller, own)])),
-    }
-}
-
 struct Checker<'c> {
     problem: Problem<'c>,
     proof: &'c Proof,
     goals: Goals<'c>,
-    with_conditions: bool,
+    options: Checking<'c>,
+    /// Those of the finding that is being checked.
+    hints: RefCell<Hints>,
+}
+
+/// A goal, with the claims that it may assume.
+#[derive(Clone, Copy)]
+struct Case<'c> {
+    goal: &'c Goal,
+    /// Those that a solver gets first.
+    listed: &'c BTreeSet<usize>,
+    left: &'c BTreeSet<usize>,
+}
+
+impl Case<'_> {
+    fn key(self, part: Term) -> Key {
+        Fingerprints::default().of_condition(&self.goal.title, part)
+    }
 }
 
 /// A finding, and the claims that its conditions have assumed.
 type Checked = (Finding, BTreeSet<usize>);
 
 impl<'c> Checker<'c> {
-    fn new(problem: Problem<'c>, proof: &'c Proof, with_conditions: bool) -> Self {
+    fn new(problem: Problem<'c>, proof: &'c Proof, options: Checking<'c>) -> Self {
         let goals = Goals::new(problem, proof);
         if problem.work.with_at_most(WORK_OF_CONDITION, |work| refutes(&goals.translator.requirements, work))
         {
             give_up("requirements that no instance fulfils");
         }
-        Self { problem, proof, goals, with_conditions }
+        Self { problem, proof, goals, options, hints: RefCell::default() }
     }
 
     /// Checks those that no other thread has taken, as if all claims were true.
@@ -250,7 +234,7 @@ impl<'c> Checker<'c> {
         turns.map(|at| (at, self.check(at, &self.usable(at).collect()))).collect()
     }
 
-    /// Takes back what rests on something that is not proved. A finding without `uses` is tried again with the claims that are left.
+    /// Takes back what rests on something that is not proved. Unless its `uses` lists that, it is tried again with the claims that are left.
     fn findings(&self, checked: BTreeMap<usize, Checked>) -> Vec<Finding> {
         let (claims, count) = (&self.proof.claims, self.goals.of.len());
         // The translation has taken these for granted.
@@ -265,7 +249,8 @@ impl<'c> Checker<'c> {
                 let is_open = |other: &usize| checked[*other].0.gap.is_some();
                 let lost = essential.iter().chain(&checked[at].1).copied().find(is_open);
                 let Some(lost) = lost.filter(|_| !is_open(&at)) else { continue };
-                let may_retry = !essential.contains(&lost) && self.listed(at).is_none();
+                let may_retry =
+                    !essential.contains(&lost) && self.listed(at).is_none_or(|it| !it.contains(&lost));
                 let again =
                     may_retry.then(|| self.check(at, &self.usable(at).filter(|it| !is_open(it)).collect()));
                 match again.filter(|it| it.0.gap.is_none()) {
@@ -301,26 +286,25 @@ impl<'c> Checker<'c> {
 
     /// [Checks](Self::check) a finding as if it had only some of its goals.
     fn check_goals(&self, at: usize, goals: &[Goal], left: &BTreeSet<usize>) -> Checked {
-        let span = self.goals.of[at].0;
-        let listed = self.listed(at);
-        let tiers: Vec<&BTreeSet<usize>> = listed.iter().chain([left]).collect();
-        let (mut finding, mut used) = (Finding { span, conditions: Vec::new(), gap: None }, BTreeSet::new());
+        let listed = &self.listed(at).unwrap_or_else(|| left.clone());
+        let (mut conditions, mut gap, mut used) = (Vec::new(), None, BTreeSet::new());
         for goal in goals {
             let proved = scratch(|| {
                 let formula = self.formula(at, goal);
-                let assumed = self.assumed_for(goal, formula, &tiers)?;
-                let is_kept = self.with_conditions && formula != Term::TRUE;
+                let assumed = self.assumed_for(Case { goal, listed, left }, formula)?;
+                let is_kept = self.options.with_conditions && formula != Term::TRUE;
                 let script = is_kept.then(|| script(&self.formulas(goal, &assumed, formula)));
                 Some((assumed, script))
             });
             let Some((assumed, script)) = proved.flatten() else {
-                finding.gap = Some(Gap::Undecided(goal.title.clone()));
+                gap = Some(Gap::Undecided(goal.title.clone()));
                 break;
             };
-            finding.conditions.extend(script.map(|script| Condition { title: goal.title.clone(), script }));
+            conditions.extend(script.map(|script| Condition { title: goal.title.clone(), script }));
             used.extend(assumed);
         }
-        (finding, used)
+        let (span, unlisted) = (self.goals.of[at].0, &used - listed);
+        (Finding { span, conditions, gap, unlisted, hints: self.hints.take() }, used)
     }
 
     fn formula(&self, at: usize, goal: &Goal) -> Term {
@@ -337,18 +321,16 @@ impl<'c> Checker<'c> {
         all(formula.conjuncts().into_iter().filter(|it| !known.contains(it)))
     }
 
-    /// The claims with which a goal is proved, if it is. Each of its hard parts gets the first of the `tiers` that suffices.
-    fn assumed_for(&self, goal: &Goal, formula: Term, tiers: &[&BTreeSet<usize>]) -> Option<BTreeSet<usize>> {
-        let mut assumed = tiers[0].clone();
-        let new = self.new_part(goal, formula, tiers[0]);
-        let is_easy = |part: Term| {
-            part == Term::TRUE || self.asks(&focused(&self.formulas(goal, tiers[0], part)), Attempt::QUICK)
-        };
+    /// The claims with which a goal is proved, if it is.
+    fn assumed_for(&self, case: Case<'_>, formula: Term) -> Option<BTreeSet<usize>> {
+        let mut assumed = case.listed.clone();
+        let new = self.new_part(case.goal, formula, case.listed);
+        let mut is_easy = |part: Term| self.at_once(case, part).map(|more| assumed.extend(more)).is_some();
         let parts = if is_easy(new) { Vec::new() } else { new.parts() };
         let is_hard = |group: &&[Term]| group.len() == parts.len() || !is_easy(all(group.iter().copied()));
-        for part in parts.chunks(GROUP).filter(is_hard).flatten() {
-            let claims = tiers.iter().find(|claims| self.refutes(&self.formulas(goal, claims, *part)));
-            assumed.extend(*claims?);
+        let hard = Vec::from_iter(parts.chunks(GROUP).filter(is_hard).flatten());
+        for part in hard {
+            assumed.extend(self.by_hint(case, *part).or_else(|| self.by_search(case, *part))?);
         }
         Some(assumed)
     }
@@ -362,42 +344,81 @@ impl<'c> Checker<'c> {
         formulas.flat_map(Term::conjuncts).chain([!part]).collect()
     }
 
-    fn asks(&self, formulas: &[Term], attempt: Attempt) -> bool {
-        let Problem { work, external, .. } = self.problem;
-        scratch(|| external.refutes_with(formulas, attempt, &work.afresh())) == Some(true)
+    /// The claims with which a part of a goal is proved by a hint, or with little work.
+    fn at_once(&self, case: Case<'_>, part: Term) -> Option<BTreeSet<usize>> {
+        if let Some(claims) = (part == Term::TRUE).then(BTreeSet::new).or_else(|| self.by_hint(case, part)) {
+            return Some(claims);
+        }
+        let (key, formulas) = (case.key(part), self.formulas(case.goal, case.listed, part));
+        let is_split = self.options.hints.of(key).any(|it| *it == Hint::Split);
+        if is_split || !Way::QUICK.refutes(&formulas, self.problem) {
+            self.hints.borrow_mut().insert(key, Hint::Split);
+            return None;
+        }
+        self.record(case, part, case.listed, Way::QUICK);
+        Some(case.listed.clone())
     }
 
-    /// Each condition has a limit of its own.
-    fn refutes(&self, formulas: &[Term]) -> bool {
-        let built_in =
-            || self.problem.work.afresh().with_at_most(WORK_OF_CONDITION, |work| refutes(formulas, work));
-        let fewer = focused(formulas);
-        let mut attempts = Attempt::thorough(formulas[formulas.len() - 1]).into_iter();
-        let with_fewer = |attempt| fewer.len() < formulas.len() && self.asks(&fewer, attempt);
-        !self.problem.work.is_stopped()
-            && (with_fewer(Attempt::FOCUSED)
-                || attempts.by_ref().take(2).any(|it| self.asks(formulas, it))
-                || with_fewer(Attempt::FOCUSED_AGAIN)
-                || attempts.any(|it| self.asks(formulas, it))
-                || scratch(built_in) == Some(true))
+    /// The same by a hint alone.
+    fn by_hint(&self, case: Case<'_>, part: Term) -> Option<BTreeSet<usize>> {
+        let key = case.key(part);
+        self.options.hints.of(key).find_map(|hint| {
+            let Hint::Core(core) = hint else { return None };
+            let named = case.left.iter().filter(|at| core.claims.contains(&self.proof.claims[**at].name));
+            let claims: BTreeSet<usize> = case.listed.iter().chain(named).copied().collect();
+            if claims != *case.listed
+                && Way::QUICK.refutes(&self.formulas(case.goal, case.listed, part), self.problem)
+            {
+                return None;
+            }
+            core.refutes(&self.formulas(case.goal, &claims, part), self.problem).then(|| {
+                self.hints.borrow_mut().insert(key, hint.clone());
+                claims
+            })
+        })
     }
-}
 
-/// Leaves out what is said with quantifiers about values in loops that the last formula does not mention. That mostly distracts a solver.
-fn focused(formulas: &[Term]) -> Vec<Term> {
-    let of_loops = |formula: &Term| -> BTreeSet<Family> {
-        let family = |it: Term| {
-            if let Head::Apply(symbol) = it.node().head { Some(symbol.data().family) } else { None }
+    /// The same with all the work that a part may take: with the claims that are listed, or else with few more.
+    fn by_search(&self, case: Case<'_>, part: Term) -> Option<BTreeSet<usize>> {
+        let with = |claims: &BTreeSet<usize>| self.formulas(case.goal, claims, part);
+        let proved =
+            |claims: BTreeSet<usize>| Way::find(&with(&claims), self.problem).map(|way| (claims, way));
+        let with_more = || {
+            let (all, way) = proved(case.left.clone())?;
+            let likely = way.core(&with(&all), self.problem).map(|core| self.claims_in(case, &core));
+            let (mut claims, way) = likely.and_then(proved).unwrap_or((all, way));
+            for unlisted in &claims - case.listed {
+                let fewer = &claims - &BTreeSet::from([unlisted]);
+                if way.refutes(&with(&fewer), self.problem) {
+                    claims = fewer;
+                }
+            }
+            Some((claims, way))
         };
-        formula
-            .subterms(|_| true)
-            .into_iter()
-            .filter_map(family)
-            .filter(|it| it.is_called(ASSIGNED))
-            .collect()
-    };
-    let mentioned = formulas.last().map(of_loops).unwrap_or_default();
-    let matters =
-        |it: &Term| !it.has_quantifier() || of_loops(it).last().is_none_or(|it| mentioned.contains(it));
-    formulas.iter().copied().filter(matters).collect()
+        let has_more = !case.left.is_subset(case.listed);
+        let (claims, way) = proved(case.listed.clone()).or_else(|| has_more.then(with_more)?)?;
+        self.record(case, part, &claims, way);
+        Some(claims)
+    }
+
+    /// The claims that are listed, and those that seem to be in a core.
+    fn claims_in(&self, case: Case<'_>, core: &Core) -> BTreeSet<usize> {
+        let (values, mut fingerprints) =
+            (case.goal.since.map(|it| &self.goals.values[it]), Fingerprints::default());
+        let is_in_core = |at: &&usize| {
+            let mut facts = values.into_iter().flat_map(|values| values[**at].conjuncts());
+            facts.any(|fact| core.facts.contains(&fingerprints.of_fact(fact)))
+        };
+        case.left.iter().filter(is_in_core).chain(case.listed).copied().collect()
+    }
+
+    /// Makes a hint of the way in which some claims have proved a part, if hints are wanted.
+    fn record(&self, case: Case<'_>, part: Term, claims: &BTreeSet<usize>, way: Way) {
+        let core = || way.core(&self.formulas(case.goal, claims, part), self.problem);
+        if let Some(core) = self.options.with_hints.then(core).flatten() {
+            let claims =
+                claims.difference(case.listed).map(|at| self.proof.claims[*at].name.clone()).collect();
+            self.hints.borrow_mut().settle(case.key(part), Core { claims, ..core });
+        }
+    }
 }

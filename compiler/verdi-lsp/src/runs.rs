@@ -188,7 +188,7 @@ fn test(session: &Session, title: &str, reporter: &mut dyn Reporter) -> Ran {
 fn prove(session: &Session, system: &str, reporter: &mut dyn Reporter) -> anyhow::Result<Ran> {
     let options = ProveOptions { system: Some(system.to_owned()), ..ProveOptions::default() };
     let reports = prove_all(session, &options, reporter)?;
-    let rows = || reports.iter().flat_map(|report| &report.properties);
+    let rows = || reports.iter().flat_map(ProofReport::rows);
     let proved = rows().filter(|row| matches!(row.verdict, ProofVerdict::Proved)).count();
     let all = rows().count();
     let summary = match rows().find(|row| matches!(row.verdict, ProofVerdict::Violated)) {

@@ -6,9 +6,9 @@ use verdi_driver::prove::{
     ProofReport, ProofVerdict, ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic,
 };
 use verdi_driver::{
-    Session, SilentReporter, commands::check_all, fs::Disk, fs::Memory, generic, report::Exit,
+    Session, SilentReporter, commands::check_all, fs::Disk, fs::Memory, generic, report::Exit, stdlib,
 };
-use verdi_logic::{Problem, Time, around_any_machine, sample_by_hand};
+use verdi_logic::{Hints, Problem, Time, around_any_machine, sample_by_hand};
 use verdi_prove::{ExternalSolvers, SmtSolver, Work};
 use verdi_tests::{on_all_cores, programs, root, shard, shown};
 
@@ -101,6 +101,130 @@ fn every_check_has_to_fulfil_what_the_proof_requires() {
     assert_eq!(reports[0].limits.without, ["Reset"]);
 }
 
+/// The reports for a counter that goes up by `step`, with this proof.
+fn of_counter(step: i64, proof: &str, options: &ProveOptions) -> anyhow::Result<Vec<ProofReport>> {
+    let text = format!(
+        "system S {{
+  node N {{
+    input Go
+    state x: int = 0
+    state y: int = 0
+    on input Go {{ x += {step}; y += 1 }}
+  }}
+  invariant natural: N.y >= 0
+}}
+proof S {{ {proof} }}
+check \"c\" S {{ under async; bound input <= 2 }}"
+    );
+    prove_all(&super::load_text(&text), options, &mut SilentReporter)
+}
+
+fn rows(reports: &[ProofReport]) -> Vec<String> {
+    reports
+        .iter()
+        .flat_map(ProofReport::rows)
+        .map(|it| format!("{} {}", it.name, it.verdict.name()))
+        .collect()
+}
+
+#[test]
+fn a_lemma_or_an_assertion_that_fails_has_a_row() {
+    let reports = of_counter(1, "lemma small: N.x < 5", &quick()).unwrap();
+    assert_eq!(rows(&reports), ["natural proved", "small inconclusive"]);
+    assert_eq!(proofs_exit(&reports), Exit::Inconclusive);
+
+    let rows = rows(&of_counter(1, "after \"y += 1\" { assert x < 5 }", &quick()).unwrap());
+    assert!(rows[0] == "natural inconclusive" && rows[1].ends_with(".verdi:10 inconclusive"), "{rows:?}");
+}
+
+#[test]
+fn one_claim_is_checked_as_if_the_others_were_true() {
+    let proof = "invariant small: N.x < 5\n lemma below: N.x < 6\n after \"y += 1\" { assert y > 0 }";
+    let alone = |claim: &str| of_counter(1, proof, &ProveOptions { claim: Some(claim.into()), ..quick() });
+    for (claim, row, exit) in [
+        ("below", "below follows", Exit::AsExpected),
+        ("small", "small inconclusive", Exit::Inconclusive),
+        ("12", ":12 follows", Exit::AsExpected),
+    ] {
+        let reports = alone(claim).unwrap();
+        assert!(matches!(&rows(&reports)[..], [only] if only.ends_with(row)), "{claim}: {reports:?}");
+        assert_eq!(proofs_exit(&reports), exit, "{claim}");
+    }
+    for unknown in ["belo", "2"] {
+        assert!(
+            alone(unknown).unwrap_err().to_string().contains("no proof by hand has a claim"),
+            "{unknown}"
+        );
+    }
+}
+
+#[test]
+fn a_claim_of_the_subject_of_a_transformer_has_one_row() {
+    let session = super::load_text(
+        "system S {
+          message Up
+          node N[2] {
+            input Go
+            state x: int = 0
+            on input Go { send Up to N[0] }
+            on message Up { x += 1 }
+          }
+          invariant natural: forall n in N: n.x >= 0
+        }
+        proof S { lemma small: forall n in N: n.x < 5 }
+        check \"c\" seq_num(S) { under duplicating; bound input <= 1; holds natural }",
+    );
+    let rows_for = |claim: Option<&str>| {
+        let options = ProveOptions { claim: claim.map(Into::into), ..super::builtin() };
+        rows(&prove_all(&session, &options, &mut SilentReporter).unwrap())
+    };
+    assert_eq!(rows_for(None), ["natural proved", "small inconclusive"]);
+    assert_eq!(rows_for(Some("natural")), ["natural follows"]);
+}
+
+#[test]
+fn a_claim_that_uses_lacks_is_named() {
+    let proof = "invariant same: N.x == N.y\n invariant other: N.y > -7\n lemma both uses natural: N.x >= 0";
+    for options in [quick(), ProveOptions::default()] {
+        let reports = of_counter(1, proof, &options).unwrap();
+        assert_eq!(rows(&reports), ["natural proved"]);
+        let notes = &reports[0].notes;
+        assert!(
+            matches!(&notes[..], [only] if only.ends_with("`both` is faster if you add `same` to its `uses`.")),
+            "{notes:?}"
+        );
+    }
+}
+
+#[test]
+fn a_false_claim_that_would_help_takes_no_other_with_it() {
+    let proof = "invariant same: N.x == N.y\n invariant five: N.x == 5\n lemma both uses natural: N.x >= 0";
+    let reports = of_counter(1, proof, &quick()).unwrap();
+    assert_eq!(rows(&reports), ["natural proved", "five inconclusive"]);
+    assert!(reports[0].notes.iter().any(|it| it.contains("add `same`")), "{:?}", reports[0].notes);
+}
+
+#[test]
+fn a_hint_cannot_close_a_circle() {
+    if !SmtSolver::Z3.is_installed() {
+        return eprintln!("there are no hints, because z3 is not installed: pip install z3-solver");
+    }
+    let folder = tempfile::tempdir().unwrap();
+    let options = &ProveOptions { cache: Some(folder.path().into()), ..ProveOptions::default() };
+    let lemma = "lemma first uses natural: N.x >= 0";
+    let right = format!("{lemma}\n invariant second: N.x > -1");
+    let hints = || std::fs::read_to_string(folder.path().join("S.async.hints")).unwrap();
+    let [first, again] = [(); 2].map(|()| (of_counter(1, &right, options).unwrap().remove(0).notes, hints()));
+    assert!(first.1.lines().any(|line| line.ends_with(" second")), "{first:?}");
+    assert_eq!(first, again);
+
+    let circle = format!("{lemma}\n lemma second uses first: N.x > -1");
+    assert_eq!(rows(&of_counter(-1, &circle, options).unwrap()), ["natural proved", "first inconclusive"]);
+
+    std::fs::write(folder.path().join("S.async.hints"), b"\xff\n").unwrap();
+    assert_eq!(rows(&of_counter(1, &right, options).unwrap()), ["natural proved"]);
+}
+
 #[test]
 fn paxos_and_primary_backup_are_proved() {
     let options = ProveOptions { solver: SolverChoice::Builtin, ..ProveOptions::default() };
@@ -143,12 +267,18 @@ fn the_conditions_of_raft_are_translated_and_some_are_decided() {
         assert!(count >= 1_000, "only {count} conditions need a solver");
         if has_z3 { shard((0..count).step_by(RAFT_STRIDE)) } else { Vec::new() }
     };
-    let sampled = sample_by_hand(problem, choose).unwrap();
+    let sampled =
+        sample_by_hand(problem, &Hints::parse(stdlib::hints("raft.crash").lines()), choose).unwrap();
     for condition in &sampled {
         let claim = session.files.slice(condition.span);
         assert!(condition.is_proved, "`{claim}` is not proved {}", condition.title);
     }
     if has_z3 {
+        let hinted = sampled.iter().filter(|it| it.is_hinted).count();
+        assert!(
+            2 * hinted > sampled.len(),
+            "renew the hints: verdic prove --generic raft --cache stdlib/proofs"
+        );
         assert_eq!(problem.external.trusted(), [SmtSolver::Z3], "z3 has decided none of {sampled:?}");
     } else {
         eprintln!("no condition is decided, because z3 is not installed: pip install z3-solver");
@@ -170,6 +300,7 @@ fn raft_is_proved_for_any_machine() {
         "refines S under async",
     ];
     assert_eq!(proved(&reports), expected, "{:?}", reports[0].notes);
+    assert!(reports[0].claims.is_empty(), "{:?}", reports[0].notes);
 }
 
 #[test]

@@ -1,5 +1,8 @@
 //! Proofs by hand, and those of transformers for any machine.
 
+mod alone;
+mod hints;
+
 use super::certificates::with_certificates;
 use super::clocks::name_part;
 use super::instances::{QUICK, find_violations};
@@ -9,13 +12,16 @@ use super::validation::validate_proofs;
 use super::watch::Checked;
 use super::{ProofReport, ProofRow, ProofVerdict, Prover};
 use crate::session::Session;
+use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_core::Span;
-use verdi_hir::hir::{self, Code, NetworkId, Program, PropertyKind, System, TransformerId};
+use verdi_hir::hir::{self, Code, NetworkId, Program, ProofClaim, PropertyKind, System, TransformerId};
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder_with_calls};
 use verdi_logic::transformer::claim_of_refinement;
-use verdi_logic::{Finding, Gap, Problem, fulfils, prove_by_hand};
+use verdi_logic::{Checking, Finding, Gap, Hints, Problem, fulfils, prove_by_hand};
 use verdi_prove::{Arguments, Limits, SmtSolver, Timing, Translation, Work};
+
+pub(super) use alone::with_claim;
 
 /// A proof by hand, and all that is needed to check it.
 struct Attempt<'a, 'w> {
@@ -56,6 +62,9 @@ pub(super) fn around_any_machine(
     let Some((program, system)) = &with_any_machine(prover.session, id) else { return Ok(None) };
     let Some(network) = program.transformers[id].to else { return Ok(None) };
     let attempt = Attempt { prover, program, system, network, timing: Timing::default() };
+    if let Some(claim) = &prover.options.claim {
+        return Ok(Some((attempt.check_alone(claim, &[])?, None)));
+    }
     let mut report = attempt.empty_report(system);
     let refinement = claim_of_refinement(&program.transformers[id]);
     let findings = attempt.prove(&[], &|_| true, refinement.is_some(), &mut report)?;
@@ -92,6 +101,14 @@ impl Attempt<'_, '_> {
         let Prover { session, options, watch, .. } = self.prover;
         let system = &session.program.systems[target.system];
         let mut report = self.empty_report(system);
+        // Around any machine, the conditions are always the same, whatever the arguments are.
+        let arguments =
+            &if system.transformed.is_some() { Vec::new() } else { self.literals(&target.arguments, others) };
+        if let Some(claim) = &options.claim {
+            return self
+                .check_alone(claim, arguments)
+                .map(|own| ProofReport { system: system.name.clone(), ..own });
+        }
         let search = |report: &mut ProofReport| match options.skips_search {
             true => BTreeSet::new(),
             false => find_violations(session, target, &QUICK, watch, report),
@@ -100,9 +117,6 @@ impl Attempt<'_, '_> {
         let is_limited = self.limits() != Limits::default();
         let mut violated = if is_limited { BTreeSet::new() } else { search(&mut report) };
         let wanted = |name: &str| target.wants(name) && !violated.contains(name);
-        // Around any machine, the conditions are always the same, whatever the arguments are.
-        let arguments =
-            &if system.transformed.is_some() { Vec::new() } else { self.literals(&target.arguments, others) };
         match target.written.iter().find_map(|subject| self.unfulfilled(subject, others)) {
             None => {
                 self.prove(arguments, &wanted, false, &mut report)?;
@@ -224,7 +238,7 @@ impl Attempt<'_, '_> {
         is_needed: bool,
         report: &mut ProofReport,
     ) -> anyhow::Result<Vec<Finding>> {
-        let Prover { session, options, watch, .. } = self.prover;
+        let Prover { options, watch, .. } = self.prover;
         let (members, name) = (&self.system.members, &self.system.name);
         let Some(proof) = members.proof.as_deref() else { return Ok(Vec::new()) };
         let is_covered = |name: &str| proof.claims.iter().any(|it| it.name == name);
@@ -241,9 +255,9 @@ impl Attempt<'_, '_> {
             report.properties.extend(self.rows(wanted, |_| false));
             return Ok(Vec::new());
         }
-        let title = format!("{name}.{}{}", report.network, name_part(self.timing.assumed));
-        let (findings, certified) = with_certificates(options, &title, watch, |mut certify| {
-            let findings = self.findings(arguments, certify.is_some());
+        let hints = self.hints()?;
+        let (findings, certified) = with_certificates(options, &self.title(), watch, |mut certify| {
+            let findings = self.findings(arguments, self.checking(&hints, certify.is_some()));
             for (at, finding) in findings.iter().flatten().enumerate().filter(|it| it.1.gap.is_none()) {
                 let name = proof.claims.get(at).map_or_else(
                     || format!("assertion_{}", at + 1 - proof.claims.len()),
@@ -254,32 +268,65 @@ impl Attempt<'_, '_> {
             findings
         })?;
         report.certified = certified;
-        let findings = findings.unwrap_or_else(|what| {
-            report.notes.extend(
-                watch
-                    .stopped()
-                    .is_none()
-                    .then(|| format!("The proof of `{name}` cannot be checked, because of {what}.")),
-            );
-            Vec::new()
-        });
+        let findings = self.or_note(findings, report);
+        let is_whole = arguments.iter().all(Option::is_none) && findings.iter().all(|it| it.gap.is_none());
+        self.keep_hints(if is_whole { Hints::default() } else { hints }, &findings)?;
         let is_proved = |name: &str| {
             proof.claims.iter().zip(&findings).any(|(claim, it)| claim.name == name && it.gap.is_none())
         };
         report.properties.extend(self.rows(wanted, is_proved));
-        report.assumptions = proof.requires.iter().map(|it| one_line(session, it.body.span)).collect();
-        report.limits = self.limits();
+        self.add_conditions(report);
+        let is_of_system = |span: Span| proof.claims.iter().any(|it| it.span == span && it.is_of_system);
+        let failed =
+            findings.iter().filter(|it| matches!(it.gap, Some(Gap::Undecided(_))) && !is_of_system(it.span));
+        let mut names = Vec::from_iter(failed.map(|it| self.name_of(it.span)));
+        names.dedup();
+        report.claims.extend(
+            names.into_iter().map(|name| ProofRow { name, verdict: ProofVerdict::Inconclusive(None) }),
+        );
         if watch.stopped().is_none() {
-            report.notes.extend(self.gaps(&findings));
+            report.notes.extend(self.advice(&findings));
         }
         Ok(findings)
+    }
+
+    /// Adds what the proof requires and leaves out.
+    fn add_conditions(&self, report: &mut ProofReport) {
+        let requires = self.system.members.proof.iter().flat_map(|proof| &proof.requires);
+        report.assumptions = requires.map(|it| one_line(self.prover.session, it.body.span)).collect();
+        report.limits = self.limits();
+    }
+
+    fn claims(&self) -> &[ProofClaim] {
+        self.system.members.proof.as_ref().map_or(&[], |proof| &proof.claims)
+    }
+
+    /// What the row of a finding is called. An `assert` or a `keeps` has only its place.
+    fn name_of(&self, span: Span) -> SmolStr {
+        let claim = self.claims().iter().find(|it| it.span == span);
+        claim.map_or_else(|| line_of(self.prover.session, span).into(), |it| it.name.clone())
+    }
+
+    /// What its certificates and its hints are called.
+    fn title(&self) -> String {
+        let network = &self.program.networks[self.network].name;
+        format!("{}.{network}{}", self.system.name, name_part(self.timing.assumed))
+    }
+
+    /// The findings, or else none and a note that says why.
+    fn or_note(&self, findings: Result<Vec<Finding>, &str>, report: &mut ProofReport) -> Vec<Finding> {
+        findings.unwrap_or_else(|what| {
+            let note = format!("The proof of `{}` cannot be checked, because of {what}.", self.system.name);
+            report.notes.extend(self.prover.watch.stopped().is_none().then_some(note));
+            Vec::new()
+        })
     }
 
     /// Checks the proof, unless this command has done so.
     fn findings(
         &self,
         arguments: &[Option<Code>],
-        with_conditions: bool,
+        checking: Checking<'_>,
     ) -> Result<Vec<Finding>, &'static str> {
         let Prover { external, watch, .. } = self.prover;
         let (of, is_general) =
@@ -290,8 +337,7 @@ impl Attempt<'_, '_> {
         }
         let task = format!("checking the proof of {}", self.system.name);
         let progress = |at: usize, count: usize| watch.go_on_with(format!("{task}, claim {at} of {count}"));
-        let prove =
-            || self.with_problem(self.system, arguments, |it| prove_by_hand(it, with_conditions, &progress));
+        let prove = || self.with_problem(self.system, arguments, |it| prove_by_hand(it, checking, &progress));
         let findings = watch.during(task.clone(), prove)?;
         let checked =
             is_general.then(|| Checked { of, findings: findings.clone(), solvers: external.trusted() });
@@ -300,7 +346,7 @@ impl Attempt<'_, '_> {
     }
 
     /// What is not proved, and what would help.
-    fn gaps(&self, findings: &[Finding]) -> Vec<String> {
+    fn advice(&self, findings: &[Finding]) -> Vec<String> {
         let session = self.prover.session;
         let place = |span: Span| {
             let (line, column) = session.files.position(span.file, span.start);
@@ -317,6 +363,19 @@ impl Attempt<'_, '_> {
                 false => "A large proof needs `z3` on `PATH`: `pip install z3-solver` installs it.",
             }.to_owned());
         }
+        for finding in findings.iter().filter(|it| it.gap.is_none() && !it.unlisted.is_empty()) {
+            let names = Vec::from_iter(finding.unlisted.iter().map(|at| self.claims()[*at].name.as_str()));
+            notes.push(format!(
+                "{} is faster if you add `{}` to its `uses`.",
+                place(finding.span),
+                names.join(", ")
+            ));
+        }
         notes
     }
+}
+
+/// `file:line`.
+fn line_of(session: &Session, span: Span) -> String {
+    format!("{}:{}", session.file_of(span), session.files.position(span.file, span.start).0)
 }

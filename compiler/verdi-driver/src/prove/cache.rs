@@ -1,25 +1,31 @@
-//! Invariants that were found, for the next proof of the same system.
+//! What a proof has found, for the next proof of the same system.
 
 use anyhow::Context;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-/// The file for a system under a network: an invariant on each line. They are only candidates, which the next proof proves again,
+/// The file for a system under a network: an invariant or a hint on each line. They are only proposals, which the next proof checks,
 /// so a file that is old, wrong or of another program cannot change what is true.
 pub(super) struct Cache(PathBuf);
 
 impl Cache {
-    pub(super) fn new(folder: &Path, name: &str) -> Self {
+    /// The file of the invariants that a search has found.
+    pub(super) fn of_invariants(folder: &Path, name: &str) -> Self {
         Self(folder.join(format!("{name}.txt")))
     }
 
-    /// The invariants of the last proof: none if there was none.
+    /// The file of the hints for a proof by hand.
+    pub(super) fn of_hints(folder: &Path, name: &str) -> Self {
+        Self(folder.join(format!("{name}.hints")))
+    }
+
+    /// The lines of the last proof: none if there was none.
     ///
     /// # Errors
     /// The file cannot be read.
     pub(super) fn read(&self) -> anyhow::Result<Vec<String>> {
-        match std::fs::read_to_string(&self.0) {
-            Ok(text) => Ok(text.lines().map(str::to_owned).collect()),
+        match std::fs::read(&self.0) {
+            Ok(bytes) => Ok(String::from_utf8_lossy(&bytes).lines().map(str::to_owned).collect()),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(Vec::new()),
             Err(error) => Err(error).with_context(|| format!("cannot read `{}`", self.0.display())),
         }
@@ -31,7 +37,7 @@ impl Cache {
     /// The file cannot be written.
     pub(super) fn write(&self, found: &[String]) -> anyhow::Result<()> {
         let folder = self.0.parent().unwrap_or(Path::new("."));
-        let text: String = found.iter().map(|invariant| format!("{invariant}\n")).collect();
+        let text: String = found.iter().map(|line| format!("{line}\n")).collect();
         let written = std::fs::create_dir_all(folder).and_then(|()| std::fs::write(&self.0, text));
         written.with_context(|| format!("cannot write `{}`", self.0.display()))
     }

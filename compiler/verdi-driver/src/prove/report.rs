@@ -30,6 +30,8 @@ pub struct ProofReport {
     pub has_any_size: bool,
     /// Its properties, in source order.
     pub properties: Vec<ProofRow>,
+    /// The other claims and the assertions of a proof by hand that have failed, or those that were asked for.
+    pub claims: Vec<ProofRow>,
     /// How the search for more invariants ended.
     pub search: SearchEnd,
     /// The invariants that the proofs need besides those of the system.
@@ -74,6 +76,7 @@ impl ProofReport {
             open: Vec::new(),
             has_any_size: true,
             properties: Vec::new(),
+            claims: Vec::new(),
             search: SearchEnd::Complete,
             found: Vec::new(),
             refused: None,
@@ -90,6 +93,11 @@ impl ProofReport {
             solvers: Vec::new(),
             notes: Vec::new(),
         }
+    }
+
+    /// Those of its properties, and then of its claims.
+    pub fn rows(&self) -> impl Iterator<Item = &ProofRow> {
+        self.properties.iter().chain(&self.claims)
     }
 
     /// The system with the arguments that the results are for.
@@ -189,12 +197,14 @@ impl ProofReport {
 
     /// Whether it proves or refutes something that another report of the same system does not.
     pub(super) fn decides_more_than(&self, other: &Self) -> bool {
-        let is_decided =
-            |row: &&ProofRow| matches!(row.verdict, ProofVerdict::Proved | ProofVerdict::Violated);
-        let is_known = |row: &ProofRow| {
-            other.properties.iter().any(|it| it.name == row.name && it.verdict.name() == row.verdict.name())
+        let is_decided = |row: &&ProofRow| {
+            matches!(row.verdict, ProofVerdict::Proved | ProofVerdict::Follows | ProofVerdict::Violated)
         };
-        !self.properties.iter().filter(is_decided).all(is_known)
+        let is_known = |row: &ProofRow| {
+            other.rows().any(|it| it.name == row.name && it.verdict.name() == row.verdict.name())
+        };
+        let has_all = !self.properties.is_empty() && self.rows().all(ProofRow::is_proved);
+        !self.rows().filter(is_decided).all(is_known) || has_all && !other.claims.is_empty()
     }
 }
 
@@ -222,6 +232,8 @@ impl ProofRow {
 pub enum ProofVerdict {
     /// It holds in every world of every run without faults, for any number of nodes from 1 on.
     Proved,
+    /// It is a claim of a proof by hand, and holds if all the others do. Those were not checked.
+    Follows,
     /// A run violates it.
     Violated,
     /// There is neither a proof nor a run that violates it. With the reason, if one is known.
@@ -235,6 +247,7 @@ impl ProofVerdict {
     pub fn name(&self) -> &'static str {
         match self {
             Self::Proved => "proved",
+            Self::Follows => "follows",
             Self::Violated => "violated",
             Self::Inconclusive(_) => "inconclusive",
             Self::Refused(..) => "refused",

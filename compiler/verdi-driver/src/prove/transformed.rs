@@ -135,6 +135,7 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
         system: system.name.clone(),
         network: network.name.clone(),
         properties,
+        claims: [own.claims, report.claims.clone()].concat(),
         // One of the subject would be no run of this system.
         counterexample: own.counterexample,
         notes: own.notes.into_iter().chain(report.notes.iter().cloned()).collect(),
@@ -153,6 +154,27 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
     }
     report.notes.extend(report.mistranslated.is_none().then_some(note));
     Ok(Carried::Proofs(Box::new(report)))
+}
+
+/// The report for `--claim` of a system without a proof by hand: that of its transformer, or else of its subject.
+pub(super) fn claim_of_parts(prover: Prover<'_, '_>, target: &Target<'_>) -> anyhow::Result<ProofReport> {
+    if let Some(own) =
+        super::by_hand::of_machine_transformer(prover, target)?.filter(|it| !it.claims.is_empty())
+    {
+        return Ok(own);
+    }
+    let program = &prover.session.program;
+    let system = &program.systems[target.system];
+    let inner = system.transformed.and_then(|(id, subject)| Some((subject, program.transformers[id].from?)));
+    let Some((subject, from)) = inner else {
+        return Ok(ProofReport::new(&system.name, system.span, &program.networks[target.network].name));
+    };
+    let check =
+        small_check(program, &program.systems[subject], &inner_check(program, target.check, subject), 2);
+    super::prove(
+        prover,
+        &Target::of(subject, from, (&check, target.timing), std::iter::empty()).within(program, target),
+    )
 }
 
 /// A check of a transformed system, for its subject. The inputs of that come before those of the transformer.
@@ -261,7 +283,8 @@ pub fn prove_generic(
     reporter: &mut dyn Reporter,
 ) -> anyhow::Result<ProofReport> {
     let watch = &Watch::of(options, reporter);
-    with_solvers(session, options, watch, |prover| generic_report(prover, name))
+    let report = with_solvers(session, options, watch, |prover| generic_report(prover, name))?;
+    Ok(super::by_hand::with_claim(vec![report], options)?.remove(0))
 }
 
 fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofReport> {
@@ -274,6 +297,10 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
     let mut report = ProofReport::new(&system, transformer.span, &network);
     report.search = SearchEnd::NotTried;
     report.assumptions = super::assumptions(session, &transformer.members);
+    if prover.options.claim.is_some() {
+        let own = super::by_hand::around_any_machine(prover, id)?.map(|(own, _)| own);
+        return Ok(own.map_or(report, |own| ProofReport { system, ..own }));
+    }
     let (proof, certified) = prove_for_any(prover, id)?;
     report.certified = certified;
     let proof = match proof {
@@ -295,7 +322,7 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         }
         report.assumptions.extend(own.assumptions);
         (report.properties, report.limits, report.notes) = (own.properties, own.limits, own.notes);
-        (report.certified, report.search) = (own.certified, own.search);
+        (report.claims, report.certified, report.search) = (own.claims, own.certified, own.search);
     }
     let from = &program.networks[proof.from].name;
     report.properties.push(row((claim_name(&transformer.subject, from), refines)));

@@ -28,10 +28,11 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
     if let Some((span, what)) = &report.refused {
         out.push_str(&format!("  {}\n", refusal(files, *span, what)));
     }
-    let longest = report.properties.iter().map(|row| width(&row.name)).max().unwrap_or(0);
-    for row in &report.properties {
+    let longest = report.rows().map(|row| width(&row.name)).max().unwrap_or(0);
+    for row in report.rows() {
         let (mark, paint) = match &row.verdict {
             ProofVerdict::Proved => (if style.ascii { "+" } else { "✓" }, Paint::Good),
+            ProofVerdict::Follows => ("~", Paint::Good),
             ProofVerdict::Violated => (if style.ascii { "X" } else { "✗" }, Paint::Bad),
             ProofVerdict::Inconclusive(_) | ProofVerdict::Refused(..) => ("?", Paint::Name),
         };
@@ -50,7 +51,10 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
                     lines(&mut out, &undecided_text(&row.name, invariant, step), "      ", style);
                 }
             },
-            ProofVerdict::Proved | ProofVerdict::Violated | ProofVerdict::Inconclusive(None) => {}
+            ProofVerdict::Proved
+            | ProofVerdict::Follows
+            | ProofVerdict::Violated
+            | ProofVerdict::Inconclusive(None) => {}
         }
     }
     report.notes.iter().for_each(|note| lines(&mut out, note, "  ", style));
@@ -207,7 +211,10 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
                     object["undecided"] = json!({ "invariant": invariant.as_str(), "step": step });
                 }
             },
-            ProofVerdict::Proved | ProofVerdict::Violated | ProofVerdict::Inconclusive(None) => {}
+            ProofVerdict::Proved
+            | ProofVerdict::Follows
+            | ProofVerdict::Violated
+            | ProofVerdict::Inconclusive(None) => {}
         }
         object
     };
@@ -216,7 +223,7 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
             "system": report.system.as_str(),
             "network": report.network.as_str(),
             "arguments": named_json(&report.arguments),
-            "properties": report.properties.iter().map(property).collect::<Vec<_>>(),
+            "properties": report.rows().map(property).collect::<Vec<_>>(),
             "found": report.found,
             "search": match report.search {
                 SearchEnd::Complete => "complete",

@@ -78,6 +78,14 @@ pub const PROOFS: &[LibraryModule] = &[
     ),
 ];
 
+/// The hints for the proof of a transformer under a network, such as `raft.crash`. Most have none.
+pub fn hints(proof: &str) -> &'static str {
+    match proof {
+        "raft.crash" => include_str!(concat!(env!("VERDI_STDLIB"), "/proofs/raft.crash.hints")),
+        _ => "",
+    }
+}
+
 /// The modules whose names are in scope without a `use`. Their texts are the first files of every session, in this
 /// order.
 pub fn in_scope() -> impl Iterator<Item = &'static LibraryModule> {

@@ -14,11 +14,11 @@ struct Assertion {
 
 /// A script that asks whether some formulas can hold together.
 pub(crate) fn script(formulas: &[Term]) -> String {
-    script_with(formulas, Totals::All)
+    Script::new(formulas, Totals::All).text()
 }
 
 /// The totals whose lemmas a script has. The others are unknown functions.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Totals {
     None,
     /// Those of the last formula, each alone and with any other.
@@ -33,59 +33,99 @@ pub(crate) fn totals_in(formula: Term) -> BTreeSet<Symbol> {
     symbols.filter(|it| it.data().family.summand().is_some()).collect()
 }
 
-/// The same with fewer lemmas.
-pub(crate) fn script_with(formulas: &[Term], known: Totals) -> String {
-    let of_goal =
-        formulas.last().filter(|_| known == Totals::OfGoal).map(|it| totals_in(*it)).unwrap_or_default();
-    let is_known = |symbol: Symbol| known == Totals::All || of_goal.contains(&symbol);
-    let plain = |formula: Term| Assertion { formula, patterns: Vec::new() };
-    let mut assertions: Vec<Assertion> = formulas.iter().copied().map(plain).collect();
-    let (mut symbols, mut families, mut sorts) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
-    let (mut totals, mut next) = (Vec::new(), 0);
-    while let Some(assertion) = assertions.get(next) {
-        next += 1;
-        let terms =
-            assertion.patterns.iter().chain([&assertion.formula]).flat_map(|it| it.subterms(|_| true));
-        for node in terms.map(Term::node).collect::<Vec<_>>() {
-            sorts.insert(node.sort);
-            let Head::Apply(symbol) = node.head else { continue };
-            if !symbols.insert(symbol) {
-                continue;
-            }
-            let (data, any) = (symbol.data(), any_application(symbol));
-            if families.insert(data.family) {
-                assertions.extend(data.family.facts().into_iter().map(plain));
-            }
-            if data.is_natural {
-                assertions.push(Assertion { formula: Term::ZERO.at_most(any), patterns: vec![any] });
-            }
-            let Some(total) = Total::of(any).filter(|_| known != Totals::None) else { continue };
-            if is_known(symbol) {
-                assertions.push(Assertion { formula: all(total.lemmas()), patterns: vec![any] });
-            }
-            totals.push(symbol);
-            for other in
-                totals.iter().copied().filter(|it| is_known(symbol) || is_known(*it)).map(any_application)
-            {
-                let lemmas = Total::of(other).map(|other| total.lemmas_with(&other)).unwrap_or_default();
-                assertions.push(Assertion { formula: all(lemmas), patterns: vec![any, other] });
+/// Some formulas, and what is known of their symbols.
+pub(crate) struct Script {
+    sorts: BTreeSet<Sort>,
+    symbols: BTreeSet<Symbol>,
+    assertions: Vec<Assertion>,
+}
+
+impl Script {
+    pub(crate) fn new(formulas: &[Term], known: Totals) -> Self {
+        let of_goal =
+            formulas.last().filter(|_| known == Totals::OfGoal).map(|it| totals_in(*it)).unwrap_or_default();
+        let is_known = |symbol: Symbol| known == Totals::All || of_goal.contains(&symbol);
+        let plain = |formula: Term| Assertion { formula, patterns: Vec::new() };
+        let mut assertions: Vec<Assertion> = formulas.iter().copied().map(plain).collect();
+        let (mut symbols, mut families, mut sorts) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+        let (mut totals, mut next) = (Vec::new(), 0);
+        while let Some(assertion) = assertions.get(next) {
+            next += 1;
+            let terms =
+                assertion.patterns.iter().chain([&assertion.formula]).flat_map(|it| it.subterms(|_| true));
+            for node in terms.map(Term::node).collect::<Vec<_>>() {
+                sorts.insert(node.sort);
+                let Head::Apply(symbol) = node.head else { continue };
+                if !symbols.insert(symbol) {
+                    continue;
+                }
+                let (data, any) = (symbol.data(), any_application(symbol));
+                if families.insert(data.family) {
+                    assertions.extend(data.family.facts().into_iter().map(plain));
+                }
+                if data.is_natural {
+                    assertions.push(Assertion { formula: Term::ZERO.at_most(any), patterns: vec![any] });
+                }
+                let Some(total) = Total::of(any).filter(|_| known != Totals::None) else { continue };
+                if is_known(symbol) {
+                    assertions.push(Assertion { formula: all(total.lemmas()), patterns: vec![any] });
+                }
+                totals.push(symbol);
+                for other in
+                    totals.iter().copied().filter(|it| is_known(symbol) || is_known(*it)).map(any_application)
+                {
+                    let lemmas = Total::of(other).map(|other| total.lemmas_with(&other)).unwrap_or_default();
+                    assertions.push(Assertion { formula: all(lemmas), patterns: vec![any, other] });
+                }
             }
         }
+        assertions.retain(|it| it.formula != Term::TRUE);
+        Self { sorts, symbols, assertions }
     }
-    let mut text = "(set-logic UFLIA)\n".to_owned();
-    for sort in sorts.into_iter().filter(|sort| matches!(sort, Sort::Opaque(_))) {
-        let _ = writeln!(text, "(declare-sort {} 0)", sort_name(sort));
+
+    /// Leaves out assertions.
+    pub(crate) fn retain(&mut self, mut is_kept: impl FnMut(Term) -> bool) {
+        self.assertions.retain(|it| is_kept(it.formula));
     }
-    for symbol in symbols {
-        let data = symbol.data();
-        let params: Vec<String> = data.params.iter().copied().map(sort_name).collect();
-        let _ =
-            writeln!(text, "(declare-fun {} ({}) {})", symbol.name(), params.join(" "), sort_name(data.sort));
+
+    /// It asks whether the assertions can hold together.
+    pub(crate) fn text(&self) -> String {
+        let assertions = self.assertions.iter().map(|it| format!("(assert {})\n", closed(it)));
+        self.declarations() + &assertions.collect::<String>() + "(check-sat)\n"
     }
-    for assertion in assertions.iter().filter(|it| it.formula != Term::TRUE) {
-        let _ = writeln!(text, "(assert {})", closed(assertion));
+
+    /// It also asks which of them cannot.
+    pub(crate) fn text_for_core(&self) -> String {
+        let named = |(at, it)| format!("(assert (! {} :named a{at}))\n", closed(it));
+        let assertions: String = self.assertions.iter().enumerate().map(named).collect();
+        self.declarations() + &assertions + "(check-sat)\n(get-unsat-core)\n"
     }
-    text + "(check-sat)\n"
+
+    /// The formulas that a solver names in its answer to that.
+    pub(crate) fn core(&self, answer: &str) -> Option<Vec<Term>> {
+        let names = answer.trim().strip_prefix('(')?.strip_suffix(')')?.split_whitespace();
+        let named = |name: &str| self.assertions.get(name.strip_prefix('a')?.parse::<usize>().ok()?);
+        names.map(|name| Some(named(name)?.formula)).collect()
+    }
+
+    fn declarations(&self) -> String {
+        let mut text = "(set-logic UFLIA)\n".to_owned();
+        for sort in self.sorts.iter().filter(|sort| matches!(sort, Sort::Opaque(_))) {
+            let _ = writeln!(text, "(declare-sort {} 0)", sort_name(*sort));
+        }
+        for symbol in &self.symbols {
+            let data = symbol.data();
+            let params: Vec<String> = data.params.iter().copied().map(sort_name).collect();
+            let _ = writeln!(
+                text,
+                "(declare-fun {} ({}) {})",
+                symbol.name(),
+                params.join(" "),
+                sort_name(data.sort)
+            );
+        }
+        text
+    }
 }
 
 fn any_application(symbol: Symbol) -> Term {

@@ -161,11 +161,14 @@ impl Symbol {
 
     /// A name that no other symbol has.
     pub(super) fn name(self) -> String {
+        format!("f{}_{}", self.0, self.readable_name())
+    }
+
+    /// What it stands for, without the numbers that tell symbols apart.
+    pub(crate) fn readable_name(self) -> String {
         let data = self.data();
         let family = STORE.with_borrow(|store| store.families.keys()[data.family.0 as usize].clone());
         let is_plain = |it: &char| it.is_ascii_alphanumeric() || "._".contains(*it);
-        let readable: String =
-            family.chars().take_while(is_plain).chain(data.name.chars().filter(is_plain)).take(60).collect();
-        format!("f{}_{readable}", self.0)
+        family.chars().take_while(is_plain).chain(data.name.chars().filter(is_plain)).take(60).collect()
     }
 }

@@ -1,7 +1,7 @@
 //! SMT solvers that are installed. They get the conditions that the built-in solver leaves undecided.
 
 use crate::logic::Term;
-use crate::logic::smtlib::{Totals, script_with, totals_in};
+use crate::logic::smtlib::{Script, Totals, totals_in};
 use crate::solver::work::Work;
 use std::cell::RefCell;
 use std::io::{self, BufRead, BufReader, Write};
@@ -25,7 +25,7 @@ pub(crate) struct Attempt {
     limit: u32,
     seed: u32,
     /// What it is told of sizes and sums. Most conditions are easier without.
-    totals: Totals,
+    pub(crate) totals: Totals,
 }
 
 impl Attempt {
@@ -33,6 +33,20 @@ impl Attempt {
     pub(crate) const FOCUSED: Self = Self { limit: 1_000_000, seed: 0, totals: Totals::None };
     pub(crate) const FOCUSED_AGAIN: Self = Self { limit: 4_000_000, seed: 1, totals: Totals::None };
     pub(crate) const WITH_TOTALS: Self = Self { limit: 2_000_000, seed: 0, totals: Totals::All };
+
+    /// The limits of the attempts at an unsatisfiable core.
+    pub(crate) const LIMITS_OF_CORE: [u32; 6] =
+        [300_000, 500_000, 1_000_000, 2_000_000, 4_000_000, 8_000_000];
+
+    /// The one of these at a position.
+    pub(crate) fn of_core(at: usize) -> Self {
+        Self { limit: Self::LIMITS_OF_CORE[at], seed: at as u32, totals: Totals::All }
+    }
+
+    /// A few like it, with other seeds and higher limits.
+    pub(crate) fn repeated(self) -> impl Iterator<Item = Self> {
+        (0..4).map(move |round| Self { limit: self.limit * (2 + round), seed: self.seed + round, ..self })
+    }
 
     /// Those for a goal that is worth some seconds, in their order.
     pub(crate) fn thorough(goal: Term) -> Vec<Self> {
@@ -169,28 +183,15 @@ impl ExternalSolvers {
 
     /// Whether a solver answers that some formulas contradict each other.
     pub(crate) fn refutes_with(&self, formulas: &[Term], attempt: Attempt, work: &Work<'_>) -> bool {
-        let Attempt { limit, seed, totals } = attempt;
-        let script = || script_with(formulas, totals);
-        let limited = |solver| match solver {
-            // With quantifiers, it uses up its limit whenever there is a solution. After `push`, it does not rewrite them first.
-            SmtSolver::Z3 => format!(
-                "(set-option :rlimit {limit})\n(set-option :smt.random_seed {seed})\n{}",
-                script().replacen('\n', "\n(push 1)\n", 1)
-            ),
-            SmtSolver::Cvc5 => script(),
-        };
+        self.refutes(&|| Script::new(formulas, attempt.totals).text(), attempt, work)
+    }
+
+    /// The same for the text of a script, which is only made if a solver is installed.
+    pub(crate) fn refutes(&self, script: &dyn Fn() -> String, attempt: Attempt, work: &Work<'_>) -> bool {
         for connection in self.solvers.borrow_mut().iter_mut() {
-            let Some(mut process) = connection.process.take().or_else(|| connection.solver.start().ok())
-            else {
-                continue;
-            };
-            let script = limited(connection.solver);
-            work.add(WORK_OF_QUESTION + WORK_OF_BYTE * script.len() as u64);
-            let Ok(answer) = process.answer(&script, work) else { continue };
-            connection.process = Some(process);
-            match answer.trim() {
-                "sat" => return false,
-                "unsat" => {
+            match connection.ask(script, attempt, false, work).as_deref().map(str::trim) {
+                Some("sat") => return false,
+                Some("unsat") => {
                     connection.has_refuted = true;
                     return true;
                 }
@@ -198,5 +199,39 @@ impl ExternalSolvers {
             }
         }
         false
+    }
+
+    /// Assertions of a script that a solver says contradict each other. No proof rests on this answer.
+    pub(crate) fn core(&self, script: &Script, attempt: Attempt, work: &Work<'_>) -> Option<Vec<Term>> {
+        self.solvers.borrow_mut().iter_mut().find_map(|connection| {
+            let answer = connection.ask(&|| script.text_for_core(), attempt, true, work)?;
+            script.core(answer.strip_prefix("unsat")?)
+        })
+    }
+}
+
+impl Connection {
+    /// What the solver prints for a script. `None` if it is not installed, or has ended.
+    fn ask(
+        &mut self,
+        script: &dyn Fn() -> String,
+        Attempt { limit, seed, .. }: Attempt,
+        has_core: bool,
+        work: &Work<'_>,
+    ) -> Option<String> {
+        let mut process = self.process.take().or_else(|| self.solver.start().ok())?;
+        let limited = match self.solver {
+            // With quantifiers, it uses up its limit whenever there is a solution. After `push`, it does not rewrite them first.
+            SmtSolver::Z3 => format!(
+                "(set-option :rlimit {limit})\n(set-option :smt.random_seed {seed})\n{}",
+                script().replacen('\n', "\n(push 1)\n", 1)
+            ),
+            SmtSolver::Cvc5 => script(),
+        };
+        work.add(WORK_OF_QUESTION + WORK_OF_BYTE * limited.len() as u64);
+        let answer =
+            process.answer(&format!("(set-option :produce-unsat-cores {has_core})\n{limited}"), work).ok()?;
+        self.process = Some(process);
+        Some(answer)
     }
 }

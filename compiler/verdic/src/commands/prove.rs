@@ -30,11 +30,16 @@ pub(crate) struct ProveArgs {
     /// Prove only this invariant
     #[arg(long, value_name = "INVARIANT")]
     only: Option<String>,
+    /// Check only this claim of a proof by hand, as if the others were true
+    ///
+    /// CLAIM is the name of an invariant or a lemma, or the line of an `assert` or a `keeps`.
+    #[arg(long, value_name = "CLAIM", conflicts_with_all = ["only", "write", "certificates", "check_with"])]
+    claim: Option<String>,
     /// Add the invariants that were found to the file
     #[arg(long)]
     write: bool,
-    /// Keep the invariants that were found in this folder, and begin with them next time
-    #[arg(long, value_name = "FOLDER", conflicts_with = "generic")]
+    /// Keep the invariants and hints that were found in this folder, and begin with them next time
+    #[arg(long, value_name = "FOLDER")]
     cache: Option<PathBuf>,
     /// Solver for the conditions that the built-in one leaves undecided
     #[arg(long, value_enum, default_value_t, value_name = "SOLVER")]
@@ -72,6 +77,7 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
         under: args.under.clone(),
         system: None,
         only: args.only.clone(),
+        claim: args.claim.clone(),
         skips_search: false,
         solver: args.solver,
         certificates: args.certificates.clone(),
