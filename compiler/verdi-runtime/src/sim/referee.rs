@@ -44,8 +44,8 @@ impl Referee {
     }
 
     /// The clock of a node is far ahead. As a leader, it would end all leases at once.
-    pub(super) fn is_ahead(&mut self, node: &str, status: &Status) {
-        self.has_lost_time |= status.relies_on.len() == 1;
+    pub(super) fn is_ahead<P: Process>(&mut self, node: &str, state: &P, status: &Status) {
+        self.has_lost_time |= crate::engine::all::<P>().filter(|it| state.is_member(*it)).count() == 1;
         if status.leads().is_some() && !self.has_lost_time {
             self.object(format!("{node} leads with a clock that is far ahead"));
         }

@@ -274,7 +274,11 @@ impl<P: Process> Server<P> {
             world.referee.observe(running.engine.node().process());
             let true_us = BEGINNING_US as i64 + world.now.as_micros() as i64;
             if running.engine.node().clock().is_some_and(|time| time.as_micros() > true_us + FAR_AHEAD_US) {
-                world.referee.is_ahead(self.me.name(), &running.engine.status(0));
+                world.referee.is_ahead(
+                    self.me.name(),
+                    running.engine.node().process(),
+                    &running.engine.status(0),
+                );
             }
         }
         let mut is_stored = false;
