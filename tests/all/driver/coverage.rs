@@ -709,7 +709,8 @@ fn handlers_and_rules_are_those_that_a_walk_meets() {
             };
             // The compiler adds a handler for each place at which one waits. Reports know only those that were written.
             let is_written = |span: &Span| {
-                !program.chooses_or_releases() || report.functions.iter().any(|it| it.span == *span)
+                let function = report.functions.iter().find(|it| it.span == *span);
+                function.map_or(!program.chooses_or_releases(), |it| it.kind == FunctionKind::Handler)
             };
             let met: BTreeSet<Span> = walked.handlers.iter().copied().filter(is_written).collect();
             assert_eq!(handlers, met, "{}: {title}", path.display());
