@@ -89,10 +89,11 @@ fn time_and_interrupts_end_the_wait_for_a_pipe() {
 #[test]
 fn a_long_queue_needs_little_memory() {
     let folder = Folder::new();
-    // An open operation overlaps all others, so the search takes them one by one.
-    for text in [filled_and_emptied(10_000), "9 :invoke :enqueue 7\n".to_owned() + &filled_and_emptied(2_500)]
+    // An open operation overlaps all others, so the search takes them one by one. The program and the search need about half the limit,
+    // and all states together twice as much.
+    for text in [filled_and_emptied(10_000), "9 :invoke :enqueue 7\n".to_owned() + &filled_and_emptied(5_000)]
     {
-        let (code, out, _) = finish(start(&folder.file("queue", text), "Queue", &["--memory", "80M"]));
+        let (code, out, _) = finish(start(&folder.file("queue", text), "Queue", &["--memory", "200M"]));
         assert_eq!(code, Some(0), "{out}");
     }
 }
