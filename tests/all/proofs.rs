@@ -5,6 +5,7 @@ mod clocks;
 mod constructs;
 mod deep;
 mod faults;
+mod linearizable;
 mod protocols;
 mod soundness;
 mod transformers;

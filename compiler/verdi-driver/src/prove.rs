@@ -19,7 +19,7 @@ use crate::results::Exit;
 use crate::session::Session;
 use cache::Cache;
 use certificates::with_certificates;
-use instances::{LONG, QUICK, find_violations, test_proofs};
+use instances::{LONG, QUICK, find_violations, is_violated_if_switched, test_proofs};
 use smol_str::SmolStr;
 use solvers::with_solvers;
 use std::collections::BTreeSet;
@@ -117,7 +117,12 @@ fn prove_goal(
         target.hints = hints.to_vec();
         with_solvers(session, options, watch, |prover| prove(prover, &target))
     };
-    if goal.is_switched {
+    let is_searched = !options.skips_search && options.claim.is_none() && !goal.variants.is_empty();
+    let is_declared =
+        session.program.systems[goal.general.system].transformed.is_none() && session.with_proofs().is_none();
+    if goal.is_switched
+        || is_searched && is_declared && is_violated_if_switched(session, &goal.general, watch)
+    {
         return goal.variants.iter().map(|variant| attempt(variant, &hints)).collect();
     }
     let mut general = attempt(&goal.general, &hints)?;

@@ -21,6 +21,7 @@ mod constants;
 mod ctor;
 mod effects;
 mod enumerable;
+mod explains;
 mod expr;
 mod fields;
 mod flow;
@@ -63,6 +64,7 @@ mod summaries;
 mod table;
 mod template;
 mod tests;
+mod threads;
 mod time;
 mod transformer;
 mod types;
@@ -157,7 +159,31 @@ pub fn complete(sources: &[Source<'_>], evaluate: Option<Evaluate<'_>>, name: Sp
     run(checker, evaluate).cursor.map(offers::Cursor::finish).unwrap_or_default()
 }
 
-fn run<'a>(mut checker: Checker<'a>, evaluate: Option<Evaluate<'_>>) -> Checker<'a> {
+fn run<'a>(checker: Checker<'a>, evaluate: Option<Evaluate<'_>>) -> Checker<'a> {
+    let mut second = Checker::new(checker.sources);
+    (second.proofs.are_checked, second.cursor) = (checker.proofs.are_checked, checker.cursor.clone());
+    let mut checker = up_to_waits(checker);
+    if checker.foresight.is_needed && !checker.diagnostics.iter().any(Diagnostic::is_error) {
+        second.foresight.earlier = Some(checker.program);
+        checker = up_to_waits(second);
+    }
+    checker.foresight.is_late = true;
+    checker.externs();
+    checker.mark_world_readers();
+    checker.apply_transformers();
+    let tables = checker.checks_and_tests();
+    checker.recursion();
+    if let Some(evaluate) = evaluate.filter(|_| !tables.is_empty()) {
+        checker.tables(&tables, evaluate);
+        checker.recursion();
+    }
+    checker.beginnings();
+    checker.lints();
+    checker
+}
+
+/// Checks all declarations but checks and tests, and rewrites the systems that wait.
+fn up_to_waits(mut checker: Checker<'_>) -> Checker<'_> {
     checker.collect();
     checker.import();
     checker.collect_proofs();
@@ -174,17 +200,6 @@ fn run<'a>(mut checker: Checker<'a>, evaluate: Option<Evaluate<'_>>) -> Checker<
     checker.instance_bodies();
     checker.mappings();
     checker.rewrite_waits();
-    checker.externs();
-    checker.mark_world_readers();
-    checker.apply_transformers();
-    let tables = checker.checks_and_tests();
-    checker.recursion();
-    if let Some(evaluate) = evaluate.filter(|_| !tables.is_empty()) {
-        checker.tables(&tables, evaluate);
-        checker.recursion();
-    }
-    checker.beginnings();
-    checker.lints();
     checker
 }
 
@@ -242,6 +257,7 @@ struct Checker<'a> {
     /// The system or transformer that declares the messages and inputs in the patterns that are being checked.
     pattern_owner: Owner,
     proofs: proof::Proofs<'a>,
+    foresight: threads::Foresight,
     /// The values of `for` in the check that is being checked.
     row: table::Row,
     /// The durations of timers that are not literals.
@@ -269,6 +285,7 @@ impl<'a> Checker<'a> {
             refused: Vec::new(),
             pattern_owner: Owner::Module,
             proofs: proof::Proofs::default(),
+            foresight: threads::Foresight::default(),
             row: table::Row::default(),
             delays: Vec::new(),
             line_ends: FxHashMap::default(),

@@ -22,6 +22,7 @@ mod proofs;
 mod properties;
 mod statements;
 mod systems;
+mod threads;
 mod types;
 
 pub use checks::{
@@ -44,6 +45,9 @@ pub use statements::{
 pub use systems::{
     Call, Delay, Event, EventClass, Field, Handler, Kind, Lifting, Members, Param, Proc, System, Timer,
     Transformer, Written,
+};
+pub use threads::{
+    Kept, PACKETS_OF_THREAD, ThreadOrigin, ThreadView, WaitLevel, WaitName, WaitPlace, WaitPlaces,
 };
 pub use types::{CtorRef, SubjectTy, Ty, TypeDef, Variant};
 pub use verdi_core::{Durability, Eventuality, Expect, Fairness, FieldId, Fire, KindId, Span};
@@ -83,6 +87,8 @@ pub struct Program {
     pub library_files: Vec<verdi_diagnostics::FileId>,
     /// For each transformed system whose machine has no time: the statements and arms of its transformer that it lacks for this reason.
     pub left_out: FxHashMap<SystemId, Vec<Span>>,
+    /// What its properties read of waiting threads.
+    pub thread_views: Vec<ThreadView>,
 }
 
 impl Program {

@@ -10,6 +10,7 @@
 //! - [`rest`] names what has been computed when a wait begins, and [`cut`] finds the code that follows it.
 //! - [`split`] cuts handlers and procs at their waits. A proc that waits is copied for each place that awaits it.
 //! - [`dispatch`] adds the handlers that end waits.
+//! - [`views`] describes the places, and defines what properties read of them.
 //!
 //! A request whose guard is false stays in flight: its step is [not enabled](Stmt::is_not_enabled). With
 //! numbered tickets, a wait for the guard follows, which no check, test or proof reaches. It gives the model
@@ -24,12 +25,14 @@ mod reach;
 mod rest;
 mod split;
 mod threads;
+mod views;
 
 use crate::build::{self};
 use crate::hir::{
     Call, Code, Countdown, CtorRef, Durability, Expr, ExprKind, Field, FieldId, Fire, Kind, KindId, Local,
     Members, Network, NetworkId, Pattern, Place, PlaceRoot, ProcId, Program, Rule, Span, Stmt, StmtKind,
-    Subject, System, SystemId, Timer, Ty, TypeDef, TypeId, Variant, Wait, WaitFor, Written,
+    Subject, System, SystemId, ThreadOrigin, Timer, Ty, TypeDef, TypeId, Variant, Wait, WaitFor, WaitPlace,
+    WaitPlaces, Written,
 };
 use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
@@ -42,6 +45,7 @@ use verdi_core::{ANSWER, Fairness, HIDDEN, Op, REPLIES, TICKET, WAITS};
 pub(crate) use reach::reached;
 pub use rest::waits;
 pub(crate) use rest::{operands, stmt_operands};
+pub(crate) use views::define_view;
 
 /// The most places at which one handler can wait. One in a proc counts once for each way to reach it. The code that follows a wait is
 /// copied as far as it can run in one step, so its size can grow with the square of this number.
@@ -154,7 +158,8 @@ pub(crate) fn rewrite(program: &mut Program, system: SystemId) -> Result<(), Fai
             TypeDef { name: name.into(), span, system: Some(system), params: Vec::new(), ctors: Vec::new() };
         program.types.push(def)
     });
-    program.systems[system].written = Some(Box::new(Written { members, ticket, wait }));
+    program.systems[system].written =
+        Some(Box::new(Written { members, ticket, wait, places: WaitPlaces::default() }));
     rewrite_with(program, system, Tickets::Numbered)
 }
 
@@ -230,13 +235,15 @@ fn kind_waits(kind: &Kind) -> bool {
 
 fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Result<(), Failure> {
     let Some(written) = program.systems[system].written.as_deref() else { return Ok(()) };
-    let Written { mut members, ticket, wait } = written.clone();
+    let (mut members, ticket, wait) = (written.members.clone(), written.ticket, written.wait);
     // Checks and tests name timers by their positions in the first rewriting.
     members.timers.clone_from(&program.systems[system].members.timers);
     let calls = members.calls.clone();
     let option = program.builtin.option.unwrap_or_default();
     let first = members.messages.len() as u32;
     let mut shared = Shared {
+        id: system,
+        described: Vec::new(),
         tickets,
         option,
         ticket,
@@ -262,6 +269,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
             kind,
             procs: PrimaryMap::new(),
             sites: Vec::new(),
+            roots: Vec::new(),
             open: Vec::new(),
             threads: BTreeMap::new(),
             handler_places: 0,
@@ -290,11 +298,20 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     program.types[wait].ctors = shared.places.into_iter().chain(nowhere).collect();
     program.systems[system].members = members;
     program.systems[system].resume = program.systems[system].resume_rule();
+    if let Some(written) = &mut program.systems[system].written {
+        written.places = WaitPlaces(shared.described);
+    }
+    for view in program.thread_views.clone().iter().filter(|it| it.system == system) {
+        define_view(program, view);
+    }
     Ok(())
 }
 
 /// What the kinds of a system have in common.
 struct Shared {
+    id: SystemId,
+    /// See [`Written::places`].
+    described: Vec<WaitPlace>,
     tickets: Tickets,
     option: TypeId,
     ticket: TypeId,
@@ -423,6 +440,15 @@ struct Site {
     rests: Vec<Rest>,
 }
 
+/// A handler that waits, or the beginning of a spawned proc.
+struct Root {
+    /// The positions of its sites.
+    sites: std::ops::Range<usize>,
+    origin: ThreadOrigin,
+    /// The name of the proc.
+    spawned: Option<SmolStr>,
+}
+
 /// A proc with the code that follows a wait. It takes some of the saved variables, and the value of the wait if that has one. If the code is
 /// that of a proc, it returns the result, or `None` if it waits again.
 #[derive(Clone)]
@@ -441,6 +467,8 @@ struct Rewriter<'r> {
     /// The procs before they were cut.
     procs: PrimaryMap<ProcId, crate::hir::Proc>,
     sites: Vec<Site>,
+    /// The handlers and spawned procs that were cut.
+    roots: Vec<Root>,
     /// The procs that begin threads, each with the name of the one that it spawns.
     threads: BTreeMap<ProcId, SmolStr>,
     /// The procs that are being copied.
@@ -463,6 +491,7 @@ impl Rewriter<'_> {
             self.hold_timers();
             self.split_all()?;
             self.add_ends_of_waits();
+            self.describe_places(id);
             let silent: Vec<u32> =
                 self.sites.iter().filter(|it| self.is_silent(it)).map(|it| it.ctor).collect();
             self.system.silent.extend(silent);

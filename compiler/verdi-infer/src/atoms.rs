@@ -85,8 +85,9 @@ impl Atoms {
         atoms.add_distances(terms, is_small);
         if is_small {
             atoms.add_sums(terms);
-            for (at, _) in context.binders.iter().enumerate().filter(|it| matches!(it.1, Binder::Packet(..)))
-            {
+            // Proofs do not tell requests apart, and threads differ anyway.
+            let is_message = |it: &Binder| matches!(it, Binder::Packet(of, _) if of.thread.is_none() && !of.name.contains('.'));
+            for (at, _) in context.binders.iter().enumerate().filter(|it| is_message(it.1)) {
                 atoms.add_conclusion(Term::AtMost(Rc::new(Term::Copies(at)), Term::int(1)), 0);
             }
         }

@@ -393,6 +393,10 @@ impl<'p> Flows<'p> {
                     self.flow(&arm.body, own);
                 }
             }
+            ExprKind::Choose(among) => {
+                let among = self.expr(among);
+                self.put(among, &[Part::Element], own);
+            }
             ExprKind::Scope(_, body) => _ = self.expr(body),
             ExprKind::Block(statements, last) => {
                 statements.iter().for_each(|it| self.statement(it));

@@ -6,6 +6,7 @@
 use crate::atoms::Atoms;
 use crate::shape::Form;
 use crate::term::{Binder, Binding, Literal, Term, Total};
+use crate::threads::Stage;
 use crate::vocabulary::{Context, Typed, Vocabulary};
 use crate::world::World;
 use std::collections::BTreeSet;
@@ -131,7 +132,12 @@ fn quantities(context: &Context, vocabulary: &Vocabulary<'_>) -> Vec<Rc<Term>> {
     let mut own = context.terms.clone();
     own.retain(|it| node.is_none() || it.items != 0 || matches!(*it.term, Term::Count(_) | Term::Param(_)));
     let mut all = numbers(&own);
-    for (message, ends) in vocabulary.shapes.messages.iter().zip(&vocabulary.routes) {
+    for (message, ends) in vocabulary.shapes.seen.iter().zip(&vocabulary.routes) {
+        // The request of a thread is counted as a request.
+        let is_twice = message.thread.as_ref().is_some_and(|it| matches!(it.stage, Stage::Requested(_)));
+        if is_twice || ends[0].is_empty() && message.tag >= vocabulary.shapes.layout.first_request {
+            continue;
+        }
         let filters: Vec<Option<Rc<Term>>> = match (node, context.binders.first()) {
             (Some(node), Some(Binder::Node(kind))) => (0..2)
                 .filter(|end| ends[*end].contains(kind))

@@ -9,6 +9,7 @@
 //! | --- | --- |
 //! | `flows`, `shape` | which values belong together, and their types |
 //! | `world`, `runs` | the worlds that small instances reach |
+//! | `threads` | how calls and waits look in them |
 //! | `term`, `text` | clauses, their values in a world, and their text |
 //! | `vocabulary`, `atoms`, `laws`, `time` | what clauses can say |
 //! | `exclusion` | the simplest clauses that exclude a world |
@@ -23,9 +24,11 @@ mod search;
 mod shape;
 mod term;
 mod text;
+mod threads;
 mod time;
 mod vocabulary;
 mod world;
 
 pub use runs::Instance;
 pub use search::{Ended, Proposal, Task, propose};
+pub use threads::all_threads;

@@ -209,16 +209,14 @@ impl<'i> Runs<'i> {
             let fields = declared.map(|(at, field)| plain(field.ty, state.field(at)));
             fields.chain([Value::Bool(!state.armed().is_empty())]).chain(clock).collect()
         };
-        let mut packets =
-            Vec::from_iter(reached.packets().iter().map(|it| plain(program.special.packet, it)));
-        packets.sort_unstable();
-        let world = World {
+        let packets = reached.packets().iter().map(|it| plain(program.special.packet, it)).collect();
+        let world = self.shapes.seen_world(World {
             params: Rc::from(params.as_slice()),
             kinds: program.kinds.values().map(|it| range(&it.nodes)).collect(),
             states: program.nodes.iter().map(state).collect(),
             vars: program.network.vars.iter().map(|(id, var)| plain(var.ty, reached.var(id))).collect(),
             packets,
-        };
+        });
         if !self.seen.insert(FxBuildHasher.hash_one(&world)) {
             return false;
         }

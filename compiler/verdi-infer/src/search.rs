@@ -6,6 +6,7 @@ use crate::runs::{Instance, Runs};
 use crate::shape::Shapes;
 use crate::term::Clause;
 use crate::text::text;
+use crate::threads::single_threads;
 use crate::vocabulary::Vocabulary;
 use crate::world::World;
 use smol_str::SmolStr;
@@ -253,6 +254,7 @@ impl Search<'_> {
             (0..self.shapes.params.len()).filter(|at| instances.iter().all(|it| it.params[*at].is_some()));
         let vocabulary = Vocabulary::new(problem, self.shapes, finite, known_params.collect());
         let (goals, known) = (self.goals().count(), self.candidates.len());
+        self.add_single_threads(finite);
         let exclusion = &mut Exclusion::new(&vocabulary, stage.grammar);
         self.strengthen(finite, exclusion);
         let reached = self.goals().count();
@@ -262,6 +264,7 @@ impl Search<'_> {
         if reached > best.proved {
             // A majority of four nodes shows little more than one of three.
             let is_likely = self.candidates.len() == known && stage.nodes % 2 == 1
+                || vocabulary.groups().next().is_none()
                 || stage.nodes == STAGES[STAGES.len() - 1].nodes;
             let proposal = Proposal { is_likely, ..self.proposal(finite) };
             let is_accepted = accept(&proposal)
@@ -276,6 +279,19 @@ impl Search<'_> {
             *best = Best { proved: reached, rejected: None };
         }
         if reached == goals { End::Accepted } else { End::Failed }
+    }
+
+    fn add_single_threads(&mut self, finite: &mut Finite<'_>) {
+        let problem = self.task.problem;
+        let clauses = single_threads(self.shapes, problem.system);
+        let clauses =
+            clauses.filter(|it| it.holds_in_all(self.runs.worlds.iter().map(|it| &it.0), problem.work));
+        let found =
+            clauses.map(|clause| (text(&clause, problem), clause)).map(|(text, clause)| (clause, text, 0));
+        let new = found
+            .filter(|it| self.candidates.iter().all(|known| known.text().as_ref() != Some(&it.1)))
+            .collect();
+        self.add(finite, new);
     }
 
     /// A proposal with the [helpers](Self::helpers) that it lacks, among them clauses about the order of nodes. `None` if it has all.

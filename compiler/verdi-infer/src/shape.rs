@@ -1,15 +1,18 @@
 //! Types, with what the code does with each of their parts.
 
 use crate::flows::{Class, Flows, KEY, Part, SYSTEM, Uses, VALUE};
-use smol_str::SmolStr;
+use crate::threads::{Layout, OfThread, Stage, kinds_with_several, names_of};
+use smol_str::{SmolStr, format_smolstr};
 use std::rc::Rc;
-use verdi_core::Value;
-use verdi_hir::hir::{KindId, Ty, Variant};
+use verdi_core::{INTERNAL, Value, is_hidden};
+use verdi_hir::hir::{Kind, KindId, Ty, Variant, WaitPlaces};
 use verdi_hir::lower::substitute;
 use verdi_logic::Problem;
 
 /// Clauses do not look deeper into a type.
 const DEPTH_MAX: usize = 8;
+
+type Fields = Vec<(SmolStr, Rc<Shape>)>;
 
 #[derive(Debug)]
 pub(crate) struct Shape {
@@ -28,6 +31,8 @@ pub(crate) enum Form {
     Duration,
     Text,
     Caller,
+    /// Threads are only told apart.
+    Thread,
     /// Of this kind, or of any.
     Node(Option<KindId>),
     Data(Vec<Rc<Constructor>>),
@@ -53,7 +58,8 @@ pub(crate) struct Constructor {
     pub(crate) tag: u32,
     /// Whether its type has no other.
     pub(crate) is_only: bool,
-    pub(crate) fields: Vec<(SmolStr, Rc<Shape>)>,
+    pub(crate) fields: Fields,
+    pub(crate) thread: Option<OfThread>,
 }
 
 impl Constructor {
@@ -91,6 +97,9 @@ pub(crate) struct Shapes {
     pub(crate) vars: Vec<Rc<Shape>>,
     pub(crate) kinds: Vec<KindShape>,
     pub(crate) messages: Vec<Rc<Constructor>>,
+    /// What clauses see in their place: the declared ones, requests, and [threads](crate::threads).
+    pub(crate) seen: Vec<Rc<Constructor>>,
+    pub(crate) layout: Layout,
     /// That of all clocks, if there are any.
     pub(crate) clock: Option<Rc<Shape>>,
     /// Whether any of these shapes has an instant or a duration.
@@ -142,6 +151,7 @@ impl Shapes {
                 fields,
             });
         }
+        let (seen, layout) = (builder.seen(&messages), layout(problem));
         let (mut numbers, mut texts) = (Vec::new(), Vec::new());
         for constant in &builder.flows.constants {
             match constant {
@@ -155,6 +165,8 @@ impl Shapes {
             vars,
             kinds,
             messages,
+            seen,
+            layout,
             clock,
             has_time: builder.has_time,
             unit_us: time.unit_us,
@@ -168,7 +180,103 @@ impl Shapes {
     }
 }
 
+/// Whether a property can read a field of this name.
+pub(crate) fn is_readable(field: &str) -> bool {
+    !is_hidden(field.trim_start_matches(INTERNAL))
+}
+
+fn layout(problem: Problem<'_>) -> Layout {
+    let members = &problem.system.members;
+    let of_kind = |kind: &Kind| {
+        let hidden = kind.fields.values().enumerate().filter(|it| !is_readable(&it.1.name)).map(|it| it.0);
+        (kind.waits().map(|it| it.as_u32() as usize), hidden.collect())
+    };
+    Layout { first_request: members.first_request(), kinds: members.kinds.values().map(of_kind).collect() }
+}
+
 impl Builder<'_> {
+    /// See [`Shapes::seen`].
+    fn seen(&mut self, messages: &[Rc<Constructor>]) -> Vec<Rc<Constructor>> {
+        let members = &self.problem.system.members;
+        let (declared, of_calls) = messages.split_at(members.first_request() as usize);
+        let mut seen = declared.to_vec();
+        let Some(written) = self.problem.system.written.as_deref() else { return seen };
+        let without_ticket = |message: &Constructor| message.fields[..message.fields.len() - 1].to_vec();
+        for (call, pair) in members.calls.iter().zip(of_calls.chunks(2)) {
+            let name = format_smolstr!("{}.{}", members.kinds[call.kind].name, call.request.name);
+            seen.push(Rc::new(Constructor {
+                name,
+                tag: pair[0].tag,
+                is_only: false,
+                fields: without_ticket(&pair[0]),
+                thread: None,
+            }));
+        }
+        let mut tags = messages.len() as u32..;
+        for (kind, tag) in kinds_with_several(self.problem.system).zip(&mut tags) {
+            let (names, variables, place, peer) = Default::default();
+            let thread = Some(OfThread { kind, place, names, variables, stage: Stage::Waiting, peer });
+            let fields = vec![self.thread_itself()];
+            seen.push(Rc::new(Constructor { name: SmolStr::default(), tag, is_only: true, fields, thread }));
+        }
+        for (at, place) in written.places.0.iter().enumerate() {
+            let Some((names, variables, fields)) = self.thread(&written.places, at) else { continue };
+            let mut stages = vec![(Stage::Waiting, Vec::new(), None)];
+            if let Some(call) = place.call().map(|it| it as usize) {
+                let (request, peer) =
+                    (&seen[declared.len() + call], place.answers.map(|_| members.calls[call].kind));
+                stages.push((Stage::Requested(request.name.clone()), request.fields.clone(), peer));
+                stages.push((Stage::Answered, without_ticket(&of_calls[2 * call + 1]), peer));
+            }
+            for ((stage, more, peer), tag) in stages.into_iter().zip(&mut tags) {
+                let thread = Some(OfThread {
+                    kind: place.kind,
+                    place: Some(place.clone()),
+                    names: names.clone(),
+                    variables: variables.clone(),
+                    stage,
+                    peer,
+                });
+                let fields = [&fields[..], &more].concat();
+                seen.push(Rc::new(Constructor {
+                    name: SmolStr::default(),
+                    tag,
+                    is_only: true,
+                    fields,
+                    thread,
+                }));
+            }
+        }
+        seen
+    }
+
+    fn thread_itself(&mut self) -> (SmolStr, Rc<Shape>) {
+        let shape =
+            Shape { ty: Ty::Int, class: self.flows.fresh(), uses: Uses::default(), form: Form::Thread };
+        (SmolStr::default(), Rc::new(shape))
+    }
+
+    /// Of the threads at a place: see [`OfThread`] for the names and the variables. Last come the first fields.
+    fn thread(&mut self, places: &WaitPlaces, at: usize) -> Option<(String, Vec<usize>, Fields)> {
+        let (place, members) = (&places.0[at], &self.problem.system.members);
+        let names = names_of(places, at)?;
+        let waits = Part::State(place.kind, members.kinds[place.kind].waits()?.as_u32() as usize);
+        let wait = self.flows.path(SYSTEM, &[waits, VALUE[0], VALUE[1]]);
+        let (mut variables, mut fields) = (Vec::new(), vec![self.thread_itself()]);
+        for (name, kept) in place.names(place.variables.len()).into_iter().zip(&place.variables) {
+            // A single node is always the same, and nothing but an output depends on a caller.
+            if matches!(kept.ty, Ty::Kind(_, kind) if members.kinds[kind].count.is_none())
+                || name == "_caller"
+            {
+                continue;
+            }
+            let class = self.flows.part(wait, Part::Field(place.ctor, kept.field));
+            variables.push(kept.field);
+            fields.push((name, self.shape(&kept.ty, class, 1)));
+        }
+        Some((names, variables, fields))
+    }
+
     fn shape(&mut self, ty: &Ty, class: Class, depth: usize) -> Rc<Shape> {
         self.has_time |= matches!(ty, Ty::Time | Ty::Duration);
         let mut inner = |ty: &Ty, path: &[Part]| {
@@ -202,6 +310,7 @@ impl Builder<'_> {
                     tag: 0,
                     is_only: true,
                     fields,
+                    thread: None,
                 })])
             }
             Ty::Data(id, args) => {
@@ -230,7 +339,13 @@ impl Builder<'_> {
                 (label.clone(), self.shape(&concrete(ty), class, depth + 1))
             };
             let fields = variant.fields.iter().enumerate().map(field).collect();
-            Rc::new(Constructor { name: variant.name.clone(), tag, is_only: variants.len() == 1, fields })
+            Rc::new(Constructor {
+                name: variant.name.clone(),
+                tag,
+                is_only: variants.len() == 1,
+                fields,
+                thread: None,
+            })
         };
         (0..).zip(variants).map(constructor).collect()
     }

@@ -2,15 +2,19 @@
 
 use crate::shape::Constructor;
 use crate::term::{Binder, Clause, Literal, Term, Total};
+use crate::threads::{OfThread, Stage};
 use std::rc::Rc;
-use verdi_core::{Micros, Value};
+use verdi_core::{HIDDEN, Micros, Value};
 use verdi_hir::hir::{Kind, KindId};
 use verdi_logic::Problem;
 
+/// Stands for the names of a wait until the variables have their final names.
+const WAIT: char = '\0';
+
 /// The text of a clause. Its last literal is the conclusion.
 pub(crate) fn text(clause: &Clause, problem: Problem<'_>) -> String {
-    let mut writer =
-        Writer { problem, levels: vec![Level::default()], names: Vec::new(), binders: Vec::new() };
+    let (names, binders, waits) = Default::default();
+    let mut writer = Writer { problem, levels: vec![Level::default()], names, binders, waits };
     for (at, binder) in clause.binders.iter().enumerate() {
         let has_position =
             clause.literals.iter().any(|it| it.0.has(&|it| matches!(it, Term::Key(own) if *own == at)));
@@ -42,7 +46,13 @@ pub(crate) fn text(clause: &Clause, problem: Problem<'_>) -> String {
         name(word).is_some_and(|it| writer.names.contains(&it))
             && words().filter(|it| name(it) == name(word)).count() == 1
     };
-    words().map(|word| if is_unused(word) { format!("_{word}") } else { word.to_owned() }).collect()
+    let text: String =
+        words().map(|word| if is_unused(word) { format!("_{word}") } else { word.to_owned() }).collect();
+    writer
+        .waits
+        .iter()
+        .enumerate()
+        .fold(text, |text, (at, names)| text.replace(&format!("{WAIT}{at})"), &format!("{names})")))
 }
 
 /// A quantifier with its premises. A collection that a pattern names needs a new one.
@@ -83,8 +93,18 @@ struct Writer<'p> {
     levels: Vec<Level>,
     /// The variables so far.
     names: Vec<String>,
-    /// For each binder, its key and its entry.
-    binders: Vec<[String; 2]>,
+    binders: Vec<Bound>,
+    /// What [`WAIT`] stands for, by the number that follows it.
+    waits: Vec<String>,
+}
+
+/// The texts for the parts of a binder.
+struct Bound {
+    key: String,
+    /// Of a thread: its request, or the value of its answer.
+    entry: String,
+    /// Of a packet or a thread, each with whether it is known to be of its kind.
+    ends: [(String, bool); 2],
 }
 
 impl<'p> Writer<'p> {
@@ -122,6 +142,9 @@ impl<'p> Writer<'p> {
 
     fn bind(&mut self, binder: &Binder, has_position: bool, may_nest: bool) {
         let (text, key, entry) = match binder {
+            Binder::Packet(message, _) if let Some(thread) = &message.thread => {
+                return self.bind_thread(thread);
+            }
             Binder::Node(kind) => {
                 let name = self.name("abcd");
                 (format!("{name} in {}", self.kind(*kind).name), name, String::new())
@@ -151,7 +174,8 @@ impl<'p> Writer<'p> {
             }
         };
         self.level().binders.push(text);
-        self.binders.push([key.clone(), entry]);
+        let ends = ["src", "dst"].map(|end| (format!("{key}.{end}"), false));
+        self.binders.push(Bound { key: key.clone(), entry, ends });
         if let Binder::Packet(message, ends) = binder {
             let names = vec![None; message.fields.len()];
             self.level().conditions.push(Condition::Pattern(
@@ -162,6 +186,47 @@ impl<'p> Writer<'p> {
             for (end, kind) in ends.iter().enumerate().filter_map(|(end, kind)| Some((end, (*kind)?))) {
                 self.term(&Term::End(self.binders.len() - 1, end, kind));
             }
+        }
+    }
+
+    fn bind_thread(&mut self, of: &OfThread) {
+        let kind = self.kind(of.kind);
+        let node = if kind.count.is_some() { self.name("abcd") } else { kind.name.to_string() };
+        let (key, mut binders) = (self.name("tu"), Vec::new());
+        binders.extend(kind.count.as_ref().map(|_| format!("{node} in {}", kind.name)));
+        self.waits.push(of.names.clone());
+        binders.push(format!("{key} in threads({node}{WAIT}{})", self.waits.len() - 1));
+        let (entry, peer) = match of.stage {
+            Stage::Waiting => Default::default(),
+            Stage::Requested(_) => {
+                let packet = self.name("pqr");
+                binders.push(format!("{packet} in {key}.requests()"));
+                (packet.clone(), (format!("{packet}.dst"), false))
+            }
+            Stage::Answered => {
+                let (peer, value) =
+                    (if of.peer.is_some() { self.name("abcd") } else { "_".to_owned() }, self.name("vw"));
+                binders.push(format!("({peer}, {value}) in {key}.answers()"));
+                (value, (peer, true))
+            }
+        };
+        self.level().binders.extend(binders);
+        self.binders.push(Bound { key, entry, ends: [(node, true), peer] });
+    }
+
+    /// A field of the constructor for some threads.
+    fn of_thread(&mut self, binder: usize, (of, thread): (&Constructor, &OfThread), at: usize) -> String {
+        let (Bound { key, entry, .. }, first) = (&self.binders[binder], 1 + thread.variables.len());
+        match &thread.stage {
+            _ if at == 0 => key.clone(),
+            _ if at < first => format!("{key}.{}", of.fields[at].0),
+            Stage::Requested(name) => self.field(
+                format!("{entry}.body"),
+                name,
+                (at - first, of.fields.len() - first),
+                &of.fields[at].0,
+            ),
+            Stage::Waiting | Stage::Answered => entry.clone(),
         }
     }
 
@@ -232,10 +297,13 @@ impl<'p> Writer<'p> {
 
     fn term(&mut self, term: &Term) -> String {
         match term {
-            Term::Key(binder) => self.binders[*binder][0].clone(),
-            Term::Entry(binder) => self.binders[*binder][1].clone(),
-            Term::End(binder, end, kind) => self.end(self.any_end(*binder, *end), self.kind(*kind)),
-            Term::Body(binder) => format!("{}.body", self.binders[*binder][0]),
+            Term::Key(binder) => self.binders[*binder].key.clone(),
+            Term::Entry(binder) => self.binders[*binder].entry.clone(),
+            Term::End(binder, end, kind) => match self.binders[*binder].ends[*end].clone() {
+                (node, true) => node,
+                (end, false) => self.end(end, self.kind(*kind)),
+            },
+            Term::Body(binder) => format!("{}.body", self.binders[*binder].key),
             Term::Constant(Value::Str(text)) => format!("{text:?}"),
             Term::Constant(number) => number.as_int().to_string(),
             Term::Duration(us) => Micros::exact(*us).to_string(),
@@ -244,12 +312,15 @@ impl<'p> Writer<'p> {
             Term::Single(kind) => self.kind(*kind).name.to_string(),
             Term::Count(kind) => format!("{}.len()", self.kind(*kind).name),
             Term::State(node, kind, at) => match self.kind(*kind).fields.values().nth(*at) {
-                Some(field) => format!("{}.{}", self.term(node), field.name),
+                Some(field) => format!("{}.{}", self.term(node), field.name.trim_start_matches(HIDDEN)),
                 None => format!("!timers({}).is_empty()", self.term(node)),
             },
             Term::Clock(node) => format!("{}.now", self.term(node)),
             Term::Difference(a, b) => format!("{} - {}", self.term(a), self.term(b)),
             Term::Index(node, _) => format!("{}.index", self.term(node)),
+            Term::Part(whole, of, at) if let (Term::Body(binder), Some(thread)) = (&**whole, &of.thread) => {
+                self.of_thread(*binder, (of, thread), *at)
+            }
             Term::Part(whole, of, at)
                 if of.is_only && !of.name.is_empty() && !matches!(**whole, Term::Body(_)) =>
             {
@@ -273,7 +344,7 @@ impl<'p> Writer<'p> {
             Term::OneIf((atom, truth)) => format!("(if {} {{ 1 }} else {{ 0 }})", self.literal(atom, *truth)),
             Term::Copies(binder) => {
                 let copy = self.name("qr");
-                format!("count({copy} in packets if {copy} == {})", self.binders[*binder][0])
+                format!("count({copy} in packets if {copy} == {})", self.binders[*binder].key)
             }
             _ => self.literal(term, true),
         }
@@ -314,13 +385,13 @@ impl<'p> Writer<'p> {
         }
     }
 
-    fn any_end(&self, binder: usize, end: usize) -> String {
-        format!("{}.{}", self.binders[binder][0], ["src", "dst"][end])
-    }
-
     /// A term that is only compared, so that the kind of a node need not be known.
     fn compared(&mut self, term: &Term) -> String {
-        if let Term::End(binder, end, _) = term { self.any_end(*binder, *end) } else { self.term(term) }
+        if let Term::End(binder, end, _) = term {
+            self.binders[*binder].ends[*end].0.clone()
+        } else {
+            self.term(term)
+        }
     }
 
     fn literal(&mut self, atom: &Term, truth: bool) -> String {

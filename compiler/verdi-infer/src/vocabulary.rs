@@ -1,8 +1,10 @@
 //! What a clause can quantify over, and the terms that it then has.
 
-use crate::shape::{Constructor, Form, Shape, Shapes};
+use crate::shape::{Constructor, Form, Shape, Shapes, is_readable};
 use crate::term::{Binder, Term};
+use std::collections::BTreeSet;
 use std::rc::Rc;
+use verdi_core::Value;
 use verdi_hir::hir::{Kind, KindId};
 use verdi_logic::Problem;
 use verdi_logic::finite::Finite;
@@ -82,7 +84,7 @@ pub(crate) struct Vocabulary<'p> {
     pub(crate) problem: Problem<'p>,
     pub(crate) shapes: &'p Shapes,
     pub(crate) items: Vec<Item>,
-    /// For each message, the kinds that send it and those that get it.
+    /// For each message that is [seen](Shapes::seen), the kinds that send it and those that get it.
     pub(crate) routes: Vec<[Vec<KindId>; 2]>,
     /// The parameters whose values all runs have.
     known_params: Vec<usize>,
@@ -108,11 +110,23 @@ impl<'p> Vocabulary<'p> {
         let at_end = |message: usize, end: usize| -> Vec<KindId> {
             kinds().filter(|it| finite.is_routed(message, it.as_u32() as usize)[end]).collect()
         };
-        let routes: Vec<_> =
-            (0..shapes.messages.len()).map(|message| [0, 1].map(|end| at_end(message, end))).collect();
+        let route = |message: &Rc<Constructor>| match &message.thread {
+            Some(thread) => [vec![thread.kind], Vec::from_iter(thread.peer)],
+            None if let Some(request) = message.tag.checked_sub(shapes.layout.first_request) => {
+                let places = problem.system.written.iter().flat_map(|it| &it.places.0);
+                let askers = places
+                    .filter(|it| it.call() == Some(request / 2))
+                    .map(|it| it.kind)
+                    .collect::<BTreeSet<_>>();
+                [askers.into_iter().collect(), vec![problem.system.members.calls[request as usize / 2].kind]]
+            }
+            None => [0, 1].map(|end| at_end(message.tag as usize, end)),
+        };
+        let routes = Vec::from_iter(shapes.seen.iter().map(route));
         let mut roots = vec![Root::World];
         roots.extend(kinds().filter(|it| problem.system.members.kinds[*it].count.is_some()).map(Root::Node));
-        for (message, [from, to]) in shapes.messages.iter().zip(&routes) {
+        for (message, [from, to]) in shapes.seen.iter().zip(&routes) {
+            let to = if message.thread.is_some() && to.is_empty() { from } else { to };
             let ends =
                 from.iter().flat_map(|a| to.iter().map(|b| [(*a, from.len() > 1), (*b, to.len() > 1)]));
             roots.extend(ends.map(|ends| Root::Packet(Rc::clone(message), ends)));
@@ -205,6 +219,8 @@ impl<'p> Vocabulary<'p> {
                     Rc::clone(message),
                     ends.map(|(kind, is_open)| is_open.then_some(kind)),
                 ));
+                let ends =
+                    &ends[..if message.thread.as_ref().is_some_and(|it| it.peer.is_none()) { 1 } else { 2 }];
                 for (end, (kind, _)) in ends.iter().enumerate().filter(|it| self.kind(it.1.0).count.is_some())
                 {
                     add(context, Term::End(binder, end, *kind), &self.shapes.kind(*kind).node);
@@ -284,10 +300,11 @@ impl<'p> Vocabulary<'p> {
         let is_bound = matches!(*node.term, Term::Key(at) if matches!(context.binders[at], Binder::Node(_)));
         let node = Typed { is_remote: kind.count.is_some() && !is_bound, ..node.clone() };
         let state = |at: usize| Term::State(Rc::clone(&node.term), id, at);
-        fields
-            .iter()
-            .enumerate()
-            .for_each(|(at, shape)| self.add_term(context, node.with(state(at), shape, 0), false));
+        for (at, (shape, _)) in
+            fields.iter().zip(kind.fields.values()).enumerate().filter(|it| is_readable(&it.1.1.name))
+        {
+            self.add_term(context, node.with(state(at), shape, 0), false);
+        }
         // A field may hide the clock. Otherwise, that of the node at the end of a packet is as near as the instants in the packet.
         let is_read =
             |clock: &&Rc<Shape>| clock.uses.is_used && kind.fields.values().all(|it| it.name != "now");
@@ -296,7 +313,8 @@ impl<'p> Vocabulary<'p> {
             context.terms.push(Typed { is_remote: false, ..clock });
         }
         let timers = &self.problem.system.members.timers;
-        if !kind.timers.is_empty() && kind.timers.iter().all(|it| !timers[*it as usize].every) {
+        let is_plain = |it: &u32| !timers[*it as usize].every && !timers[*it as usize].ends_waits;
+        if !kind.timers.is_empty() && kind.timers.iter().all(is_plain) {
             context.terms.push(node.with(state(fields.len()), &self.flag, 1));
         }
     }
@@ -342,11 +360,17 @@ impl<'p> Vocabulary<'p> {
 /// The most keys that are put together for a collection.
 const KEYS_MAX: usize = 24;
 
+/// The most texts of the code that are looked up in it.
+const TEXTS_MAX: usize = 3;
+
 /// The terms that may be looked up in a collection with keys of a shape: some of the given ones, and those that are made of them.
 pub(crate) fn keys_among(shape: &Rc<Shape>, terms: &[Typed]) -> Vec<Typed> {
     let fitting =
         |shape: &Shape| terms.iter().filter(|it| shape.takes(&it.shape)).cloned().collect::<Vec<_>>();
     let mut keys = fitting(shape);
+    // Applications name what they store.
+    let texts = shape.uses.constants.iter().filter(|it| matches!(it, Value::Str(_))).take(TEXTS_MAX);
+    keys.extend(texts.map(|text| Typed::new(Term::Constant(text.clone()), shape, 0)));
     let Form::Data(constructors) = &shape.form else { return keys };
     for constructor in constructors.iter().filter(|it| it.is_only || it.fields.is_empty()) {
         let mut rows: Vec<Vec<Typed>> = vec![Vec::new()];

@@ -42,7 +42,7 @@ impl World {
         let values = |seen: &[Seen], shapes: &[Rc<Shape>]| -> Vec<Value> {
             seen.iter().zip(shapes).map(|(it, shape)| reader.value(&it.value, shape)).collect()
         };
-        let (mut states, mut relevant) = (Vec::new(), Vec::new());
+        let (mut states, mut relevant) = (Vec::new(), Vec::<Vec<bool>>::new());
         for (nodes, kind) in snapshot.nodes.iter().zip(&shapes.kinds) {
             for (fields, rest) in nodes.iter().map(|state| state.split_at(kind.fields.len())) {
                 let (timers, clock) = rest.split_at(rest.len() - shapes.clock.iter().len());
@@ -55,16 +55,15 @@ impl World {
                 relevant.push(fields.iter().map(|it| it.matters).chain(others).collect());
             }
         }
-        let mut packets: Vec<Value> = snapshot.packets.iter().map(|it| reader.packet(&it.value)).collect();
-        packets.sort_unstable();
-        let important =
-            snapshot.packets.iter().filter(|it| it.matters).map(|it| reader.packet(&it.value)).collect();
+        let packets: Vec<Value> = snapshot.packets.iter().map(|it| reader.packet(&it.value)).collect();
+        let important = Vec::from_iter(
+            snapshot.packets.iter().filter(|it| it.matters).map(|it| reader.packet(&it.value)),
+        );
         let params = values(&snapshot.params, &shapes.params).into_iter().map(Some).collect();
         let vars = values(&snapshot.vars, &shapes.vars);
-        (
-            Self { params, kinds: reader.kinds, states, vars, packets },
-            Relevance { states: relevant, packets: important },
-        )
+        let world = Self { params, kinds: reader.kinds, states, vars, packets };
+        let important = shapes.seen_packets(&world, &important, |node, field| relevant[node][field]);
+        (shapes.seen_world(world), Relevance { states: relevant, packets: important })
     }
 }
 
@@ -77,7 +76,7 @@ struct Reader<'s> {
 impl Reader<'_> {
     fn value(&self, value: &Value, shape: &Shape) -> Value {
         match &shape.form {
-            Form::Bool | Form::Int | Form::Other => value.clone(),
+            Form::Bool | Form::Int | Form::Thread | Form::Other => value.clone(),
             Form::Time | Form::Duration => Value::Int(value.as_int().saturating_mul(self.shapes.unit_us)),
             Form::Text => match self.shapes.texts.get(value.as_int() as usize) {
                 Some(text) => Value::text(text),

@@ -45,6 +45,15 @@ pub struct Checking<'c> {
     pub with_conditions: bool,
 }
 
+/// What was found about a proof.
+#[derive(Clone, Debug, Default)]
+pub struct Findings {
+    /// Those for its claims come first, in their order.
+    pub all: Vec<Finding>,
+    /// Where the system may have a runtime error. If the `assert`s and `keeps` are proved, it has none elsewhere.
+    pub errors: BTreeSet<Span>,
+}
+
 /// What was found about a claim, an `assert` or a `keeps`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
@@ -69,8 +78,7 @@ pub enum Gap {
     RestsOn(usize),
 }
 
-/// Checks the proof of a system. The findings for its claims come first, in their order. `progress` is told the number of a
-/// finding that is begun, from 1, and how many there are.
+/// Checks the proof of a system. `progress` is told the number of a finding that is begun, from 1, and how many there are.
 ///
 /// # Errors
 /// As [`prove`](crate::prove).
@@ -78,7 +86,7 @@ pub fn prove_by_hand(
     problem: Problem<'_>,
     options: Checking<'_>,
     progress: &dyn Fn(usize, usize),
-) -> Result<Vec<Finding>, &'static str> {
+) -> Result<Findings, &'static str> {
     let proof = problem.system.members.proof.as_deref().ok_or("a system without a proof")?;
     let Problem { program, system, network, arguments, time, work, external } = problem;
     let (solvers, next, is_over) = (external.chosen(), AtomicUsize::new(0), AtomicBool::new(false));
@@ -106,7 +114,7 @@ pub fn prove_by_hand(
                 checked.extend(more);
                 external.trust(&trusted);
             }
-            checker.findings(checked)
+            Findings { all: checker.findings(checked), errors: checker.goals.errors.clone() }
         });
         is_over.store(true, Relaxed);
         findings
@@ -270,8 +278,16 @@ impl<'c> Checker<'c> {
         (0..claims.len()).filter(move |other| !(is_lemma && claims[*other].is_lemma && *other >= at))
     }
 
+    /// Whether a finding is an obligation that the proof does not spell out, and so has no `uses`.
+    fn is_implicit(&self, at: usize) -> bool {
+        at >= self.proof.claims.len() && !self.proof.uses.contains_key(&self.goals.of[at].0)
+    }
+
     /// Those of them that it `uses`, if it says so.
     fn listed(&self, at: usize) -> Option<BTreeSet<usize>> {
+        if self.is_implicit(at) {
+            return Some(BTreeSet::new());
+        }
         let names = self.proof.uses.get(&self.goals.of[at].0).filter(|names| !names.is_empty())?;
         let is_named = |other: usize| {
             names.iter().chain(&self.proof.always_used).any(|it| *it == self.proof.claims[other].name)
@@ -303,7 +319,8 @@ impl<'c> Checker<'c> {
             conditions.extend(script.map(|script| Condition { title: goal.title.clone(), script }));
             used.extend(assumed);
         }
-        let (span, unlisted) = (self.goals.of[at].0, &used - listed);
+        let unlisted = if self.is_implicit(at) { BTreeSet::new() } else { &used - listed };
+        let span = self.goals.of[at].0;
         (Finding { span, conditions, gap, unlisted, hints: self.hints.take() }, used)
     }
 

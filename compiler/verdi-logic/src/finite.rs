@@ -99,6 +99,7 @@ impl<'p> Finite<'p> {
         let before = translator.any_world();
         let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
         let mut unfolder = Unfolder::new(&translator, scope, problem.work);
+        translator.tickets(&before).into_iter().for_each(|(has, last)| unfolder.limit_tickets(has, last));
         let view = Snapshot::of(&mut unfolder, &translator, &before);
         let unfolded = |Step { given, after, .. }| Unfolded {
             view: Snapshot::of(&mut unfolder, &translator, &after),
@@ -116,10 +117,12 @@ impl<'p> Finite<'p> {
         this
     }
 
-    /// Assumes what a proof assumes of who sends which messages to whom.
+    /// Assumes what a proof assumes of who sends which messages to whom, and of waits.
     fn exclude_unused_routes(&mut self) {
-        let routes = self.translator.routes(&self.before);
-        let after: Vec<Vec<Term>> = self.steps.iter().map(|it| self.translator.routes(&it.after)).collect();
+        let of = |world: &World| {
+            [self.translator.routes(world), self.translator.facts_of_waits(world).concat().concat()].concat()
+        };
+        let (routes, after) = (of(&self.before), Vec::from_iter(self.steps.iter().map(|it| of(&it.after))));
         let mut unused = vec![true; routes.len()];
         let of_unused = |routes: &[Term], unused: &[bool]| {
             all(routes.iter().zip(unused).filter(|it| *it.1).map(|it| *it.0))
@@ -145,7 +148,7 @@ impl<'p> Finite<'p> {
         self.unused_routes = unused;
     }
 
-    /// Whether nodes of a kind may send a message, and whether they may get it.
+    /// Whether nodes of a kind may send a message that is not one of a call, and whether they may get it.
     pub fn is_routed(&self, message: usize, kind: usize) -> [bool; 2] {
         let kinds = self.translator.problem.system.members.kinds.len();
         [0, 1].map(|end| !self.unused_routes[2 * (message * kinds + kind) + end])

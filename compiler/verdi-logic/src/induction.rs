@@ -16,6 +16,9 @@ use verdi_hir::hir::{Code, Network, Program, System};
 /// The most work of the built-in procedure for one condition. It takes about a second.
 pub(crate) const WORK_OF_CONDITION: u64 = 6_000_000;
 
+/// The same for all conditions of some facts about waits.
+const WORK_OF_WAITS: u64 = 3 * WORK_OF_CONDITION;
+
 /// A system under a network.
 #[derive(Clone, Copy, Debug)]
 pub struct Problem<'p> {
@@ -86,7 +89,7 @@ pub struct Condition {
 pub struct Proof {
     /// One for each of them.
     pub verdicts: Vec<Verdict>,
-    /// The same for an invariant that is added to them: which kinds send which messages to which.
+    /// The same for an invariant that is added to them: which kinds send which messages to which, and what holds of all waits.
     pub routes: Verdict,
     /// For a transformer around any subject: whether each step corresponds to one step of that, or to none.
     pub refines: Verdict,
@@ -164,24 +167,34 @@ pub(crate) fn prove_with(
     proof.map_err(|what| Refusal { span: place.get(), what: what.to_owned() })
 }
 
-/// The invariant about the routes of packets, in each world that steps begin with and then after each step.
+/// The invariant about the routes of packets and about waits, in each world that steps begin with and then after each step.
 pub(crate) fn routes_of(translator: &Translator<'_>, worlds: &[World], steps: &[Step]) -> Vec<Term> {
-    let worlds = worlds.iter().chain(steps.iter().map(|step| &step.after));
-    let values: &Vec<Vec<Term>> = &worlds.map(|world| translator.routes(world)).collect();
-    let problem = Problem { external: &ExternalSolvers::default(), ..translator.problem };
-    let unused = Induction {
-        problem,
-        requirements: &translator.requirements,
-        steps,
-        values,
-        uses: &[],
-        retries: false,
+    let (before, worlds) =
+        (worlds.len(), Vec::from_iter(worlds.iter().chain(steps.iter().map(|step| &step.after))));
+    // Those of some claims that are inductive if others are `known`, by world.
+    let inductive = |claims: &dyn Fn(usize) -> Vec<Term>, known: &[Term], work: &Work<'_>| {
+        let with_known =
+            |at: usize| [claims(at), vec![if at < before { known[at] } else { Term::TRUE }]].concat();
+        let (values, requirements) =
+            (&Vec::from_iter((0..worlds.len()).map(with_known)), &translator.requirements);
+        let problem = Problem { external: &ExternalSolvers::default(), work, ..translator.problem };
+        let checked =
+            Induction { problem, requirements, steps, values, uses: &[], retries: false }.proved(&[], 0);
+        let proved =
+            |values: &Vec<Term>| all(values.iter().zip(&checked).filter(|it| it.1.is_ok()).map(|it| *it.0));
+        Vec::from_iter(values.iter().map(proved))
+    };
+    let together = |a: Vec<Term>, b: Vec<Term>| Vec::from_iter(a.into_iter().zip(b).map(|(a, b)| a & b));
+    let (work, mut known) = (translator.problem.work, vec![Term::TRUE; worlds.len()]);
+    let of_waits = Vec::from_iter(worlds.iter().map(|world| translator.facts_of_waits(world)));
+    for (stage, groups) in of_waits[0].iter().enumerate() {
+        let of_group = |group: usize| {
+            let claims = |at: usize| of_waits[at][stage][group].clone();
+            work.afresh().with_at_most(WORK_OF_WAITS, |work| inductive(&claims, &known, work))
+        };
+        known = (0..groups.len()).map(of_group).fold(known.clone(), together);
     }
-    .proved(&[], 0);
-    values
-        .iter()
-        .map(|routes| all(routes.iter().zip(&unused).filter(|it| it.1.is_ok()).map(|it| *it.0)))
-        .collect()
+    together(inductive(&|at| translator.routes(worlds[at]), &known, work), known)
 }
 
 struct Induction<'i> {

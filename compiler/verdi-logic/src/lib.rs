@@ -29,7 +29,7 @@ pub mod validation;
 mod value;
 
 pub use by_hand::{
-    Checking, Finding, Gap, Hints, Sampled, check_alone, fulfils, prove_by_hand, sample_by_hand,
+    Checking, Finding, Findings, Gap, Hints, Sampled, check_alone, fulfils, prove_by_hand, sample_by_hand,
 };
 pub use induction::{Condition, Problem, Proof, Request, Uses, Verdict, prove};
 pub use time::{Clocks, Time, time_from_ints, time_to_ints};

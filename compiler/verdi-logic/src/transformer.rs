@@ -19,7 +19,8 @@ mod unsupported;
 pub use any_subject::AnySubject;
 pub(crate) use any_subject::{Input, NODE, VALUE};
 pub use machine::{
-    carriers_of_inputs, claim_of_refinement, has_only_reached_states, refines_machine, speaks_of_nodes,
+    carriers_of_inputs, claim_of_linearizability, claim_of_refinement, has_only_reached_states,
+    refines_machine, speaks_of_nodes,
 };
 pub use networks::is_within;
 pub(crate) use networks::reads_timers;

@@ -4,16 +4,20 @@
 //! not followed exactly becomes an *unknown*: a function of which less is known than is true. That costs proofs, and never soundness.
 
 mod clocks;
+mod errors;
 mod expression;
 mod ghost;
 mod loops;
 mod machine;
 mod operation;
+mod operations;
 mod pattern;
 mod statement;
 mod step;
 mod subject;
 mod types;
+mod waiting_loops;
+mod waits;
 mod world;
 
 pub(crate) use ghost::{Assertion, Obligations};
@@ -67,6 +71,10 @@ pub(crate) struct Translator<'p> {
     pub(crate) place: Rc<Cell<Span>>,
     /// What was translated so far, if that is recorded.
     pub(crate) translated: Option<Translated>,
+    /// The places of the runtime errors that were not excluded so far, if these are recorded.
+    pub(crate) errors: Option<BTreeSet<Span>>,
+    /// Those of a proof of linearizability.
+    records: Option<operations::Records>,
     known: Known,
     pub(crate) obligations: Obligations,
     /// Whether the first world is being made, whether ghost code runs, and whether the code is in no function.
@@ -75,7 +83,7 @@ pub(crate) struct Translator<'p> {
     is_in_handler: bool,
     /// Whether a rule runs, rather than an invariant or a `lift`.
     is_in_rule: bool,
-    /// Whether a rule draws its packet; see [`Self::seen_packets`].
+    /// Whether a rule draws its packet, or the packets of a thread are read; see [`Self::seen_packets`].
     sees_calls: bool,
     /// What the instant or duration 1 stands for.
     unit_us: i64,
@@ -143,6 +151,12 @@ impl<'p> Translator<'p> {
         Self::with_requirements(problem, requirements_of_proof(problem))
     }
 
+    /// One for a proof by hand, with all its obligations.
+    pub(crate) fn for_proof(problem: Problem<'p>) -> Self {
+        let this = Self::new(problem);
+        Self { records: this.find_records(), ..this }
+    }
+
     /// One that counts time in [units](crate::Time::unit_us), so that small ints are enough. It is not for proofs.
     pub(crate) fn in_units(problem: Problem<'p>) -> Self {
         let blank = Self { unit_us: problem.time.unit_us, ..Self::blank(problem) };
@@ -167,6 +181,8 @@ impl<'p> Translator<'p> {
             depth_of_type: Cell::new(0),
             place: Rc::default(),
             translated: None,
+            errors: None,
+            records: None,
             known: Known::default(),
             obligations: Obligations::default(),
             is_start: false,
@@ -283,6 +299,7 @@ impl<'p> Translator<'p> {
     }
 
     fn fault_if(&mut self, condition: Term) {
+        self.note_error(condition);
         self.add_faults(Faults { possible: condition, certain: condition });
     }
 

@@ -173,6 +173,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ),
     ("waiting", "waiting(node): int", "In a property: the number of handlers that wait at a node."),
     (
+        "threads",
+        "threads(node, \"await Db.Read\")",
+        "In a property: the threads of a node at the wait that begins with these words, each with its variables, `requests()` and `answers()`.",
+    ),
+    (
         "choose",
         "choose x in xs if condition",
         "Binds a name to any one element. A check tries all; without one, the step cannot happen.",

@@ -2,7 +2,7 @@
 
 use crate::arguments::{Arguments, set_argument, sizes};
 use crate::exact::{Effort, Query};
-use crate::instance::{argument, next, set_numbers, unbounded};
+use crate::instance::{add_texts, argument, next, set_numbers, unbounded};
 use crate::options::SearchOptions;
 use crate::outcome::SearchEnd;
 use crate::structure::invariants;
@@ -11,7 +11,7 @@ use crate::timing::lower_timed;
 use verdi_core::Value;
 use verdi_hir::hir::{Check, Claim, ClaimKind, Expr, ExprKind, PropertyKind, PropertyRef};
 use verdi_hir::lower;
-use verdi_infer::{Ended, Instance, Proposal, Task, propose};
+use verdi_infer::{Ended, Instance, Proposal, Task, all_threads, propose};
 use verdi_interp::Interp;
 use verdi_logic::Proof;
 use verdi_logic::transformer::repeats_packets;
@@ -96,12 +96,23 @@ pub(crate) fn improve(
     if best.count(&helped) == helped.len() {
         return SearchEnd::Complete;
     }
-    let declared =
-        Vec::from_iter(own.iter().enumerate().map(|(at, it)| (it.name, it.code, helped.contains(&at))));
+    let first = Vec::from_iter(all_threads(subject.system));
+    let program = (!first.is_empty()).then(|| (search.extend)(&first)).flatten();
+    let with_threads = program.as_ref().and_then(|program| {
+        Some(Subject {
+            program,
+            system: subject.system_in(program)?,
+            network: &program.networks[search.network],
+            ..subject
+        })
+    });
+    let searched = with_threads.unwrap_or(subject);
+    let codes = invariants(&searched.system.members).into_iter().take(own.len());
+    let declared = Vec::from_iter(codes.enumerate().map(|(at, it)| (it.name, it.code, helped.contains(&at))));
     let read = &|texts: &[String]| {
-        let program = (search.extend)(texts)?;
+        let program = (search.extend)(&[&first, texts].concat())?;
         let all = invariants(&subject.system_in(&program)?.members);
-        Some(all[own.len()..].iter().map(|it| it.code.clone()).collect())
+        Some(all[own.len() + first.len()..].iter().map(|it| it.code.clone()).collect())
     };
     let mut accept = |Proposal { declared, found, uses, is_likely }: &Proposal| {
         let supported = Vec::from_iter(declared.iter().copied().filter(|at| helped.contains(at)));
@@ -117,7 +128,7 @@ pub(crate) fn improve(
         })
     };
     let mut with = |instances: &[Instance], needs_all| {
-        subject.with_problem(|problem| {
+        searched.with_problem(|problem| {
             propose(Task { problem, declared: &declared, instances, needs_all, read }, &mut accept)
         })
     };
@@ -191,6 +202,7 @@ fn instance(
         .map(|it| Claim { span: check.span, kind: ClaimKind::Holds(PropertyRef::Property(it.0)) })
         .collect();
     set_numbers(system, &mut check, numbers);
+    add_texts(&mut check);
     let options = lower::Options {
         network: Some(search.network),
         packets_max: Some(PACKETS_MAX),

@@ -1,6 +1,6 @@
 //! Instances of a system with other arguments than those of its checks.
 
-use crate::arguments::{constant, set_argument};
+use crate::arguments::{Arguments, constant, set_argument};
 use crate::structure::listed_kind;
 use verdi_core::{FaultKind, FuncId, Program, Value as CoreValue};
 use verdi_hir::hir::{self, Domain, Expr, ExprKind, Ty};
@@ -87,6 +87,30 @@ pub(crate) fn set_numbers(system: &hir::System, check: &mut hir::Check, numbers:
             });
         }
     }
+}
+
+/// Adds a second text to each domain that has one. Otherwise all texts in runs would seem to be equal.
+pub(crate) fn add_texts(check: &mut hir::Check) {
+    for domain in &mut check.domains {
+        if let ExprKind::List(values) = &mut domain.values.body.kind
+            && let [only @ Expr { kind: ExprKind::Str(text), .. }] = &values[..]
+        {
+            values.push(Expr { kind: ExprKind::Str(format!("{text}'").into()), ..only.clone() });
+        }
+    }
+}
+
+/// For each `bool` that a check gives its system: the check with the other value.
+pub fn with_other_switches(program: &hir::Program, check: &hir::Check) -> Vec<hir::Check> {
+    let arguments = Arguments::of(program, &check.subject);
+    let count = program.system_of(&check.subject).map_or(0, |it| program.systems[it].params.len());
+    let switched = |at: usize| {
+        let given @ Expr { kind: ExprKind::Bool(value), .. } = &arguments.get(at)?.body else { return None };
+        let mut check = check.clone();
+        set_argument(program, &mut check.subject, at, Expr { kind: ExprKind::Bool(!value), ..given.clone() });
+        Some(check)
+    };
+    (0..count).filter_map(switched).collect()
 }
 
 /// A check without claims and bounds.

@@ -18,7 +18,7 @@ mod validation;
 mod violation;
 
 pub use arguments::{Arguments, sizes, without_aliases};
-pub use instance::small_check;
+pub use instance::{small_check, with_other_switches};
 pub use options::{Extend, SearchOptions};
 pub use outcome::{Obstacle, Outcome, Proof, PropertyProof, SearchEnd};
 pub use proof::{Certify, prove};

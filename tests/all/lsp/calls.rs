@@ -139,7 +139,7 @@ fn checks_and_tests_are_completed() {
     assert_offered(&mut client, STEP, "deliver ¦\n", &["Hello", "Take", "answer"]);
     assert_offered(&mut client, STEP, "deliver answer ¦\n", &["Take", "Add"]);
     assert_eq!(offers(&mut client, STEP, "deliver answer ¦ from Sales to Buyer"), ["Add"]);
-    assert_offered(&mut client, STEP, "expect ¦", &["waiting", "timers"]);
+    assert_offered(&mut client, STEP, "expect ¦", &["waiting", "threads", "timers"]);
 }
 
 #[test]

@@ -237,6 +237,12 @@ fn paxos_and_primary_backup_are_proved() {
     assert_eq!(proofs_exit(&reports), Exit::AsExpected, "{reports:?}");
 }
 
+#[test]
+fn majorities_intersect_after_a_change_of_one_member() {
+    let session = load(&root().join("tests/by_hand/overlap.verdi"));
+    assert_eq!(proved(&prove_all(&session, &super::builtin(), &mut SilentReporter).unwrap()), ["adjacent"]);
+}
+
 fn raft() -> Session {
     let session = generic::load(&[], "raft").unwrap();
     assert!(!session.has_errors(), "{:?}", session.diagnostics);
@@ -297,6 +303,10 @@ fn raft_is_proved_for_any_machine() {
         "leader_completeness",
         "state_machine_safety",
         "exactly_once",
+        "committed_is_kept",
+        "answered_is_kept",
+        "leader_knows_its_log",
+        "linearizable as S",
         "refines S under async",
     ];
     assert_eq!(proved(&reports), expected, "{:?}", reports[0].notes);
@@ -377,4 +387,30 @@ check \"c\" {check}; under async; bound input <= 2; proves shut }}"
     assert_eq!(exit("bundled(Safe) { only Bundle; domain Bundle.all = [[Force(1)]]"), Exit::Inconclusive);
     assert_eq!(exit("Safe { only Try"), Exit::AsExpected);
     assert_eq!(exit("Safe { only Try; from \"forced\""), Exit::Inconclusive);
+}
+
+#[test]
+fn ghost_code_runs_in_every_round_of_a_loop_that_counts_down() {
+    let text = r#"
+system S {
+  node W {
+    input Go(xs: List<int>)
+    on input Go(xs) {
+      var left = xs
+      for x in left {
+        left := left.drop(1)
+        if x == 77 { return };
+      }
+    }
+  }
+  invariant any: true
+}
+proof S {
+  ghost state misses: int = 0
+  after "if x == 77" { misses += 1 }
+  invariant none: misses == 0
+}
+check "c" S { under async; domain Go.xs = [[1]] }"#;
+    let reports = prove_all(&super::load_text(text), &quick(), &mut SilentReporter).unwrap();
+    assert_eq!(Vec::from_iter(reports[0].claims.iter().map(|it| it.name.as_str())), ["none"]);
 }

@@ -184,7 +184,7 @@ fn no_invariant_is_found_that_proves_a_false_one() {
 
 #[test]
 fn missing_invariants_are_found_and_bugs_are_not_proved() {
-    for name in shard(["versions", "receipts", "tickets", "leases"]) {
+    for name in shard(["versions", "receipts", "tickets", "leases", "fenced", "optimistic"]) {
         let path = root().join(format!("tests/inferred/{name}.verdi"));
         let reports = prove_all(&load(&path), &builtin(), &mut SilentReporter).unwrap();
         assert_eq!(proofs_exit(&reports), Exit::AsExpected, "{}: {reports:?}", shown(&path));

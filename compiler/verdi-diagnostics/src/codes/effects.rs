@@ -105,7 +105,9 @@ on input Add {
 }
 ```
 
-`of` needs a list or set of nodes of one kind. The nodes of a transformer cannot wait."#;
+`of` needs a list or set of nodes of one kind. The nodes of a transformer cannot wait.
+
+A property names a wait by its first words: `threads(n, "await Db.Read")`."#;
     V0420 "there is no such call" r#"A kind of node declares the calls that it answers:
 
 ```verdi

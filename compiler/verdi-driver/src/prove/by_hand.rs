@@ -6,6 +6,7 @@ mod hints;
 use super::certificates::with_certificates;
 use super::clocks::name_part;
 use super::instances::{QUICK, find_violations};
+use super::report::lines_of;
 use super::subject::Target;
 use super::text::one_line;
 use super::validation::validate_proofs;
@@ -17,8 +18,8 @@ use std::collections::BTreeSet;
 use verdi_core::Span;
 use verdi_hir::hir::{self, Code, NetworkId, Program, ProofClaim, PropertyKind, System, TransformerId};
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder_with_calls};
-use verdi_logic::transformer::claim_of_refinement;
-use verdi_logic::{Checking, Finding, Gap, Hints, Problem, fulfils, prove_by_hand};
+use verdi_logic::transformer::{claim_of_linearizability, claim_of_refinement};
+use verdi_logic::{Checking, Finding, Findings, Gap, Hints, Problem, fulfils, prove_by_hand};
 use verdi_prove::{Arguments, Limits, SmtSolver, Timing, Translation, Work};
 
 pub(super) use alone::with_claim;
@@ -54,21 +55,32 @@ pub(super) fn of_machine_transformer(
     attempt.for_target(target, session.program.systems[machine].params.len()).map(Some)
 }
 
-/// The same for a transformer alone, under its own network. With whether it refines its machine, if the proof claims so.
+/// Whether the claims about the machine of a transformer are proved, as far as its proof makes them.
+#[derive(Default)]
+pub(super) struct OfMachine {
+    pub(super) refines: Option<bool>,
+    pub(super) is_linearizable: Option<bool>,
+}
+
+/// The report of a transformer alone, under its own network.
 pub(super) fn around_any_machine(
     prover: Prover<'_, '_>,
     id: TransformerId,
-) -> anyhow::Result<Option<(ProofReport, Option<bool>)>> {
+) -> anyhow::Result<Option<(ProofReport, OfMachine)>> {
     let Some((program, system)) = &with_any_machine(prover.session, id) else { return Ok(None) };
     let Some(network) = program.transformers[id].to else { return Ok(None) };
     let attempt = Attempt { prover, program, system, network, timing: Timing::default() };
     if let Some(claim) = &prover.options.claim {
-        return Ok(Some((attempt.check_alone(claim, &[])?, None)));
+        return Ok(Some((attempt.check_alone(claim, &[])?, OfMachine::default())));
     }
     let mut report = attempt.empty_report(system);
     let refinement = claim_of_refinement(&program.transformers[id]);
-    let findings = attempt.prove(&[], &|_| true, refinement.is_some(), &mut report)?;
-    Ok(Some((report, refinement.map(|at| findings.get(at).is_some_and(|it| it.gap.is_none())))))
+    let linearizability = system.members.proof.as_deref().and_then(claim_of_linearizability).map(|it| it.0);
+    let findings = attempt.prove(&[], &|_| true, refinement.or(linearizability).is_some(), &mut report)?;
+    let is_proved = |at: usize| findings.get(at).is_some_and(|it| it.gap.is_none());
+    let claims =
+        OfMachine { refines: refinement.map(is_proved), is_linearizable: linearizability.map(is_proved) };
+    Ok(Some((report, claims)))
 }
 
 /// Whether the arguments of a transformed subject fulfil what the transformer's proof requires, if it has one.
@@ -258,7 +270,9 @@ impl Attempt<'_, '_> {
         let hints = self.hints()?;
         let (findings, certified) = with_certificates(options, &self.title(), watch, |mut certify| {
             let findings = self.findings(arguments, self.checking(&hints, certify.is_some()));
-            for (at, finding) in findings.iter().flatten().enumerate().filter(|it| it.1.gap.is_none()) {
+            for (at, finding) in
+                findings.iter().flat_map(|it| &it.all).enumerate().filter(|it| it.1.gap.is_none())
+            {
                 let name = proof.claims.get(at).map_or_else(
                     || format!("assertion_{}", at + 1 - proof.claims.len()),
                     |it| it.name.to_string(),
@@ -268,7 +282,7 @@ impl Attempt<'_, '_> {
             findings
         })?;
         report.certified = certified;
-        let findings = self.or_note(findings, report);
+        let Findings { all: findings, errors } = self.or_note(findings, report);
         let is_whole = arguments.iter().all(Option::is_none) && findings.iter().all(|it| it.gap.is_none());
         self.keep_hints(if is_whole { Hints::default() } else { hints }, &findings)?;
         let is_proved = |name: &str| {
@@ -276,6 +290,9 @@ impl Attempt<'_, '_> {
         };
         report.properties.extend(self.rows(wanted, is_proved));
         self.add_conditions(report);
+        if self.is_around_machine() && findings.iter().any(|it| it.gap.is_none()) {
+            report.notes.push(self.note_on_errors(&errors));
+        }
         let is_of_system = |span: Span| proof.claims.iter().any(|it| it.span == span && it.is_of_system);
         let failed =
             findings.iter().filter(|it| matches!(it.gap, Some(Gap::Undecided(_))) && !is_of_system(it.span));
@@ -288,6 +305,21 @@ impl Attempt<'_, '_> {
             report.notes.extend(self.advice(&findings));
         }
         Ok(findings)
+    }
+
+    fn is_around_machine(&self) -> bool {
+        self.program.transformers.values().any(|it| it.span == self.system.span)
+    }
+
+    /// Where a transformer may have a runtime error. Its users cannot be expected to know its code.
+    fn note_on_errors(&self, errors: &BTreeSet<Span>) -> String {
+        let (name, places) = (&self.system.name, Vec::from_iter(errors.iter().copied()));
+        let lines = lines_of(&places, &self.prover.session.files, usize::MAX);
+        format!(
+            "Under {}, around a machine without time, the handlers of `{name}` have no runtime error but an overflow or an exceeded limit{}.",
+            self.program.networks[self.network].name,
+            lines.map(|lines| format!(", except perhaps at {lines}")).unwrap_or_default()
+        )
     }
 
     /// Adds what the proof requires and leaves out.
@@ -314,20 +346,16 @@ impl Attempt<'_, '_> {
     }
 
     /// The findings, or else none and a note that says why.
-    fn or_note(&self, findings: Result<Vec<Finding>, &str>, report: &mut ProofReport) -> Vec<Finding> {
+    fn or_note<T: Default>(&self, findings: Result<T, &str>, report: &mut ProofReport) -> T {
         findings.unwrap_or_else(|what| {
             let note = format!("The proof of `{}` cannot be checked, because of {what}.", self.system.name);
             report.notes.extend(self.prover.watch.stopped().is_none().then_some(note));
-            Vec::new()
+            T::default()
         })
     }
 
     /// Checks the proof, unless this command has done so.
-    fn findings(
-        &self,
-        arguments: &[Option<Code>],
-        checking: Checking<'_>,
-    ) -> Result<Vec<Finding>, &'static str> {
+    fn findings(&self, arguments: &[Option<Code>], checking: Checking<'_>) -> Result<Findings, &'static str> {
         let Prover { external, watch, .. } = self.prover;
         let (of, is_general) =
             ((self.system.span, self.network, self.timing.assumed), arguments.iter().all(Option::is_none));

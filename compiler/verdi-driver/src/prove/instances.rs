@@ -15,7 +15,9 @@ use std::time::Duration;
 use verdi_explore::{FaultSite, Run};
 use verdi_hir::hir::{Check, Claim, ClaimKind, PropertyRef};
 use verdi_hir::lower;
-use verdi_prove::{Arguments, Claimed, Refutation, Tested, Timing, self_test, small_check};
+use verdi_prove::{
+    Arguments, Claimed, Refutation, Tested, Timing, self_test, small_check, with_other_switches,
+};
 
 /// How far a small instance is searched.
 pub(super) struct Effort {
@@ -73,6 +75,22 @@ pub(super) fn find_violations(
         }
     }
     violated
+}
+
+/// Whether a small instance violates all invariants of a target if a `bool` of its check has the other value. Then none has a proof for all
+/// arguments, and a search for one could take minutes.
+pub(super) fn is_violated_if_switched(session: &Session, target: &Target<'_>, watch: &Watch<'_>) -> bool {
+    let (program, system) = (&session.program, &session.program.systems[target.system]);
+    let wanted = system.members.properties.iter().filter(|it| target.wants(&it.name));
+    with_other_switches(program, &small_check(program, system, target.check, 2)).into_iter().any(|check| {
+        let task = format!("searching a small {} for a violation", system.name);
+        let rows =
+            watch.during(task, || search_instance(session, target, check, &QUICK, watch)).map(|it| it.rows);
+        let is_violated = |name: &str| {
+            rows.iter().flatten().any(|it| it.property == name && it.verdict == Verdict::Violated)
+        };
+        rows.is_some() && wanted.clone().all(|it| is_violated(&it.name))
+    })
 }
 
 /// Whether the instance of a check has no node of some kind, so that a proof says nothing of it.

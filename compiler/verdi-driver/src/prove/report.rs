@@ -146,17 +146,7 @@ impl ProofReport {
     pub(crate) fn unvalidated_lines(&self, files: &verdi_diagnostics::Files) -> Option<String> {
         // The most lines with branches that were not validated which it lists.
         const UNVALIDATED_MAX: usize = 8;
-        let mut lines =
-            Vec::from_iter(self.unvalidated.iter().map(|it| (it.file, files.position(it.file, it.start).0)));
-        lines.dedup();
-        let shown =
-            lines[..lines.len().min(UNVALIDATED_MAX)].chunk_by(|one, other| one.0 == other.0).map(|lines| {
-                let numbers = Vec::from_iter(lines.iter().map(|it| it.1.to_string()));
-                format!("{}:{}", files.name(lines[0].0), numbers.join(", "))
-            });
-        let more =
-            (lines.len() > UNVALIDATED_MAX).then(|| format!("and {} more", lines.len() - UNVALIDATED_MAX));
-        (!lines.is_empty()).then(|| Vec::from_iter(shown.chain(more)).join(", "))
+        lines_of(&self.unvalidated, files, UNVALIDATED_MAX)
     }
 
     /// Whether the prover was found to be wrong about this system.
@@ -206,6 +196,18 @@ impl ProofReport {
         let has_all = !self.properties.is_empty() && self.rows().all(ProofRow::is_proved);
         !self.rows().filter(is_decided).all(is_known) || has_all && !other.claims.is_empty()
     }
+}
+
+/// The lines of some places that are in order, by file, if there are any. So many at most are listed.
+pub(super) fn lines_of(places: &[Span], files: &verdi_diagnostics::Files, most: usize) -> Option<String> {
+    let mut lines = Vec::from_iter(places.iter().map(|it| (it.file, files.position(it.file, it.start).0)));
+    lines.dedup();
+    let shown = lines[..lines.len().min(most)].chunk_by(|one, other| one.0 == other.0).map(|lines| {
+        let numbers = Vec::from_iter(lines.iter().map(|it| it.1.to_string()));
+        format!("{}:{}", files.name(lines[0].0), numbers.join(", "))
+    });
+    let more = (lines.len() > most).then(|| format!("and {} more", lines.len() - most));
+    (!lines.is_empty()).then(|| Vec::from_iter(shown.chain(more)).join(", "))
 }
 
 /// The result for an invariant.

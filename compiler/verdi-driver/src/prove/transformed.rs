@@ -12,7 +12,7 @@ use crate::check::refinement::claim_name;
 use crate::reporter::Reporter;
 use crate::session::Session;
 use anyhow::bail;
-use smol_str::SmolStr;
+use smol_str::{SmolStr, format_smolstr};
 use verdi_hir::hir::{
     Check, Expr, ExprKind, Program, Property, PropertyKind, System, SystemId, Transformer, TransformerId,
 };
@@ -315,17 +315,22 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
     };
     let row = |(name, outcome): (SmolStr, Outcome)| ProofRow { name, verdict: outcome.into() };
     report.properties = proof.invariants.into_iter().map(row).collect();
-    let mut refines = proof.refines;
-    if let Some((own, claim)) = super::by_hand::around_any_machine(prover, id)? {
-        if let (Some(is_proved), true, Outcome::Refused(_)) = (claim, proof.carries, &refines) {
-            refines = if is_proved { Outcome::Proved } else { Outcome::Open(None) };
+    let (mut refines, mut linearizable) = (proof.refines, None);
+    if let Some((own, claims)) = super::by_hand::around_any_machine(prover, id)? {
+        let outcome = |is_proved: bool| if is_proved { Outcome::Proved } else { Outcome::Open(None) };
+        if let (Some(is_proved), true, Outcome::Refused(_)) = (claims.refines, proof.carries, &refines) {
+            refines = outcome(is_proved);
         }
+        linearizable = claims.is_linearizable.map(outcome);
         report.assumptions.extend(own.assumptions);
         (report.properties, report.limits, report.notes) = (own.properties, own.limits, own.notes);
         (report.claims, report.certified, report.search) = (own.claims, own.certified, own.search);
     }
     let from = &program.networks[proof.from].name;
-    report.properties.push(row((claim_name(&transformer.subject, from), refines)));
+    let (of_states, of_answers) =
+        (claim_name(&transformer.subject, from), format_smolstr!("linearizable as {}", transformer.subject));
+    report.properties.extend(linearizable.map(|outcome| row((of_answers.clone(), outcome))));
+    report.properties.push(row((of_states.clone(), refines)));
     // The session has one check: that of the transformer around the most general system.
     if let Some(check) = session.checks().next()
         && let Some(system) = program.system_of(&check.subject)
@@ -352,7 +357,10 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
     if is_stopped || report.shows_bug() {
         return Ok(report);
     }
-    if report.properties.last().is_some_and(ProofRow::is_proved) {
+    let is_proved = |name: &SmolStr| report.properties.iter().any(|row| row.name == *name && row.is_proved());
+    if is_proved(&of_answers) {
+        report.notes.push(meaning_of_linearizable(transformer));
+    } else if is_proved(&of_states) {
         report.notes.push(meaning_of_refines(transformer));
     }
     if proof.carries {
@@ -362,6 +370,19 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         ));
     }
     Ok(report)
+}
+
+/// What a proved `linearizable` says, and what it does not.
+fn meaning_of_linearizable(transformer: &Transformer) -> String {
+    let has_events = !(transformer.members.inputs.is_empty() && transformer.members.outputs.is_empty());
+    let names =
+        format!(" Its inputs and outputs must not have the names of those of `{}`.", transformer.name);
+    format!(
+        "Each input is answered at most once, as by one {0} that takes it between the request and the answer.{1} An output that {0} defers is \
+         one that it gives in the same order of inputs. Nothing says that an answer comes, or that a deferred one comes only once.",
+        transformer.subject,
+        if has_events { &names } else { "" }
+    )
 }
 
 /// How a `refines` that is proved differs from that of a check.

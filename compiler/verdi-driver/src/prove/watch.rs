@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use verdi_core::Span;
 use verdi_explore::{Stats, StopReason};
 use verdi_hir::hir::NetworkId;
-use verdi_logic::Finding;
+use verdi_logic::Findings;
 use verdi_machine::{Budget, Meter, resident_bytes};
 use verdi_prove::{Assumed, SmtSolver};
 
@@ -31,7 +31,7 @@ pub(super) struct Watch<'r> {
 /// What was found of the proof of a system under a network, and the solvers that this rests on.
 pub(super) struct Checked {
     pub(super) of: (Span, NetworkId, Option<Assumed>),
-    pub(super) findings: Vec<Finding>,
+    pub(super) findings: Findings,
     pub(super) solvers: Vec<SmtSolver>,
 }
 

@@ -66,6 +66,9 @@ pub const MODULES: &[LibraryModule] = &[
 /// The proofs of the library's transformers. No program can import them.
 pub const PROOFS: &[LibraryModule] = &[
     module!("std.proofs.raft", "proofs/raft.verdi", Visibility::Named(&["raft"])),
+    module!("std.proofs.raft_answers", "proofs/raft_answers.verdi", Visibility::Named(&["raft"])),
+    module!("std.proofs.raft_reads", "proofs/raft_reads.verdi", Visibility::Named(&["raft"])),
+    module!("std.proofs.raft_properties", "proofs/raft_properties.verdi", Visibility::Named(&["raft"])),
     module!(
         "std.proofs.primary_backup",
         "proofs/primary_backup.verdi",

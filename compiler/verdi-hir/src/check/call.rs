@@ -121,6 +121,9 @@ impl BodyChecker<'_, '_> {
         if Self::is_packets(&receiver) && self.env.context == Context::Rule && name.text == "heads" {
             return self.heads(span, name, args);
         }
+        if let Some(packets) = self.packets_of_thread(span, &receiver, name, args) {
+            return packets;
+        }
         self.method(span, receiver, name, args)
     }
 
@@ -295,6 +298,9 @@ impl BodyChecker<'_, '_> {
                 self.effects.world.get_or_insert(span);
                 let node = self.call_args("`waiting`", span, &[("node".into(), Ty::Node)], args)?.pop()?;
                 return Some(make(span, Ty::Int, ExprKind::Waiting(Box::new(node))));
+            }
+            "threads" if matches!(self.env.context, Context::World | Context::Monitor | Context::Fn) => {
+                return Some(self.threads(span, args));
             }
             "timers" if self.env.context == Context::Requirement => {
                 self.read_by_requirement(span, "the timers of a node");

@@ -43,7 +43,8 @@ impl BodyChecker<'_, '_> {
     #[inline(never)]
     fn is(&mut self, e: &ast::Expr, subject: &ast::Expr, pattern: &ast::Pattern) -> Expr {
         let (subject, ghost) = self.tracking_ghost(|b| b.expr(subject, None));
-        let pattern = self.bind_pattern(pattern, &subject.ty, ghost);
+        let request = self.request_pattern(pattern, &subject.ty);
+        let pattern = request.unwrap_or_else(|| self.bind_pattern(pattern, &subject.ty, ghost));
         make(e.span, Ty::Bool, ExprKind::Is(Box::new(subject), pattern))
     }
 

@@ -246,7 +246,12 @@ impl BodyChecker<'_, '_> {
                 self.checker.refer_to_label(name.span, of, &name.text);
                 return Some((at as u32, ty));
             }
-            let known: Vec<SmolStr> = ctor.fields.iter().map(|(field, _)| field.clone()).collect();
+            let known: Vec<SmolStr> = ctor
+                .fields
+                .iter()
+                .map(|(field, _)| field.clone())
+                .filter(|it| !verdi_core::is_hidden(it))
+                .collect();
             self.no_field(&Ty::Data(id, args.to_vec()), name, &known);
             return None;
         }
@@ -359,6 +364,7 @@ impl BodyChecker<'_, '_> {
                 (MachineOp::Due, vec![("state".into(), state)], result)
             }
             "reads" => (MachineOp::Reads, vec![("input".into(), Ty::Subject(SubjectTy::Input))], Ty::Bool),
+            "explains" => return Some(self.explains(span, args.unwrap_or_default())),
             _ => {
                 let message = format!("a machine has no `{}`", name.text);
                 let report = Diagnostic::error(codes::V0207, name.span, message).note(

@@ -16,6 +16,7 @@ use verdi_diagnostics::Span;
 use verdi_syntax::ast;
 
 /// Where an editor asks what can be written, and what was found.
+#[derive(Clone)]
 pub(super) struct Cursor {
     /// The name at the place.
     name: Span,

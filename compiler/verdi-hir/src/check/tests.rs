@@ -61,7 +61,7 @@ impl<'a> Checker<'a> {
             checker.owners.insert(Owner::Transformer(id), OwnerScope::default());
             module.transformers.insert(transformer.name.clone(), id);
         }
-        checker.program = program;
+        (checker.program, checker.foresight.is_late) = (program, true);
         checker.modules.push(module);
         checker.index_constructors();
         checker

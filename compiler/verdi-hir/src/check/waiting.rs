@@ -12,7 +12,7 @@ use super::summaries::BodyId;
 use crate::build;
 use crate::hir::{
     Call, Check, Clauses, Code, CtorRef, Expr, ExprKind, Fire, KindId, LocalId, Network, Pattern,
-    PatternKind, ProcId, Quorum, Stmt, StmtKind, Ty, Wait, WaitFor,
+    PatternKind, ProcId, Quorum, Stmt, StmtKind, Ty, Variant, Wait, WaitFor,
 };
 use crate::visit::{TreeNode, preorder};
 use crate::waits::{self, Failure, HANDLER_PLACES_MAX, SYSTEM_PLACES_MAX};
@@ -42,7 +42,11 @@ impl<'a> Checker<'a> {
         for system in systems {
             self.remove_unused_calls(system);
             let (span, what, places_max) = match waits::rewrite(&mut self.program, system) {
-                Ok(()) | Err(Failure::Recursion) => continue,
+                Ok(()) => {
+                    self.quote_waits(system);
+                    continue;
+                }
+                Err(Failure::Recursion) => continue,
                 Err(Failure::TooManyInHandler(span)) => (span, "a handler", HANDLER_PLACES_MAX),
                 Err(Failure::TooManyInSystem(span)) => (span, "a system", SYSTEM_PLACES_MAX),
             };
@@ -405,28 +409,8 @@ impl BodyChecker<'_, '_> {
         }
         // A program with errors is not rewritten.
         let Some(variant) = variant else { return Some(build::wildcard(span, Ty::Message)) };
-        let mut fields: Vec<Pattern> =
-            variant.fields.iter().map(|(_, ty)| build::wildcard(span, ty.clone())).collect();
-        let (declared, args) = (&variant.fields[..fields.len() - 1], args.as_deref().unwrap_or_default());
-        let is_whole = *rest
-            || args.is_empty()
-            || args.len() == declared.len()
-            || args.iter().any(|arg| arg.label.is_some());
-        for (position, arg) in args.iter().enumerate() {
-            let at = arg
-                .label
-                .as_ref()
-                .map_or(Some(position), |label| declared.iter().position(|(it, _)| *it == label.text));
-            let Some(at) = at.filter(|at| *at < declared.len() && is_whole) else {
-                let message = format!("`{}` has {}", variant.name, super::args::arguments(declared.len()));
-                self.report(
-                    Diagnostic::error(codes::V0303, span, message)
-                        .note("without parentheses, a step takes any"),
-                );
-                break;
-            };
-            fields[at] = self.bind_pattern(&arg.pattern, &declared[at].1, None);
-        }
+        let declared = Variant { fields: variant.fields[..variant.fields.len() - 1].to_vec(), ..variant };
+        let fields = self.fields_of_call(span, &declared, args.as_deref().unwrap_or_default(), *rest);
         let own =
             Pattern { span, ty: Ty::Message, kind: PatternKind::Ctor(CtorRef::Message(message), fields) };
         // A message may have the same name.
@@ -439,6 +423,40 @@ impl BodyChecker<'_, '_> {
             ty: Ty::Message,
             kind: PatternKind::Or(std::iter::once(own).chain(namesake).collect()),
         })
+    }
+
+    /// The patterns for the declared fields of a request or an answer, and one for any ticket.
+    pub(super) fn fields_of_call(
+        &mut self,
+        span: Span,
+        variant: &Variant,
+        args: &[ast::PatternArg],
+        rest: bool,
+    ) -> Vec<Pattern> {
+        let declared = &variant.fields;
+        let mut fields = Vec::from_iter(
+            declared.iter().map(|(_, ty)| ty.clone()).chain([unit()]).map(|ty| build::wildcard(span, ty)),
+        );
+        let is_whole = rest
+            || args.is_empty()
+            || args.len() == declared.len()
+            || args.iter().any(|arg| arg.label.is_some());
+        for (position, arg) in args.iter().enumerate() {
+            let at = arg
+                .label
+                .as_ref()
+                .map_or(Some(position), |label| declared.iter().position(|(it, _)| *it == label.text));
+            let Some(at) = at.filter(|at| *at < declared.len() && is_whole) else {
+                let message = format!("`{}` has {}", variant.name, super::args::arguments(declared.len()));
+                self.report(
+                    Diagnostic::error(codes::V0303, span, message)
+                        .note("without parentheses, it stands for any"),
+                );
+                break;
+            };
+            fields[at] = self.bind_pattern(&arg.pattern, &declared[at].1, None);
+        }
+        fields
     }
 
     /// Reports `Kind.Name` without `await`, if that is a call.

@@ -70,6 +70,7 @@ impl Mapper<'_, '_> {
                 Some(input) => self.elaboration.machine_reads(span, input),
                 None => ExprKind::Error,
             },
+            MachineOp::Explains => ExprKind::Error,
         }
     }
 

@@ -196,6 +196,8 @@ pub enum MachineOp {
     Advance,
     /// `S.due(state)`: when its next timer is due.
     Due,
+    /// `S.explains(operations, answers, history)`, in a claim of a proof: whether a run of the machine is a linearization.
+    Explains,
 }
 
 /// `sum`, `max` or `min`.

@@ -51,6 +51,8 @@ pub struct Written {
     pub ticket: TypeId,
     /// The type that it defines for their places and variables.
     pub wait: TypeId,
+    /// These places, without those at which only a deployed node waits.
+    pub places: super::WaitPlaces,
 }
 
 /// `on call`: a request, and the handler that answers it.

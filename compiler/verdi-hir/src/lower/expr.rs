@@ -11,7 +11,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
     pub(super) fn expr(&mut self, expr: &'a Expr) -> Operand {
         let span = expr.span;
         if self.lowering.has_clocks() {
-            self.lowering.time.packet_uses.expr(expr);
+            self.lowering.time.packet_uses.expr(expr, self.lowering.hir);
         }
         match &expr.kind {
             ExprKind::Int(int) => self.int(*int),

@@ -2,7 +2,7 @@
 //! are compared or ordered without any code of the program.
 
 use super::Lowering;
-use crate::hir::{Effect, Expr, ExprKind, Stmt, StmtKind, Ty};
+use crate::hir::{Effect, Expr, ExprKind, PACKETS_OF_THREAD, Program, Stmt, StmtKind, Ty};
 use crate::visit::{TreeNode, preorder};
 use rustc_hash::FxHashSet;
 use verdi_core::{self as core, Op, PacketStore, RuleAction, Span, TyId};
@@ -39,12 +39,18 @@ impl PacketUses {
         self.unordered.extend(only_moves_packets.then_some(source.span));
     }
 
-    pub(super) fn expr(&mut self, expr: &Expr) {
+    pub(super) fn expr(&mut self, expr: &Expr, program: &Program) {
         let is_unordered = self.unordered.contains(&expr.span);
         let sources = match &expr.kind {
             ExprKind::Packets | ExprKind::DistinctPackets | ExprKind::Heads => {
                 self.first =
                     self.first.or(Some(expr.span).filter(|_| matches!(expr.kind, ExprKind::Packets)));
+                self.ordered = self.ordered.or(Some(expr.span).filter(|_| !is_unordered));
+                return;
+            }
+            // All of its code has the place of the function.
+            ExprKind::Call(id, ..) if program.fns[*id].name.ends_with(PACKETS_OF_THREAD) => {
+                self.unordered.insert(program.fns[*id].span);
                 self.ordered = self.ordered.or(Some(expr.span).filter(|_| !is_unordered));
                 return;
             }

@@ -6,13 +6,13 @@ use super::rest::{
     with_used_variables,
 };
 use super::{
-    Failure, HANDLER_PLACES_MAX, REPLY, RESUME, Rest, Rewriter, SYSTEM_PLACES_MAX, Site, Tickets, assign,
-    countdown, send, update,
+    Failure, HANDLER_PLACES_MAX, REPLY, RESUME, Rest, Rewriter, Root, SYSTEM_PLACES_MAX, Site, Tickets,
+    assign, countdown, send, update,
 };
 use crate::build::{self, block, block_with, either, fresh, int, named, nothing, op, run, unit, when};
 use crate::hir::{
     Arm, Clauses, Code, Countdown, CtorRef, Delay, Durability, Expr, ExprKind, FoldKind, Label, Local,
-    LocalId, Proc, ProcId, Quorum, Span, Stmt, StmtKind, Timer, Ty, Variant, Wait, WaitFor,
+    LocalId, Proc, ProcId, Quorum, Span, Stmt, StmtKind, ThreadOrigin, Timer, Ty, Variant, Wait, WaitFor,
 };
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeMap;
@@ -59,8 +59,11 @@ impl Rewriter<'_> {
         self.proc_names = self.kind.procs.values().map(|proc| (proc.name.clone(), 1)).collect();
         let mut handlers = std::mem::take(&mut self.kind.handlers);
         for handler in handlers.iter_mut().filter(|handler| waits(&handler.code.body)) {
+            let first_site = self.sites.len();
             self.handler_places = 0;
             self.split(&mut handler.code, &Level::default())?;
+            let origin = self.origin(&handler.event);
+            self.roots.push(Root { sites: first_site..self.sites.len(), origin, spawned: None });
         }
         self.kind.handlers = handlers;
         for (id, name) in self.threads.clone() {
@@ -69,6 +72,8 @@ impl Rewriter<'_> {
             self.split(&mut code, &Level::default())?;
             self.name_first_place(first_site, &name);
             self.kind.procs[id].code = code;
+            let sites = first_site..self.sites.len();
+            self.roots.push(Root { sites, origin: ThreadOrigin::Node, spawned: Some(name) });
         }
         Ok(())
     }

@@ -4,6 +4,7 @@ use crate::induction::{Problem, routes_of};
 use crate::logic::{Sort, Term, forall};
 use crate::translate::{Assertion, Obligations, Step, Translator, World};
 use crate::value::Type;
+use std::collections::BTreeSet;
 use verdi_core::Span;
 use verdi_hir::hir::{Proof, ProofClaim};
 
@@ -30,18 +31,22 @@ pub(super) struct Goals<'g> {
     pub(super) values: Vec<Vec<Term>>,
     /// Those of each claim, and then of each `assert` and `keeps`.
     pub(super) of: Vec<(Span, Vec<Goal>)>,
+    /// See [`Findings::errors`](super::Findings::errors).
+    pub(super) errors: BTreeSet<Span>,
 }
 
 impl<'g> Goals<'g> {
     pub(super) fn new(problem: Problem<'g>, proof: &Proof) -> Self {
-        let mut translator = Translator::new(problem);
+        let mut translator = Translator::for_proof(problem);
         let before = translator.any_world();
         translator.obligations.worlds.push(before.clone());
+        translator.errors = Some(BTreeSet::new());
         let mut steps: Vec<Step> =
             [translator.start()].into_iter().chain(translator.steps(&before)).collect();
+        let errors = translator.errors.take().unwrap_or_default();
         let Obligations { assertions, parts, worlds } = std::mem::take(&mut translator.obligations);
         steps.extend(parts);
-        let has_routes = problem.system.members.kinds.len() > 1;
+        let has_routes = problem.system.members.kinds.len() > 1 || problem.system.written.is_some();
         let routes = if has_routes { routes_of(&translator, &worlds, &steps) } else { Vec::new() };
         let mut values = Vec::new();
         for (at, world) in worlds.iter().enumerate() {
@@ -66,7 +71,7 @@ impl<'g> Goals<'g> {
             of.extend(known.is_none().then_some((span, Vec::new())));
             of[at].1.push(Goal { title, since, given, aim: Aim::Formula(goal) });
         }
-        Self { translator, steps, values, of }
+        Self { translator, steps, values, of, errors }
     }
 }
 

@@ -31,7 +31,10 @@ impl Way {
             ways.insert(2, Self::Focused(Attempt::FOCUSED_AGAIN));
             ways.insert(0, Self::Focused(Attempt::FOCUSED));
         }
-        ways.into_iter().chain([Self::BuiltIn]).find(|way| way.refutes(formulas, problem))
+        // The same formulas would make it overrun again.
+        let overruns = problem.external.overruns();
+        let ways = ways.into_iter().take_while(|_| problem.external.overruns() == overruns);
+        ways.chain([Self::BuiltIn]).find(|way| way.refutes(formulas, problem))
     }
 
     pub(super) fn refutes(self, formulas: &[Term], Problem { work, external, .. }: Problem<'_>) -> bool {

@@ -24,6 +24,10 @@ const COMBINATIONS_MAX: usize = 1_000_000;
 /// A step may make numbers that are so much greater than those of the scope.
 const MARGIN: i64 = 2;
 
+/// The most threads before a step at a node of a kind with a number, and at a single node.
+const THREADS_OF_EACH: i64 = 2;
+const THREADS_OF_SINGLE: i64 = 3;
+
 type Values = SmallVec<[i64; 4]>;
 
 /// The results of functions in one solution.
@@ -112,6 +116,26 @@ impl<'w> Unfolder<'w> {
         for application in [first].into_iter().chain(index) {
             let Head::Apply(symbol) = application.node().head else { continue };
             self.results.extend((0..most).map(|at| ((symbol, [at][..].into()), Number::constant(at.into()))));
+        }
+    }
+
+    /// Lets the nodes of a kind have few threads. `has` says whether a node has a ticket, and `last` is its last one. Tickets are only told
+    /// apart, so they can be the first ones.
+    pub(crate) fn limit_tickets(&mut self, has: Term, last: Term) {
+        let (Head::Apply(has), Head::Apply(last)) = (&has.node().head, &last.node().head) else { return };
+        let (nodes, most) = match last.data().params.first() {
+            Some(sort) => (
+                Vec::from_iter(self.range(*sort).iter().map(|it| Values::from_slice(&[it.0]))),
+                THREADS_OF_EACH,
+            ),
+            None => (vec![Values::new()], THREADS_OF_SINGLE),
+        };
+        for node in nodes {
+            for ticket in self.wider_numbers.iter().filter(|it| !(1..=most).contains(*it)) {
+                self.results
+                    .insert((*has, node.iter().chain([ticket]).copied().collect()), Number::constant(0));
+            }
+            self.results.insert((*last, node), Number::constant(most.into()));
         }
     }
 

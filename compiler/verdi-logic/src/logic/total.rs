@@ -220,6 +220,39 @@ impl Total {
         let difference = self.plus(1, other, -1);
         let overlap = self.everything().map(|everything| self.plus(1, other, 1).plus(1, &everything, -1));
         let larger = [difference.negated(), difference].map(|it| it.has_positive_weight(0));
-        larger.into_iter().chain(overlap.map(|it| it.has_positive_weight(1))).collect()
+        larger
+            .into_iter()
+            .chain(overlap.map(|it| it.has_positive_weight(1)))
+            .chain(self.of_majorities(other))
+            .collect()
+    }
+
+    /// If it is the size of the intersection of two sets of nodes: the size of each of these.
+    fn wholes(&self) -> Vec<Self> {
+        let node = self.weight.node();
+        let sets = match node.head {
+            Head::If if self.kind().is_some() && node.args[1..] == [Term::ONE, Term::ZERO] => {
+                node.args[0].conjuncts()
+            }
+            _ => Vec::new(),
+        };
+        let is_intersection =
+            sets.len() == 2 && sets.iter().all(|it| matches!(it.node().head, Head::Apply(_)));
+        let whole = |set: Term| {
+            let (variables, weight) = (self.variables.clone(), set.select(Term::ONE, Term::ZERO));
+            Self { value: total(&variables, weight), variables, weight }
+        };
+        sets.into_iter().filter(|_| is_intersection).map(whole).collect()
+    }
+
+    /// A majority of some nodes has one in common with a majority of the same nodes, also with one more or less: each exceeds the rest of
+    /// its set, and only a common node adds to both excesses together more than that one can.
+    fn of_majorities(&self, other: &Self) -> Vec<Term> {
+        let excesses =
+            |part: &Self| Vec::from_iter(part.wholes().iter().map(|whole| part.plus(2, whole, -1)));
+        let (own, others) = (excesses(self), excesses(other));
+        own.iter()
+            .flat_map(|own| others.iter().map(|other| own.plus(1, other, 1).has_positive_weight(1)))
+            .collect()
     }
 }

@@ -1,7 +1,7 @@
 //! The conditions of a proof by induction that fail.
 
 use super::{Condition, Example, find};
-use crate::Problem;
+use crate::induction::{Problem, routes_of};
 use crate::logic::{Term, all, forall, with_store};
 use crate::solver::external::Attempt;
 use crate::solver::refutes;
@@ -21,8 +21,8 @@ pub struct Failures<'p> {
     steps: Vec<Step>,
     /// The invariants before a step, and then after each of them.
     values: Vec<Vec<Term>>,
-    /// What is proved of the kinds that send and receive each message, before a step.
-    routes: Vec<Term>,
+    /// What is proved of the routes of packets and of waits, before a step.
+    routes: Term,
 }
 
 /// Translates a system and some invariants.
@@ -40,10 +40,9 @@ pub fn with_failures<T>(
         let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
         let worlds = || [&before].into_iter().chain(steps.iter().map(|step| &step.after));
         let values = worlds().map(|world| invariants.iter().map(|it| translator.holds(it, world)).collect());
-        let (values, routes) = (values.collect(), worlds().map(|world| translator.routes(world)).collect());
-        let failures = Failures { translator, before, steps, values: routes, routes: Vec::new() };
-        let routes = failures.inductive().into_iter().map(|at| failures.values[0][at]).collect();
-        run(&Failures { values, routes, ..failures })
+        let (values, routes) =
+            (values.collect(), routes_of(&translator, std::slice::from_ref(&before), &steps)[0]);
+        run(&Failures { translator, before, steps, values, routes })
     })
 }
 
@@ -107,21 +106,6 @@ impl Failures<'_> {
         (!work.is_exhausted()).then_some(&self.steps[step].title)
     }
 
-    /// The invariants that are easily seen to be inductive together.
-    fn inductive(&self) -> Vec<usize> {
-        let mut kept: Vec<usize> = (0..self.values[0].len()).collect();
-        loop {
-            let assumed = kept.clone();
-            kept.retain(|goal| {
-                (0..self.steps.len())
-                    .all(|step| self.open_parts(step, *goal, &assumed, WORK_OF_GLANCE).next().is_none())
-            });
-            if kept.len() == assumed.len() {
-                return kept;
-            }
-        }
-    }
-
     /// The conjuncts of an invariant that the built-in procedure does not prove after a step, with so much work for each.
     fn open_parts(
         &self,
@@ -138,7 +122,7 @@ impl Failures<'_> {
 
     /// Formulas that hold together if a goal is false after a step.
     fn formulas(&self, step: usize, goal: Term, assumed: &[usize]) -> Vec<Term> {
-        let before = assumed.iter().map(|at| &self.values[0][*at]).chain(&self.routes).filter(|_| step > 0);
+        let before = assumed.iter().map(|at| &self.values[0][*at]).chain([&self.routes]).filter(|_| step > 0);
         let formulas = self.translator.requirements.iter().chain(before).chain([&self.steps[step].given]);
         formulas.copied().flat_map(Term::conjuncts).chain([!goal]).collect()
     }

@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::io::{self, BufRead, BufReader, Write};
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// What a solver prints after each answer.
 const END: &str = "end of the answer";
@@ -41,6 +41,12 @@ impl Attempt {
     /// The one of these at a position.
     pub(crate) fn of_core(at: usize) -> Self {
         Self { limit: Self::LIMITS_OF_CORE[at], seed: at as u32, totals: Totals::All }
+    }
+
+    /// When a solver is killed. z3 counts no work while it looks for the instances that a model needs, which can take hours. Other questions
+    /// take a tenth of this at most.
+    fn patience(self) -> Duration {
+        Duration::from_secs(10 + u64::from(self.limit) / 250_000)
     }
 
     /// A few like it, with other seeds and higher limits.
@@ -103,12 +109,12 @@ impl SmtSolver {
 struct Process(Child);
 
 impl Process {
-    /// What it prints for a script. It is killed if the proof is stopped first.
-    fn answer(&mut self, script: &str, work: &Work<'_>) -> io::Result<String> {
+    /// What it prints for a script. It is killed if the proof is stopped first, or the patience ends.
+    fn answer(&mut self, script: &str, patience: Duration, work: &Work<'_>) -> io::Result<String> {
         let (Some(mut input), Some(mut output)) = (self.0.stdin.take(), self.0.stdout.take()) else {
             return Err(io::ErrorKind::BrokenPipe.into());
         };
-        let (sender, receiver) = mpsc::channel();
+        let ((sender, receiver), began) = (mpsc::channel(), Instant::now());
         let answer = std::thread::scope(|scope| {
             // It may print more than a pipe holds before it has read everything.
             scope.spawn(|| input.write_all(format!("(reset)\n{script}(echo \"{END}\")\n").as_bytes()));
@@ -116,6 +122,9 @@ impl Process {
             loop {
                 match receiver.recv_timeout(POLL) {
                     Ok(answer) => return answer,
+                    Err(_) if began.elapsed() > patience => {
+                        return self.0.kill().and(Err(io::ErrorKind::TimedOut.into()));
+                    }
                     Err(RecvTimeoutError::Timeout) if !work.is_stopped() => {}
                     Err(_) => return self.0.kill().and(Err(io::ErrorKind::Interrupted.into())),
                 }
@@ -156,13 +165,19 @@ struct Connection {
     solver: SmtSolver,
     process: Option<Process>,
     has_refuted: bool,
+    /// How often it was killed for taking too long.
+    overruns: u32,
 }
 
 impl ExternalSolvers {
     /// These are asked in order, as far as they are installed.
     pub fn new(solvers: &[SmtSolver]) -> Self {
-        let connection =
-            |solver: &SmtSolver| Connection { solver: *solver, process: None, has_refuted: false };
+        let connection = |solver: &SmtSolver| Connection {
+            solver: *solver,
+            process: None,
+            has_refuted: false,
+            overruns: 0,
+        };
         Self { solvers: RefCell::new(solvers.iter().map(connection).collect()) }
     }
 
@@ -179,6 +194,11 @@ impl ExternalSolvers {
     /// Those whose answers the proof may rest on.
     pub fn trusted(&self) -> Vec<SmtSolver> {
         self.solvers.borrow().iter().filter(|it| it.has_refuted).map(|it| it.solver).collect()
+    }
+
+    /// How often one was killed for taking too long.
+    pub(crate) fn overruns(&self) -> u32 {
+        self.solvers.borrow().iter().map(|it| it.overruns).sum()
     }
 
     /// Whether a solver answers that some formulas contradict each other.
@@ -215,7 +235,7 @@ impl Connection {
     fn ask(
         &mut self,
         script: &dyn Fn() -> String,
-        Attempt { limit, seed, .. }: Attempt,
+        attempt @ Attempt { limit, seed, .. }: Attempt,
         has_core: bool,
         work: &Work<'_>,
     ) -> Option<String> {
@@ -229,8 +249,10 @@ impl Connection {
             SmtSolver::Cvc5 => script(),
         };
         work.add(WORK_OF_QUESTION + WORK_OF_BYTE * limited.len() as u64);
-        let answer =
-            process.answer(&format!("(set-option :produce-unsat-cores {has_core})\n{limited}"), work).ok()?;
+        let script = format!("(set-option :produce-unsat-cores {has_core})\n{limited}");
+        let answer = process.answer(&script, attempt.patience(), work);
+        self.overruns += u32::from(answer.as_ref().is_err_and(|it| it.kind() == io::ErrorKind::TimedOut));
+        let answer = answer.ok()?;
         self.process = Some(process);
         Some(answer)
     }

@@ -14,7 +14,7 @@ use smol_str::SmolStr;
 use verdi_core::{Durability, Op, Span};
 use verdi_hir::hir::{
     Code, Expr, ExprKind, FieldId, Kind, LocalId, MachineOp, NetVar, Network, PatternKind, PlaceRoot,
-    Program, Stmt, StmtKind, SubjectTy, System, Transformer, Ty, TypeId,
+    Program, Proof, Stmt, StmtKind, SubjectTy, System, Transformer, Ty, TypeId,
 };
 use verdi_hir::visit::{TreeNode, preorder, preorder_with_calls};
 
@@ -128,6 +128,18 @@ pub fn claim_of_refinement(transformer: &Transformer) -> Option<usize> {
         let ExprKind::NetVar(name) = &sides[1].kind else { return false };
         shape(&sides[0]).as_ref() == Some(&lift)
             && proof.state.iter().any(|it| it.name == *name && is_machine(it))
+    })
+}
+
+/// The claim of such a proof from which it follows that the transformer is linearizable as its machine, by position, and the names of its
+/// operations and answers. The translation of the proof then adds the obligations that go with it.
+pub fn claim_of_linearizability(proof: &Proof) -> Option<(usize, [&str; 2])> {
+    proof.claims.iter().enumerate().find_map(|(at, claim)| {
+        let ExprKind::Machine(MachineOp::Explains, args) = &claim.code.body.kind else { return None };
+        let (ExprKind::NetVar(operations), ExprKind::NetVar(answers)) = (&args[0].kind, &args[1].kind) else {
+            return None;
+        };
+        Some((at, [operations.as_str(), answers.as_str()]))
     })
 }
 

@@ -6,7 +6,9 @@ use super::types::{first_caller, string};
 use crate::logic::total::total;
 use crate::logic::{Term, all, any, exists, forall, give_up, solved, take_work};
 use crate::value::{List, Part, Table, Type, Value, contains, size};
-use verdi_hir::hir::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, KindId, MachineOp, Pattern, Ty};
+use verdi_hir::hir::{
+    Arm, Clauses, Condition, Expr, ExprKind, FoldKind, KindId, MachineOp, PACKETS_OF_THREAD, Pattern, Ty,
+};
 
 /// What is computed for each combination of the binders of a quantifier or comprehension.
 type Body<'b, 'p> = &'b dyn Fn(&mut Translator<'p>) -> Value;
@@ -140,6 +142,7 @@ impl<'p> Translator<'p> {
             }
             ExprKind::Op(op, args) => {
                 let args = self.exprs(args);
+                self.place.set(expr.span);
                 self.operation(*op, &args)
             }
             ExprKind::And(a, b) => {
@@ -177,7 +180,11 @@ impl<'p> Translator<'p> {
                 let types =
                     function.type_params.iter().copied().zip(types.iter().map(|ty| self.ty(ty))).collect();
                 let args = self.exprs(args);
-                self.call(&function.code, args, types)
+                let sees_calls = self.sees_calls || function.name.ends_with(PACKETS_OF_THREAD);
+                let outer = std::mem::replace(&mut self.sees_calls, sees_calls);
+                let result = self.call(&function.code, args, types);
+                self.sees_calls = outer;
+                result
             }
             ExprKind::CallProc(id, args) => {
                 let args = self.exprs(args);

@@ -4,8 +4,9 @@
 //! is a *cut*: they are proved before it and after any round, and then the handler goes on in any world in which they hold.
 
 use super::loops::{ASSIGNED, Writes};
+use super::operations::Operations;
 use super::statement::Slot;
-use super::{Faults, Step, Translator, World};
+use super::{Step, Translator, World};
 use crate::logic::{Head, Sort, Substitution, Term, all, exists, give_up, scratch};
 use crate::solver::refutes;
 use crate::value::{Part, Table, Type, Value};
@@ -43,6 +44,7 @@ pub(super) struct Known {
     pub(super) facts: Vec<Term>,
     /// For each cut: a constant that says whether it was reached, the position of its world, and the number of facts before it.
     cuts: Vec<(Term, usize, usize)>,
+    pub(super) operations: Operations,
 }
 
 impl<'p> Translator<'p> {
@@ -53,37 +55,36 @@ impl<'p> Translator<'p> {
     /// Runs the ghost code that follows so many statements of a block. What would be a fault gives some value, and the step goes on.
     pub(super) fn ghost_code(&mut self, block: Span, position: usize) {
         let all = self.proof().and_then(|proof| proof.annotations.statements.get(&block));
-        for (_, statement) in all.into_iter().flatten().filter(|it| it.0 == position) {
-            let outer = (self.faults, std::mem::replace(&mut self.is_ghost, true));
-            self.statement(statement);
-            (self.faults, self.is_ghost) = outer;
-        }
+        self.noting_answers(|this| {
+            for (_, statement) in all.into_iter().flatten().filter(|it| it.0 == position) {
+                let outer = std::mem::replace(&mut this.is_ghost, true);
+                this.apart(|this| this.statement(statement));
+                this.is_ghost = outer;
+            }
+        });
     }
 
     /// That an expression is true here, without a fault.
     fn is_true(&mut self, claim: &Expr) -> Term {
-        let outer = std::mem::replace(&mut self.faults, Faults::NONE);
-        let holds = self.test(claim) & !self.faults.possible;
-        self.faults = outer;
-        holds
+        let (holds, faults) = self.apart(|this| this.test(claim));
+        holds & !faults.possible
     }
 
     /// Adds the obligation to prove something here.
     pub(super) fn demand(&mut self, claim: &Expr, when: &str) -> Term {
-        let (goal, title) = (self.is_true(claim), self.cases.title() + when);
+        let goal = self.is_true(claim);
+        self.oblige(claim.span, self.cases.title() + when, goal);
+        goal
+    }
+
+    /// The same for a formula.
+    pub(super) fn oblige(&mut self, span: Span, title: String, goal: Term) {
         let any = |it: &Term| (*it, Type::Atom(it.sort()).unknown("round", &[]).0.term());
         let round: Substitution = self.scope.iter().map(any).collect();
         for (since, given, cuts) in self.since_last_cut() {
             let (given, goal) = (given.replace(&round), goal.replace(&round).replace(&cuts));
-            self.obligations.assertions.push(Assertion {
-                span: claim.span,
-                title: title.clone(),
-                since,
-                given,
-                goal,
-            });
+            self.obligations.assertions.push(Assertion { span, title: title.clone(), since, given, goal });
         }
-        goal
     }
 
     /// `x == e` becomes the value of `x`.
@@ -112,10 +113,8 @@ impl<'p> Translator<'p> {
     }
 
     /// The value of an expression that is proved not to fault.
-    fn without_faults(&mut self, expr: &Expr) -> Value {
-        let (faults, value) = (self.faults, self.expr(expr));
-        self.faults = faults;
-        value
+    pub(super) fn without_faults(&mut self, expr: &Expr) -> Value {
+        self.apart(|this| this.expr(expr)).0
     }
 
     /// What holds if the current code runs. Ghost code may have faults.
@@ -126,7 +125,7 @@ impl<'p> Translator<'p> {
 
     /// The cases of the last cut so far: its world, what is given then, and the values of the constants of cuts.
     fn since_last_cut(&self) -> Vec<(Option<usize>, Term, Substitution)> {
-        let Known { facts, cuts } = &self.known;
+        let Known { facts, cuts, .. } = &self.known;
         let case = |passed: usize| {
             let last = cuts[..passed].last();
             // What is said with quantifiers about an earlier world would only distract a solver.
@@ -170,7 +169,7 @@ impl<'p> Translator<'p> {
     }
 
     /// The formulas that the path decides, each with its value.
-    fn choices(&self) -> Substitution {
+    pub(super) fn choices(&self) -> Substitution {
         let made = |it: Term| if it.node().head == Head::Not { (!it, Term::FALSE) } else { (it, Term::TRUE) };
         self.path.conjuncts().into_iter().map(made).collect()
     }
@@ -186,10 +185,15 @@ impl<'p> Translator<'p> {
             TreeNode::Stmt(statement) => is_large |= matches!(statement.kind, StmtKind::For(..)),
             TreeNode::Place(_) | TreeNode::Pattern(_) => {}
         });
+        is_large && self.is_impossible(condition)
+    }
+
+    /// Whether little work finds that a condition is false here.
+    pub(super) fn is_impossible(&self, condition: Term) -> bool {
         let is_plain = |it: &Term| it.node().free.is_empty() && !it.has_quantifier();
         let formulas =
             || (self.given() & condition).conjuncts().into_iter().filter(is_plain).collect::<Vec<_>>();
-        is_large && self.problem.work.with_at_most(WORK_OF_BRANCH, |work| refutes(&formulas(), work))
+        self.problem.work.with_at_most(WORK_OF_BRANCH, |work| refutes(&formulas(), work))
     }
 
     /// Takes for granted what a loop keeps. `x == e` becomes the value of what the loop assigns.
@@ -224,7 +228,7 @@ impl<'p> Translator<'p> {
 
     /// Runs a loop that keeps the invariants.
     pub(super) fn cut(&mut self, pattern: &Pattern, parts: &[Part], body: &Expr, writes: &Writes) {
-        if !self.scope.is_empty() || self.is_start || writes.jumps() {
+        if !self.scope.is_empty() || self.changing.is_some() || self.is_start || writes.jumps() {
             give_up("`keeps invariants` at the start, within another loop, or with `return` or `break`");
         }
         self.store_node();
@@ -263,7 +267,7 @@ impl<'p> Translator<'p> {
                 (self.world, self.path) = (world.clone(), Term::TRUE);
                 let value = self.in_frame(&claim.code, Vec::new(), Vec::new(), |this| {
                     this.bind(pattern, &nodes.element);
-                    this.for_all(&nodes, |this| this.expr(value))
+                    this.for_all(&nodes, |this| this.without_faults(value))
                 });
                 self.restore(outer);
                 let states = &mut world.nodes[kind.as_u32() as usize];

@@ -25,7 +25,7 @@ pub(super) struct Writes {
     /// Each with its type, and the variable that is the only key at which it changes, if there is one.
     pub(super) slots: BTreeMap<Slot, (Type, Option<LocalId>)>,
     sends: bool,
-    outputs: bool,
+    pub(super) outputs: bool,
     /// Whether a rule adds or removes packets.
     packets: bool,
     fires: bool,
@@ -174,6 +174,8 @@ struct Loop<'l> {
     key: Option<LocalId>,
     /// The conditions that it keeps, with its collection and whether that is a map.
     kept: Option<(&'l Keeps, &'l Value, bool)>,
+    /// Whether it is known that no round changes a variable or field, whatever values these have.
+    is_steady: bool,
 }
 
 impl Translator<'_> {
@@ -189,6 +191,12 @@ impl Translator<'_> {
             return;
         }
         let keeps = self.proof().and_then(|proof| proof.annotations.loops.get(&body.span));
+        if let (Value::List(list), None, true) =
+            (&collection, keeps, self.node.is_some() && !self.has_subject())
+            && self.waiting_loop(pattern, source, list, body)
+        {
+            return;
+        }
         let (writes, key) = (Writes::of(self, body), key_of(pattern, source));
         if writes.fires {
             return self.skip(&writes);
@@ -200,17 +208,19 @@ impl Translator<'_> {
         let kept = keeps
             .filter(|it| !it.conditions.is_empty())
             .map(|keeps| (keeps, &collection, matches!(source.ty, Ty::Map(..))));
-        let this_loop = Loop { pattern, parts: &parts, body, writes: &writes, key, kept };
+        let this_loop = Loop { pattern, parts: &parts, body, writes: &writes, key, kept, is_steady: false };
         if keeps.is_none() || kept.is_some() {
             self.run_loop(&this_loop);
             return;
         }
         // A loop that only sends needs no cut.
         let (before, assertions) = (self.saved(), self.obligations.assertions.len());
-        if self.run_loop(&this_loop) {
-            self.restore(before);
-            self.obligations.assertions.truncate(assertions);
-            self.cut(pattern, &parts, body, &writes);
+        let is_steady = !self.run_loop(&this_loop);
+        self.restore(before);
+        self.obligations.assertions.truncate(assertions);
+        match is_steady {
+            true => _ = self.run_loop(&Loop { is_steady, ..this_loop }),
+            false => self.cut(pattern, &parts, body, &writes),
         }
     }
 
@@ -224,11 +234,10 @@ impl Translator<'_> {
 
     /// Returns whether it may change a variable or field.
     fn run_loop(&mut self, this_loop: &Loop<'_>) -> bool {
-        let Loop { pattern, parts, writes, key, kept, .. } = *this_loop;
+        let Loop { pattern, parts, writes, key, kept, is_steady, .. } = *this_loop;
         if let Some((keeps, collection, _)) = kept {
             for (local, value) in &keeps.olds {
-                let (faults, value) = (self.faults, self.expr(value));
-                (self.faults, self.frame.locals[local.as_u32() as usize]) = (faults, Some(value));
+                self.frame.locals[local.as_u32() as usize] = Some(self.without_faults(value));
             }
             self.demand_kept(keeps, whole_progress(collection).ty().filler(), ", before the loop");
         }
@@ -260,7 +269,8 @@ impl Translator<'_> {
         }
         let mut changed = Vec::new();
         for (at, it) in assigned.iter().enumerate() {
-            let is_changed = rounds.iter().any(|rounds| rounds.values[at].0 != rounds.values[at].1);
+            let is_changed =
+                !is_steady && rounds.iter().any(|rounds| rounds.values[at].0 != rounds.values[at].1);
             let after = if is_changed { self.after_loop(it, at, &rounds) } else { it.before.clone() };
             self.stored(it.slot).into_iter().for_each(|stored| stored.clone_from(&after));
             changed.extend(is_changed.then_some((it, after)));
@@ -319,7 +329,7 @@ impl Translator<'_> {
 
     /// `stops`: whether any round of the loop returns or breaks. Then it is not known which ones run.
     fn rounds(&mut self, part: &Part, this_loop: &Loop<'_>, assigned: &[Assigned], stops: Term) -> Rounds {
-        let (Loop { body, writes, key, kept, .. }, facts) = (*this_loop, self.known.facts.len());
+        let (Loop { body, writes, key, kept, is_steady, .. }, facts) = (*this_loop, self.known.facts.len());
         let outer = (std::mem::replace(&mut self.frame.returned, Term::FALSE), self.frame.result.take());
         let not_left = self.frame.left.iter().map(|(label, _)| (*label, Term::FALSE)).collect();
         let left_before = std::mem::replace(&mut self.frame.left, not_left);
@@ -328,8 +338,9 @@ impl Translator<'_> {
         let (runs, values) = self.for_all(part, |this| {
             this.path = this.path & (!stops | this.unknown(&Type::Atom(Sort::Bool), "is_reached").term());
             this.forget_world(writes);
-            let (runs, starts) =
-                (this.path, assigned.iter().map(|it| this.at_round_start(it, &key)).collect::<Vec<_>>());
+            let start =
+                |it: &Assigned| if is_steady { it.before.clone() } else { this.at_round_start(it, &key) };
+            let (runs, starts) = (this.path, Vec::from_iter(assigned.iter().map(start)));
             for (it, start) in assigned.iter().zip(&starts) {
                 this.stored(it.slot).into_iter().for_each(|stored| stored.clone_from(start));
             }
@@ -368,6 +379,10 @@ impl Translator<'_> {
         if self.has_subject() {
             give_up("effects in a quantifier or events in a loop, around any system");
         }
+        if self.records.is_some() {
+            give_up("effects in a quantifier or events in a loop, in a proof of linearizability");
+        }
+        self.errors.iter_mut().for_each(|known| _ = known.insert(self.place.get()));
         self.add_faults(Faults { possible: Term::TRUE, certain: Term::FALSE });
         for (slot, (ty, _)) in &writes.slots {
             let ty = self.stored(*slot).map_or(ty.clone(), |it| it.ty().join(ty));

@@ -52,6 +52,9 @@ impl Translator<'_> {
         if op == MachineOp::Timed {
             return Term::FALSE.into();
         }
+        if let (MachineOp::Explains, [operations, answers, history]) = (op, args) {
+            return self.explains(&operations.table(), answers, &history.list()).into();
+        }
         let mut args: Vec<Term> = args.iter().map(Value::term).collect();
         if op == MachineOp::Apply && args.len() == 2 {
             args.push(super::first_caller().term());

@@ -83,6 +83,10 @@ impl Translator<'_> {
                     .with_parts(list.parts())
                     .into()
             }
+            // A property says that a list ascends by comparing it with this.
+            Op::ListSorted if self.node.is_none() => {
+                Value::select(ascends(&list()), &args[0], &self.sorted(&list()).into())
+            }
             Op::ListSorted => self.sorted(&list()).into(),
             Op::ListConcat => list().concat(&args[1].list()).into(),
             Op::ListPush => list().concat(&List::of(&args[1].ty(), &args[1..])).into(),
@@ -166,6 +170,9 @@ impl Translator<'_> {
         facts
             .into_iter()
             .for_each(|it| family.add_fact(position.is_within(Term::ZERO, size(&parts)).implies(it)));
+        if !list.has_parts() && self.node.is_none() {
+            family.add_fact(position.is_within(Term::ZERO, list.len()).implies(facts[2]));
+        }
         List::new(Term::ZERO, list.len(), |position| at(position).into()).with_parts(parts)
     }
 
@@ -182,6 +189,16 @@ impl Translator<'_> {
         family.add_fact(forall(&[a.variables[0], b.variables[0]], ascends));
         sorted.with_parts(list.parts())
     }
+}
+
+/// That a list is one of ints, and none of them is greater than a later one.
+fn ascends(list: &List) -> Term {
+    if list.element_type() != Type::Atom(Sort::Int) {
+        return Term::FALSE;
+    }
+    let [a, b] = [(); 2].map(|()| list.by_position().opened());
+    let is_earlier = a.guard & b.guard & a.variables[0].less_than(b.variables[0]);
+    forall(&[a.variables[0], b.variables[0]], is_earlier.implies(a.element.term().at_most(b.element.term())))
 }
 
 fn is_subset(set: &Table, other: &Table) -> Term {

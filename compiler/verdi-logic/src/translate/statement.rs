@@ -2,9 +2,10 @@
 
 use super::Translator;
 use super::machine::OF_MACHINE;
+use super::operations::Change;
 use crate::logic::{Term, give_up};
 use crate::value::{Part, Value};
-use verdi_core::Op;
+use verdi_core::{Op, Span};
 use verdi_hir::hir::{Expr, ExprKind, Label, Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty};
 
 /// Something that can be assigned as a whole.
@@ -36,11 +37,11 @@ impl Translator<'_> {
             }
             StmtKind::Assign(place, value) => {
                 let (accesses, value) = (self.accesses(place), self.expr(value));
-                self.change(place, &accesses, None, &[value]);
+                self.change(statement.span, place, &accesses, None, &[value]);
             }
             StmtKind::Update(place, op, args) => {
                 let (accesses, args) = (self.accesses(place), self.exprs(args));
-                self.change(place, &accesses, Some(*op), &args);
+                self.change(statement.span, place, &accesses, Some(*op), &args);
             }
             StmtKind::Expr(expr) => _ = self.expr(expr),
             StmtKind::Send(message, to) => {
@@ -53,16 +54,15 @@ impl Translator<'_> {
             }
             StmtKind::Output(output, to) => {
                 let (mut body, mut to) = (self.expr(output), to.as_ref().map(|to| self.expr(to)));
+                let Some(running) = &self.node else { give_up("an output outside a handler") };
+                let (node, caller) = (running.node.clone(), running.caller.clone());
+                self.check_output(statement.span, &body, to.as_ref().unwrap_or(&caller));
                 // An output of the machine is a body with the caller that it names.
                 if let Ty::Subject(_) = output.ty {
                     body = Value::data(OF_MACHINE, vec![self.unknown(&body.ty(), "body")]);
                     to = to.or_else(|| Some(self.unknown(&self.ty(&Ty::Caller), "caller")));
                 }
-                let Some(running) = &self.node else { give_up("an output outside a handler") };
-                self.add_to_trace(Value::data(
-                    1,
-                    vec![running.node.clone(), to.unwrap_or(running.caller.clone()), body],
-                ));
+                self.add_to_trace(Value::data(1, vec![node, to.unwrap_or(caller), body]));
             }
             // A timer that is armed may fire at any time.
             StmtKind::Countdown(_, change) => {
@@ -75,7 +75,7 @@ impl Translator<'_> {
             {
                 self.take_effects(effects, *field);
             }
-            StmtKind::For(pattern, source, body) => self.for_loop(pattern, source, body),
+            StmtKind::For(pattern, source, body) => self.answering_loop(pattern, source, body),
             StmtKind::Assert(claim, _) if self.is_ghost => self.ghost_assert(claim),
             StmtKind::Assert(test, _) => {
                 let holds = self.test(test);
@@ -182,8 +182,15 @@ impl Translator<'_> {
     }
 
     /// Applies an operation to a place. Without one, the only argument is the new value.
-    fn change(&mut self, place: &Place, accesses: &[Access], op: Option<Op>, args: &[Value]) {
+    fn change(&mut self, span: Span, place: &Place, accesses: &[Access], op: Option<Op>, args: &[Value]) {
         let slot = self.slot(&place.root);
+        let change = match (accesses, op) {
+            ([], op) => Change::Whole(op),
+            ([Access::Key(key)], None) => Change::Entry(key, &args[0]),
+            _ => Change::Other,
+        };
+        self.check_record(span, slot, change);
+        self.place.set(span);
         if let (Slot::Local(at), [], None) = (slot, accesses, op) {
             // Elaboration makes variables that have no `let`.
             self.frame.locals[at].get_or_insert_with(|| args[0].clone());

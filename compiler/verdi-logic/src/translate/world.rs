@@ -128,7 +128,8 @@ impl<'p> Translator<'p> {
         if self.problem.system.members.messages.is_empty() { Vec::new() } else { vec![packets] }
     }
 
-    /// For each message and each kind: that no such packet comes from it, and that none goes to it.
+    /// For each message and each kind: that no such packet comes from it, and that none goes to it. Those of calls are among the
+    /// [facts of waits](Self::facts_of_waits), if there are any.
     pub(crate) fn routes(&self, world: &World) -> Vec<Term> {
         let members = &self.problem.system.members;
         let packets: Vec<Part> = world.packets.iter().map(Part::opened).collect();
@@ -141,7 +142,11 @@ impl<'p> Translator<'p> {
             }))
         };
         let ends = || (0..members.kinds.len() as u32).flat_map(|kind| [(0, kind), (1, kind)]);
-        (0..members.messages.len() as u32)
+        (0..if self.wait_places().is_some() {
+            members.first_request()
+        } else {
+            members.messages.len() as u32
+        })
             .flat_map(|message| ends().map(move |(end, kind)| is_absent(message, end, kind)))
             .collect()
     }
@@ -160,17 +165,32 @@ impl<'p> Translator<'p> {
 
     /// The packets as code reads them. Here waits have numbers, and answers that nobody waits for stay in flight. In a check they leave, and
     /// tickets are used again. A run of a check is a run here if nothing but the one packet that a rule draws tells these apart.
+    /// Both have the same requests but for their tickets, unless equal packets are one. So properties see those, with any tickets.
     pub(super) fn seen_packets(&self) -> Vec<Part> {
         let members = &self.problem.system.members;
         if members.calls.is_empty() || self.sees_calls {
             return self.world.packets.clone();
         }
-        let is_of_call = |packet: &Part| {
-            let (body, first) = (packet.element.field(2), members.first_request());
-            any(body.cases().iter().filter(|it| it.tag >= first).map(|it| it.when))
+        let first = members.first_request();
+        let sees_requests = !self.is_in_rule && self.problem.network.packets != PacketStore::Set;
+        let is_hidden = |packet: &Part| {
+            let is_hidden = |tag: u32| tag >= first && !(sees_requests && (tag - first).is_multiple_of(2));
+            any(packet.element.field(2).cases().iter().filter(|it| is_hidden(it.tag)).map(|it| it.when))
         };
-        let declared = self.world.packets.iter().map(|it| it.only_if(!is_of_call(it)));
-        declared.chain(self.any_packets().iter().map(|it| it.only_if(is_of_call(it)))).collect()
+        let with_any_ticket = |packet: &Part| {
+            let packet = packet.opened();
+            let mut cases = packet.element.field(2).cases().to_vec();
+            for case in cases.iter_mut().filter(|it| it.tag >= first) {
+                let ty = members.messages[case.tag as usize].fields.last().map(|it| self.ty(&it.1));
+                let any = ty.map(|ty| ty.unknown("ticket", &[&self.scope[..], &packet.variables].concat()).0);
+                case.fields.last_mut().into_iter().zip(any).for_each(|(ticket, any)| *ticket = any);
+            }
+            let element =
+                Value::tuple([packet.element.field(0), packet.element.field(1), Value::Data(cases.into())]);
+            Part { element, ..packet }
+        };
+        let seen = self.world.packets.iter().map(with_any_ticket).map(|it| it.only_if(!is_hidden(&it)));
+        seen.chain(self.any_packets().iter().map(|it| it.only_if(is_hidden(it)))).collect()
     }
 
     /// `packets`, the distinct ones, or the first ones of their queues.

@@ -32,7 +32,7 @@ pub(crate) struct ProveArgs {
     only: Option<String>,
     /// Check only this claim of a proof by hand, as if the others were true
     ///
-    /// CLAIM is the name of an invariant or a lemma, or the line of an `assert` or a `keeps`.
+    /// CLAIM is the name of an invariant or a lemma, or the line of an `assert` or a `keeps`. Commas separate several.
     #[arg(long, value_name = "CLAIM", conflicts_with_all = ["only", "write", "certificates", "check_with"])]
     claim: Option<String>,
     /// Add the invariants that were found to the file

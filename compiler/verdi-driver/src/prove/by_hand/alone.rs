@@ -19,26 +19,31 @@ pub(in crate::prove) fn with_claim(
     reports.retain(|report| !report.claims.is_empty());
     if reports.is_empty() {
         bail!(
-            "no proof by hand has a claim `{claim}`: give the name of an invariant or a lemma, or the line on which the condition of \
-             an `assert` or a `keeps` begins. For `keeps invariants`, name the invariants"
+            "no proof by hand has {} `{claim}`: give the name of an invariant or a lemma, or the line on which the condition of \
+             an `assert` or a `keeps` begins. For `keeps invariants`, name the invariants",
+            if claim.contains(',') { "all the claims" } else { "a claim" }
         );
     }
     Ok(reports)
 }
 
 impl Attempt<'_, '_> {
-    /// The report of the claims of a name or line, which assumes all others. It has no rows if there is no such claim.
+    /// The report of the claims of some names or lines, which assumes all others. It has no rows if one of them does not exist.
     pub(super) fn check_alone(&self, claim: &str, arguments: &[Option<Code>]) -> anyhow::Result<ProofReport> {
         let Prover { session, watch, .. } = self.prover;
-        let is_chosen = |span: Span| {
+        let is_called = |span: Span, name: &str| {
             let before =
-                |place: String| place.strip_suffix(claim).map(|it| it.is_empty() || it.ends_with([':', '/']));
-            self.name_of(span) == claim || before(line_of(session, span)) == Some(true)
+                |place: String| place.strip_suffix(name).map(|it| it.is_empty() || it.ends_with([':', '/']));
+            self.name_of(span) == name || before(line_of(session, span)) == Some(true)
         };
+        let names = Vec::from_iter(claim.split(',').map(str::trim));
+        let is_chosen = |span: Span| names.iter().any(|name| is_called(span, name));
         let mut report = self.empty_report(self.system);
-        if !claim.ends_with(|it: char| it.is_ascii_digit())
-            && !self.claims().iter().any(|it| is_chosen(it.span))
-        {
+        let may_exist = |name: &&str| {
+            name.ends_with(|it: char| it.is_ascii_digit())
+                || self.claims().iter().any(|it| is_called(it.span, name))
+        };
+        if !names.iter().all(may_exist) {
             return Ok(report);
         }
         let hints = self.hints()?;
@@ -52,6 +57,11 @@ impl Attempt<'_, '_> {
         report.claims.extend(findings.is_err().then(|| ProofRow { name: claim.into(), verdict: open() }));
         let findings = self.or_note(findings, &mut report);
         self.keep_hints(hints, &findings)?;
+        if !findings.is_empty()
+            && !names.iter().all(|name| findings.iter().any(|it| is_called(it.span, name)))
+        {
+            return Ok(report);
+        }
         report.claims.extend(findings.iter().map(|it| ProofRow {
             name: self.name_of(it.span),
             verdict: if it.gap.is_none() { ProofVerdict::Follows } else { open() },

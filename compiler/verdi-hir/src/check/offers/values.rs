@@ -152,6 +152,7 @@ impl BodyChecker<'_, '_> {
         let is_fn_of_system = context == Context::Fn && self.checker.members(self.env.owner).is_some();
         if is_fn_of_system || matches!(context, Context::World | Context::Monitor) {
             built_in("waiting", Ty::Int);
+            built_in("threads", Ty::Error);
         }
         if matches!(context, Context::World | Context::Monitor | Context::Rule) {
             built_in("timers", Ty::List(Box::new(Ty::Timer)));

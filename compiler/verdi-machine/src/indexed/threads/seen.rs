@@ -68,11 +68,11 @@ impl Seen {
             for stmt in function.body.walk() {
                 let StmtKind::Assign(local, Rvalue::Read(read)) = &stmt.kind else { continue };
                 match read {
-                    // No program can read more of the waits than their number.
                     Ambient::NodeField(_, kind, field) => {
                         let (fields, counts_waits) = &mut self.kinds[kind.as_u32() as usize];
                         match program.kinds[*kind].fields[*field].name == WAITS {
-                            true => *counts_waits = true,
+                            true if only_counts(function, *local) => *counts_waits = true,
+                            true => return Err(refusal(stmt.span, who, "reads the threads of a node")),
                             false => *fields |= field_bit(*field),
                         }
                     }
@@ -112,6 +112,12 @@ fn draws_its_cause(program: &Program, rule: &Rule, at: u32) -> bool {
     let domain = program.functions[rule.binders[at as usize].domain].sole_value();
     at == 0 && matches!(domain, Some(Rvalue::Read(Ambient::DistinctPackets)))
         || fires_it && armed_at(program, rule, binder).is_some()
+}
+
+/// Whether a function uses some waits as `waiting(n)` does. `threads(n)` also reads their tickets.
+fn only_counts(function: &Function, waits: LocalId) -> bool {
+    users(function, waits)
+        .all(|it| matches!(it, StmtKind::Assign(_, Rvalue::Op(Op::MapLen | Op::MapValues, _))))
 }
 
 /// Whether all that a function does with a list is to ask if it is empty.

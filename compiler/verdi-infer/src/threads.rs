@@ -1,0 +1,189 @@
+//! Calls and waits as clauses see them: without tickets.
+//!
+//! A request is a packet like any other. A thread is made to look like one, too, and so is each request and each answer of a thread,
+//! together with its variables. So clauses can say of them what they say of messages.
+
+use crate::shape::{Constructor, Shapes};
+use crate::term::{Binder, Clause, Term};
+use crate::world::World;
+use smol_str::SmolStr;
+use std::rc::Rc;
+use verdi_core::Value;
+use verdi_hir::hir::{KindId, System, WaitName, WaitPlace, WaitPlaces};
+
+/// Clauses speak of the threads at so many places.
+const PLACES_MAX: usize = 100;
+
+/// What makes a [constructor](Constructor) one for threads. Its fields are the thread itself, some of its variables, and the arguments of
+/// the request or the value of the answer. Its source is the node of the thread.
+#[derive(Debug)]
+pub(crate) struct OfThread {
+    pub(crate) kind: KindId,
+    /// `None` for all places.
+    pub(crate) place: Option<WaitPlace>,
+    /// The arguments of `threads` after the node, each after a comma.
+    pub(crate) names: String,
+    /// The positions of the variables in the constructor of the place.
+    pub(crate) variables: Vec<usize>,
+    pub(crate) stage: Stage,
+    /// If the thread asks several nodes, the one for this request or answer is the destination. This is its kind.
+    pub(crate) peer: Option<KindId>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Stage {
+    /// The thread alone.
+    Waiting,
+    /// With a request in flight, which has this name in a pattern.
+    Requested(SmolStr),
+    /// With an answer.
+    Answered,
+}
+
+/// How a world has its calls and waits.
+#[derive(Debug, Default)]
+pub(crate) struct Layout {
+    /// The tag of the first request.
+    pub(crate) first_request: u32,
+    /// For each kind: the field with its threads, and all fields that only the compiler knows.
+    pub(crate) kinds: Vec<(Option<usize>, Vec<usize>)>,
+}
+
+/// The arguments of `threads` for the place at a position, after the node. `None` if clauses say nothing of it.
+pub(crate) fn names_of(places: &WaitPlaces, at: usize) -> Option<String> {
+    let name = |it: &WaitName| {
+        format!(", {:?}{}", it.text, it.number.map(|it| format!(", {it}")).unwrap_or_default())
+    };
+    (at < PLACES_MAX).then(|| Some(Vec::from_iter(places.names_of(at)?.iter().map(name)).concat()))?
+}
+
+/// The kinds that wait at several places.
+pub(crate) fn kinds_with_several(system: &System) -> impl Iterator<Item = KindId> {
+    let has_several =
+        |kind: &KindId| system.written.as_ref().is_some_and(|it| it.places.of(*kind).count() > 1);
+    system.members.kinds.keys().filter(has_several)
+}
+
+/// For each of these: that a node has at most one thread. Otherwise this would be said for each pair of places.
+pub(crate) fn single_threads(shapes: &Shapes, system: &System) -> impl Iterator<Item = Clause> {
+    shapes.seen.iter().filter_map(|message| {
+        let kind = message.thread.as_ref().filter(|it| it.place.is_none())?.kind;
+        let are_equal =
+            |term: &dyn Fn(usize) -> Term| Rc::new(Term::Equal(Rc::new(term(0)), Rc::new(term(1))));
+        let same_node = are_equal(&|at| Term::End(at, 0, kind));
+        let same_thread = are_equal(&|at| Term::Part(Rc::new(Term::Body(at)), Rc::clone(message), 0));
+        let same_node = system.members.kinds[kind].count.as_ref().map(|_| (same_node, true));
+        let literals = same_node.into_iter().chain([(same_thread, false)]).collect();
+        Some(Clause { binders: vec![Binder::Packet(Rc::clone(message), [None; 2]); 2], literals })
+    })
+}
+
+/// An invariant that mentions the threads at each place, if a system has any. The compiler adds functions and types for these. So the
+/// program of a [`Task`](crate::Task) and all that it reads have to begin with this one.
+pub fn all_threads(system: &System) -> Option<String> {
+    let places = &system.written.as_ref()?.places;
+    let mention = |kind: KindId, names: String| {
+        let kind = &system.members.kinds[kind];
+        format!("threads({}{}{names}).is_empty()", kind.name, if kind.count.is_some() { "[0]" } else { "" })
+    };
+    let at_places =
+        places.0.iter().enumerate().filter_map(|(at, it)| Some(mention(it.kind, names_of(places, at)?)));
+    let anywhere = kinds_with_several(system).map(|kind| mention(kind, String::new()));
+    let mentions = Vec::from_iter(at_places.chain(anywhere));
+    (!mentions.is_empty()).then(|| format!("[{}].len() > 0", mentions.join(", ")))
+}
+
+impl Shapes {
+    /// The packets that clauses see, in order, if these are in flight. `is_seen` says whether the threads of a node count by themselves.
+    pub(crate) fn seen_packets(
+        &self,
+        world: &World,
+        packets: &[Value],
+        is_seen: impl Fn(usize, usize) -> bool,
+    ) -> Vec<Value> {
+        let first = self.layout.first_request;
+        let mut seen = Vec::from_iter(packets.iter().filter_map(|packet| {
+            let [source, destination, body] = packet.fields() else { return None };
+            let Some(of_call) = body.tag().checked_sub(first) else { return Some(packet.clone()) };
+            let request = Value::data(body.tag(), body.fields().split_last()?.1.to_vec());
+            of_call
+                .is_multiple_of(2)
+                .then(|| Value::tuple(vec![source.clone(), destination.clone(), request]))
+        }));
+        for (message, thread) in self.seen.iter().filter_map(|it| Some((it, it.thread.as_ref()?))) {
+            let Some(field) = self.layout.kinds[thread.kind.as_u32() as usize].0 else { continue };
+            for node in world.nodes(thread.kind) {
+                let waits = world.states[node as usize][field].as_map().iter();
+                for (number, (ticket, wait)) in (0..).zip(
+                    waits.filter(|it| thread.place.as_ref().is_none_or(|place| it.1.tag() == place.ctor)),
+                ) {
+                    let own = Thread { of: thread, node: Value::Node(node), number, ticket, wait };
+                    let stages = own.stages(first, packets, is_seen(node as usize, field));
+                    seen.extend(stages.into_iter().map(|(peer, more)| own.packet(message, peer, more)));
+                }
+            }
+        }
+        seen.sort_unstable();
+        seen
+    }
+
+    /// A world as clauses see it.
+    pub(crate) fn seen_world(&self, mut world: World) -> World {
+        world.packets = self.seen_packets(&world, &world.packets, |_, _| true);
+        for (nodes, (_, hidden)) in world.kinds.iter().zip(&self.layout.kinds) {
+            for state in &mut world.states[nodes.start as usize..nodes.end as usize] {
+                hidden.iter().for_each(|at| state[*at] = Value::Bool(false));
+            }
+        }
+        world
+    }
+}
+
+struct Thread<'t> {
+    of: &'t OfThread,
+    node: Value,
+    /// Among the threads of this node at this place.
+    number: i64,
+    ticket: &'t Value,
+    wait: &'t Value,
+}
+
+impl Thread<'_> {
+    /// The other end and the last fields of each packet that stands for it.
+    fn stages(&self, first_request: u32, packets: &[Value], is_seen: bool) -> Vec<(Value, Vec<Value>)> {
+        let asking = self.of.place.as_ref().and_then(|it| Some((it, it.call()?)));
+        let Some((place, call)) = asking.filter(|_| self.of.stage != Stage::Waiting) else {
+            return Vec::from_iter(is_seen.then(|| (self.node.clone(), Vec::new())));
+        };
+        let is_answer = self.of.stage == Stage::Answered;
+        let in_flight = packets.iter().filter_map(|packet| {
+            let (parts, own) = (packet.fields(), usize::from(is_answer));
+            let is_of_call = parts[2].tag() == first_request + 2 * call + u32::from(is_answer);
+            let (ticket, values) =
+                parts[2].fields().split_last().filter(|_| is_of_call && parts[own] == self.node)?;
+            let is_asked = |at: usize| self.wait.fields()[at - 1].as_set().contains(&parts[1 - own]);
+            let is_own = if is_answer { Some(ticket) } else { ticket.fields().first() } == Some(self.ticket);
+            (is_own && place.answers.is_none_or(is_asked)).then(|| (parts[1 - own].clone(), values.to_vec()))
+        });
+        let received = place
+            .answers
+            .filter(|_| is_answer && is_seen)
+            .into_iter()
+            .flat_map(|at| self.wait.fields()[at].as_map().iter());
+        in_flight.chain(received.map(|(peer, value)| (peer.clone(), vec![value.clone()]))).collect()
+    }
+
+    fn packet(&self, message: &Rc<Constructor>, peer: Value, more: Vec<Value>) -> Value {
+        let variables = self.of.variables.iter().map(|at| self.wait.fields()[*at].clone());
+        let fields = [Value::tuple(vec![self.node.clone(), Value::Int(self.number)])]
+            .into_iter()
+            .chain(variables)
+            .chain(more);
+        let peer = if self.of.peer.is_some() { peer } else { self.node.clone() };
+        Value::tuple(vec![
+            self.node.clone(),
+            peer,
+            Value::data(message.tag, fields.take(message.fields.len()).collect()),
+        ])
+    }
+}
