@@ -9,7 +9,7 @@ use verdi_driver::session::constants::evaluate;
 use verdi_hir::Tickets;
 use verdi_hir::lower::{self, lower_check};
 
-/// The title and Core program of each check in a file. Time that would pass for ever gets a bound, because only the driver lets a program
+/// The title and Core program of each check in a file. Time that would pass forever gets a bound, because only the driver lets a program
 /// forget instants.
 ///
 /// # Panics

@@ -211,7 +211,7 @@ fn waits(program: &Program, world: &World) -> usize {
     fields.filter(|(field, _)| field.name.ends_with(WAITS)).map(|(_, value)| value.as_map().len()).sum()
 }
 
-/// The most handlers that an input and its requests start in a deadlock. They may call each other for ever.
+/// The most handlers that an input and its requests start in a deadlock. They may call each other forever.
 const STARTED_MAX: usize = 5;
 
 /// How many more inputs are tried, for rules that count packets.

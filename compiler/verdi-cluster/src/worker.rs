@@ -99,7 +99,7 @@ impl Worker {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Takes part in searches for ever. `log` gets a line for each of them, and for each connection that is refused.
+    /// Takes part in searches forever. `log` gets a line for each of them, and for each connection that is refused.
     pub fn serve(&self, log: Log<'_>) {
         thread::scope(|scope| {
             for stream in self.listener.incoming() {

@@ -299,7 +299,7 @@ pub struct Rule {
 pub enum Fairness {
     /// Nothing.
     None,
-    /// It fires if it is enabled for ever.
+    /// It fires if it is enabled forever.
     Weak,
     /// It fires if it is enabled infinitely often.
     Strong,

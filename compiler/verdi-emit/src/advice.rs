@@ -12,7 +12,7 @@ const UNSUITABLE: [(&str, Value, &str); 2] = [
     (
         "snapshot_every",
         Value::Int(0),
-        "`snapshot_every` is 0: the log of each node grows for ever. Write `snapshot_every: 20_000`",
+        "`snapshot_every` is 0: the log of each node grows forever. Write `snapshot_every: 20_000`",
     ),
 ];
 
@@ -69,7 +69,7 @@ impl Emitter<'_> {
         let place = if lines.len() == 1 { "line" } else { "lines" };
         (self.system.transformed.is_none() && !lines.is_empty()).then(|| {
             format!(
-                "`await` has no `within` in {place} {}: it waits for ever if a packet is lost, as at a restart",
+                "`await` has no `within` in {place} {}: it waits forever if a packet is lost, as at a restart",
                 lines.join(", ")
             )
         })

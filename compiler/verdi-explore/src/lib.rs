@@ -8,7 +8,7 @@
 //! | `random` | seeded random runs, and the walk behind `verdic run` |
 //! | `bitstate` | several incomplete searches that store three bits for each world |
 //! | `liveness` | fair cycles, for properties of infinite runs |
-//! | `standstill` | a world in which time stops for ever |
+//! | `standstill` | a world in which time stops forever |
 //! | `refinement` | whether every step of a system is a step of another system |
 //! | `shrink` | a shorter run that shows the same |
 //!

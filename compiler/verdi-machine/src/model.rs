@@ -200,7 +200,7 @@ pub trait Model {
     /// Whether time waits in a world, and no short run lowers the number of packets and countdowns that are at
     /// their limit.
     ///
-    /// If time stops for ever in some world, it does so in all that follow, and one of these has the least
+    /// If time stops forever in some world, it does so in all that follow, and one of these has the least
     /// such number. So a search that meets no such world has shown that time never stops.
     fn may_stand_still(&self, _world: &Self::World) -> bool {
         false

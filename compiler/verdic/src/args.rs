@@ -72,7 +72,7 @@ const ELSEWHERE: [(&[&str], &str); 6] = [
     (&["format"], "`verdic fmt FILE` formats a file"),
     (&["build", "compile"], "`verdic emit FILE --out DIR` writes a system as a Rust crate"),
     (&["init", "create"], "`verdic new FILE` writes a model to start from"),
-    (&["doc", "docs", "tutorial", "manual"], "`verdic guide` prints the language on one page"),
+    (&["doc", "docs", "tutorial", "manual"], "`verdic guide` prints a cheat sheet of the language"),
 ];
 
 /// Adds what the user may have meant by a command that does not exist.
@@ -136,7 +136,7 @@ pub(crate) enum Command {
     Trace(TraceCommand),
     /// Format files
     Fmt(FmtArgs),
-    /// Print the language, and how to work with it, on one page
+    /// Print a cheat sheet of the language, and how to work with it
     Guide,
     /// Explain an error code
     Explain(ExplainArgs),

@@ -347,7 +347,7 @@ fn one_of_several_answers_does_not_come_first() {
     assert_not_fused(&[&holes[..], &[("first", "yield")]].concat());
 }
 
-/// Three clients that pass a token around for ever. Two of them are enough for a fair run.
+/// Three clients that pass a token around forever. Two of them are enough for a fair run.
 const RING: &str = "
 system S {
   message Token

@@ -1,4 +1,4 @@
-//! Limits that stop bad programs from running for ever or exhausting the stack.
+//! Limits that stop bad programs from running forever or exhausting the stack.
 
 use crate::interp::support::{NoEnv, call, int_ty, run, span};
 use verdi_core::*;

@@ -1,6 +1,6 @@
 //! Whether there is a fair run.
 //!
-//! Some packets and waits of a run may live for ever. All others end, so from some moment on the immortal
+//! Some packets and waits of a run may live forever. All others end, so from some moment on the immortal
 //! ones are the oldest, and their numbers no longer change. Nothing is owed to the others. So it suffices to
 //! try each number of immortals, and each promise then has one name in all worlds.
 
@@ -24,7 +24,7 @@ enum Duty {
     Strong(Promise),
 }
 
-/// The question whether a fair run, in which time passes, can stay in some worlds for ever.
+/// The question whether a fair run, in which time passes, can stay in some worlds forever.
 pub(super) struct FairRun<'a> {
     pub(super) system: &'a System,
     pub(super) graph: &'a Graph,

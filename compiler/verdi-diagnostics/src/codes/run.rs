@@ -72,7 +72,7 @@ reduction.
 A liveness property (`p ~> q`, `eventually p`) is about whole infinite runs, and about which steps are fair in
 them. A search that leaves out worlds or steps preserves what happens in single worlds, but not this:
 
-- `--collapse` leaves out steps that could continue for ever.
+- `--collapse` leaves out steps that could continue forever.
 - Random runs and `--swarm` follow no run to its end.
 - `--disk` saves worlds without the steps between them.
 

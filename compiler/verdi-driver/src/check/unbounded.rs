@@ -10,7 +10,7 @@ use verdi_core::{
 use verdi_machine::{Choice, Fired, Footprint, Machine, Model, PacketMove, World};
 use verdi_search::recording::RecordingEngine;
 
-/// In so many worlds near the first one, a firing is looked for that can be repeated for ever, by running so many statements.
+/// In so many worlds near the first one, a firing is looked for that can be repeated forever, by running so many statements.
 const WORLDS_MAX: usize = 1_000;
 const STATEMENTS_MAX: u64 = 400_000;
 

@@ -4,7 +4,7 @@
 //! are up to three searches:
 //!
 //! 1. With all bounds of the ladder. Its verdicts on liveness do not count if some are provisional: what
-//!    waits for a timeout would wait for ever.
+//!    waits for a timeout would wait forever.
 //! 2. Without the provisional bounds. It may never end, so it is short unless a verdict depends on it.
 //! 3. Under the check's own network, with its bounds of 0. A timeout or a reboot can end a wait, so to
 //!    allow one can hide a violation of liveness or a deadlock.

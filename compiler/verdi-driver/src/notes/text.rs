@@ -195,7 +195,7 @@ fn text(note: &Note) -> String {
         ),
         Note::NeedsDisconnect { property } => format!(
             "`{property}` depends on the timer `disconnect`, which rolls back every transaction that stays \
-             open: a real database does so if the client has crashed, but waits for ever for a living one"
+             open: a real database does so if the client has crashed, but waits forever for a living one"
         ),
         Note::CrashesHideDeadlocks => {
             "`deadlock_free` holds wherever a node could crash or reboot, even if a bound forbids that: check \

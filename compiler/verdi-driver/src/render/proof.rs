@@ -62,7 +62,7 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
         let count = report.found.len();
         let what = if count == 1 { "an invariant that was found" } else { "invariants that were found" };
         let what = if count == 1 { what.to_owned() } else { format!("{count} {what}") };
-        lines(&mut out, &format!("with {what} (`--write` adds to the file):"), "  ", style);
+        lines(&mut out, &format!("with {what} (add to the file with `--write`):"), "  ", style);
         for invariant in report.found.iter().take(FOUND_MAX) {
             lines(&mut out, invariant, "    ", style);
         }

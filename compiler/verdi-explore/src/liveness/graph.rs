@@ -37,7 +37,7 @@ pub(super) struct Edge {
 /// horizon of ticks, those that need fewer ticks come first.
 ///
 /// Self-loops are often the majority. If each choice has a promise of its own, they are left out unless they are
-/// strongly fair. A run may stay in any world. And one that returns to a world for ever is weakly fair to a step
+/// strongly fair. A run may stay in any world. And one that returns to a world forever is weakly fair to a step
 /// that changes nothing there, because it can take it, just as if the step were not enabled.
 #[derive(Debug, Default)]
 pub(super) struct Graph {

@@ -187,7 +187,7 @@ pub(crate) fn diverges_stmt(stmt: &Stmt) -> bool {
     }
 }
 
-/// Whether an expression never has a value: it returns, leaves a scope around it, or repeats for ever.
+/// Whether an expression never has a value: it returns, leaves a scope around it, or repeats forever.
 pub fn diverges(e: &Expr) -> bool {
     match &e.kind {
         ExprKind::Block(stmts, result) => {

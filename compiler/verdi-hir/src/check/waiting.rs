@@ -63,8 +63,7 @@ impl<'a> Checker<'a> {
         let wait =
             waits::reached(&self.program, system, check).into_iter().find(|it| it.timeout_us.is_some())?;
         let word = if wait.until == WaitFor::Step { "sleep" } else { "within" };
-        let message =
-            format!("the time of a `{word}` is never over: under `{}` no timer fires", network.name);
+        let message = format!("this `{word}` never times out: under `{}` no timer fires", network.name);
         let note = "to let timers fire and lose no packet, write `under timed`";
         (!fires_timers(network) && check.clocks.is_none()).then(|| {
             Diagnostic::warning(codes::V0736, Span { end: check.span.start + 5, ..check.span }, message)

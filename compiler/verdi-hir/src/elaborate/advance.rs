@@ -14,7 +14,7 @@ use crate::hir::{
 use cranelift_entity::PrimaryMap;
 use verdi_core::{Op, Span};
 
-/// The most timeouts in one `S.advance`. A handler may start its timer again with no delay, for ever.
+/// The most timeouts in one `S.advance`. A handler may start its timer again with no delay, forever.
 const TIMEOUTS_MAX: i64 = 1_000;
 
 type Locals = PrimaryMap<LocalId, Local>;

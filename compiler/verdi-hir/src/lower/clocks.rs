@@ -251,7 +251,7 @@ impl<'a> Lowering<'a> {
         }
         let obstacle = self.obstacle_to_forgetting();
         let Some(clocks) = &mut self.core.clocks else { return };
-        // A timer limits the age of an instant only if it cannot be late for ever.
+        // A timer limits the age of an instant only if it cannot be late forever.
         let limits = self
             .time
             .durations

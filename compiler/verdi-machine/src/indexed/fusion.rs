@@ -16,7 +16,7 @@
 //!
 //! The run stays fair if that is done again and again. It still has all its steps: only the delivery of a
 //! request leads to more answers, so no cycle consists of such steps alone. And `t` enables only the packets
-//! and waits that it makes. One of these that lasts for ever is enabled in both runs alike from some time on.
+//! and waits that it makes. One of these that lasts forever is enabled in both runs alike from some time on.
 //! By 2, a packet that does not last is delivered or leaves with its wait. By 3, that keeps every promise that it
 //! may enable by being sent sooner.
 //!

@@ -5,8 +5,8 @@
 //!
 //! A world names a packet by its value, and a wait by its ticket. Such a name is used again, and the name of
 //! a packet changes: it ages, its instants recede, and it loses its ticket. But each of these happens only
-//! finitely often. So what exists for ever has, from some time on, a name that no tick changes and that no step
-//! [ends](Ending). Conversely, if a run ends a name again and again, nothing has that name for ever, provided
+//! finitely often. So what exists forever has, from some time on, a name that no tick changes and that no step
+//! [ends](Ending). Conversely, if a run ends a name again and again, nothing has that name forever, provided
 //! that of equal packets the oldest leaves first. A promise to a single packet or wait is therefore kept by
 //! the steps that take it, and by those that end its name.
 

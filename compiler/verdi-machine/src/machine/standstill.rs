@@ -1,4 +1,4 @@
-//! A quick test for worlds in which time may have stopped for ever; see [`Model::may_stand_still`].
+//! A quick test for worlds in which time may have stopped forever; see [`Model::may_stand_still`].
 
 use super::Machine;
 use crate::{Choice, Fired, Model, TimeFlow, World};

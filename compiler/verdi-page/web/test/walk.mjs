@@ -353,7 +353,7 @@ test('a loop belongs to its run and its check', () =>
     // Another check opens on its own counterexample, if it has one.
     await page.getByLabel('Check', { exact: true }).selectOption({ label: 'it is still safe' });
     await cursor(page, 0, 0);
-    await page.getByLabel('Check', { exact: true }).selectOption({ label: 'one may wait for ever' });
+    await page.getByLabel('Check', { exact: true }).selectOption({ label: 'one may wait forever' });
     await loop.waitFor();
   }));
 

@@ -48,7 +48,7 @@ impl<'a, S: Service> Operator<'a, S> {
         self.node.set(Some(node));
     }
 
-    /// Replaces nodes for ever.
+    /// Replaces nodes forever.
     pub(super) async fn run(&self) {
         loop {
             if let Some(node) = self.node.get()

@@ -4,7 +4,7 @@ use crate::{Folder, verdic};
 
 const LIVE: &str = "examples/lock_server_live.verdi";
 const BUG: &str = "examples/lock_server_live_bug.verdi";
-const STARVES: &str = "one may wait for ever";
+const STARVES: &str = "one may wait forever";
 
 const CLOCK: &str = "system Clock {\n  node Clock {\n    input Tick\n    state n: int = 0\n    \
                      on input Tick when n < 5 { n := n + 1 }\n  }\n  liveness five: eventually Clock.n == 5\n  \

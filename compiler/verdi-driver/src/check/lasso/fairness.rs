@@ -34,7 +34,7 @@ impl Promise {
         to_streams.into_iter().chain([single])
     }
 
-    /// Why some moments keep it, if they repeat for ever.
+    /// Why some moments keep it, if they repeat forever.
     fn reason(&self, program: &Program, moments: &[Moment]) -> Option<Reason> {
         let is_own = |firing: &Firing| {
             firing.choice.rule == self.firing.rule && Self::all_of(program, firing).any(|it| it == *self)

@@ -15,7 +15,7 @@ pub(super) struct Unrolled {
     pub(super) choices: Vec<Choice>,
     /// The first round. If nothing happens any more, it has one moment without a step.
     pub(super) first: Vec<Moment>,
-    /// Some rounds that repeat for ever, up to a shift of time and numbers.
+    /// Some rounds that repeat forever, up to a shift of time and numbers.
     pub(super) period: Vec<Moment>,
     /// The numbers of the packets and waits that never end.
     pub(super) lasting: BTreeSet<u64>,

@@ -1,4 +1,4 @@
-//! Time waits for a step that `late` or `delay` makes urgent. If it waits for ever, a pass would say nothing
+//! Time waits for a step that `late` or `delay` makes urgent. If it waits forever, a pass would say nothing
 //! about the time after that.
 
 use crate::check::rules::limit_that_waits_for;
@@ -46,9 +46,9 @@ impl Standstill {
     /// Why a property that nothing violates is undecided.
     pub(in crate::check) fn reason(&self) -> String {
         match self {
-            Self::After(_) => "time stops for ever in some runs".to_owned(),
+            Self::After(_) => "time stops forever in some runs".to_owned(),
             Self::Undecided(reason) => {
-                format!("time may stop for ever in some runs: {}", stop_reason(*reason))
+                format!("time may stop forever in some runs: {}", stop_reason(*reason))
             }
         }
     }

@@ -86,7 +86,7 @@ impl Schedule for Prioritized {
     fn note_step(&mut self, TakenStep { candidate, changes, .. }: &TakenStep<'_>) {
         self.step += 1;
         if !changes.any() {
-            // It would happen for ever, and nothing else: whoever only waits lets others go first.
+            // It would happen forever, and nothing else: whoever only waits lets others go first.
             self.floor -= 1;
             self.lower(candidate.driver, self.floor);
         }
