@@ -119,6 +119,17 @@ struct Asking {
     several: Option<(Expr, Expr, Expr)>,
 }
 
+/// Each packet in flight, taken for a request or an answer.
+struct AnyPacket {
+    binder: (Pattern, Expr),
+    ends: [Expr; 2],
+    ctor: CtorRef,
+    /// Without the ticket.
+    fields: Vec<Expr>,
+    /// Whether it is one of the thread. This binds the fields.
+    is_own: Expr,
+}
+
 impl Builder<'_> {
     fn fresh(&mut self, ty: Ty) -> (Expr, Pattern) {
         fresh(&mut self.locals, "#part", self.span, ty)
@@ -218,12 +229,7 @@ impl Builder<'_> {
         Asking { node, ticket, call: place.call().unwrap_or_default(), several }
     }
 
-    /// The binder of a packet, its ends, the fields of its request or answer without the ticket, and whether it is one of a thread.
-    fn packet(
-        &mut self,
-        asking: &Asking,
-        is_answer: bool,
-    ) -> ((Pattern, Expr), [Expr; 2], (CtorRef, Vec<Expr>), Expr) {
+    fn packet(&mut self, asking: &Asking, is_answer: bool) -> AnyPacket {
         let members = &self.program.systems[self.view.system].members;
         let tag = members.first_request() + 2 * asking.call + u32::from(is_answer);
         let (packet, binds) = self.fresh(Ty::Packet);
@@ -253,7 +259,7 @@ impl Builder<'_> {
         let is_of_call = is(body, ctor_pattern(self.span, Ty::Message, CtorRef::Message(tag), patterns));
         let is_own = tests.into_iter().chain(is_asked).fold(is_of_call, and);
         let packets = self.expr(Ty::List(Box::new(Ty::Packet)), ExprKind::Packets);
-        ((binds, packets), ends, (CtorRef::Message(tag), values), is_own)
+        AnyPacket { binder: (binds, packets), ends, ctor: CtorRef::Message(tag), fields: values, is_own }
     }
 
     fn finish(self, asking: Asking, all: Expr) -> Code {
@@ -266,7 +272,8 @@ impl Builder<'_> {
 
     fn requests(mut self) -> Code {
         let asking = self.asking();
-        let (binder, [source, destination], (ctor, mut fields), is_own) = self.packet(&asking, false);
+        let AnyPacket { binder, ends: [source, destination], ctor, mut fields, is_own } =
+            self.packet(&asking, false);
         let (ty, [none, _]) = self.option(self.ticket_ty());
         fields.push(self.expr(ty, ExprKind::Make(none, Vec::new())));
         let body = self.expr(Ty::Message, ExprKind::Make(ctor, fields));
@@ -277,7 +284,7 @@ impl Builder<'_> {
 
     fn answers(mut self) -> Code {
         let asking = self.asking();
-        let (binder, [source, _], (_, mut fields), is_own) = self.packet(&asking, true);
+        let AnyPacket { binder, ends: [source, _], mut fields, is_own, .. } = self.packet(&asking, true);
         let server = Ty::Kind(
             self.view.system,
             self.program.systems[self.view.system].members.calls[asking.call as usize].kind,
