@@ -8,6 +8,9 @@ use verdi_core::Value;
 use verdi_hir::hir::KindId;
 use verdi_logic::solver::work::Work;
 
+/// After so much work in one world, it asks whether the proof is stopped.
+const WORK_OF_POLL: u64 = 300;
+
 /// That some literals are never true together, for any values of some binders.
 #[derive(Clone, Debug)]
 pub(crate) struct Clause {
@@ -364,6 +367,7 @@ impl Clause {
         !Binding::new(world).satisfy(&self.binders, &self.by_depth())
     }
 
+    /// May be `false` if the proof is stopped.
     pub(crate) fn holds_in_all<'w>(
         &self,
         mut worlds: impl Iterator<Item = &'w World>,
@@ -374,7 +378,7 @@ impl Clause {
             let mut binding = Binding::new(world);
             let is_false = binding.satisfy(&self.binders, &literals);
             work.add(1 + binding.work / 3);
-            !is_false
+            !is_false && (binding.work < WORK_OF_POLL || !work.is_stopped())
         })
     }
 }

@@ -232,6 +232,17 @@ fn invariants_of_the_examples_are_proved() {
 }
 
 #[test]
+#[ignore = "takes a minute: tests/long runs it"]
+fn examples_that_wait_are_proved() {
+    for name in ["fencing", "job_queue", "saga", "threads"] {
+        let verdicts = prove(&root().join(format!("examples/{name}.verdi")), &ProveOptions::default());
+        // Liveness properties are refused.
+        let tried = Vec::from_iter(verdicts.iter().map(|it| it.1.name()).filter(|it| *it != "refused"));
+        assert!(!tried.is_empty() && tried.iter().all(|it| *it == "proved"), "{name}: {verdicts:?}");
+    }
+}
+
+#[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn larger_protocols_are_too() {
     all_are_proved(&SLOW);

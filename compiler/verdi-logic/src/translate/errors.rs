@@ -12,9 +12,8 @@ impl Translator<'_> {
         {
             return;
         }
-        let is_asserted = [condition, condition.replace(&self.choices())]
-            .iter()
-            .any(|it| self.known.facts.contains(&self.path.implies(!*it)));
+        let is_known = |it: &Term| *it == Term::FALSE || self.known.facts.contains(&self.path.implies(!*it));
+        let is_asserted = [condition, condition.replace(&self.choices())].iter().any(is_known);
         if !is_asserted && !self.is_impossible(condition) {
             self.errors.iter_mut().for_each(|known| _ = known.insert(place));
         }
