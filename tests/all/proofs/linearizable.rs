@@ -57,7 +57,7 @@ const WRONG: [Change; 15] = [
         ],
     ),
     ("each output twice", &[(ANSWER, "for o in outputs { output o to c; output o to c }")]),
-    ("only the first output", &[(ANSWER, "for o in outputs { output o to c; break }")]),
+    ("only the first output", &[(ANSWER, "for o in outputs { output o to c; return }")]),
     (
         "an answer that is not recorded",
         &[(READ, "for s in seen { output s to c }; for t in seen { output t to c }")],
@@ -122,6 +122,12 @@ fn only_right_answers_are_proved_linearizable() {
     let report = prove_with(&[]);
     assert!(is_linearizable(&report), "{report:?}");
     on_all_cores(&WRONG, |(name, changes)| assert!(!is_linearizable(&prove_with(changes)), "{name}"));
+}
+
+#[test]
+fn ghost_state_may_begin_with_the_value_of_a_function() {
+    let first = "fn first(): int { let none = 0; none }\n  ghost state number: int = first()";
+    assert!(is_linearizable(&prove_with(&[("ghost state number: int = 0", first)])));
 }
 
 #[test]

@@ -179,7 +179,8 @@ impl Translator<'_> {
 
     /// Runs the ghost code before a statement.
     pub(super) fn noting_answers(&mut self, run: impl FnOnce(&mut Self)) {
-        let earlier = self.records.map(|it| self.world.vars[it.answers].clone());
+        // An initial value is computed before there are any answers.
+        let earlier = self.records.and_then(|it| self.world.vars.get(it.answers).cloned());
         run(self);
         self.known.operations.earlier_answers = earlier;
     }
