@@ -299,13 +299,13 @@ fn raft_is_proved_for_any_machine() {
     let expected = [
         "election_safety",
         "leader_append_only",
+        "leader_knows_its_log",
         "log_matching",
         "leader_completeness",
         "state_machine_safety",
-        "exactly_once",
         "committed_is_kept",
         "answered_is_kept",
-        "leader_knows_its_log",
+        "exactly_once",
         "linearizable as S",
         "refines S under async",
     ];
